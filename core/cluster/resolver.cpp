@@ -191,17 +191,12 @@ bool SplitBrainResolver::decides(const View &view) {
 }
 
 SplitBrainResolver::Step SplitBrainResolver::step(Now now, const View &found, bool hears_all) {
-    Step step;
-    const Members &members = found.state.members();
     spread_.observe(now.mono, found.state);
     const std::set<uint64_t> missing = find_missing(now, found);
     const View view{found.state, found.self, missing, found.departed};
     const Nanos patience = knows_its_side(view) ? stable_after() : std::max(stable_after(), kLongest);
     const std::set<uint64_t> &apart = found.unreachable.empty() ? missing : found.unreachable;
-    const bool due = window_.due(now.mono, patience, quiet(), members, apart);
-    if (!due) {
-        unanswered_ = 0;
-    }
+    const bool due = window_.due(now.mono, patience, quiet(), found.state.members(), apart);
     if (!window_.unrest_since()) {
         lost_at_.reset();
         excluded_by_.reset();
@@ -210,61 +205,79 @@ SplitBrainResolver::Step SplitBrainResolver::step(Now now, const View &found, bo
     if (const uint64_t before = std::exchange(epoch_, epoch); before != 0 && before != epoch) {
         removal_at_ = now.mono;
     }
+    Step step;
     release_when_over(now, view, step);
+    if (follow_lease(now, view, due, step) || give_up(now.mono, view, due, patience, step)) {
+        return step;
+    }
+    // If only silence speaks against the others, they must have had the time to show that they know the present state.
+    const bool told = !found.unreachable.empty() || spread_.told_for(now.mono) >= quiet();
+    if (due && told && hears_all && decides(view) && lease_ != Lease::delayed && lease_ != Lease::asked) {
+        apply_strategy(now, view, patience, step);
+    }
+    return step;
+}
+
+// Continues a request for the lease. Returns whether that completes the step.
+bool SplitBrainResolver::follow_lease(Now now, const View &view, bool due, Step &step) {
+    if (!due) {
+        unanswered_ = 0;
+    }
     if (lease_ == Lease::delayed && !due) {
         lease_ = Lease::none;
     } else if (lease_ == Lease::delayed && now.mono - lease_since_ >= settings_.lease_delay) {
         ask(now, view, step);
-        return step;
+        return true;
     } else if (lease_ == Lease::asked && now.mono - lease_since_ >= settings_.lease_timeout) {
         if (++unanswered_ == kRequests) {
-            return refused(view, "the lease is not granted");
+            step = refused(view, "the lease is not granted");
+            return true;
         }
         lease_ = Lease::unanswered;  // maybe held: then it is given back later, unless this node asks again
         lease_since_ = now.mono;
     }
+    return false;
+}
+
+// Makes the decisions that need no strategy and no chosen member. Returns whether it has made one.
+bool SplitBrainResolver::give_up(Nanos now, const View &view, bool due, Nanos patience, Step &step) {
     const std::optional<Nanos> unrest = window_.unrest_since();
     if (settings_.down_all_when_unstable > 0 && unrest &&
-        now.mono - *unrest >= patience + settings_.down_all_when_unstable) {
+        now - *unrest >= patience + settings_.down_all_when_unstable) {
         DowningSettings all = settings_;
         all.strategy = DowningStrategy::down_all;
-        window_.decided();
-        return {decide(all, view).down, "reachability has not become stable in time"};
+        conclude(decide(all, view).down, "reachability has not become stable in time", step);
+        return true;
     }
     // An operator can also let a side continue. That side can inform this node only by refusing it.
     if (settings_.strategy == DowningStrategy::manual && due && excluded_by_ && !view.reachable(*excluded_by_)) {
-        window_.decided();
-        return {{view.self}, "the others have removed this node"};
+        conclude({view.self}, "the others have removed this node", step);
+        return true;
     }
-    // If only silence speaks against the others, they must have had the time to show that they know the present state.
-    const bool told = !found.unreachable.empty() || spread_.told_for(now.mono) >= quiet();
-    if (!due || !told || !hears_all || !decides(view) || lease_ == Lease::delayed || lease_ == Lease::asked) {
-        return step;
-    }
+    return false;
+}
+
+void SplitBrainResolver::apply_strategy(Now now, const View &view, Nanos patience, Step &step) {
     DowningDecision decision = decide(settings_, view);
-    if (decision.by_lease) {
-        if (decision.outdated && !may_hold_lease()) {
-            window_.decided();
-            return {std::move(decision.down_if_refused), "no member of this side is up and stays"};
+    if (!decision.by_lease) {
+        const bool loses = std::find(decision.down.begin(), decision.down.end(), view.self) != decision.down.end();
+        if (!waits_for_the_others(now.mono, loses, patience) && !decision.down.empty()) {
+            conclude(std::move(decision.down), "the strategy says so", step);
         }
-        if (may_hold_lease() || !decision.smaller_side) {  // the holder asks too: the lease may have expired
-            ask(now, view, step);
-        } else {
-            lease_ = Lease::delayed;
-            lease_since_ = now.mono;
-        }
-        return step;
+    } else if (decision.outdated && !may_hold_lease()) {
+        conclude(std::move(decision.down_if_refused), "no member of this side is up and stays", step);
+    } else if (may_hold_lease() || !decision.smaller_side) {  // the holder asks too: the lease may have expired
+        ask(now, view, step);
+    } else {
+        lease_ = Lease::delayed;
+        lease_since_ = now.mono;
     }
-    const bool loses = std::find(decision.down.begin(), decision.down.end(), view.self) != decision.down.end();
-    if (waits_for_the_others(now.mono, loses, patience)) {
-        return step;
-    }
-    if (!decision.down.empty()) {
-        window_.decided();
-        step.down = std::move(decision.down);
-        step.why = "the strategy says so";
-    }
-    return step;
+}
+
+void SplitBrainResolver::conclude(std::vector<uint64_t> down, const char *why, Step &step) {
+    window_.decided();
+    step.down = std::move(down);
+    step.why = why;
 }
 
 // Perhaps no side has won: the whole network has failed, or the missing nodes are being restarted. Then all continue if

@@ -1,6 +1,6 @@
 // SplitBrainResolver decides when to declare members down, and which member does it: the first one without open
 // suspicions. It waits until the view has been stable for so long that both sides see the same split. Some strategies
-// also need a lease.
+// also need a lease. See docs/internals/split-brain-resolver.md.
 // Knows: time, views, settings. Must never know: how a decision is carried out, what a lease is.
 #pragma once
 
@@ -107,6 +107,10 @@ class SplitBrainResolver {
 
     enum class Lease { none, delayed, asked, unanswered, held };
 
+    bool follow_lease(Now now, const View &view, bool due, Step &step);
+    bool give_up(Nanos now, const View &view, bool due, Nanos patience, Step &step);
+    void apply_strategy(Now now, const View &view, Nanos patience, Step &step);
+    void conclude(std::vector<uint64_t> down, const char *why, Step &step);
     bool waits_for_the_others(Nanos now, bool loses, Nanos window);
     bool may_hold_lease() const { return lease_ == Lease::unanswered || lease_ == Lease::held; }
     void ask(Now now, const View &view, Step &step);
