@@ -7,7 +7,6 @@ namespace motet {
 namespace {
 
 constexpr size_t kManyBytes = size_t{64} << 10;  // of entries in one message; the last one can exceed it
-constexpr int kMostWaits = 2;                    // ticks for an answer
 constexpr size_t kMostGone = 1000;               // removed nodes that are remembered
 constexpr uint64_t kKeepRemoved = 600 * kSecond;
 constexpr int64_t kCatchUp = 120;                     // ticks in which nodes that were unreachable receive removals
@@ -127,8 +126,7 @@ void Replica::begin_again() {
         }
     }
     stale_ = false;
-    complete_ = false;
-    compared_.clear();
+    comparison_.restart();
     compare_with_next();
 }
 
@@ -162,8 +160,8 @@ void Replica::set_peers(std::set<uint64_t> peers) {
         }
     }
     peers_ = std::move(peers);
-    comparing_ = comparing_ && peers_.contains(compared_with_);
-    if (!complete_ && !compared_with_all() && !comparing_) {
+    comparison_.keep_only(peers_);
+    if (comparison_.is_urgent(peers_)) {
         compare_with_next();
     }
     tell_all();
@@ -202,7 +200,7 @@ void Replica::tick(Nanos wall, bool all_there) {
         }
     }
     tell_all();
-    if (!comparing_ || ++compare_waits_ > kMostWaits) {
+    if (comparison_.tick()) {
         compare_with_next();
     }
 }
@@ -248,7 +246,7 @@ void Replica::tell(uint64_t peer) {
     }
     progress.waits = 1;
     const uint64_t newest = own_.rbegin()->first;
-    if (!told_ || told_first_ != first->first || told_newest_ != newest) {
+    if (!last_put_.exchange || last_put_.first != first->first || last_put_.newest != newest) {
         ByteVector entries;
         uint64_t last = 0;
         std::set<std::string_view> keys;
@@ -259,34 +257,23 @@ void Replica::tell(uint64_t peer) {
             }
             last = next->first;
         }
-        told_ = std::make_shared<ByteVector>(encode_exchange({Exchange::Kind::put, last, entries}));
-        told_first_ = first->first;
-        told_newest_ = newest;
+        last_put_ = {first->first, newest,
+                     std::make_shared<ByteVector>(encode_exchange({Exchange::Kind::put, last, entries}))};
     }
-    sendings_.push_back({peer, told_});
+    sendings_.push_back({peer, last_put_.exchange});
 }
 
 void Replica::compare_with_next() {
-    if (peers_.empty()) {
-        return;
+    if (!peers_.empty()) {
+        compare(comparison_.next_peer(peers_), "");
     }
-    const auto next = peers_.upper_bound(compared_with_);
-    compare(next == peers_.end() ? *peers_.begin() : *next, "");
 }
 
-// A repeated question keeps its number, so an answer to either one is valid.
 void Replica::compare(uint64_t peer, const std::string &after) {
-    if (!comparing_ || peer != compared_with_ || after != compared_after_) {
-        ++question_;
-    }
-    comparing_ = true;
-    compared_with_ = peer;
-    compared_after_ = after;
-    compared_so_far_ &= !after.empty();
-    compare_waits_ = 0;
+    const uint64_t question = comparison_.ask(peer, after);
     const ByteVector data = encode_sums(entries_.sums(), after);
     sendings_.push_back(
-        {peer, std::make_shared<ByteVector>(encode_exchange({Exchange::Kind::compare, question_, data}))});
+        {peer, std::make_shared<ByteVector>(encode_exchange({Exchange::Kind::compare, question, data}))});
 }
 
 // Returns the next entries of different buckets, one bucket after the other.
@@ -306,21 +293,14 @@ ByteVector Replica::difference(const Entries::Sums &sums, std::string_view after
     return entries;
 }
 
-bool Replica::compared_with_all() const {
-    return std::includes(compared_.begin(), compared_.end(), peers_.begin(), peers_.end());
-}
-
-void Replica::peers_are_all() { complete_ |= compared_with_all(); }
-
 // A late answer belongs to a comparison that was given up, and is ignored. Copies that begin at the same time can be
 // compared with each other while all are incomplete. If there are no others, they have all entries.
-Status Replica::hear_difference(uint64_t from, const Exchange &difference, ByteVector &answer) {
-    if (from != compared_with_ || !comparing_ || difference.number != question_) {
+Status Replica::on_difference(uint64_t from, const Exchange &difference, ByteVector &answer) {
+    if (!comparison_.awaits(from, difference.number)) {
         return {};
     }
     heard_ = wall_;
     if (stale_) {
-        comparing_ = false;
         begin_again();
         return {};
     }
@@ -328,21 +308,21 @@ Status Replica::hear_difference(uint64_t from, const Exchange &difference, ByteV
     if (!last.ok()) {
         return std::move(last.status());
     }
-    compared_so_far_ |= difference.kind == Exchange::Kind::so_far;
+    if (difference.kind == Exchange::Kind::so_far) {
+        comparison_.peer_is_incomplete();
+    }
     if (const std::string &key = last.value(); !key.empty()) {
         const auto place = [](const std::string &of) {
             return std::pair(Entries::bucket_of(of), std::string_view(of));
         };
-        if (!compared_after_.empty() && place(key) <= place(compared_after_)) {
+        if (!comparison_.after().empty() && place(key) <= place(comparison_.after())) {
             return malformed("it does not continue the comparison");
         }
         compare(from, key);
         return {};
     }
-    comparing_ = false;
-    complete_ |= !compared_so_far_;
-    compared_.insert(from);
-    if (!complete_ && !compared_with_all()) {
+    comparison_.finish();
+    if (comparison_.is_urgent(peers_)) {
         compare_with_next();
     }
     return {};
@@ -381,12 +361,12 @@ Status Replica::receive(uint64_t from, Bytes bytes, ByteVector &answer) {
         }
         const ByteVector entries = difference(sums->first, sums->second);
         answer =
-            encode_exchange({complete_ ? Exchange::Kind::differ : Exchange::Kind::so_far, exchange->number, entries});
+            encode_exchange({complete() ? Exchange::Kind::differ : Exchange::Kind::so_far, exchange->number, entries});
         return {};
     }
     case Exchange::Kind::differ:
     case Exchange::Kind::so_far:
-        return hear_difference(from, *exchange, answer);
+        return on_difference(from, *exchange, answer);
     case Exchange::Kind::ahead:
         put_again();
         return {};

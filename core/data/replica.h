@@ -5,6 +5,7 @@
 //
 // Knows: the other nodes by their uids. Must never know: how they are reached, and the users of the map.
 //
+// See docs/internals/replicated-map.md.
 // Source of the comparison: A. Demers et al., "Epidemic Algorithms for Replicated Database Maintenance", 1987.
 #pragma once
 
@@ -13,6 +14,7 @@
 #include <set>
 
 #include "core/base/clock.h"
+#include "core/data/comparison.h"
 #include "core/data/exchange.h"
 
 namespace motet {
@@ -23,7 +25,7 @@ class Replica {
     // not a member. So the others do not keep removals for it while it is disconnected.
     Replica(uint64_t node, Nanos wall, size_t max_exchange = kMaxKey + kMaxValue, bool is_client = false)
         : self_(node), max_exchange_(max_exchange), is_client_(is_client), wall_(static_cast<uint64_t>(wall)),
-          compared_with_(node), heard_(wall_) {}
+          comparison_(node), heard_(wall_) {}
 
     const Entries &entries() const { return entries_; }
 
@@ -50,10 +52,10 @@ class Replica {
     Status receive(uint64_t from, Bytes exchange, ByteVector &answer);
 
     // No copies exist except those of the peers. So this copy is complete when it was compared with all of them.
-    void peers_are_all();
+    void peers_are_all() { comparison_.complete_if_all_compared(peers_); }
 
     // Returns whether this copy has all entries that the others had when it began. Until then it must not be read.
-    bool complete() const { return complete_; }
+    bool complete() const { return comparison_.complete(); }
 
     // These return the messages to send, and the keys with changed values, since the last call.
     struct Sending {
@@ -70,6 +72,13 @@ class Replica {
         int waits = 0;     // the remaining ticks for its answer; 0: none is expected
     };
 
+    // The last message with new entries. It is kept because it usually goes to many peers.
+    struct LastPut {
+        uint64_t first = 0;   // the time of its first entry
+        uint64_t newest = 0;  // the time of the newest entry of this node then
+        std::shared_ptr<const ByteVector> exchange;
+    };
+
     void take(const std::string &key, Entry entry);
     Result<std::string> take_all(Bytes entries, ByteVector &answer);
     void put_again();
@@ -82,8 +91,7 @@ class Replica {
     void tell_all();
     void compare(uint64_t peer, const std::string &after);
     void compare_with_next();
-    bool compared_with_all() const;
-    Status hear_difference(uint64_t from, const Exchange &difference, ByteVector &answer);
+    Status on_difference(uint64_t from, const Exchange &difference, ByteVector &answer);
     ByteVector difference(const Entries::Sums &sums, std::string_view after) const;
 
     const uint64_t self_;
@@ -99,20 +107,8 @@ class Replica {
     std::map<uint64_t, Progress> progress_;
     std::deque<uint64_t> gone_;  // recently removed nodes
 
-    // The last message with new entries, because it usually goes to many peers.
-    uint64_t told_first_ = 0;
-    uint64_t told_newest_ = 0;  // the newest entry then
-    std::shared_ptr<const ByteVector> told_;
-
-    // The present comparison, or the last one.
-    uint64_t compared_with_;
-    bool comparing_ = false;
-    uint64_t question_ = 0;         // the number of the last question
-    std::string compared_after_;    // the key after which it has requested entries
-    bool compared_so_far_ = false;  // the answer came from an incomplete copy
-    int compare_waits_ = 0;
-    std::set<uint64_t> compared_;  // the peers that were compared, until this copy is complete
-    bool complete_ = false;
+    LastPut last_put_;
+    Comparison comparison_;
 
     uint64_t heard_;        // the time of the last answer to a comparison
     bool stale_ = false;    // for a client: that is too long ago
