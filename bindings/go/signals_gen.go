@@ -233,6 +233,17 @@ type JoinRefused struct {
 	Error string `msgpack:"error"`
 }
 
+// MemberDataChanged reports that a member has set or removed values of its data, or a new member has data. The state of
+// the cluster has the values.
+type MemberDataChanged struct {
+	// Address is the address of the member.
+	Address string `msgpack:"address"`
+	// UID is the instance of its node.
+	UID uint64 `msgpack:"uid"`
+	// Keys are the keys of these values, in ascending order.
+	Keys []string `msgpack:"keys"`
+}
+
 // ClusterShuttingDown reports that the membership of this node ends. Its removal follows.
 type ClusterShuttingDown struct {
 	// Downed reports whether this node was declared down.
@@ -370,6 +381,7 @@ func (LeaderChanged) clusterEvent()              {}
 func (RoleLeaderChanged) clusterEvent()          {}
 func (ConvergenceBlocked) clusterEvent()         {}
 func (JoinRefused) clusterEvent()                {}
+func (MemberDataChanged) clusterEvent()          {}
 func (ClusterShuttingDown) clusterEvent()        {}
 
 // received has the Go types of received messages by their type numbers.
@@ -397,6 +409,7 @@ var received = map[int]reflect.Type{
 	raw.TYPE_ROLE_LEADER_CHANGED:           reflect.TypeOf(RoleLeaderChanged{}),
 	raw.TYPE_CONVERGENCE_BLOCKED:           reflect.TypeOf(ConvergenceBlocked{}),
 	raw.TYPE_JOIN_REFUSED:                  reflect.TypeOf(JoinRefused{}),
+	raw.TYPE_MEMBER_DATA_CHANGED:           reflect.TypeOf(MemberDataChanged{}),
 	raw.TYPE_CLUSTER_SHUTTING_DOWN:         reflect.TypeOf(ClusterShuttingDown{}),
 	raw.TYPE_LISTENING:                     reflect.TypeOf(Listening{}),
 	raw.TYPE_ASSOCIATED:                    reflect.TypeOf(Associated{}),

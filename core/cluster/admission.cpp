@@ -84,7 +84,6 @@ void Admission::add(Now now, const Member &joiner) {
     member.node = joiner.node;
     member.roles = joiner.roles;
     member.version = joiner.version;
-    member.parts = joiner.parts;
     member.data = joiner.data;
     member.observed = joiner.observed;
     node_.state().apply(member, now.mono);

@@ -44,7 +44,8 @@ Cluster::Cluster(Ptr<System> system, ClusterSettings settings, ClusterHooks hook
     : system_(std::move(system)), hooks_(std::move(hooks)), self_{system_->address(), system_->uid()},
       lease_(system_, lease_name(*system_), self_.address.text() + "#" + std::to_string(self_.uid)),
       lookup_(make_counted<Lookup>(system_)), packets_(system_),
-      machine_(self_, std::move(settings), Random::keyed(system_->uid(), 1)), timer_(system_, types::cluster_tick) {}
+      machine_(self_, std::move(settings), Random::keyed(system_->uid(), 1)), readiness_(machine_),
+      timer_(system_, types::cluster_tick) {}
 
 Result<Ptr<Cluster>> Cluster::create(Ptr<System> system, ClusterHooks hooks) {
     Result<ClusterSettings> settings = ClusterSettings::from(system->config());
@@ -96,7 +97,8 @@ template <typename Input> void Cluster::feed(Input input) {
     fence_.publish(machine_.fence());  // before any packet, as a leave notice may say that this node has stopped acting
     bool moved = false;
     for (Effect &effect : machine_.take_effects()) {
-        note(effect);
+        readiness_.on_effect(effect);
+        changed_.notify_all();
         if (const auto *emitted = std::get_if<EmitEvent>(&effect)) {
             if (std::optional<WriteLog> line = event_log_.line_for(emitted->event, machine_.state(), now.mono)) {
                 work_.emplace_back(Effect(std::move(*line)));
@@ -108,24 +110,11 @@ template <typename Input> void Cluster::feed(Input input) {
     if (moved) {  // routers know it before subscribers, and before other nodes know that this one has seen the change
         system_->available_nodes().set(available_.nodes());
     }
-    if (has_risen()) {
+    if (readiness_.update(now.mono, fence() != 0)) {
         work_.emplace_back(Rise{});
     }
     timer_.set(daemon_, machine_.next_deadline());
     carry_out_all(lock);
-}
-
-// A member that is Up is ready for work when it may act. The others need a moment to allow that; they may be unable to.
-bool Cluster::has_risen() {
-    constexpr Nanos kPatience = 2 * kSecond;
-    const Member *own = machine_.state().own();
-    const Nanos now = system_->clock().mono();
-    if (risen_ || !own || own->up_number == 0) {
-        return false;
-    }
-    up_at_ = up_at_.value_or(now);
-    risen_ = fence() != 0 || now >= *up_at_ + kPatience;
-    return risen_;
 }
 
 std::string Cluster::hindrance() const {
@@ -139,29 +128,14 @@ Result<Nanos> Cluster::takeover_wait(uint64_t uid) const {
                     : machine_.takeover_wait(system_->clock().now(), uid);
 }
 
-void Cluster::take_part(std::string_view path, uint32_t layout) {
-    feed([&](Membership &machine, Now now) { machine.take_part(now, path, layout); });
-}
-
-Succession Cluster::succession(Division &division, size_t partition) const {
+void Cluster::set_successor_search(FindSuccessors find) {
     const std::lock_guard lock(mutex_);
-    return machine_.succession(system_->clock().now(), division, partition);
+    machine_.set_successor_search(find);
 }
 
 StateVersion Cluster::version() const {
     const std::lock_guard lock(mutex_);
     return machine_.state().version();
-}
-
-void Cluster::note(const Effect &effect) {
-    const auto *event = std::get_if<EmitEvent>(&effect);
-    if (event && event->event.kind == ClusterEvent::Kind::join_refused && machine_.refused()) {
-        refusal_ = Status(Code::JOIN_REFUSED, event->event.error);
-    } else if (event && event->event.of_member() && event->event.member.node == self_) {
-        refusal_ = {};  // another node has admitted it
-    }
-    ended_ = ended_ || std::holds_alternative<EndMembership>(effect);
-    changed_.notify_all();
 }
 
 void Cluster::carry_out_all(std::unique_lock<std::mutex> &lock) {
@@ -218,7 +192,7 @@ void Cluster::carry_out(Effect &effect) {
                        }
                    },
                    [this](const EndMembership &ended) { end(ended.downed); },
-                   [this](const TellParts &) { system_->events().publish(types::check, {}); },
+                   [this](const NotifyModules &) { system_->events().publish(types::check, {}); },
                },
                effect);
 }
@@ -319,7 +293,9 @@ Status Cluster::join(const std::vector<Address> &seeds) {
     }
     return command([&](Membership &machine, Now now) MOTET_REQUIRES(mutex_) {
         Status status = machine.join(now, seeds);
-        refusal_ = status.ok() ? Status() : std::move(refusal_);
+        if (status.ok()) {
+            readiness_.on_join();
+        }
         return status;
     });
 }
@@ -336,6 +312,10 @@ Status Cluster::set_data(const std::string &key, std::optional<std::string> valu
     return command([&](Membership &machine, Now now) { return machine.set_data(now, key, std::move(value)); });
 }
 
+Status Cluster::update_reserved_data(const std::string &key, const DataUpdate &update) {
+    return command([&](Membership &machine, Now now) { return machine.update_reserved_data(now, key, update); });
+}
+
 Status Cluster::prepare_for_shutdown() {
     return command([](Membership &machine, Now now) { return machine.prepare_for_shutdown(now); });
 }
@@ -346,20 +326,10 @@ void Cluster::refused(const Address &by, Code code, const std::string &reason) {
 
 Status Cluster::wait_up(Nanos timeout) {
     std::unique_lock lock(mutex_);
-    const auto is_refused = [this]() MOTET_REQUIRES(mutex_) { return !refusal_.ok() && machine_.refused(); };
     system_->await(lock, changed_, timeout,
-                   [&]() MOTET_REQUIRES(mutex_) { return stopped_ || ended_ || is_refused() || risen_; });
-    if (is_refused()) {  // first, as a node that was refused for good ends
-        return Status(refusal_.code(), refusal_.message());
-    }
-    if (stopped_) {
-        return Status(Code::CLOSED, "the system is closed");
-    }
-    if (ended_) {
-        return Status(Code::CLOSED, "this node is no longer a member of its cluster");
-    }
-    if (risen_) {
-        return {};
+                   [this]() MOTET_REQUIRES(mutex_) { return readiness_.outcome(stopped_).has_value(); });
+    if (std::optional<Status> outcome = readiness_.outcome(stopped_)) {
+        return std::move(*outcome);
     }
     return Status(Code::TIMEOUT, "this node was not up after " + std::to_string(timeout / kMillisecond) + " ms");
 }

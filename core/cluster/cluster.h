@@ -2,7 +2,7 @@
 // carries out its effects in their order.
 //
 // The machine is under a lock. The first thread that finds effects carries them out, without the lock. So a call from
-// any thread returns its result at once, and no function is called back under the lock.
+// any thread returns its result at once, and no effect is carried out under the lock.
 //
 // Knows: actors, timers, the event stream. Must never know: the protocol, sockets.
 #pragma once
@@ -25,6 +25,7 @@
 #include "core/cluster/membership.h"
 #include "core/cluster/milestones.h"
 #include "core/cluster/packet_sender.h"
+#include "core/cluster/readiness.h"
 #include "core/cluster/shared_fence.h"
 #include "core/cluster/tick_timer.h"
 
@@ -73,11 +74,19 @@ class Cluster final : public RefCounted {
     void add_acts(int64_t count) { acts_.fetch_add(count, std::memory_order_relaxed); }
     // See Membership.
     Result<Nanos> takeover_wait(uint64_t uid) const;
-    void take_part(std::string_view path, uint32_t layout);
+    void set_successor_search(FindSuccessors find);
+
     // Sets a value of this node that all members can read; nullopt: removes it. Errors: INVALID, TOO_LARGE, CLOSED.
     Status set_data(const std::string &key, std::optional<std::string> value);
-    // Empty once the membership of this node has ended.
-    Succession succession(Division &division, size_t partition) const;
+    // Changes a value of the engine, see OwnEntry. Subscribers of types::check are notified on all members. update runs
+    // under the lock, and must only compute. Errors: those of update, TOO_LARGE, CLOSED.
+    Status update_reserved_data(const std::string &key, const DataUpdate &update);
+
+    // Returns the result of query(machine, now). query runs under the lock, and must only compute.
+    template <typename Query> auto inspect(const Query &query) const {
+        const std::lock_guard lock(mutex_);
+        return query(machine_, system_->clock().now());
+    }
     StateVersion version() const;
 
     // Sets the lease that lease-majority asks from now on. Errors: CLOSED.
@@ -123,8 +132,6 @@ class Cluster final : public RefCounted {
     template <typename Command> Status command(Command run);  // the same, with the result of the command
     void carry_out_all(std::unique_lock<std::mutex> &lock) MOTET_UNANALYZED;
     void carry_out(Effect &effect);
-    void note(const Effect &effect) MOTET_REQUIRES(mutex_);
-    bool has_risen() MOTET_REQUIRES(mutex_);  // just now
     void emit(const ClusterEvent &event);
     void end(bool downed);
     void look_up();
@@ -148,10 +155,7 @@ class Cluster final : public RefCounted {
     std::deque<Work> work_ MOTET_GUARDED_BY(mutex_);  // still to be carried out
     bool working_ MOTET_GUARDED_BY(mutex_) = false;   // a thread carries it out
     bool stopped_ MOTET_GUARDED_BY(mutex_) = false;
-    bool ended_ MOTET_GUARDED_BY(mutex_) = false;          // for the machine; effects of that may still be carried out
-    std::optional<Nanos> up_at_ MOTET_GUARDED_BY(mutex_);  // since when this node is Up
-    bool risen_ MOTET_GUARDED_BY(mutex_) = false;          // see has_risen()
-    Status refusal_ MOTET_GUARDED_BY(mutex_);              // why this node was not admitted
+    Readiness readiness_ MOTET_GUARDED_BY(mutex_);
     EventLog event_log_ MOTET_GUARDED_BY(mutex_);
     AvailableMembers available_ MOTET_GUARDED_BY(mutex_);
     TickTimer timer_ MOTET_GUARDED_BY(mutex_);

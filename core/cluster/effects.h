@@ -42,9 +42,9 @@ struct GiveUpJoining {
 struct EndMembership {
     bool downed;
 };
-// A member has started another singleton, or partitions: they may be elsewhere now.
-struct TellParts {};
+// The reserved data of a member have changed. The modules that read them must look again.
+struct NotifyModules {};
 using Effect = std::variant<SendPacket, EmitEvent, WriteLog, LookUp, AskForSigns, AcquireLease, ReleaseLease, BeginExit,
-                            GiveUpJoining, EndMembership, TellParts>;
+                            GiveUpJoining, EndMembership, NotifyModules>;
 
 }  // namespace motet

@@ -43,6 +43,8 @@ ByteVector encode_event(const ClusterEvent &event) {
         return encode_body<keys::RoleLeaderChanged>(event.role, text_of(event.address));
     case Kind::join_refused:
         return encode_body<keys::JoinRefused>(text_of(event.address), event.code, event.error);
+    case Kind::member_data_changed:
+        return encode_body<keys::MemberDataChanged>(event.member.node.address.text(), event.member.uid(), event.keys);
     case Kind::shutting_down:
         return encode_body<keys::ClusterShuttingDown>(event.downed);
     case Kind::convergence_blocked: {

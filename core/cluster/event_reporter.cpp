@@ -9,8 +9,8 @@ bool EventReporter::report(Now now) {
         is_up = is_up || (event.kind == ClusterEvent::Kind::member_up && event.member.node == node_.self());
         node_.want(EmitEvent{std::move(event)});
     }
-    if (events_.parts_changed()) {
-        node_.want(TellParts{});
+    if (events_.reserved_data_changed()) {
+        node_.want(NotifyModules{});
     }
     return is_up;
 }

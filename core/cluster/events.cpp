@@ -51,6 +51,12 @@ ClusterEvent role_leader_event(const std::string &role, const std::optional<Addr
     return event;
 }
 
+ClusterEvent data_event(const Member &member, std::vector<std::string> keys) {
+    ClusterEvent event{Kind::member_data_changed, member};
+    event.keys = std::move(keys);
+    return event;
+}
+
 }  // namespace
 
 std::vector<ClusterEvent> EventSource::update(const View &view, const std::set<uint64_t> &unreachable) {
@@ -61,7 +67,7 @@ std::vector<ClusterEvent> EventSource::update(const View &view, const std::set<u
         return true;
     });
     told_changes_ = view.state.changes().count();
-    parts_changed_ = false;
+    reserved_data_changed_ = false;
     sort_by_address(changed);
     tell_removed(changed, events);
     tell_statuses(changed, events);
@@ -126,8 +132,23 @@ void EventSource::tell_statuses(const std::vector<MemberRef> &changed, std::vect
             events.push_back({kind_of(member->status), *member,
                               before ? std::optional<MemberStatus>(before->status) : std::nullopt});
         }
-        parts_changed_ = parts_changed_ || (before && before->parts != member->parts);
+        tell_data(before, *member, events);
         told_.put(member);
+    }
+}
+
+// The data of a member that is down end with it. Its status reports that.
+void EventSource::tell_data(const Member *before, const Member &member, std::vector<ClusterEvent> &events) {
+    if (member.gone()) {
+        return;
+    }
+    const MemberData none;
+    std::vector<std::string> keys = changed_keys(before ? before->data : none, member.data);
+    if (std::erase_if(keys, is_reserved_key) > 0 && before) {
+        reserved_data_changed_ = true;
+    }
+    if (!keys.empty()) {
+        events.push_back(data_event(member, std::move(keys)));
     }
 }
 
@@ -157,6 +178,7 @@ ClusterSnapshot EventSource::snapshot() const {
     sort_by_address(members);
     for (const MemberRef &member : members) {
         snapshot.members.push_back(*member);
+        std::erase_if(snapshot.members.back().data, [](const auto &entry) { return is_reserved_key(entry.first); });
     }
     snapshot.unreachable = unreachable_;
     snapshot.leader = leader_;
@@ -227,6 +249,9 @@ std::vector<ClusterEvent> events_leading_to(const ClusterSnapshot &snapshot) {
     std::vector<ClusterEvent> events;
     for (const Member &member : snapshot.members) {
         events.push_back({kind_of(member.status), member, std::nullopt});
+        if (!member.data.empty()) {
+            events.push_back(data_event(member, changed_keys({}, member.data)));
+        }
     }
     for (const Member &member : snapshot.members) {
         if (snapshot.unreachable.count(member.uid()) != 0) {

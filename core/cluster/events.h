@@ -30,6 +30,7 @@ struct ClusterEvent {
         member_ready_for_shutdown,
         role_leader_changed,
         convergence_blocked,
+        member_data_changed,
         shutting_down,
     };
     Kind kind;
@@ -40,8 +41,10 @@ struct ClusterEvent {
     std::string error;
     std::string role;               // of role_leader_changed
     std::vector<Address> blockers;  // of convergence_blocked; none: it is so no more
+    std::vector<std::string> keys;  // of member_data_changed
     bool downed = false;            // of shutting_down
 
+    // Whether it reports the status of a member.
     bool of_member() const {
         return kind <= Kind::member_removed || kind == Kind::member_preparing_for_shutdown ||
                kind == Kind::member_ready_for_shutdown;
@@ -83,25 +86,26 @@ std::vector<ClusterEvent> events_leading_to(const ClusterSnapshot &snapshot);
 
 class EventSource {
   public:
-    // What has changed since the last call: removals first, then changes of status in address order, reachability,
-    // leader. unreachable: the members to report as unreachable.
+    // What has changed since the last call: removals first, then changes of status and data in address order,
+    // reachability, leader. unreachable: the members to report as unreachable.
     std::vector<ClusterEvent> update(const View &view, const std::set<uint64_t> &unreachable);
 
-    // What was reported so far: members, unreachable ones, leaders.
+    // What was reported so far: members without their reserved data, unreachable ones, leaders.
     ClusterSnapshot snapshot() const;
 
-    // Whether a member has a part in more than before, by the last update.
-    bool parts_changed() const { return parts_changed_; }
+    // Whether the last update has found other reserved data at a known member.
+    bool reserved_data_changed() const { return reserved_data_changed_; }
 
   private:
     void tell_removed(const std::vector<MemberRef> &changed, std::vector<ClusterEvent> &events);
     void tell_statuses(const std::vector<MemberRef> &changed, std::vector<ClusterEvent> &events);
+    void tell_data(const Member *before, const Member &member, std::vector<ClusterEvent> &events);
     void tell_leaders(const View &view, const std::vector<MemberRef> &changed, std::vector<ClusterEvent> &events);
     void tell_reachability(const std::set<uint64_t> &unreachable, std::vector<ClusterEvent> &events);
 
     Members told_;
     uint64_t told_changes_ = 0;  // of the state, up to which all is told
-    bool parts_changed_ = false;
+    bool reserved_data_changed_ = false;
     std::set<uint64_t> unreachable_;
     std::optional<Address> leader_;
     std::map<std::string, Address> role_leaders_;

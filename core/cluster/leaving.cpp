@@ -1,8 +1,6 @@
 #include "core/cluster/leaving.h"
 
-#include <algorithm>
-
-#include "core/cluster/succession.h"
+#include <utility>
 
 namespace motet {
 
@@ -86,22 +84,14 @@ void Leaving::end(bool downed) {
 // this node did.
 void Leaving::send_leave_notice() {
     const View view = node_.view();
-    std::set<uint64_t> heirs;
-    const auto add_heirs = [&](std::string_view role) {
-        for (const uint64_t part : own_entry_.parts()) {
-            if (const Member *heir = incumbent(view, role, part)) {
-                heirs.insert(heir->uid());
-            }
-        }
-    };
-    add_heirs("");
-    std::for_each(node_.settings().roles.begin(), node_.settings().roles.end(), add_heirs);
+    const std::set<uint64_t> successors =
+        find_successors_ ? find_successors_(own_entry_.newcomer(), view.state) : std::set<uint64_t>();
     size_t told[2] = {};  // reachable ones, and others
     for (const Member *member : view.state.by_address()) {
         const uint64_t uid = member->uid();
         const bool may_lead = view.state.any_full() ? member->full() : !member->gone();
         if (uid != view.self && view.departed.count(uid) == 0 &&
-            ((may_lead && ++told[view.unreachable.count(uid)] <= kConfidants) || heirs.contains(uid))) {
+            ((may_lead && ++told[view.unreachable.count(uid)] <= kConfidants) || successors.contains(uid))) {
             node_.send(uid, LeaveNotice{acts_});
         }
     }

@@ -8,6 +8,10 @@
 
 namespace motet {
 
+// Returns the members that continue what only a node did that ends. They receive its leave notice, which shortens their
+// wait. leaver: that node, with its roles and data.
+using FindSuccessors = std::set<uint64_t> (*)(const Member &leaver, const State &state);
+
 class Leaving {
   public:
     Leaving(LocalNode &node, GossipScheduler &gossip, const OwnEntry &own_entry, Takeover &takeover)
@@ -29,6 +33,7 @@ class Leaving {
     // Whether this node acts now, where no two may at once. If it still does at the end, others wait until its right to
     // act has ended.
     void set_acts(bool acts) { acts_ = acts; }
+    void set_successor_search(FindSuccessors find) { find_successors_ = find; }
 
   private:
     void mark_leaving(Now now, uint64_t uid);
@@ -40,6 +45,7 @@ class Leaving {
     GossipScheduler &gossip_;
     const OwnEntry &own_entry_;
     Takeover &takeover_;
+    FindSuccessors find_successors_ = nullptr;
     std::set<uint64_t> requested_;
     bool exiting_ = false;  // and has asked for the end of the work
     bool acts_ = false;

@@ -3,9 +3,6 @@
 #include <algorithm>
 #include <array>
 
-#include "core/base/hash.h"
-#include "core/base/json.h"
-
 namespace motet {
 
 namespace {
@@ -27,10 +24,6 @@ std::optional<MemberStatus> status_of(std::string_view name) {
     return std::nullopt;
 }
 
-bool is_data_key(std::string_view text) {
-    return !text.empty() && text.size() <= kMaxDataKeySize && text.find('\0') == text.npos && is_utf8(text);
-}
-
 std::string Id128::text() const {
     static const char digits[] = "0123456789abcdef";
     std::string out;
@@ -45,19 +38,6 @@ std::string Id128::text() const {
 bool Member::has_role(std::string_view role) const {
     return std::find(roles.begin(), roles.end(), role) != roles.end();
 }
-
-bool Member::has_part(uint64_t part) const {
-    return std::any_of(parts.begin(), parts.end(), [part](uint64_t own) {
-        return own == part || (is_same_path(own, part) && layout_of(own) == 0);
-    });
-}
-
-uint32_t Member::layout_at(uint64_t part) const {
-    const auto own = std::find_if(parts.begin(), parts.end(), [part](uint64_t one) { return is_same_path(one, part); });
-    return own == parts.end() ? 0 : layout_of(*own);
-}
-
-uint64_t part_in(std::string_view path, uint32_t layout) { return stable_hash(path) << 32 | layout; }
 
 bool older(const Member &a, const Member &b) {
     const uint32_t number_of_a = a.up_number == 0 ? UINT32_MAX : a.up_number;

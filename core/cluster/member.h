@@ -5,12 +5,12 @@
 
 #include <compare>
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "core/cluster/member_data.h"
 #include "core/message/address.h"
 
 namespace motet {
@@ -47,16 +47,6 @@ constexpr size_t kMaxRoles = 32;
 constexpr size_t kMaxRoleSize = 64;
 constexpr size_t kMaxVersionSize = 64;
 constexpr size_t kMaxAccusations = 192;  // of one observer, so that its entry always fits into one packet
-constexpr size_t kMaxParts = 120;        // for the same reason
-
-// Values of the program that all members can read, by key. An entry with all of them fits into one packet.
-using MemberData = std::map<std::string, std::string>;
-constexpr size_t kMaxDataKeys = 32;
-constexpr size_t kMaxDataKeySize = 64;
-constexpr size_t kMaxDataSize = 2048;  // of all keys and values together
-
-// Returns whether a text can be a key of member data. It has no zero byte, because C would end it there.
-bool is_data_key(std::string_view text);
 
 constexpr uint32_t kMaxSilence = 65535;  // milliseconds that an accusation tells
 
@@ -84,12 +74,6 @@ struct Accusation {
     }
 };
 
-// What members tell each other of a singleton, or of all partitions with a path, that they have a part in: the upper
-// half stands for the path, the lower one for how they are divided; 0 there: the actor has ended that had the part.
-uint64_t part_in(std::string_view path, uint32_t layout);
-constexpr uint32_t layout_of(uint64_t part) { return static_cast<uint32_t>(part); }
-constexpr bool is_same_path(uint64_t part, uint64_t other) { return part >> 32 == other >> 32; }
-
 struct Member {
     UniqueAddress node;
     MemberStatus status = MemberStatus::joining;
@@ -98,17 +82,13 @@ struct Member {
     uint32_t elders = 0;       // the youngest age when it became Up: those up to it were the electorate before
     std::vector<std::string> roles;
     std::string version;
-    uint32_t observed = 0;  // counts the changes of accusations, parts and data; only the node itself raises it
+    uint32_t observed = 0;  // counts the changes of accusations and data; only the node itself raises it
     std::vector<Accusation> accusations;
-    std::vector<uint64_t> parts;  // in the order in which it has taken them
     Vote vote = Vote::other_side;
     MemberData data;
 
     uint64_t uid() const { return node.uid; }
     bool has_role(std::string_view role) const;
-    bool has_part(uint64_t part) const;  // or had it until its actor has ended
-    // How it has divided what has the path of a part; 0: it has no actor there.
-    uint32_t layout_at(uint64_t part) const;
     bool removed() const { return status == MemberStatus::removed; }
     // Down or later: its suspicions do not count, and no member waits for it.
     bool gone() const { return status >= MemberStatus::down; }

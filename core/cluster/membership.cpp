@@ -319,13 +319,6 @@ Result<Nanos> Membership::takeover_wait(Now now, uint64_t uid) const {
     return takeover_.wait_for(now, uid);
 }
 
-void Membership::take_part(Now now, std::string_view path, uint32_t layout) {
-    if (own_entry_.take_part(path, layout)) {
-        own_entry_.publish(now);
-        settle(now);
-    }
-}
-
 Status Membership::set_data(Now now, const std::string &key, std::optional<std::string> value) {
     Status status = own_entry_.set_data(key, std::move(value));
     own_entry_.publish(now);
@@ -333,8 +326,11 @@ Status Membership::set_data(Now now, const std::string &key, std::optional<std::
     return status;
 }
 
-Succession Membership::succession(Now now, Division &division, size_t partition) const {
-    return node_.own() && !ended() ? takeover_.succession(now, division, partition) : Succession();
+Status Membership::update_reserved_data(Now now, const std::string &key, const DataUpdate &update) {
+    Status status = own_entry_.update_reserved(key, update);
+    own_entry_.publish(now);
+    settle(now);
+    return status;
 }
 
 }  // namespace motet

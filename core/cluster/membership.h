@@ -72,14 +72,16 @@ class Membership {
     // Returns how long this node must wait until it may continue the work of a removed member; 0: it may now, if its
     // fence is valid. Errors: INVALID_STATE (that is still a member, or this node is not one), NOT_FOUND.
     Result<Nanos> takeover_wait(Now now, uint64_t uid) const;
-    // See OwnEntry.
-    void take_part(Now now, std::string_view path, uint32_t layout);
-    Status set_data(Now now, const std::string &key, std::optional<std::string> value);
-    // Returns which node has the singleton, or one of the partitions. That node may begin only when all others have
-    // said that they do not have it. division: kept by the caller, for that path.
-    Succession succession(Now now, Division &division, size_t partition) const;
+    // See Takeover.
+    Nanos exclusive_wait(Now now) const { return takeover_.exclusive_wait(now); }
+    // See Leaving.
+    void set_successor_search(FindSuccessors find) { leaving_.set_successor_search(find); }
 
-    // For checkers.
+    // See OwnEntry.
+    Status set_data(Now now, const std::string &key, std::optional<std::string> value);
+    Status update_reserved_data(Now now, const std::string &key, const DataUpdate &update);
+
+    // For higher modules and checkers.
     const State &state() const { return node_.state(); }
     const std::set<uint64_t> &unreachable() const { return node_.unreachable(); }
     const Id128 &cluster() const { return node_.cluster(); }

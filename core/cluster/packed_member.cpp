@@ -21,7 +21,6 @@ enum MemberKey : uint32_t {
     kVersion,
     kObserved,
     kAccusations,
-    kParts,
     kVote,
     kData
 };
@@ -47,20 +46,6 @@ std::vector<Accusation> read_accusations(MapReader &map) {
     return accusations;
 }
 
-std::vector<uint64_t> read_parts(MapReader &map) {
-    const ArrayReader array = map.array(kParts, kMaxParts, "parts");
-    std::vector<uint64_t> parts;
-    for (size_t at = 0; at < array.size(); ++at) {
-        const std::optional<uint64_t> part = array.number(at);
-        if (!part) {
-            map.fail("parts are not numbers");
-            return {};
-        }
-        parts.push_back(*part);
-    }
-    return parts;
-}
-
 std::vector<std::string> read_roles(MapReader &map) {
     const ArrayReader array = map.array(kRoles, kMaxRoles, "roles");
     std::vector<std::string> roles;
@@ -76,9 +61,8 @@ std::vector<std::string> read_roles(MapReader &map) {
 }
 
 MemberData read_data(MapReader &map) {
-    const ArrayReader array = map.array(kData, kMaxDataKeys * 2, "data");
+    const ArrayReader array = map.array(kData, (kMaxDataKeys + kMaxReservedKeys) * 2, "data");
     MemberData data;
-    size_t size = 0;
     for (size_t at = 0; at < array.size(); at += 2) {
         const bool whole = array.size() - at >= 2;
         const std::optional<std::string_view> key = whole ? array.text(at, kMaxDataKeySize) : std::nullopt;
@@ -88,11 +72,10 @@ MemberData read_data(MapReader &map) {
                      " bytes of UTF-8 and a value each, in ascending order of the keys");
             return {};
         }
-        size += key->size() + value->size();
         data.emplace_hint(data.end(), *key, *value);
     }
-    if (size > kMaxDataSize) {
-        map.fail("data have more than " + std::to_string(kMaxDataSize) + " bytes");
+    if (const Status limits = check_limits(data); !limits.ok()) {
+        map.fail("it has " + limits.message());
         return {};
     }
     return data;
@@ -115,7 +98,6 @@ Member read_fields(MapReader &map) {
     member.version = map.text(kVersion, kMaxVersionSize, "version");
     member.observed = map.number32(kObserved, "observed");
     member.accusations = read_accusations(map);
-    member.parts = read_parts(map);
     member.vote = static_cast<Vote>(map.number(kVote, static_cast<uint64_t>(Vote::none), "vote"));
     member.data = read_data(map);
     return member;
@@ -127,7 +109,7 @@ PackedMember pack(const Member &member) {
     constexpr size_t kMostMembers = 128;  // are not longer
     msgpack::sbuffer buffer(kMostMembers);
     msgpack::packer<msgpack::sbuffer> packer(buffer);
-    packer.pack_map(12);
+    packer.pack_map(11);
     packer.pack(uint32_t{kAddress}).pack(member.node.address.text());
     packer.pack(uint32_t{kStatus}).pack(static_cast<uint32_t>(member.status));
     packer.pack(uint32_t{kIncarnation}).pack(member.incarnation);
@@ -140,7 +122,6 @@ PackedMember pack(const Member &member) {
     for (const Accusation &accusation : member.accusations) {
         packer.pack(accusation.subject).pack(accusation.incarnation).pack(accusation.silence_ms);
     }
-    packer.pack(uint32_t{kParts}).pack(member.parts);
     packer.pack(uint32_t{kVote}).pack(static_cast<uint32_t>(member.vote));
     packer.pack(uint32_t{kData}).pack_array(static_cast<uint32_t>(member.data.size() * 2));
     for (const auto &[key, value] : member.data) {

@@ -54,6 +54,10 @@ class State {
 
     // The highest that all members are known to have seen: no other side of a split can be without those up to it.
     uint32_t settled_up_number() const { return settled_up_number_; }
+    // Whether all have seen that a member is Up. Every member that becomes Up from then on is younger, and knows of it.
+    bool is_known_to_all(const Member &member) const {
+        return member.up_number != 0 && member.up_number <= settled_up_number_;
+    }
 
     // Grows with every removal, at the leader first. A node that knows of the removal knows a number that is at least
     // as high.

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "core/cluster/succession.h"
-
 namespace motet {
 
 void Takeover::renew_fence(Now now) {
@@ -50,8 +48,9 @@ Nanos Takeover::wait_for(Now now, uint64_t uid, const Removal &removal) const {
     return fence_.epoch() < removal.epoch ? std::max(left, node_.settings().gossip_interval) : left;
 }
 
-Nanos Takeover::wait_for_all(Now now) const {
-    if (is_ending(node_.state().members()) || fence_.valid_until() <= now.mono) {
+Nanos Takeover::exclusive_wait(Now now) const {
+    if (!node_.state().is_known_to_all(*node_.own()) || is_ending(node_.state().members()) ||
+        fence_.valid_until() <= now.mono) {
         return node_.settings().gossip_interval;
     }
     Nanos wait = 0;
@@ -69,49 +68,6 @@ std::vector<uint64_t> Takeover::may_still_act(Now now) const {
         }
     });
     return uids;
-}
-
-// The node that has the actor continues until no member sends it messages.
-Succession Takeover::succession(Now now, Division &division, size_t partition) const {
-    const Member *own = node_.own();
-    const View view = node_.view();
-    division.follow(view);
-    const UniqueAddress *owner = division.owner(partition);
-    const bool is_own = owner && *owner == node_.self();
-    Succession result{.fits = !division.other_way(),
-                      .keeps = own->status < MemberStatus::exiting && (is_own || !all_here_know())};
-    result.leaves = own->status >= MemberStatus::exiting;
-    if (owner) {
-        result.incumbent = *owner;
-        result.reachable = view.reachable(owner->uid);
-        result.over = division.is_over_at(*node_.state().find(owner->uid));
-    }
-    if (owner && !is_own && result.reachable) {
-        result.heir = *owner;
-    } else if (result.leaves) {
-        result.heir = any_other(division);
-    }
-    if (is_own) {
-        result.wait = is_known_to_all(*own, node_.state()) ? wait_for_all(now) : node_.settings().gossip_interval;
-    }
-    return result;
-}
-
-// Returns a reachable member that takes part in the same.
-std::optional<UniqueAddress> Takeover::any_other(const Division &division) const {
-    const View view = node_.view();
-    for (const Member *member : node_.state().by_address()) {
-        if (member->uid() != view.self && division.may_be_at(*member) && view.reachable(member->uid())) {
-            return member->node;
-        }
-    }
-    return std::nullopt;
-}
-
-// Whether all reachable members have seen the present state.
-bool Takeover::all_here_know() const {
-    return node_.state().each_unaware(
-        [this](uint64_t uid) { return node_.unreachable().count(uid) != 0 || node_.state().find(uid)->gone(); });
 }
 
 }  // namespace motet

@@ -41,8 +41,8 @@ constexpr TypeId member_preparing_for_shutdown = 28;  // motet.cluster.MemberPre
 constexpr TypeId member_ready_for_shutdown = 29;      // motet.cluster.MemberReadyForShutdown
 constexpr TypeId role_leader_changed = 30;            // motet.cluster.RoleLeaderChanged
 constexpr TypeId convergence_blocked = 31;            // motet.cluster.ConvergenceBlocked
-constexpr TypeId cluster_shutting_down = 32;          // motet.cluster.ShuttingDown
-constexpr TypeId entry = 33;                          // motet.Entry
+constexpr TypeId member_data_changed = 32;            // motet.cluster.MemberDataChanged
+constexpr TypeId cluster_shutting_down = 33;          // motet.cluster.ShuttingDown
 constexpr TypeId map_exchange = 34;                   // motet.map.Exchange
 constexpr TypeId entries = 35;                        // motet.Entries
 constexpr TypeId remote_child = 36;                   // motet.RemoteChild
@@ -66,8 +66,8 @@ constexpr TypeId broadcast = 53;                      // motet.Broadcast
 constexpr TypeId consistent_hashable_envelope = 54;   // motet.ConsistentHashableEnvelope
 constexpr TypeId singleton_question = 55;             // motet.singleton.Question
 constexpr TypeId singleton_answer = 56;               // motet.singleton.Answer
-constexpr TypeId consent_question = 57;               // motet.consent.Question
-constexpr TypeId consent_answer = 58;                 // motet.consent.Answer
+constexpr TypeId handover_question = 57;              // motet.handover.Question
+constexpr TypeId handover_answer = 58;                // motet.handover.Answer
 constexpr TypeId client_question = 59;                // motet.client.Question
 constexpr TypeId client_answer = 60;                  // motet.client.Answer
 constexpr TypeId put_entry = 61;                      // motet.PutEntry
@@ -76,6 +76,7 @@ constexpr TypeId subscribe_entries = 63;              // motet.SubscribeEntries
 constexpr TypeId get_entries = 64;                    // motet.GetEntries
 constexpr TypeId cluster_packet = 65;                 // motet.cluster.Packet
 constexpr TypeId cluster_tick = 66;                   // motet.cluster.Tick
+constexpr TypeId entry = 67;                          // motet.Entry
 
 constexpr TypeId first_user = 128;  // the types of programs
 }  // namespace types
@@ -112,8 +113,8 @@ constexpr EngineType kEngineTypes[] = {
     {types::member_ready_for_shutdown, "motet.cluster.MemberReadyForShutdown", TypeGroup::event, Rights::self, Sender::any},
     {types::role_leader_changed, "motet.cluster.RoleLeaderChanged", TypeGroup::event, Rights::self, Sender::any},
     {types::convergence_blocked, "motet.cluster.ConvergenceBlocked", TypeGroup::event, Rights::self, Sender::any},
+    {types::member_data_changed, "motet.cluster.MemberDataChanged", TypeGroup::event, Rights::self, Sender::any},
     {types::cluster_shutting_down, "motet.cluster.ShuttingDown", TypeGroup::event, Rights::self, Sender::any},
-    {types::entry, "motet.Entry", TypeGroup::signal, Rights::member, Sender::any},
     {types::map_exchange, "motet.map.Exchange", TypeGroup::signal, Rights::member, Sender::peer},
     {types::entries, "motet.Entries", TypeGroup::signal, Rights::member, Sender::any},
     {types::remote_child, "motet.RemoteChild", TypeGroup::signal, Rights::self, Sender::any},
@@ -137,8 +138,8 @@ constexpr EngineType kEngineTypes[] = {
     {types::consistent_hashable_envelope, "motet.ConsistentHashableEnvelope", TypeGroup::request, Rights::member, Sender::any},
     {types::singleton_question, "motet.singleton.Question", TypeGroup::protocol, Rights::member, Sender::peer},
     {types::singleton_answer, "motet.singleton.Answer", TypeGroup::protocol, Rights::member, Sender::peer},
-    {types::consent_question, "motet.consent.Question", TypeGroup::protocol, Rights::member, Sender::peer},
-    {types::consent_answer, "motet.consent.Answer", TypeGroup::protocol, Rights::member, Sender::peer},
+    {types::handover_question, "motet.handover.Question", TypeGroup::protocol, Rights::member, Sender::peer},
+    {types::handover_answer, "motet.handover.Answer", TypeGroup::protocol, Rights::member, Sender::peer},
     {types::client_question, "motet.client.Question", TypeGroup::protocol, Rights::client, Sender::peer},
     {types::client_answer, "motet.client.Answer", TypeGroup::protocol, Rights::client, Sender::peer},
     {types::put_entry, "motet.PutEntry", TypeGroup::request, Rights::member, Sender::any},
@@ -147,6 +148,7 @@ constexpr EngineType kEngineTypes[] = {
     {types::get_entries, "motet.GetEntries", TypeGroup::request, Rights::client, Sender::any},
     {types::cluster_packet, "motet.cluster.Packet", TypeGroup::protocol, Rights::member, Sender::peer},
     {types::cluster_tick, "motet.cluster.Tick", TypeGroup::protocol, Rights::self, Sender::any},
+    {types::entry, "motet.Entry", TypeGroup::signal, Rights::member, Sender::any},
 };
 
 // The keys of a payload, in the order in which encode_body() takes their values.
@@ -213,6 +215,10 @@ struct ConvergenceBlocked {
 
 struct JoinRefused {
     static constexpr std::string_view names[] = {"address", "code", "error"};
+};
+
+struct MemberDataChanged {
+    static constexpr std::string_view names[] = {"address", "uid", "keys"};
 };
 
 struct ClusterShuttingDown {

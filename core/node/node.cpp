@@ -74,7 +74,7 @@ Status Node::begin(std::unique_ptr<Transport> transport) {
                                : Health::Part::none,
                     [cluster = cluster_, singletons = singletons_] {
                         std::string hindrance = cluster ? cluster->hindrance() : std::string();
-                        return hindrance.empty() && singletons ? singletons->misfit() : hindrance;
+                        return hindrance.empty() && singletons ? singletons->mismatch() : hindrance;
                     });
     return config.text("control.socket").empty() ? Status() : open_control_socket();
 }

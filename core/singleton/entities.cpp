@@ -17,8 +17,8 @@ namespace {
 
 class Entities final : public Behavior {
   public:
-    Entities(PartitionSettings settings, Ptr<Place> place, Ptr<const Props> entity)
-        : settings_(std::move(settings)), place_(std::move(place)), entity_(std::move(entity)) {}
+    Entities(PartitionSettings settings, Ptr<LocalPartition> local, Ptr<const Props> entity)
+        : settings_(std::move(settings)), partition_(std::move(local)), entity_(std::move(entity)) {}
 
     Code receive(Context &context, const Envelope &envelope) override;
     bool takes_poison() const override { return true; }
@@ -52,10 +52,10 @@ class Entities final : public Behavior {
     void ended(Context &context, const ActorRef &gone);
 
     const PartitionSettings settings_;
-    const Ptr<Place> place_;
+    const Ptr<LocalPartition> partition_;
     const Ptr<const Props> entity_;
     std::unordered_map<std::string, Entity> entities_;  // by name
-    Place::Names elsewhere_;                            // must end on other nodes first
+    LocalPartition::Names elsewhere_;                   // must end on other nodes first
     std::optional<Nanos> ends_since_;                   // when the last of them began to end
     bool named_ = false;                                // the log names those that do not end
 };
@@ -85,8 +85,8 @@ void Entities::begin(Context &context) {
         const Nanos often = settings_.passivate_after / 2 + 1;
         (void)context.self().timers().start(kSweep, {.delay = often, .interval = often}, types::check, {}, {});
     }
-    elsewhere_ = place_->elsewhere();
-    if (place_->ends()) {  // this began before the restart
+    elsewhere_ = partition_->elsewhere();
+    if (partition_->ends()) {  // this began before the restart
         end_all(context);
     } else if (!elsewhere_.empty()) {
         look_again(context);
@@ -99,14 +99,14 @@ void Entities::look_again(Context &context) {
 
 void Entities::look(Context &context) {
     sweep(context);
-    if (ends_since_ && !place_->ends()) {  // the partition belongs to this node again
+    if (ends_since_ && !partition_->ends()) {  // the partition belongs to this node again
         ends_since_.reset();
-        elsewhere_ = place_->elsewhere();
+        elsewhere_ = partition_->elsewhere();
         (void)context.unstash_all();
     } else if (ends_since_) {
         leave_behind(context);
-    } else if (!elsewhere_.empty() && place_->is_free()) {
-        Place::Names still = place_->elsewhere();
+    } else if (!elsewhere_.empty() && partition_->is_free()) {
+        LocalPartition::Names still = partition_->elsewhere();
         if (still != elsewhere_) {
             elsewhere_ = std::move(still);
             (void)context.unstash_all();
@@ -145,7 +145,7 @@ Code Entities::pass_on(Context &context, const Envelope &envelope) {
 
 // Returns nothing for a key of another partition, which a Broadcast can contain. The message is then a dead letter.
 Ptr<Cell> Entities::make(Context &context, const Envelope &envelope, std::string_view key, const std::string &name) {
-    if (stable_hash(key) % static_cast<size_t>(settings_.count) != place_->number) {
+    if (stable_hash(key) % static_cast<size_t>(settings_.count) != partition_->number) {
         context.drop(Code::INVALID);
         return {};
     }
@@ -241,7 +241,7 @@ void Entities::end(Entity &entity) {
 void Entities::end_all(Context &context) {
     ends_since_ = context.system().clock().mono();
     named_ = false;
-    place_->begin_to_end();
+    partition_->begin_to_end();
     for (auto &[name, entity] : entities_) {
         end(entity);
     }
@@ -259,7 +259,7 @@ void Entities::leave_behind(Context &context) {
         return;
     }
     const bool named = std::exchange(named_, true);
-    Place::Names names;
+    LocalPartition::Names names;
     for (const auto &[name, entity] : entities_) {
         names.insert(name);
         if (named) {
@@ -273,7 +273,7 @@ void Entities::leave_behind(Context &context) {
         }
     }
     if (names.size() <= kMostLeft) {
-        place_->leave(std::move(names));
+        partition_->leave(std::move(names));
     }
 }
 
@@ -291,14 +291,14 @@ void Entities::ended(Context &context, const ActorRef &gone) {
 
 }  // namespace
 
-Ptr<const Props> entities_props(const PartitionSettings &settings, Ptr<Place> place, Ptr<const Props> entity,
+Ptr<const Props> entities_props(const PartitionSettings &settings, Ptr<LocalPartition> local, Ptr<const Props> entity,
                                 int64_t most_waiting) {
     Ptr<Props> props = entity->for_maker();
     props->may_act = entity->may_act;
     props->stash_capacity = most_waiting;
-    props->make_behavior = [settings, place = std::move(place),
+    props->make_behavior = [settings, local = std::move(local),
                             entity = std::move(entity)](Context &) -> Result<std::unique_ptr<Behavior>> {
-        return std::unique_ptr<Behavior>(std::make_unique<Entities>(settings, place, entity));
+        return std::unique_ptr<Behavior>(std::make_unique<Entities>(settings, local, entity));
     };
     return props;
 }

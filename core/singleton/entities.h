@@ -5,13 +5,13 @@
 #pragma once
 
 #include "core/actor/props.h"
-#include "core/singleton/shares.h"
+#include "core/singleton/allocator.h"
 
 namespace motet {
 
 // Returns props of the actor that creates the entities and forwards messages to them. entity: the props of each entity.
 // most_waiting: the largest number of messages that wait for the end of entities.
-Ptr<const Props> entities_props(const PartitionSettings &settings, Ptr<Place> place, Ptr<const Props> entity,
+Ptr<const Props> entities_props(const PartitionSettings &settings, Ptr<LocalPartition> local, Ptr<const Props> entity,
                                 int64_t most_waiting);
 
 // Returns the name of the entity of a key: its text, or the digits of its number. Bytes that a name cannot have become

@@ -17,13 +17,13 @@ namespace {
 // The actor of the router. The parts of this node in the partitions are below it.
 class PartitionsActor final : public Behavior {
   public:
-    explicit PartitionsActor(Ptr<Shares> shares) : shares_(std::move(shares)) {}
+    explicit PartitionsActor(Ptr<Allocator> allocator) : allocator_(std::move(allocator)) {}
 
     Code receive(Context &context, const Envelope &envelope) override {
         if (envelope.type() == types::pre_start) {
-            shares_->begin();
+            allocator_->begin(context.system().log());
         } else if (envelope.type() == types::post_stop) {
-            shares_->end();
+            allocator_->end();
         } else if (envelope.type() == types::get_routees) {
             const auto &router = static_cast<const Router &>(*context.self().routing());
             (void)context.reply(types::routees, encode_routees(router.routees()->list));
@@ -34,19 +34,19 @@ class PartitionsActor final : public Behavior {
     }
 
   private:
-    const Ptr<Shares> shares_;
+    const Ptr<Allocator> allocator_;
 };
 
 }  // namespace
 
-Result<Ptr<Cell>> spawn_partitions(Ptr<Singletons> all, Ptr<Cluster> cluster, const Ptr<Shares> &shares, Cell &parent,
-                                   const Props &of, const Ptr<const Props> &actor, ActorName name) {
+Result<Ptr<Cell>> spawn_partitions(Ptr<Singletons> all, Ptr<Cluster> cluster, const Ptr<Allocator> &allocator,
+                                   Cell &parent, const Props &of, const Ptr<const Props> &actor, ActorName name) {
     System &system = parent.system();
     const std::string path = parent.path() + "/" + name.text();
     Ptr<Props> props = of.for_maker();
     props->dispatcher = "internal";
-    props->make_behavior = [shares](Context &) -> Result<std::unique_ptr<Behavior>> {
-        return std::unique_ptr<Behavior>(std::make_unique<PartitionsActor>(shares));
+    props->make_behavior = [allocator](Context &) -> Result<std::unique_ptr<Behavior>> {
+        return std::unique_ptr<Behavior>(std::make_unique<PartitionsActor>(allocator));
     };
     props->make_routing = [key = of.partitions.key, path] {
         return std::unique_ptr<Routing>(new Router({}, make_partitioning(key), path, nullptr, 0));
@@ -58,11 +58,11 @@ Result<Ptr<Cell>> spawn_partitions(Ptr<Singletons> all, Ptr<Cluster> cluster, co
     const int64_t most_waiting = std::max<int64_t>(kMostWaiting / of.partitions.count, 1000);
     std::vector<Routee> parts;
     for (size_t number = 0; number < static_cast<size_t>(of.partitions.count); ++number) {
-        const auto place = make_counted<Place>(shares, number);
+        const auto local = make_counted<LocalPartition>(allocator, number);
         const Ptr<const Props> partition =
-            of.partitions.entities ? entities_props(of.partitions, place, actor, most_waiting) : actor;
+            of.partitions.entities ? entities_props(of.partitions, local, actor, most_waiting) : actor;
         Result<Ptr<Cell>> made =
-            system.create(*router.value(), singleton_props(all, cluster, place, *partition, partition, most_waiting),
+            system.create(*router.value(), singleton_props(all, cluster, local, *partition, partition, most_waiting),
                           ActorName::of(std::to_string(number)));
         if (!made.ok()) {
             router.value()->deliver_system(SystemMessage::certain({SystemKind::stop, {}}));

@@ -3,7 +3,7 @@
 //
 // A router on each node sends a message to the node's part of the partition of its key.
 //
-// Knows: which partitions exist. Must never know: how members agree on their places.
+// Knows: which partitions exist. Must never know: how members agree on their owners.
 #pragma once
 
 #include "core/singleton/singletons.h"
@@ -12,7 +12,7 @@ namespace motet {
 
 // Creates the parts of this node in the partitions of some props, below parent. actor: the props of each partition, or
 // of each entity. Errors: those of System::create().
-Result<Ptr<Cell>> spawn_partitions(Ptr<Singletons> all, Ptr<Cluster> cluster, const Ptr<Shares> &shares, Cell &parent,
-                                   const Props &of, const Ptr<const Props> &actor, ActorName name);
+Result<Ptr<Cell>> spawn_partitions(Ptr<Singletons> all, Ptr<Cluster> cluster, const Ptr<Allocator> &allocator,
+                                   Cell &parent, const Props &of, const Ptr<const Props> &actor, ActorName name);
 
 }  // namespace motet

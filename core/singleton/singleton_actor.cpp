@@ -33,8 +33,8 @@ struct Mark {
 
 class SingletonActor final : public Behavior {
   public:
-    SingletonActor(Ptr<Singletons> all, Ptr<Cluster> cluster, Ptr<Place> place, Ptr<const Props> props)
-        : all_(std::move(all)), cluster_(std::move(cluster)), place_(std::move(place)), props_(std::move(props)) {}
+    SingletonActor(Ptr<Singletons> all, Ptr<Cluster> cluster, Ptr<LocalPartition> local, Ptr<const Props> props)
+        : all_(std::move(all)), cluster_(std::move(cluster)), partition_(std::move(local)), props_(std::move(props)) {}
 
     Code receive(Context &context, const Envelope &envelope) override;
     bool takes_poison() const override { return true; }
@@ -46,25 +46,25 @@ class SingletonActor final : public Behavior {
     static constexpr Nanos kPatience = 5 * kSecond;          // for an actor that must end, until the log reports it
 
     void follow(Context &context);
-    Status why_not(const Context &context, const Succession &succession) const;
+    Status why_not(const Context &context, const Assignment &assignment) const;
     static void check_again(Context &context, Nanos delay);
     void wait(Context &context, const Envelope &envelope);
     void bring_back(Context &context);
     void ask_whether_arrived(Context &context) const;
-    bool hear_arrival(const Mark &mark);
+    bool on_arrival(const Mark &mark);
     void have_arrived();
     Ref begin(Context &context);
     Ref find_remote(Context &context);
-    void hear_answer(Context &context, const Envelope &answer);
+    void on_answer(Context &context, const Envelope &answer);
     ActorPath path_at(const Context &context, const Address &node) const;
     void hand_over(Context &context);
-    Ref send_on(Context &context, const UniqueAddress &heir);
+    Ref send_on(Context &context, const UniqueAddress &successor);
     void ended(Context &context);
     void refuse(Context &context, const Envelope &envelope) const;
 
     const Ptr<Singletons> all_;
     const Ptr<Cluster> cluster_;
-    const Ptr<Place> place_;
+    const Ptr<LocalPartition> partition_;
     const Ptr<const Props> props_;
 
     Ref target_;                                 // the receiver of messages; none: they wait
@@ -75,7 +75,7 @@ class SingletonActor final : public Behavior {
     ReturnedMessages first_;                        // forwarded by the previous node; they come before all others
     std::unique_ptr<Singletons::Held> ahead_;       // while there are some
     Status refusal_;                                // why no singleton can be reached from here
-    UniqueAddress turn_;                            // the node that must run it
+    UniqueAddress owner_;                           // the node that must run it
     uint64_t question_ = 0;                         // a secret number for the question to that node
     Ref remote_;                                    // the actor there, when it has answered
 
@@ -94,8 +94,8 @@ Code SingletonActor::receive(Context &context, const Envelope &envelope) {
         for (const TypeRange events : {kClusterEvents, TypeRange{types::check, types::check}}) {
             context.system().events().subscribe(events, context.self());
         }
-        if (place_->shares->of_singleton()) {
-            place_->shares->begin();
+        if (partition_->allocator->of_singleton()) {
+            partition_->allocator->begin(context.system().log());
         }
         [[fallthrough]];
     case types::post_restart:
@@ -103,8 +103,8 @@ Code SingletonActor::receive(Context &context, const Envelope &envelope) {
         follow(context);
         return Code::OK;
     case types::post_stop:
-        if (place_->shares->of_singleton()) {
-            place_->shares->end();
+        if (partition_->allocator->of_singleton()) {
+            partition_->allocator->end();
         }
         [[fallthrough]];
     case types::pre_restart:
@@ -119,10 +119,10 @@ Code SingletonActor::receive(Context &context, const Envelope &envelope) {
         }
         return Code::OK;
     case types::singleton_answer:
-        hear_answer(context, envelope);
+        on_answer(context, envelope);
         return Code::OK;
     case types::actor_identity:
-        if (hear_arrival(Mark::read(envelope.payload()))) {
+        if (on_arrival(Mark::read(envelope.payload()))) {
             return Code::OK;
         }
         break;
@@ -153,43 +153,43 @@ Code SingletonActor::receive(Context &context, const Envelope &envelope) {
 // A leaving node continues until all others know that it leaves. Later messages wait on their nodes until the next
 // singleton has started. So no message is forwarded twice, and they arrive in order.
 void SingletonActor::follow(Context &context) {
-    const Succession succession = place_->look();
-    const bool is_own = succession.is_turn_of(cluster_->self());
-    if (!succession.is_turn_of(turn_)) {
-        turn_ = succession.incumbent.value_or(UniqueAddress());
+    const Assignment assignment = partition_->look();
+    const bool is_own = assignment.is_owned_by(cluster_->self());
+    if (!assignment.is_owned_by(owner_)) {
+        owner_ = assignment.owner.value_or(UniqueAddress());
         question_ = context.system().secret_number();
         remote_ = nullptr;
-    } else if (!succession.reachable) {
+    } else if (!assignment.reachable) {
         remote_ = nullptr;  // another instance can be at its address later: ask again
     }
-    if (sent_to_ && succession.heir != sent_to_) {
+    if (sent_to_ && assignment.successor != sent_to_) {
         have_arrived();  // or never will, because that node has left or crashed
     }
-    if (actor_ && !succession.keeps) {
+    if (actor_ && !assignment.keeps) {
         hand_over(context);
-    } else if (handed_over_at_ && is_own && place_->left() && place_->is_free() && place_->take_back()) {
+    } else if (handed_over_at_ && is_own && partition_->left() && partition_->is_free() && partition_->take_back()) {
         handed_over_at_.reset();  // it continues, with the actors that had to end
     }
     Ref target;
     Nanos again = 0;
-    if (actor_ && (is_own || !place_->left())) {
+    if (actor_ && (is_own || !partition_->left())) {
         target = handed_over_at_ ? Ref() : Ref(actor_);
         again = handed_over_at_ ? kLookAgain : is_own ? 0 : kAskAgain;
     } else if (is_own) {
-        target = succession.wait == 0 ? begin(context) : Ref();
-        again = target ? 0 : std::max(succession.wait, kAskAgain);
-    } else if (succession.leaves) {
-        target = succession.heir ? send_on(context, *succession.heir) : Ref();
+        target = assignment.wait == 0 ? begin(context) : Ref();
+        again = target ? 0 : std::max(assignment.wait, kAskAgain);
+    } else if (assignment.leaves) {
+        target = assignment.successor ? send_on(context, *assignment.successor) : Ref();
         waiting_.reset();  // no other member can run it
-    } else if (succession.incumbent && succession.reachable) {
+    } else if (assignment.owner && assignment.reachable) {
         if (!remote_ && !first_.list.empty()) {
-            (void)send_on(context, turn_);
+            (void)send_on(context, owner_);
         }
         target = remote_ || !waiting_ ? remote_ : find_remote(context);
         again = !target && waiting_ ? kAskAgain : 0;
     }
     stays_ = actor_ && !handed_over_at_ && is_own;
-    refusal_ = why_not(context, succession);
+    refusal_ = why_not(context, assignment);
     target_ = refusal_.ok() ? std::move(target) : Ref();
     if ((target_ || !refusal_.ok()) && waiting_) {
         bring_back(context);
@@ -204,12 +204,12 @@ void SingletonActor::follow(Context &context) {
 }
 
 // Returns why no singleton can be reached. Messages then do not wait.
-Status SingletonActor::why_not(const Context &context, const Succession &succession) const {
-    if (!succession.fits) {
-        return Status(Code::INCOMPATIBLE, all_->misfit());
+Status SingletonActor::why_not(const Context &context, const Assignment &assignment) const {
+    if (!assignment.fits) {
+        return Status(Code::INCOMPATIBLE, all_->mismatch());
     }
-    if (succession.over && place_->shares->of_singleton()) {
-        return Status(Code::STOPPED, context.self().path() + ": the singleton has ended on " + turn_.address.text() +
+    if (assignment.over && partition_->allocator->of_singleton()) {
+        return Status(Code::STOPPED, context.self().path() + ": the singleton has ended on " + owner_.address.text() +
                                          ": there is none until that node spawns it again or has left");
     }
     return {};
@@ -226,13 +226,13 @@ void SingletonActor::wait(Context &context, const Envelope &envelope) {
     if (copy) {
         first_.list.push_back(copy);
         if (!ahead_) {
-            ahead_ = all_->wait(place_, true);
+            ahead_ = all_->wait(partition_, true);
         }
     } else {
         context.stash_or_drop();
     }
     if (!waiting_) {
-        waiting_ = all_->wait(place_, false);
+        waiting_ = all_->wait(partition_, false);
         follow(context);
     }
 }
@@ -246,8 +246,8 @@ void SingletonActor::bring_back(Context &context) {
 
 Ref SingletonActor::begin(Context &context) {
     System &system = context.system();
-    running_ = all_->begin(place_);
-    if (!running_ || !place_->is_free()) {
+    running_ = all_->begin(partition_);
+    if (!running_ || !partition_->is_free()) {
         running_.reset();
         return {};
     }
@@ -257,7 +257,7 @@ Ref SingletonActor::begin(Context &context) {
         running_.reset();
         return {};
     }
-    system.log().write(place_->shares->of_singleton() ? LogLevel::info : LogLevel::debug, [&] {
+    system.log().write(partition_->allocator->of_singleton() ? LogLevel::info : LogLevel::debug, [&] {
         return context.self().path() + ": the singleton of the cluster is on this node from now on";
     });
     actor_ = std::move(made.value());
@@ -267,16 +267,16 @@ Ref SingletonActor::begin(Context &context) {
 
 // Asks the node that must run it whether the actor runs there, and will stay.
 Ref SingletonActor::find_remote(Context &context) {
-    const Result<Ref> part = context.system().resolve(path_at(context, turn_.address));
+    const Result<Ref> part = context.system().resolve(path_at(context, owner_.address));
     if (part.ok()) {
-        (void)context.tell(*part.value(), types::singleton_question, Mark{turn_.uid, question_}.bytes());
+        (void)context.tell(*part.value(), types::singleton_question, Mark{owner_.uid, question_}.bytes());
     }
     return {};
 }
 
-void SingletonActor::hear_answer(Context &context, const Envelope &answer) {
-    if (!remote_ && Mark::read(answer.payload()) == Mark{turn_.uid, question_}) {
-        ActorPath there = path_at(context, turn_.address);
+void SingletonActor::on_answer(Context &context, const Envelope &answer) {
+    if (!remote_ && Mark::read(answer.payload()) == Mark{owner_.uid, question_}) {
+        ActorPath there = path_at(context, owner_.address);
         there.elements.emplace_back(kName);
         Result<Ref> actor = context.system().resolve(there);
         remote_ = actor.ok() ? std::move(actor.value()) : Ref();
@@ -290,7 +290,7 @@ ActorPath SingletonActor::path_at(const Context &context, const Address &node) c
     return there;
 }
 
-// Its key can belong to another partition in the division of the cluster.
+// Its key can belong to another partition in the layout of the cluster.
 void SingletonActor::refuse(Context &context, const Envelope &envelope) const {
     (void)Ask::fail(envelope, refusal_.code(), refusal_.message(), &context.self());
     context.drop(refusal_.code());
@@ -307,7 +307,7 @@ void SingletonActor::hand_over(Context &context) {
     if (all_->hurries() && !std::exchange(hurried_, true)) {
         actor_->hand_over(true);
     }
-    if (now - *handed_over_at_ >= kPatience && !place_->ends() && !std::exchange(named_, true)) {
+    if (now - *handed_over_at_ >= kPatience && !partition_->ends() && !std::exchange(named_, true)) {
         context.system().log().warning(actor_->full_path() +
                                        " must stop, because it moves to another node, but still runs after " +
                                        std::to_string(kPatience / kSecond) + " s: the next one waits for that");
@@ -316,8 +316,8 @@ void SingletonActor::hand_over(Context &context) {
 
 // Forwards the waiting messages to another node, which handles them before its own. Until they have arrived, no other
 // node starts the actor, and this node does not leave.
-Ref SingletonActor::send_on(Context &context, const UniqueAddress &heir) {
-    Result<Ref> part = context.system().resolve(path_at(context, heir.address));
+Ref SingletonActor::send_on(Context &context, const UniqueAddress &successor) {
+    Result<Ref> part = context.system().resolve(path_at(context, successor.address));
     if (!part.ok()) {
         return {};
     }
@@ -330,9 +330,9 @@ Ref SingletonActor::send_on(Context &context, const UniqueAddress &heir) {
         (void)part.value()->deliver(message);
     }
     sent_on_ = context.system().secret_number();
-    sent_to_ = heir;
+    sent_to_ = successor;
     if (!on_its_way_) {
-        on_its_way_ = running_ && !actor_ ? std::move(running_) : all_->wait(place_, true);
+        on_its_way_ = running_ && !actor_ ? std::move(running_) : all_->wait(partition_, true);
     }
     ahead_.reset();
     return std::move(part.value());
@@ -347,7 +347,7 @@ void SingletonActor::ask_whether_arrived(Context &context) const {
 }
 
 // Returns false if it answers another question.
-bool SingletonActor::hear_arrival(const Mark &mark) {
+bool SingletonActor::on_arrival(const Mark &mark) {
     if (mark == Mark{cluster_->self().uid, sent_on_}) {
         have_arrived();
     }
@@ -367,17 +367,17 @@ void SingletonActor::ended(Context &context) {
     hurried_ = false;
     named_ = false;
     target_ = nullptr;
-    (void)place_->take_back();
-    if (!handed_over && place_->shares->of_singleton()) {
+    (void)partition_->take_back();
+    if (!handed_over && partition_->allocator->of_singleton()) {
         running_.reset();
         context.self().deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
         return;
     }
-    if (const Succession next = place_->look(); handed_over && next.heir) {
-        (void)send_on(context, *next.heir);
+    if (const Assignment next = partition_->look(); handed_over && next.successor) {
+        (void)send_on(context, *next.successor);
     }
     if (context.self().stashed() > 0 && !waiting_) {
-        waiting_ = all_->wait(place_, false);
+        waiting_ = all_->wait(partition_, false);
     }
     running_.reset();
     check_again(context, handed_over ? 1 : kAskAgain);
@@ -385,13 +385,13 @@ void SingletonActor::ended(Context &context) {
 
 }  // namespace
 
-Ptr<const Props> singleton_props(Ptr<Singletons> all, Ptr<Cluster> cluster, Ptr<Place> place, const Props &maker,
-                                 Ptr<const Props> actor, int64_t most_waiting) {
+Ptr<const Props> singleton_props(Ptr<Singletons> all, Ptr<Cluster> cluster, Ptr<LocalPartition> local,
+                                 const Props &maker, Ptr<const Props> actor, int64_t most_waiting) {
     Ptr<Props> props = maker.for_maker();
     props->stash_capacity = most_waiting;
-    props->make_behavior = [all = std::move(all), cluster = std::move(cluster), place = std::move(place),
+    props->make_behavior = [all = std::move(all), cluster = std::move(cluster), local = std::move(local),
                             actor = std::move(actor)](Context &) -> Result<std::unique_ptr<Behavior>> {
-        return std::unique_ptr<Behavior>(std::make_unique<SingletonActor>(all, cluster, place, actor));
+        return std::unique_ptr<Behavior>(std::make_unique<SingletonActor>(all, cluster, local, actor));
     };
     return props;
 }

@@ -13,7 +13,7 @@ namespace motet {
 constexpr int64_t kMostWaiting = 100'000;  // messages, while no node runs the actor
 
 // maker: its Props::for_maker() are the props of this part. actor: the props of the actor itself.
-Ptr<const Props> singleton_props(Ptr<Singletons> all, Ptr<Cluster> cluster, Ptr<Place> place, const Props &maker,
-                                 Ptr<const Props> actor, int64_t most_waiting = kMostWaiting);
+Ptr<const Props> singleton_props(Ptr<Singletons> all, Ptr<Cluster> cluster, Ptr<LocalPartition> local,
+                                 const Props &maker, Ptr<const Props> actor, int64_t most_waiting = kMostWaiting);
 
 }  // namespace motet

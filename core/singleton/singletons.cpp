@@ -46,16 +46,17 @@ Status check(const System &system, const Props &props, const ActorName &name) {
 }  // namespace
 
 Result<Ptr<Singletons>> Singletons::create(Ptr<System> system, Ptr<Cluster> cluster) {
+    cluster->set_successor_search(find_successors);
     auto singletons = Ptr<Singletons>::adopt(new Singletons(system, std::move(cluster)));
-    Result<Ptr<Consent>> consent =
-        Consent::create(std::move(system), [singletons](std::string_view partitions, std::string_view state) {
+    Result<Ptr<Handover>> handover =
+        Handover::create(std::move(system), [singletons](std::string_view partitions, std::string_view state) {
             return singletons->still_has(partitions, state);
         });
-    if (!consent.ok()) {
-        return std::move(consent.status());
+    if (!handover.ok()) {
+        return std::move(handover.status());
     }
     const std::lock_guard lock(singletons->mutex_);
-    singletons->consent_ = std::move(consent.value());
+    singletons->handover_ = std::move(handover.value());
     return singletons;
 }
 
@@ -65,11 +66,11 @@ Result<Ptr<Cell>> Singletons::spawn(Cell &parent, const Props &props, ActorName 
         return wrong;
     }
     Ptr<Cluster> cluster;
-    Ptr<Consent> consent;
+    Ptr<Handover> handover;
     {
         const std::lock_guard lock(mutex_);
         cluster = cluster_;
-        consent = consent_;
+        handover = handover_;
     }
     if (!cluster) {
         return Status(Code::CLOSED, "actor \"" + name.text() + "\" was not created: the system is closing");
@@ -80,17 +81,18 @@ Result<Ptr<Cell>> Singletons::spawn(Cell &parent, const Props &props, ActorName 
     one->partitions = {};
     one->may_act = [cluster] { return cluster->fence() != 0; };
     const std::string path = ActorPath::parse(parent.path() + "/" + name.text()).value().local_text();
-    const PartitionSettings division =
+    const PartitionSettings layout =
         props.singleton ? PartitionSettings{.role = props.singleton_role} : props.partitions;
-    const auto shares = make_counted<Shares>(path, cluster, consent, division);
+    const auto allocator = make_counted<Allocator>(path, cluster, handover, layout);
     return props.singleton
-               ? system.create(parent, singleton_props(all, cluster, make_counted<Place>(shares), props, one),
+               ? system.create(parent,
+                               singleton_props(all, cluster, make_counted<LocalPartition>(allocator), props, one),
                                std::move(name))
-               : spawn_partitions(all, cluster, shares, parent, props, one, std::move(name));
+               : spawn_partitions(all, cluster, allocator, parent, props, one, std::move(name));
 }
 
-std::unique_ptr<Singletons::Held> Singletons::begin(Ptr<Place> place) {
-    auto one = std::make_unique<Held>(Ptr<Singletons>(this), std::move(place), true);
+std::unique_ptr<Singletons::Held> Singletons::begin(Ptr<LocalPartition> local) {
+    auto one = std::make_unique<Held>(Ptr<Singletons>(this), std::move(local), true);
     const std::lock_guard lock(mutex_);
     if (leaving_ || !cluster_) {
         return nullptr;
@@ -103,8 +105,8 @@ std::unique_ptr<Singletons::Held> Singletons::begin(Ptr<Place> place) {
     return one;
 }
 
-std::unique_ptr<Singletons::Held> Singletons::wait(Ptr<Place> place, bool others_wait) {
-    auto one = std::make_unique<Held>(Ptr<Singletons>(this), std::move(place), others_wait);
+std::unique_ptr<Singletons::Held> Singletons::wait(Ptr<LocalPartition> local, bool others_wait) {
+    auto one = std::make_unique<Held>(Ptr<Singletons>(this), std::move(local), others_wait);
     const std::lock_guard lock(mutex_);
     waiting_.insert(one.get());
     return one;
@@ -170,56 +172,56 @@ void Singletons::watch_right() {
 }
 
 // Reads the state of the cluster first. Everything that starts later reads it again after it was stored here.
-std::optional<Consent::Kept> Singletons::still_has(std::string_view path, std::string_view state) {
+std::optional<Handover::Kept> Singletons::still_has(std::string_view path, std::string_view state) {
     Ptr<Cluster> cluster;
     {
         const std::lock_guard lock(mutex_);
         cluster = cluster_;
     }
     const StateVersion present = cluster ? cluster->version() : StateVersion();
-    std::vector<std::pair<Ptr<Place>, bool>> places;  // and whether it runs there
+    std::vector<std::pair<Ptr<LocalPartition>, bool>> partitions;  // and whether it runs there
     {
         const std::lock_guard lock(mutex_);
         for (const auto *some : {&running_, &waiting_}) {
             for (const Held *one : *some) {
-                if (one->others_wait() && one->place().shares->path() == path) {
-                    places.emplace_back(&one->place(), some == &running_);
+                if (one->others_wait() && one->partition().allocator->path() == path) {
+                    partitions.emplace_back(&one->partition(), some == &running_);
                 }
             }
         }
     }
-    Consent::Kept kept;
-    for (const auto &[place, runs] : places) {
-        const Succession now = place->look();
-        if (!now.fits) {  // the asking node has another division, so its numbers have another meaning
+    Handover::Kept kept;
+    for (const auto &[local, runs] : partitions) {
+        const Assignment now = local->look();
+        if (!now.fits) {  // the asking node has another layout, so its numbers have another meaning
             return std::nullopt;
         }
-        if (now.is_turn_of(cluster->self())) {
+        if (now.is_owned_by(cluster->self())) {
             continue;
         }
-        if (std::optional<Place::Names> left = runs ? place->left() : std::nullopt) {
-            kept.actors[place->number] = std::move(*left);
+        if (std::optional<LocalPartition::Names> left = runs ? local->left() : std::nullopt) {
+            kept.actors[local->number] = std::move(*left);
         } else {
-            kept.whole.insert(place->number);
+            kept.whole.insert(local->number);
         }
     }
     const bool is_present = cluster && present.fingerprint.text() == state && cluster->version() == present;
     return is_present ? std::optional(std::move(kept)) : std::nullopt;
 }
 
-std::string Singletons::misfit() {
-    Ptr<Consent> consent;
+std::string Singletons::mismatch() {
+    Ptr<Handover> handover;
     {
         const std::lock_guard lock(mutex_);
-        consent = consent_;
+        handover = handover_;
     }
-    return consent ? consent->misfit() : "";
+    return handover ? handover->mismatch() : "";
 }
 
 void Singletons::close() {
     Ptr<System> system;  // destroyed after the lock is released
     Ptr<Cluster> cluster;
-    Ptr<Consent> consent;
+    Ptr<Handover> handover;
     {
         const std::lock_guard lock(mutex_);
         if (system_) {
@@ -227,10 +229,10 @@ void Singletons::close() {
         }
         system = std::exchange(system_, nullptr);
         cluster = std::exchange(cluster_, nullptr);
-        consent = std::exchange(consent_, nullptr);
+        handover = std::exchange(handover_, nullptr);
     }
-    if (consent) {
-        consent->close();
+    if (handover) {
+        handover->close();
     }
 }
 

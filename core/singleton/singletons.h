@@ -17,7 +17,7 @@
 
 #include "core/actor/singleton_provider.h"
 #include "core/base/lock_check.h"
-#include "core/singleton/shares.h"
+#include "core/singleton/allocator.h"
 
 namespace motet {
 
@@ -32,27 +32,27 @@ class Singletons final : public SingletonProvider {
     // While this object exists, a singleton or partition runs here, or messages for one wait here.
     class Held {
       public:
-        Held(Ptr<Singletons> all, Ptr<Place> place, bool others_wait)
-            : all_(std::move(all)), place_(std::move(place)), others_wait_(others_wait) {}
+        Held(Ptr<Singletons> all, Ptr<LocalPartition> local, bool others_wait)
+            : all_(std::move(all)), partition_(std::move(local)), others_wait_(others_wait) {}
         ~Held() { all_->let_go(*this); }
         Held(const Held &) = delete;
         Held &operator=(const Held &) = delete;
 
-        Place &place() const { return *place_; }
+        LocalPartition &partition() const { return *partition_; }
         // Returns whether no other node may start it while this object exists.
         bool others_wait() const { return others_wait_; }
 
       private:
         const Ptr<Singletons> all_;
-        const Ptr<Place> place_;
+        const Ptr<LocalPartition> partition_;
         const bool others_wait_;
     };
 
     // One starts here. Returns nullptr if this node leaves.
-    std::unique_ptr<Held> begin(Ptr<Place> place);
+    std::unique_ptr<Held> begin(Ptr<LocalPartition> local);
 
     // Messages for one wait here. others_wait: they are older than those that wait on other nodes.
-    std::unique_ptr<Held> wait(Ptr<Place> place, bool others_wait);
+    std::unique_ptr<Held> wait(Ptr<LocalPartition> local, bool others_wait);
 
     // This node leaves, so none starts from now on. now: the running ones end after their present message. Calls
     // none_left once, when none runs here and the waiting messages were forwarded.
@@ -61,8 +61,8 @@ class Singletons final : public SingletonProvider {
     // Returns whether leave() was called with now = true.
     bool hurries() const { return hurries_.load(std::memory_order_relaxed); }
 
-    // Returns why this node has no share of some partitions; see Consent.
-    std::string misfit();
+    // Returns why this node has no share of some partitions; see Handover.
+    std::string mismatch();
 
     // Releases the system, which owns this object, and the cluster.
     void close();
@@ -72,13 +72,13 @@ class Singletons final : public SingletonProvider {
 
     void let_go(const Held &one);
     void watch_right() MOTET_REQUIRES(mutex_);
-    std::optional<Consent::Kept> still_has(std::string_view path, std::string_view state);
+    std::optional<Handover::Kept> still_has(std::string_view path, std::string_view state);
 
     std::atomic<bool> hurries_{false};
     std::mutex mutex_;
     Ptr<System> system_ MOTET_GUARDED_BY(mutex_);
     Ptr<Cluster> cluster_ MOTET_GUARDED_BY(mutex_);
-    Ptr<Consent> consent_ MOTET_GUARDED_BY(mutex_);
+    Ptr<Handover> handover_ MOTET_GUARDED_BY(mutex_);
     std::set<const Held *> running_ MOTET_GUARDED_BY(mutex_);
     std::set<const Held *> waiting_ MOTET_GUARDED_BY(mutex_);
     bool leaving_ MOTET_GUARDED_BY(mutex_) = false;

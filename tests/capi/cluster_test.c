@@ -300,6 +300,7 @@ static void member_data_reach_all_members(void) {
     CHECK_ERROR(MOTET_E_INVALID, "key", motet_cluster_state_data(state, own, NULL, &bytes));
     motet_cluster_state_free(state);
     CHECK_ERROR(MOTET_E_INVALID, "0 bytes", motet_cluster_set_data(first, "", port, sizeof port));
+    CHECK_ERROR(MOTET_E_INVALID, "reserved", motet_cluster_set_data(first, "motet.paths", port, sizeof port));
     uint8_t large[2048] = {0};
     CHECK_ERROR(MOTET_E_TOO_LARGE, "replicated map", motet_cluster_set_data(first, "large", large, sizeof large));
     CHECK_OK(motet_cluster_set_data(first, "port", port, 1));

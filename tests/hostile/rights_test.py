@@ -15,17 +15,18 @@ SOURCE = pathlib.Path(__file__).resolve().parents[2] / "core/message"
 TYPES = {
     CLIENT: """Identify ActorIdentity Failure client.Question client.Answer GetEntry GetEntries SubscribeEntries""",
     MEMBER: """PoisonPill Kill Stopped GetRoutees Routees AddRoutee RemoveRoutee AdjustPoolSize Broadcast ConsistentHashableEnvelope
-        singleton.Question singleton.Answer consent.Question consent.Answer Entry Entries map.Exchange PutEntry cluster.Packet""",
+        singleton.Question singleton.Answer handover.Question handover.Answer Entry Entries map.Exchange PutEntry cluster.Packet""",
     SELF: """PreStart PostStop PreRestart PostRestart Terminated DeadLetter MailboxHighWatermark TimerTick ReceiveTimeout RemoteChild Writable
         Continuation Check cluster.Tick cluster.State cluster.MemberJoined cluster.MemberWeaklyUp cluster.MemberUp cluster.MemberLeft
         cluster.MemberExited cluster.MemberDowned cluster.MemberRemoved cluster.MemberUnreachable cluster.MemberReachable
         cluster.LeaderChanged cluster.JoinRefused cluster.MemberPreparingForShutdown cluster.MemberReadyForShutdown
-        cluster.RoleLeaderChanged cluster.ConvergenceBlocked cluster.ShuttingDown remote.Error remote.Associated remote.Disassociated
+        cluster.RoleLeaderChanged cluster.ConvergenceBlocked cluster.MemberDataChanged cluster.ShuttingDown
+        remote.Error remote.Associated remote.Disassociated
         remote.AssociationError remote.Listening remote.Quarantined remote.ThisSystemQuarantined remote.ShutDown""",
 }
 NEEDED = {f"motet.{name}": rights for rights, names in TYPES.items() for name in names.split()} | {"hostile.Question": CLIENT}
 # In these protocols, a node may send only in its own name.
-PROTOCOLS = {f"motet.{name}" for name in """singleton.Question singleton.Answer consent.Question consent.Answer client.Question client.Answer
+PROTOCOLS = {f"motet.{name}" for name in """singleton.Question singleton.Answer handover.Question handover.Answer client.Question client.Answer
     map.Exchange cluster.Packet""".split()}
 # The engine drops these without counting them. A lost notice about a dead letter must not cause another dead letter.
 UNCOUNTED = {"motet.DeadLetter", "motet.Check"}
@@ -79,7 +80,7 @@ class Rights(world.World):
                 allowed = rights >= needed
                 self.check(name, allowed, peer, envelope(NOBODY, name, sender="/user/a"))
                 if not allowed:
-                    for path in ("/", "/user", "/system", "/system/cluster", "/system/consent", "/system/receptionist", ECHO):
+                    for path in ("/", "/user", "/system", "/system/cluster", "/system/handover", "/system/receptionist", ECHO):
                         self.check(f"{name} to {path}", False, peer, envelope(path, name, sender="/user/a"))
                 # With another member as the sender.
                 allowed = allowed and rights == MEMBER and name not in PROTOCOLS

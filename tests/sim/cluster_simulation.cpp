@@ -44,7 +44,11 @@ void ClusterSimulation::start(uint32_t slot, uint64_t uid) {
     auto machine = std::make_unique<Membership>(UniqueAddress{address(slot), uid}, settings_, random, versions_);
     lives_[slot] =
         std::make_unique<Life>(Life{.slot = slot, .machine = std::move(machine), .clock = clock, .begun = now});
-    const auto take_part = [](Membership &membership, Now time) { membership.take_part(time, kSingleton, 1); };
+    const auto take_part = [](Membership &membership, Now time) {
+        membership.set_successor_search(find_successors);
+        (void)membership.update_reserved_data(time, kPathsKey,
+                                              [](std::string &value) { return kSingleton.write_to(value); });
+    };
     const bool is_late = some_are_late && uid % 4 == 0;
     feed(*lives_[slot], [&](Membership &membership, Now time) {
         if (!is_late) {
@@ -60,6 +64,12 @@ void ClusterSimulation::start(uint32_t slot, uint64_t uid) {
         scheduler.after(static_cast<Nanos>(uid % 20) * kSecond,
                         [this, slot, uid, take_part] { reach(slot, uid, take_part); });
     }
+}
+
+static MemberData data_of_program(const Member &member) {
+    MemberData data = member.data;
+    data.erase(kPathsKey);
+    return data;
 }
 
 // The program on a node sets two values, removes the first one, and changes the second one.
@@ -342,7 +352,7 @@ bool ClusterSimulation::agreed() const {
         first = first ? first : &machine;
         ++count;
         const Member *own = machine.state().own();
-        if (!own || own->status != MemberStatus::up || own->data != lives_[slot]->data ||
+        if (!own || own->status != MemberStatus::up || data_of_program(*own) != lives_[slot]->data ||
             lives_[slot]->data_changes_left > 0 || !machine.unreachable().empty() ||
             !(machine.state().fingerprint() == first->state().fingerprint())) {
             return false;

@@ -12,6 +12,7 @@
 #include "core/cluster/membership.h"
 #include "core/simulate/network.h"
 #include "core/simulate/scheduler.h"
+#include "core/singleton/participation.h"
 #include "tests/sim/lease.h"
 
 namespace motet {
@@ -64,7 +65,7 @@ class ClusterSimulation {
     };
 
     // The singleton that all nodes take part in. If some_are_late, some nodes start it later.
-    static constexpr const char *kSingleton = "/user/singleton";
+    static constexpr Participation kSingleton{.path = 1, .layout = 1};
     bool some_are_late = false;
     // The programs on some nodes set member data, and change them.
     bool some_have_data = false;

@@ -4,7 +4,7 @@
 #include <bit>
 
 #include "core/cluster/reachability.h"
-#include "core/cluster/succession.h"
+#include "core/singleton/allocation.h"
 
 namespace motet {
 
@@ -423,7 +423,7 @@ void Invariants::check_singleton(const Life &life) {
     const uint64_t uid = machine.self().uid;
     Observer &observer = observers_[uid];
     if (!(observer.divided == machine.state().fingerprint())) {
-        const Member *incumbent = motet::incumbent(machine.view(), {}, part_in(ClusterSimulation::kSingleton, 1));
+        const Member *incumbent = ClusterSimulation::kSingleton.oldest_candidate(machine.state(), {});
         observer.divided = machine.state().fingerprint();
         observer.is_incumbent = incumbent && incumbent->uid() == uid;
     }
@@ -434,13 +434,13 @@ void Invariants::check_singleton(const Life &life) {
         return;
     }
     if (has != is_own) {
-        Division division(part_in(ClusterSimulation::kSingleton, 1), {}, 0);
-        const Succession succession = machine.succession({local, 0}, division, 0);
-        if (has && !succession.keeps) {
+        Allocation allocation(ClusterSimulation::kSingleton, {}, 0);
+        const Assignment assignment = allocation.assignment(machine, {local, 0}, 0);
+        if (has && !assignment.keeps) {
             singletons_.erase(uid);
             return;
         }
-        if (!has && (succession.wait > 0 || !is_given_up_by(division.others(), machine.state()))) {
+        if (!has && (assignment.wait > 0 || !is_given_up_by(allocation.others(), machine.state()))) {
             return;
         }
         singletons_[uid] = life.slot;

@@ -441,7 +441,7 @@ TEST(Partitions, EndWithWhatTheyWereTold) {
     });
     const Ptr<Cell> parent = system.spawn(*system.user_guardian(), Ptr<const Props>(passes_on), "bank").value();
     const PartitionSettings settings{.count = 1, .key = "a"};
-    const auto place = make_counted<Place>(Ptr<Shares>());
+    const auto place = make_counted<LocalPartition>(Ptr<Allocator>());
     partition = system.create(*parent, entities_props(settings, place, teller, 1000), ActorName::of("17")).value();
     const auto pay = [&](uint8_t account) {
         EXPECT_EQ(parent->deliver(Envelope::make(payment, ByteVector{0x81, 0xa1, 'a', account}, nullptr, {})),
@@ -469,7 +469,8 @@ TEST(Partitions, SayWhichKeysCanHaveNoActor) {
     const Ptr<Props> teller = props([](Context &, const Envelope &) { return Code::OK; });
     const Ptr<Cell> partition =
         system
-            .create(*system.user_guardian(), entities_props(settings, make_counted<Place>(Ptr<Shares>()), teller, 1000),
+            .create(*system.user_guardian(),
+                    entities_props(settings, make_counted<LocalPartition>(Ptr<Allocator>()), teller, 1000),
                     ActorName::of("17"))
             .value();
     ByteVector payload{0x81, 0xa1, 'a', 0xd9, 100};
@@ -499,7 +500,8 @@ TEST(Partitions, EndIdleActorsAfterARestartToo) {
     const PartitionSettings settings{.count = 1, .key = "a", .passivate_after = kSecond};
     const Ptr<Cell> partition =
         system
-            .create(*system.user_guardian(), entities_props(settings, make_counted<Place>(Ptr<Shares>()), teller, 1000),
+            .create(*system.user_guardian(),
+                    entities_props(settings, make_counted<LocalPartition>(Ptr<Allocator>()), teller, 1000),
                     ActorName::of("17"))
             .value();
     const auto pay = [&] {

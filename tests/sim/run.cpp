@@ -222,7 +222,7 @@ class Run {
     // their status once they are ready.
     static bool has_arrived(const State &state) {
         const MemberStatus status = state.own()->status;
-        return !state.own()->parts.empty() &&
+        return ClusterSimulation::kSingleton.layout_at(*state.own()) &&
                (status == MemberStatus::up ||
                 (is_ending(state.members()) && status <= MemberStatus::ready_for_shutdown &&
                  status != MemberStatus::preparing_for_shutdown));

@@ -190,6 +190,23 @@ def test_members_share_data():
     run(main)
 
 
+def test_change_of_member_data_is_an_event():
+    async def main():
+        async with motet.System(REMOTE) as system:
+            system.cluster.set_data("port", b"8080")
+            system.cluster.join(system.address)
+            changes = []
+            async for event in system.cluster.events(initial_state_as_events=True):
+                if isinstance(event, motet.MemberDataChanged):
+                    changes.append((event.address, list(event.keys)))
+                    if len(changes) == 2:
+                        break
+                    system.cluster.set_data("load", b"7")
+            assert changes == [(system.address, ["port"]), (system.address, ["load"])]
+
+    run(main)
+
+
 def test_peers_and_writable():
     async def main():
         async with motet.System(REMOTE) as first, motet.System({**REMOTE, "remote.max-message-size": "1MiB"}) as second:

@@ -112,10 +112,11 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_cluster_wait_up(motet_
  * of a model. They spread like changes of the membership, and end with the member.
  *
  * motet_cluster_set_data() sets a value of this node, or replaces it. motet_cluster_remove_data() removes it, and does
- * nothing if there is none. Both may be called before the node joins. The data are copied.
+ * nothing if there is none. Both may be called before the node joins. The data are copied. Subscribers of
+ * "cluster" on all members receive MOTET_TYPE_MEMBER_DATA_CHANGED.
  *
  *   limit        size
- *   key          1 to 64 bytes of UTF-8
+ *   key          1 to 64 bytes of UTF-8; keys that begin with "motet." are reserved, and programs do not see them
  *   keys         32 per node
  *   all of them  2,048 bytes per node, keys and values together
  *

@@ -196,11 +196,19 @@
  */
 #define MOTET_TYPE_JOIN_REFUSED 27
 
+/* A member has set or removed values of its data, or a new member has data. The state of the cluster has the values.
+ *
+ *   address  text: the address of the member
+ *   uid      integer, 64 bits without a sign: the instance of its node
+ *   keys     list of texts: the keys of these values, in ascending order
+ */
+#define MOTET_TYPE_MEMBER_DATA_CHANGED 32
+
 /* The membership of this node ends. Its removal follows.
  *
  *   downed  boolean: whether this node was declared down
  */
-#define MOTET_TYPE_CLUSTER_SHUTTING_DOWN 32
+#define MOTET_TYPE_CLUSTER_SHUTTING_DOWN 33
 
 /* Remoting. Subscribers of "remoting" receive these events. */
 
@@ -319,7 +327,7 @@
  *   key            text: the key
  *   type, payload  text, bytes: the message; none if there is no entry with this key
  */
-#define MOTET_TYPE_ENTRY 33
+#define MOTET_TYPE_ENTRY 67
 
 /* A replicated map has these entries.
  *

@@ -19,9 +19,8 @@ Member full_member() {
     member.elders = 8;
     member.roles = {"frontend", "backend"};
     member.version = "1.2.3";
-    member.parts = {17, UINT32_MAX};
     member.vote = Vote::none;
-    member.data = {{"port", "8080"}};
+    member.data = {{"motet.paths", "\x01\x02\x03\x04\x05\x06\x07\x09"}, {"port", "8080"}};
     return member;
 }
 
@@ -151,7 +150,10 @@ TEST(Codec, TheLargestMemberFitsIntoAPacketOfAnyKind) {
     member.roles.assign(kMaxRoles, std::string(kMaxRoleSize, 'r'));
     member.version = std::string(kMaxVersionSize, 'v');
     member.accusations.assign(kMaxAccusations, {UINT64_MAX, UINT32_MAX, kMaxSilence});
-    member.parts.assign(kMaxParts, UINT64_MAX);
+    for (size_t i = 0; i < kMaxReservedKeys; ++i) {
+        const std::string key = std::string(kReservedPrefix) + std::string(32, static_cast<char>('A' + i));
+        member.data[key] = std::string(kMaxReservedSize / kMaxReservedKeys - key.size(), 'v');
+    }
     for (size_t i = 0; i < kMaxDataKeys; ++i) {
         member.data[std::string(kMaxDataSize / kMaxDataKeys / 2, static_cast<char>('A' + i))] =
             std::string(kMaxDataSize / kMaxDataKeys / 2, 'v');

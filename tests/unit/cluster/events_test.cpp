@@ -40,6 +40,44 @@ TEST(EventSource, TellsEachChangeOnce) {
     EXPECT_EQ(source.last[0].member.uid(), 2u);
 }
 
+void set_data(Source &source, uint64_t uid, MemberData data) {
+    const Member *known = source.state.find(uid);
+    Member member = known ? *known : make_member(uid);
+    member.data = std::move(data);
+    ++member.observed;
+    source.state.apply(member, 0);
+}
+
+TEST(EventSource, ChangedDataAreReportedWithTheirKeys) {
+    Source source;
+    set_data(source, 1, {{"b", "1"}, {"c", "1"}, {"d", "1"}});
+    EXPECT_EQ(source.update(), (std::vector{Kind::member_up, Kind::member_data_changed, Kind::leader_changed}));
+    set_data(source, 1, {{"a", "1"}, {"b", "2"}, {"d", "1"}});
+    ASSERT_EQ(source.update(), std::vector{Kind::member_data_changed});
+    EXPECT_EQ(source.last[0].keys, (std::vector<std::string>{"a", "b", "c"}));
+    EXPECT_FALSE(source.source.reserved_data_changed());
+    EXPECT_EQ(events_leading_to(source.source.snapshot()).at(1).keys, (std::vector<std::string>{"a", "b", "d"}));
+}
+
+TEST(EventSource, ReservedDataAreHiddenFromUsers) {
+    Source source;
+    set_data(source, 1, {});
+    source.update();
+    set_data(source, 1, {{"motet.a", "1"}});
+    EXPECT_TRUE(source.update().empty());
+    EXPECT_TRUE(source.source.reserved_data_changed());
+    EXPECT_TRUE(source.source.snapshot().members.at(0).data.empty());
+}
+
+TEST(EventSource, DataThatEndWithAMemberAreNotReported) {
+    Source source;
+    set_data(source, 1, {});
+    set_data(source, 2, {{"a", "1"}});
+    source.update();
+    source.state.apply(make_member(2, MemberStatus::down), 0);
+    EXPECT_EQ(source.update(), std::vector{Kind::member_downed});
+}
+
 TEST(EventSource, RemovalsComeFirstAndKnowTheStatusBefore) {
     Source source;
     for (uint64_t number = 1; number <= 3; ++number) {

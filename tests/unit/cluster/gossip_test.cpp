@@ -140,7 +140,7 @@ TEST(Gossip, AWelcomeContainsBothNodesHoweverLargeTheirEntriesAre) {
     const auto make_large = [](uint64_t number, MemberStatus status) {
         Member member = make_member(number, status);
         member.data = {{"key", std::string(kMaxDataSize - 3, 'x')}};
-        member.parts = std::vector<uint64_t>(kMaxParts, UINT64_MAX);
+        member.data["motet.a"] = std::string(kMaxReservedSize - 7, 'x');
         member.roles = std::vector<std::string>(16, std::string(kMaxRoleSize, 'r'));
         return member;
     };

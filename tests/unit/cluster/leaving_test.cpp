@@ -44,6 +44,18 @@ TEST(Leaving, EndIsToldToTheOthersAndReported) {
     EXPECT_EQ(std::count_if(effects.begin(), effects.end(), is_notice), 1);
 }
 
+TEST(Leaving, NoticeReachesASuccessorThatWillNotLead) {
+    Leaver leaver;
+    for (uint64_t number = 3; number <= 30; ++number) {
+        enter(leaver.node, {make_member(number)});
+    }
+    leaver.leaving.set_successor_search([](const Member &, const State &) { return std::set<uint64_t>{29}; });
+    leaver.leaving.confirm_exit(at(kSecond));
+    const auto notices = take_sent<LeaveNotice>(leaver.node);
+    ASSERT_FALSE(notices.empty());
+    EXPECT_EQ(notices.back().first, address_of(29));
+}
+
 TEST(Leaving, WorkIsEndedOnceWhenTheNodeIsExiting) {
     Leaver leaver;
     leaver.leaving.begin_exit_if_due();

@@ -56,6 +56,36 @@ TEST(OwnEntry, DataAreLimitedAndKeptAfterAnError) {
     EXPECT_EQ(entry.set_data("one more", "").code(), Code::TOO_LARGE);
 }
 
+DataUpdate appending(std::string more) {
+    return [more](std::string &value) {
+        value += more;
+        return Status();
+    };
+}
+
+TEST(OwnEntry, ProgramCannotWriteReservedKeys) {
+    LocalNode node = make_node(1);
+    OwnEntry entry(node);
+    ASSERT_TRUE(entry.update_reserved("motet.a", appending("1")).ok());
+    ASSERT_TRUE(entry.update_reserved("motet.a", appending("2")).ok());
+    EXPECT_EQ(entry.set_data("motet.a", "3").code(), Code::INVALID);
+    EXPECT_EQ(entry.set_data("motet.a", std::nullopt).code(), Code::INVALID);
+    EXPECT_EQ(entry.newcomer().data, (MemberData{{"motet.a", "12"}}));
+}
+
+TEST(OwnEntry, ProgramAndEngineEachHaveTheirOwnLimit) {
+    LocalNode node = make_node(1);
+    OwnEntry entry(node);
+    ASSERT_TRUE(entry.set_data("a", std::string(kMaxDataSize - 1, 'x')).ok());
+    ASSERT_TRUE(entry.update_reserved("motet.a", appending(std::string(kMaxReservedSize - 7, 'x'))).ok());
+    EXPECT_EQ(entry.update_reserved("motet.a", appending("x")).code(), Code::TOO_LARGE);
+    EXPECT_TRUE(entry.set_data("a", std::string(kMaxDataSize - 1, 'y')).ok());
+    Member member = entry.newcomer();
+    EXPECT_EQ(unpack(pack(member)).value(), member);
+    member.data["motet.a"] += "x";
+    EXPECT_EQ(unpack(pack(member)).status().code(), Code::MALFORMED);
+}
+
 TEST(OwnEntry, DataSpreadWithTheMemberAndEndWithIt) {
     Member member = make_member(2);
     member.data = {{"port", "8080"}};

@@ -121,5 +121,13 @@ TEST(State, FindsTheLivingAtAnAddress) {
     EXPECT_EQ(state.living_at(address_of(9)), nullptr);
 }
 
+// A member that became Up at the same time may be older, and not known yet.
+TEST(State, MemberIsKnownToAllWhenAllHaveSeenItUp) {
+    State state = state_of(2, {make_member(3), make_member(2)});
+    EXPECT_FALSE(state.is_known_to_all(*state.own()));
+    state.mark_all_seen();
+    EXPECT_TRUE(state.is_known_to_all(*state.own()));
+}
+
 }  // namespace
 }  // namespace motet

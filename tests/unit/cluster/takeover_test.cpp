@@ -30,6 +30,16 @@ TEST(Takeover, WaitIsShortForAMemberThatHadStoppedActing) {
     EXPECT_EQ(takeover.wait_for(at(kSecond), 2).value(), node.settings().fence.margin);
 }
 
+TEST(Takeover, ExclusiveWorkWaitsForTheRightToAct) {
+    LocalNode node = make_node(1);
+    enter(node, {make_member(1)});
+    node.state().mark_all_seen();
+    Takeover takeover(node);
+    EXPECT_GT(takeover.exclusive_wait(at(kSecond)), 0);
+    takeover.renew_fence(at(kSecond));
+    EXPECT_EQ(takeover.exclusive_wait(at(kSecond)), 0);
+}
+
 TEST(Takeover, OnlyAMemberThatIsUpCanBeCutOff) {
     LocalNode node = make_node(1);
     const Takeover takeover(node);

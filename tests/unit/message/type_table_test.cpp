@@ -30,8 +30,8 @@ const std::set<TypeId> kForMembers{types::poison_pill,
                                    types::map_exchange,
                                    types::singleton_question,
                                    types::singleton_answer,
-                                   types::consent_question,
-                                   types::consent_answer,
+                                   types::handover_question,
+                                   types::handover_answer,
                                    types::cluster_packet};
 
 TEST(TypeTable, SaysWhatEachTypeOfTheEngineNeeds) {
@@ -46,7 +46,7 @@ TEST(TypeTable, SaysWhatEachTypeOfTheEngineNeeds) {
         EXPECT_TRUE(expected == Rights::self || table.name(type)) << type;
         named += table.name(type) ? 1 : 0;
     }
-    EXPECT_EQ(named, static_cast<size_t>(types::cluster_tick)) << "each type has a row";
+    EXPECT_EQ(named, std::size(kEngineTypes)) << "each type has a row";
     EXPECT_EQ(rights_needed(types::first_user), Rights::client);
 }
 

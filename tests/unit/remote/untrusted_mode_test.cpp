@@ -39,7 +39,7 @@ TEST(Trust, AdmitsOpenTypesToOpenActors) {
     }
     for (const char *path :
          {"/user/a", "/user/a#0", "/user/a#00", "/user/*", "/user/*#17", "/user/door/child", "/user", "/user/door/",
-          "/", "", "/user/door/../a", "/user/door/../a#17", "/user/doo?", "nonsense", "/system/consent"}) {
+          "/", "", "/user/door/../a", "/user/door/../a#17", "/user/doo?", "nonsense", "/system/handover"}) {
         EXPECT_FALSE(little.admits(word, path)) << path;
     }
 }

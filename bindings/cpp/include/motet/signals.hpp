@@ -292,6 +292,18 @@ struct JoinRefused {
     MOTET_FIELDS(address, code, error)
 };
 
+// A member has set or removed values of its data, or a new member has data. The state of the cluster has the values.
+//
+//   address  the address of the member
+//   uid      the instance of its node
+//   keys     the keys of these values, in ascending order
+struct MemberDataChanged {
+    std::string address;
+    std::uint64_t uid = 0;
+    std::vector<std::string> keys;
+    MOTET_FIELDS(address, uid, keys)
+};
+
 // The membership of this node ends. Its removal follows.
 //
 //   downed  whether this node was declared down
@@ -422,6 +434,7 @@ MOTET_ENGINE_MESSAGE(motet::LeaderChanged, "motet.cluster.LeaderChanged", MOTET_
 MOTET_ENGINE_MESSAGE(motet::RoleLeaderChanged, "motet.cluster.RoleLeaderChanged", MOTET_TYPE_ROLE_LEADER_CHANGED);
 MOTET_ENGINE_MESSAGE(motet::ConvergenceBlocked, "motet.cluster.ConvergenceBlocked", MOTET_TYPE_CONVERGENCE_BLOCKED);
 MOTET_ENGINE_MESSAGE(motet::JoinRefused, "motet.cluster.JoinRefused", MOTET_TYPE_JOIN_REFUSED);
+MOTET_ENGINE_MESSAGE(motet::MemberDataChanged, "motet.cluster.MemberDataChanged", MOTET_TYPE_MEMBER_DATA_CHANGED);
 MOTET_ENGINE_MESSAGE(motet::ClusterShuttingDown, "motet.cluster.ShuttingDown", MOTET_TYPE_CLUSTER_SHUTTING_DOWN);
 MOTET_ENGINE_MESSAGE(motet::Listening, "motet.remote.Listening", MOTET_TYPE_LISTENING);
 MOTET_ENGINE_MESSAGE(motet::Associated, "motet.remote.Associated", MOTET_TYPE_ASSOCIATED);

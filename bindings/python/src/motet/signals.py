@@ -39,6 +39,7 @@ __all__ = [
     "Listening",
     "MailboxHighWatermark",
     "Member",
+    "MemberDataChanged",
     "MemberDowned",
     "MemberEvent",
     "MemberExited",
@@ -375,6 +376,21 @@ class JoinRefused(ClusterEvent):
 
 
 @dataclass(frozen=True, slots=True)
+class MemberDataChanged(ClusterEvent):
+    """A member has set or removed values of its data, or a new member has data.
+
+    The state of the cluster has the values.
+    """
+
+    #: The address of the member.
+    address: str
+    #: The instance of its node.
+    uid: int = 0
+    #: The keys of these values, in ascending order.
+    keys: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
 class ClusterShuttingDown(ClusterEvent):
     """The membership of this node ends. Its removal follows."""
 
@@ -568,6 +584,7 @@ RECEIVED: dict[int, type[Signal]] = {
     _native.TYPE_ROLE_LEADER_CHANGED: RoleLeaderChanged,
     _native.TYPE_CONVERGENCE_BLOCKED: ConvergenceBlocked,
     _native.TYPE_JOIN_REFUSED: JoinRefused,
+    _native.TYPE_MEMBER_DATA_CHANGED: MemberDataChanged,
     _native.TYPE_CLUSTER_SHUTTING_DOWN: ClusterShuttingDown,
     _native.TYPE_LISTENING: Listening,
     _native.TYPE_ASSOCIATED: Associated,

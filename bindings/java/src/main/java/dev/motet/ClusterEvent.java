@@ -24,6 +24,7 @@ public sealed interface ClusterEvent extends Signal
                 ClusterEvent.RoleLeaderChanged,
                 ClusterEvent.ConvergenceBlocked,
                 ClusterEvent.JoinRefused,
+                ClusterEvent.MemberDataChanged,
                 ClusterEvent.ClusterShuttingDown {
     /**
      * The member has joined, and is not up yet.
@@ -133,6 +134,16 @@ public sealed interface ClusterEvent extends Signal
      * @param error a description
      */
     record JoinRefused(String address, Code code, String error) implements ClusterEvent {}
+
+    /**
+     * A member has set or removed values of its data, or a new member has data. The state of the cluster has the
+     * values.
+     *
+     * @param address the address of the member
+     * @param uid the instance of its node; 64 bits without a sign
+     * @param keys the keys of these values, in ascending order
+     */
+    record MemberDataChanged(String address, long uid, List<String> keys) implements ClusterEvent {}
 
     /**
      * The membership of this node ends. Its removal follows.

@@ -33,6 +33,7 @@ final class SignalTable {
             Map.entry(Motet.TYPE_ROLE_LEADER_CHANGED, ClusterEvent.RoleLeaderChanged.class),
             Map.entry(Motet.TYPE_CONVERGENCE_BLOCKED, ClusterEvent.ConvergenceBlocked.class),
             Map.entry(Motet.TYPE_JOIN_REFUSED, ClusterEvent.JoinRefused.class),
+            Map.entry(Motet.TYPE_MEMBER_DATA_CHANGED, ClusterEvent.MemberDataChanged.class),
             Map.entry(Motet.TYPE_CLUSTER_SHUTTING_DOWN, ClusterEvent.ClusterShuttingDown.class),
             Map.entry(Motet.TYPE_LISTENING, RemotingEvent.Listening.class),
             Map.entry(Motet.TYPE_ASSOCIATED, RemotingEvent.Associated.class),

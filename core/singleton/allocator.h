@@ -1,61 +1,64 @@
-// Shares computes which node runs the singleton with a path, or each of its partitions. All participating nodes get the
-// same result.
+// Allocator serves the actors of this node that belong to one singleton, or to the partitions with one path. It writes
+// the participation of this node into its member data, keeps the allocation up to date, and asks for handovers.
 //
 // Knows: the allocation. Must never know: the actors.
 #pragma once
 
 #include "core/actor/props.h"
 #include "core/base/lock_check.h"
-#include "core/singleton/consent.h"
+#include "core/singleton/allocation.h"
+#include "core/singleton/handover.h"
 
 namespace motet {
 
-class Shares final : public RefCounted {
+class Allocator final : public RefCounted {
   public:
     // of: the partitions; a count of 0 means a singleton.
-    Shares(std::string path, Ptr<Cluster> cluster, Ptr<Consent> consent, const PartitionSettings &of);
+    Allocator(std::string path, Ptr<Cluster> cluster, Ptr<Handover> handover, const PartitionSettings &of);
 
     const std::string &path() const { return path_; }
     bool of_singleton() const { return of_singleton_; }
 
-    // An actor of this node takes part from now on, until end().
-    void begin() { cluster_->take_part(path_, layout_); }
+    // An actor of this node takes part from now on, until end(). Logs an error if the node has too many paths.
+    void begin(Logger &log);
     void end();
 
     // Returns the node that must run one of them, and what this node must do.
-    Succession look(size_t number);
+    Assignment look(size_t number);
 
     // Returns nothing if this node may not start a partition yet. Otherwise marks it as running here, and returns its
     // actors that can still run on other nodes. All others may start.
-    std::optional<Consent::Names> ask_for(size_t number);
+    std::optional<Handover::Names> ask_for(size_t number);
 
   private:
-    std::string why_not() const
-        MOTET_REQUIRES(mutex_);  // REQUIRES that this node has another division than the cluster
+    Status participate(uint32_t layout);
+    Assignment assignment(size_t number) MOTET_REQUIRES(mutex_);
+    std::string describe_mismatch(const Member &older) const;
 
     const std::string path_;
     const Ptr<Cluster> cluster_;
-    const Ptr<Consent> consent_;
+    const Ptr<Handover> handover_;
     const bool of_singleton_;
     const std::string text_;  // the properties that must be equal on all nodes
-    const uint32_t layout_;   // a hash of them
+    const Participation participation_;
     std::mutex mutex_;
-    Division division_ MOTET_GUARDED_BY(mutex_);
-    std::string misfit_ MOTET_GUARDED_BY(mutex_);  // the last value that consent_ got
+    Allocation allocation_ MOTET_GUARDED_BY(mutex_);
+    std::string mismatch_ MOTET_GUARDED_BY(mutex_);  // the last value that handover_ got
 };
 
 // One partition, or the singleton, as seen by this node. If a partition moves and some of its actors do not end, only
 // these stay behind. The others can start on the new node, and these follow when they have ended here.
-class Place final : public RefCounted {
+class LocalPartition final : public RefCounted {
   public:
-    using Names = Consent::Names;
+    using Names = Handover::Names;
 
-    explicit Place(Ptr<Shares> of, size_t with_number = 0) : shares(std::move(of)), number(with_number) {}
+    explicit LocalPartition(Ptr<Allocator> of, size_t with_number = 0)
+        : allocator(std::move(of)), number(with_number) {}
 
-    const Ptr<Shares> shares;
+    const Ptr<Allocator> allocator;
     const size_t number;
 
-    Succession look() const { return shares->look(number); }
+    Assignment look() const { return allocator->look(number); }
 
     // Returns whether it may start here. elsewhere() then returns the actors that must first end on other nodes.
     bool is_free();
