@@ -27,7 +27,7 @@ Result<std::unique_ptr<motet::Behavior>> make_behavior(const Ptr<Handler> &handl
         state = nullptr;
         Code code = contained(c_context, [&] { return handler->create(&c_context, handler->argument, &state); });
         if (code != Code::OK) {
-            std::string failure = context.self().explanation();
+            std::string failure = context.self().state().take_explanation();
             return Status(code, failure.empty() ? "the state of the actor could not be made" : std::move(failure));
         }
     }

@@ -146,7 +146,7 @@ int32_t motet_dispatcher_complete(motet_dispatcher_t *dispatcher, uint64_t actor
 
 int32_t motet_ref_interrupted(const motet_ref_t *actor) {
     const motet::Cell *cell = motet::Cell::from(as_ref(actor));
-    return cell != nullptr && cell->interrupted() && !cell->stopped() ? 1 : 0;
+    return cell != nullptr && cell->inbox().has_system_messages() && !cell->stopped() ? 1 : 0;
 }
 
 int32_t motet_dispatcher_unhandled(motet_dispatcher_t *dispatcher, uint64_t actor, int32_t index, const char *reason) {

@@ -137,7 +137,7 @@ int32_t motet_ref_notify_writable(const motet_ref_t *target, size_t size, const 
 int32_t motet_ref_stop(const motet_ref_t *ref) {
     return guard_number([&]() -> int32_t {
         motet::Cell *cell = ref == nullptr ? nullptr : to_cell(ref);
-        if (cell == nullptr || cell->engines()) {
+        if (cell == nullptr || cell->tree().is_system_actor()) {
             return MOTET_E_INVALID;
         }
         cell->deliver_system(new motet::SystemMessage{

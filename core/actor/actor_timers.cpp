@@ -9,7 +9,7 @@ namespace motet {
 
 namespace {
 
-// The payload of a tick, which never leaves the process. No two generations of an actor's timers are the same.
+// The payload of a tick, which never leaves the process. Each start of a timer of an actor has its own generation.
 struct Tick {
     int64_t key;
     uint64_t generation;
@@ -31,21 +31,21 @@ Status check(int64_t key, const TimerPlan &plan) {
     return {};
 }
 
-// On the timers' thread. When there is no memory for a tick its timer ends here.
+// Runs on the timer thread. If there is no memory for a tick, its timer ends.
 void deliver_tick(RefCounted &object, int64_t key, uint64_t generation) {
     auto &owner = static_cast<Cell &>(object);
     const Tick tick{key, generation};
     Envelope *envelope =
         Envelope::make(types::timer_tick, {reinterpret_cast<const uint8_t *>(&tick), sizeof tick}, nullptr, {});
     if (envelope) {
-        owner.deliver_tick(envelope);
+        owner.deliver_unbounded(envelope);
     }
 }
 
 }  // namespace
 
 TimerWork ActorTimers::tick(int64_t key, uint64_t generation) {
-    return {deliver_tick, Ptr<Cell>(&owner_), key, generation};  // the cell lives as long as its timers
+    return {deliver_tick, Ptr<Cell>(&owner_), key, generation};  // a timer keeps its cell alive
 }
 
 Status ActorTimers::start(int64_t key, const TimerPlan &plan, TypeId type, Bytes payload, const TraceContext &trace) {
@@ -102,7 +102,7 @@ Envelope *ActorTimers::redeem(Envelope *tick_envelope) {
     }
     tick_envelope->destroy();
     if (tick.generation == 0) {
-        return nullptr;  // it is not ours
+        return nullptr;  // no timer has sent it
     }
     return tick.generation == idle_.generation ? idle_signal() : next_message(tick.key, tick.generation);
 }
@@ -140,7 +140,7 @@ Status ActorTimers::set_receive_timeout(Nanos timeout) {
     return {};
 }
 
-// Notes the time only: the tick, when it comes, finds out how long the actor has been idle.
+// Only notes the time. The next tick finds out how long the actor has been idle.
 void ActorTimers::handled() {
     const bool own = std::exchange(ticked_, false);
     if (idle_.timeout > 0 && !own) {

@@ -1,9 +1,8 @@
-// ActorTimers are the timers of one actor instance: by key, each sends the actor a message, once or again and again;
-// one more, its receive timeout, sends it a signal when it has been idle for some time.
+// ActorTimers holds the timers of one actor instance, by key. Each sends the actor a message, once or repeatedly. The
+// receive timeout is a further timer, which sends a signal when the actor has been idle for some time.
 //
-// When a timer is due, a tick goes into the mailbox. Only when the actor takes the tick it is turned into the message,
-// and the next run is scheduled; so at most one tick of a timer waits, and one that was cancelled meanwhile comes to
-// nothing.
+// When a timer is due, a tick goes into the mailbox. The tick becomes the message only when the actor takes it, and the
+// next run is scheduled then. So at most one tick of a timer waits, and the tick of a cancelled timer has no effect.
 //
 // Knows: ticks. Must never know: what the messages mean.
 #pragma once
@@ -19,38 +18,37 @@ namespace motet {
 struct TimerPlan {
     Nanos delay = 0;     // until the first time
     Nanos interval = 0;  // 0: once
-    // false: the interval is from the time the actor takes a tick until the next one is due. true: from the time one is
-    // due until the next one is; what is missed while the actor is busy or the process stands still is made up for, one
-    // tick after the other.
+    // false: the interval begins when the actor takes a tick. true: it begins when the tick is due. Ticks that a busy
+    // actor or a paused process has missed then follow one after the other.
     bool fixed_rate = false;
 };
 
-// All of it belongs to the thread that runs the actor.
+// Only turns of the actor use it.
 class ActorTimers {
   public:
     explicit ActorTimers(Cell &owner) : owner_(owner) {}
     ~ActorTimers() { cancel_all(); }
 
-    // Replaces the timer with the same key. The message is sent with trace when it is sent once; a repeated one starts
-    // without a trace. Errors: INVALID, NO_MEMORY; then the timer with that key is what it was.
+    // Starts a timer, and replaces the one with the same key. Only a single message has the trace; a repeated one has
+    // none. Errors: INVALID, NO_MEMORY; nothing has changed then.
     Status start(int64_t key, const TimerPlan &plan, TypeId type, Bytes payload, const TraceContext &trace);
     void cancel(int64_t key);
     void cancel_all();
 
-    // Whether a message of the timer is still to come.
+    // Returns whether the timer will still send a message.
     bool active(int64_t key) const { return entries_.count(key) != 0; }
 
-    // From now on; 0: none. Errors: INVALID.
+    // Starts the receive timeout again; 0: none. Errors: INVALID.
     Status set_receive_timeout(Nanos timeout);
 
-    // Turns a tick that has reached the front of the mailbox into its message; nullptr when there is none any more.
-    // Takes the tick.
+    // Takes a tick that has reached the front of the mailbox, and returns its message; nullptr if the timer was
+    // cancelled.
     Envelope *redeem(Envelope *tick);
 
-    // Whether what the actor has taken last, and not handled yet, comes of a timer.
+    // Returns whether the message that the actor has taken last, and not yet handled, is from a timer.
     bool ticked() const { return ticked_; }
 
-    // The actor has handled something.
+    // Notes that the actor has handled a message.
     void handled();
 
   private:
@@ -64,7 +62,7 @@ class ActorTimers {
 
     struct Idle {
         Timer timer;
-        uint64_t generation = 0;  // of the tick to come; 0: none is
+        uint64_t generation = 0;  // of the next tick; 0: none is scheduled
         Nanos timeout = 0;        // 0: none is set
         Nanos since = 0;
     };
@@ -79,7 +77,7 @@ class ActorTimers {
     uint64_t generations_ = 0;
     std::unordered_map<int64_t, Entry> entries_;
     Idle idle_;
-    bool ticked_ = false;  // what the actor handles now comes of one of the entries
+    bool ticked_ = false;  // the present message is from one of the entries
 };
 
 }  // namespace motet

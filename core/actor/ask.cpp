@@ -6,59 +6,6 @@
 
 namespace motet {
 
-Status AskTable::add(const ActorRef &ask) {
-    std::lock_guard lock(mutex_);
-    if (closed_) {
-        return Status(Code::CLOSED, "the system is closed");
-    }
-    asks_.emplace(ask.incarnation(), hold(&ask));
-    return {};
-}
-
-void AskTable::remove(const ActorRef &ask) {
-    Ref removed;  // freed after the lock is
-    std::lock_guard lock(mutex_);
-    auto found = asks_.find(ask.incarnation());
-    if (found != asks_.end()) {
-        removed = std::move(found->second);
-        asks_.erase(found);
-    }
-}
-
-Ref AskTable::find(uint64_t incarnation) const {
-    std::lock_guard lock(mutex_);
-    auto found = asks_.find(incarnation);
-    return found == asks_.end() ? Ref() : found->second;
-}
-
-std::vector<Ref> AskTable::all() const {
-    std::lock_guard lock(mutex_);
-    std::vector<Ref> asks;
-    asks.reserve(asks_.size());
-    for (const auto &[incarnation, ask] : asks_) {
-        asks.push_back(ask);
-    }
-    return asks;
-}
-
-void AskTable::node_lost(const RefCounted &node, uint64_t time, const std::string &reason) const {
-    for (const Ref &ask : patiently([this] { return all(); })) {
-        static_cast<Ask &>(*ask).node_lost(node, time, reason);
-    }
-}
-
-std::vector<Ref> AskTable::close() {
-    std::lock_guard lock(mutex_);
-    closed_ = true;
-    std::vector<Ref> waiting;
-    waiting.reserve(asks_.size());
-    for (auto &[incarnation, ask] : asks_) {
-        waiting.push_back(std::move(ask));
-    }
-    asks_.clear();
-    return waiting;
-}
-
 Ask::Ask(System &system, Kind kind, ActorRef &target, TypeId type, Nanos timeout, AskDone done)
     : system_(&system), incarnation_(system.secret_number()), name_(system.asks().next_name()), kind_(kind),
       target_(&target), type_(type), timeout_(timeout), done_(std::move(done)) {
@@ -101,7 +48,7 @@ bool Ask::fail(const ActorRef *asker, const TraceContext &trace, Code code, std:
     return true;
 }
 
-// Sends the question; nullptr: there was no memory for it.
+// Sends the message. It is nullptr if there was no memory for it.
 Result<Ptr<Ask>> Ask::begin(Ptr<Ask> ask, Envelope *question) {
     if (!question) {
         return Status(Code::NO_MEMORY, "memory for an ask of " + ask->target_->path());
@@ -159,7 +106,7 @@ AskDone Ask::take_done() {
     return done;
 }
 
-// Begins or ends the watch of who is to stop.
+// Starts or ends the watch of the actor that must stop.
 void Ask::watch(SystemKind change, const TraceContext &trace) {
     target_->deliver_system(SystemMessage::certain({.kind = change, .subject = hold(this), .trace = trace}));
 }
@@ -184,7 +131,7 @@ void Ask::end(Status status, Envelope *envelope) {
         }
         done(std::move(status), envelope);
     } else if (envelope && kind_ == Kind::stop) {
-        envelope->destroy();  // the end of an actor is no message
+        envelope->destroy();  // a late notice of an end is not a lost message
     } else if (envelope) {
         system_->dead_letters().take(envelope, Code::STOPPED, *this);
     }
@@ -243,12 +190,12 @@ void Ask::deliver_system(SystemMessage *message) {
     if (message->kind == SystemKind::stop) {  // the system closes
         end(patiently(closed), nullptr);
     } else if (message->kind == SystemKind::terminated && kind_ == Kind::stop) {
-        Envelope *news = patiently([&] {
+        Envelope *stopped = patiently([&] {
             return Envelope::certain(types::stopped,
                                      encode_terminated(message->existence_confirmed, message->address_terminated),
                                      message->subject.get(), message->trace);
         });
-        end(Status(), news);
+        end(Status(), stopped);
     } else if (message->kind == SystemKind::watch) {
         message->subject->deliver_system(SystemMessage::certain({SystemKind::terminated, hold(this)}));
     }

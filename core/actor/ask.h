@@ -1,5 +1,5 @@
-// Ask is the temporary ref that waits for one answer, or for the end of an actor that was told to stop.
-// Knows: the asker's function, its deadline. Must never know: what the answer means.
+// Ask is a temporary ref that waits for one answer, or for the end of an actor that was asked to stop.
+// Knows: the callback, its deadline. Must never know: what the answer means.
 #pragma once
 
 #include <functional>
@@ -14,46 +14,46 @@
 
 namespace motet {
 
-// How an ask ended: with an envelope, which the callee takes, or with a status that says why not.
+// Gets the result of an ask: an envelope, which it takes, or a status with the reason why there is none.
 using AskDone = std::function<void(Status, Envelope *)>;
 
 class Ask final : public ActorRef {
   public:
-    // Sends a message with a new ask as sender. done is called exactly once, on whatever thread brings the news, unless
-    // cancel() comes first. Errors (then done is not called): INVALID, CLOSED.
+    // Sends a message with a new ask as its sender. done is called exactly once, on any thread, unless cancel() comes
+    // first. Errors: INVALID, CLOSED; done is not called then.
     static Result<Ptr<Ask>> send(System &system, ActorRef &target, TypeId type, Bytes payload, Nanos timeout,
                                  const TraceContext &trace, AskDone done) MOTET_OUTWARD;
 
-    // The same with a message that others may hold too.
+    // Does the same with a message that can have other holders.
     static Result<Ptr<Ask>> send(System &system, ActorRef &target, Message &message, Nanos timeout,
                                  const TraceContext &trace, AskDone done) MOTET_OUTWARD;
 
-    // Watches the target and, unless it has stopped already, sends it a message that makes it stop, from nobody. The
-    // answer is the news of its end, of type stopped. Errors: also INVALID for a target that means several actors.
+    // Watches the target, and sends it a message that makes it stop, without a sender. The answer has the type stopped.
+    // Errors: those of send(), and INVALID if the target can stand for several actors.
     static Result<Ptr<Ask>> stop(System &system, ActorRef &target, TypeId type, Bytes payload, Nanos timeout,
                                  const TraceContext &trace, AskDone done) MOTET_OUTWARD;
 
-    // Ends an ask, of this node or another, at once with the reason why there will be no answer. by: the actor that
-    // would have answered, where it is known. False: asker is no ask; the question was told.
+    // Ends an ask of this or another node, with the reason why there is no answer. by: the actor that should have
+    // answered, if it is known. Returns false if asker is not an ask.
     static bool fail(const ActorRef *asker, const TraceContext &trace, Code code, std::string_view text,
                      const ActorRef *by) MOTET_OUTWARD;
     static bool fail(const Envelope &question, Code code, std::string_view text, const ActorRef *by) MOTET_OUTWARD {
         return fail(question.sender(), question.trace(), code, text, by);
     }
 
-    // The ask that a ref is; nullptr when it is another one.
+    // Returns nullptr if the ref is not an ask.
     static Ask *from(const ActorRef *ref) {
         return ref && typeid(*ref) == typeid(Ask) ? static_cast<Ask *>(const_cast<ActorRef *>(ref)) : nullptr;
     }
 
-    // The question goes to another node, for which an object of remoting stands. time: how often the node was lost
+    // Notes that the message goes to another node. node: an object that stands for it. time: how often it was lost
     // before.
     void sent_to(const RefCounted &node, uint64_t time);
 
-    // The node is lost for this time. It cannot answer what was sent to it until then.
+    // Notes that a node is lost, with the same arguments. It cannot answer what was sent to it until then.
     void node_lost(const RefCounted &node, uint64_t time, const std::string &reason);
 
-    // The answer is not wanted any more: a later one is a dead letter.
+    // Ends the ask without calling done. A later answer is a dead letter.
     void cancel() MOTET_OUTWARD;
 
     Code deliver(Envelope *envelope) MOTET_OUTWARD override;

@@ -1,4 +1,4 @@
-// AskTable finds the asks that wait for an answer, for answers that come from other nodes.
+// AskTable holds the asks that wait, so that an answer from another node can find its ask.
 // Knows: incarnations. Must never know: what an ask does with its answer.
 #pragma once
 
@@ -18,9 +18,9 @@ class AskTable {
     void remove(const ActorRef &ask);
     Ref find(uint64_t incarnation) const;
     void node_lost(const RefCounted &node, uint64_t time, const std::string &reason) const;  // see Ask
-    std::vector<Ref> close();  // gives back what waits; nothing is added any more
+    std::vector<Ref> close();  // returns the waiting asks, and refuses further ones
 
-    // A number for the name of a new ask. It can be computed from others, and opens nothing.
+    // Returns a number for the name of a new ask. It is predictable, so a name alone does not reach an ask.
     uint64_t next_name() { return last_name_.fetch_add(1, std::memory_order_relaxed); }
 
   private:

@@ -30,11 +30,11 @@ EnvelopeList &Backlog::level_of(const Envelope &envelope) {
     if (found != settings_.priorities.end()) {
         return levels_.find(found->second)->second;
     }
-    // The news of an end comes behind what the actor has sent before, whatever the priority of that.
+    // Terminated comes after all messages of its subject, whatever their priority.
     return envelope.type() == types::terminated ? levels_.rbegin()->second : levels_.find(0)->second;
 }
 
-bool Backlog::has_room(size_t size) const {
+bool Backlog::is_writable(size_t size) const {
     const std::lock_guard lock(lock_);
     return settings_.overflow == Overflow::drop_oldest || fits(size);
 }
@@ -58,14 +58,14 @@ Backlog::Pushed Backlog::push(Envelope *envelope) {
         }
         Envelope *oldest = pop_from(false);
         if (is_owed(oldest->type())) {
-            put(oldest);  // behind all else
+            put(oldest);  // it must not be dropped
             break;
         }
         result.dropped.push_back(oldest);
     }
     put(envelope);
     if (settings_.high_watermark > 0 && waiting_ >= settings_.high_watermark) {
-        result.high_watermark = !std::exchange(risen_, true);
+        result.high_watermark = !std::exchange(is_high_, true);
     }
     return result;
 }
@@ -85,7 +85,7 @@ void Backlog::put(Envelope *envelope) {
     bytes_ += bytes_of(*envelope);
 }
 
-// The oldest of the first level that has any, or of the last.
+// Takes the oldest message of the highest priority (first), or of the lowest.
 Envelope *Backlog::pop_from(bool first) {
     auto step = [this](auto begin, auto end) MOTET_REQUIRES(lock_) -> Envelope * {
         for (auto level = begin; level != end; ++level) {
@@ -105,7 +105,7 @@ Envelope *Backlog::pop() {
     Envelope *envelope = pop_from(true);
     taken_ += envelope ? 1 : 0;
     if (waiting_ < settings_.high_watermark / 2) {
-        risen_ = false;
+        is_high_ = false;
     }
     return envelope;
 }

@@ -1,6 +1,6 @@
-// Backlog is the queue of an actor whose mailbox is not the plain one: ordered by more than arrival, or with another
-// answer to overflow than refusing the newest message. Plain mailboxes do without its lock.
-// Knows: envelopes, an order, a bound. Must never know: who runs the actor.
+// Backlog is the queue of an actor whose mailbox is not plain: it has priorities, or another overflow policy than to
+// refuse the newest message. It needs a lock, which plain mailboxes avoid.
+// Knows: envelopes, an order, a limit. Must never know: the thread that runs the actor.
 #pragma once
 
 #include <functional>
@@ -16,16 +16,16 @@ namespace motet {
 
 enum class Overflow { drop_newest, drop_oldest, fail_sender, stop };
 
-// How a mailbox is ordered, how much it holds, and what happens then.
+// The order and the limits of a mailbox, and its overflow policy.
 struct MailboxSettings {
-    int64_t capacity = 0;      // messages; 0: without bound
-    int64_t size = INT64_MAX;  // bytes of heavy ones
+    int64_t capacity = 0;      // messages; 0: no limit
+    int64_t size = INT64_MAX;  // bytes of heavy messages
     Overflow overflow = Overflow::drop_newest;
-    int64_t high_watermark = 0;            // so many waiting messages are worth an event; 0: none are
-    std::map<TypeId, int64_t> priorities;  // of types; the smallest number comes first, what is not named has 0
+    int64_t high_watermark = 0;            // this number of waiting messages causes an event; 0: none does
+    std::map<TypeId, int64_t> priorities;  // the smallest number comes first; other types have 0
     std::function<bool()> may_act;         // see Props
 
-    // size_of_all: of the mailboxes for which no other size is set.
+    // size_of_all: the size of mailboxes that have no setting of their own.
     bool plain(int64_t size_of_all) const {
         return size == size_of_all && overflow == Overflow::drop_newest && high_watermark == 0 && priorities.empty() &&
                !may_act;
@@ -39,26 +39,26 @@ class Backlog {
 
     const MailboxSettings &settings() const { return settings_; }
 
-    // OK: taken. MAILBOX_FULL, STOPPED: the envelope is still the caller's.
+    // OK: the envelope was taken. MAILBOX_FULL, STOPPED: the caller keeps it.
     struct Pushed {
         Code code = Code::OK;
-        EnvelopeList dropped;         // the oldest, which had to make room
+        EnvelopeList dropped;         // the oldest messages, by the policy drop_oldest
         bool high_watermark = false;  // it has just been reached
     };
     Pushed push(Envelope *envelope);
 
-    // Behind all that has come, without counting against the bound; after close() it is dropped.
+    // Takes an envelope also beyond the limit. After close(), it is dropped.
     void append(Envelope *envelope);
 
     Envelope *pop();
 
-    // Takes no more. What was left goes behind that list, in order.
+    // Refuses further messages, and appends the remaining ones to the list.
     void close(EnvelopeList &left);
 
     int64_t waiting() const;
-    bool has_room(size_t size) const;  // for a message with a payload of so many bytes
-    int64_t bytes() const;             // of heavy messages that wait
-    int64_t taken() const;             // how many pop() has ever given
+    bool is_writable(size_t size) const;  // for a payload of this size
+    int64_t bytes() const;                // of heavy messages that wait
+    int64_t taken() const;                // the number that pop() has ever returned
 
   private:
     EnvelopeList &level_of(const Envelope &envelope) MOTET_REQUIRES(lock_);
@@ -68,11 +68,12 @@ class Backlog {
 
     const MailboxSettings settings_;
     mutable SpinLock lock_;
-    std::map<int64_t, EnvelopeList> levels_ MOTET_GUARDED_BY(lock_);  // by priority; all there are
+    std::map<int64_t, EnvelopeList> levels_ MOTET_GUARDED_BY(lock_);  // one for each priority
     int64_t waiting_ MOTET_GUARDED_BY(lock_) = 0;
     int64_t bytes_ MOTET_GUARDED_BY(lock_) = 0;  // of heavy messages
     int64_t taken_ MOTET_GUARDED_BY(lock_) = 0;
-    bool risen_ MOTET_GUARDED_BY(lock_) = false;  // above the high watermark, and not yet below half of it again
+    bool is_high_ MOTET_GUARDED_BY(lock_) =
+        false;  // the high watermark was reached, and more than half of it still waits
     bool closed_ MOTET_GUARDED_BY(lock_) = false;
 };
 

@@ -1,5 +1,6 @@
 #include "core/actor/catch_up.h"
 
+#include "core/actor/mailbox_load.h"
 #include "core/actor/system.h"
 #include "core/message/signals.h"
 
@@ -21,7 +22,7 @@ static void add_busy(const Ptr<Cell> &cell, std::vector<Ptr<Cell>> &busy) {
     for (const Ptr<Cell> &child : cell->children().all()) {
         add_busy(child, busy);
     }
-    if (!cell->idle() && !cell->stopped()) {  // an idle one has handled all that it was told
+    if (!MailboxLoad(*cell).is_idle() && !cell->stopped()) {  // an idle actor has handled all its messages
         busy.push_back(cell);
     }
 }
@@ -52,11 +53,11 @@ void CatchUp::next_round() {
     }
     for (const Ptr<Cell> &cell : busy) {
         cell->deliver_system(SystemMessage::certain({SystemKind::watch, hold(this)}));  // it may stop before the mark
-        cell->deliver_tick(patiently([&] { return Envelope::certain(types::terminated, {}, this, {}); }));
+        cell->deliver_unbounded(patiently([&] { return Envelope::certain(types::terminated, {}, this, {}); }));
     }
 }
 
-// An actor has come to the mark, or has stopped.
+// An actor has reached the mark, or has stopped.
 void CatchUp::deliver_system(SystemMessage *message) {
     const Ref actor = std::move(message->subject);
     const bool reached = message->kind == SystemKind::unwatch;

@@ -1,8 +1,8 @@
-// CatchUp has the actors of users handle what they were told before the system stops them.
+// CatchUp lets the actors of users handle their waiting messages before the system stops them.
 //
-// It sets a mark at the end of each mailbox that is not empty: the news that CatchUp itself has ended. No actor watches
-// it, so an actor that comes to the mark answers by an unwatch. What the actors tell each other meanwhile is found in
-// the next round; there is a bound for rounds, as some actors always have something to do.
+// It puts a mark at the end of each mailbox that is not empty: a Terminated of CatchUp itself. No actor watches it, so
+// an actor that reaches the mark answers with an unwatch. The next round finds the messages that the actors have sent
+// each other meanwhile. The number of rounds is limited, because some actors always have work.
 //
 // Knows: actors, their mailboxes. Must never know: why the system stops.
 #pragma once
@@ -19,7 +19,7 @@ namespace motet {
 
 class CatchUp final : public ActorRef {
   public:
-    // Calls back, once, on any thread.
+    // Calls done once, on any thread.
     static void begin(System &system, std::function<void()> done);
 
     // ActorRef
@@ -41,7 +41,7 @@ class CatchUp final : public ActorRef {
     int round_ = 0;
     std::mutex mutex_;
     std::unordered_set<const ActorRef *>
-        behind_ MOTET_GUARDED_BY(mutex_);  // the actors that have not come to their mark
+        behind_ MOTET_GUARDED_BY(mutex_);  // the actors that have not reached their mark
 };
 
 }  // namespace motet

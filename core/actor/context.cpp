@@ -1,12 +1,13 @@
 #include "core/actor/context.h"
 
+#include "core/actor/stash.h"
 #include "core/actor/system.h"
 
 namespace motet {
 
 constinit thread_local const TraceContext *CurrentTrace::current_ __attribute__((tls_model("initial-exec"))) = nullptr;
 
-static Code tell_nobody(const ActorRef &self, TypeId type, Bytes payload, const TraceContext &trace) {
+static Code drop_answer(const ActorRef &self, TypeId type, Bytes payload, const TraceContext &trace) {
     Envelope *envelope = Envelope::make(type, payload, &self, trace);
     return envelope ? self.system().dead_letters().take(envelope, Code::STOPPED, "no receiver") : Code::NO_MEMORY;
 }
@@ -14,7 +15,7 @@ static Code tell_nobody(const ActorRef &self, TypeId type, Bytes payload, const 
 Code Context::answer(const ActorRef &self, const ActorRef *asker, TypeId type, Bytes payload,
                      const TraceContext &trace) {
     const Code code = asker ? const_cast<ActorRef *>(asker)->tell(type, payload, &self, trace)
-                            : tell_nobody(self, type, payload, trace);
+                            : drop_answer(self, type, payload, trace);
     switch (code) {
     case Code::INVALID:
     case Code::MALFORMED:
@@ -41,7 +42,7 @@ Code Context::forward(ActorRef &target) {
 }
 
 Code Context::stash() {
-    return envelope_ && !is_signal(envelope_->type()) ? cell_.stash(envelope_->copy()) : Code::INVALID_STATE;
+    return envelope_ && !is_signal(envelope_->type()) ? cell_.stash().push(envelope_->copy()) : Code::INVALID_STATE;
 }
 
 void Context::stash_or_drop() {
@@ -56,10 +57,10 @@ void Context::drop(Code cause) {
     }
 }
 
-int64_t Context::unstash_all() { return cell_.unstash_all(); }
+int64_t Context::unstash_all() { return cell_.stash().unstash_all(); }
 
 Code Context::fail(Code code, std::string text) {
-    cell_.explain(std::move(text));
+    cell_.state().cold().explanation = std::move(text);
     return code;
 }
 

@@ -8,7 +8,8 @@
 
 namespace motet {
 
-// The trace of the handling that this thread is in, for what a handler does without its context at hand; none outside.
+// The trace of the handler that runs on this thread, for calls that have no context. Outside of a handler there is
+// none.
 class CurrentTrace {
   public:
     explicit CurrentTrace(const TraceContext &trace) : outer_(current_) { current_ = &trace; }
@@ -33,31 +34,30 @@ class Context {
     const TraceContext &trace() const { return trace_; }
     const Envelope *envelope() const { return envelope_; }
 
-    // Each sends with this actor as sender (forward: with the original one) and the trace of this handling.
+    // These send with the trace of this handler. The sender is this actor, but forward() keeps the original one.
     Code tell(ActorRef &target, TypeId type, Bytes payload) { return target.tell(type, payload, &cell_, trace_); }
     Code reply(TypeId type, Bytes payload) {
         return answer(cell_, envelope_ ? envelope_->sender() : nullptr, type, payload, trace_);
     }
     Code forward(ActorRef &target);
 
-    // Whether it was forwarded before; see Cell::has_passed().
-    bool has_forwarded() const { return envelope_ && cell_.has_passed(*envelope_); }
+    // Returns whether this actor has forwarded the message before; see Cell::has_forwarded().
+    bool has_forwarded() const { return envelope_ && cell_.has_forwarded(*envelope_); }
 
-    // What reply() does, for any actor; nullptr: nobody asked. An answer that cannot be delivered is a dead letter and
-    // no fault of who answers: OK. Another code says what is wrong with the answer, or that there was no memory for it.
+    // Does the same as reply(), for any actor. asker can be nullptr. An answer that cannot be delivered is a dead
+    // letter, and the result is OK. Another code means that the answer is invalid, or that there was no memory for it.
     static Code answer(const ActorRef &self, const ActorRef *asker, TypeId type, Bytes payload,
                        const TraceContext &trace);
 
-    // Keeps the message that is handled for later, and brings back all that was kept; see Cell.
+    // Keep the present message for later; see Stash.
     Code stash();
-    void stash_or_drop();  // what finds no room is a dead letter
-
-    // Makes the message that is handled a dead letter.
-    void drop(Code cause);
-
+    void stash_or_drop();  // it becomes a dead letter if the stash is full
     int64_t unstash_all();
 
-    // Keeps a sentence for the failure about to be returned; returns code.
+    // Makes the present message a dead letter.
+    void drop(Code cause);
+
+    // Describes the failure that the handler is about to return. Returns code.
     Code fail(Code code, std::string text);
 
   private:

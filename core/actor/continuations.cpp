@@ -5,12 +5,13 @@
 
 #include "core/actor/cell.h"
 #include "core/actor/context.h"
+#include "core/actor/open_asks.h"
 
 namespace motet {
 
 namespace {
 
-// Tells an actor that a future is complete. It is made before, so that memory cannot be what keeps the actor waiting.
+// Notifies an actor that a future is complete. It is created in advance, so that a lack of memory cannot prevent this.
 struct Waker final : RefCounted {
     Waker(Cell &of, Envelope *with) : owner(&of), tick(with) {}
     ~Waker() override {
@@ -49,7 +50,7 @@ Code Continuations::add(const Ptr<Future> &future, const Context &context,
     if (!waker->tick || !entry->message) {
         return Code::NO_MEMORY;
     }
-    Future::Use wake = [waker](Future &) { waker->owner->deliver_tick(std::exchange(waker->tick, nullptr)); };
+    Future::Use wake = [waker](Future &) { waker->owner->deliver_unbounded(std::exchange(waker->tick, nullptr)); };
     entry->future = future;
     Entry &waiting = *entries_.emplace(number, std::move(entry)).first->second;
     waiting.continuation = std::move(continuation);
@@ -74,11 +75,11 @@ std::unique_ptr<Continuations::Entry> Continuations::take(Envelope *tick) {
 
 void Continuations::cancel_all() {
     const std::map<uint64_t, std::unique_ptr<Entry>> ended = std::exchange(entries_, {});
-    std::set<const Message *> given_up;  // a message may have begun several
+    std::set<const Message *> abandoned;  // a message can have several continuations
     for (const auto &[number, entry] : ended) {
         entry->future->cancel();
-        if (patiently([&] { return given_up.insert(&entry->message->message()).second; })) {
-            owner_.give_up(*entry->message);
+        if (patiently([&] { return abandoned.insert(&entry->message->message()).second; })) {
+            abandon_handling(owner_, *entry->message);
         }
         const Envelope *unseen = entry->future->done() ? entry->future->reply() : nullptr;
         if (unseen) {

@@ -1,10 +1,10 @@
-// Continuations are what an actor instance goes on with when futures are complete: inside its own handling, one at a
-// time, as part of the handling of the message that began them.
+// Continuations holds the handlers of one actor instance that wait for futures. Each continues in a turn of the actor,
+// as a part of the handling of its original message.
 //
-// When a future is complete, a tick goes into the mailbox, which a full one does not refuse. When the actor takes the
-// tick it goes on; a tick whose continuation has ended with its instance comes to nothing.
+// When a future is complete, a tick goes into the mailbox, also into a full one. The handler continues when the actor
+// takes the tick. The tick has no effect if the instance has ended meanwhile.
 //
-// Knows: futures, ticks. Must never know: what is gone on with.
+// Knows: futures, ticks. Must never know: what a continuation does.
 #pragma once
 
 #include <map>
@@ -17,23 +17,23 @@ namespace motet {
 class Cell;
 class Context;
 
-// Its end frees whatever it holds, whether it has run or not.
+// Its destructor frees all that it holds, whether it has run or not.
 class Continuation {
   public:
     virtual ~Continuation() = default;
 
-    // As Behavior::receive(), for the message of the handling that began it.
+    // Returns the same codes as Behavior::receive(). The context has the original message.
     virtual Code run(Context &context, const Future &future) = 0;
 };
 
-// All of it belongs to the thread that runs the actor.
+// Only turns of the actor use it.
 class Continuations {
   public:
     static constexpr size_t kMost = 100'000;  // that wait at a time
 
     struct Entry {
         Ptr<Future> future;
-        Envelope *message = nullptr;  // of the handling that began it
+        Envelope *message = nullptr;  // the original one
         std::unique_ptr<Continuation> continuation;
 
         ~Entry();
@@ -43,15 +43,14 @@ class Continuations {
 
     bool empty() const { return entries_.empty(); }
 
-    // Goes on when the future is complete. Takes the continuation when all is well. INVALID_STATE: no message is
-    // handled; QUEUE_FULL: too many wait; NO_MEMORY.
+    // Runs the continuation when the future is complete, and takes it unless there is an error. Errors: INVALID_STATE
+    // (no message is handled), QUEUE_FULL (too many wait), NO_MEMORY.
     Code add(const Ptr<Future> &future, const Context &context, std::unique_ptr<Continuation> &continuation);
 
-    // What to go on with for a tick that has reached the front of the mailbox; none when it has ended. Takes the tick.
+    // Takes a tick that has reached the front of the mailbox, and returns its entry; nullptr if that was cancelled.
     std::unique_ptr<Entry> take(Envelope *tick);
 
-    // Ends all without going on, and with them the handling of the messages that began them. An answer that nobody has
-    // seen is a dead letter.
+    // Ends all continuations without running them. A reply that they have not seen becomes a dead letter.
     void cancel_all();
 
   private:

@@ -27,41 +27,41 @@ Code DeadLetters::take(Envelope *envelope, Code cause, const ActorRef &target, u
     return take(envelope, cause, path, limit, why);
 }
 
-// Who asks an actor to identify itself that is not there, or not for him, is told so: by an answer without a sender.
-static bool answer_for_nobody(const Envelope &question) {
+// An Identify for a missing or forbidden actor gets an ActorIdentity without a sender. Returns false for other
+// messages.
+static bool answer_identify(const Envelope &question) {
     if (question.type() != types::identify || !question.sender()) {
         return false;
     }
-    if (Envelope *nobody = Envelope::make(types::actor_identity, question.payload(), nullptr, question.trace())) {
-        hold(question.sender())->deliver(nobody);
+    if (Envelope *identity = Envelope::make(types::actor_identity, question.payload(), nullptr, question.trace())) {
+        hold(question.sender())->deliver(identity);
     }
     return true;
 }
 
-// Whether a message is no loss: a packet of the engine's own protocols, which reckon with that, or the news that a
-// question will not be answered, for somebody who does not wait any more.
-static bool is_no_loss(TypeId type, const char *name) {
+// The protocols of the engine expect that packets are lost. A failure for an ask that has ended is not needed either.
+static bool is_expendable(TypeId type, const char *name) {
     return type == types::check || type == types::failure || is_protocol(type) ||
            ((type == 0 || type >= types::first_user) && name && is_engines(name));
 }
 
 Code DeadLetters::take(Envelope *envelope, Code cause, const std::string &target, uint64_t limit, std::string_view why,
                        const char *type) {
-    if (cause == Code::STOPPED && answer_for_nobody(*envelope)) {
+    if (cause == Code::STOPPED && answer_identify(*envelope)) {
         envelope->destroy();
         return Code::OK;
     }
     if (cause == Code::UNTRUSTED) {
-        (void)answer_for_nobody(*envelope);
+        (void)answer_identify(*envelope);
     }
     const auto type_name = [&] { return type ? type : system_.types().name(envelope->type()); };
-    if (cause != Code::UNTRUSTED && is_no_loss(envelope->type(), type_name())) {
+    if (cause != Code::UNTRUSTED && is_expendable(envelope->type(), type_name())) {
         envelope->destroy();
         return cause;
     }
     (void)if_memory_allows(
         [&] { Ask::fail(*envelope, cause, "ask to " + target + ": " + reason(cause, limit, why), nullptr); });
-    if (envelope->type() != types::dead_letter) {  // a subscriber that is gone must not keep the news going round
+    if (envelope->type() != types::dead_letter) {  // a stopped subscriber must not cause an endless chain
         DeadLetterBody body;
         const bool kept = if_memory_allows([&] {
             const char *name = type_name();
@@ -77,7 +77,7 @@ Code DeadLetters::take(Envelope *envelope, Code cause, const std::string &target
         });
         count(cause, 1);
         if (kept) {
-            (void)if_memory_allows([&] { tell(body, why); });
+            (void)if_memory_allows([&] { publish(body, why); });
         }
     }
     envelope->destroy();
@@ -92,7 +92,7 @@ void DeadLetters::keep(const DeadLetterBody &body) {
     }
 }
 
-void DeadLetters::tell(const DeadLetterBody &body, std::string_view why) {
+void DeadLetters::publish(const DeadLetterBody &body, std::string_view why) {
     log(body, why);
     if (system_.events().has_subscribers(types::dead_letter)) {
         system_.events().publish(types::dead_letter, encode_dead_letter(body), nullptr, body.trace);
@@ -107,10 +107,10 @@ void DeadLetters::count(Code cause, uint64_t number) {
 }
 
 // ", by way of /user/a, /user/b and 3 more"
-static std::string way(const Hops &hops) {
+static std::string describe_hops(const Hops &hops) {
     std::string text;
-    for (const std::string &who : hops.first) {
-        text += (text.empty() ? ", by way of " : ", ") + who;
+    for (const std::string &hop : hops.first) {
+        text += (text.empty() ? ", by way of " : ", ") + hop;
     }
     const size_t more = hops.all - std::min<size_t>(hops.all, hops.first.size());
     return more == 0 ? text : text + (text.empty() ? ", by way of " : " and ") + std::to_string(more) + " more";
@@ -129,7 +129,7 @@ void DeadLetters::log(const DeadLetterBody &body, std::string_view why) {
                        std::to_string(body.size) + " bytes" +
                        (body.limit == 0 ? "" : ", of which " + std::to_string(body.limit) + " are allowed,") +
                        " from " + (body.sender.empty() ? "no sender" : body.sender) + " to " + body.target +
-                       way(body.hops);
+                       describe_hops(body.hops);
     if (!body.trace.none()) {
         text += ", trace " + trace_id_hex(body.trace);
     }

@@ -1,4 +1,4 @@
-// DeadLetters is where every message ends that is not delivered: counted by cause, published, logged with restraint.
+// DeadLetters takes every message that is not delivered. It counts them by cause, publishes them, and logs some.
 // Knows: causes. Must never know: why a message could not be delivered.
 #pragma once
 
@@ -19,7 +19,7 @@ namespace motet {
 
 class System;
 
-// Why a message can be lost; motet/dead_letters.h says what each means.
+// The causes of dead letters. motet/dead_letters.h explains them.
 constexpr Code kDeadLetterCauses[] = {Code::STOPPED,     Code::UNHANDLED,   Code::MAILBOX_FULL, Code::INVALID,
                                       Code::MALFORMED,   Code::TOO_LARGE,   Code::QUEUE_FULL,   Code::GATED,
                                       Code::QUARANTINED, Code::UNREACHABLE, Code::TRANSPORT,    Code::CLOSED,
@@ -28,24 +28,23 @@ constexpr Code kDeadLetterCauses[] = {Code::STOPPED,     Code::UNHANDLED,   Code
 class DeadLetters {
   public:
     struct Settings {
-        int64_t log_count;     // logged before going quiet
-        Nanos log_pause;       // quiet for this long
-        int64_t history_size;  // kept for reading
+        int64_t log_count;     // lines that are logged before a pause
+        Nanos log_pause;       // the length of the pause
+        int64_t history_size;  // dead letters that recent() returns
     };
 
     DeadLetters(System &system, Settings settings)
         : system_(system), settings_(settings), restraint_(settings.log_count, settings.log_pause) {}
 
-    // Takes a message that cannot be delivered to target. Returns cause, so that deliver() can end with it; OK for the
-    // question who is there, which is answered where nobody is.
-    // limit: of its payload, where the cause is that it is larger. why: a sentence that says more than the cause.
-    // type: the name of its type, where that has no number.
+    // Takes a message that cannot be delivered to target. Returns cause, so that deliver() can return it. For an
+    // Identify to a stopped actor it returns OK, because that gets an answer. limit: of the payload, if that is too
+    // large. why: more detail than the cause. type: its name, if it has no number.
     Code take(Envelope *envelope, Code cause, const ActorRef &target, uint64_t limit = 0,
               std::string_view why = {}) MOTET_OUTWARD;
     Code take(Envelope *envelope, Code cause, const std::string &target, uint64_t limit = 0, std::string_view why = {},
               const char *type = nullptr) MOTET_OUTWARD;
 
-    // What was dropped unseen, where only a number is known (a frame that never arrived).
+    // Counts messages of which only the number is known, such as those in a lost frame.
     void count(Code cause, uint64_t number);
 
     std::map<Code, uint64_t> counts() const;
@@ -53,7 +52,7 @@ class DeadLetters {
 
   private:
     void keep(const DeadLetterBody &body);
-    void tell(const DeadLetterBody &body, std::string_view why);
+    void publish(const DeadLetterBody &body, std::string_view why);
     void log(const DeadLetterBody &body, std::string_view why);
 
     System &system_;

@@ -10,22 +10,22 @@ static constexpr size_t kLeastBuckets = 4;
 static constexpr size_t kKeptBuckets = 64;  // of a family that has become empty
 
 Family::~Family() {
-    for (const Ptr<Cell> &child : all()) {  // none of these has ended: their system could not wait for them
-        child->sibling_ = nullptr;
+    for (const Ptr<Cell> &child : all()) {  // the system could not wait for their end
+        child->tree().sibling_ = nullptr;
         child->release();
     }
 }
 
-constinit Family Family::not_yet_(false);
-constinit Family Family::no_more_(true);
+constinit Family Family::empty_open_(false);
+constinit Family Family::empty_closed_(true);
 
 void Family::resize(size_t size) {
     auto buckets = std::make_unique<Cell *[]>(size);
     for (size_t i = 0; i < size_; ++i) {
         for (Cell *cell = buckets_[i]; cell;) {
-            Cell *next = cell->sibling_;
-            Cell *&chain = buckets[cell->actor_name().hash() & (size - 1)];
-            cell->sibling_ = std::exchange(chain, cell);
+            Cell *next = cell->tree().sibling_;
+            Cell *&chain = buckets[cell->tree().name().hash() & (size - 1)];
+            cell->tree().sibling_ = std::exchange(chain, cell);
             cell = next;
         }
     }
@@ -35,20 +35,20 @@ void Family::resize(size_t size) {
 
 Cell *Family::lookup(const ActorName &name, uint64_t hash) const {
     Cell *cell = size_ == 0 ? nullptr : *chain(hash);
-    while (cell && !(cell->actor_name() == name)) {
-        cell = cell->sibling_;
+    while (cell && !(cell->tree().name() == name)) {
+        cell = cell->tree().sibling_;
     }
     return cell;
 }
 
 Status Family::add(Cell &child) {
-    const uint64_t hash = child.actor_name().hash();
+    const uint64_t hash = child.tree().name().hash();
     std::lock_guard lock(lock_);
     if (closed_) {
         return Status(Code::STOPPED,
                       "actor \"" + child.name() + "\" was not created: its parent is stopping or restarting");
     }
-    if (lookup(child.actor_name(), hash)) {
+    if (lookup(child.tree().name(), hash)) {
         return Status(Code::ALREADY_EXISTS, "actor name \"" + child.name() + "\": a sibling with this name exists");
     }
     const size_t count = count_.load(std::memory_order_relaxed);
@@ -56,22 +56,22 @@ Status Family::add(Cell &child) {
         resize(size_ == 0 ? kLeastBuckets : 2 * size_);
     }
     child.retain();
-    child.sibling_ = std::exchange(*chain(hash), &child);
+    child.tree().sibling_ = std::exchange(*chain(hash), &child);
     count_.store(count + 1, std::memory_order_release);
     return {};
 }
 
 Ptr<Cell> Family::remove(Cell &child, bool &awaited) {
-    const uint64_t hash = child.actor_name().hash();
+    const uint64_t hash = child.tree().name().hash();
     std::lock_guard lock(lock_);
     Cell **link = size_ == 0 ? nullptr : chain(hash);
     while (link && *link && *link != &child) {
-        link = &(*link)->sibling_;
+        link = &(*link)->tree().sibling_;
     }
     if (!link || !*link) {
         return nullptr;
     }
-    *link = std::exchange(child.sibling_, nullptr);
+    *link = std::exchange(child.tree().sibling_, nullptr);
     if (restarts_) {
         restarts_->erase(&child);
     }
@@ -93,7 +93,7 @@ Ptr<Cell> Family::find(std::string_view name) const {
 
 bool Family::contains(const Cell &child) const {
     std::lock_guard lock(lock_);
-    return lookup(child.actor_name(), child.actor_name().hash()) == &child;
+    return lookup(child.tree().name(), child.tree().name().hash()) == &child;
 }
 
 std::vector<Ptr<Cell>> Family::all() const {
@@ -104,7 +104,7 @@ std::vector<Ptr<Cell>> Family::all() const {
     std::vector<Ptr<Cell>> result;
     result.reserve(count_.load(std::memory_order_relaxed));
     for (size_t i = 0; i < size_; ++i) {
-        for (Cell *cell = buckets_[i]; cell; cell = cell->sibling_) {
+        for (Cell *cell = buckets_[i]; cell; cell = cell->tree().sibling_) {
             result.emplace_back(cell);
         }
     }
@@ -116,19 +116,15 @@ ActorName Family::next_name() {
     return ActorName::generated(generated_++);
 }
 
-int64_t Family::count_restart(const Cell &child, Nanos now, Nanos within) {
+bool Family::count_restart(const Cell &child, const Supervisor &supervisor, Nanos now) {
     std::lock_guard lock(lock_);
-    if (lookup(child.actor_name(), child.actor_name().hash()) != &child) {
-        return 0;  // it has ended meanwhile
+    if (lookup(child.tree().name(), child.tree().name().hash()) != &child) {
+        return true;  // it has ended meanwhile
     }
     if (!restarts_) {
-        restarts_ = std::make_unique<std::unordered_map<const Cell *, Restarts>>();
+        restarts_ = std::make_unique<std::unordered_map<const Cell *, RestartHistory>>();
     }
-    Restarts &restarts = restarts_->try_emplace(&child, Restarts{0, now}).first->second;
-    if (within > 0 && now - restarts.window_start > within) {
-        restarts = {0, now};
-    }
-    return ++restarts.count;
+    return supervisor.count_restart((*restarts_)[&child], now);
 }
 
 void Family::close(bool closed) {

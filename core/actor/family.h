@@ -1,6 +1,6 @@
-// Family holds the children of an actor, by name, and keeps them alive until they have ended.
-// Knows: names, numbers of restarts. Must never know: what a supervisor decides. Thread-safe, because anybody may spawn
-// and look up.
+// Family holds the children of an actor by name, and keeps them alive until they have ended. It is thread-safe, because
+// any thread can spawn and look up actors.
+// Knows: names, the restarts of each child. Must never know: what a supervisor decides.
 #pragma once
 
 #include <atomic>
@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "core/actor/name.h"
+#include "core/actor/supervisor.h"
 #include "core/base/clock.h"
 #include "core/base/lock_check.h"
 #include "core/base/ref_counted.h"
@@ -20,20 +21,20 @@ namespace motet {
 
 class Cell;
 
-// A hash table whose chains run through the children themselves: an actor costs its parent no memory but a bucket.
+// It is a hash table whose chains run through the children themselves, so a child costs its parent only a bucket.
 class Family {
   public:
     Family() = default;
     ~Family();
 
-    // The family of an actor that never had children: empty, and open or closed for good.
-    static Family &none(bool closed) { return closed ? no_more_ : not_yet_; }
+    // Returns the shared empty family of actors that never had children.
+    static Family &none(bool closed) { return closed ? empty_closed_ : empty_open_; }
 
-    // Adds a child under its name. ALREADY_EXISTS; STOPPED while closed.
+    // Adds a child under its name. Errors: ALREADY_EXISTS, STOPPED (the family is closed).
     Status add(Cell &child);
 
-    // Removes a child and gives back the hold on it. awaited: it was the last one of a closed family, and the parent
-    // waits for that.
+    // Removes a child, and returns the reference to it. awaited: it was the last child of a closed family, so the
+    // parent waits for its end.
     Ptr<Cell> remove(Cell &child, bool &awaited);
 
     Ptr<Cell> find(std::string_view name) const;
@@ -42,11 +43,10 @@ class Family {
     bool empty() const { return count_.load(std::memory_order_acquire) == 0; }
     ActorName next_name();
 
-    // Counts a restart of a child, and returns the number of restarts in its window. A window opens with the first
-    // restart in it, and has the length within; 0: it does not end.
-    int64_t count_restart(const Cell &child, Nanos now, Nanos within);
+    // Applies Supervisor::count_restart() to the history of a child.
+    bool count_restart(const Cell &child, const Supervisor &supervisor, Nanos now);
 
-    // Accepts no children any more (the parent stops), or again (it has restarted).
+    // A closed family refuses new children.
     void close(bool closed);
 
   private:
@@ -55,20 +55,15 @@ class Family {
     Cell *lookup(const ActorName &name, uint64_t hash) const;
     void resize(size_t size);
 
-    static Family not_yet_, no_more_;
+    static Family empty_open_, empty_closed_;
 
-    mutable SpinLock lock_;  // that of an empty family, which very many share, is not taken
+    mutable SpinLock lock_;  // not taken for the empty families, which many actors share
     bool closed_ MOTET_GUARDED_BY(lock_) = false;
     uint64_t generated_ = 0;
     std::atomic<size_t> count_{0};
     size_t size_ = 0;  // a power of two, or 0
     std::unique_ptr<Cell *[]> buckets_;
-
-    struct Restarts {
-        int64_t count;
-        Nanos window_start;
-    };
-    std::unique_ptr<std::unordered_map<const Cell *, Restarts>> restarts_;  // of children that were restarted
+    std::unique_ptr<std::unordered_map<const Cell *, RestartHistory>> restarts_;  // of children that were restarted
 };
 
 }  // namespace motet

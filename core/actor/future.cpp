@@ -44,7 +44,7 @@ void Future::complete(Status status, Envelope *reply) {
             use = std::exchange(use_, nullptr);
         }
     }
-    if (reply) {  // cancelled while it came
+    if (reply) {  // it was cancelled while the answer arrived
         system_->dead_letters().take(reply, Code::STOPPED, *ask_);
         return;
     }
@@ -103,7 +103,7 @@ void Future::then(Use use) {
     use(*this);
 }
 
-// The outcome as a message.
+// Returns the result as a message.
 Envelope *Future::copy_for(const ActorRef *sender) const {
     if (!reply_) {
         return Envelope::make(types::failure, encode_failure(status_.code(), status_.message()), sender, trace_);
@@ -122,7 +122,7 @@ void Future::pipe(Ref target, Ref sender) {
 }
 
 void Future::cancel() {
-    Use unused;  // freed after the lock is
+    Use unused;  // freed after the lock is released
     {
         std::lock_guard lock(mutex_);
         if (done_) {

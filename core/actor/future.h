@@ -1,5 +1,5 @@
-// Future is the outcome of an ask for whoever holds it: looked at, waited for, or used by somebody when it is there.
-// Knows: the ask. Must never know: what the answer means, who goes on with it.
+// Future is the result of an ask. Its holder can poll it, wait for it, or set a callback.
+// Knows: the ask. Must never know: what the answer means, or what uses it.
 #pragma once
 
 #include <condition_variable>
@@ -13,10 +13,10 @@ namespace motet {
 
 class Future final : public RefCounted {
   public:
-    // Uses the outcome; called on whatever thread brings the news.
+    // Gets the complete future, on any thread.
     using Use = std::function<void(Future &)>;
 
-    // Ask::send() and Ask::stop(), with their errors.
+    // Call Ask::send() and Ask::stop(), and have their errors.
     static Result<Ptr<Future>> ask(ActorRef &target, TypeId type, Bytes payload, Nanos timeout,
                                    const TraceContext &trace);
     static Result<Ptr<Future>> stop(ActorRef &target, TypeId type, Bytes payload, Nanos timeout,
@@ -26,24 +26,24 @@ class Future final : public RefCounted {
 
     bool done() const;
 
-    // Both once it is done: how it ended, and the answer, nullptr when there is none.
+    // Return the result, and the answer or nullptr. REQUIRES: done().
     const Status &status() const { return status_; }
     const Envelope *reply() const { return reply_; }
 
-    // Waits as long as the ask's own timeout lasts; gives how it ended. Errors: those, and INVALID_STATE: also in a
-    // handler on a dispatcher whose threads others need.
+    // Waits until the ask has ended, and returns its status. Further error: INVALID_STATE, for example in a handler on
+    // a dispatcher whose threads other actors need.
     Status wait();
 
-    // Waits for at most so long. TIMEOUT: it is not done by then. INVALID_STATE: as above.
+    // Does the same as wait(), but returns TIMEOUT if the future is not complete in time.
     Status wait_for(Nanos timeout);
 
-    // Has the outcome used when it is there, at once if it is. At most once.
+    // Calls use when the future is complete, or at once if it is. Only one call of then() is allowed.
     void then(Use use);
 
-    // Has the outcome sent to somebody: the answer as it is, or a failure. sender: in place of the answer's own.
+    // Sends the answer or a failure to target when the future is complete. sender: replaces that of the answer.
     void pipe(Ref target, Ref sender);
 
-    // Nobody wants the outcome any more: an answer that comes later is a dead letter. What is done stays.
+    // Ends the ask, unless the future is complete. A later answer is a dead letter.
     void cancel();
 
   private:

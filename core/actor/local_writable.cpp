@@ -4,6 +4,7 @@
 #include <chrono>
 #include <thread>
 
+#include "core/actor/mailbox_load.h"
 #include "core/actor/system.h"
 
 namespace motet {
@@ -12,36 +13,36 @@ namespace {
 
 constexpr Nanos kPause = 1 * kMillisecond;
 
-// Looks again and again: an actor that handles messages should not have to tell of it.
+// Polls the mailbox, so that handling a message needs no check for waiting senders.
 class WritableWatch final : public RefCounted {
   public:
-    WritableWatch(Ptr<Cell> actor, size_t size, std::function<void(Code)> told)
-        : actor_(std::move(actor)), size_(size), told_(std::move(told)) {}
+    WritableWatch(Ptr<Cell> actor, size_t size, std::function<void(Code)> done)
+        : actor_(std::move(actor)), size_(size), done_(std::move(done)) {}
 
-    void look() {
-        if (actor_->stopped() || actor_->has_room(size_)) {
-            told_(actor_->stopped() ? Code::STOPPED : Code::OK);
+    void check() {
+        if (actor_->stopped() || MailboxLoad(*actor_).is_writable(size_)) {
+            done_(actor_->stopped() ? Code::STOPPED : Code::OK);
             return;
         }
-        const auto again = [](RefCounted &watch, int64_t, uint64_t) { static_cast<WritableWatch &>(watch).look(); };
+        const auto again = [](RefCounted &watch, int64_t, uint64_t) { static_cast<WritableWatch &>(watch).check(); };
         actor_->system().timers().schedule(timer_, kPause, {again, Ptr<RefCounted>(this)});
     }
 
   private:
     const Ptr<Cell> actor_;
     const size_t size_;
-    const std::function<void(Code)> told_;
+    const std::function<void(Code)> done_;
     Timer timer_;
 };
 
 }  // namespace
 
-void notify_writable(const Ptr<Cell> &actor, size_t size, std::function<void(Code)> told) {
-    make_counted<WritableWatch>(actor, size, std::move(told))->look();
+void notify_writable(const Ptr<Cell> &actor, size_t size, std::function<void(Code)> done) {
+    make_counted<WritableWatch>(actor, size, std::move(done))->check();
 }
 
 Code wait_writable(const Cell &actor, size_t size, Nanos timeout) {
-    const auto due = [&] { return actor.stopped() || actor.has_room(size); };
+    const auto due = [&] { return actor.stopped() || MailboxLoad(actor).is_writable(size); };
     if (Driver *driver = actor.system().driver()) {
         driver->run_until(std::max<Nanos>(timeout, 0), due);
     } else {
@@ -50,7 +51,7 @@ Code wait_writable(const Cell &actor, size_t size, Nanos timeout) {
             std::this_thread::sleep_for(std::chrono::nanoseconds(kPause));
         }
     }
-    return actor.stopped() ? Code::STOPPED : actor.has_room(size) ? Code::OK : Code::TIMEOUT;
+    return actor.stopped() ? Code::STOPPED : MailboxLoad(actor).is_writable(size) ? Code::OK : Code::TIMEOUT;
 }
 
 }  // namespace motet

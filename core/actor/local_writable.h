@@ -1,5 +1,5 @@
-// For those who wait until the mailbox of an actor of this node has room again.
-// Knows: mailboxes, timers. Must never know: who waits.
+// Waits until the mailbox of a local actor is writable again.
+// Knows: mailboxes, timers. Must never know: the caller.
 #pragma once
 
 #include <functional>
@@ -8,11 +8,11 @@
 
 namespace motet {
 
-// Calls told once: OK when a message with a payload of so many bytes would be taken, STOPPED when the actor has
-// stopped; at once, on this thread, where that is so now.
-void notify_writable(const Ptr<Cell> &actor, size_t size, std::function<void(Code)> told);
+// Calls done once: with OK when the mailbox would accept a payload of this size, or with STOPPED when the actor has
+// stopped. If that is the case now, it calls done at once, on this thread.
+void notify_writable(const Ptr<Cell> &actor, size_t size, std::function<void(Code)> done);
 
-// Waits for that, at most timeout; negative: for ever. Also returns TIMEOUT.
+// Blocks until then, and returns the same codes or TIMEOUT. A negative timeout means no limit.
 Code wait_writable(const Cell &actor, size_t size, Nanos timeout);
 
 }  // namespace motet

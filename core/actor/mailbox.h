@@ -1,15 +1,16 @@
-// Mailbox is the queue of an actor, and says who must schedule the actor.
+// Mailbox is the queue of an actor. It also decides which thread must schedule the actor.
 //
-// Many threads push; one at a time, the runner, takes. The newest node stays in the queue while it is handled: taking
-// it and becoming idle is then one atomic step, so that a message to an idle actor costs two of them in all.
+// Many threads push. Only the thread that has the turn of the actor takes nodes. The newest node stays in the queue
+// while it is handled, so that one atomic step removes it and makes the actor idle. A message to an idle actor then
+// costs two atomic steps in all.
 //
-// What last_ says:
-//   kIdle     nothing is queued and nobody runs the actor; whoever pushes must schedule it
+// The values of last_:
+//   kIdle     nothing is queued and the actor does not run; the thread that pushes must schedule it
 //   kRunning  nothing is queued, but the actor is scheduled or runs
-//   kClosed   the actor has stopped for good
-//   a node    the newest; the actor is scheduled or runs
+//   kClosed   the actor has stopped
+//   a node    the newest one; the actor is scheduled or runs
 //
-// Knows: nodes, a bound. Must never know: what stands in a node, who runs the actor.
+// Knows: nodes, a bound. Must never know: the content of a node, the dispatcher.
 // Source of the idea: D. Vyukov, "Intrusive MPSC node-based queue", 2010.
 #pragma once
 
@@ -25,12 +26,12 @@ class Mailbox {
     enum class Pushed : uint8_t { queued, woken, full, closed };
 
     // bound: how many messages may wait behind the one that makes the actor ready; kNoBound: any number.
-    explicit Mailbox(uint32_t bound) : room_(bound), bound_(bound) {}
+    explicit Mailbox(uint32_t bound) : limit_(bound), bound_(bound) {}
 
     static constexpr uint32_t kNoBound = INT32_MAX;
 
-    // From any thread. woken: the caller must schedule the actor. full, closed: the node is still the caller's. What is
-    // never refused for want of room does not count.
+    // Appends a node, from any thread. woken: the caller must schedule the actor. full, closed: the caller keeps the
+    // node. Without kCounts, the bound does not apply.
     template <bool kCounts = true, typename Node> Pushed push(Node &node) {
         static_assert(kCounted<Node> || !kCounts);
         QueueNode *last = last_.load(std::memory_order_relaxed);
@@ -43,7 +44,7 @@ class Mailbox {
             if (kCounts && !counted && !is_mark(last)) {
                 counted = true;
                 uint32_t before = accepted_.fetch_add(1, std::memory_order_relaxed);
-                if (!has_room(before, room_.load(std::memory_order_relaxed)) && !make_room(before)) [[unlikely]] {
+                if (!is_below(before, limit_.load(std::memory_order_relaxed)) && !update_limit(before)) [[unlikely]] {
                     uncount(counted);
                     return Pushed::full;
                 }
@@ -57,29 +58,27 @@ class Mailbox {
         return last == kIdle ? Pushed::woken : Pushed::queued;
     }
 
-    // About how many messages wait; from any thread.
+    // Returns about how many messages wait, from any thread.
     uint32_t waiting() const {
         auto waiting =
             static_cast<int32_t>(accepted_.load(std::memory_order_relaxed) - taken_.load(std::memory_order_relaxed));
         return waiting > 0 ? static_cast<uint32_t>(waiting) : 0;
     }
 
-    // Whether a message would be refused now; from any thread.
+    // Returns whether a message would be refused now, from any thread.
     bool full() const { return waiting() >= bound_; }
 
     bool closed() const { return last_.load(std::memory_order_acquire) == kClosed; }
     bool is_idle() const { return last_.load(std::memory_order_relaxed) == kIdle; }
 
-    // All that follows is for the runner.
+    // The following functions are for a turn of the actor.
 
-    // The oldest node; nullptr: none. It stays in the queue until it is removed.
+    // Returns the oldest node, or nullptr. It stays in the queue until it is removed.
     QueueNode *front() const { return first_.load(std::memory_order_acquire); }
 
-    // Removes the front.
     void remove(QueueNode &front) { (void)remove(front, kRunning); }
 
-    // Removes the front and becomes idle if nothing is behind it. True: it has, and the actor is no longer the
-    // caller's.
+    // Removes the front, and becomes idle if nothing is behind it. Returns true in this case: the turn has ended.
     bool remove_and_idle(QueueNode &front) { return remove(front, kIdle); }
 
     // Becomes idle, unless something is queued. REQUIRES: there was no front.
@@ -92,13 +91,13 @@ class Mailbox {
         return false;
     }
 
-    // Makes the caller the runner of an actor that is idle, when it is sure that nobody else schedules it.
+    // Gives the caller a turn of an idle actor. REQUIRES: no other thread schedules it.
     void seize() {
         QueueNode *idle = kIdle;
         (void)last_.compare_exchange_strong(idle, kRunning, std::memory_order_acq_rel, std::memory_order_relaxed);
     }
 
-    // Takes no more, unless something is queued.
+    // Refuses further nodes. Returns false instead if something is queued.
     bool close() {
         QueueNode *running = kRunning;
         return last_.compare_exchange_strong(running, kClosed, std::memory_order_acq_rel, std::memory_order_relaxed);
@@ -121,17 +120,17 @@ class Mailbox {
         }
     }
 
-    // Numbers go round; messages that came later may have been taken already.
-    static bool has_room(uint32_t accepted, uint32_t room) { return static_cast<int32_t>(accepted - room) < 0; }
+    // The numbers wrap around. Messages that came later may have been taken already.
+    static bool is_below(uint32_t accepted, uint32_t limit) { return static_cast<int32_t>(accepted - limit) < 0; }
 
-    // Looks how far the runner has come, which senders otherwise do not: it would cost both a cache line.
-    bool make_room(uint32_t accepted) {
-        uint32_t room = taken_.load(std::memory_order_relaxed) + bound_;
-        room_.store(room, std::memory_order_relaxed);
-        return has_room(accepted, room);
+    // Reads the progress of the actor. Senders do this rarely, because it moves a cache line between the cores.
+    bool update_limit(uint32_t accepted) {
+        uint32_t limit = taken_.load(std::memory_order_relaxed) + bound_;
+        limit_.store(limit, std::memory_order_relaxed);
+        return is_below(accepted, limit);
     }
 
-    // Whether nodes of this kind remember that they count.
+    // Whether nodes of this type record that they were counted.
     template <typename Node> static constexpr bool kCounted = requires(Node node) { node.counted; };
 
     template <typename Node> void count(const Node &node, uint32_t taken) {
@@ -154,17 +153,17 @@ class Mailbox {
         return false;
     }
 
-    // Another thread is between the two steps of a push.
+    // Waits for another thread that is between the two steps of a push.
     static QueueNode *await(const std::atomic<QueueNode *> &link);
 
-    // What senders write.
-    std::atomic<QueueNode *> last_{kRunning};  // a new actor is scheduled by who makes it
+    // Senders write these.
+    std::atomic<QueueNode *> last_{kRunning};  // the thread that creates an actor schedules it
     std::atomic<uint32_t> accepted_{0};        // counted messages that ever came
-    std::atomic<uint32_t> room_;               // up to this number they need not look at taken_
+    std::atomic<uint32_t> limit_;              // up to this number, senders need not read taken_
 
-    // What the runner writes.
-    std::atomic<QueueNode *> first_{nullptr};  // or who pushes when nothing is queued
-    std::atomic<uint32_t> taken_{0};           // of those accepted, the ones handled
+    // Turns of the actor write these.
+    std::atomic<QueueNode *> first_{nullptr};  // also the sender that finds the queue empty
+    std::atomic<uint32_t> taken_{0};           // counted messages that were handled
     const uint32_t bound_;
 };
 

@@ -25,7 +25,7 @@ Overflow overflow_named(const std::string &name) {
     return kPolicies.at(name);
 }
 
-// A share of the memory that there is, where nothing is set.
+// Without a setting, it is a share of the memory of the process.
 size_t size_of_all(const Config &config) {
     constexpr size_t kShare = 4;
     const auto size = static_cast<size_t>(config.size("actor.total-mailbox-size"));

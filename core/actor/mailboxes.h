@@ -1,4 +1,4 @@
-// Mailboxes are what the mailboxes of a system are like, by the names that are configured.
+// Mailboxes holds the configured kinds of mailboxes of a system, and the memory limit for all of them.
 // Knows: names, settings. Must never know: actors.
 #pragma once
 
@@ -13,16 +13,16 @@ class Mailboxes {
   public:
     Mailboxes(const Config &config, TypeTable &types);
 
-    // What the mailbox of an actor of these props is like. Errors: BAD_VALUE (no such mailbox).
+    // Returns the settings for an actor of these props. Errors: BAD_VALUE (no such mailbox).
     Result<MailboxSettings> of(const Props &props) const;
 
-    // How many bytes of heavy messages wait at most in a mailbox for which nothing else is set.
+    // Returns the default limit of a mailbox for the bytes of heavy messages.
     int64_t size() const { return size_; }
 
-    // Whether the process has no room for this message: so much memory is taken by others.
+    // Returns whether other messages take so much memory that the process must refuse this one.
     bool crowded(const Envelope &message) const;
 
-    // Whether such a part of that memory is taken.
+    // Returns whether this part (2: a half) of the memory for all mailboxes is taken.
     bool is_filled(int part) const;
 
   private:

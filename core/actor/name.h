@@ -1,4 +1,4 @@
-// ActorName is the name of an actor among its siblings, in the space of a pointer: a number when it is generated.
+// ActorName is the name of an actor among its siblings. It has the size of a pointer: a generated name is a number.
 // Knows: names. Must never know: actors.
 #pragma once
 
@@ -9,14 +9,14 @@
 
 namespace motet {
 
-// The name of the actor that its parent created as number n without a name: "$a", "$b", ... in base 64.
+// Returns the name of an unnamed child with this number: "$a", "$b", ... in base 64.
 std::string generated_name(uint64_t number);
 
 class ActorName {
   public:
     static ActorName generated(uint64_t number) { return ActorName(number << 1 | 1); }
 
-    // Also of what generated_name() returns.
+    // Also accepts the result of generated_name().
     static ActorName of(std::string_view text);
 
     ActorName(ActorName &&other) noexcept : bits_(std::exchange(other.bits_, 1)) {}

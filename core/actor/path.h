@@ -1,5 +1,5 @@
-// ActorPath is the text form of whom a message is for: an address, elements, an incarnation.
-// Knows: what is a valid name. Must never know: whether an actor stands behind it.
+// ActorPath is the parsed name of a receiver: an address, elements, and an incarnation.
+// Knows: which names are valid. Must never know: whether an actor has the name.
 #pragma once
 
 #include <optional>
@@ -13,20 +13,21 @@
 namespace motet {
 
 constexpr size_t kMaxPathSize = 2048;
-constexpr size_t kMaxLocalPathSize = 1600;  // which leaves room for every address and incarnation
+constexpr size_t kMaxLocalPathSize = 1600;  // leaves space for every address and incarnation
 constexpr size_t kMaxNameSize = 255;
-constexpr size_t kMaxPatterns = 8;  // in one path: each may look at every actor of the node
+constexpr size_t kMaxPatterns = 8;  // in one path, because each can visit every actor of the node
 
-// A name that a user may give to an actor: letters, digits and -_.*$+:@&=,!~';%, not starting with '$'. BAD_NAME.
+// Checks a name that a program gives to an actor: letters, digits and -_.*$+:@&=,!~';%, but no '$' at the start.
+// Errors: BAD_NAME.
 Status check_actor_name(std::string_view name);
 
-// The name at the end of a path, with %XX as the byte that it stands for, unless that is no text then.
+// Returns the last name of a path. Each %XX becomes its byte, if the result is valid text.
 std::string readable_name(std::string_view path);
 
-// Whether an element of a path matches more than its own text.
+// Returns whether an element of a path matches more than its own text.
 bool is_pattern(std::string_view element);
 
-// Whether a name matches a pattern of * (any run of characters) and ? (any one character).
+// Returns whether a name matches a pattern with * (any characters) and ? (any one character).
 bool matches(std::string_view pattern, std::string_view name);
 
 struct ActorPath {
@@ -34,17 +35,17 @@ struct ActorPath {
     std::vector<std::string> elements;
     uint64_t incarnation = 0;  // 0: any
 
-    // Whether it names one actor, and not what matches a pattern or is above something.
+    // Returns whether the path has no pattern and no "..".
     bool exact() const;
-    // Whether it is where an ask waits for its answer: "/temp/...".
+    // Returns whether this is the path of an ask, "/temp/...".
     bool temporary() const;
     std::string local_text() const;  // "/user/a#17"
 
-    // "motet.tcp://S@host:1/user/a#17" or "/user/a". BAD_NAME, BAD_ADDRESS.
+    // Parses "motet.tcp://S@host:1/user/a#17" or "/user/a". Errors: BAD_NAME, BAD_ADDRESS.
     static Result<ActorPath> parse(std::string_view text);
 };
 
-// The node in a path with an address; none in "/user/a", and in what is no path.
+// Returns the address in a path; none for "/user/a", and for an invalid path.
 std::optional<Address> node_in(std::string_view path);
 
 }  // namespace motet

@@ -5,45 +5,17 @@
 #include "core/actor/actor_timers.h"
 #include "core/actor/ask.h"
 #include "core/actor/cell.h"
+#include "core/actor/lifecycle_driver.h"
+#include "core/actor/polled_claim.h"
+#include "core/actor/polled_turn.h"
 #include "core/actor/process_span.h"
+#include "core/actor/stash.h"
 #include "core/actor/system.h"
 
 namespace motet {
 
-static constexpr size_t kClaim = 64;                       // messages of one actor in one batch
-static constexpr size_t kArena = size_t{4} * 1024 * 1024;  // bytes of payloads in one batch, but for the last actor's
+static constexpr size_t kClaim = 64;  // messages of one actor in one batch
 static constexpr const char *kClosed = "its dispatcher is closed";
-
-void Batch::clear() {
-    records_.clear();
-    if (arena_.capacity() > 2 * kArena) {
-        arena_ = std::vector<uint8_t>();  // a batch is used again and again, and such a message is rare
-    }
-    arena_.clear();
-    refs_.clear();
-    actors_.clear();
-}
-
-void Batch::add(DeliveryKind kind, TypeId type, Bytes payload) {
-    Delivery delivery{};
-    delivery.kind = kind;
-    delivery.type = type;
-    delivery.data_offset = arena_.size();
-    delivery.data_size = payload.size();
-    arena_.insert(arena_.end(), payload.begin(), payload.end());
-    records_.push_back(delivery);
-}
-
-int64_t Batch::complete() {
-    int64_t completed = 0;
-    for (uint64_t actor : actors_) {
-        if (dispatcher_->complete(actor, INT64_MAX, Code::OK, {}) == Code::OK) {
-            ++completed;
-        }
-    }
-    actors_.clear();
-    return completed;
-}
 
 PolledDispatcher::PolledDispatcher(System &system) : system_(&system), queue_(system.driver(), system.uid()) {}
 
@@ -57,7 +29,7 @@ PolledDispatcher::~PolledDispatcher() {
 
 void PolledDispatcher::schedule(Runnable *runnable) {
     if (!queue_.offer(runnable)) {
-        system_->internal_dispatcher().schedule(runnable);  // only to stop
+        system_->internal_dispatcher().schedule(runnable);  // the actor only has to stop
     }
 }
 
@@ -67,21 +39,21 @@ bool PolledDispatcher::shut_down(Nanos) {
 }
 
 void PolledDispatcher::close() {
-    std::unordered_map<uint64_t, Claim> claims;
+    std::unordered_map<uint64_t, OpenTurn> turns;
     std::vector<Ptr<Cell>> cells;
     std::unordered_map<uint64_t, Answered> requests;
     {
         std::lock_guard lock(mutex_);
         closed_ = true;
-        claims.swap(claims_);
+        turns.swap(turns_);
         requests.swap(requests_);
         for (auto &[number, cell] : cells_) {
             cells.push_back(cell);
         }
     }
     queue_.shut_down();
-    for (auto &[number, claim] : claims) {
-        claim.cell->complete(INT64_MAX, Code::OK, {});
+    for (auto &[number, turn] : turns) {
+        complete_polled_turn(*turn.cell, INT64_MAX, Code::OK, {});
     }
     while (Runnable *left = queue_.take()) {
         if (left != &replies_ready_) {
@@ -100,8 +72,9 @@ std::vector<uint64_t> PolledDispatcher::occupations() const {
     std::vector<std::pair<Nanos, uint64_t>> claims;
     {
         const std::lock_guard lock(mutex_);
-        for (const auto &[number, claim] : claims_) {
-            claims.emplace_back(claim.cell->claimed_at(), claim.cell->occupation(*claim.cell->claimed(0)));
+        for (const auto &[number, turn] : turns_) {
+            const PolledClaim &claim = turn.cell->claim();
+            claims.emplace_back(claim.begun_at(), occupation_of(*turn.cell, *claim.at(0)));
         }
     }
     std::sort(claims.rbegin(), claims.rend());
@@ -126,7 +99,7 @@ Status PolledDispatcher::add(Cell &cell) {
 
 void PolledDispatcher::remove(const Cell &cell) {
     const uint64_t number = cell.props().polled_number;
-    Ptr<Cell> removed;  // freed after the lock is
+    Ptr<Cell> removed;  // freed after the lock is released
     {
         std::lock_guard lock(mutex_);
         auto found = cells_.find(number);
@@ -152,7 +125,7 @@ int64_t PolledDispatcher::poll(Batch &batch, int64_t max, Nanos timeout) {
         if (queue_.closed()) {
             return static_cast<int64_t>(Code::CLOSED);
         }
-        while (batch.records_.size() < most && batch.arena_.size() < kArena) {
+        while (batch.records_.size() < most && batch.arena_.size() < Batch::kMostBytes) {
             Runnable *ready = queue_.take();
             if (!ready) {
                 break;
@@ -160,7 +133,7 @@ int64_t PolledDispatcher::poll(Batch &batch, int64_t max, Nanos timeout) {
             if (ready == &replies_ready_) {
                 add_replies(batch);
             } else {
-                add_claim(batch, static_cast<Cell &>(*ready), std::min(kClaim, most - batch.records_.size()));
+                add_turn(batch, static_cast<Cell &>(*ready), std::min(kClaim, most - batch.records_.size()));
             }
         }
         if (!batch.records_.empty()) {
@@ -173,18 +146,17 @@ int64_t PolledDispatcher::poll(Batch &batch, int64_t max, Nanos timeout) {
     }
 }
 
-void PolledDispatcher::add_claim(Batch &batch, Cell &cell, size_t most) {
+void PolledDispatcher::add_turn(Batch &batch, Cell &cell, size_t most) {
     Ptr<Cell> held(&cell);
     uint64_t number = cell.props().polled_number;
-    std::vector<Envelope *> claim = cell.claim(most);
-    if (claim.empty()) {
+    const PolledClaim *claim = begin_polled_turn(cell, most);
+    if (!claim) {
         return;
     }
     std::unique_ptr<Span> span;
-    for (size_t i = 0; i < claim.size(); ++i) {
-        const Envelope &envelope = *claim[i];
-        batch.add(DeliveryKind::message, envelope.type(), envelope.payload());
-        Delivery &delivery = batch.records_.back();
+    for (size_t i = 0; i < claim->messages().size(); ++i) {
+        const Envelope &envelope = *claim->at(i);
+        Delivery &delivery = batch.add(DeliveryKind::message, envelope.type(), envelope.payload());
         delivery.actor = number;
         delivery.sender = envelope.sender();
         delivery.self = &cell;
@@ -198,43 +170,43 @@ void PolledDispatcher::add_claim(Batch &batch, Cell &cell, size_t most) {
     batch.refs_.push_back(held);
     batch.actors_.push_back(number);
     std::lock_guard lock(mutex_);
-    claims_[number] = {std::move(held), std::move(span)};
+    turns_[number] = {std::move(held), std::move(span)};
 }
 
 Code PolledDispatcher::complete(uint64_t actor, int64_t handled, Code code, std::string text) {
-    Claim claim;
+    OpenTurn turn;
     {
         std::lock_guard lock(mutex_);
-        auto found = claims_.find(actor);
-        if (found == claims_.end()) {
+        auto found = turns_.find(actor);
+        if (found == turns_.end()) {
             return Code::NOT_FOUND;
         }
-        claim = std::move(found->second);
-        claims_.erase(found);
+        turn = std::move(found->second);
+        turns_.erase(found);
     }
-    const size_t well = handled < 0 ? 0 : static_cast<size_t>(handled);
-    const bool all = !claim.cell->claimed(code == Code::OK ? well : well + 1);
-    if (claim.span && all) {
-        system_->recorder().finish(std::move(claim.span), system_->clock().now(), code, text);
+    const size_t count = handled < 0 ? 0 : static_cast<size_t>(handled);
+    const bool all = !turn.cell->claim().at(code == Code::OK ? count : count + 1);
+    if (turn.span && all) {
+        system_->recorder().finish(std::move(turn.span), system_->clock().now(), code, text);
     }
-    claim.cell->complete(well, code, std::move(text));
+    complete_polled_turn(*turn.cell, count, code, std::move(text));
     return Code::OK;
 }
 
 ActorTimers *PolledDispatcher::timers_of(uint64_t actor) const {
-    const auto found = claims_.find(actor);
-    return found == claims_.end() ? nullptr : &found->second.cell->timers();
+    const auto found = turns_.find(actor);
+    return found == turns_.end() ? nullptr : &found->second.cell->timers();
 }
 
-// Not a hook of its life: an actor that ends may still put things in order.
+// Lifecycle hooks are not cancelled, because an actor that ends may still clean up.
 void PolledDispatcher::cancel_unlawful() {
     std::vector<uint64_t> actors;
     {
         std::lock_guard lock(mutex_);
-        for (auto &[number, claim] : claims_) {
-            const Envelope *first = claim.cell->claimed(0);
-            if (!claim.cancelled && first && first->type() > types::post_restart && !claim.cell->may_act()) {
-                claim.cancelled = true;
+        for (auto &[number, turn] : turns_) {
+            const Envelope *first = turn.cell->claim().at(0);
+            if (!turn.cancelled && first && !is_lifecycle_signal(first->type()) && !turn.cell->may_act()) {
+                turn.cancelled = true;
                 actors.push_back(number);
             }
         }
@@ -244,11 +216,11 @@ void PolledDispatcher::cancel_unlawful() {
     }
 }
 
-// Not when another handler of the actor runs by now.
+// Returns false if another handler of the actor runs by now.
 bool PolledDispatcher::is_cancelled(uint64_t actor) {
     const std::lock_guard lock(mutex_);
-    const auto claim = claims_.find(actor);
-    return claim != claims_.end() && claim->second.cancelled;
+    const auto turn = turns_.find(actor);
+    return turn != turns_.end() && turn->second.cancelled;
 }
 
 Code PolledDispatcher::unhandled(uint64_t actor, int32_t index, std::string_view why) {
@@ -256,9 +228,9 @@ Code PolledDispatcher::unhandled(uint64_t actor, int32_t index, std::string_view
     Envelope *letter = nullptr;
     {
         std::lock_guard lock(mutex_);
-        auto found = claims_.find(actor);
+        auto found = turns_.find(actor);
         const Envelope *envelope =
-            found == claims_.end() || index < 0 ? nullptr : found->second.cell->claimed(static_cast<size_t>(index));
+            found == turns_.end() || index < 0 ? nullptr : found->second.cell->claim().at(static_cast<size_t>(index));
         if (!envelope) {
             return Code::NOT_FOUND;
         }
@@ -279,23 +251,23 @@ Code PolledDispatcher::unhandled(uint64_t actor, int32_t index, std::string_view
 Code PolledDispatcher::stash(uint64_t actor, const ActorRef *sender, TypeId type, Bytes payload,
                              const TraceContext &trace) {
     std::lock_guard lock(mutex_);
-    const auto found = claims_.find(actor);
-    if (found == claims_.end()) {
+    const auto found = turns_.find(actor);
+    if (found == turns_.end()) {
         return Code::NOT_FOUND;
     }
     Cell &cell = *found->second.cell;
     Envelope *message = Envelope::make(type, payload, sender, trace);
-    const Envelope *handled = cell.claimed(1) ? nullptr : cell.claimed(0);
+    const Envelope *handled = cell.claim().at(1) ? nullptr : cell.claim().at(0);
     if (message && handled && handled->type() == type) {  // mostly it is the same message
         message->set_hops(handled->hops());
     }
-    return cell.stash(message);
+    return cell.stash().push(message);
 }
 
 int64_t PolledDispatcher::unstash_all(uint64_t actor) {
     std::lock_guard lock(mutex_);
-    const auto found = claims_.find(actor);
-    return found == claims_.end() ? static_cast<int64_t>(Code::NOT_FOUND) : found->second.cell->unstash_all();
+    const auto found = turns_.find(actor);
+    return found == turns_.end() ? static_cast<int64_t>(Code::NOT_FOUND) : found->second.cell->stash().unstash_all();
 }
 
 std::function<void(Status, Envelope *)> PolledDispatcher::reply_to(uint64_t correlation) {
@@ -313,7 +285,7 @@ Code PolledDispatcher::ask(ActorRef &target, uint64_t correlation, TypeId type, 
 
 Code PolledDispatcher::late_reply(const ActorRef *sender, TypeId type, Bytes payload) {
     if (type == types::stopped) {
-        return Code::OK;  // the end of an actor is no message
+        return Code::OK;  // a late notice of an end is not a lost message
     }
     Envelope *reply = Envelope::make(type, payload, sender, {});
     if (!reply) {
@@ -353,7 +325,7 @@ Code PolledDispatcher::answer(uint64_t number, Code code, std::string text) {
     return Code::OK;
 }
 
-// False: the dispatcher is closed.
+// Returns false if the dispatcher is closed.
 bool PolledDispatcher::add_reply(Reply reply) {
     bool closed;
     bool first = false;
@@ -387,17 +359,17 @@ void PolledDispatcher::add_replies(Batch &batch) {
             }
             batch.add(reply.kind, 0, {});
         } else if (reply.envelope) {
-            batch.add(reply.kind, reply.envelope->type(), reply.envelope->payload());
-            batch.records_.back().sender = reply.envelope->sender();
-            reply.envelope->trace().to_bytes(batch.records_.back().trace);
+            Delivery &delivery = batch.add(reply.kind, reply.envelope->type(), reply.envelope->payload());
+            delivery.sender = reply.envelope->sender();
+            reply.envelope->trace().to_bytes(delivery.trace);
             if (reply.envelope->sender()) {
                 batch.refs_.push_back(hold(reply.envelope->sender()));
             }
             reply.envelope->destroy();
         } else if (reply.router) {
-            batch.add(DeliveryKind::message, types::post_stop, {});
-            batch.records_.back().actor = reply.number;
-            batch.records_.back().self = reply.router.get();
+            Delivery &delivery = batch.add(DeliveryKind::message, types::post_stop, {});
+            delivery.actor = reply.number;
+            delivery.self = reply.router.get();
             batch.refs_.push_back(std::move(reply.router));
             continue;
         } else {  // an ask has failed

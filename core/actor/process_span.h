@@ -9,7 +9,7 @@
 
 namespace motet {
 
-// A span for the handling of an envelope by an actor; none when it is not recorded.
+// Starts a span for the handling of a message by an actor. Returns nullptr if the trace is not recorded.
 std::unique_ptr<Span> process_span(System &system, const Envelope &envelope, const ActorRef &actor);
 
 }  // namespace motet

@@ -1,17 +1,8 @@
 #include "core/actor/props.h"
 
-#include <algorithm>
-#include <cmath>
-
 #include "core/actor/polled_dispatcher.h"
 
 namespace motet {
-
-Nanos Backoff::delay(int failures, double chance) const {
-    double grown = static_cast<double>(least) * std::exp2(std::min(failures, 62));
-    double bounded = std::min(grown, static_cast<double>(std::max(least, most)));
-    return static_cast<Nanos>(bounded * (1 + random * chance));
-}
 
 Props::Props() = default;
 Props::~Props() = default;

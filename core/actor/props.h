@@ -3,13 +3,13 @@
 #pragma once
 
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "core/actor/name.h"
+#include "core/actor/supervisor.h"
 #include "core/base/block_pool.h"
 #include "core/base/clock.h"
 #include "core/base/ref_counted.h"
@@ -23,7 +23,6 @@ class Cell;
 class Context;
 class PolledDispatcher;
 struct Props;
-struct SystemMessage;
 
 // What an actor does with its messages. One instance serves one actor between two restarts.
 class Behavior : public Pooled {
@@ -64,39 +63,6 @@ class Routing {
 
     // The actor has stopped: lets go of whom it sent to.
     virtual void close(Cell &router) = 0;
-};
-
-enum class Directive { restart, stop, resume, escalate };
-
-// How long an actor that has failed waits before it is restarted: least, doubled with each failure up to most, and
-// random times that more at most. Messages wait in its mailbox meanwhile.
-struct Backoff {
-    Nanos least = 0;  // 0: it is restarted at once
-    Nanos most = 0;
-    double random = 0;
-    Nanos reset_after = 0;  // without failure the count begins anew; 0: (least + most) / 2
-
-    Nanos delay(int failures, double chance) const;
-    Nanos quiet_time() const { return reset_after > 0 ? reset_after : (least + most) / 2; }
-};
-
-// What the supervisor of an actor does when the actor fails.
-struct Supervision {
-    Directive directive = Directive::restart;
-    std::map<Code, Directive> by_code;  // what is decided otherwise for failures with these codes
-    bool all_for_one = false;           // done to all its siblings too
-    int max_retries = -1;               // restarts within the window; below 0: without limit
-    Nanos within = 0;                   // the window; 0: for ever
-    Backoff backoff;
-    std::function<void(Cell &child, const SystemMessage &failure)> elsewhere;  // decides instead, and orders it
-
-    // UNHANDLED: the actor does not handle the end of one that it watches. A restart would lead to the same.
-    Directive decide(Code code) const {
-        auto found = by_code.find(code);
-        return found != by_code.end()                                       ? found->second
-               : code == Code::UNHANDLED && directive == Directive::restart ? Directive::stop
-                                                                            : directive;
-    }
 };
 
 // How an actor comes to be that is more than one cell: a router with its routees. core/route implements it.

@@ -9,7 +9,7 @@
 
 namespace motet {
 
-// Whether an element is no name: a pattern, or "..".
+// Returns whether an element is a pattern or "..".
 static bool is_step(const std::string &element) { return element == ".." || is_pattern(element); }
 
 Selection::Selection(System &system, std::vector<std::string> elements, uint64_t incarnation)
@@ -30,7 +30,7 @@ std::vector<Ref> Selection::lookup(System &system, const std::vector<std::string
     }
     for (const std::string &element : elements) {
         std::vector<Ptr<Cell>> next;
-        std::unordered_set<const Cell *> parents;  // several actors have the same one, which is found once
+        std::unordered_set<const Cell *> parents;  // siblings have the same parent, which is found once
         for (const Ptr<Cell> &cell : found) {
             if (element == "..") {
                 Ptr<Cell> parent = cell->parent() ? Ptr<Cell>(cell->parent()) : cell;

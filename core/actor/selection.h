@@ -1,5 +1,5 @@
-// Selection is whom a path with patterns means, looked up anew for every message; and the ref of an exact path that
-// names no actor, or not yet. Knows: elements of a path. Must never know: other nodes; theirs are looked up there.
+// Selection is the ref of a path with patterns, or of an exact path without an actor. It looks up its receivers for
+// each message. Knows: the elements of a path. Must never know: other nodes, which look up their own actors.
 #pragma once
 
 #include <string>
@@ -22,7 +22,7 @@ class Selection final : public ActorRef {
     std::string path() const override;
     uint64_t incarnation() const override { return incarnation_; }
 
-    // The actors of this node that match now.
+    // Return the actors of this node that match now.
     std::vector<Ref> receivers() const;
     static std::vector<Ref> lookup(System &system, const std::vector<std::string> &elements);
 
@@ -30,7 +30,7 @@ class Selection final : public ActorRef {
     Ptr<System> system_;
     const std::vector<std::string> elements_;
     const uint64_t incarnation_;  // 0: any
-    const Ptr<const Hop> hop_;    // none of an exact path, which sends nobody a message that was not meant for it
+    const Ptr<const Hop> hop_;    // none for an exact path, which has only the intended receiver
 };
 
 }  // namespace motet

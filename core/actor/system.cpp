@@ -108,7 +108,7 @@ void System::make_guardians() {
         auto cell = make_counted<Cell>(*this, parent, ActorName::of(name), *props, internal_dispatcher(),
                                        MailboxSettings{.size = mailboxes_.size()});
         if (parent) {
-            (void)parent->family().add(*cell);
+            (void)parent->tree().family().add(*cell);
         }
         cell->start();
         return cell;

@@ -5,6 +5,7 @@
 #include "core/actor/cell.h"
 #include "core/actor/polled_dispatcher.h"
 #include "core/actor/system.h"
+#include "core/actor/terminate.h"
 
 namespace motet {
 
@@ -99,7 +100,7 @@ Status System::shut_down(Nanos timeout) {
         return Status(Code::TIMEOUT, "system \"" + name_ + "\": a handler has not ended");
     }
     if (root) {
-        root->abandon();
+        abandon_actor(*root);
     }
     actor_types_.clear();
     std::lock_guard lock(mutex_);

@@ -60,7 +60,7 @@ Result<Ptr<Cell>> System::spawn(Cell &parent, Ptr<const Props> props, const std:
             return valid;
         }
     }
-    ActorName own_name = named ? ActorName::of(name) : parent.family().next_name();
+    ActorName own_name = named ? ActorName::of(name) : parent.tree().family().next_name();
     props = actor_types_.complete(std::move(props));
     if (!deployments_.empty()) {
         Result<Ptr<const Props>> changed = deployed(parent, own_name.text(), std::move(props));
@@ -94,7 +94,7 @@ Result<Ptr<Cell>> System::create(Cell &parent, Ptr<const Props> props, ActorName
     if (closing_.load()) {
         return Status(Code::CLOSED, "actor \"" + name.text() + "\" was not created: the system is closing");
     }
-    if (parent.path_size() + 1 + name.size() > kMaxLocalPathSize) {
+    if (parent.tree().path_size() + 1 + name.size() > kMaxLocalPathSize) {
         return Status(Code::BAD_NAME, "actor \"" + name.text() + "\" below " + parent.path() + ": a path has at most " +
                                           std::to_string(kMaxLocalPathSize) + " bytes besides the address");
     }
@@ -134,7 +134,7 @@ Result<Ptr<Cell>> System::create(Cell &parent, Ptr<const Props> props, ActorName
     (void)if_memory_allows([&] {
         cell = make_counted<Cell>(*this, &parent, std::move(name), *props, *runs, mailbox.value());
         Status joined = props->polled ? props->polled->add(*cell) : Status();
-        added = joined.ok() ? parent.family().add(*cell) : std::move(joined);
+        added = joined.ok() ? parent.tree().family().add(*cell) : std::move(joined);
     });
     if (!added.ok()) {
         let_go(*props, *runs, cell.get());
@@ -212,7 +212,7 @@ static Ptr<Cell> find_occupied(const Ptr<Cell> &top, uint64_t occupation) {
     while (!left.empty()) {
         const Ptr<Cell> next = std::move(left.back());
         left.pop_back();
-        if (!next || next->is_occupied(occupation)) {
+        if (!next || is_occupation_of(*next, occupation)) {
             return next;
         }
         for (Ptr<Cell> &child : next->children().all()) {

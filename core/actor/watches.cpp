@@ -7,10 +7,10 @@
 
 namespace motet {
 
-constinit Watches Watches::none_(true);
+constinit Watches LazyWatches::closed_(true);
 
-// watch() and unwatch() take all memory before they change anything. A change that stayed behind would hold the actor
-// for ever.
+// watch() and unwatch() allocate all memory before they change anything. A change that is never sent would keep the
+// actor alive forever.
 void Watches::watch(ActorRef &target, std::unique_ptr<SystemMessage> message) {
     {
         std::lock_guard lock(lock_);
@@ -33,7 +33,7 @@ void Watches::watch(ActorRef &target, std::unique_ptr<SystemMessage> message) {
 }
 
 void Watches::unwatch(ActorRef &target, std::unique_ptr<SystemMessage> message) {
-    Ref removed;  // freed after the lock is
+    Ref removed;  // freed after the lock is released
     {
         std::lock_guard lock(lock_);
         if (closed_) {
@@ -49,7 +49,7 @@ void Watches::unwatch(ActorRef &target, std::unique_ptr<SystemMessage> message) 
     send_changes();
 }
 
-// Another thread that sends already goes on with what was added.
+// If another thread is already sending, it also sends the new change.
 void Watches::send_changes() {
     for (bool first = true;; first = false) {
         Change next;
@@ -69,14 +69,14 @@ void Watches::send_changes() {
     }
 }
 
-bool Watches::hear(const ActorRef &target) {
+bool Watches::forget(const ActorRef &target) {
     Ref removed;
     std::lock_guard lock(lock_);
     removed = remove(target);
     return removed != nullptr;
 }
 
-// One that was watched in any incarnation has the number 0.
+// A target that stands for any incarnation has the number 0.
 template <typename Visit> void Watches::each(const ActorRef &target, Visit visit) {
     if (!targets_) {
         return;
@@ -142,5 +142,38 @@ void Watches::remove_watcher(const ActorRef &watcher) {
 }
 
 std::vector<Ref> Watches::take_watchers() { return std::exchange(watchers_, {}); }
+
+LazyWatches::~LazyWatches() {
+    if (Watches *watches = watches_.load(); watches != &closed_) {
+        delete watches;
+    }
+}
+
+Watches &LazyWatches::get() {
+    Watches *watches = watches_.load(std::memory_order_acquire);
+    if (!watches) {
+        auto made = std::make_unique<Watches>();
+        if (watches_.compare_exchange_strong(watches, made.get(), std::memory_order_acq_rel)) {
+            watches = made.release();
+        }
+    }
+    return *watches;
+}
+
+void LazyWatches::update_watchers(const SystemMessage &message) {
+    patiently([&] {
+        if (message.kind == SystemKind::watch) {
+            get().add_watcher(message.subject);
+        } else {
+            get().remove_watcher(*message.subject);
+        }
+    });
+}
+
+Watches *LazyWatches::close() {
+    Watches *watches = nullptr;
+    watches_.compare_exchange_strong(watches, &closed_, std::memory_order_acq_rel);
+    return watches;
+}
 
 }  // namespace motet

@@ -1,8 +1,9 @@
-// Watches are the two sides of death watch of one actor: whom it watches, and who watches it.
-// Knows: refs. Must never know: how the news travels. Whom it watches is thread-safe; who watches it belongs to the
-// actor.
+// Watches holds both sides of the death watch of one actor: its targets, and its watchers. Any thread can use the
+// targets. Only turns of the actor use the watchers.
+// Knows: refs. Must never know: how a system message travels.
 #pragma once
 
+#include <atomic>
 #include <memory>
 #include <unordered_map>
 #include <vector>
@@ -17,42 +18,37 @@ class Watches {
   public:
     Watches() = default;
 
-    // Those of an actor that has ended and never had any: closed.
-    static Watches &none() { return none_; }
-
-    // Whom the actor watches. When that was not so before, tells the target. Both is one step: of two threads that
-    // watch and unwatch, the one that comes last does so at the target too.
+    // Add or remove a target, and send it the message if this was a change. If two threads do that at once, the target
+    // gets the messages in the order of the changes.
     void watch(ActorRef &target, std::unique_ptr<SystemMessage> message);
     void unwatch(ActorRef &target, std::unique_ptr<SystemMessage> message);
 
-    // The first news of a target's end; false when it is not watched or the news is on its way already.
+    // Notes that a target has ended. Returns false if it is not watched, or if that was noted before.
     bool announce(const ActorRef &target);
 
-    // The news of a target's end is handed to the actor; false when it does not watch it any more.
-    bool hear(const ActorRef &target);
+    // Removes a target, because the actor gets its Terminated now. Returns false if it is no longer watched.
+    bool forget(const ActorRef &target);
 
-    // Forgets and gives back all targets; from now on there are none.
+    // Removes and returns all targets. No further one is accepted.
     struct Target {
         Ref ref;
         bool announced = false;
     };
     std::vector<Target> close();
 
-    // Who watches the actor.
     void add_watcher(Ref watcher);
     void remove_watcher(const ActorRef &watcher);
     std::vector<Ref> take_watchers();
 
   private:
+    friend class LazyWatches;
     using Targets = std::unordered_multimap<uint64_t, Target>;  // by incarnation: a parent may watch 100,000 children
 
     constexpr explicit Watches(bool closed) : closed_(closed) {}
-    // Visits those that mean the target, as long as that returns true.
+    // Visits the entries that stand for the target, while visit returns true.
     template <typename Visit> void each(const ActorRef &target, Visit visit) MOTET_REQUIRES(lock_);
     Ref remove(const ActorRef &target) MOTET_REQUIRES(lock_);
     void send_changes();
-
-    static Watches none_;
 
     SpinLock lock_;
     bool closed_ MOTET_GUARDED_BY(lock_) = false;
@@ -61,9 +57,28 @@ class Watches {
         Ref target;
         std::unique_ptr<SystemMessage> message;
     };
-    std::vector<Change> changes_ MOTET_GUARDED_BY(lock_);  // for targets, which one thread at a time sends in order
+    std::vector<Change> changes_ MOTET_GUARDED_BY(lock_);  // one thread at a time sends them, in order
     bool sending_ MOTET_GUARDED_BY(lock_) = false;
     std::vector<Ref> watchers_;
+};
+
+// LazyWatches creates the Watches of an actor at their first use, from any thread. Most actors need none.
+class LazyWatches {
+  public:
+    ~LazyWatches();
+
+    Watches &get();
+
+    // Applies a watch or unwatch that another actor has sent. Waits for memory.
+    void update_watchers(const SystemMessage &message);
+
+    // Prevents a later creation. Returns the Watches if they exist.
+    Watches *close();
+
+  private:
+    static Watches closed_;  // of all actors that have ended without any
+
+    std::atomic<Watches *> watches_{nullptr};
 };
 
 }  // namespace motet

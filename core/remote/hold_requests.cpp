@@ -1,6 +1,7 @@
 #include "core/remote/hold_requests.h"
 
 #include "core/actor/cell.h"
+#include "core/actor/mailbox_load.h"
 #include "core/remote/peer.h"
 
 namespace motet {
@@ -24,7 +25,7 @@ HoldRequests::~HoldRequests() = default;
 
 bool HoldRequests::is_needed(const Cell &actor) {
     constexpr int kHalf = 2;
-    return actor.is_filled(kHalf);
+    return MailboxLoad(actor).is_filled(kHalf);
 }
 
 void HoldRequests::add(Peer &peer, Cell &actor, std::string_view path, Nanos now) {
@@ -47,7 +48,7 @@ void HoldRequests::renew(Now now) {
     for (auto &[peer, requests] : requests_) {
         for (auto each = requests.begin(); each != requests.end();) {
             auto &[path, request] = *each;
-            const bool over = request.actor->stopped() || !request.actor->is_filled(kQuarter);
+            const bool over = request.actor->stopped() || !MailboxLoad(*request.actor).is_filled(kQuarter);
             if (over || now.mono >= request.sent_at + kHoldTime / 2) {
                 request.sent_at = now.mono;
                 send_hold(*peer, path, over ? 0 : kHoldTime);

@@ -219,7 +219,7 @@ void RemoteDeployment::on_report(const Peer &peer, const wire::System &message) 
     const Status reason = decode_failure(message.content);
     const auto tell_proxy = [&](ChildReport report) {
         const auto number = static_cast<uint8_t>(report);
-        proxy->deliver_tick(patiently([&] {
+        proxy->deliver_unbounded(patiently([&] {
             return Envelope::certain(types::remote_child, {&number, 1}, nullptr, {});
         }));
     };

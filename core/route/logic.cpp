@@ -2,6 +2,7 @@
 
 #include <atomic>
 
+#include "core/actor/mailbox_load.h"
 #include "core/base/random.h"
 #include "core/message/fields.h"
 #include "core/route/hash_key.h"
@@ -68,7 +69,8 @@ class SmallestMailbox final : public RoutingLogic {
         if (!routee.actor) {
             return kUnknown;
         }
-        return routee.actor->stopped() ? kUnknown + 1 : routee.actor->waiting() + (routee.actor->idle() ? 0 : 1);
+        const MailboxLoad load(*routee.actor);
+        return routee.actor->stopped() ? kUnknown + 1 : load.waiting() + (load.is_idle() ? 0 : 1);
     }
 
     Turn turn_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/actor/ask.h"
+#include "core/actor/mailbox_load.h"
 #include "core/actor/system.h"
 #include "core/base/random.h"
 #include "core/route/protocol.h"
@@ -102,7 +103,9 @@ std::vector<Load> Router::loads() const {
     const int64_t shared = mailbox_ ? mailbox_->waiting() : 0;
     const Snapshot<Routees>::Reading routees = this->routees();
     for (const Routee &routee : *routees) {
-        loads.push_back(routee.actor ? Load{!routee.actor->idle(), routee.actor->waiting() + shared} : Load{});
+        loads.push_back(routee.actor
+                            ? Load{!MailboxLoad(*routee.actor).is_idle(), MailboxLoad(*routee.actor).waiting() + shared}
+                            : Load{});
     }
     return loads;
 }

@@ -208,7 +208,8 @@ void RouterActor::ended(const ActorRef &gone) {
     if (cluster_) {
         cluster_->forget(gone);
         (void)self_.timers().start(kReplace, {.delay = kReplaceAfter}, types::check, {}, {});
-    } else if (const Cell *actor = Cell::from(hold(&gone).get()); pool_ && actor && actor->failed_to_start()) {
+    } else if (const Cell *actor = Cell::from(hold(&gone).get());
+               pool_ && actor && actor->stopped() && actor->state().lifecycle().failed_at() == FailedAt::start) {
         start_again_later(*actor);
     } else if (pool_ && !resizer_ && not_started_ == 0 && router_.routees()->empty() && self_.children().empty()) {
         self_.deliver_system(new SystemMessage{.kind = SystemKind::stop, .subject = {}, .trace = CurrentTrace::get()});

@@ -30,8 +30,8 @@ class SharedMailbox::Taker final : public Attendant {
         const bool well = code == Code::OK || code == Code::UNHANDLED;
         const bool begun = envelope.type() == types::pre_start || envelope.type() == types::post_restart;
         // A failed routee gets the next message when it continues: as a new instance, or at once after "resume".
-        if ((begun && well) ||
-            (given && (well || place_->cell->props().supervision.decide(code) == Directive::resume))) {
+        const Supervisor supervisor(place_->cell->props().supervision);
+        if (well ? begun || given : given && supervisor.decide(code, FailedAt::work).directive == Directive::resume) {
             mailbox_->take_next(place_);
         }
     }

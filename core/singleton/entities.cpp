@@ -5,6 +5,7 @@
 #include "core/actor/actor_timers.h"
 #include "core/actor/ask.h"
 #include "core/actor/context.h"
+#include "core/actor/mailbox_load.h"
 #include "core/actor/path.h"
 #include "core/actor/system.h"
 #include "core/base/hash.h"
@@ -219,8 +220,8 @@ void Entities::sweep(Context &context) {
     }
     const Nanos now = context.system().clock().mono();
     for (auto &[name, entity] : entities_) {
-        const int64_t told_else = entity.actor->taken() - entity.told;
-        if (!entity.actor->idle()) {
+        const int64_t told_else = MailboxLoad(*entity.actor).taken() - entity.told;
+        if (!MailboxLoad(*entity.actor).is_idle()) {
             entity.told_at = now;
         } else if (told_else != entity.told_else) {
             entity.told_else = told_else;

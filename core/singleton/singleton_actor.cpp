@@ -6,6 +6,7 @@
 #include "core/actor/ask.h"
 #include "core/actor/context.h"
 #include "core/actor/path.h"
+#include "core/actor/stash.h"
 #include "core/actor/system.h"
 
 namespace motet {
@@ -108,7 +109,7 @@ Code SingletonActor::receive(Context &context, const Envelope &envelope) {
         }
         [[fallthrough]];
     case types::pre_restart:
-        context.self().stash_first(first_.list);
+        context.self().stash().push_front(first_.list);
         return Code::OK;
     case types::terminated:
         ended(context);
@@ -238,7 +239,7 @@ void SingletonActor::wait(Context &context, const Envelope &envelope) {
 }
 
 void SingletonActor::bring_back(Context &context) {
-    context.self().stash_first(first_.list);
+    context.self().stash().push_front(first_.list);
     (void)context.unstash_all();
     ahead_.reset();
     waiting_.reset();
@@ -321,11 +322,11 @@ Ref SingletonActor::send_on(Context &context, const UniqueAddress &successor) {
     if (!part.ok()) {
         return {};
     }
-    context.self().stash_first(first_.list);
-    if (context.self().stashed() == 0) {
+    context.self().stash().push_front(first_.list);
+    if (context.self().stash().size() == 0) {
         return std::move(part.value());
     }
-    while (Envelope *message = context.self().take_stashed()) {
+    while (Envelope *message = context.self().stash().pop()) {
         message->pass(context.self().hop());
         (void)part.value()->deliver(message);
     }
@@ -376,7 +377,7 @@ void SingletonActor::ended(Context &context) {
     if (const Assignment next = partition_->look(); handed_over && next.successor) {
         (void)send_on(context, *next.successor);
     }
-    if (context.self().stashed() > 0 && !waiting_) {
+    if (context.self().stash().size() > 0 && !waiting_) {
         waiting_ = all_->wait(partition_, false);
     }
     running_.reset();

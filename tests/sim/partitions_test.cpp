@@ -4,6 +4,7 @@
 #include "core/actor/ask.h"
 #include "core/actor/context.h"
 #include "core/actor/properties.h"
+#include "core/actor/stash.h"
 #include "core/message/fields.h"
 #include "core/message/type_table.h"
 #include "core/singleton/entities.h"
@@ -453,7 +454,7 @@ TEST(Partitions, EndWithWhatTheyWereTold) {
     pay(2);
     EXPECT_EQ(handled, 1);
     EXPECT_TRUE(partition->stopped());
-    EXPECT_EQ(parent->stashed(), 1);
+    EXPECT_EQ(parent->stash().size(), 1);
     EXPECT_TRUE(system.dead_letters().counts().empty());
 }
 

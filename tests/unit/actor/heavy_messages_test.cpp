@@ -1,6 +1,7 @@
 // Each mailbox and the process limit messages of 1 KiB and more by their bytes.
 #include <future>
 
+#include "core/actor/mailbox_load.h"
 #include "core/actor/polled_dispatcher.h"
 #include "core/base/block_pool.h"
 #include "tests/unit/actor/fixture.h"
@@ -120,7 +121,7 @@ TEST_F(HeavyMessages, CountUntilTheyAreHandledElsewhere) {
     ASSERT_EQ(batch.complete(), 1);
     EXPECT_EQ(fill(actor, 16 * kKiB), 4);
     ASSERT_EQ(dispatcher->poll(batch, 10, 10 * kSecond), 4);
-    EXPECT_EQ(actor->waiting(), 3);
+    EXPECT_EQ(MailboxLoad(*actor).waiting(), 3);
     EXPECT_EQ(fill(actor, 16 * kKiB), 1) << "the first is being handled";
     EXPECT_EQ(batch.complete(), 1);
     EXPECT_EQ(fill(actor, 16 * kKiB), 3);

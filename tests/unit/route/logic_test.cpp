@@ -3,6 +3,7 @@
 
 #include <map>
 
+#include "core/actor/mailbox_load.h"
 #include "core/base/hash.h"
 #include "fixture.h"
 
@@ -94,7 +95,7 @@ TEST_F(LogicTest, SmallestMailboxPrefersTheLeastBusy) {
         routees.list.push_back({.ref = actor, .actor = actor});
     }
     routees.list.push_back(absent({"/user/elsewhere"}).list[0]);
-    ASSERT_TRUE(soon([&] { return actors[1]->idle(); }));
+    ASSERT_TRUE(soon([&] { return MailboxLoad(*actors[1]).is_idle(); }));
     const auto smallest = logic("smallest-mailbox-pool");
     for (int i = 0; i < 8; ++i) {
         EXPECT_EQ(choose(*smallest, routees), 1u);

@@ -1,0 +1,62 @@
+// LifecycleDriver gives inputs to the ActorLifecycle of a cell, and carries out the effects. It has no state of its
+// own, and is used in turns of the actor.
+// Knows: instances, signals, children, the parent. Must never know: which transition is allowed.
+#pragma once
+
+#include <string>
+
+#include "core/actor/cell.h"
+#include "core/message/types.h"
+
+namespace motet {
+
+// Returns whether this is pre-start, post-stop, pre-restart or post-restart.
+constexpr bool is_lifecycle_signal(TypeId type) { return type > 0 && type <= types::post_restart; }
+
+class LifecycleDriver {
+  public:
+    explicit LifecycleDriver(Cell &cell) : cell_(cell), state_(cell.state()), lifecycle_(state_.lifecycle()) {}
+
+    // The inputs of ActorLifecycle.
+    void start() { apply(lifecycle_.start()); }
+    void suspend() { apply(lifecycle_.suspend()); }
+    void resume() { apply(lifecycle_.resume()); }
+    void restart(const SystemMessage &directive);
+    void stop(const TraceContext &cause);
+    void child_terminated();
+
+    // escalated: the failure of a child that becomes this actor's own. That child has suspended itself.
+    void fail(Code code, std::string text, FailedAt at, const SystemMessage *escalated = nullptr);
+
+    // Stops the actor after its earlier messages, so also after the handlers that still wait for a future.
+    void poison(const TraceContext &cause);
+
+    // Takes the queued signal. The caller reports its outcome, or gives it back unhandled.
+    Envelope *take_signal();
+    void signal_handled(TypeId signal, Code code, std::string text);
+    void return_signal(Envelope *signal);
+
+    // Ends the behavior and all that belongs to it: timers, continuations, open asks.
+    void drop_instance();
+
+  private:
+    struct Failure {
+        Code code;
+        std::string text;
+        const SystemMessage *escalated = nullptr;
+    };
+
+    // failure: set if the input was a failure.
+    void apply(LifecycleEffects effects, Failure *failure = nullptr);
+    void create_instance();
+    void queue_signal();
+    void send_to_children(SystemKind kind, const ActorRef *except = nullptr);
+    void notify_supervisor(Failure &failure);
+    Nanos count_failure();
+
+    Cell &cell_;
+    ActorState &state_;
+    ActorLifecycle &lifecycle_;
+};
+
+}  // namespace motet

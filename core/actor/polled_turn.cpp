@@ -1,0 +1,91 @@
+#include "core/actor/polled_turn.h"
+
+#include <algorithm>
+
+#include "core/actor/actor_timers.h"
+#include "core/actor/lifecycle_driver.h"
+#include "core/actor/next_message.h"
+#include "core/actor/polled_claim.h"
+#include "core/actor/system.h"
+#include "core/actor/turn.h"
+
+namespace motet {
+
+// These are never claimed behind other messages. A handler can cancel the timer of a tick. It can also fail or unstash
+// messages, and what the claim then returns must come before the end of the actor.
+static bool next_comes_alone(const Cell &cell) {
+    const Envelope *next = cell.backlog() ? nullptr : cell.inbox().peek();
+    if (!next) {
+        return true;  // such a message can arrive at this moment
+    }
+    return next->type() == types::timer_tick || next->type() == types::poison_pill || next->type() == types::kill;
+}
+
+// What follows these depends on their outcome, or on what arrives meanwhile. A span needs the time of its own handler.
+static bool comes_last(const Cell &cell, const Envelope &message) {
+    const ActorTimers *timers = cell.state().cold_if_any()->timers.get();
+    return is_lifecycle_signal(message.type()) || cell.system().recorder().records(message.trace()) ||
+           (timers && timers->ticked());
+}
+
+// The watch ended when Terminated was claimed, but the actor has not seen it. Its subject ignores the system message.
+static void watch_again(Cell &cell, const Envelope &terminated) {
+    patiently([&] {
+        cell.watches().get().watch(*hold(terminated.sender()),
+                                   std::make_unique<SystemMessage>(SystemMessage{SystemKind::unwatch, hold(&cell)}));
+    });
+}
+
+const PolledClaim *begin_polled_turn(Cell &cell, size_t most) {
+    constexpr size_t kMostBytes = size_t{1024} * 1024;  // that are copied at a time, apart from the last message
+    PolledClaim &claim = cell.claim();
+    const ColdState &cold = cell.state().cold();
+    most = claim.begin(most, cell.system().clock().mono());
+    for (size_t bytes = 0; Envelope *message = take_next_message(cell);) {
+        claim.add(message);
+        if (cold.attendant) {
+            cold.attendant->begins(*message);
+        }
+        bytes += message->payload().size();
+        if (claim.messages().size() >= most || bytes >= kMostBytes || comes_last(cell, *message) ||
+            next_comes_alone(cell)) {
+            break;
+        }
+    }
+    if (claim.messages().empty()) {
+        end_turn(cell);
+        return nullptr;
+    }
+    return &claim;
+}
+
+void complete_polled_turn(Cell &cell, size_t handled, Code code, std::string text) {
+    PolledClaim &claim = cell.claim();
+    const ColdState &cold = cell.state().cold();
+    const std::vector<Envelope *> &claimed = claim.messages();
+    const size_t ended = std::min(handled + (code == Code::OK ? 0 : 1), claimed.size());
+    if (cold.timers) {
+        cold.timers->handled();
+    }
+    for (size_t i = ended; i < claimed.size(); ++i) {
+        if (claimed[i]->type() == types::terminated) {
+            watch_again(cell, *claimed[i]);
+        }
+    }
+    const bool returns_signal = ended < claimed.size() && is_lifecycle_signal(claimed.back()->type());
+    Envelope *signal = returns_signal ? claim.take_last() : nullptr;
+    const std::vector<Envelope *> messages = claim.end(ended, cell.system().clock().mono());
+    if (signal) {
+        LifecycleDriver(cell).return_signal(signal);
+    }
+    for (size_t i = 0; i < messages.size(); ++i) {
+        const Code outcome = i < handled ? Code::OK : code;
+        if (cold.attendant) {
+            cold.attendant->ended(*messages[i], outcome);
+        }
+        apply_outcome(cell, messages[i], outcome, i < handled ? "" : std::move(text));
+    }
+    end_turn(cell);
+}
+
+}  // namespace motet

@@ -1,0 +1,21 @@
+// A turn of an actor whose handlers run in another language. The actor stays busy between its two halves.
+// Knows: which messages can be given out together. Must never know: the language.
+#pragma once
+
+#include <string>
+
+#include "core/base/status.h"
+
+namespace motet {
+
+class Cell;
+class PolledClaim;
+
+// Claims up to most messages. Returns nullptr if there is nothing to do. The turn has then ended, and the caller must
+// no longer touch the state of the cell.
+const PolledClaim *begin_polled_turn(Cell &cell, size_t most);
+
+// The first handled messages of the claim were handled. If code is not OK, the next one has failed. The others go back.
+void complete_polled_turn(Cell &cell, size_t handled, Code code, std::string text);
+
+}  // namespace motet
