@@ -7,7 +7,7 @@
 #include "capi/src/behavior.h"
 #include "capi/src/objects.h"
 #include "core/actor/actor_timers.h"
-#include "core/route/properties.h"
+#include "core/node/modules.h"
 
 using motet::ActorRef;
 using motet::Cell;
@@ -174,7 +174,7 @@ motet_error_t *motet_system_register_actor(motet_system_t *system, const char *t
             return std::move(node.status());
         }
         std::atomic_ref(props->used).store(true, std::memory_order_relaxed);
-        return node.value()->system().actor_types().add(type, props->props);
+        return node.value()->system().spawner().types().add(type, props->props);
     });
 }
 

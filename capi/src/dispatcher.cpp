@@ -88,7 +88,7 @@ motet_error_t *motet_dispatcher_new(motet_system_t *system, motet_dispatcher_t *
             return std::move(node.status());
         }
         auto made = motet::make_counted<PolledDispatcher>(node.value()->system());
-        if (Status kept = node.value()->system().keep(*made); !kept.ok()) {
+        if (Status kept = node.value()->system().dispatchers().polled().add(*made); !kept.ok()) {
             return kept;
         }
         *out = dispatchers().add(std::move(made));
@@ -108,7 +108,7 @@ void motet_dispatcher_free(motet_dispatcher_t *dispatcher) {
         Ptr<PolledDispatcher> found = dispatchers().remove(dispatcher);
         if (found) {
             found->close();
-            found->system().forget(*found);
+            found->system().dispatchers().polled().remove(*found);
         }
         return {};
     }));

@@ -223,7 +223,9 @@ int64_t motet_system_stall_time(motet_system_t *system, const char *dispatcher) 
         if (!node.ok()) {
             return to_number(node.status().code());
         }
-        const std::map<std::string, motet::Nanos> ages = node.value()->system().stall_times();
+        motet::System &its_system = node.value()->system();
+        const std::map<std::string, motet::Nanos> ages =
+            its_system.dispatchers().stall_times(its_system.clock().now().mono);
         const auto age = ages.find(dispatcher);
         return age == ages.end() ? MOTET_E_NOT_FOUND : age->second;
     });

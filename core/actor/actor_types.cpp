@@ -31,13 +31,11 @@ Ptr<const Props> ActorTypes::complete(Ptr<const Props> asked) const {
     Ptr<Props> whole = known->copy();
     whole->type = asked->type;
     whole->arguments = asked->arguments;
-    whole->node = asked->node;
     whole->supervision = asked->supervision;
-    whole->singleton = asked->singleton;
-    whole->singleton_role = asked->singleton_role;
-    whole->partitions = asked->partitions;
-    if (asked->spawner) {
-        whole->spawner = asked->spawner;
+    for (const SpawnStage stage : kSpawnStages) {
+        if (stage < SpawnStage::composition || asked->strategies[stage]) {  // only the caller selects the node
+            whole->strategies[stage] = asked->strategies[stage];
+        }
     }
     return whole;
 }
@@ -49,7 +47,7 @@ Ptr<const Props> ActorTypes::find(const std::string &type) const {
 }
 
 void ActorTypes::clear() {
-    std::map<std::string, Ptr<const Props>> types;  // freed after the lock is
+    std::map<std::string, Ptr<const Props>> types;  // destroyed after the lock is released
     const std::lock_guard lock(mutex_);
     types.swap(types_);
 }

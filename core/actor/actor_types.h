@@ -1,6 +1,5 @@
-// ActorTypes are the kinds of actors that a system can make by name, so that configuration and other nodes can ask for
-// them.
-// Knows: names and props. Must never know: who asks, nodes.
+// ActorTypes are the registered types of actors. The configuration and other nodes create actors by these names.
+// Knows: names and props. Must never know: the callers, nodes.
 #pragma once
 
 #include <map>
@@ -15,19 +14,19 @@ namespace motet {
 
 class ActorTypes {
   public:
-    // Errors: BAD_NAME; ALREADY_EXISTS; INVALID, for props that no actors can be made of by name.
+    // Errors: BAD_NAME; ALREADY_EXISTS; INVALID, for props without a behavior, or those of a single actor.
     Status add(const std::string &type, Ptr<const Props> props);
 
-    // Props as they are asked for, made whole when they only name a type that is known here: its behavior, dispatcher
-    // and mailboxes, with the arguments, place and supervision that were asked for.
+    // Completes props that only name a registered type. The behavior, dispatcher and mailbox come from the type. The
+    // arguments, supervision and strategies come from asked. Returns other props unchanged.
     Ptr<const Props> complete(Ptr<const Props> asked) const;
 
-    // The props of a type; none when it is not known.
+    // Returns the props of a type; nullptr if it is not registered.
     Ptr<const Props> find(const std::string &type) const;
 
     std::vector<std::string> names() const;
 
-    // Lets go of all, which may hold the system.
+    // Releases all props, because they can own the system.
     void clear();
 
   private:

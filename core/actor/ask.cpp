@@ -175,7 +175,7 @@ Code Ask::deliver(Envelope *envelope) {
     }
     if (envelope->type() == types::failure) {
         Status failure = patiently([&] { return decode_failure(envelope->payload()); });
-        if (failure.code() == Code::STOPPED && system_->closing()) {
+        if (failure.code() == Code::STOPPED && system_->guardians().closing()) {
             failure = patiently(closed);
         }
         envelope->destroy();

@@ -1,6 +1,6 @@
-// AvailableNodes are the nodes where actors can be reached, and made: the members of the cluster that are up and not
-// cut off, this one among them. core/cluster fills it.
-// Knows: addresses, roles. Must never know: how members agree on who they are.
+// AvailableNodes are the nodes on which actors can be reached and created, including this one. The module that manages
+// the membership sets them: they are the members that are up and reachable.
+// Knows: addresses, roles. Must never know: how members agree on the membership.
 #pragma once
 
 #include <atomic>
@@ -19,15 +19,15 @@ class AvailableNodes {
   public:
     using Nodes = std::map<UniqueAddress, std::vector<std::string>>;  // with their roles
 
-    // All at once: who comes for somebody who goes is there before that one is gone.
+    // Replaces all at once, so a reader never misses both a node and its replacement.
     void set(Nodes nodes);
 
     Nodes all() const;
 
-    // Changes whenever they are set.
+    // Changes with each call of set().
     uint64_t version() const { return version_.load(std::memory_order_acquire); }
 
-    // Those that have all of these roles.
+    // Returns the nodes that have all of these roles.
     std::set<Address> with(const std::vector<std::string> &roles) const;
 
   private:

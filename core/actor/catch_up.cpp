@@ -30,7 +30,7 @@ static void add_busy(const Ptr<Cell> &cell, std::vector<Ptr<Cell>> &busy) {
 std::vector<Ptr<Cell>> CatchUp::busy_actors() const {
     std::vector<Ptr<Cell>> busy;
     const Ptr<Cell> user = system_.user_guardian();
-    if (user && !system_.closing() && round_ < kRounds) {
+    if (user && !system_.guardians().closing() && round_ < kRounds) {
         add_busy(user, busy);
     }
     return busy;

@@ -35,7 +35,7 @@ bool matches_path(const std::vector<std::string> &pattern, const std::vector<std
     return std::equal(pattern.begin(), pattern.begin() + static_cast<ptrdiff_t>(fixed), names.begin(), matches_name);
 }
 
-// Whether left is looked at before right.
+// Returns whether left takes precedence over right.
 bool before(const std::vector<std::string> &left, const std::vector<std::string> &right) {
     if (has_rest(left) != has_rest(right)) {
         return has_rest(right);
@@ -65,7 +65,7 @@ Result<std::vector<std::string>> parse(const std::string &path) {
         }
         const std::string_view name = std::string_view(part).substr(0, part.find('*'));
         if (part != kRest && part != "*" && !check_actor_name(name).ok()) {
-            return bad(("\"" + part + "\" is no name of an actor").c_str());
+            return bad(("\"" + part + "\" is not a name of an actor").c_str());
         }
         pattern.push_back(std::move(part));
         begin = end + 1;

@@ -1,21 +1,20 @@
-// Deployments say by configuration, and against what the code says, how actors with certain paths are deployed.
+// Deployments are properties that the configuration sets for actors with certain paths. They replace those of the code.
 //
-// A path is relative to the guardian: "/service/worker" is /user/service/worker. In place of a name, "*" stands for any
-// one name and "ab*" for names that begin with ab; "**" at the end for one or more further names. Of several that
-// match, those without "**" come first; then, name by name from the left, the exact name comes before "*", that before
-// "ab*", the longer before the shorter, and "**" last.
+// A path is relative to the guardian: "/service/worker" is /user/service/worker. "*" matches any one name, and "ab*"
+// matches names that begin with ab. "**" at the end matches one or more further names.
 //
-// What is deployed are properties of props: they take the place of those that the code has set.
+// If several paths match, those without "**" come first. Then the names decide, from the left, in this order: the exact
+// name, "*", a longer prefix, a shorter prefix, "**".
 //
 // Knows: paths, keys. Must never know: what a property means.
-// Source: the semantics of deployment in Akka, but for the choice among matches, which here looks at whole paths.
+// Source: the semantics of deployment in Akka, except that the choice among matches compares whole paths.
 #pragma once
 
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "core/actor/properties.h"
+#include "core/actor/modules.h"
 #include "core/base/status.h"
 #include "core/config/config.h"
 
@@ -28,13 +27,13 @@ struct Deployment {
 
 class Deployments {
   public:
-    // Errors: BAD_VALUE, for a path that is none.
+    // Errors: BAD_VALUE, for an invalid path.
     static Result<Deployments> read(const Config &config);
 
     bool empty() const { return entries_.empty(); }
     std::vector<Deployment> all() const;
 
-    // What is configured for the actor with these names below its guardian; nullptr: nothing.
+    // Returns the deployment of the actor with these names below its guardian; nullptr if there is none.
     const Deployment *find(const std::vector<std::string> &names) const;
 
   private:
@@ -43,7 +42,7 @@ class Deployments {
         Deployment deployment;
     };
 
-    std::vector<Entry> entries_;  // what comes first is chosen first
+    std::vector<Entry> entries_;  // the first match applies
 };
 
 }  // namespace motet

@@ -10,7 +10,7 @@ namespace motet {
 
 static constexpr Nanos kPinnedEnd = 10 * kSecond;
 
-// The thread of one actor. It cannot end itself: that is work for another thread.
+// The thread of one actor. It cannot join itself, so the internal dispatcher ends it.
 struct Dispatchers::Pinned final : Runnable {
     Pinned(Dispatchers &owner, std::unique_ptr<Dispatcher> own) : dispatchers(owner), watched{std::move(own)} {}
 
@@ -25,6 +25,17 @@ struct Dispatchers::Pinned final : Runnable {
 
 Dispatchers::Dispatchers(const Config &config, Maker maker) : config_(config), maker_(std::move(maker)) {}
 Dispatchers::~Dispatchers() = default;
+
+Status Dispatchers::start() {
+    for (auto [name, slot] : {std::pair("default", &default_), std::pair("internal", &internal_)}) {
+        Result<Dispatcher *> made = get(name);
+        if (!made.ok()) {
+            return std::move(made.status());
+        }
+        *slot = made.value();
+    }
+    return {};
+}
 
 Status Dispatchers::check(const std::string &name) const {
     std::vector<std::string> names = {"default", "blocking", "pinned"};
@@ -89,20 +100,20 @@ Result<Dispatcher *> Dispatchers::get(const std::string &name) {
     return (named_[name].dispatcher = std::move(made.value())).get();
 }
 
-void Dispatchers::release(Dispatcher &pinned, Dispatcher &internal) {
+void Dispatchers::release(Dispatcher &pinned) {
     std::lock_guard lock(mutex_);
     for (const std::unique_ptr<Pinned> &each : pinned_) {
         if (each->watched.dispatcher.get() == &pinned && !closed_) {
-            internal.schedule(each.get());
+            internal_->schedule(each.get());
         }
     }
 }
 
 void Dispatchers::end(const Pinned &pinned) {
     if (!pinned.watched.dispatcher->shut_down(kPinnedEnd)) {
-        return;  // kept, as its thread goes on
+        return;  // it is kept, because its thread still runs
     }
-    std::unique_ptr<Pinned> ended;  // freed after the lock is
+    std::unique_ptr<Pinned> ended;  // destroyed after the lock is released
     std::lock_guard lock(mutex_);
     for (auto each = pinned_.begin(); each != pinned_.end(); ++each) {
         if (each->get() == &pinned) {
@@ -114,8 +125,11 @@ void Dispatchers::end(const Pinned &pinned) {
 }
 
 std::map<std::string, Nanos> Dispatchers::stall_times(Nanos now) {
-    std::lock_guard lock(mutex_);
     std::map<std::string, Nanos> ages;
+    if (const std::optional<Nanos> longest = polled_.stall_time(now)) {
+        ages["polled"] = *longest;
+    }
+    std::lock_guard lock(mutex_);
     for (auto &[name, named] : named_) {
         ages[name] = named.watch.age(*named.dispatcher, now);
     }
@@ -127,6 +141,9 @@ std::map<std::string, Nanos> Dispatchers::stall_times(Nanos now) {
 }
 
 std::vector<uint64_t> Dispatchers::occupations(const std::string &name) const {
+    if (name == "polled") {
+        return polled_.occupations();
+    }
     const std::lock_guard lock(mutex_);
     const auto found = named_.find(name);
     return found == named_.end() ? std::vector<uint64_t>() : found->second.dispatcher->occupations();
@@ -153,7 +170,7 @@ bool Dispatchers::shut_down(const Clock &clock, Nanos deadline) {
     bool ended = shut_down_all(running, clock, deadline);
     running.clear();
     {
-        std::lock_guard lock(mutex_);  // the internal dispatcher, which would have ended these, has no thread any more
+        std::lock_guard lock(mutex_);  // the internal dispatcher can no longer end these
         for (auto &pinned : pinned_) {
             running.push_back(pinned->watched.dispatcher.get());
         }

@@ -1,5 +1,5 @@
-// Dispatchers are who runs the actors of a system, by name: "default", "blocking", "internal", "pinned" (a thread for
-// each actor that asks), and those that are configured.
+// Dispatchers run the actors of a system. Their names are "default", "blocking", "internal", "pinned" (one thread for
+// each actor), and those from the configuration. "polled" stands for the dispatchers of other languages.
 // Knows: names, settings. Must never know: actors.
 #pragma once
 
@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "core/actor/polled_dispatchers.h"
 #include "core/base/clock.h"
 #include "core/base/lock_check.h"
 #include "core/base/status.h"
@@ -21,32 +22,42 @@ namespace motet {
 
 class Dispatchers {
   public:
-    // Makes a dispatcher with threads of its own.
+    // Creates a dispatcher with its own threads.
     using Maker = std::function<Result<std::unique_ptr<Dispatcher>>(const std::string &name, int threads, Slice slice)>;
 
-    // Empty: thread pools.
+    // An empty maker creates thread pools.
     Dispatchers(const Config &config, Maker maker);
     ~Dispatchers();
 
-    // BAD_VALUE with the names there are, unless this is one.
+    // Starts "default" and "internal". Errors: NO_THREAD.
+    Status start();
+    Dispatcher &standard() const { return *default_; }
+    Dispatcher &internal() const { return *internal_; }
+
+    PolledDispatchers &polled() { return polled_; }
+
+    // Returns whether the caller may wait for an actor. A handler on a dispatcher that other actors need may not.
+    bool may_wait() const { return !default_->runs_here() && !internal_->runs_here(); }
+
+    // Checks that a dispatcher has this name. Errors: BAD_VALUE, with all names.
     Status check(const std::string &name) const;
 
-    // The dispatcher with a name, which is made when it is first asked for; "pinned" makes one every time. Errors:
-    // BAD_VALUE, NO_THREAD, CLOSED.
+    // Returns the dispatcher with a name, and starts it at the first call. "pinned" starts a new one at each call.
+    // Errors: BAD_VALUE, NO_THREAD, CLOSED.
     Result<Dispatcher *> get(const std::string &name);
 
-    // The actor of a pinned dispatcher has ended, on its thread; internal runs what is to be done about that thread.
-    void release(Dispatcher &pinned, Dispatcher &internal);
+    // Ends a pinned dispatcher whose actor has terminated. Its own thread may call this.
+    void release(Dispatcher &pinned);
 
-    // For how long each has made no progress though it has work, by name; of the pinned ones that which has made none
-    // for longest. Only of those that were ever used.
+    // Returns for how long each started dispatcher has had work without progress, as far as calls of this function have
+    // seen. "pinned" and "polled" have the longest time of their kind.
     std::map<std::string, Nanos> stall_times(Nanos now);
 
-    // What the threads of the dispatcher with this name are at; see Occupation.
+    // Returns what the threads of a dispatcher handle now; see Occupation.
     std::vector<uint64_t> occupations(const std::string &name) const;
 
-    // Ends all threads; none is made any more. False: one has not ended before the deadline, a time of clock, and all
-    // must be kept for ever. Idempotent.
+    // Ends all threads, and starts no further ones. deadline: a time of clock. Returns false if a thread has not ended
+    // by then; this object must then never be destroyed. Idempotent.
     bool shut_down(const Clock &clock, Nanos deadline);
 
   private:
@@ -62,6 +73,9 @@ class Dispatchers {
 
     const Config &config_;
     const Maker maker_;
+    Dispatcher *default_ = nullptr;
+    Dispatcher *internal_ = nullptr;
+    PolledDispatchers polled_;
     mutable std::mutex mutex_;
     std::map<std::string, Watched> named_ MOTET_GUARDED_BY(mutex_);
     std::list<std::unique_ptr<Pinned>> pinned_ MOTET_GUARDED_BY(mutex_);

@@ -7,13 +7,14 @@
 
 namespace motet {
 
-static constexpr struct {
-    std::string_view name;
-    TypeRange events;
-} kTopics[] = {{"dead-letters", {types::dead_letter, types::dead_letter}},
-               {"remoting", {types::remoting_error, types::remoting_shut_down}},
-               {"cluster", kClusterEvents},
-               {"mailboxes", {types::mailbox_high_watermark, types::mailbox_high_watermark}}};
+// "a, b and c"
+static std::string topic_names() {
+    std::string names;
+    for (const Topic &topic : kTopics) {
+        names += (names.empty() ? "" : &topic == std::end(kTopics) - 1 ? " and " : ", ") + std::string(topic.name);
+    }
+    return names;
+}
 
 Result<TypeRange> EventStream::named(const TypeTable &types, std::string_view name) {
     const std::optional<TypeId> type = types.find(name);
@@ -29,9 +30,9 @@ Result<TypeRange> EventStream::named(const TypeTable &types, std::string_view na
         }
     }
     return Status(Code::INVALID,
-                  "event \"" + std::string(name.substr(0, TypeTable::kMaxNameSize)) +
-                      "\": there are the topics dead-letters, remoting, cluster and mailboxes, the types of "
-                      "their messages, and types of the program's own once the system knows them");
+                  "event \"" + std::string(name.substr(0, TypeTable::kMaxNameSize)) + "\": there are the topics " +
+                      topic_names() +
+                      ", the types of their messages, and types of the program's own once the system knows them");
 }
 
 void EventStream::subscribe(TypeRange events, const ActorRef &subscriber) {
@@ -63,12 +64,12 @@ void EventStream::admit(TypeRange events, const ActorRef &subscriber) {
     }
     const auto *cell = dynamic_cast<const Cell *>(&subscriber);
     if (cell && cell->stopped()) {
-        forget(subscriber);  // it may have ended, and been forgotten, before it was admitted
+        forget(subscriber);  // its own call of forget() can have come before this one
     }
 }
 
 void EventStream::unsubscribe(TypeRange events, const ActorRef &subscriber) {
-    std::vector<Ref> ended;  // freed after the lock is
+    std::vector<Ref> ended;  // destroyed after the lock is released
     std::lock_guard lock(mutex_);
     auto found = subscribed_.find(&subscriber);
     if (found == subscribed_.end()) {

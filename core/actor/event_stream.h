@@ -1,5 +1,5 @@
-// EventStream tells subscribed actors of this node what happens in it: events, which are messages of the types they
-// subscribe to. The engine publishes its own, users publish theirs.
+// EventStream sends events to the actors of this node that have subscribed to their types. Both the engine and
+// programs publish events.
 // Knows: types, subscribers. Must never know: what an event means.
 #pragma once
 
@@ -18,38 +18,27 @@
 
 namespace motet {
 
-// Neighbouring types, as one subscription takes them.
-struct TypeRange {
-    TypeId first;
-    TypeId last;
-
-    bool contains(TypeId type) const { return first <= type && type <= last; }
-};
-
-constexpr TypeRange kClusterEvents{types::cluster_state, types::cluster_shutting_down};
-
 class EventStream {
   public:
-    // The events with a name: one of the topics "dead-letters", "remoting", "cluster" and "mailboxes", which stand for
-    // all of the engine's events about that; or the name of a type of users that has a number, or of an event of the
-    // engine. INVALID.
+    // Returns the events with a name: that of a topic in kTopics, of an event of the engine, or of a known type of the
+    // program. Errors: INVALID.
     static Result<TypeRange> named(const TypeTable &types, std::string_view name);
 
-    // Subscribing twice is subscribing once.
+    // A second subscription to the same type has no effect.
     void subscribe(TypeRange events, const ActorRef &subscriber);
     void unsubscribe(TypeRange events, const ActorRef &subscriber);
 
-    // Ends all subscriptions of an actor that is gone. Takes no lock while nobody subscribes.
+    // Ends all subscriptions of an actor that has stopped. Takes no lock if there is no subscription.
     void forget(const ActorRef &subscriber);
 
     bool has_subscribers(TypeId type) const;
 
-    // Tells all subscribers. Returns how many have taken it, or NO_MEMORY.
+    // Sends an event to all subscribers. Returns how many have accepted it, or NO_MEMORY.
     int64_t publish(TypeId type, Bytes payload, const ActorRef *sender = nullptr,
                     const TraceContext &trace = {}) MOTET_OUTWARD;
 
-    // Has a module greet each subscriber to an event: it sends the subscriber the state that the events build on, and
-    // then admits it.
+    // Sets a function that receives each new subscriber to an event. It sends the subscriber the state that the events
+    // change, and then calls admit().
     using Greeter = std::function<void(const Ref &subscriber, TypeRange events)>;
     void greet(TypeId type, Greeter greeter);
     void admit(TypeRange events, const ActorRef &subscriber);

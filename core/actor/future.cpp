@@ -60,7 +60,7 @@ bool Future::done() const {
 }
 
 Status Future::check_wait() const {
-    if (done() || system_->may_wait()) {
+    if (done() || system_->dispatchers().may_wait()) {
         return {};
     }
     return {Code::INVALID_STATE,

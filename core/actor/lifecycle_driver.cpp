@@ -233,8 +233,10 @@ void LifecycleDriver::notify_supervisor(Failure &failure) {
     }
     System &system = cell_.system();
     patiently([&] {
-        system.begin_close("a failure was escalated to the root: " + describe_origin(*message, system.types()));
+        system.log().error("closing: a failure was escalated to the root: " +
+                           describe_origin(*message, system.types()));
     });
+    patiently([&] { system.guardians().request_close(); });
     delete message;
 }
 

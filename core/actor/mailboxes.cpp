@@ -36,7 +36,8 @@ size_t size_of_all(const Config &config) {
 
 Mailboxes::Mailboxes(const Config &config, TypeTable &types)
     : config_(config), types_(types), capacity_(config.integer("actor.mailbox-capacity")),
-      size_(config.size("actor.mailbox-size")), size_of_all_(size_of_all(config)) {}
+      size_(config.size("actor.mailbox-size")), size_of_all_(size_of_all(config)),
+      stash_capacity_(config.integer("actor.stash-capacity")) {}
 
 bool Mailboxes::crowded(const Envelope &message) const {
     return message.heavy() && large_blocks_in_use() >= size_of_all_ + message.payload().size();

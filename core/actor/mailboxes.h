@@ -19,6 +19,9 @@ class Mailboxes {
     // Returns the default limit of a mailbox for the bytes of heavy messages.
     int64_t size() const { return size_; }
 
+    // Returns how many messages an actor can stash if its props set no limit.
+    int64_t stash_capacity() const { return stash_capacity_; }
+
     // Returns whether other messages take so much memory that the process must refuse this one.
     bool crowded(const Envelope &message) const;
 
@@ -31,6 +34,7 @@ class Mailboxes {
     const int64_t capacity_;
     const int64_t size_;
     const size_t size_of_all_;
+    const int64_t stash_capacity_;
 };
 
 }  // namespace motet

@@ -29,7 +29,7 @@ PolledDispatcher::~PolledDispatcher() {
 
 void PolledDispatcher::schedule(Runnable *runnable) {
     if (!queue_.offer(runnable)) {
-        system_->internal_dispatcher().schedule(runnable);  // the actor only has to stop
+        system_->dispatchers().internal().schedule(runnable);  // the actor only has to stop
     }
 }
 
@@ -57,7 +57,7 @@ void PolledDispatcher::close() {
     }
     while (Runnable *left = queue_.take()) {
         if (left != &replies_ready_) {
-            system_->internal_dispatcher().schedule(left);
+            system_->dispatchers().internal().schedule(left);
         }
     }
     for (const Ptr<Cell> &cell : cells) {

@@ -12,7 +12,7 @@ Ptr<Props> Props::copy() const {
     result->make_behavior = make_behavior;
     result->make_attendant = make_attendant;
     result->make_routing = make_routing;
-    result->spawner = spawner;
+    result->strategies = strategies;
     result->dispatcher = dispatcher;
     result->mailbox = mailbox;
     result->mailbox_capacity = mailbox_capacity;
@@ -21,10 +21,6 @@ Ptr<Props> Props::copy() const {
     result->may_act = may_act;
     result->type = type;
     result->arguments = arguments;
-    result->node = node;
-    result->singleton = singleton;
-    result->singleton_role = singleton_role;
-    result->partitions = partitions;
     result->polled = polled;
     result->polled_number = polled_number;
     result->polled_props = polled_props;

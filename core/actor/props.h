@@ -1,20 +1,18 @@
-// Props describe an actor: how its behavior is made, who runs it, what happens when it fails.
+// Props describe an actor: its behavior, its dispatcher and mailbox, its supervision, and how it is spawned.
 // Knows: the description. Must never know: running actors.
 #pragma once
 
 #include <functional>
 #include <memory>
-#include <optional>
 #include <string>
 #include <vector>
 
-#include "core/actor/name.h"
+#include "core/actor/spawn_strategy.h"
 #include "core/actor/supervisor.h"
 #include "core/base/block_pool.h"
 #include "core/base/clock.h"
 #include "core/base/ref_counted.h"
 #include "core/base/status.h"
-#include "core/message/address.h"
 #include "core/message/message.h"
 
 namespace motet {
@@ -32,13 +30,13 @@ class Behavior : public Pooled {
     // OK: handled. UNHANDLED: not known here. Anything else: failed.
     virtual Code receive(Context &context, const Envelope &envelope) = 0;
 
-    // Whether it handles a PoisonPill itself, because it stands for another actor.
+    // Returns whether it handles a PoisonPill itself, because it is a proxy for another actor.
     virtual bool takes_poison() const { return false; }
 };
 
 using BehaviorFactory = std::function<Result<std::unique_ptr<Behavior>>(Context &)>;
 
-// Who follows what one instance of an actor does, wherever its handlers run. core/route implements it.
+// Observes the handlers of one instance of an actor, in any language. core/route implements it.
 class Attendant : public Pooled {
   public:
     virtual ~Attendant() = default;
@@ -46,83 +44,60 @@ class Attendant : public Pooled {
     // The instance is about to handle a message.
     virtual void begins(const Envelope &envelope) = 0;
 
-    // It has handled it, with this outcome, which supervision has yet to look at.
+    // The handler has returned this code. Supervision has not seen it yet.
     virtual void ended(const Envelope &envelope, Code code) = 0;
 };
 
-// Where messages to an actor go instead of its own mailbox; core/route implements it. Called on the senders' threads.
+// Receives messages instead of the mailbox of an actor, on the threads of the senders. core/route implements it.
 class Routing {
   public:
     virtual ~Routing() = default;
 
-    // Whether messages of this type go there.
+    // Returns whether it receives messages of this type.
     virtual bool routes(TypeId type) const = 0;
 
     // Takes the envelope.
     virtual Code route(Envelope *envelope, Cell &router) = 0;
 
-    // The actor has stopped: lets go of whom it sent to.
+    // The actor has stopped: releases the routees.
     virtual void close(Cell &router) = 0;
-};
-
-// How an actor comes to be that is more than one cell: a router with its routees. core/route implements it.
-class Spawner {
-  public:
-    virtual ~Spawner() = default;
-
-    // Creates the actor below parent, of props that have this spawner. Errors: those of System::spawn().
-    virtual Result<Ptr<Cell>> spawn(Cell &parent, const Props &props, ActorName name) const = 0;
-};
-
-// An actor of which the cluster has a fixed number, spread over its members.
-struct PartitionSettings {
-    int count = 0;     // 0: it is none
-    std::string key;   // the field of a message that tells which of them it is for
-    std::string role;  // they are on members with this role; empty: on any
-    bool entities = false;
-    Nanos passivate_after = 0;  // after which the actor of a key ends; 0: never
 };
 
 struct Props final : RefCounted {
     Props();
     ~Props() override;
 
-    // Actors keep the props they were made of; who goes on changing them does so in a copy.
+    // Actors keep their props, so later changes must go to a copy.
     Ptr<Props> copy() const;
 
-    // For an actor that makes others of these, as a router does, and what those are made of. What another language
-    // keeps under the number of these is the maker's; what its children escalate restarts it, as often as they may be.
+    // for_maker() returns props for an actor that creates children from these, as a router does. for_made() returns the
+    // props of the children. The maker takes over the polled number, and has the same limit of restarts.
     Ptr<Props> for_maker() const;
     Ptr<Props> for_made() const;
 
-    // In a cache line that stays the same while the references change.
+    // Begins a new cache line, because the reference count changes often.
     alignas(64) BehaviorFactory make_behavior;                         // none for an actor of a polled dispatcher
-    std::function<std::unique_ptr<Attendant>(Cell &)> make_attendant;  // none: nobody follows it
+    std::function<std::unique_ptr<Attendant>(Cell &)> make_attendant;  // optional
     std::function<std::unique_ptr<Routing>()> make_routing;            // none: it handles its messages itself
-    std::shared_ptr<const Spawner> spawner;                            // none: it is one cell
+    SpawnStrategies strategies;
     std::string dispatcher = "default";
     std::string mailbox;           // a configured name; empty: the default
     int64_t mailbox_capacity = 0;  // above 0: instead of what is configured
     Supervision supervision;
     int64_t stash_capacity = 0;     // above 0: instead of what is configured
-    std::function<bool()> may_act;  // asked before each message, which waits until it may; none: always
+    std::function<bool()> may_act;  // messages wait while it returns false; optional
 
-    std::string type;                                       // what it is called, where it is made by name
-    std::shared_ptr<const std::vector<uint8_t>> arguments;  // what it is made with, MessagePack; none: nothing
-    std::optional<Address> node;                            // where it is created; none: here
+    std::string type;                                       // the name of a registered type, or empty
+    std::shared_ptr<const std::vector<uint8_t>> arguments;  // for its constructor, in MessagePack; optional
 
-    bool singleton = false;      // its cluster has one, on the oldest member with the role below
-    std::string singleton_role;  // empty: any
-    PartitionSettings partitions;
+    Ptr<PolledDispatcher> polled;  // runs it instead of `dispatcher`; for a maker, runs its children
+    uint64_t polled_number = 0;    // identifies it in that dispatcher; 0: each actor gets a new one
+    uint64_t polled_props = 0;     // the polled number of its maker; 0: it is created by its type
 
-    Ptr<PolledDispatcher> polled;  // who runs it, instead of `dispatcher`; or whose props a router was made of
-    uint64_t polled_number = 0;    // what its messages are labelled with there; 0: given to each actor
-    uint64_t polled_props = 0;     // of who was made by another actor: the number of that; 0: made by its type
-
-    // Whether another language runs its handlers.
+    // Returns whether another language runs its handlers.
     bool run_elsewhere() const { return polled && !make_behavior; }
 
-    // Whether another language makes any number of actors of these, by the name of their type or as routees.
+    // Returns whether another language creates any number of actors from these, by their type or for a maker.
     bool made_elsewhere() const { return polled && polled_number == 0; }
 };
 

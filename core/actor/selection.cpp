@@ -23,7 +23,7 @@ std::vector<Ref> Selection::receivers() const {
 }
 
 std::vector<Ref> Selection::lookup(System &system, const std::vector<std::string> &elements) {
-    Ptr<Cell> root = system.root();
+    Ptr<Cell> root = system.guardians().root();
     std::vector<Ptr<Cell>> found;
     if (root) {
         found.push_back(std::move(root));

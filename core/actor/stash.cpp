@@ -19,7 +19,7 @@ Code Stash::push(Envelope *message) {
         return Code::NO_MEMORY;
     }
     const int64_t own_capacity = owner_.props().stash_capacity;
-    if (size_ >= (own_capacity > 0 ? own_capacity : owner_.system().stash_capacity()) ||
+    if (size_ >= (own_capacity > 0 ? own_capacity : owner_.system().mailboxes().stash_capacity()) ||
         (message->heavy() && !owner_.inbox().weigh(*message, MailboxLoad(owner_).byte_limit(*message)))) {
         message->destroy();
         return Code::MAILBOX_FULL;

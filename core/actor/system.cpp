@@ -4,7 +4,6 @@
 #include <thread>
 
 #include "core/actor/cell.h"
-#include "core/actor/polled_dispatcher.h"
 #include "core/actor/selection.h"
 #include "core/base/random.h"
 #include "core/base/thread.h"
@@ -14,12 +13,6 @@ namespace motet {
 namespace {
 
 constexpr size_t kMaxTimerShards = 8;
-
-// The guardians only supervise.
-class Guardian final : public Behavior {
-  public:
-    Code receive(Context &, const Envelope &) override { return Code::UNHANDLED; }
-};
 
 LogLevel log_level(const std::string &name) {
     static constexpr std::pair<std::string_view, LogLevel> kLevels[] = {{"debug", LogLevel::debug},
@@ -52,8 +45,8 @@ System::System(const Config &config, Seams seams)
       timers_(*clock_, timer_shards(seams_)), dead_letters_(*this, dead_letter_settings(config)),
       recorder_(config.text("trace.export") != "off", config.real("trace.sample-ratio"),
                 static_cast<size_t>(config.integer("trace.queue-size")), uid_),
-      dispatchers_(config_, seams_.dispatcher), mailboxes_(config_, types()),
-      stash_capacity_(config.integer("actor.stash-capacity")), secret_numbers_(seams_.uid) {}
+      spawner_(*this, seams_.modules), dispatchers_(config_, seams_.dispatcher), mailboxes_(config_, types()),
+      guardians_(*this), secret_numbers_(seams_.uid) {}
 
 System::~System() = default;
 
@@ -69,9 +62,9 @@ Result<Ptr<System>> System::start(const Config &config, Seams seams) {
 }
 
 Status System::begin() {
-    Status begun = read_deployments();
+    Status begun = spawner_.read_deployments();
     if (begun.ok()) {
-        begun = start_dispatchers();
+        begun = dispatchers_.start();
     }
     if (begun.ok() && !seams_.driver) {
         Result<std::unique_ptr<TimerThread>> thread = TimerThread::start(timers_);
@@ -82,40 +75,14 @@ Status System::begin() {
         }
     }
     if (begun.ok()) {
-        make_guardians();
+        guardians_.start();
     }
     return begun;
 }
 
-Status System::start_dispatchers() {
-    for (auto [name, slot] : {std::pair("default", &default_), std::pair("internal", &internal_)}) {
-        Result<Dispatcher *> made = dispatchers_.get(name);
-        if (!made.ok()) {
-            return std::move(made.status());
-        }
-        *slot = made.value();
-    }
-    return {};
-}
-
-void System::make_guardians() {
-    auto props = make_counted<Props>();
-    props->make_behavior = [](Context &) -> Result<std::unique_ptr<Behavior>> {
-        return std::unique_ptr<Behavior>(new Guardian);
-    };
-    props->supervision.directive = Directive::escalate;
-    auto make = [&](Cell *parent, const std::string &name) {
-        auto cell = make_counted<Cell>(*this, parent, ActorName::of(name), *props, internal_dispatcher(),
-                                       MailboxSettings{.size = mailboxes_.size()});
-        if (parent) {
-            (void)parent->tree().family().add(*cell);
-        }
-        cell->start();
-        return cell;
-    };
-    root_ = make(nullptr, "");
-    user_ = make(root_.get(), "user");
-    system_guardian_ = make(root_.get(), "system");
+void System::plug_in(Ptr<RemoteProvider> remote) {
+    extensions_.add(remote);
+    remote_ = std::move(remote);
 }
 
 bool System::is_own(const Address &address) const {
@@ -149,19 +116,74 @@ Result<Ref> System::resolve(const ActorPath &path) {
     return Ref(make_counted<Selection>(*this, path.elements, path.incarnation));
 }
 
-Ptr<Cell> System::root() const {
-    std::lock_guard lock(mutex_);
-    return root_;
+Ptr<Cell> System::user_guardian() const { return guardians_.user(); }
+
+Result<Ptr<Cell>> System::spawn(Cell &parent, Ptr<const Props> props, const std::string &name, bool named) {
+    return spawner_.spawn(parent, std::move(props), name, named);
 }
 
-Ptr<Cell> System::user_guardian() const {
-    std::lock_guard lock(mutex_);
-    return user_;
+void System::cell_terminated(const Cell &cell) {
+    spawner_.release(cell.props(), cell.dispatcher(), &cell);
+    if (!cell.parent() || !cell.parent()->parent()) {
+        guardians_.on_terminated(cell);
+    }
 }
 
-Ptr<Cell> System::system_guardian() const {
-    std::lock_guard lock(mutex_);
-    return system_guardian_;
+Status System::close(Nanos timeout) {
+    const Nanos deadline = system_clock_.now().mono + timeout;
+    Status stopped = guardians_.stop_users(timeout / 2);
+    Status ended = shut_down(std::max<Nanos>(deadline - system_clock_.now().mono, 0));
+    return stopped.ok() ? std::move(ended) : std::move(stopped);
+}
+
+Status System::shut_down(Nanos timeout) {
+    constexpr Nanos kLeastForThreads = kSecond / 2;  // an idle thread can end even if the timeout has passed
+    const Nanos begun = system_clock_.now().mono;
+    dispatchers_.polled().close();
+    guardians_.stop_all(begun + timeout / 2 - system_clock_.now().mono);
+    if (shut_down_.exchange(true)) {
+        return {};
+    }
+    timers_.close();
+    if (timer_thread_) {
+        timer_thread_->stop();
+    }
+    const Nanos deadline = std::max(begun + timeout, system_clock_.now().mono + kLeastForThreads);
+    if (!dispatchers_.shut_down(system_clock_, deadline)) {
+        cut_off_.store(true);
+        retain();  // the running handler still uses the system
+        return Status(Code::TIMEOUT, "system \"" + name_ + "\": a handler has not ended");
+    }
+    guardians_.abandon();
+    spawner_.types().clear();
+    return {};
+}
+
+// Returns the actor of an occupation: top, or an actor below it.
+static Ptr<Cell> find_occupied(const Ptr<Cell> &top, uint64_t occupation) {
+    std::vector<Ptr<Cell>> left = {top};
+    while (!left.empty()) {
+        const Ptr<Cell> next = std::move(left.back());
+        left.pop_back();
+        if (!next || is_occupation_of(*next, occupation)) {
+            return next;
+        }
+        for (Ptr<Cell> &child : next->children().all()) {
+            left.push_back(std::move(child));
+        }
+    }
+    return {};
+}
+
+std::vector<std::string> System::busy_actors(const std::string &dispatcher) const {
+    std::vector<std::string> busy;
+    for (const uint64_t what : dispatchers_.occupations(dispatcher)) {
+        if (const Ptr<Cell> actor = find_occupied(guardians_.root(), what)) {
+            const char *type = TypeTable::of_process().name(static_cast<TypeId>(what));
+            busy.push_back(actor->path().substr(address().text().size()) + " with " + (type ? type : "a message"));
+        }
+    }
+    return busy;
 }
 
 bool System::await(std::unique_lock<std::mutex> &lock, std::condition_variable &changed, Nanos timeout,

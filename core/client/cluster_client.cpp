@@ -225,7 +225,8 @@ Status open_cluster_client(System &system, ExpectNodes expect) {
     props->make_behavior = [contacts, expect, news](Context &context) -> Result<std::unique_ptr<Behavior>> {
         return std::unique_ptr<Behavior>(new ClusterClient(context.self(), contacts, expect, news));
     };
-    Result<Ptr<Cell>> made = system.create(*system.user_guardian(), Ptr<const Props>(props), ActorName::of(kName));
+    Result<Ptr<Cell>> made =
+        system.spawner().create(*system.user_guardian(), Ptr<const Props>(props), ActorName::of(kName));
     return made.ok() ? Status() : std::move(made.status());
 }
 

@@ -128,7 +128,7 @@ Status open_receptionist(System &system, const Ptr<Cluster> &cluster) {
     props->make_behavior = [cluster](Context &context) -> Result<std::unique_ptr<Behavior>> {
         return std::unique_ptr<Behavior>(new Receptionist(context.self(), cluster));
     };
-    Result<Ptr<Cell>> made = system.spawn(*system.system_guardian(), Ptr<const Props>(props), "receptionist");
+    Result<Ptr<Cell>> made = system.spawn(*system.guardians().system(), Ptr<const Props>(props), "receptionist");
     if (!made.ok()) {
         return std::move(made.status());
     }

@@ -71,7 +71,7 @@ Result<Ptr<Cluster>> Cluster::create(Ptr<System> system, ClusterHooks hooks) {
     props->make_behavior = [cluster](Context &) -> Result<std::unique_ptr<Behavior>> {
         return std::unique_ptr<Behavior>(new Daemon(cluster));
     };
-    Result<Ptr<Cell>> daemon = system->spawn(*system->system_guardian(), Ptr<const Props>(props), "cluster");
+    Result<Ptr<Cell>> daemon = system->spawn(*system->guardians().system(), Ptr<const Props>(props), "cluster");
     if (!daemon.ok()) {
         return std::move(daemon.status());
     }

@@ -2,6 +2,7 @@
 
 #include "core/actor/actor_timers.h"
 #include "core/actor/context.h"
+#include "core/actor/property_values.h"
 #include "core/base/json.h"
 #include "core/data/copies.h"
 #include "core/data/entry_body.h"
@@ -310,7 +311,7 @@ Result<Entry> ReplicatedMap::read_value(Bytes body) const {
                  .version = {}};
 }
 
-class MapSpawner final : public Spawner {
+class MapStrategy final : public SpawnStrategy {
   public:
     Result<Ptr<Cell>> spawn(Cell &parent, const Props &props, ActorName name) const override {
         const Ptr<Props> map = props.for_maker();
@@ -318,12 +319,30 @@ class MapSpawner final : public Spawner {
         map->make_behavior = [](Context &context) -> Result<std::unique_ptr<Behavior>> {
             return std::unique_ptr<Behavior>(std::make_unique<ReplicatedMap>(context.self()));
         };
-        return parent.system().create(parent, map, std::move(name));
+        return parent.system().spawner().create(parent, map, std::move(name));
     }
 };
 
+constexpr std::string_view kMapKeys[] = {
+#define MOTET_PROPERTY(group, key, ...) key,
+#include "core/data/properties.def"
+#undef MOTET_PROPERTY
+};
+
+std::optional<Status> set_map_property(Props &props, const std::string &key, const std::string &value) {
+    if (key != "replicated-map") {
+        return std::nullopt;
+    }
+    bool on = false;
+    Status set = property::set_switch(on, key, value);
+    if (set.ok()) {
+        props.strategies[SpawnStage::composition] = on ? std::make_shared<MapStrategy>() : nullptr;
+    }
+    return set;
+}
+
 }  // namespace
 
-std::shared_ptr<const Spawner> replicated_map_spawner() { return std::make_shared<MapSpawner>(); }
+constinit const Module kMapModule{.keys = kMapKeys, .set = set_map_property};
 
 }  // namespace motet

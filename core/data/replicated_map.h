@@ -4,14 +4,11 @@
 // Knows: which nodes exist, the users of the map on this node. Must never know: how the copies become equal.
 #pragma once
 
-#include <memory>
-
-#include "core/actor/props.h"
+#include "core/actor/modules.h"
 
 namespace motet {
 
-// Returns a spawner of replicated maps. The behavior of the props has no effect. Errors of spawn(): those of
-// System::create().
-std::shared_ptr<const Spawner> replicated_map_spawner();
+// Has the property "replicated-map". With it, the behavior of the props has no effect.
+extern const Module kMapModule;
 
 }  // namespace motet

@@ -29,7 +29,7 @@ std::string name_busy(const std::vector<std::string> &actors) {
 
 Status Health::alive() const {
     const Nanos longest = system_.config().duration("health.stalled-after");
-    for (const auto &[name, age] : system_.stall_times()) {
+    for (const auto &[name, age] : system_.dispatchers().stall_times(system_.clock().now().mono)) {
         if (longest > 0 && age >= longest && name != "blocking" && name != "pinned") {
             return {Code::INVALID_STATE, "dispatcher \"" + name + "\" has work and has finished none for " +
                                              std::to_string(age / kSecond) + " s, because its handlers block" +

@@ -52,7 +52,7 @@ void tell_actors(System &system, std::string &out) {
         .add(static_cast<double>(large_blocks_in_use()));
     Family stalled(out, "gauge", "motet_dispatcher_stalled_seconds",
                    "How long a dispatcher has had work without finishing any.", "dispatcher");
-    for (const auto &[name, age] : system.stall_times()) {
+    for (const auto &[name, age] : system.dispatchers().stall_times(system.clock().now().mono)) {
         stalled.add(seconds(age), name);
     }
     Family(out, "counter", "motet_trace_spans_dropped_total", "Finished spans that could not be exported.")

@@ -41,7 +41,7 @@ struct Address {
     std::string text() const;
     bool has_host() const { return !host.empty(); }
 
-    // Compares host and port first. The members of a cluster are ordered by these two alone, with ports as numbers.
+    // Compares host and port first. Members are ordered by these two alone, with ports as numbers.
     friend bool operator<(const Address &a, const Address &b) {
         return std::tie(a.host, a.port, a.system, a.protocol) < std::tie(b.host, b.port, b.system, b.protocol);
     }

@@ -41,7 +41,7 @@ enum class RejectCode : uint8_t {
     no_handshake = 5,    // records of an unknown instance, or for an earlier one: repeat the handshake
     no_new_peers = 6,    // the receiver accepts no new peers
     wrong_identity = 7,  // the sender has not proved that it is the node at its address
-    client = 8,          // the sender has only the rights of a client, and cannot join the cluster
+    client = 8,          // the sender has only the rights of a client, and cannot become a member
     unknown = 255,       // a code of a later version
 };
 

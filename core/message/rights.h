@@ -9,7 +9,7 @@ namespace motet {
 // Each value includes the rights of those before it.
 enum class Rights : uint8_t {
     client,  // can send messages to open actors
-    member,  // can do everything that the nodes of a cluster do
+    member,  // can also use the protocols between nodes, and stop or create actors
     self,    // this node
 };
 

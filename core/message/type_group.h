@@ -2,6 +2,8 @@
 // Knows: the columns of the tables. Must never know: messages.
 #pragma once
 
+#include <string_view>
+
 #include "core/message/message.h"
 #include "core/message/rights.h"
 
@@ -21,6 +23,20 @@ struct EngineType {
     TypeGroup group = TypeGroup::none;
     Rights needed = Rights::self;  // to send it to this node
     Sender sender = Sender::any;
+};
+
+// Types with consecutive numbers.
+struct TypeRange {
+    TypeId first;
+    TypeId last;
+
+    bool contains(TypeId type) const { return first <= type && type <= last; }
+};
+
+// A name under which an actor subscribes to several events.
+struct Topic {
+    std::string_view name;
+    TypeRange events;
 };
 
 }  // namespace motet

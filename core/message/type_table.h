@@ -52,8 +52,8 @@ constexpr bool is_event(TypeId type) { return group_of(type) == TypeGroup::event
 // Returns the rights that the sender of this type needs on this node.
 Rights rights_needed(TypeId type);
 
-// Returns whether users and other nodes may send this type: types of programs, and those that every actor, router,
-// singleton or replicated map understands.
+// Returns whether users and other nodes may send this type: types of programs, and those that every actor or an
+// actor of the engine understands.
 inline bool is_sendable(TypeId type) { return type >= types::first_user || rights_needed(type) != Rights::self; }
 
 // Returns whether a type belongs to a protocol between nodes. There, each node can send messages only in its own name.

@@ -151,6 +151,18 @@ constexpr EngineType kEngineTypes[] = {
     {types::entry, "motet.Entry", TypeGroup::signal, Rights::member, Sender::any},
 };
 
+constexpr TypeRange kDeadLettersEvents{types::dead_letter, types::dead_letter};
+constexpr TypeRange kRemotingEvents{types::remoting_error, types::remoting_shut_down};
+constexpr TypeRange kClusterEvents{types::cluster_state, types::cluster_shutting_down};
+constexpr TypeRange kMailboxesEvents{types::mailbox_high_watermark, types::mailbox_high_watermark};
+
+constexpr Topic kTopics[] = {
+    {"dead-letters", kDeadLettersEvents},
+    {"remoting", kRemotingEvents},
+    {"cluster", kClusterEvents},
+    {"mailboxes", kMailboxesEvents},
+};
+
 // The keys of a payload, in the order in which encode_body() takes their values.
 namespace keys {
 struct Member {

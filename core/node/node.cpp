@@ -7,7 +7,7 @@
 #include "core/client/cluster_client.h"
 #include "core/client/receptionist.h"
 #include "core/manage/metrics.h"
-#include "core/route/properties.h"
+#include "core/node/modules.h"
 #include "core/trace/span_file.h"
 
 namespace motet {
@@ -17,9 +17,20 @@ Result<Ptr<Node>> Node::start(const Config &config, Seams seams, std::unique_ptr
     if (!phases.ok()) {
         return std::move(phases.status());
     }
-    seams.deploy = deploy;
+    seams.modules = all_modules();
+    Config extended = config;
+    std::vector<Ptr<Extension>> extensions;
+    for (const Module *module : seams.modules) {
+        if (module->extend && !seams.driver) {
+            Result<Ptr<Extension>> extension = module->extend(extended);
+            if (!extension.ok()) {
+                return std::move(extension.status());
+            }
+            extensions.push_back(std::move(extension.value()));
+        }
+    }
     auto node = Ptr<Node>::adopt(new Node);
-    Result<Ptr<System>> system = System::start(config, std::move(seams));
+    Result<Ptr<System>> system = System::start(extended, std::move(seams));
     if (!system.ok()) {
         return std::move(system.status());
     }
@@ -28,9 +39,14 @@ Result<Ptr<Node>> Node::start(const Config &config, Seams seams, std::unique_ptr
     node->shutdown_ = make_counted<CoordinatedShutdown>(
         std::move(phases.value()), node->system_->timers(), node->system_->log(),
         [self](Status outcome, Nanos deadline) { self->phases_done(std::move(outcome), deadline); });
-    node->system_->on_close_request([self] { (void)self->shutdown_->run(ShutdownReason::actor_system_terminate); });
+    node->system_->guardians().on_close_request(
+        [self] { (void)self->shutdown_->run(ShutdownReason::actor_system_terminate); });
     node->add_terminate_task();
     Status begun = node->begin(std::move(transport));
+    for (size_t next = 0; begun.ok() && next < extensions.size(); ++next) {
+        node->system_->extensions().add(extensions[next]);
+        begun = extensions[next]->start(*node->system_);
+    }
     if (!begun.ok()) {
         (void)node->close(0);
         return begun;
@@ -162,7 +178,7 @@ Status Node::begin_membership() {
         return std::move(singletons.status());
     }
     singletons_ = std::move(singletons.value());
-    system_->plug_in_singletons(singletons_);
+    system_->extensions().add(singletons_);
     if (Status opened = open_receptionist(*system_, cluster_); !opened.ok()) {
         return opened;
     }
@@ -198,7 +214,7 @@ void Node::add_cluster_tasks() {
 
 void Node::add_terminate_task() {
     add_task(phases::actor_system_terminate, "stop the actors",
-             [system = system_.get()](const Done &done) { system->begin_stop(done); });
+             [system = system_.get()](const Done &done) { system->guardians().begin_stop_users(done); });
 }
 
 void Node::add_task(std::string_view phase, const char *name, std::function<void(const Done &)> begin) {
@@ -352,14 +368,12 @@ Status Node::end(Nanos deadline) {
     for (const std::function<void()> &call : calls) {
         call();
     }
-    Status stopped = system_->stop_actors(left() / 2);
+    Status stopped = system_->guardians().stop_users(left() / 2);
     if (cluster_) {
         cluster_->confirm_exit();  // a shutdown with too little time can have skipped the leave
         cluster_->stop();
     }
-    if (singletons_) {
-        singletons_->close();
-    }
+    system_->extensions().close(system_->clock(), deadline - left() / 2);
     if (remoting_) {
         remoting_->stop(std::min(left() / 2, kMostFlushing));
     }

@@ -145,14 +145,18 @@ void RemoteDeployment::forget_if_empty(const Peer &peer) {
 
 // The node of the parent.
 
-Result<Ptr<Cell>> RemoteDeployment::spawn(Cell &parent, const Props &props, ActorName name) {
+Result<Ptr<Cell>> RemoteDeployment::spawn(const Address &node, Cell &parent, const Props &props, ActorName name) {
     const std::string who = "actor \"" + name.text() + "\": ";
-    if (props.spawner) {
-        return Status(Code::BAD_VALUE, who + "a router lives where it is spawned, not at " + props.node->text() +
+    if (props.strategies[SpawnStage::composition]) {
+        return Status(Code::BAD_VALUE, who + "a router lives where it is spawned, not at " + node.text() +
                                            "; its routees may live elsewhere: router.target-nodes");
     }
+    if (props.strategies.applies(SpawnStage::execution, node_.system)) {
+        return Status(Code::BAD_VALUE, who + "it is to be created at " + node.text() +
+                                           ", but other properties run it on this machine; leave out one of the two");
+    }
     if (props.type.empty()) {
-        return Status(Code::INVALID, who + "it is to be created at " + props.node->text() +
+        return Status(Code::INVALID, who + "it is to be created at " + node.text() +
                                          ", and so its props must name a type that is registered there");
     }
     const size_t most = std::min(kMaxArguments, node_.peers.settings().lane.max_frame / 2);  // it goes in one frame
@@ -160,20 +164,20 @@ Result<Ptr<Cell>> RemoteDeployment::spawn(Cell &parent, const Props &props, Acto
         return Status(Code::TOO_LARGE, who + std::to_string(props.arguments->size()) + " bytes of arguments; at most " +
                                            std::to_string(most) + " go to another node");
     }
-    Result<Ptr<Peer>> found = node_.peers.at(*props.node);
+    Result<Ptr<Peer>> found = node_.peers.at(node);
     if (!found.ok()) {
         return std::move(found.status());
     }
     char unique[24];  // and secret: the node there takes the name from whichever peer uses it first
     std::snprintf(unique, sizeof(unique), "-%llx", static_cast<unsigned long long>(node_.system.secret_number()));
     ActorPath path;
-    path.address = *props.node;
+    path.address = node;
     path.elements = {"user", std::string(kGuardian), name.text().substr(0, kMaxNameSize - sizeof(unique)) + unique};
     auto child = make_counted<RemoteChild>();
     child->actor = make_counted<RemoteRef>(std::move(found.value()), path);
     child->type = props.type;
     child->arguments = props.arguments;
-    return node_.system.create(parent, proxy_props(std::move(child), props.supervision), std::move(name));
+    return node_.system.spawner().create(parent, proxy_props(std::move(child), props.supervision), std::move(name));
 }
 
 void RemoteDeployment::create(const Ptr<RemoteChild> &child, Cell &proxy) {
@@ -258,9 +262,9 @@ Status RemoteDeployment::may_create(const Peer &peer, const std::string &type) c
         return {Code::REFUSED, "remote.creation.allow and remote.creation.deny of " + node_.text +
                                    " do not let other nodes create actors of type \"" + type + "\""};
     }
-    if (!node_.system.actor_types().find(type)) {
+    if (!node_.system.spawner().types().find(type)) {
         std::string names;
-        for (const std::string &name : node_.system.actor_types().names()) {
+        for (const std::string &name : node_.system.spawner().types().names()) {
             names += (names.empty() ? "" : ", ") + name;
         }
         return {Code::NOT_FOUND, "no actor type \"" + type + "\" is registered at " + node_.text +
@@ -284,7 +288,7 @@ Status RemoteDeployment::create_here(Peer &peer, const wire::System &message) {
     if (const auto found = actors_.find(&peer); found != actors_.end() && found->second.created.size() >= kMaxCreated) {
         return {Code::QUEUE_FULL, "it has created " + std::to_string(kMaxCreated) + " actors here already"};
     }
-    Ptr<Props> props = node_.system.actor_types().find(type)->copy();
+    Ptr<Props> props = node_.system.spawner().types().find(type)->copy();
     props->type = type;
     const std::string_view arguments = (*fields)[1].bytes;
     props->arguments = std::make_shared<const ByteVector>(arguments.begin(), arguments.end());
@@ -292,7 +296,8 @@ Status RemoteDeployment::create_here(Peer &peer, const wire::System &message) {
                                     proxy = std::string(message.watcher)](Cell &child, const SystemMessage &failure) {
         on_failure(held, path, proxy, child, failure);
     };
-    Result<Ptr<Cell>> made = node_.system.create_here(*guardian(), props, ActorName::of(parsed.value().elements[2]));
+    Result<Ptr<Cell>> made = node_.system.spawner().spawn_from(SpawnStage::composition, *guardian(), props,
+                                                               ActorName::of(parsed.value().elements[2]));
     if (made.ok()) {
         actors_[&peer].created[path] = made.value();
     }
@@ -319,7 +324,7 @@ Ptr<Cell> RemoteDeployment::guardian() {
             return std::unique_ptr<Behavior>(std::make_unique<Guardian>());
         };
         const Result<Ptr<Cell>> made =
-            node_.system.create(*node_.system.user_guardian(), props, ActorName::of(std::string(kGuardian)));
+            node_.system.spawner().create(*node_.system.user_guardian(), props, ActorName::of(std::string(kGuardian)));
         guardian_ = made.ok() ? made.value() : node_.system.user_guardian();  // which is closing, and creates nothing
     }
     return guardian_;

@@ -35,8 +35,9 @@ class RemoteDeployment {
 
     // Any thread.
 
-    // See RemoteProvider::spawn().
-    Result<Ptr<Cell>> spawn(Cell &parent, const Props &props, ActorName name);
+    // Creates an actor on another node, and returns its proxy, a child of parent. A refusal of that node is a failure
+    // of the child. Errors: INVALID, BAD_VALUE, TOO_LARGE, BAD_ADDRESS, and those of Spawner::create().
+    Result<Ptr<Cell>> spawn(const Address &node, Cell &parent, const Props &props, ActorName name);
 
     // For the proxy of a child.
     void create(const Ptr<RemoteChild> &child, Cell &proxy);

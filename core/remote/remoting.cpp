@@ -90,8 +90,8 @@ void Remoting::continue_flush(Now now) {
 
 bool Remoting::is_own(const Address &address) const { return node_.handshake.is_own(address); }
 
-Result<Ptr<Cell>> Remoting::spawn(Cell &parent, const Props &props, ActorName name) {
-    return node_.deployment.spawn(parent, props, std::move(name));
+Result<Ptr<Cell>> Remoting::spawn(const Address &node, Cell &parent, const Props &props, ActorName name) {
+    return node_.deployment.spawn(node, parent, props, std::move(name));
 }
 
 Result<Ref> Remoting::ref(const ActorPath &path) {

@@ -51,7 +51,9 @@ class Remoting final : public RemoteProvider, public TransportSink {
     const Address &address() const override { return node_.address; }
     bool is_own(const Address &address) const override;
     Result<Ref> ref(const ActorPath &path) override;
-    Result<Ptr<Cell>> spawn(Cell &parent, const Props &props, ActorName name) override;
+
+    // See RemoteDeployment::spawn().
+    Result<Ptr<Cell>> spawn(const Address &node, Cell &parent, const Props &props, ActorName name);
 
     // For the cluster, from any thread.
 

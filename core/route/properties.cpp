@@ -1,54 +1,53 @@
 #include "core/route/properties.h"
 
-#include "core/config/value.h"
-#include "core/data/replicated_map.h"
-#include "core/route/router_spawner.h"
+#include "core/route/router_strategy.h"
 
 namespace motet {
 
-static constexpr std::string_view kFromCode = "from-code";
+namespace {
 
-static bool is_of_router(std::string_view key) { return key == "router" || key.starts_with("router."); }
+constexpr std::string_view kRouterKeys[] = {
+#define MOTET_PROPERTY(group, key, ...) key,
+#include "core/route/properties.def"
+#undef MOTET_PROPERTY
+};
 
-static Status set_replicated_map(Props &props, const std::string &value) {
-    const std::optional<bool> on = parse_boolean(value);
-    if (!on) {
-        return {Code::BAD_VALUE, "props: replicated-map = \"" + value + "\": accepted is on or off"};
-    }
-    props.spawner = *on ? replicated_map_spawner() : nullptr;
-    return {};
-}
+bool is_of_router(std::string_view key) { return key == "router" || key.starts_with("router."); }
 
-Status set_property(Props &props, const std::string &key, const std::string &value) {
-    if (key == "replicated-map") {
-        return set_replicated_map(props, value);
-    }
+std::optional<Status> set_router_property(Props &props, const std::string &key, const std::string &value) {
     if (!is_of_router(key)) {
-        return set_actor_property(props, key, value);
+        return std::nullopt;
     }
     RouterSettings settings = router_of(props);
-    if (Status set = settings.set(key, value); !set.ok()) {
-        return set;
+    Status set = settings.set(key, value);
+    if (set.ok()) {
+        set_router(props, std::move(settings));
     }
-    props.spawner = router_spawner(std::move(settings));
-    return {};
+    return set;
 }
 
-Status deploy(Props &props, const Properties &properties) {
-    auto router = properties.find("router");
-    const bool replaced = router != properties.end() && router->second != kFromCode;
-    if (replaced) {
-        props.spawner = nullptr;
+Status deploy_router(Props &props, Properties &properties) {
+    const auto router = properties.find("router");
+    if (router == properties.end()) {
+        return {};
     }
+    if (router->second == "from-code") {
+        properties.erase(router);
+        return {};
+    }
+    RouterSettings settings;
     for (const auto &[key, value] : properties) {
-        if (key == "router" && value == kFromCode) {
-            continue;
-        }
-        if (Status set = set_property(props, key, value); !set.ok()) {
+        if (Status set = is_of_router(key) ? settings.set(key, value) : Status(); !set.ok()) {
             return set;
         }
     }
-    return replaced ? router_of(props).check() : Status();
+    std::erase_if(properties, [](const auto &property) { return is_of_router(property.first); });
+    set_router(props, settings);
+    return settings.check();
 }
+
+}  // namespace
+
+constinit const Module kRouterModule{.keys = kRouterKeys, .set = set_router_property, .deploy = deploy_router};
 
 }  // namespace motet

@@ -1,18 +1,13 @@
-// Sets the properties of props, including those of routers and replicated maps, for motet_props_set() and the
-// configuration.
+// The properties of routers. If a deployment names a router, that router must be complete, and replaces the router of
+// the props. Otherwise, or with router = from-code, the deployment changes the router of the props.
 //
-// Knows: which properties change the kind of actor. Must never know: actors.
+// Knows: which keys belong to routers. Must never know: actors.
 #pragma once
 
-#include "core/actor/properties.h"
+#include "core/actor/modules.h"
 
 namespace motet {
 
-// Sets one property. Errors: UNKNOWN_KEY, BAD_VALUE, with the accepted values. An error changes nothing.
-Status set_property(Props &props, const std::string &key, const std::string &value);
-
-// Sets the properties of a deployment. If they contain a router, it must be complete, and replaces the whole router of
-// the props. Otherwise, or with router = from-code, they change the router of the props. Errors: the same.
-Status deploy(Props &props, const Properties &properties);
+extern const Module kRouterModule;
 
 }  // namespace motet

@@ -4,10 +4,10 @@
 // Knows: the allocation. Must never know: the actors.
 #pragma once
 
-#include "core/actor/props.h"
 #include "core/base/lock_check.h"
 #include "core/singleton/allocation.h"
 #include "core/singleton/handover.h"
+#include "core/singleton/properties.h"
 
 namespace motet {
 

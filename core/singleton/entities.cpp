@@ -154,7 +154,8 @@ Ptr<Cell> Entities::make(Context &context, const Envelope &envelope, std::string
         refuse(context, envelope, key, name);
         return {};
     }
-    Result<Ptr<Cell>> made = context.system().create_here(context.self(), entity_, ActorName::of(name));
+    Result<Ptr<Cell>> made =
+        context.system().spawner().spawn_from(SpawnStage::composition, context.self(), entity_, ActorName::of(name));
     if (!made.ok()) {
         context.system().log().error(context.self().full_path() + ": " + made.status().message());
         context.drop(made.status().code());

@@ -120,7 +120,7 @@ Result<Ptr<Handover>> Handover::create(Ptr<System> system, Keeps keeps) {
     props->make_behavior = [handover](Context &) -> Result<std::unique_ptr<Behavior>> {
         return std::unique_ptr<Behavior>(new Endpoint(handover));
     };
-    Result<Ptr<Cell>> endpoint = system->spawn(*system->system_guardian(), Ptr<const Props>(props), "handover");
+    Result<Ptr<Cell>> endpoint = system->spawn(*system->guardians().system(), Ptr<const Props>(props), "handover");
     if (!endpoint.ok()) {
         return std::move(endpoint.status());
     }

@@ -40,7 +40,8 @@ class PartitionsActor final : public Behavior {
 }  // namespace
 
 Result<Ptr<Cell>> spawn_partitions(Ptr<Singletons> all, Ptr<Cluster> cluster, const Ptr<Allocator> &allocator,
-                                   Cell &parent, const Props &of, const Ptr<const Props> &actor, ActorName name) {
+                                   const PartitionSettings &settings, Cell &parent, const Props &of,
+                                   const Ptr<const Props> &actor, ActorName name) {
     System &system = parent.system();
     const std::string path = parent.path() + "/" + name.text();
     Ptr<Props> props = of.for_maker();
@@ -48,22 +49,22 @@ Result<Ptr<Cell>> spawn_partitions(Ptr<Singletons> all, Ptr<Cluster> cluster, co
     props->make_behavior = [allocator](Context &) -> Result<std::unique_ptr<Behavior>> {
         return std::unique_ptr<Behavior>(std::make_unique<PartitionsActor>(allocator));
     };
-    props->make_routing = [key = of.partitions.key, path] {
+    props->make_routing = [key = settings.key, path] {
         return std::unique_ptr<Routing>(new Router({}, make_partitioning(key), path, nullptr, 0));
     };
-    Result<Ptr<Cell>> router = system.create(parent, props, std::move(name));
+    Result<Ptr<Cell>> router = system.spawner().create(parent, props, std::move(name));
     if (!router.ok()) {
         return router;
     }
-    const int64_t most_waiting = std::max<int64_t>(kMostWaiting / of.partitions.count, 1000);
+    const int64_t most_waiting = std::max<int64_t>(kMostWaiting / settings.count, 1000);
     std::vector<Routee> parts;
-    for (size_t number = 0; number < static_cast<size_t>(of.partitions.count); ++number) {
+    for (size_t number = 0; number < static_cast<size_t>(settings.count); ++number) {
         const auto local = make_counted<LocalPartition>(allocator, number);
         const Ptr<const Props> partition =
-            of.partitions.entities ? entities_props(of.partitions, local, actor, most_waiting) : actor;
-        Result<Ptr<Cell>> made =
-            system.create(*router.value(), singleton_props(all, cluster, local, *partition, partition, most_waiting),
-                          ActorName::of(std::to_string(number)));
+            settings.entities ? entities_props(settings, local, actor, most_waiting) : actor;
+        Result<Ptr<Cell>> made = system.spawner().create(
+            *router.value(), singleton_props(all, cluster, local, *partition, partition, most_waiting),
+            ActorName::of(std::to_string(number)));
         if (!made.ok()) {
             router.value()->deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
             return made;

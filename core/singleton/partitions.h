@@ -11,8 +11,9 @@
 namespace motet {
 
 // Creates the parts of this node in the partitions of some props, below parent. actor: the props of each partition, or
-// of each entity. Errors: those of System::create().
+// of each entity. Errors: those of Spawner::create().
 Result<Ptr<Cell>> spawn_partitions(Ptr<Singletons> all, Ptr<Cluster> cluster, const Ptr<Allocator> &allocator,
-                                   Cell &parent, const Props &of, const Ptr<const Props> &actor, ActorName name);
+                                   const PartitionSettings &settings, Cell &parent, const Props &of,
+                                   const Ptr<const Props> &actor, ActorName name);
 
 }  // namespace motet

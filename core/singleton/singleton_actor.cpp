@@ -252,7 +252,8 @@ Ref SingletonActor::begin(Context &context) {
         running_.reset();
         return {};
     }
-    Result<Ptr<Cell>> made = system.create_here(context.self(), props_, ActorName::of(kName));
+    Result<Ptr<Cell>> made =
+        system.spawner().spawn_from(SpawnStage::composition, context.self(), props_, ActorName::of(kName));
     if (!made.ok()) {
         system.log().error(context.self().full_path() + ": the singleton cannot begin: " + made.status().message());
         running_.reset();

@@ -4,46 +4,10 @@
 
 #include "core/actor/path.h"
 #include "core/actor/system.h"
-#include "core/config/keys.h"
 #include "core/singleton/partitions.h"
 #include "core/singleton/singleton_actor.h"
 
 namespace motet {
-
-namespace {
-
-// A node that can run it must have a handler for it.
-Status check(const System &system, const Props &props, const ActorName &name) {
-    const std::string actor = "actor \"" + name.text() + "\": ";
-    if (props.singleton && props.partitions.count > 0) {
-        return Status(Code::BAD_VALUE, actor + "singleton is on and partitions is " +
-                                           std::to_string(props.partitions.count) + "; leave out one of the two");
-    }
-    if (props.node) {
-        return Status(Code::BAD_VALUE, actor + (props.singleton ? "singleton is on" : "partitions is set") +
-                                           " and remote is " + props.node->text() +
-                                           ": the cluster decides where it is; leave out one of the two");
-    }
-    if (props.partitions.count > 0 && system.config().boolean("remote.untrusted-mode") && !uses_keys(system.config())) {
-        return Status(Code::INVALID_STATE, actor +
-                                               "partitions is set, but remote.untrusted-mode is on without keys: all "
-                                               "other nodes are clients of this one; give it keys");
-    }
-    if (props.partitions.entities && props.partitions.key.empty()) {
-        return Status(Code::BAD_VALUE, actor + "partitions.entities is on, but partitions.key does not say which "
-                                               "field of a message is the key");
-    }
-    const std::vector<std::string> roles = system.config().list("cluster.roles");
-    const std::string &role = props.singleton ? props.singleton_role : props.partitions.role;
-    const bool may_run_here = role.empty() || std::find(roles.begin(), roles.end(), role) != roles.end();
-    if (may_run_here && !props.make_behavior && !props.polled && !props.spawner) {
-        return Status(Code::INVALID, actor + "its props have no behavior, and this node may be the one that it is on" +
-                                         (role.empty() ? "" : ", as it has the role \"" + role + "\""));
-    }
-    return {};
-}
-
-}  // namespace
 
 Result<Ptr<Singletons>> Singletons::create(Ptr<System> system, Ptr<Cluster> cluster) {
     cluster->set_successor_search(find_successors);
@@ -60,11 +24,8 @@ Result<Ptr<Singletons>> Singletons::create(Ptr<System> system, Ptr<Cluster> clus
     return singletons;
 }
 
-Result<Ptr<Cell>> Singletons::spawn(Cell &parent, const Props &props, ActorName name) {
+Result<Ptr<Cell>> Singletons::spawn(const PartitionSettings &layout, Cell &parent, const Props &props, ActorName name) {
     System &system = parent.system();
-    if (Status wrong = check(system, props, name); !wrong.ok()) {
-        return wrong;
-    }
     Ptr<Cluster> cluster;
     Ptr<Handover> handover;
     {
@@ -77,18 +38,15 @@ Result<Ptr<Cell>> Singletons::spawn(Cell &parent, const Props &props, ActorName 
     }
     const auto all = Ptr<Singletons>(this);
     const Ptr<Props> one = props.for_made();
-    one->singleton = false;
-    one->partitions = {};
+    one->strategies[SpawnStage::distribution] = nullptr;
     one->may_act = [cluster] { return cluster->fence() != 0; };
     const std::string path = ActorPath::parse(parent.path() + "/" + name.text()).value().local_text();
-    const PartitionSettings layout =
-        props.singleton ? PartitionSettings{.role = props.singleton_role} : props.partitions;
     const auto allocator = make_counted<Allocator>(path, cluster, handover, layout);
-    return props.singleton
-               ? system.create(parent,
-                               singleton_props(all, cluster, make_counted<LocalPartition>(allocator), props, one),
-                               std::move(name))
-               : spawn_partitions(all, cluster, allocator, parent, props, one, std::move(name));
+    return layout.count == 0
+               ? system.spawner().create(
+                     parent, singleton_props(all, cluster, make_counted<LocalPartition>(allocator), props, one),
+                     std::move(name))
+               : spawn_partitions(all, cluster, allocator, layout, parent, props, one, std::move(name));
 }
 
 std::unique_ptr<Singletons::Held> Singletons::begin(Ptr<LocalPartition> local) {
@@ -163,7 +121,7 @@ void Singletons::watch_right() {
             all.watch_right();
         }
         if (system) {
-            system->cancel_unlawful();
+            system->dispatchers().polled().cancel_unlawful();
         }
     };
     const Nanos next = std::max(cluster_->fence_until(), system_->clock().mono() + kOften);
@@ -218,7 +176,7 @@ std::string Singletons::mismatch() {
     return handover ? handover->mismatch() : "";
 }
 
-void Singletons::close() {
+void Singletons::close(Nanos) {
     Ptr<System> system;  // destroyed after the lock is released
     Ptr<Cluster> cluster;
     Ptr<Handover> handover;

@@ -15,19 +15,20 @@
 #include <string_view>
 #include <vector>
 
-#include "core/actor/singleton_provider.h"
+#include "core/actor/extensions.h"
 #include "core/base/lock_check.h"
 #include "core/singleton/allocator.h"
 
 namespace motet {
 
-class Singletons final : public SingletonProvider {
+class Singletons final : public Extension {
   public:
     // Errors: those of System::spawn().
     static Result<Ptr<Singletons>> create(Ptr<System> system, Ptr<Cluster> cluster);
 
-    // SingletonProvider
-    Result<Ptr<Cell>> spawn(Cell &parent, const Props &props, ActorName name) override;
+    // Creates the part of this node in some partitions, or in a singleton if their count is 0. Errors: those of
+    // Spawner::create().
+    Result<Ptr<Cell>> spawn(const PartitionSettings &layout, Cell &parent, const Props &props, ActorName name);
 
     // While this object exists, a singleton or partition runs here, or messages for one wait here.
     class Held {
@@ -65,7 +66,7 @@ class Singletons final : public SingletonProvider {
     std::string mismatch();
 
     // Releases the system, which owns this object, and the cluster.
-    void close();
+    void close(Nanos) override;
 
   private:
     Singletons(Ptr<System> system, Ptr<Cluster> cluster) : system_(std::move(system)), cluster_(std::move(cluster)) {}

@@ -1,6 +1,6 @@
 """The messages of the engine for the engine itself: numbers, names, rights and keys."""
 from tables import types
-from tables.text import aligned, mark, upper_first
+from tables.text import aligned, mark, snake, upper_first
 
 
 def rows(messages):
@@ -15,6 +15,13 @@ def rows(messages):
 def keys_of(name, keys):
     names = ", ".join(f'"{key}"' for key in keys)
     return f"struct {name} {{\n    static constexpr std::string_view names[] = {{{names}}};\n}};"
+
+
+def topics():
+    ranges = {name: (f"k{name.title().replace('-', '')}Events", snake(first), snake(last)) for name, first, last in types.topics()}
+    constants = "".join(f"constexpr TypeRange {constant}{{types::{first}, types::{last}}};\n" for constant, first, last in ranges.values())
+    listed = "".join(f'    {{"{name}", {constant}}},\n' for name, (constant, _, _) in ranges.items())
+    return f"{constants}\nconstexpr Topic kTopics[] = {{\n{listed}}};"
 
 
 def header(messages, structs):
@@ -42,6 +49,8 @@ constexpr TypeId first_user = 128;  // the types of programs
 constexpr EngineType kEngineTypes[] = {{
 {chr(10).join(rows(by_number))}
 }};
+
+{topics()}
 
 // The keys of a payload, in the order in which encode_body() takes their values.
 namespace keys {{

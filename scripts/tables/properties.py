@@ -1,4 +1,4 @@
-"""The properties of actors in motet/actor.h and docs/actors.md: the rows of core/actor/properties.def."""
+"""The properties of actors in motet/actor.h and docs/actors.md: the rows of core/<module>/properties.def."""
 import re
 
 from tables.text import ROOT, replaced, table
@@ -14,7 +14,8 @@ GROUPS = {
 
 def read():
     """Returns the columns of each row."""
-    return [arguments(text) for text in re.findall(r"^MOTET_PROPERTY\((.*)\)$", (ROOT / "core/actor/properties.def").read_text(), re.MULTILINE)]
+    tables = "".join(path.read_text() for path in sorted(ROOT.glob("core/*/properties.def")))
+    return [arguments(text) for text in re.findall(r"^MOTET_PROPERTY\((.*)\)$", tables, re.MULTILINE)]
 
 
 def c_list(rows):

@@ -71,11 +71,21 @@ def arguments(text):
     return [re.sub(r"\\(.)", r"\1", quoted) if quoted else plain for quoted, plain in re.findall(r'"((?:[^"\\]|\\.)*)"|([^\s,"]+)', text)]
 
 
+def tables_of(module):
+    return [path for name in ("events", "messages", "signals") if (path := ROOT / "core" / module / f"{name}.def").exists()]
+
+
+def topics():
+    """Returns the name of each topic, and the names of its first and last event."""
+    text = "".join(path.read_text() for module in MODULES for path in tables_of(module))
+    return [row[1:] for row in sorted(arguments(row) for row in re.findall(r"^MOTET_TOPIC\((.*)\)$", text, re.MULTILINE))]
+
+
 def read():
     """Returns all messages in the order of the tables, and all structs by their names."""
     messages, structs = [], {}
     for module in MODULES:
-        for path in sorted((ROOT / "core" / module).glob("*s.def")):
+        for path in tables_of(module):
             fields = None
             for macro, text in re.findall(r"^MOTET_(\w+)\((.*)\)$", path.read_text(), re.MULTILINE):
                 row = arguments(text)
@@ -86,7 +96,7 @@ def read():
                     messages[-1].struct = structs[row[0]]
                 elif macro == "FIELD":
                     fields.append(Field(*row))
-                else:
+                elif macro != "TOPIC":
                     messages.append(Message(module, int(row[0]), *row[1:], internal=macro == "INTERNAL"))
                     fields = messages[-1].own_fields
     return messages, structs

@@ -110,6 +110,7 @@ TEST(CppSignals, AllVectorsAreDecoded) {
 #define MOTET_STRUCT(...)
 #define MOTET_FIELD(...)
 #define MOTET_FIELDS_OF(...)
+#define MOTET_TOPIC(...)
 #include "../../core/cluster/events.def"
 #include "../../core/message/signals.def"
 #include "../../core/remote/events.def"

@@ -8,6 +8,8 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 GOOD = {
     "core/base/clock.h": "#include <cstdint>\n",
     "core/message/envelope.h": '#include "core/base/clock.h"\n#include "core/trace/context.h"\n',
+    "core/message/types.h": "constexpr TypeId cluster_state = 16;\n",
+    "core/route/router.h": "// in a cluster\n",
     "core/trace/context.h": '#include "core/base/clock.h"\n',
     "core/trace/export.cpp": '#include <spdlog/spdlog.h>\n#include "core/trace/context.h"\n#include "context.h"\n',
     "capi/src/actor.cpp": '#include "core/message/envelope.h"\n#include <motet/actor.h>\n',
@@ -52,6 +54,9 @@ class CheckLayers(unittest.TestCase):
             ("swig/bad.i", '%{\n#include "core/base/clock.h"\n%}\n', "bad.i:2: core/base/clock.h: may include only <motet/...>"),
             ("tests/capi/bad.c", '#include "core/base/clock.h"\n', "this test may include only <motet/...>"),
             ("core/base/bad.h", "#include <spdlog/spdlog.h>\n", "include this large header only in a .cpp file"),
+            ("core/actor/bad.h", "\nclass SingletonProvider;\n", "bad.h:2: Singleton: only higher modules may name this"),
+            ("core/actor/bad.def", 'MOTET_PROPERTY(placement, "partitions")\n', "bad.def:1: partition: only higher modules"),
+            ("core/message/bad.cpp", "// for the cluster\n", "bad.cpp:1: cluster: only higher modules may name this"),
             ("core/attic/bad.h", "#include <cstdint>\n", "core/attic/bad.h: its module is not in the table"),
             ("core/base/bad.cpp", '#include "core/attic/bad.h"\n', "core/attic/bad.h: its module is not in the table"),
         ]

@@ -3,7 +3,7 @@
 
 #include "core/actor/context.h"
 #include "core/message/type_table.h"
-#include "core/route/properties.h"
+#include "core/node/modules.h"
 #include "core/route/router.h"
 #include "tests/sim/troubled_cluster.h"
 #include "tests/unit/actor/fixture.h"
@@ -44,7 +44,7 @@ class ClusterRouter : public testing::Test {
         const Ptr<Props> clerk = props([this](Context &context, const Envelope &envelope) {
             return envelope.type() == word_ ? context.reply(word_, bytes(context.system().address().host)) : Code::OK;
         });
-        EXPECT_TRUE(system(number).actor_types().add("test.Clerk", clerk).ok());
+        EXPECT_TRUE(system(number).spawner().types().add("test.Clerk", clerk).ok());
         EXPECT_TRUE(system(number).spawn(*system(number).user_guardian(), clerk, "clerk").ok());
     }
 
@@ -180,7 +180,7 @@ class Restarts final : public TroubledCluster {
         const Ptr<Props> clerk = props([word = word_](Context &context, const Envelope &envelope) {
             return envelope.type() == word ? context.reply(word, {}) : Code::OK;
         });
-        EXPECT_TRUE(system.actor_types().add("test.Clerk", clerk).ok());
+        EXPECT_TRUE(system.spawner().types().add("test.Clerk", clerk).ok());
         EXPECT_TRUE(system.spawn(*system.user_guardian(), clerk, "clerk").ok());
     }
 

@@ -3,7 +3,7 @@
 
 #include "core/actor/context.h"
 #include "core/message/type_table.h"
-#include "core/route/properties.h"
+#include "core/node/modules.h"
 #include "core/route/router.h"
 #include "tests/sim/troubled_cluster.h"
 #include "tests/unit/actor/fixture.h"
@@ -52,7 +52,7 @@ class Firm final : public TroubledCluster {
             (*employed)[text(*context.self().props().arguments)] += change;
             return envelope.type() >= types::first_user ? Code::FAILED : Code::OK;
         });
-        EXPECT_TRUE(system.actor_types().add("test.Employee", employee).ok());
+        EXPECT_TRUE(system.spawner().types().add("test.Employee", employee).ok());
         auto routee = make_counted<Props>();
         routee->type = "test.Employee";
         const std::string name = std::to_string(number);

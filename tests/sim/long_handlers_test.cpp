@@ -3,9 +3,9 @@
 #include <gtest/gtest.h>
 
 #include "core/actor/polled_dispatcher.h"
-#include "core/actor/properties.h"
 #include "core/message/fields.h"
 #include "core/message/type_table.h"
+#include "core/node/modules.h"
 #include "tests/sim/troubled_cluster.h"
 
 namespace motet {
@@ -30,7 +30,7 @@ class Hands {
     Hands(Simulation &simulation, Ptr<Node> node, Watcher &watcher)
         : simulation_(simulation), watcher_(watcher), node_(std::move(node)),
           dispatcher_(make_counted<PolledDispatcher>(node_->system())) {
-        EXPECT_TRUE(node_->system().keep(*dispatcher_).ok());
+        EXPECT_TRUE(node_->system().dispatchers().polled().add(*dispatcher_).ok());
     }
     ~Hands() { stop(); }
 
@@ -172,7 +172,7 @@ class Workshop final : public TroubledCluster, public Hands::Watcher {
         worker->polled = hands_[number]->dispatcher();
         worker->polled_number = 1;
         for (const auto &[key, value] : properties_) {
-            EXPECT_TRUE(set_actor_property(*worker, key, value).ok()) << key;
+            EXPECT_TRUE(set_property(*worker, key, value).ok()) << key;
         }
         shops_[number] = system.spawn(*system.user_guardian(), Ptr<const Props>(worker), "shop").value();
         if (!std::exchange(begun_, true)) {

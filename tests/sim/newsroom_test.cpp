@@ -6,7 +6,7 @@
 #include "core/actor/context.h"
 #include "core/message/fields.h"
 #include "core/message/type_table.h"
-#include "core/route/properties.h"
+#include "core/node/modules.h"
 #include "tests/sim/troubled_cluster.h"
 #include "tests/unit/actor/fixture.h"
 

@@ -6,6 +6,7 @@
 
 #include "core/actor/context.h"
 #include "core/message/type_table.h"
+#include "core/remote/placement.h"
 #include "core/simulate/simulation.h"
 #include "tests/unit/actor/fixture.h"
 
@@ -85,7 +86,7 @@ struct Neighbours {
     Ptr<Cell> create(const std::string &type) const {
         auto actor = make_counted<Props>();
         actor->type = type;
-        actor->node = Simulation::address(2, "Sim");
+        place_on(*actor, Simulation::address(2, "Sim"));
         return one->system().spawn(*one->system().user_guardian(), Ptr<const Props>(actor), "", false).value();
     }
 
@@ -225,7 +226,7 @@ TEST(NodeSim, ACanceledCreationIsNotDoneByTheNextInstance) {
         created += envelope.type() == types::pre_start ? 1 : 0;
         return Code::OK;
     });
-    ASSERT_TRUE(nodes.two->system().actor_types().add("test.Mortal", mortal).ok());
+    ASSERT_TRUE(nodes.two->system().spawner().types().add("test.Mortal", mortal).ok());
     simulation.scheduler.run_for(60 * kSecond);
     EXPECT_EQ(created, 1);
 }
@@ -238,7 +239,7 @@ TEST(NodeSim, AnActorOnAnotherNodeStopsAlthoughItIsRestarted) {
     const Ptr<Props> faulty = props([](Context &, const Envelope &envelope) {
         return envelope.type() >= types::first_user ? Code::FAILED : Code::OK;
     });
-    ASSERT_TRUE(nodes.two->system().actor_types().add("test.Faulty", faulty).ok());
+    ASSERT_TRUE(nodes.two->system().spawner().types().add("test.Faulty", faulty).ok());
     const Ptr<Cell> child = nodes.create("test.Faulty");
     nodes.simulation.scheduler.run_for(10 * kSecond);
     for (int i = 0; i < 4; ++i) {  // its mailbox is full while its parent decides about the first failure

@@ -3,10 +3,10 @@
 
 #include "core/actor/ask.h"
 #include "core/actor/context.h"
-#include "core/actor/properties.h"
 #include "core/actor/stash.h"
 #include "core/message/fields.h"
 #include "core/message/type_table.h"
+#include "core/node/modules.h"
 #include "core/singleton/entities.h"
 #include "tests/sim/troubled_cluster.h"
 #include "tests/unit/actor/fixture.h"
@@ -155,7 +155,7 @@ class Bank final : public TroubledCluster {
             return std::unique_ptr<Behavior>(std::make_unique<Teller>(*this, number, name));
         };
         for (const auto &[key, value] : properties_) {
-            EXPECT_TRUE(set_actor_property(*teller, key, value).ok()) << key;
+            EXPECT_TRUE(set_property(*teller, key, value).ok()) << key;
         }
         banks[number] = system.spawn(*system.user_guardian(), Ptr<const Props>(teller), "bank").value();
     }
@@ -336,7 +336,7 @@ TEST(Partitions, WaitForNoOthersThatAreStillToMove) {
     Bank bank(1);
     for (const auto &[number, node] : bank.nodes) {
         const auto stays = make_counted<Props>();
-        stays->partitions = {.count = 20};
+        EXPECT_TRUE(set_property(*stays, "partitions", "20").ok());
         stays->make_behavior = [](Context &) -> Result<std::unique_ptr<Behavior>> {
             return std::unique_ptr<Behavior>(std::make_unique<NeverEnds>());
         };
@@ -357,7 +357,7 @@ std::set<std::string> moved(const std::string &busy) {
     Bank bank(1);
     for (const auto &[number, node] : bank.nodes) {
         const auto props = make_counted<Props>();
-        props->partitions = {.count = 20};
+        EXPECT_TRUE(set_property(*props, "partitions", "20").ok());
         props->make_behavior = [&at, busy, here = number](Context &context) -> Result<std::unique_ptr<Behavior>> {
             const std::string name = context.self().parent()->name();
             at[name] = here;
@@ -443,7 +443,8 @@ TEST(Partitions, EndWithWhatTheyWereTold) {
     const Ptr<Cell> parent = system.spawn(*system.user_guardian(), Ptr<const Props>(passes_on), "bank").value();
     const PartitionSettings settings{.count = 1, .key = "a"};
     const auto place = make_counted<LocalPartition>(Ptr<Allocator>());
-    partition = system.create(*parent, entities_props(settings, place, teller, 1000), ActorName::of("17")).value();
+    partition =
+        system.spawner().create(*parent, entities_props(settings, place, teller, 1000), ActorName::of("17")).value();
     const auto pay = [&](uint8_t account) {
         EXPECT_EQ(parent->deliver(Envelope::make(payment, ByteVector{0x81, 0xa1, 'a', account}, nullptr, {})),
                   Code::OK);
@@ -469,7 +470,7 @@ TEST(Partitions, SayWhichKeysCanHaveNoActor) {
     const PartitionSettings settings{.count = 1, .key = "a"};
     const Ptr<Props> teller = props([](Context &, const Envelope &) { return Code::OK; });
     const Ptr<Cell> partition =
-        system
+        system.spawner()
             .create(*system.user_guardian(),
                     entities_props(settings, make_counted<LocalPartition>(Ptr<Allocator>()), teller, 1000),
                     ActorName::of("17"))
@@ -500,7 +501,7 @@ TEST(Partitions, EndIdleActorsAfterARestartToo) {
     teller->supervision.directive = Directive::escalate;
     const PartitionSettings settings{.count = 1, .key = "a", .passivate_after = kSecond};
     const Ptr<Cell> partition =
-        system
+        system.spawner()
             .create(*system.user_guardian(),
                     entities_props(settings, make_counted<LocalPartition>(Ptr<Allocator>()), teller, 1000),
                     ActorName::of("17"))
@@ -525,7 +526,7 @@ TEST(Partitions, CannotBeMadeOfWhatMakesNoSense) {
         const Ptr<Node> node = simulation.start(number, config).value();
         const Ptr<Props> teller = props([](Context &, const Envelope &) { return Code::OK; });
         for (const auto &[key, value] : properties) {
-            EXPECT_TRUE(set_actor_property(*teller, key, value).ok()) << key;
+            EXPECT_TRUE(set_property(*teller, key, value).ok()) << key;
         }
         System &system = node->system();
         return system.spawn(*system.user_guardian(), Ptr<const Props>(teller), "bank").status().message();
@@ -536,7 +537,7 @@ TEST(Partitions, CannotBeMadeOfWhatMakesNoSense) {
     EXPECT_PRED2(says, refusal(2, on, {{"partitions", "5"}, {"partitions.entities", "on"}}), "partitions.key");
     EXPECT_PRED2(says, refusal(3, "remote.untrusted-mode", {{"partitions", "5"}}), "untrusted-mode");
     for (const char *const count : {"0", "10001", "many"}) {
-        EXPECT_EQ(set_actor_property(*make_counted<Props>(), "partitions", count).code(), Code::BAD_VALUE);
+        EXPECT_EQ(set_property(*make_counted<Props>(), "partitions", count).code(), Code::BAD_VALUE);
     }
 }
 

@@ -3,7 +3,7 @@
 
 #include "core/actor/context.h"
 #include "core/message/type_table.h"
-#include "core/route/properties.h"
+#include "core/node/modules.h"
 #include "core/simulate/simulation.h"
 #include "tests/unit/actor/fixture.h"
 
@@ -30,7 +30,7 @@ class FarRoutees : public testing::TestWithParam<bool> {
             const Ptr<Props> clerk = props([word](Context &context, const Envelope &envelope) {
                 return envelope.type() == word ? context.reply(word, bytes(context.system().address().host)) : Code::OK;
             });
-            EXPECT_TRUE(system.actor_types().add("test.Clerk", clerk).ok());
+            EXPECT_TRUE(system.spawner().types().add("test.Clerk", clerk).ok());
             EXPECT_TRUE(system.spawn(*system.user_guardian(), clerk, "clerk").ok());
         }
         word_ = system().types().intern("test.Word").value();

@@ -2,8 +2,8 @@
 #include <gtest/gtest.h>
 
 #include "core/actor/context.h"
-#include "core/actor/properties.h"
 #include "core/message/type_table.h"
+#include "core/node/modules.h"
 #include "tests/sim/troubled_cluster.h"
 #include "tests/unit/actor/fixture.h"
 
@@ -93,7 +93,7 @@ class Shop final : public TroubledCluster {
         till->make_behavior = [this, number](Context &) -> Result<std::unique_ptr<Behavior>> {
             return std::unique_ptr<Behavior>(std::make_unique<Till>(*this, number));
         };
-        EXPECT_TRUE(set_actor_property(*till, "singleton", "on").ok());
+        EXPECT_TRUE(set_property(*till, "singleton", "on").ok());
         tills[number] = system.spawn(*system.user_guardian(), Ptr<const Props>(till), "till").value();
     }
 
@@ -131,7 +131,7 @@ class SingletonAlone : public testing::Test {
 
     Result<Ptr<Cell>> spawn(const Ptr<Props> &of, const std::map<std::string, std::string> &properties) {
         for (const auto &[key, value] : properties) {
-            EXPECT_TRUE(set_actor_property(*of, key, value).ok()) << key;
+            EXPECT_TRUE(set_property(*of, key, value).ok()) << key;
         }
         return system().spawn(*system().user_guardian(), Ptr<const Props>(of), "till");
     }
@@ -220,7 +220,7 @@ TEST_F(SingletonAlone, CannotBeMadeOfWhatMakesNoSense) {
     const Result<Ptr<Cell>> empty = spawn(make_counted<Props>(), {{"singleton", "on"}, {"singleton.role", "till"}});
     EXPECT_EQ(empty.status().code(), Code::INVALID);
     EXPECT_NE(empty.status().message().find("\"till\""), std::string::npos) << empty.status().message();
-    EXPECT_EQ(set_actor_property(*journal(), "singleton", "yes").code(), Code::BAD_VALUE);
+    EXPECT_EQ(set_property(*journal(), "singleton", "yes").code(), Code::BAD_VALUE);
 
     Config config;
     EXPECT_TRUE(config.set("log.level", "off").ok() && config.set("cluster.enabled", "off").ok());

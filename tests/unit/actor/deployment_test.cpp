@@ -61,7 +61,7 @@ TEST(DeploymentTest, PathsThatAreNoneAreRefused) {
 
 TEST(DeploymentTest, TheDispatcherOfTheEngineIsNotForActorsOfUsers) {
     Props props;
-    Status set = set_actor_property(props, "dispatcher", "internal");
+    Status set = set_property(kActorModuleOnly, props, "dispatcher", "internal");
     EXPECT_EQ(set.code(), Code::BAD_VALUE);
     EXPECT_NE(set.message().find("internal is the engine's"), std::string::npos) << set.message();
     EXPECT_EQ(props.dispatcher, "default");

@@ -111,7 +111,7 @@ TEST_F(HeavyMessages, CountInTheStashToo) {
 TEST_F(HeavyMessages, CountUntilTheyAreHandledElsewhere) {
     start({.clock = &clock});  // A slow actor would get fewer messages at once.
     auto dispatcher = make_counted<PolledDispatcher>(*system);
-    ASSERT_TRUE(system->keep(*dispatcher).ok());
+    ASSERT_TRUE(system->dispatchers().polled().add(*dispatcher).ok());
     auto description = make_counted<Props>();
     description->polled = dispatcher;
     description->polled_number = 1;

@@ -113,7 +113,7 @@ TEST_F(LifeTest, WhatReachesTheRootClosesTheSystemAndSaysWhoseFailureItWas) {
     ASSERT_TRUE(system->close(60 * kSecond).ok());
     ASSERT_TRUE(config.set("log.level", "error").ok());
     start();
-    system->on_close_request([this] { journal.add("close"); });
+    system->guardians().on_close_request([this] { journal.add("close"); });
     auto child = props(recorder());
     child->supervision.directive = Directive::escalate;
     auto parent = props([&, child](Context &context, const Envelope &envelope) {

@@ -99,7 +99,7 @@ TEST_F(StressTest, LivesUnderFire) {
 
 TEST_F(StressTest, PolledPollersShareTheWork) {
     auto dispatcher = make_counted<PolledDispatcher>(*system);
-    ASSERT_TRUE(system->keep(*dispatcher).ok());
+    ASSERT_TRUE(system->dispatchers().polled().add(*dispatcher).ok());
     constexpr int kActors = 20;
     constexpr int kMessages = 500;
     std::atomic<int> handled{0};

@@ -80,9 +80,6 @@ class Uplink final : public RemoteProvider {
     const Address &address() const override { return address_; }
     bool is_own(const Address &address) const override { return address == address_; }
     Result<Ref> ref(const ActorPath &path) override { return Ref(make_counted<FarRef>(wire_, system_, path)); }
-    Result<Ptr<Cell>> spawn(Cell &, const Props &, ActorName) override {
-        return Status(Code::INTERNAL, "nothing is created elsewhere");
-    }
 
   private:
     Wire &wire_;

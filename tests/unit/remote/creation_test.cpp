@@ -2,6 +2,7 @@
 // refused.
 #include "core/message/fields.h"
 #include "core/message/signals.h"
+#include "core/remote/placement.h"
 #include "tests/unit/remote/loopback_node.h"
 
 namespace motet {
@@ -46,14 +47,14 @@ void register_worker(Node &node, const std::string &type = "test.Worker") {
         };
         return std::unique_ptr<Behavior>(std::make_unique<Worker>(node));
     };
-    ASSERT_TRUE(node.system->actor_types().add(type, props).ok());
+    ASSERT_TRUE(node.system->spawner().types().add(type, props).ok());
 }
 
 Ptr<Props> worker_at(const Node &node, const std::string &arguments = "", const std::string &type = "test.Worker") {
     auto props = make_counted<Props>();
     props->type = type;
     props->arguments = std::make_shared<const std::vector<uint8_t>>(arguments.begin(), arguments.end());
-    props->node = node.remoting->address();
+    place_on(*props, node.remoting->address());
     return props;
 }
 
@@ -93,7 +94,7 @@ TEST(Creation, HappensThereWithItsArgumentsAndWhatIsToldAtOnceArrives) {
         EXPECT_EQ(answer, "x " + std::to_string(i));
     }
     EXPECT_EQ(b.journal.lines(), std::vector<std::string>{"made with forty-two"});
-    EXPECT_TRUE(b.system->actor_types().names() == std::vector<std::string>{"test.Worker"});
+    EXPECT_TRUE(b.system->spawner().types().names() == std::vector<std::string>{"test.Worker"});
     worker.value()->deliver_system(new SystemMessage{SystemKind::stop, {}});
     EXPECT_TRUE(b.journal.wait_for_line("stopped"));
 }
@@ -171,7 +172,7 @@ TEST(Creation, ThatCannotWorkIsRefusedAtOnce) {
     Node a;
     Node b;
     const auto nameless = make_counted<Props>();
-    nameless->node = b.remoting->address();
+    place_on(*nameless, b.remoting->address());
     EXPECT_EQ(spawn(a, nameless, "w").status().code(), Code::INVALID);
     const Ptr<Props> unknown = worker_at(a);
     const Result<Ptr<Cell>> here = spawn(a, unknown, "w");
@@ -179,10 +180,10 @@ TEST(Creation, ThatCannotWorkIsRefusedAtOnce) {
     EXPECT_NE(here.status().message().find("no actor type \"test.Worker\" is registered here"), std::string::npos);
     EXPECT_EQ(spawn(a, worker_at(b, std::string(40'000, 'x')), "w").status().code(), Code::TOO_LARGE);
     register_worker(a);
-    EXPECT_EQ(a.system->actor_types().add("test.Worker", worker_at(a)).code(), Code::INVALID);
-    EXPECT_EQ(a.system->actor_types().add("motet.Worker", a.system->actor_types().find("test.Worker")).code(),
+    EXPECT_EQ(a.system->spawner().types().add("test.Worker", worker_at(a)).code(), Code::INVALID);
+    EXPECT_EQ(a.system->spawner().types().add("motet.Worker", a.system->spawner().types().find("test.Worker")).code(),
               Code::BAD_NAME);
-    EXPECT_EQ(a.system->actor_types().add("test.Worker", a.system->actor_types().find("test.Worker")).code(),
+    EXPECT_EQ(a.system->spawner().types().add("test.Worker", a.system->spawner().types().find("test.Worker")).code(),
               Code::ALREADY_EXISTS);
 }
 
@@ -297,7 +298,8 @@ TEST(Creation, AFailureMayHaveALongText) {
 TEST(Creation, LeavesNothingOfAnActorThatHasEndedByItself) {
     Node here;
     Node there;
-    ASSERT_TRUE(there.system->actor_types()
+    ASSERT_TRUE(there.system->spawner()
+                    .types()
                     .add("test.Brief", props([](Context &context, const Envelope &envelope) {
                              if (!is_signal(envelope.type())) {
                                  context.self().deliver_system(SystemMessage::certain({SystemKind::stop, {}}));

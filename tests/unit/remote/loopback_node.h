@@ -6,6 +6,7 @@
 
 #include "core/actor/ask.h"
 #include "core/actor/context.h"
+#include "core/node/modules.h"
 #include "core/remote/remoting.h"
 #include "tests/unit/actor/fixture.h"
 
@@ -26,7 +27,7 @@ struct LoopbackNode {
             const Status set = config.set(key, value);
             EXPECT_TRUE(set.ok()) << set.message();
         }
-        system = System::start(config).value();
+        system = System::start(config, {.modules = all_modules()}).value();
         std::unique_ptr<Transport> own_transport = Remoting::zmq_transport(*system);
         transport = own_transport.get();
         Result<Ptr<Remoting>> started = Remoting::start(*system, std::move(own_transport));

@@ -20,7 +20,7 @@ class RouterDeploymentTest : public RouteTest {
 
     static Result<Ptr<System>> try_start(const Settings &settings) {
         Seams seams;
-        seams.deploy = deploy;
+        seams.modules = all_modules();
         return System::start(deployed(settings), std::move(seams));
     }
 

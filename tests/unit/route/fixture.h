@@ -9,10 +9,10 @@
 #include "core/actor/ask.h"
 #include "core/actor/context.h"
 #include "core/message/fields.h"
-#include "core/route/properties.h"
+#include "core/node/modules.h"
 #include "core/route/protocol.h"
 #include "core/route/router.h"
-#include "core/route/router_spawner.h"
+#include "core/route/router_strategy.h"
 #include "tests/unit/actor/fixture.h"
 
 namespace motet {

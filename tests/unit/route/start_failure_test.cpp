@@ -1,6 +1,6 @@
 // A pool whose routees fail at their first start. Time is simulated.
 #include "core/actor/future.h"
-#include "core/route/properties.h"
+#include "core/node/modules.h"
 #include "core/route/router.h"
 #include "tests/unit/actor/simulated.h"
 

@@ -1,10 +1,11 @@
-#include "core/route/router_spawner.h"
+#include "core/route/router_strategy.h"
 
 #include <atomic>
 
 #include "core/actor/context.h"
 #include "core/actor/polled_dispatcher.h"
 #include "core/actor/system.h"
+#include "core/remote/placement.h"
 #include "core/route/router_actor.h"
 
 namespace motet {
@@ -21,7 +22,7 @@ Result<Routee> make_child(Cell &router, const Ptr<const Props> &props) {
 
 Result<Routee> make_child(Cell &router, const Props &props, const Address &node) {
     Ptr<Props> placed = props.copy();
-    placed->node = node;
+    place_on(*placed, node);
     return make_child(router, placed);
 }
 
@@ -102,9 +103,9 @@ Status check_cluster(const System &system, const RouterSettings &settings, const
     return {};
 }
 
-class RouterSpawner final : public Spawner {
+class RouterStrategy final : public SpawnStrategy {
   public:
-    explicit RouterSpawner(RouterSettings settings) : settings_(std::move(settings)) {}
+    explicit RouterStrategy(RouterSettings settings) : settings_(std::move(settings)) {}
 
     const RouterSettings &settings() const { return settings_; }
     Result<Ptr<Cell>> spawn(Cell &parent, const Props &props, ActorName name) const override;
@@ -113,7 +114,7 @@ class RouterSpawner final : public Spawner {
     const RouterSettings settings_;
 };
 
-Result<Ptr<Cell>> RouterSpawner::spawn(Cell &parent, const Props &props, ActorName name) const {
+Result<Ptr<Cell>> RouterStrategy::spawn(Cell &parent, const Props &props, ActorName name) const {
     System &system = parent.system();
     if (Status wrong = settings_.check(); !wrong.ok()) {
         return wrong;
@@ -121,7 +122,8 @@ Result<Ptr<Cell>> RouterSpawner::spawn(Cell &parent, const Props &props, ActorNa
     if (Status wrong = check_cluster(system, settings_, props); !wrong.ok()) {
         return wrong;
     }
-    const bool made_there = (!settings_.nodes.empty() || settings_.cluster) && !props.type.empty();
+    const bool made_there = ((!settings_.nodes.empty() || settings_.cluster) && !props.type.empty()) ||
+                            props.strategies.applies(SpawnStage::execution, system);
     if (!settings_.group && !made_there && !props.polled && !props.make_behavior) {
         return Status(Code::BAD_VALUE, "props: router is " + settings_.name() +
                                            ", whose routees are made of the props, but these have no handler: a group "
@@ -133,7 +135,7 @@ Result<Ptr<Cell>> RouterSpawner::spawn(Cell &parent, const Props &props, ActorNa
         return std::move(members.status());
     }
     Ptr<Props> routee = props.for_made();
-    routee->spawner = nullptr;
+    routee->strategies[SpawnStage::composition] = nullptr;
     std::shared_ptr<SharedMailbox> mailbox;
     if (settings_.logic == Logic::balancing) {
         Result<MailboxSettings> of_routees = system.mailboxes().of(props);
@@ -146,7 +148,7 @@ Result<Ptr<Cell>> RouterSpawner::spawn(Cell &parent, const Props &props, ActorNa
     const RouteeFactory make_routee = settings_.group || cluster ? RouteeFactory()
                                       : mailbox                  ? children_of(mailbox->for_routees(*routee))
                                                                  : children_of(routee, settings_.nodes);
-    Result<Ptr<Cell>> made = system.create(
+    Result<Ptr<Cell>> made = system.spawner().create(
         parent, actor_props(settings_, make_routee, cluster, mailbox, props, path, system.secret_number()),
         std::move(name));
     if (!made.ok()) {
@@ -170,13 +172,13 @@ Result<Ptr<Cell>> RouterSpawner::spawn(Cell &parent, const Props &props, ActorNa
 
 }  // namespace
 
-std::shared_ptr<const Spawner> router_spawner(RouterSettings settings) {
-    return std::make_shared<RouterSpawner>(std::move(settings));
+void set_router(Props &props, RouterSettings settings) {
+    props.strategies[SpawnStage::composition] = std::make_shared<RouterStrategy>(std::move(settings));
 }
 
 RouterSettings router_of(const Props &props) {
-    const auto *spawner = dynamic_cast<const RouterSpawner *>(props.spawner.get());
-    return spawner ? spawner->settings() : RouterSettings();
+    const auto *strategy = props.strategies.find<RouterStrategy>(SpawnStage::composition);
+    return strategy ? strategy->settings() : RouterSettings();
 }
 
 }  // namespace motet

@@ -1,0 +1,50 @@
+// An Extension is the state that a higher module keeps for one system. A SpawnStrategy finds it by its class.
+// Knows: when extensions start and close. Must never know: their work.
+#pragma once
+
+#include <mutex>
+#include <vector>
+
+#include "core/base/clock.h"
+#include "core/base/lock_check.h"
+#include "core/base/ref_counted.h"
+#include "core/base/status.h"
+
+namespace motet {
+
+class System;
+
+class Extension : public RefCounted {
+  public:
+    // Called for the result of Module::extend, when the rest of the node runs.
+    virtual Status start(System &) { return {}; }
+
+    // Called when the actors of users have stopped, while remoting still works. Blocks for at most the given time.
+    virtual void close(Nanos) {}
+};
+
+class Extensions {
+  public:
+    // Keeps an extension until the system is destroyed.
+    void add(Ptr<Extension> extension);
+
+    // Returns nullptr if the system has no extension of this class.
+    template <typename Class> Class *find() const {
+        const std::lock_guard lock(mutex_);
+        for (const Ptr<Extension> &extension : all_) {
+            if (auto *found = dynamic_cast<Class *>(extension.get())) {
+                return found;
+            }
+        }
+        return nullptr;
+    }
+
+    // Closes all, the newest first. deadline: a time of clock.
+    void close(const Clock &clock, Nanos deadline);
+
+  private:
+    mutable std::mutex mutex_;
+    std::vector<Ptr<Extension>> all_ MOTET_GUARDED_BY(mutex_);
+};
+
+}  // namespace motet

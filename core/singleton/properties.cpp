@@ -1,0 +1,126 @@
+#include "core/singleton/properties.h"
+
+#include <algorithm>
+
+#include "core/actor/cell.h"
+#include "core/actor/property_values.h"
+#include "core/actor/system.h"
+#include "core/config/keys.h"
+#include "core/remote/placement.h"
+#include "core/singleton/singletons.h"
+
+namespace motet {
+
+namespace {
+
+constexpr int kMaxPartitions = 10'000;
+
+constexpr std::string_view kSingletonKeys[] = {
+#define MOTET_PROPERTY(group, key, ...) key,
+#include "core/singleton/properties.def"
+#undef MOTET_PROPERTY
+};
+
+class SingletonStrategy final : public SpawnStrategy {
+  public:
+    std::optional<Status> set(const std::string &key, const std::string &value);
+
+    bool applies(const System &) const override { return singleton_ || partitions_.count > 0; }
+    Result<Ptr<Cell>> spawn(Cell &parent, const Props &props, ActorName name) const override;
+
+  private:
+    Status check(const System &system, const Props &props, const std::string &actor) const;
+    std::string describe() const { return singleton_ ? "singleton is on" : "partitions is set"; }
+
+    bool singleton_ = false;
+    std::string singleton_role_;
+    PartitionSettings partitions_;
+};
+
+std::optional<Status> SingletonStrategy::set(const std::string &key, const std::string &value) {
+    if (key == "singleton") {
+        return property::set_switch(singleton_, key, value);
+    } else if (key == "singleton.role") {
+        singleton_role_ = value;
+    } else if (key == "partitions") {
+        return property::set_number(partitions_.count, 1, kMaxPartitions, key, value);
+    } else if (key == "partitions.key") {
+        if (value.empty()) {
+            return property::refuse(key, value, "the name of a field");
+        }
+        partitions_.key = value;
+    } else if (key == "partitions.role") {
+        partitions_.role = value;
+    } else if (key == "partitions.entities") {
+        return property::set_switch(partitions_.entities, key, value);
+    } else if (key == "partitions.passivate-after") {
+        return property::set_duration(partitions_.passivate_after, "never", key, value);
+    } else {
+        return std::nullopt;
+    }
+    return Status();
+}
+
+Result<Ptr<Cell>> SingletonStrategy::spawn(Cell &parent, const Props &props, ActorName name) const {
+    const std::string actor = "actor \"" + name.text() + "\": ";
+    Singletons *const singletons = parent.system().extensions().find<Singletons>();
+    if (!singletons) {
+        return Status(Code::INVALID_STATE,
+                      actor + describe() +
+                          ", but this node can be in no cluster: cluster.enabled or remote.enabled is off");
+    }
+    if (Status wrong = check(parent.system(), props, actor); !wrong.ok()) {
+        return wrong;
+    }
+    return singletons->spawn(singleton_ ? PartitionSettings{.role = singleton_role_} : partitions_, parent, props,
+                             std::move(name));
+}
+
+Status SingletonStrategy::check(const System &system, const Props &props, const std::string &actor) const {
+    if (singleton_ && partitions_.count > 0) {
+        return Status(Code::BAD_VALUE, actor + "singleton is on and partitions is " +
+                                           std::to_string(partitions_.count) + "; leave out one of the two");
+    }
+    if (const Address *node = node_of(props)) {
+        return Status(Code::BAD_VALUE, actor + describe() + " and remote is " + node->text() +
+                                           ": the cluster decides where it is; leave out one of the two");
+    }
+    if (props.strategies.applies(SpawnStage::execution, system)) {
+        return Status(Code::BAD_VALUE, actor + describe() +
+                                           ", but the actor runs outside of this node, where fencing cannot stop it; "
+                                           "spawn it as a child of the singleton or partition");
+    }
+    if (partitions_.count > 0 && system.config().boolean("remote.untrusted-mode") && !uses_keys(system.config())) {
+        return Status(Code::INVALID_STATE, actor +
+                                               "partitions is set, but remote.untrusted-mode is on without keys: all "
+                                               "other nodes are clients of this one; give it keys");
+    }
+    if (partitions_.entities && partitions_.key.empty()) {
+        return Status(Code::BAD_VALUE, actor + "partitions.entities is on, but partitions.key does not say which "
+                                               "field of a message is the key");
+    }
+    const std::vector<std::string> roles = system.config().list("cluster.roles");
+    const std::string &role = singleton_ ? singleton_role_ : partitions_.role;
+    const bool may_run_here = role.empty() || std::find(roles.begin(), roles.end(), role) != roles.end();
+    if (may_run_here && !props.make_behavior && !props.polled && !props.strategies[SpawnStage::composition]) {
+        return Status(Code::INVALID, actor + "its props have no behavior, and this node may be the one that it is on" +
+                                         (role.empty() ? "" : ", as it has the role \"" + role + "\""));
+    }
+    return {};
+}
+
+std::optional<Status> set_singleton_property(Props &props, const std::string &key, const std::string &value) {
+    const auto *present = props.strategies.find<SingletonStrategy>(SpawnStage::distribution);
+    SingletonStrategy changed = present ? *present : SingletonStrategy();
+    std::optional<Status> set = changed.set(key, value);
+    if (set && set->ok()) {
+        props.strategies[SpawnStage::distribution] = std::make_shared<SingletonStrategy>(std::move(changed));
+    }
+    return set;
+}
+
+}  // namespace
+
+constinit const Module kSingletonModule{.keys = kSingletonKeys, .set = set_singleton_property};
+
+}  // namespace motet
