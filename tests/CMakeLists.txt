@@ -26,7 +26,7 @@ foreach(module_dir ${modules})
         motet_unity(test_${module} cluster/membership_test.cpp cluster/join_test.cpp cluster/membership_gossip_test.cpp
             cluster/membership_merge_test.cpp cluster/local_health_test.cpp cluster/downing_test.cpp cluster/resolver_test.cpp
             node/shutdown_test.cpp remote/zmq_transport_test.cpp remote/transitions_test.cpp remote/remote_watcher_test.cpp
-            remote/reliable_delivery_test.cpp message/wire_text_test.cpp)
+            remote/reliable_delivery_test.cpp remote/late_hello_test.cpp message/wire_text_test.cpp)
         if(module STREQUAL "capi")
             target_link_libraries(test_${module} PRIVATE motet_capi test_allocations)
             target_link_options(test_${module} PRIVATE -Wl,--wrap=_ZN5motet14allocate_blockEm)

@@ -22,12 +22,6 @@ const char *Association::name(State state) {
     return "";
 }
 
-const Association::Quarantined *Association::find(uint64_t uid) const {
-    const auto found = std::find_if(quarantine_.begin(), quarantine_.end(),
-                                    [&](const Quarantined &instance) { return instance.uid == uid; });
-    return found == quarantine_.end() ? nullptr : &*found;
-}
-
 Association::Effects Association::start_handshake(Now now) {
     state_ = State::handshaking;
     await_welcome(now);
@@ -67,8 +61,12 @@ Association::Effects Association::activate(uint64_t uid, uint64_t session_genera
     }
     session_generation_ = uid == uid_ ? std::max(session_generation_, session_generation) : session_generation;
     if (uid != uid_) {
+        if (history_.replace(uid_, uid)) {
+            effects.push_back({EffectKind::new_session, {}});
+        }
         secret_ = 0;
         proved_ = false;
+        doubted_at_.reset();
     }
     answered_ = !inbound;
     uid_ = uid;
@@ -117,11 +115,13 @@ Association::Effects Association::wanted(Now now) {
 }
 
 Association::Effects Association::hello(Now now, uint64_t uid, uint64_t session_generation, const Caller &caller) {
-    if (const Quarantined *instance = find(uid)) {
-        return {{EffectKind::send_reject, instance->reason}};
+    if (const std::string *reason = history_.quarantine_reason(uid)) {
+        return {{EffectKind::send_reject, *reason}};
     }
     const bool is_known = caller.secret != 0 && caller.secret == secret_;
-    if (answered_ && !over_ && !caller.there && !is_known) {
+    // A replaced instance has proved its address at an earlier time. That counts only if the current one is silent.
+    const bool is_late = state_ == State::active && history_.was_replaced(uid) && !is_doubt_unanswered(now);
+    if (answered_ && !over_ && (is_late || (!caller.there && !is_known))) {
         return doubt(now);
     }
     const bool answered = caller.there || (answered_ && is_known);
@@ -141,7 +141,7 @@ Association::Effects Association::hello(Now now, uint64_t uid, uint64_t session_
 // another host by now.
 Association::Effects Association::doubt(Now now) {
     if (state_ == State::active) {
-        if (is_confirmed() && doubted_at_ && now.mono - *doubted_at_ >= settings_.handshake_retry) {
+        if (is_confirmed() && is_doubt_unanswered(now)) {
             doubted_at_.reset();
             return renew(now, Contact::outage);
         }
@@ -153,21 +153,27 @@ Association::Effects Association::doubt(Now now) {
     return {{EffectKind::ask, {}}};
 }
 
+bool Association::is_doubt_unanswered(Now now) const {
+    return doubted_at_ && now.mono - *doubted_at_ >= settings_.handshake_retry;
+}
+
 Association::Effects Association::welcome(Now now, uint64_t uid, uint64_t session_generation) {
     const bool confirming = is_confirming() || doubted_at_;
     doubted_at_.reset();
     if (state_ != State::handshaking && !probing_ && !confirming) {
         return {};
     }
-    const Quarantined *instance = find(uid);
-    if (instance && probing_) {
+    const std::string *quarantined = history_.quarantine_reason(uid);
+    if (quarantined && probing_) {
         return {};  // it is still there: the next one is waited for
     }
-    if (instance) {
+    if (quarantined) {
         const bool another = uid_ != 0 && uid_ != uid;
+        if (another) {
+            history_.replace(uid_, uid);
+        }
         uid_ = uid;
-        Effects effects =
-            gate(now, EffectKind::association_error, "the node there is quarantined: " + instance->reason);
+        Effects effects = gate(now, EffectKind::association_error, "the node there is quarantined: " + *quarantined);
         if (another) {
             effects.push_back({EffectKind::new_instance, {}});
         }
@@ -245,10 +251,7 @@ Association::Effects Association::quarantine(uint64_t uid, const std::string &re
     if (uid == 0 || is_quarantined(uid)) {
         return {};
     }
-    if (quarantine_.size() >= kMaxQuarantined) {
-        quarantine_.erase(quarantine_.begin());
-    }
-    quarantine_.push_back({uid, reason});
+    history_.quarantine(uid, reason);
     if (uid != uid_) {
         return {};
     }
@@ -263,8 +266,7 @@ Association::Effects Association::quarantine(uint64_t uid, const std::string &re
 }
 
 bool Association::expect(uint64_t uid) {
-    const bool pardoned =
-        std::erase_if(quarantine_, [&](const Quarantined &instance) { return instance.uid == uid; }) > 0 && uid == uid_;
+    const bool pardoned = history_.end_quarantine(uid) && uid == uid_;
     if (state_ == State::gated || state_ == State::quarantined) {
         state_ = State::idle;
         probing_ = false;

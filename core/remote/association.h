@@ -17,6 +17,10 @@
 // until the sender of the HELLO proves that it is there too: it repeats the secret that this node sends only to that
 // address. If it has not, the node asks for it.
 //
+// The HELLO of an ended instance can arrive after that of its successor. If the node remembers the ended instance, it
+// asks at the address and changes nothing. Otherwise the ended instance replaces its successor until that sends the
+// next HELLO. The successor then gets a new session, because this node has forgotten it.
+//
 // Pure: each input takes a time and returns effects, in order. Knows: states, times, uids. Must never know: sockets,
 // frames, queues, threads.
 #pragma once
@@ -27,6 +31,7 @@
 
 #include "core/base/clock.h"
 #include "core/message/handshake.h"
+#include "core/remote/instance_history.h"
 
 namespace motet {
 
@@ -45,13 +50,14 @@ class Association {
         enum class Kind {
             connect,              // open a connection, if there is none
             send_hello,           // on it
-            ask,                  // send a HELLO at once, while the connections are in use
+            ask,                  // send a HELLO at once, which repeats the secret of the HELLO that has arrived
             send_welcome,         // in reply to the HELLO
             send_reject,          // in reply to the HELLO: quarantined, with reason
             renew,                // replace the connections by new ones; nothing is lost
             close,                // close connections, forget tables; what waits to be sent stays
             reset,                // close connections, forget tables; what waits to be sent is lost
             new_instance,         // the peer is another instance than before: system messages are numbered from 1 again
+            new_session,          // the instance was replaced and has returned: it must restart its numbers too
             associated,           // event
             disassociated,        // event, with reason
             association_error,    // event, with reason
@@ -68,13 +74,13 @@ class Association {
 
     State state() const { return state_; }
     uint64_t uid() const { return uid_; }  // of the present instance; 0: not known
-    bool is_quarantined(uint64_t uid) const { return find(uid) != nullptr; }
+    bool is_quarantined(uint64_t uid) const { return history_.quarantine_reason(uid) != nullptr; }
     bool is_over() const { return over_; }  // the present instance has sent a shutdown notice
     // If it is active: whether the instance has answered this node, and not only called.
     bool is_confirmed() const { return contact_ == Contact::confirmed; }
     // Whether the instance had answered, and is asked again on new connections.
     bool is_renewing() const { return contact_ == Contact::renewing || contact_ == Contact::outage; }
-    bool has_quarantined() const { return !quarantine_.empty(); }
+    bool has_quarantined() const { return history_.has_quarantined(); }
     bool has_answered() const { return answered_; }  // the present instance has, at its address
     uint64_t secret() const { return secret_; }      // of the last HELLO in the name of this instance; 0: none
     bool is_proved() const { return proved_; }       // the sender of that HELLO has proved that it is there
@@ -118,12 +124,7 @@ class Association {
     static const char *name(State state);
 
   private:
-    static constexpr size_t kMaxQuarantined = 64;   // instances at one address that are remembered
     static constexpr Nanos kOutage = 60 * kSecond;  // how long the network may be down
-    struct Quarantined {
-        uint64_t uid;
-        std::string reason;
-    };
 
     // What is known of an active association: whether the instance receives the frames of this node.
     enum class Contact {
@@ -134,13 +135,13 @@ class Association {
         outage,     // the same, because nothing arrives: then connections are likely to fail
     };
 
-    const Quarantined *find(uint64_t uid) const;  // nullptr: it is not quarantined
     Effects start_handshake(Now now);
     void await_welcome(Now now);
     Nanos patience() const;
     bool is_confirming() const;
     Effects renew(Now now, Contact why);
     Effects doubt(Now now);
+    bool is_doubt_unanswered(Now now) const;
     bool is_another(uint64_t uid, uint64_t session_generation) const {
         return uid != uid_ || pardoned_ || (session_generation_ != 0 && session_generation > session_generation_);
     }
@@ -164,9 +165,9 @@ class Association {
     bool proved_ = false;              // is_proved()
     std::optional<Nanos> doubted_at_;  // when it was asked whether it is still there; nothing: it has answered since
     Contact contact_ = Contact::called;
-    Nanos renewable_at_ = 0;               // until then a link that is lost is lost again
-    std::string last_failure_;             // of a connection, while handshaking
-    std::vector<Quarantined> quarantine_;  // the oldest first
+    Nanos renewable_at_ = 0;    // until then a link that is lost is lost again
+    std::string last_failure_;  // of a connection, while handshaking
+    InstanceHistory history_;
 };
 
 }  // namespace motet

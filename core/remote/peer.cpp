@@ -58,9 +58,9 @@ Code Peer::send(Lane lane, const OutboundMessage &message) {
 
 // This is the only loop that carries out effects. Sending may show that the association has to decide something: those
 // effects come next.
-void Peer::apply(Now now, Association::Effects effects, InboundId caller) {
+void Peer::apply(Now now, Association::Effects effects, const Cause &hello) {
     while (!effects.empty()) {
-        carry_out(now, effects, caller);
+        carry_out(now, effects, hello);
         effects = connection.send_waiting(now);
         node.work.scan_by(deadline(now));
     }
@@ -68,7 +68,7 @@ void Peer::apply(Now now, Association::Effects effects, InboundId caller) {
     queue.notify_waiters();
 }
 
-void Peer::carry_out(Now now, const Association::Effects &effects, InboundId caller) {
+void Peer::carry_out(Now now, const Association::Effects &effects, const Cause &hello) {
     bool new_instance = false;
     bool restarted = false;
     std::vector<ByteBuffer> unreceived;  // system messages that the instance before has not acknowledged
@@ -81,17 +81,17 @@ void Peer::carry_out(Now now, const Association::Effects &effects, InboundId cal
             connection.expect_hello();
             break;
         case EffectKind::ask:
-            connection.greet_again();
+            connection.challenge(hello.secret);
             break;
         case EffectKind::send_welcome:
-            node.transport->reply(caller,
+            node.transport->reply(hello.connection,
                                   wire::write_welcome({node.id(), node.address, wire::kVersion, session_generation},
                                                       Lane::control, association.uid()));
             break;
         case EffectKind::send_reject:
-            node.transport->reply(
-                caller, wire::write_reject({node.id(), node.address, wire::RejectCode::quarantined, effect.reason},
-                                           Lane::control, 0));
+            node.transport->reply(hello.connection, wire::write_reject({node.id(), node.address,
+                                                                        wire::RejectCode::quarantined, effect.reason},
+                                                                       Lane::control, 0));
             break;
         case EffectKind::renew:
             connection.renew();
@@ -107,6 +107,9 @@ void Peer::carry_out(Now now, const Association::Effects &effects, InboundId cal
             new_instance = true;
             restarted = node.peers.with_uid(association.uid()) == nullptr;  // else it has only forgotten this node
             unreceived = end_instance(now);
+            break;
+        case EffectKind::new_session:
+            begin_session();
             break;
         case EffectKind::associated:
         case EffectKind::disassociated:
@@ -151,6 +154,15 @@ void Peer::reset(const std::string &reason) {
     };
     system->timers().cancel(last_replies_);
     system->timers().schedule(last_replies_, kLastReplies, {end, Ptr<RefCounted>(this), 0, time});
+}
+
+// This node has forgotten the numbers of frames and system messages, but the peer has not. A greater generation in the
+// next HELLO or WELCOME makes the peer restart them too.
+void Peer::begin_session() {
+    if (connection.frames() > 0 || activity.last_heard() > 0) {  // otherwise no number was used
+        session_generation = node.peers.next_session_generation();
+        connection.expect_hello();
+    }
 }
 
 std::vector<ByteBuffer> Peer::end_instance(Now now) {
@@ -218,7 +230,7 @@ void Peer::on_hello(Now now, Lane lane, const wire::Hello &hello, const Caller &
     Association::Effects effects = association.hello(now, hello.from.uid, hello.session_generation, sender);
     const bool accepted = !effects.empty() && effects.back().kind == EffectKind::send_welcome;
     connection.set_identity(caller.identity, accepted);
-    apply(now, std::move(effects), caller.connection);
+    apply(now, std::move(effects), {caller.connection, hello.secret});
     if (!accepted || hello.resets < resets_) {  // from before the peer gave up all its connections
         return;
     }

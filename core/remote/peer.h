@@ -34,8 +34,14 @@ class Peer final : public RefCounted {
 
     // Thread of the transport.
 
-    // Carries out what the association decides, until nothing is left to do. caller: the connection that it replies on.
-    void apply(Now now, Association::Effects effects, InboundId caller = 0);
+    // The HELLO that has caused effects.
+    struct Cause {
+        InboundId connection;  // for the reply
+        uint64_t secret;
+    };
+
+    // Carries out what the association decides, until nothing is left to do.
+    void apply(Now now, Association::Effects effects, const Cause &hello = {});
 
     // Sends what waits.
     void pump(Now now) { apply(now, connection.send_waiting(now)); }
@@ -95,8 +101,9 @@ class Peer final : public RefCounted {
     PeerReceiver receiver;
 
   private:
-    void carry_out(Now now, const Association::Effects &effects, InboundId caller);
+    void carry_out(Now now, const Association::Effects &effects, const Cause &hello);
     void reset(const std::string &reason);
+    void begin_session();
     void forget_received(Now now);
     void count_lost(wire::Lane lane, uint64_t sent);
 

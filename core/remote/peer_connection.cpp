@@ -174,7 +174,7 @@ bool PeerConnection::on_ack(Lane which, uint64_t sequence) { return lane(which).
 // HELLO.
 
 // Sends a HELLO if one is needed. Returns false if the transport does not take it yet.
-bool PeerConnection::greet(Lane which) {
+bool PeerConnection::greet(Lane which, uint64_t echo) {
     LaneSender &sender = lane(which);
     if (sender.needs_hello()) {
         wire::Hello hello = node_.handshake.hello(peer_.address);
@@ -183,7 +183,7 @@ bool PeerConnection::greet(Lane which) {
         hello.session_generation = peer_.session_generation;
         hello.resets = peer_.times_lost;
         hello.secret = peer_.secret;
-        hello.echo = association_.secret();
+        hello.echo = echo != 0 ? echo : association_.secret();
         const auto frame = make_counted<SharedBytes>(wire::write_hello(hello, which));
         sender.set_needs_hello(node_.transport->send(sender.connection(), frame) == Transport::Sent::full);
     }
@@ -204,6 +204,15 @@ void PeerConnection::greet_again() {
     }
     expect_hello();
     greet_all();
+}
+
+void PeerConnection::challenge(uint64_t secret) {
+    const Lane which = first_lane();
+    open(which);
+    lane(which).set_needs_hello(true);
+    if (!greet(which, secret)) {
+        node_.work.retry(peer_);
+    }
 }
 
 void PeerConnection::expect_hello() {

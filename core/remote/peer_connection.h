@@ -47,6 +47,10 @@ class PeerConnection {
     void restart();          // the peer is another instance
     void refuse_messages();  // or accepts them, as the state of the association requires
 
+    // Sends one HELLO in reply to a HELLO that was not accepted, and repeats its secret. If neither node accepts the
+    // HELLO of the other, only that proof helps. A HELLO on each lane would multiply with each reply.
+    void challenge(uint64_t secret);
+
     // The peer has the frames up to this one. Returns whether others have waited for that.
     bool on_ack(wire::Lane which, uint64_t sequence);
     void on_link_lost(wire::Lane which);
@@ -77,7 +81,7 @@ class PeerConnection {
     void open(wire::Lane which);
     void close(LaneSender &sender);
     void clear_control();
-    bool greet(wire::Lane which);
+    bool greet(wire::Lane which, uint64_t echo = 0);
     void greet_all();
     Sent send_frame(wire::Lane which);
     bool send_all(wire::Lane which);

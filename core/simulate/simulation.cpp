@@ -97,7 +97,7 @@ class Simulation::Life final : public Driver, public std::enable_shared_from_thi
 
 Simulation::Simulation(uint64_t seed, NetworkSettings network_settings)
     : world_(std::make_shared<World>(seed, in_order(network_settings))), scheduler(world_->scheduler),
-      network(world_->network), random_(Random::keyed(seed, 2)) {}
+      network(world_->network), internet(world_->internet), random_(Random::keyed(seed, 2)) {}
 
 Simulation::~Simulation() {
     while (!lives_.empty()) {

@@ -41,6 +41,7 @@ class Simulation {
 
     Scheduler &scheduler;
     SimulatedNetwork &network;
+    SimulatedInternet &internet;  // for a test that plays a node with a transport of its own
 
   private:
     bool lives(int number) const;

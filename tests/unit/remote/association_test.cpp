@@ -173,6 +173,19 @@ TEST(Association, WhatHasOnlyCalledGivesWayToTheNextCaller) {
     EXPECT_EQ(kinds(association.hello(at(0), 8, 0, {2, false})), (Kinds{Kind::ask}));
 }
 
+TEST(Association, ReplacedInstanceReturnsOnlyIfSuccessorIsSilent) {
+    Association association = active(7);
+    association.hello(at(0), 8, 0, {98, true});
+    EXPECT_EQ(kinds(association.hello(at(0), 7, 0, kThere)), (Kinds{Kind::ask}));
+    Association silent = association;
+    association.welcome(at(1), 8);
+    EXPECT_EQ(kinds(association.hello(at(kSecond), 7, 0, kThere)), (Kinds{Kind::ask}));
+    EXPECT_EQ(association.uid(), 8u);
+    EXPECT_EQ(
+        kinds(silent.hello(at(kSecond), 7, 0, kThere)),
+        (Kinds{Kind::disassociated, Kind::new_instance, Kind::new_session, Kind::associated, Kind::send_welcome}));
+}
+
 TEST(Association, ANewInstanceIsAlsoFoundByOurOwnHandshake) {
     Association association = gated(7, kSecond);
     association.tick(at(6 * kSecond));
