@@ -6,50 +6,50 @@ namespace motet {
 
 void ConnectionWatch::opened(Now now, int file, bool inbound) {
     connections_.insert_or_assign(file, Connection{inbound, now.mono, now.mono + settings_.hello_timeout, now.mono});
-    last_heard_ = -1;
-    disturb(now);
+    last_file_ = -1;
+    on_activity(now);
 }
 
 // A socket returns the frames of its connections in turn. So after as many frames as there are connections, each had
 // its turn.
-void ConnectionWatch::heard(int file) {
-    if (file != last_heard_) {  // in a stream of frames, the first is enough
-        last_heard_ = file;
+void ConnectionWatch::on_frame(int file) {
+    if (file != last_file_) {  // in a stream of frames, the first is enough
+        last_file_ = file;
         if (const auto found = connections_.find(file); found != connections_.end()) {
-            found->second.heard = true;
+            found->second.has_frame = true;
         }
     }
     if (++frames_ > connections_.size()) {
         frames_ = 0;
-        heard_all();
+        on_drained();
     }
 }
 
-// Returns a pause that is so short that few bytes can arrive, and so long that look() takes at most 1 % of the time.
+// Returns a pause that is so short that few bytes can arrive, and so long that check() takes at most 1 % of the time.
 Nanos ConnectionWatch::pause() const {
     constexpr Nanos kShortest = 10 * kMillisecond;
     constexpr Nanos kOfOne = 100 * kMicrosecond;
     return std::max(kShortest, static_cast<Nanos>(connections_.size()) * kOfOne);
 }
 
-void ConnectionWatch::disturb(Now now) {
+void ConnectionWatch::on_activity(Now now) {
     quiet_ = false;
-    next_look_ = std::min(next_look_, now.mono + pause());
+    next_check_ = std::min(next_check_, now.mono + pause());
 }
 
-std::optional<std::string> ConnectionWatch::judge(Now now, int file, Connection &connection,
-                                                  const Questions &questions) {
+std::optional<std::string> ConnectionWatch::find_violation(Now now, int file, Connection &connection,
+                                                           const Queries &queries) {
     if (connection.inbound && now.mono >= connection.deadline) {
-        connection.greeted = questions.greeted(file);
+        connection.has_hello = queries.has_hello(file);
         connection.deadline = now.mono + settings_.hello_timeout;
-        if (!connection.greeted) {
+        if (!connection.has_hello) {
             return "no hello has come within " + std::to_string(settings_.hello_timeout / kMillisecond) + " ms";
         }
     }
-    const uint64_t received = questions.received(file).value_or(connection.received);
+    const uint64_t received = queries.received(file).value_or(connection.received);
     quiet_ = quiet_ && received == connection.received;
     connection.received = received;
-    if (std::exchange(connection.heard, false)) {
+    if (std::exchange(connection.has_frame, false)) {
         connection.whole = received;
         connection.whole_at = now.mono;
         connection.suspect = 0;
@@ -62,8 +62,8 @@ std::optional<std::string> ConnectionWatch::judge(Now now, int file, Connection 
     if (received <= most + kMaxBeforeHello) {
         return std::nullopt;
     }
-    connection.greeted = connection.greeted || !connection.inbound || questions.greeted(file);
-    if (connection.greeted && received <= most + 2 * settings_.max_frame) {
+    connection.has_hello = connection.has_hello || !connection.inbound || queries.has_hello(file);
+    if (connection.has_hello && received <= most + 2 * settings_.max_frame) {
         return std::nullopt;
     }
     if (connection.suspect == 0) {
@@ -71,37 +71,37 @@ std::optional<std::string> ConnectionWatch::judge(Now now, int file, Connection 
         connection.suspected_at = now.mono;
         return std::nullopt;
     }
-    constexpr Nanos kPatience = 500 * kMillisecond;
+    constexpr Nanos kReadDelay = 500 * kMillisecond;
     const bool may_be_late =
-        !connection.greeted && received <= most + kMuchBeforeHello && now.mono - connection.suspected_at < kPatience;
-    quiet_ = false;  // so look() is called again soon
+        !connection.has_hello && received <= most + kMuchBeforeHello && now.mono - connection.suspected_at < kReadDelay;
+    quiet_ = false;  // so check() is called again soon
     return may_be_late || connection.suspect == round_
                ? std::nullopt
                : std::optional<std::string>("it brings a message that does not end");
 }
 
-std::vector<ConnectionWatch::Verdict> ConnectionWatch::look(Now now, const Questions &questions) {
+std::vector<ConnectionWatch::Violation> ConnectionWatch::check(Now now, const Queries &queries) {
     constexpr Nanos kAtLeast = 1 * kSecond;
-    std::vector<Verdict> verdicts;
+    std::vector<Violation> violations;
     quiet_ = true;
-    last_heard_ = -1;
+    last_file_ = -1;
     for (auto each = connections_.begin(); each != connections_.end();) {
-        if (std::optional<std::string> reason = judge(now, each->first, each->second, questions)) {
-            verdicts.push_back({each->first, each->second.inbound, std::move(*reason)});
+        if (std::optional<std::string> reason = find_violation(now, each->first, each->second, queries)) {
+            violations.push_back({each->first, std::move(*reason)});
             each = connections_.erase(each);
         } else {
             ++each;
         }
     }
-    next_look_ = now.mono + (quiet_ ? kAtLeast : pause());
-    return verdicts;
+    next_check_ = now.mono + (quiet_ ? kAtLeast : pause());
+    return violations;
 }
 
-std::optional<int> ConnectionWatch::oldest_stranger(const Questions &questions) const {
+std::optional<int> ConnectionWatch::oldest_without_hello(const Queries &queries) const {
     std::optional<int> oldest;
     Nanos since = INT64_MAX;
     for (const auto &[file, connection] : connections_) {
-        if (connection.inbound && !connection.greeted && connection.since < since && !questions.greeted(file)) {
+        if (connection.inbound && !connection.has_hello && connection.since < since && !queries.has_hello(file)) {
             oldest = file;
             since = connection.since;
         }

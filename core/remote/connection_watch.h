@@ -37,56 +37,55 @@ class ConnectionWatch {
     size_t size() const { return connections_.size(); }
 
     // A whole frame was read from a connection.
-    void heard(int file);
+    void on_frame(int file);
 
     // All whole frames that had arrived were read, from every connection.
-    void heard_all() { ++round_; }
+    void on_drained() { ++round_; }
 
-    struct Questions {
+    struct Queries {
         std::function<std::optional<uint64_t>(int file)> received;  // bytes so far; nothing: they cannot be counted
-        std::function<bool(int file)> greeted;                      // whether a peer has sent a HELLO on it
+        std::function<bool(int file)> has_hello;                    // whether a peer has sent a HELLO on it
     };
 
     // A connection that must be closed, and why. It is no longer watched.
-    struct Verdict {
+    struct Violation {
         int file;
-        bool inbound;
         std::string reason;
     };
-    std::vector<Verdict> look(Now now, const Questions &questions);
+    std::vector<Violation> check(Now now, const Queries &queries);
 
-    // Returns when to call look(). If is_quiet(), that is earlier when something arrives on a connection.
-    Nanos next_look() const { return connections_.empty() ? INT64_MAX : next_look_; }
+    // Returns when to call check(). If is_quiet(), that is earlier when something arrives on a connection.
+    Nanos deadline() const { return connections_.empty() ? INT64_MAX : next_check_; }
     bool is_quiet() const { return quiet_; }
-    void disturb(Now now);
+    void on_activity(Now now);
 
     // Returns the connection that has waited the longest for a HELLO; nothing if there is none.
-    std::optional<int> oldest_stranger(const Questions &questions) const;
+    std::optional<int> oldest_without_hello(const Queries &queries) const;
 
   private:
     struct Connection {
         bool inbound;
-        Nanos since;           // when it was opened
-        Nanos deadline;        // for the HELLO
-        Nanos whole_at;        // when the last whole frame was read
-        bool greeted = false;  // at the last deadline
-        bool heard = false;    // a whole frame since the last look
+        Nanos since;             // when it was opened
+        Nanos deadline;          // for the HELLO
+        Nanos whole_at;          // when the last whole frame was read
+        bool has_hello = false;  // at the last deadline
+        bool has_frame = false;  // a whole frame since the last look
         uint64_t received = 0;
         uint64_t whole = 0;    // as far as whole frames were read, at least
         uint64_t suspect = 0;  // the round in which too much had arrived; 0: none
         Nanos suspected_at = 0;
     };
 
-    std::optional<std::string> judge(Now now, int file, Connection &connection, const Questions &questions);
+    std::optional<std::string> find_violation(Now now, int file, Connection &connection, const Queries &queries);
     Nanos pause() const;
 
     const Settings settings_;
     std::unordered_map<int, Connection> connections_;  // by file
     uint64_t round_ = 1;
     uint64_t frames_ = 0;  // in this round
-    int last_heard_ = -1;  // since the last look
+    int last_file_ = -1;   // since the last look
     bool quiet_ = true;    // nothing had arrived at the last look
-    Nanos next_look_ = 0;
+    Nanos next_check_ = 0;
 };
 
 }  // namespace motet

@@ -383,12 +383,12 @@ void Remoting::link_refused(ConnectionId connection, const std::string &reason) 
     }
 }
 
-void Remoting::stranger_refused(const std::string &who) {
+void Remoting::inbound_refused(const std::string &who) {
     node_.counters.refused_strangers.fetch_add(1, std::memory_order_relaxed);
     node_.log.warn("refused strangers", "refused " + who);
 }
 
-bool Remoting::is_greeted(InboundId inbound) const {
+bool Remoting::has_hello(InboundId inbound) const {
     const auto &peers = node_.peers.by_uid();
     return std::any_of(peers.begin(), peers.end(),
                        [inbound](const auto &entry) { return entry.second->receiver.connections().includes(inbound); });

@@ -103,8 +103,8 @@ class Remoting final : public RemoteProvider, public TransportSink {
     void received(Bytes frame, InboundId inbound, ConnectionId connection) override;
     void link_lost(ConnectionId connection, const std::string &reason) override;
     void link_refused(ConnectionId connection, const std::string &reason) override;
-    void stranger_refused(const std::string &who) override;
-    bool is_greeted(InboundId inbound) const override;
+    void inbound_refused(const std::string &who) override;
+    bool has_hello(InboundId inbound) const override;
     void connections_refused(const std::string &reason) override;
     void identities_read(const Status &status) override;
     Nanos work(Now now) override;

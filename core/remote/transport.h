@@ -44,10 +44,10 @@ class TransportSink {
     virtual void link_refused(ConnectionId /*connection*/, const std::string & /*reason*/) {}
 
     // A program without permission has tried to connect. who: what is known of it.
-    virtual void stranger_refused(const std::string & /*who*/) {}
+    virtual void inbound_refused(const std::string & /*who*/) {}
 
     // Returns whether a peer has sent a HELLO on a connection that it has opened. Others are closed after a while.
-    virtual bool is_greeted(InboundId /*inbound*/) const { return true; }
+    virtual bool has_hello(InboundId /*inbound*/) const { return true; }
 
     // Connections were closed at once, because the process has no file left for them.
     virtual void connections_refused(const std::string & /*reason*/) {}

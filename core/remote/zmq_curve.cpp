@@ -1,5 +1,6 @@
 #include "core/remote/zmq_curve.h"
 
+#include <cstring>
 #include <sys/stat.h>
 #include <zmq.hpp>
 
@@ -8,10 +9,12 @@ namespace motet {
 namespace {
 
 constexpr const char *kDomain = "motet";
-constexpr int kQuestionsAtOnce = 256;
+constexpr int kRequestsPerTurn = 256;
 
-// The parts of a question, by their number.
-enum Part { version, request, domain, address, routing_id, mechanism, credentials, parts };
+// The parts of a request, in their order.
+namespace zap {
+enum Part { version, id, domain, address, routing_id, mechanism, credentials, parts };
+}  // namespace zap
 
 zmq::const_buffer bytes_of(const CurveKey &key) { return {key.data(), key.size()}; }
 
@@ -43,6 +46,20 @@ Result<std::unique_ptr<ZmqCurve>> ZmqCurve::open(const CurveSettings &settings) 
         return std::move(peers.status());
     }
     return std::unique_ptr<ZmqCurve>(new ZmqCurve(settings, before, keys.value(), std::move(peers.value())));
+}
+
+bool ZmqCurve::needs_reload(Nanos now) {
+    if (now < next_check_) {
+        return false;
+    }
+    next_check_ = now + kSecond;
+    return stamps(settings_) != read_;
+}
+
+Nanos ZmqCurve::watch(IoLoop &loop) {
+    has_requests_ = (handler_->get(zmq::sockopt::events) & ZMQ_POLLIN) != 0;
+    loop.watch(handler_->get(zmq::sockopt::fd), has_requests_);
+    return next_check_;
 }
 
 Status ZmqCurve::reload() {
@@ -87,9 +104,9 @@ ZmqCurve::Stamps ZmqCurve::stamps(const CurveSettings &settings) {
 }
 
 void ZmqCurve::bind(zmq::context_t &context) {
-    questions_ = std::make_unique<zmq::socket_t>(context, zmq::socket_type::rep);
-    questions_->set(zmq::sockopt::linger, 0);
-    questions_->bind("inproc://zeromq.zap.01");
+    handler_ = std::make_unique<zmq::socket_t>(context, zmq::socket_type::rep);
+    handler_->set(zmq::sockopt::linger, 0);
+    handler_->bind("inproc://zeromq.zap.01");
 }
 
 void ZmqCurve::secure_listener(zmq::socket_t &socket) const {
@@ -98,7 +115,7 @@ void ZmqCurve::secure_listener(zmq::socket_t &socket) const {
     socket.set(zmq::sockopt::zap_domain, kDomain);
 }
 
-void ZmqCurve::secure_opener(zmq::socket_t &socket) const {
+void ZmqCurve::secure_client(zmq::socket_t &socket) const {
     socket.set(zmq::sockopt::curve_publickey, bytes_of(keys_.open));
     socket.set(zmq::sockopt::curve_secretkey, bytes_of(keys_.secret));
 }
@@ -108,49 +125,42 @@ std::optional<CurveKey> ZmqCurve::key_of(const Address &peer, const std::string 
     return proved && peers_.rights(*proved, peer) ? proved : peers_.key_of(peer);
 }
 
-Status ZmqCurve::expect(zmq::socket_t &socket, const Address &peer, const std::optional<CurveKey> &key) const {
-    if (!key) {
-        return Status(Code::REFUSED, "no line of remote.curve.authorized-keys-file has a key for " + peer.text());
-    }
-    socket.set(zmq::sockopt::curve_serverkey, bytes_of(*key));
-    return {};
-}
-
-std::vector<std::string> ZmqCurve::answer() {
+std::vector<std::string> ZmqCurve::authenticate() {
     std::vector<std::string> refused;
-    for (int i = 0; i < kQuestionsAtOnce; ++i) {
-        std::array<zmq::message_t, parts> question;
+    for (int i = 0; i < kRequestsPerTurn && has_requests_; ++i) {
+        std::array<zmq::message_t, zap::parts> request;
         size_t count = 0;
         bool more = true;
         while (more) {
             zmq::message_t part;
-            if (zmq_msg_recv(part.handle(), questions_->handle(), ZMQ_DONTWAIT) < 0) {
+            if (zmq_msg_recv(part.handle(), handler_->handle(), ZMQ_DONTWAIT) < 0) {
+                has_requests_ = false;
                 return refused;
             }
             more = part.more();
-            if (count < parts) {
-                question[count] = std::move(part);
+            if (count < zap::parts) {
+                request[count] = std::move(part);
             }
             ++count;
         }
         CurveKey key = {};
-        const bool whole = count == parts && question[mechanism].to_string_view() == "CURVE" &&
-                           question[credentials].size() == key.size();
+        const bool whole = count == zap::parts && request[zap::mechanism].to_string_view() == "CURVE" &&
+                           request[zap::credentials].size() == key.size();
         if (whole) {
-            std::memcpy(key.data(), question[credentials].data(), key.size());
+            std::memcpy(key.data(), request[zap::credentials].data(), key.size());
         }
-        const bool welcome = whole && peers_.know(key);
-        if (!welcome) {
-            refused.push_back("a connection from " + question[address].to_string() + " with the public key " +
+        const bool authorized = whole && peers_.know(key);
+        if (!authorized) {
+            refused.push_back("a connection from " + request[zap::address].to_string() + " with the public key " +
                               key_text(key) + ", which is not in remote.curve.authorized-keys-file");
         }
-        const std::string user = welcome ? key_text(key) : "";
-        questions_->send(zmq::str_buffer("1.0"), zmq::send_flags::sndmore);
-        questions_->send(question[request], zmq::send_flags::sndmore);
-        questions_->send(zmq::buffer(std::string(welcome ? "200" : "400")), zmq::send_flags::sndmore);
-        questions_->send(zmq::buffer(std::string(welcome ? "" : "unknown key")), zmq::send_flags::sndmore);
-        questions_->send(zmq::buffer(user), zmq::send_flags::sndmore);
-        questions_->send(zmq::message_t(), zmq::send_flags::none);
+        const std::string user = authorized ? key_text(key) : "";
+        handler_->send(zmq::str_buffer("1.0"), zmq::send_flags::sndmore);
+        handler_->send(request[zap::id], zmq::send_flags::sndmore);
+        handler_->send(zmq::buffer(std::string(authorized ? "200" : "400")), zmq::send_flags::sndmore);
+        handler_->send(zmq::buffer(std::string(authorized ? "" : "unknown key")), zmq::send_flags::sndmore);
+        handler_->send(zmq::buffer(user), zmq::send_flags::sndmore);
+        handler_->send(zmq::message_t(), zmq::send_flags::none);
     }
     return refused;
 }

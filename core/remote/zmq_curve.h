@@ -1,9 +1,8 @@
-// ZmqCurve is what encrypts the sockets of a ZmqTransport and lets in only those who are listed: its own keys, the list
-// of the peers', and the handler that ZeroMQ asks about each connection (ZAP, RFC 27).
+// ZmqCurve encrypts the sockets of a ZmqTransport, and admits only peers with an authorized key. It has the keys of
+// this node, those of the peers, and the handler that ZeroMQ asks about each connection (ZAP, RFC 27).
 //
-// Belongs to the thread of the transport. The files are read again when one of them has changed, or somebody wants it;
-// a list that is not good changes nothing.
-// Knows: keys, ZeroMQ's options. Must never know: frames, connections.
+// The files are reloaded if one of them has changed, or on request. An invalid list of keys changes nothing.
+// Thread of the transport. Knows: keys, the options of ZeroMQ. Must never know: frames, connections.
 #pragma once
 
 #include <array>
@@ -12,7 +11,9 @@
 #include <vector>
 
 #include "core/base/clock.h"
+#include "core/remote/io_loop.h"
 #include "core/remote/peer_keys.h"
+#include "core/remote/zmq_settings.h"
 
 namespace zmq {
 class context_t;
@@ -21,50 +22,39 @@ class socket_t;
 
 namespace motet {
 
-struct CurveSettings {
-    bool enabled = false;
-    std::string key_file;
-    std::string authorized_keys_file;
-};
-
 class ZmqCurve {
   public:
-    static constexpr Nanos kReadInterval = 1 * kSecond;
-
     // Reads the files. Errors: BAD_VALUE, IO, TRANSPORT, each with the setting.
     static Result<std::unique_ptr<ZmqCurve>> open(const CurveSettings &settings);
     ~ZmqCurve();
 
-    // Before anything else of the context: begins to answer ZeroMQ's questions.
+    // Creates the ZAP handler. It must be the first socket of the context.
     void bind(zmq::context_t &context);
 
-    // Before it is bound, or before the first connection is opened.
+    // Must be called before the socket binds or connects.
     void secure_listener(zmq::socket_t &socket) const;
-    void secure_opener(zmq::socket_t &socket) const;
+    void secure_client(zmq::socket_t &socket) const;
 
-    // The key that the node at an address is expected to have. identity: which it has proved before, if any.
+    // Returns the key that the node at an address must have. identity: that it has proved before; empty: none.
     std::optional<CurveKey> key_of(const Address &peer, const std::string &identity) const;
 
-    // For the next connection that a socket opens. Errors: REFUSED, when no key of that node is known.
-    Status expect(zmq::socket_t &socket, const Address &peer, const std::optional<CurveKey> &key) const;
+    // Replies to the ZAP requests that wait. Returns a description of each connection that it refuses.
+    std::vector<std::string> authenticate();
 
-    // To poll for what is to be answered.
-    zmq::socket_t &questions() { return *questions_; }
+    // Returns whether a file has changed since it was read. Checks the files at most once a second.
+    bool needs_reload(Nanos now);
 
-    // Answers what has been asked. Returns a sentence for each that was turned away.
-    std::vector<std::string> answer();
+    // Returns when to call needs_reload().
+    Nanos watch(IoLoop &loop);
 
-    // Whether a file is another one than when it was read.
-    bool changed() const { return stamps(settings_) != read_; }
-
-    // Reads the files again, and takes the list if that is good: also when this node's own key is not, of which the
-    // error tells then. Errors: as of open(), and INVALID_STATE, when this node's own key is another one.
+    // Reads the files again. A valid list of authorized keys takes effect even if this node's own key causes an error.
+    // Errors: those of open(), and INVALID_STATE if this node's own key has changed.
     Status reload();
 
     const PeerKeys &peers() const { return peers_; }
 
   private:
-    // What tells one state of a file from another.
+    // Identifies one version of a file.
     struct Stamp {
         uint64_t device = 0;
         uint64_t inode = 0;
@@ -82,9 +72,11 @@ class ZmqCurve {
 
     const CurveSettings settings_;
     Stamps read_;
+    Nanos next_check_ = 0;  // of the files
     const CurveKeyPair keys_;
     PeerKeys peers_;
-    std::unique_ptr<zmq::socket_t> questions_;
+    std::unique_ptr<zmq::socket_t> handler_;
+    bool has_requests_ = true;
 };
 
 }  // namespace motet

@@ -1,205 +1,209 @@
-// The connections that a ZmqTransport opens: names are looked up, links are made, shared and given up.
+#include "core/remote/zmq_links.h"
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <cstring>
+#include <utility>
 #include <zmq.hpp>
 
-#include "core/base/host.h"
-#include "core/remote/zmq_transport_impl.h"
+#include "core/remote/socket_info.h"
 
 namespace motet {
 
 namespace {
 
-constexpr size_t kMaxLookups = 8;          // of names, at a time: each takes a thread
-constexpr size_t kMaxFirstHosts = 10'000;  // names that are remembered
+constexpr int kConnectTimeoutMs = 5'000;
+constexpr int kReconnectMs = 100;
+constexpr int kReconnectMaxMs = 1'000;
+constexpr int kLinkEvents = ZMQ_EVENT_CONNECTED | ZMQ_EVENT_DISCONNECTED | ZMQ_EVENT_CONNECT_RETRIED |
+                            ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL | ZMQ_EVENT_HANDSHAKE_FAILED_AUTH;
+
+// The route of a link is a letter and a number. No number is used twice, because ZeroMQ aborts on a duplicate route.
+using LinkRoute = std::array<uint8_t, 1 + sizeof(uint64_t)>;
+
+LinkRoute link_route(uint64_t number) {
+    LinkRoute route;
+    route[0] = 'l';
+    std::memcpy(&route[1], &number, sizeof(number));
+    return route;
+}
+
+uint64_t link_number(Bytes route) {
+    uint64_t number = 0;
+    if (route.size() == sizeof(LinkRoute)) {
+        std::memcpy(&number, &route[1], sizeof(number));
+    }
+    return number;
+}
+
+ZmqLinks::Loss loss_of(ZmqLinks::Link &link, ZmqLinks::Loss::Cause cause, const std::string &reason) {
+    return {link.users, std::exchange(link.loss_reported, true) ? "" : reason, cause};
+}
 
 }  // namespace
 
-RoutingId routing_id(uint64_t number) {
-    RoutingId id;
-    id[0] = 'l';
-    std::memcpy(&id[1], &number, sizeof(number));
-    return id;
-}
-
-std::string endpoint_of(const std::string &numeric_host, uint16_t port) {
-    return "tcp://" + (is_ipv6(numeric_host) ? "[" + numeric_host + "]" : numeric_host) + ":" + std::to_string(port);
-}
-
-ConnectionId ZmqTransport::Impl::connect(const Address &peer, wire::Lane which, const std::string &identity) {
-    const ConnectionId id = ++last_connection_;
-    Connection &connection = connections_[id];
-    connection.lane = which;
-    connection.peer = peer;
-    connection.identity = identity;
-    if (is_numeric_host(peer.host) || peer.protocol == kIpcProtocol) {
-        connection.hosts = {peer.host};
-        open(id, connection);
-    } else {
-        connection.resolving = true;
-        ++resolving_;
+ZmqLinks::ZmqLinks(zmq::context_t &context, wire::Lane lane, const ZmqTransportSettings &settings,
+                   const ZmqCurve *curve)
+    : router_(context, settings, "lane-" + std::to_string(static_cast<int>(lane)), kLinkEvents),
+      watch_({settings.hello_timeout, settings.max_frame}) {
+    if (!activity_.is_valid()) {
+        throw zmq::error_t();
     }
-    return id;
+    zmq::socket_t &socket = router_.socket();
+    socket.set(zmq::sockopt::connect_timeout, kConnectTimeoutMs);
+    socket.set(zmq::sockopt::reconnect_ivl, kReconnectMs);
+    socket.set(zmq::sockopt::reconnect_ivl_max, kReconnectMaxMs);
+    if (curve != nullptr) {
+        curve->secure_client(socket);
+    }
 }
 
-void ZmqTransport::Impl::open(ConnectionId id, Connection &connection) {
-    const std::string &host = connection.hosts[connection.host];
-    const std::string endpoint = connection.peer.protocol == kIpcProtocol
-                                     ? IpcPlace::endpoint(settings_.ipc_directory, host)
-                                     : endpoint_of(host, connection.peer.port);
-    Lane *found = nullptr;
+Result<ZmqLinks::Link *> ZmqLinks::attach(ConnectionId user, const Destination &destination) {
+    const auto [found, is_new] = links_.try_emplace(destination.endpoint, Link{destination});
+    Link &link = found->second;
+    if (link.destination.key != destination.key) {
+        return Status(Code::REFUSED, "another node is known at " + destination.endpoint + ", with another key");
+    }
+    if (Status connected = is_new ? connect(link) : Status(); !connected.ok()) {
+        links_.erase(found);
+        return connected;
+    }
+    link.users.push_back(user);
+    return &link;
+}
+
+void ZmqLinks::detach(ConnectionId user, Link &link) {
+    std::erase(link.users, user);
+    if (link.users.empty()) {
+        disconnect(link);
+        links_.erase(links_.find(link.destination.endpoint));
+    }
+}
+
+Status ZmqLinks::connect(Link &link) {
+    const Destination &to = link.destination;
+    link.number = ++last_number_;
     try {
-        found = &lane(connection.lane);
-    } catch (const zmq::error_t &error) {
-        failures_.emplace_back(id, std::string("no socket for connections can be made: ") + error.what());
-        return;
-    }
-    Lane &opener = *found;
-    std::unique_ptr<Link> &link = opener.links[endpoint];
-    if (!link) {
-        link = std::make_unique<Link>();
-        link->endpoint = endpoint;
-        if (const Status dialled = dial(opener, *link, connection); !dialled.ok()) {
-            failures_.emplace_back(id, dialled.message());
-            opener.links.erase(endpoint);
-            return;
+        const LinkRoute route = link_route(link.number);
+        zmq::socket_t &socket = router_.socket();
+        if (to.key) {
+            socket.set(zmq::sockopt::curve_serverkey, zmq::const_buffer(to.key->data(), to.key->size()));
         }
-    } else if (curve_ && link->key != curve_->key_of(connection.peer, connection.identity)) {
-        failures_.emplace_back(id, "another node is known at " + endpoint + ", with another key");
-        return;
-    }
-    link->users.push_back(id);
-    connection.link = link.get();
-}
-
-// Has ZeroMQ connect a link, under a name that was never given before.
-Status ZmqTransport::Impl::dial(Lane &lane, Link &link, const Connection &connection) {
-    link.number = ++last_link_;
-    if (curve_) {
-        link.key = curve_->key_of(connection.peer, connection.identity);
-        if (Status expected = curve_->expect(*lane.opener.socket, connection.peer, link.key); !expected.ok()) {
-            return expected;
-        }
-    }
-    try {
-        const RoutingId name = routing_id(link.number);
-        zmq::socket_t &opener = lane.opener.use();
-        opener.set(zmq::sockopt::ipv6, is_ipv6(connection.hosts[connection.host]));
-        opener.set(zmq::sockopt::connect_routing_id, zmq::const_buffer(name.data(), name.size()));
-        opener.connect(link.endpoint);
+        socket.set(zmq::sockopt::ipv6, to.ipv6);
+        socket.set(zmq::sockopt::connect_routing_id, zmq::const_buffer(route.data(), route.size()));
+        socket.connect(to.endpoint);
     } catch (const zmq::error_t &error) {
-        return Status(Code::TRANSPORT, "cannot connect to " + link.endpoint + ": " + error.what());
+        return Status(Code::TRANSPORT, "cannot connect to " + to.endpoint + ": " + error.what());
     }
-    lane.by_number[link.number] = &link;
+    by_number_[link.number] = &link;
     return {};
 }
 
-// Begins as many lookups as there may be at a time, and takes the answers of those that are done.
-void ZmqTransport::Impl::finish_lookups() {
-    std::erase_if(abandoned_, [](NameLookup &lookup) { return lookup.answer().has_value(); });
-    size_t running = abandoned_.size();
-    for (const auto &[id, connection] : connections_) {
-        running += connection.lookup ? 1 : 0;
-    }
-    for (auto &[id, connection] : connections_) {
-        if (connection.resolving && !connection.lookup && running < kMaxLookups) {
-            connection.lookup.emplace(connection.peer.host, settings_.resolver);
-            ++running;
-        }
-        std::optional<Result<std::vector<std::string>>> answer;
-        if (!connection.lookup || !(answer = connection.lookup->answer())) {
-            continue;
-        }
-        connection.lookup.reset();
-        connection.resolving = false;
-        --resolving_;
-        if (answer->ok()) {
-            connection.hosts = std::move(answer->value());
-            const auto first = first_hosts_.find(connection.peer.host);
-            while (first != first_hosts_.end() && connection.host + 1 < connection.hosts.size() &&
-                   connection.hosts[connection.host] != first->second) {
-                ++connection.host;
-            }
-            open(id, connection);
-        } else {
-            failures_.emplace_back(id, answer->status().message());
-        }
+void ZmqLinks::disconnect(Link &link) {
+    zmq_disconnect(router_.socket().handle(), link.destination.endpoint.c_str());
+    by_number_.erase(link.number);
+    watch_.closed(std::exchange(link.file, -1));
+}
+
+void ZmqLinks::reconnect(Link &link, std::vector<Loss> &losses) {
+    disconnect(link);
+    if (const Status connected = connect(link); !connected.ok()) {
+        losses.push_back({link.users, connected.message(), Loss::Cause::broken});
     }
 }
 
-void ZmqTransport::Impl::tell_failures() {
-    for (const auto &[id, reason, refused] : std::exchange(failures_, {})) {
-        if (connections_.count(id) > 0) {
-            if (refused) {
-                sink_->link_refused(id, reason);
-            }
-            sink_->link_lost(id, reason);
-        }
+Transport::Sent ZmqLinks::send(Link &link, const Ptr<SharedBytes> &frame, std::vector<Loss> &losses) {
+    switch (router_.send(link_route(link.number), frame)) {
+    case 0:
+        return Transport::Sent::yes;
+    case EAGAIN:
+        return Transport::Sent::full;
+    default:
+        reconnect(link, losses);
+        return Transport::Sent::gone;
     }
 }
 
-void ZmqTransport::Impl::disconnect(ConnectionId id) {
-    const auto found = connections_.find(id);
-    if (found == connections_.end()) {
+void ZmqLinks::receive(Now now, const std::function<void(ConnectionId user, Bytes frame)> &each,
+                       std::vector<Loss> &losses) {
+    if (activity_.take()) {
+        watch_.on_activity(now);
+    }
+    const bool drained = router_.receive([this, &each](Bytes route, Bytes frame) {
+        if (const auto found = by_number_.find(link_number(route)); found != by_number_.end()) {
+            watch_.on_frame(found->second->file);
+            // A copy, because a user may be detached during the call.
+            for (const ConnectionId user : std::vector<ConnectionId>(found->second->users)) {
+                each(user, frame);
+            }
+        }
+    });
+    if (drained) {
+        watch_.on_drained();
+    }
+    for (int i = 0; i < ZmqRouter::kMaxPerTurn && router_.may_have_events(); ++i) {
+        if (const std::optional<ZmqRouter::Event> event = router_.next_event()) {
+            on_event(now, *event, losses);
+        }
+    }
+    if (now.mono >= watch_.deadline()) {
+        check_links(now, losses);
+    }
+}
+
+Nanos ZmqLinks::watch(IoLoop &loop) {
+    router_.watch(loop);
+    if (watch_.is_quiet()) {  // otherwise the signal would end every wait
+        activity_.watch(loop);
+    }
+    return watch_.deadline();
+}
+
+void ZmqLinks::on_event(Now now, const ZmqRouter::Event &event, std::vector<Loss> &losses) {
+    const auto found = links_.find(event.endpoint);
+    if (found == links_.end()) {
         return;
     }
-    resolving_ -= found->second.resolving ? 1 : 0;
-    if (found->second.lookup) {
-        abandoned_.push_back(std::move(*found->second.lookup));  // nothing can hurry the resolver
-    }
-    if (found->second.asked && !found->second.answered) {
-        begin_with_next_host(found->second);
-    }
-    let_go(id, found->second);
-    connections_.erase(found);
-}
-
-void ZmqTransport::Impl::let_go(ConnectionId id, Connection &connection) {
-    if (Link *link = std::exchange(connection.link, nullptr)) {
-        std::erase(link->users, id);
-        if (link->users.empty()) {
-            close(lane(connection.lane), *link);
+    Link &link = found->second;
+    if (event.kind == ZMQ_EVENT_CONNECTED) {
+        watch_.closed(link.file);
+        watch_.opened(now, event.value, false);
+        if (bytes_read(event.value)) {  // otherwise it is already closed, or its bytes cannot be counted
+            activity_.add(event.value);
         }
+        link.file = event.value;
+        link.loss_reported = false;
+        link.failures = 0;
+    } else if (event.kind == ZMQ_EVENT_DISCONNECTED && link.file == event.value) {
+        // The event of an earlier link to the same endpoint has another descriptor.
+        watch_.closed(std::exchange(link.file, -1));
+        losses.push_back(loss_of(link, Loss::Cause::broken, "the connection to " + event.endpoint + " was lost"));
+    } else if (event.kind == ZMQ_EVENT_HANDSHAKE_FAILED_AUTH) {
+        losses.push_back(loss_of(link, Loss::Cause::refused,
+                                 "the node at " + event.endpoint +
+                                     " does not accept the key of this node (its remote.curve.authorized-keys-file)"));
+    } else if (event.kind == ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL) {
+        losses.push_back(loss_of(link, Loss::Cause::refused,
+                                 "the program at " + event.endpoint +
+                                     " is not a node with the same remote.curve.enabled and the expected key"));
+    } else if (event.kind == ZMQ_EVENT_CONNECT_RETRIED && link.file < 0 && ++link.failures == 2) {
+        // The first attempt may only have lost its packets, while other lanes work. The second attempt also puts the
+        // pause of ZeroMQ between two rounds over the addresses of a host.
+        losses.push_back(loss_of(link, Loss::Cause::unreachable, "cannot connect to " + event.endpoint));
     }
 }
 
-// Whoever waits for an answer gives a connection up for a new one, which would try the same address of the name again.
-void ZmqTransport::Impl::begin_with_next_host(const Connection &connection) {
-    if (connection.hosts.size() > 1) {
-        if (first_hosts_.size() >= kMaxFirstHosts) {
-            first_hosts_.clear();
+// Reconnects the links on which the peer sends a message that does not end.
+void ZmqLinks::check_links(Now now, std::vector<Loss> &losses) {
+    for (const ConnectionWatch::Violation &violation : watch_.check(now, {.received = bytes_read})) {
+        const auto found = std::find_if(links_.begin(), links_.end(),
+                                        [&](const auto &entry) { return entry.second.file == violation.file; });
+        if (found != links_.end()) {
+            losses.push_back(loss_of(found->second, Loss::Cause::broken,
+                                     "the connection to " + found->first + " was closed: " + violation.reason));
+            reconnect(found->second, losses);
         }
-        first_hosts_[connection.peer.host] = connection.hosts[(connection.host + 1) % connection.hosts.size()];
-    }
-}
-
-// The address that a name was looked up for does not answer: the next one may.
-void ZmqTransport::Impl::try_next_host(ConnectionId id) {
-    Connection &connection = connections_.at(id);
-    if (connection.hosts.size() > 1) {
-        begin_with_next_host(connection);
-        let_go(id, connection);
-        connection.host = (connection.host + 1) % connection.hosts.size();
-        connection.asked = connection.answered = false;
-        open(id, connection);
-    }
-}
-
-void ZmqTransport::Impl::hang_up(Lane &lane, Link &link) {
-    zmq_disconnect(lane.opener.use().handle(), link.endpoint.c_str());
-    lane.by_number.erase(link.number);
-    watch_.closed(std::exchange(link.fd, -1));
-}
-
-void ZmqTransport::Impl::close(Lane &lane, Link &link) {
-    hang_up(lane, link);
-    lane.links.erase(std::string(link.endpoint));
-}
-
-// ZeroMQ gives up a link whose handshake failed; somebody wants to use it again.
-void ZmqTransport::Impl::renew(ConnectionId id, Connection &connection) {
-    Lane &opener = lane(connection.lane);
-    hang_up(opener, *connection.link);
-    if (const Status dialled = dial(opener, *connection.link, connection); !dialled.ok()) {
-        failures_.emplace_back(id, dialled.message());
     }
 }
 

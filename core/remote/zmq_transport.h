@@ -1,30 +1,27 @@
-// ZmqTransport is the transport of a real node: frames over ZeroMQ, on TCP or local sockets.
+// ZmqTransport is the transport of a real node: frames over ZeroMQ, on TCP or local sockets. It consists of parts:
 //
-// One bound ROUTER takes every connection of every peer. For each lane one more ROUTER opens connections, to any number
-// of peers, so that peers cost connections but no sockets, and each lane to a peer is a TCP connection of its own. All
-// of them belong to one thread.
+//   IoLoop         the thread, which waits for descriptors; it does not depend on ZeroMQ
+//   ZmqListener    one bound socket for all connections that peers open
+//   ZmqConnector   the connections that this node opens: one socket for each lane (ZmqLinks), for any number of peers
+//   ZmqCurve       encryption, and which peers may connect
+//   ZmqContexts    the threads of ZeroMQ
 //
-// Knows: ZeroMQ. Must never know: what a frame says.
+// So a peer costs no socket of ZeroMQ, and each lane to a peer is a separate TCP connection.
+// Knows: its parts. Must never know: what a frame contains.
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
+#include <vector>
 
-#include "core/remote/name_lookup.h"
+#include "core/remote/io_loop.h"
+#include "core/remote/ipc_place.h"
 #include "core/remote/transport.h"
-#include "core/remote/zmq_curve.h"
+#include "core/remote/zmq_connector.h"
+#include "core/remote/zmq_listener.h"
 
 namespace motet {
-
-struct ZmqTransportSettings {
-    size_t max_frame = 256 * 1024 + wire::kHeaderSize;  // a peer that sends more is disconnected
-    int max_queued_frames = 64;                         // that wait in ZeroMQ on one connection, each way
-    Nanos hello_timeout = 20 * kSecond;                 // for a peer that has opened a connection
-    std::string thread_name = "motet-io";
-    NameLookup::Resolver resolver = look_up_host;
-    std::string ipc_directory;  // of local sockets
-    CurveSettings curve;
-};
 
 class ZmqTransport final : public Transport {
   public:
@@ -33,25 +30,43 @@ class ZmqTransport final : public Transport {
 
     Result<uint16_t> listen(const std::string &host, uint16_t port) override;
     Result<uint16_t> listen_locally(const std::string &name) override;
-    std::vector<std::string> hosts() const override;
+    std::vector<std::string> hosts() const override { return hosts_; }
     Status start(TransportSink &sink) override;
     void stop() override;
-    void wake() override;
-    bool try_enter() override;
+    void wake() override { loop_.wake(); }
+    bool try_enter() override { return loop_.try_enter(); }
     void leave() override;
-    ConnectionId connect(const Address &peer, wire::Lane lane, const std::string &identity) override;
-    void disconnect(ConnectionId connection) override;
-    Sent send(ConnectionId connection, const Ptr<SharedBytes> &frame) override;
-    std::string identity() const override;
+
+    ConnectionId connect(const Address &peer, wire::Lane lane, const std::string &identity) override {
+        return connector_.connect(peer, lane, identity);
+    }
+    void disconnect(ConnectionId connection) override { connector_.disconnect(connection); }
+    Sent send(ConnectionId connection, const Ptr<SharedBytes> &frame) override {
+        return connector_.send(connection, frame);
+    }
+
+    bool is_open(InboundId inbound) const override { return listener_.is_open(inbound); }
+    void reply(InboundId inbound, ByteBuffer frame) override { listener_.reply(inbound, std::move(frame)); }
+
+    std::string identity() const override { return listener_.identity(); }
     std::string expected(const Address &peer, const std::string &identity) const override;
     std::optional<Rights> rights(const std::string &identity, const Address &peer, Rights unproved) const override;
     Status reload_identities() override;
-    bool is_open(InboundId inbound) const override;
-    void reply(InboundId inbound, ByteBuffer frame) override;
 
   private:
-    class Impl;
-    std::unique_ptr<Impl> impl_;
+    Result<std::string> bind(const std::string &endpoint, bool both_families);
+    Nanos turn();
+
+    const ZmqTransportSettings settings_;
+    const Clock &clock_;
+    TransportSink *sink_ = nullptr;
+    ZmqContexts contexts_;
+    std::unique_ptr<ZmqCurve> curve_;  // nullptr: nothing is encrypted
+    ZmqListener listener_;
+    ZmqConnector connector_;
+    std::vector<std::string> hosts_;  // at which it listens with TCP
+    std::optional<IpcPlace> place_;   // at which it listens otherwise
+    IoLoop loop_;
 };
 
 }  // namespace motet

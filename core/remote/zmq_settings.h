@@ -1,0 +1,29 @@
+// The settings of ZmqTransport, which its parts share.
+// Knows: values. Must never know: the configuration, sockets.
+#pragma once
+
+#include <string>
+
+#include "core/base/clock.h"
+#include "core/message/wire.h"
+#include "core/remote/name_lookup.h"
+
+namespace motet {
+
+struct CurveSettings {
+    bool enabled = false;
+    std::string key_file;
+    std::string authorized_keys_file;
+};
+
+struct ZmqTransportSettings {
+    size_t max_frame = 256 * 1024 + wire::kHeaderSize;  // a peer that sends a larger frame is disconnected
+    int max_queued_frames = 64;                         // in ZeroMQ, for one connection and direction
+    Nanos hello_timeout = 20 * kSecond;                 // for a peer that has opened a connection
+    std::string thread_name = "motet-io";
+    NameLookup::Resolver resolver = look_up_host;
+    std::string ipc_directory;  // of local sockets
+    CurveSettings curve;
+};
+
+}  // namespace motet
