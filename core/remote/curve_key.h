@@ -35,8 +35,4 @@ struct CurveKeyPair {
     Status write(const std::string &path) const;
 };
 
-// Reads a file of at most 1 MiB on which the security of a node depends. The last line ends with '\n'. unreadable:
-// other users must not be able to read it either. Errors: IO, BAD_VALUE (other users can write or read it).
-Result<std::string> read_guarded_file(const std::string &path, bool unreadable);
-
 }  // namespace motet

@@ -1,5 +1,5 @@
-// OwnAddresses knows which addresses are those of this node, under any name. ListenPlan is where a node listens.
-// Knows: settings, hosts as text. Must never know: sockets, the resolver.
+// OwnAddresses knows which addresses are those of this node, under any name.
+// Knows: hosts as text. Must never know: sockets, the resolver.
 #pragma once
 
 #include <set>
@@ -7,22 +7,10 @@
 #include <utility>
 #include <vector>
 
-#include "core/config/config.h"
 #include "core/message/address.h"
+#include "core/remote/listen_plan.h"
 
 namespace motet {
-
-// Where a node listens, and the address that it gives to others.
-struct ListenPlan {
-    std::string bind_host;
-    uint16_t bind_port = 0;  // 0: any free one
-    std::string host;
-    uint16_t port = 0;   // 0: that of the socket
-    bool local = false;  // at a local socket, whose name is the host
-
-    // uid: of the node. Errors: BAD_VALUE, with the setting, why it cannot work, and a value that does.
-    static Result<ListenPlan> of(const Config &config, uint64_t uid);
-};
 
 class OwnAddresses {
   public:

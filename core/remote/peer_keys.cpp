@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "core/base/host.h"
+#include "core/remote/guarded_file.h"
 
 namespace motet {
 

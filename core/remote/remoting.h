@@ -1,5 +1,6 @@
-// Remoting connects the actors of a node with those of other nodes. It is the facade of this module: it hands the
-// frames of the transport, and the requests of other modules, to the peer that they are about.
+// Remoting connects the actors of a node with those of other nodes. It is the facade of this module: it passes the
+// requests of other modules to the peers. RemotingSink passes frames to them, and PeerScheduler gives them time to
+// send.
 //
 // Senders append to the queue of a peer from any thread, and may send what they have appended if the lane was quiet.
 // Everything else happens on the transport's one thread, to which other threads give jobs (WorkQueue). So a simulated
@@ -16,8 +17,9 @@
 #include "core/actor/remote_provider.h"
 #include "core/actor/system.h"
 #include "core/remote/peer.h"
-#include "core/remote/peer_expiry.h"
+#include "core/remote/peer_scheduler.h"
 #include "core/remote/remoting_node.h"
+#include "core/remote/remoting_sink.h"
 #include "core/remote/transport.h"
 
 namespace motet {
@@ -31,7 +33,7 @@ struct PeerReport {
     size_t queued = 0;  // bytes that wait to be sent
 };
 
-class Remoting final : public RemoteProvider, public TransportSink {
+class Remoting final : public RemoteProvider {
   public:
     // Binds, and plugs itself into the system, which keeps it until the system is destroyed. stop() ends its work.
     // Errors: BAD_VALUE, BAD_ADDRESS, ADDRESS_IN_USE, TRANSPORT, NO_THREAD.
@@ -75,8 +77,7 @@ class Remoting final : public RemoteProvider, public TransportSink {
 
     // Called on the transport's thread when a peer refuses this node for good: because of its name, version, cookie or
     // key, or because this instance is quarantined there. Must be set before actors are created.
-    using Refused = std::function<void(const Address &peer, Code code, const std::string &reason)>;
-    void on_refused(Refused refused) { refused_ = std::move(refused); }
+    void on_refused(RemotingSink::Refused refused) { sink_.on_refused(std::move(refused)); }
 
     // Returns what is known of every peer, by address. Not on the transport's thread. Errors: CLOSED, TIMEOUT.
     Result<std::vector<PeerReport>> peers();
@@ -99,37 +100,13 @@ class Remoting final : public RemoteProvider, public TransportSink {
     };
     Counters counters() const;
 
-    // TransportSink
-    void received(Bytes frame, InboundId inbound, ConnectionId connection) override;
-    void link_lost(ConnectionId connection, const std::string &reason) override;
-    void link_refused(ConnectionId connection, const std::string &reason) override;
-    void inbound_refused(const std::string &who) override;
-    bool has_hello(InboundId inbound) const override;
-    void connections_refused(const std::string &reason) override;
-    void identities_read(const Status &status) override;
-    Nanos work(Now now) override;
-
   private:
     Remoting(System &system, std::unique_ptr<Transport> transport);
-    void on_records(const wire::FrameHeader &header, Bytes records, InboundId inbound);
-    void on_hello(const wire::FrameHeader &header, Bytes body, InboundId inbound);
-    void on_welcome(const wire::FrameHeader &header, Bytes body, Peer &peer);
-    void on_reject(const wire::FrameHeader &header, Bytes body, Peer &peer);
-    void refuse(const wire::Hello &hello, const wire::Reject &reject);
-    std::optional<Rights> rights_of(const std::string &identity, const Address &peer) const;
     void expect(const UniqueAddress &node);
-    void scan(Now now);
-    void flush(Nanos most);
-    void continue_flush(Now now);
 
     RemotingNode node_;
-    Refused refused_;
-
-    // Thread of the transport.
-    PeerExpiry expiry_;
-    std::function<void()> flushed_;  // while this node closes: to be called when the peers have received everything
-    bool is_deaf_ = false;           // and then: no frame is read any longer
-    uint64_t new_callers_ = 0;       // instances that have sent a HELLO
+    PeerScheduler scheduler_;
+    RemotingSink sink_;
 };
 
 }  // namespace motet

@@ -1,0 +1,19 @@
+// Reads and writes the files on which the security of a node depends, such as its keys.
+// Knows: owners and modes of files. Must never know: what a file contains.
+#pragma once
+
+#include <string>
+#include <sys/types.h>
+
+#include "core/base/status.h"
+
+namespace motet {
+
+// Reads a file of at most 1 MiB. The last line ends with '\n'. unreadable:
+// other users must not be able to read it either. Errors: IO, BAD_VALUE (other users can write or read it).
+Result<std::string> read_guarded_file(const std::string &path, bool unreadable);
+
+// Creates a file with this mode. Leaves no file if it fails. Errors: IO, ALREADY_EXISTS.
+Status write_new_file(const std::string &path, mode_t mode, const std::string &text);
+
+}  // namespace motet
