@@ -73,72 +73,77 @@ std::string system_text(const System &system) {
     return system.content.empty() ? text : text + ", " + shown(system.content);
 }
 
-// Describes a record. problem: receives the problem, if there is one.
-std::string record_text(const Record &record, Problem &problem) {
-    Define define;
-    Envelope envelope;
-    System system;
-    Large large;
-    Piece piece;
-    ResetTables request;
-    uint64_t number = 0;
-    ShutdownNotice notice;
-    const auto numbered = [&](const char *kind) {
-        problem = read_number(record.body, number);
-        return std::string(kind) + " " + std::to_string(number);
-    };
-    const auto defined = [&](const char *kind) {
-        problem = read_define(record.body, kMaxPath, define);
-        return "define-" + std::string(kind) + " #" + std::to_string(define.number) + " = " + std::string(define.text);
-    };
+std::string large_text(const Large &large) {
+    return std::to_string(large.number) + " of " + std::to_string(large.size) + " bytes, after frame " +
+           std::to_string(large.after) + ", " + envelope_text(large.envelope);
+}
+
+std::string piece_text(const Piece &piece) { return "of " + std::to_string(piece.number) + ", " + shown(piece.bytes); }
+
+std::string reset_tables_text(const ResetTables &request) {
+    return std::string("for lane ") + kLaneNames[static_cast<size_t>(request.lane)] + " after epoch " +
+           std::to_string(request.epoch);
+}
+
+std::string shutdown_notice_text(const ShutdownNotice &notice) {
+    return "after frame " + std::to_string(notice.ordinary) + " of the ordinary lane and " +
+           std::to_string(notice.large) + " of the large lane: " + std::string(notice.reason);
+}
+
+std::string number_text(const uint64_t &number) { return std::to_string(number); }
+
+std::string define_text(const Define &define) {
+    return "#" + std::to_string(define.number) + " = " + std::string(define.text);
+}
+
+std::string hold_text(const Define &hold) {
+    return std::string(hold.text) + " for " + std::to_string(hold.number) + " ms";
+}
+
+Problem read_any_define(Bytes body, Define &define) { return read_define(body, kMaxPath, define); }
+
+// Returns the kind of a record with its content, or with its problem.
+template <typename Content>
+std::string decoded(const std::string &kind, Bytes body, Problem (*read)(Bytes, Content &),
+                    std::string (*text)(const Content &)) {
+    Content content{};
+    const Problem problem = read(body, content);
+    return problem != nullptr ? kind + "; " + problem : kind + " " + text(content);
+}
+
+std::string record_text(const Record &record) {
     switch (static_cast<RecordKind>(record.kind)) {
     case RecordKind::heartbeat:
-        return numbered("heartbeat");
+        return decoded("heartbeat", record.body, read_number, number_text);
     case RecordKind::heartbeat_ack:
-        return numbered("heartbeat-ack");
+        return decoded("heartbeat-ack", record.body, read_number, number_text);
     case RecordKind::ack:
-        return numbered("ack");
+        return decoded("ack", record.body, read_number, number_text);
     case RecordKind::hold:
-        problem = read_define(record.body, kMaxPath, define);
-        return "hold " + std::string(define.text) + " for " + std::to_string(define.number) + " ms";
+        return decoded("hold", record.body, read_any_define, hold_text);
     case RecordKind::define_type:
-        return defined("type");
+        return decoded("define-type", record.body, read_any_define, define_text);
     case RecordKind::define_target:
-        return defined("target");
+        return decoded("define-target", record.body, read_any_define, define_text);
     case RecordKind::define_sender:
-        return defined("sender");
+        return decoded("define-sender", record.body, read_any_define, define_text);
     case RecordKind::envelope:
-        problem = read_envelope(record.body, envelope);
-        return problem != nullptr ? "envelope" : "envelope " + envelope_text(envelope);
+        return decoded("envelope", record.body, read_envelope, envelope_text);
     case RecordKind::resend:
         return "resend, " + shown(record.body);
     case RecordKind::system:
-        problem = read_system(record.body, system);
-        return problem != nullptr ? "system" : "system " + system_text(system);
+        return decoded("system", record.body, read_system, system_text);
     case RecordKind::large:
-        problem = read_large(record.body, large);
-        return problem != nullptr
-                   ? "large"
-                   : "large " + std::to_string(large.number) + " of " + std::to_string(large.size) +
-                         " bytes, after frame " + std::to_string(large.after) + ", " + envelope_text(large.envelope);
+        return decoded("large", record.body, read_large, large_text);
     case RecordKind::piece:
-        problem = read_piece(record.body, piece);
-        return problem != nullptr ? "piece" : "piece of " + std::to_string(piece.number) + ", " + shown(piece.bytes);
+        return decoded("piece", record.body, read_piece, piece_text);
     case RecordKind::reset_tables:
-        problem = read_reset_tables(record.body, request);
-        return problem != nullptr
-                   ? "reset-tables"
-                   : std::string("reset-tables for lane ") + kLaneNames[static_cast<size_t>(request.lane)] +
-                         " after epoch " + std::to_string(request.epoch);
+        return decoded("reset-tables", record.body, read_reset_tables, reset_tables_text);
     case RecordKind::shutdown_notice:
-        problem = read_shutdown_notice(record.body, notice);
-        return problem != nullptr
-                   ? "shutdown-notice"
-                   : "shutdown-notice after frame " + std::to_string(notice.ordinary) + " of the ordinary lane and " +
-                         std::to_string(notice.large) + " of the large lane: " + std::string(notice.reason);
+        return decoded("shutdown-notice", record.body, read_shutdown_notice, shutdown_notice_text);
     }
-    problem = record.kind >= kMustUnderstand ? "record: of an unknown kind that must be understood" : nullptr;
-    return "record of the unknown kind " + std::to_string(record.kind) + ", " + shown(record.body);
+    return "record of the unknown kind " + std::to_string(record.kind) + ", " + shown(record.body) +
+           (record.kind >= kMustUnderstand ? "; record: of an unknown kind that must be understood" : "");
 }
 
 std::string session_text(uint64_t generation) {
@@ -196,9 +201,7 @@ std::string describe(Bytes frame) {
             (header.reset ? "reset, " : "") + std::to_string(body.size()) + " bytes\n";
     RecordReader reader(body);
     for (Record record; reader.next(record);) {
-        Problem problem = nullptr;
-        const std::string said = record_text(record, problem);
-        text += "  " + said + (problem != nullptr ? "; " + std::string(problem) : "") + "\n";
+        text += "  " + record_text(record) + "\n";
     }
     return reader.problem() != nullptr ? text + "  " + reader.problem() + "\n" : text;
 }
