@@ -72,7 +72,7 @@ void tell_remoting(const Remoting &remoting, const std::vector<PeerReport> &peer
     for (const auto &[reason, count] :
          {std::pair("malformed-frame", counters.malformed_frames), std::pair("stale-frame", counters.stale_frames),
           std::pair("gap", counters.gaps), std::pair("unwelcome-node", counters.refused_hellos),
-          std::pair("unknown-key", counters.refused_strangers), std::pair("untrusted-message", counters.untrusted)}) {
+          std::pair("unknown-key", counters.refused_connections), std::pair("untrusted-message", counters.untrusted)}) {
         refused.add(static_cast<double>(count), reason);
     }
     constexpr std::array kStates = {"idle", "handshaking", "active", "gated", "quarantined"};

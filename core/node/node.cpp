@@ -152,7 +152,7 @@ Status Node::begin_membership() {
         }
     };
     hooks.last_heard = [remoting = remoting_](const UniqueAddress &node, std::function<void(Nanos)> answer) {
-        remoting->last_heard(node, std::move(answer));
+        remoting->last_received(node, std::move(answer));
     };
     hooks.exiting = [shutdown = shutdown_] { (void)shutdown->run(ShutdownReason::cluster_leaving); };
     hooks.gave_up = [shutdown = shutdown_](bool incompatible) {

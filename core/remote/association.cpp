@@ -30,26 +30,26 @@ Association::Effects Association::start_handshake(Now now) {
 
 void Association::await_welcome(Now now) {
     last_failure_.clear();
-    until_ = now.mono + patience();
+    until_ = now.mono + timeout();
     pause_ = settings_.handshake_retry;
     retry_at_ = now.mono + pause_;
 }
 
-Nanos Association::patience() const {
+Nanos Association::timeout() const {
     return state_ == State::active && contact_ == Contact::outage ? kOutage : settings_.handshake_timeout;
 }
 
-// Returns whether it is active, and waits for the answer to a HELLO.
+// Returns whether the association is active and waits for the answer to a HELLO.
 bool Association::is_confirming() const {
     return state_ == State::active && contact_ != Contact::called && contact_ != Contact::confirmed;
 }
 
 Association::Effects Association::activate(uint64_t uid, uint64_t session_generation, bool inbound) {
     Effects effects;
-    bool has_connection = !inbound;  // that the answer came on
+    bool has_connection = !inbound;  // on which the WELCOME has arrived
     if (uid_ != 0 && is_another(uid, session_generation)) {
         const char *reason = uid == uid_ ? "the node has forgotten this one" : "the node was restarted";
-        const bool had_answered = is_confirmed() || is_renewing();  // else what waits is for any instance
+        const bool had_answered = is_confirmed() || is_renewing();  // otherwise, queued messages are for any instance
         if (state_ == State::active && had_answered) {
             effects.push_back({EffectKind::reset, reason});
             has_connection = false;
@@ -66,12 +66,12 @@ Association::Effects Association::activate(uint64_t uid, uint64_t session_genera
         }
         secret_ = 0;
         proved_ = false;
-        doubted_at_.reset();
+        verifying_since_.reset();
     }
     answered_ = !inbound;
     uid_ = uid;
-    over_ = false;
-    pardoned_ = false;
+    has_shut_down_ = false;
+    readmitted_ = false;
     contact_ = has_connection                                          ? Contact::confirmed
                : inbound && (state_ == State::handshaking || probing_) ? Contact::asked
                                                                        : Contact::called;
@@ -120,9 +120,9 @@ Association::Effects Association::hello(Now now, uint64_t uid, uint64_t session_
     }
     const bool is_known = caller.secret != 0 && caller.secret == secret_;
     // A replaced instance has proved its address at an earlier time. That counts only if the current one is silent.
-    const bool is_late = state_ == State::active && history_.was_replaced(uid) && !is_doubt_unanswered(now);
-    if (answered_ && !over_ && (is_late || (!caller.there && !is_known))) {
-        return doubt(now);
+    const bool is_late = state_ == State::active && history_.was_replaced(uid) && !is_verification_overdue(now);
+    if (answered_ && !has_shut_down_ && (is_late || (!caller.there && !is_known))) {
+        return verify_instance(now);
     }
     const bool answered = caller.there || (answered_ && is_known);
     const bool proved = caller.there || (proved_ && is_known);
@@ -137,15 +137,15 @@ Association::Effects Association::hello(Now now, uint64_t uid, uint64_t session_
     return effects;
 }
 
-// Asks at the address which instance is there. If none answers on the present connections, the address may belong to
-// another host by now.
-Association::Effects Association::doubt(Now now) {
+// Sends a HELLO to find out which instance is at the address. If none answers on the open connections, the address may
+// belong to another host by now.
+Association::Effects Association::verify_instance(Now now) {
     if (state_ == State::active) {
-        if (is_confirmed() && is_doubt_unanswered(now)) {
-            doubted_at_.reset();
+        if (is_confirmed() && is_verification_overdue(now)) {
+            verifying_since_.reset();
             return renew(now, Contact::outage);
         }
-        doubted_at_ = doubted_at_.value_or(now.mono);
+        verifying_since_ = verifying_since_.value_or(now.mono);
     } else if (state_ != State::handshaking && !probing_) {
         refused_ = false;
         return wanted(now);
@@ -153,19 +153,19 @@ Association::Effects Association::doubt(Now now) {
     return {{EffectKind::ask, {}}};
 }
 
-bool Association::is_doubt_unanswered(Now now) const {
-    return doubted_at_ && now.mono - *doubted_at_ >= settings_.handshake_retry;
+bool Association::is_verification_overdue(Now now) const {
+    return verifying_since_ && now.mono - *verifying_since_ >= settings_.handshake_retry;
 }
 
 Association::Effects Association::welcome(Now now, uint64_t uid, uint64_t session_generation) {
-    const bool confirming = is_confirming() || doubted_at_;
-    doubted_at_.reset();
+    const bool confirming = is_confirming() || verifying_since_;
+    verifying_since_.reset();
     if (state_ != State::handshaking && !probing_ && !confirming) {
         return {};
     }
     const std::string *quarantined = history_.quarantine_reason(uid);
     if (quarantined && probing_) {
-        return {};  // it is still there: the next one is waited for
+        return {};  // the quarantined instance still runs: the node waits for its successor
     }
     if (quarantined) {
         const bool another = uid_ != 0 && uid_ != uid;
@@ -225,8 +225,7 @@ Association::Effects Association::rejected(Now now, wire::RejectCode code, const
 }
 
 Association::Effects Association::link_lost(Now now, const std::string &reason) {
-    // While shaking hands, and in an outage, the transport goes on trying until the time is over: the peer may be just
-    // about to start.
+    // During a handshake or an outage, the transport retries until the timeout. The peer may be about to start.
     if (state_ != State::active || contact_ == Contact::outage) {
         last_failure_ = reason;
         return {};
@@ -243,7 +242,7 @@ Association::Effects Association::link_silent(Now now) {
 }
 
 Association::Effects Association::on_shutdown_notice(Now now, const std::string &reason) {
-    over_ = true;
+    has_shut_down_ = true;
     return state_ == State::active ? gate(now, EffectKind::disassociated, reason) : Effects();
 }
 
@@ -266,13 +265,13 @@ Association::Effects Association::quarantine(uint64_t uid, const std::string &re
 }
 
 bool Association::expect(uint64_t uid) {
-    const bool pardoned = history_.end_quarantine(uid) && uid == uid_;
+    const bool readmitted = history_.end_quarantine(uid) && uid == uid_;
     if (state_ == State::gated || state_ == State::quarantined) {
         state_ = State::idle;
         probing_ = false;
     }
-    pardoned_ = pardoned_ || pardoned;
-    return pardoned;
+    readmitted_ = readmitted_ || readmitted;
+    return readmitted;
 }
 
 Association::Effects Association::tick(Now now) {
@@ -289,11 +288,11 @@ Association::Effects Association::tick(Now now) {
     }
     if (now.mono >= until_) {
         return gate(now, confirming ? EffectKind::disassociated : EffectKind::association_error,
-                    "no answer to the handshake within " + std::to_string(patience() / kMillisecond) + " ms" +
+                    "no answer to the handshake within " + std::to_string(timeout() / kMillisecond) + " ms" +
                         (last_failure_.empty() ? "" : "; at last: " + last_failure_));
     }
     if (now.mono >= retry_at_) {
-        // After an outage a new connection comes about at once, where an old one pauses for as long again.
+        // After an outage, a new connection works at once. An old one may stay silent for as long as the outage lasted.
         pause_ += pause_ / 4;
         retry_at_ = now.mono + pause_;
         return {{EffectKind::renew, {}}};
@@ -304,7 +303,7 @@ Association::Effects Association::tick(Now now) {
 void Association::forget() {
     uid_ = 0;
     session_generation_ = 0;
-    over_ = false;
+    has_shut_down_ = false;
     answered_ = false;
     secret_ = 0;
     proved_ = false;

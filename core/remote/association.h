@@ -1,21 +1,21 @@
-// Association is the relation of this node to one address: whether it can send there, and which instance of the node
-// there is the present one.
+// Association is the state of this node's connection to one address: whether it can send there, and which instance of
+// the peer is the current one.
 //
 //   idle ---- wanted ----> handshaking --- welcome ---> active
 //     ^                        | timeout, refusal          | link lost
 //     + reconnect backoff over +------> gated <------------+          any --- quarantine ---> quarantined
 //
 // An active association that is not used becomes idle again. Its instance stays known until the owner forgets it. If a
-// link is lost, the node first asks on new connections whether the instance is still there. Only if it is not, the
-// association is gated.
+// link is lost, the node first sends a HELLO on new connections. The association is gated only if the instance does not
+// answer.
 //
 // A HELLO of the peer makes the association active from every state, unless its instance is quarantined. An instance
-// stays quarantined until it is expected; another one at the same address is accepted at once. While messages wait for
-// a gated or quarantined peer, the node looks for another instance, but not if the peer has refused this node.
+// stays quarantined until expect() names it. Another instance at the same address is accepted at once. While messages
+// wait for a gated or quarantined peer, the node probes for another instance, unless the peer has refused this node.
 //
-// Every program can send a HELLO in the name of an address. So an instance that has answered at its address counts
-// until the sender of the HELLO proves that it is there too: it repeats the secret that this node sends only to that
-// address. If it has not, the node asks for it.
+// Any program can send a HELLO in the name of an address. So an instance that has answered at its address stays current
+// until the sender of a HELLO proves that address. The proof is the secret that this node sends only there. Without the
+// proof, the node sends its own HELLO to the address.
 //
 // The HELLO of an ended instance can arrive after that of its successor. If the node remembers the ended instance, it
 // asks at the address and changes nothing. Otherwise the ended instance replaces its successor until that sends the
@@ -73,17 +73,17 @@ class Association {
     explicit Association(const AssociationSettings &settings) : settings_(settings) {}
 
     State state() const { return state_; }
-    uint64_t uid() const { return uid_; }  // of the present instance; 0: not known
+    uint64_t uid() const { return uid_; }  // of the current instance; 0: unknown
     bool is_quarantined(uint64_t uid) const { return history_.quarantine_reason(uid) != nullptr; }
-    bool is_over() const { return over_; }  // the present instance has sent a shutdown notice
-    // If it is active: whether the instance has answered this node, and not only called.
+    bool is_over() const { return has_shut_down_; }  // the current instance has sent a shutdown notice
+    // If it is active: whether the instance has answered a HELLO of this node.
     bool is_confirmed() const { return contact_ == Contact::confirmed; }
-    // Whether the instance had answered, and is asked again on new connections.
+    // Whether the instance had answered, and must now answer on new connections.
     bool is_renewing() const { return contact_ == Contact::renewing || contact_ == Contact::outage; }
     bool has_quarantined() const { return history_.has_quarantined(); }
-    bool has_answered() const { return answered_; }  // the present instance has, at its address
+    bool has_answered() const { return answered_; }  // the current instance, at its address
     uint64_t secret() const { return secret_; }      // of the last HELLO in the name of this instance; 0: none
-    bool is_proved() const { return proved_; }       // the sender of that HELLO has proved that it is there
+    bool is_proved() const { return proved_; }       // the sender of that HELLO has proved its address
 
     // Something waits to be sent.
     Effects wanted(Now now);
@@ -92,33 +92,33 @@ class Association {
         uint64_t secret;  // 0: it has sent none
         bool there;       // it has repeated the secret of this node
     };
-    // A valid HELLO has arrived. session_generation: if it is greater than before, the instance has forgotten this
-    // node, and is treated like another one. If the HELLO is accepted, the last effect is to welcome it.
+    // A valid HELLO has arrived. If its session_generation has grown, the instance has forgotten this node, and counts
+    // as a new instance. If the HELLO is accepted, the last effect is send_welcome.
     Effects hello(Now now, uint64_t uid, uint64_t session_generation = 0, const Caller &caller = {});
     Effects welcome(Now now, uint64_t uid, uint64_t session_generation = 0);
-    // A HELLO is sent to an instance that has only called, before anything else: by now there may be another one.
+    // The node sends a HELLO before the first frame to an instance that has never answered. The address may have
+    // another instance by now.
     void confirm(Now now);
     Effects rejected(Now now, wire::RejectCode code, const std::string &reason);
     // A connection to the peer broke, or could not be made.
     Effects link_lost(Now now, const std::string &reason);
-    // Nothing seems to arrive on the present connections. REQUIRES: active.
+    // Nothing seems to arrive on the open connections. REQUIRES: active.
     Effects link_silent(Now now);
     // Nothing was sent or received for so long that the connections are not worth their cost.
     Effects unused(const std::string &reason);
     // The peer shuts down.
     Effects on_shutdown_notice(Now now, const std::string &reason);
-    // This node must never communicate with that instance again. If it is not the present one, it is only remembered.
+    // This node must never communicate with that instance again. If it is not the current one, it is only remembered.
     Effects quarantine(uint64_t uid, const std::string &reason);
-    // The cluster knows that the instance is there. It is no longer quarantined, and the address no longer gated.
-    // Returns whether it is the present one and was quarantined. Then it must forget what was between the nodes, as
-    // this node does when they meet again.
+    // The cluster knows that the instance runs. Ends its quarantine, and the gate of the address. Returns true if it is
+    // the current instance and was quarantined. Both nodes must then forget their session.
     bool expect(uint64_t uid);
     Effects tick(Now now);
 
-    // Forgets the present instance, but not its quarantine. REQUIRES: idle.
+    // Forgets the current instance, but not its quarantine. REQUIRES: idle.
     void forget();
 
-    // When tick() is next needed.
+    // Returns when to call tick().
     std::optional<Nanos> deadline() const;
 
     static const char *name(State state);
@@ -126,24 +126,24 @@ class Association {
   private:
     static constexpr Nanos kOutage = 60 * kSecond;  // how long the network may be down
 
-    // What is known of an active association: whether the instance receives the frames of this node.
+    // Whether the instance of an active association receives the frames of this node.
     enum class Contact {
-        called,     // it has called, or has answered on a connection that is closed
-        asked,      // and was sent a HELLO
+        called,     // it has only sent a HELLO, or has answered on a connection that is now closed
+        asked,      // this node has sent a HELLO to it
         confirmed,  // it has answered
-        renewing,   // then a link was lost, and it is asked on new connections
-        outage,     // the same, because nothing arrives: then connections are likely to fail
+        renewing,   // it had answered, a link was lost, and it must answer on new connections
+        outage,     // as renewing, but because nothing arrives: new connections are likely to fail too
     };
 
     Effects start_handshake(Now now);
     void await_welcome(Now now);
-    Nanos patience() const;
+    Nanos timeout() const;
     bool is_confirming() const;
     Effects renew(Now now, Contact why);
-    Effects doubt(Now now);
-    bool is_doubt_unanswered(Now now) const;
+    Effects verify_instance(Now now);
+    bool is_verification_overdue(Now now) const;
     bool is_another(uint64_t uid, uint64_t session_generation) const {
-        return uid != uid_ || pardoned_ || (session_generation_ != 0 && session_generation > session_generation_);
+        return uid != uid_ || readmitted_ || (session_generation_ != 0 && session_generation > session_generation_);
     }
     Effects activate(uint64_t uid, uint64_t session_generation, bool inbound);
     Effects gate(Now now, Effect::Kind event, const std::string &reason);
@@ -151,21 +151,21 @@ class Association {
     AssociationSettings settings_;
     State state_ = State::idle;
     uint64_t uid_ = 0;
-    Nanos until_ = 0;     // handshaking, confirming, quarantined and probing: gives up; gated: may be tried again
-    Nanos retry_at_ = 0;  // handshaking, confirming, probing: the next HELLO, on a new connection
-    Nanos pause_ = 0;     // before that; slow peers need their time too
-    uint64_t session_generation_ = 0;  // of that instance
-    bool over_ = false;                // is_over()
-    bool pardoned_ = false;            // expected, and not met since: it will be treated like another instance
-    bool inbound_ = false;             // the peer has opened the present association
-    bool probing_ = false;             // gated or quarantined, and asking which instance is there now
-    bool refused_ = false;             // gated, because the peer has refused this node
-    bool answered_ = false;            // has_answered()
-    uint64_t secret_ = 0;              // secret()
-    bool proved_ = false;              // is_proved()
-    std::optional<Nanos> doubted_at_;  // when it was asked whether it is still there; nothing: it has answered since
+    Nanos until_ = 0;                       // when a handshake, confirmation or probe fails; gated: when the gate ends
+    Nanos retry_at_ = 0;                    // handshaking, confirming, probing: the next HELLO, on a new connection
+    Nanos pause_ = 0;                       // before the next HELLO; it grows, so that slow peers get time to answer
+    uint64_t session_generation_ = 0;       // of the current instance
+    bool has_shut_down_ = false;            // is_over()
+    bool readmitted_ = false;               // expect() has ended its quarantine: it counts as a new instance
+    bool inbound_ = false;                  // the peer has opened the current association
+    bool probing_ = false;                  // gated or quarantined, and sending HELLOs to find a new instance
+    bool refused_ = false;                  // gated, because the peer has refused this node
+    bool answered_ = false;                 // has_answered()
+    uint64_t secret_ = 0;                   // secret()
+    bool proved_ = false;                   // is_proved()
+    std::optional<Nanos> verifying_since_;  // the first unanswered HELLO of verify_instance()
     Contact contact_ = Contact::called;
-    Nanos renewable_at_ = 0;    // until then a link that is lost is lost again
+    Nanos renewable_at_ = 0;    // until then, another lost link gates the association
     std::string last_failure_;  // of a connection, while handshaking
     InstanceHistory history_;
 };

@@ -25,7 +25,7 @@ void ConnectionWatch::on_frame(int file) {
     }
 }
 
-// Returns a pause that is so short that few bytes can arrive, and so long that check() takes at most 1 % of the time.
+// Returns the time between two checks. Few bytes can arrive in it, and the checks take at most 1 % of the time.
 Nanos ConnectionWatch::pause() const {
     constexpr Nanos kShortest = 10 * kMillisecond;
     constexpr Nanos kOfOne = 100 * kMicrosecond;
@@ -43,7 +43,7 @@ std::optional<std::string> ConnectionWatch::find_violation(Now now, int file, Co
         connection.has_hello = queries.has_hello(file);
         connection.deadline = now.mono + settings_.hello_timeout;
         if (!connection.has_hello) {
-            return "no hello has come within " + std::to_string(settings_.hello_timeout / kMillisecond) + " ms";
+            return "no HELLO has arrived within " + std::to_string(settings_.hello_timeout / kMillisecond) + " ms";
         }
     }
     const uint64_t received = queries.received(file).value_or(connection.received);
@@ -55,7 +55,7 @@ std::optional<std::string> ConnectionWatch::find_violation(Now now, int file, Co
         connection.suspect = 0;
         return std::nullopt;
     }
-    // Heartbeats of ZeroMQ are not frames, but some bytes in a minute.
+    // The heartbeats of ZeroMQ add a few bytes in a minute, which belong to no frame.
     constexpr uint64_t kHeartbeats = 2;  // bytes in a second
     const auto idle = static_cast<uint64_t>((now.mono - connection.whole_at) / kSecond);
     const uint64_t most = connection.whole + kHeartbeats * idle;
@@ -77,7 +77,7 @@ std::optional<std::string> ConnectionWatch::find_violation(Now now, int file, Co
     quiet_ = false;  // so check() is called again soon
     return may_be_late || connection.suspect == round_
                ? std::nullopt
-               : std::optional<std::string>("it brings a message that does not end");
+               : std::optional<std::string>("it sends a message that does not end");
 }
 
 std::vector<ConnectionWatch::Violation> ConnectionWatch::check(Now now, const Queries &queries) {

@@ -24,9 +24,9 @@ class ConnectionWatch {
         size_t max_frame;
     };
 
-    // Without a whole frame, on a connection without a HELLO. A HELLO has at most 4 KiB.
+    // The most bytes without a whole frame on a connection that has not sent a HELLO. A HELLO has at most 4 KiB.
     static constexpr size_t kMaxBeforeHello = size_t{16} * 1024;
-    // So many bytes close it at once. Fewer may be whole frames that a busy machine has not read yet.
+    // This many bytes close such a connection at once. Fewer may be whole frames that a busy machine has not read yet.
     static constexpr size_t kMuchBeforeHello = 2 * kMaxBeforeHello;
 
     explicit ConnectionWatch(const Settings &settings) : settings_(settings) {}
@@ -54,7 +54,7 @@ class ConnectionWatch {
     };
     std::vector<Violation> check(Now now, const Queries &queries);
 
-    // Returns when to call check(). If is_quiet(), that is earlier when something arrives on a connection.
+    // Returns when to call check(). If is_quiet(), the owner must call on_activity() when bytes arrive.
     Nanos deadline() const { return connections_.empty() ? INT64_MAX : next_check_; }
     bool is_quiet() const { return quiet_; }
     void on_activity(Now now);
@@ -69,9 +69,9 @@ class ConnectionWatch {
         Nanos deadline;          // for the HELLO
         Nanos whole_at;          // when the last whole frame was read
         bool has_hello = false;  // at the last deadline
-        bool has_frame = false;  // a whole frame since the last look
+        bool has_frame = false;  // a whole frame was read since the last check
         uint64_t received = 0;
-        uint64_t whole = 0;    // as far as whole frames were read, at least
+        uint64_t whole = 0;    // bytes received at the last whole frame
         uint64_t suspect = 0;  // the round in which too much had arrived; 0: none
         Nanos suspected_at = 0;
     };
@@ -83,8 +83,8 @@ class ConnectionWatch {
     std::unordered_map<int, Connection> connections_;  // by file
     uint64_t round_ = 1;
     uint64_t frames_ = 0;  // in this round
-    int last_file_ = -1;   // since the last look
-    bool quiet_ = true;    // nothing had arrived at the last look
+    int last_file_ = -1;   // since the last check
+    bool quiet_ = true;    // nothing had arrived at the last check
     Nanos next_check_ = 0;
 };
 

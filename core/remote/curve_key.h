@@ -1,6 +1,6 @@
 // CurveKey is a key of CURVE, the encryption of ZeroMQ: 32 bytes, written as 64 hexadecimal digits. A pair of keys is
 // kept in two files: the secret key, which only its owner may read, and the public key next to it.
-// Knows: keys as text and in files. Must never know: sockets, whose key it is.
+// Knows: keys as text and in files. Must never know: sockets, the owner of a key.
 #pragma once
 
 #include <array>

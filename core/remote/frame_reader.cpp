@@ -104,8 +104,8 @@ Ref FrameReader::find_target(std::string_view path) const {
     return ref.ok() ? std::move(ref.value()) : Ref();
 }
 
-// Does the same for a path that was resolved before. One without an incarnation is resolved again if the actor has
-// stopped, or there was none.
+// Returns the cached actor for a numbered path. A path without an incarnation is resolved again if its actor has
+// stopped or did not exist.
 const Ref &FrameReader::find_target(InboundLane::Target &target) const {
     const Cell *known = Cell::from(target.ref.get());
     if (known == nullptr || (known->stopped() && target.path.find('#') == std::string::npos)) {
@@ -323,7 +323,7 @@ Problem FrameReader::read_large(Now now, Bytes body) {
                                          type_name.c_str());
         return nullptr;
     }
-    make_room(read.payload.size());
+    make_space(read.payload.size());
     return large_.begin(now, large, std::move(message));
 }
 
@@ -334,7 +334,7 @@ void FrameReader::refuse_large(const LargeReceiver::Arrived &message, size_t siz
     node_.log.warn("refused large messages",
                    "a message of " + std::to_string(size) + " bytes from " + text_ + " to " + message.target +
                        " was dropped: at most " + std::to_string(settings.max_message) + " are taken, and " +
-                       std::to_string(settings.max_announced) + " of all that are under way from one node");
+                       std::to_string(settings.max_announced) + " of all that are in flight from one node");
     const uint64_t limit = cause == Code::TOO_LARGE ? settings.max_message : 0;
     if (target) {
         node_.system.dead_letters().take(message.envelope, cause, *target, limit);
@@ -348,12 +348,12 @@ Problem FrameReader::read_piece(Now now, Bytes body) {
     if (const Problem problem = wire::read_piece(body, piece)) {
         return problem;
     }
-    make_room(piece.bytes.size());
+    make_space(piece.bytes.size());
     return large_.add(now, piece);
 }
 
-void FrameReader::make_room(size_t size) {
-    while (!large_.has_room(size) && node_.peers.drop_large_messages()) {
+void FrameReader::make_space(size_t size) {
+    while (!large_.has_space(size) && node_.peers.drop_large_messages()) {
     }
 }
 
@@ -372,7 +372,7 @@ void FrameReader::drop_incomplete() {
 }
 
 void FrameReader::drop_large(Code cause) {
-    for (const LargeReceiver::Arrived &message : large_.give_way()) {
+    for (const LargeReceiver::Arrived &message : large_.take_all()) {
         node_.system.dead_letters().take(message.envelope, cause, node_.text + message.target);
     }
 }

@@ -23,19 +23,19 @@ struct RemotingNode;
 
 class FrameReader {
   public:
-    // What the reader leaves to its owner. None of these happens for every message.
+    // The events that the owner handles. An ordinary message causes none of them.
     class Sink {
       public:
         // A record is neither a message nor a definition for messages.
         virtual wire::Problem on_record(Now now, wire::Lane lane, const wire::Record &record) = 0;
 
-        // Definitions are missing. The peer is to be asked for all of them.
+        // Definitions are missing. The owner must ask the peer for new tables.
         virtual void request_tables(const wire::ResetTables &request) = 0;
 
         // The peer is a client, and has sent what only members may send.
         virtual void refuse_client() = 0;
 
-        // A heavy message has gone to an actor whose mailbox fills up.
+        // A heavy message was delivered to a mailbox that is filling up.
         virtual void hold_back(Cell &actor, std::string_view path) = 0;
 
         // Returns a ref to an actor of the peer.
@@ -49,7 +49,7 @@ class FrameReader {
     FrameReader(RemotingNode &node, const Address &address, const std::string &text, const PeerSettings &settings,
                 Sink &sink);
 
-    // Notes the arrival of a frame. Only one that is in order, or follows a gap, is to be read.
+    // Notes the arrival of a frame. The caller may read it only if it is in order, or follows a gap.
     InboundLane::Arrival arrive(const wire::FrameHeader &header);
     uint64_t last_sequence(wire::Lane lane) const { return lanes_[static_cast<size_t>(lane)].last_sequence(); }
 
@@ -70,7 +70,7 @@ class FrameReader {
     bool has_given_up(Now now) const { return large_.given_up(now); }
     size_t buffered() const { return large_.buffered(); }
 
-    // The peer has sent so many messages on a lane, and those that have not arrived never will. Returns their number.
+    // Returns how many messages of a lane are lost. sent: how many the peer has sent on its earlier connections.
     uint64_t count_lost(wire::Lane lane, uint64_t sent) { return at(lane).lost_of(sent); }
 
     void set_rights(Rights rights) { rights_ = rights; }
@@ -80,7 +80,7 @@ class FrameReader {
     // Returns the actor of this node that a path names; none if it is not a path from "/".
     Ref find_target(std::string_view path) const;
 
-    // Returns the actor that a path of the peer names: one of its own from "/", else any.
+    // Returns the actor that the peer names as a sender. A path from "/" belongs to the peer; a full path, to any node.
     Ref find_sender(std::string_view path);
 
   private:
@@ -92,7 +92,7 @@ class FrameReader {
     wire::Problem read_piece(Now now, Bytes body);
     void refuse_large(const LargeReceiver::Arrived &message, size_t size, Code cause, const Ref &target,
                       const char *type_name);
-    void make_room(size_t size);
+    void make_space(size_t size);
     const Ref &find_target(InboundLane::Target &target) const;
     Result<TypeId> learn_type(std::string_view name, const Ref &target, const std::string &path);
     void set_hops(Envelope &envelope, std::string_view hops) const;

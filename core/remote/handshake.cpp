@@ -20,11 +20,11 @@ std::optional<wire::Reject> Handshake::check(const wire::Hello &hello, const Cal
     }
     if (is_own(hello.from.address)) {
         return reject(RejectCode::wrong_address,
-                      "the node at " + own + " was called by one that says it is " + from + ", which is itself");
+                      "the node at " + own + " received a HELLO in the name of " + from + ", which is itself");
     }
     if (caller.known_as != nullptr && !(*caller.known_as == hello.from.address)) {
         return reject(RejectCode::wrong_address,
-                      from + " says that it is an instance of the node that is known as " + caller.known_as->text());
+                      from + " claims to be an instance of the node that is known as " + caller.known_as->text());
     }
     if (hello.oldest_version > wire::kVersion || hello.version < wire::kOldestVersion) {
         return reject(RejectCode::wrong_version, from + " speaks protocol versions " +

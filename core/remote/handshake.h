@@ -1,4 +1,4 @@
-// Handshake checks the HELLO of a node that calls this one, and tells what a REJECT of another node means.
+// Handshake checks the HELLO of a peer, and translates the REJECT of a peer into a status code.
 //
 // Pure. Knows: the addresses and the cookie of this node. Must never know: connections, associations, threads.
 #pragma once
@@ -22,19 +22,19 @@ class Handshake {
 
     // What this node knows of the sender of a HELLO.
     struct Caller {
-        std::string identity;                 // which it has proved; empty: none
-        bool is_authorized = true;            // may be the node at its address, with that identity
+        std::string identity;                 // that it has proved; empty: none
+        bool is_authorized = true;            // that identity may use its address
         const Address *known_as = nullptr;    // the address of this instance in an earlier HELLO; nullptr: none
         const Address *connection = nullptr;  // the address in the first HELLO on this connection; nullptr: none
     };
     // Returns why a HELLO is rejected; nothing if it is accepted.
     std::optional<wire::Reject> check(const wire::Hello &hello, const Caller &caller) const;
 
-    // Returns a HELLO with what is the same in all of this node.
+    // Returns a HELLO with the fields that are the same for all peers.
     wire::Hello hello(const Address &to) const;
 
-    // Returns the code for the program if a peer refuses this node for good; nothing if the node may try again.
-    // active: the association with the peer is.
+    // Returns the code for the program if a peer refuses this node permanently; nothing if the node may try again.
+    // active: whether the association with the peer is active.
     static std::optional<Code> refusal(wire::RejectCode code, bool active);
 
   private:

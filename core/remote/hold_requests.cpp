@@ -8,8 +8,8 @@ namespace motet {
 
 namespace {
 
-constexpr Nanos kHoldTime = 1 * kSecond;  // for which a peer is asked
-constexpr Nanos kLookInterval = 10 * kMillisecond;
+constexpr Nanos kHoldTime = 1 * kSecond;  // how long one request lasts
+constexpr Nanos kCheckInterval = 10 * kMillisecond;
 
 void send_hold(Peer &peer, const std::string &path, Nanos time) {
     ByteBuffer record;
@@ -31,7 +31,7 @@ bool HoldRequests::is_needed(const Cell &actor) {
 void HoldRequests::add(Peer &peer, Cell &actor, std::string_view path, Nanos now) {
     constexpr size_t kMaxActors = 10'000;  // for each peer
     const std::string name(path.substr(0, path.find('#')));
-    next_look_ = requests_.empty() ? now + kLookInterval : next_look_;
+    next_check_ = requests_.empty() ? now + kCheckInterval : next_check_;
     auto &requests = requests_[&peer];
     if (requests.size() < kMaxActors && requests.try_emplace(name, Request{Ptr<Cell>(&actor), now}).second) {
         send_hold(peer, name, kHoldTime);
@@ -44,7 +44,7 @@ void HoldRequests::clear() { requests_.clear(); }
 
 void HoldRequests::renew(Now now) {
     constexpr int kQuarter = 4;
-    next_look_ = now.mono + kLookInterval;
+    next_check_ = now.mono + kCheckInterval;
     for (auto &[peer, requests] : requests_) {
         for (auto each = requests.begin(); each != requests.end();) {
             auto &[path, request] = *each;

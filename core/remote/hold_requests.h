@@ -1,5 +1,5 @@
-// HoldRequests asks peers to hold back heavy messages for actors of this node whose mailboxes fill up. So the senders
-// there notice that there is no room, and no message is lost here.
+// HoldRequests asks peers to hold back heavy messages to local actors with nearly full mailboxes. So the queues of the
+// senders fill up instead, and no message is lost here.
 //
 // Thread of the transport. Knows: mailboxes, peers as receivers. Must never know: connections, frames.
 #pragma once
@@ -28,7 +28,7 @@ class HoldRequests {
     // Asks a peer that has sent a heavy message to an actor. path: of the actor.
     void add(Peer &peer, Cell &actor, std::string_view path, Nanos now);
 
-    // Ends the requests for actors that have room again, and repeats the others. A request may get lost, and ends by
+    // Ends the requests for mailboxes that have drained, and repeats the others. A request may get lost, and ends by
     // itself.
     void renew(Now now);
 
@@ -36,7 +36,7 @@ class HoldRequests {
     void clear();
 
     // Returns when to call renew().
-    Nanos deadline() const { return requests_.empty() ? INT64_MAX : next_look_; }
+    Nanos deadline() const { return requests_.empty() ? INT64_MAX : next_check_; }
 
   private:
     struct Request {
@@ -45,7 +45,7 @@ class HoldRequests {
     };
 
     std::map<Peer *, std::unordered_map<std::string, Request>> requests_;  // by path without incarnation
-    Nanos next_look_ = 0;
+    Nanos next_check_ = 0;
 };
 
 }  // namespace motet

@@ -1,7 +1,7 @@
-// InboundConnections is the connections on which a peer sends its frames: for each lane the one on which it has sent
-// its last HELLO. It also counts the bytes that are not acknowledged yet.
+// InboundConnections are the connections on which a peer sends its frames. For each lane, it is the connection of the
+// last HELLO. It also counts the bytes that are not acknowledged yet.
 //
-// Pure. Knows: numbers of connections. Must never know: what comes on them.
+// Pure. Knows: numbers of connections. Must never know: what arrives on them.
 #pragma once
 
 #include <algorithm>
@@ -49,7 +49,7 @@ class InboundConnections {
         }
     }
 
-    // Bytes have arrived. Returns whether they are so many that they must be acknowledged now.
+    // Bytes have arrived. Returns whether enough bytes have arrived to acknowledge them now.
     bool count(wire::Lane lane, size_t size) {
         constexpr size_t kAtOnce = size_t{256} * 1024;
         return (at(lane).unacknowledged += size) >= kAtOnce;
@@ -62,7 +62,7 @@ class InboundConnections {
         }
     }
 
-    // What the peer has proved with its last HELLO; empty: nothing.
+    // The identity that the peer has proved with its last HELLO; empty: none.
     const std::string &identity() const { return identity_; }
     void set_identity(const std::string &identity) { identity_ = identity; }
 

@@ -1,4 +1,4 @@
-// InboundLane is what one instance of a peer has sent on one lane: the number of its last frame, and the names that it
+// InboundLane is the state of one lane from one instance of a peer: the number of its last frame, and the names that it
 // has defined as numbers. Knows: numbers and what they were resolved to. Must never know: connections, how a name is
 // resolved.
 #pragma once
@@ -34,10 +34,10 @@ class InboundLane {
     // A message was read from a frame, or its first piece.
     void message_read() { ++messages_; }
 
-    // Returns the reader for the envelopes of the present frame.
+    // Returns the reader for the envelopes of the current frame.
     wire::EnvelopeReader &envelopes() { return envelopes_; }
 
-    // The peer has sent so many messages, and those that have not arrived never will. Returns their number.
+    // Returns how many messages are newly lost. sent: how many the peer has sent on its earlier connections.
     uint64_t lost_of(uint64_t sent) {
         const uint64_t read = std::exchange(messages_, std::max(messages_, sent));
         return messages_ - read;
@@ -78,7 +78,7 @@ class InboundLane {
         return number < senders_.meanings.size() ? senders_.meanings[number].get() : nullptr;
     }
 
-    // Returns the trace context of an envelope of the present frame; nothing if it refers to an earlier one that does
+    // Returns the trace context of an envelope of the current frame; nothing if it refers to an earlier one that does
     // not exist.
     std::optional<TraceContext> trace(const wire::Envelope &envelope);
 
@@ -98,12 +98,12 @@ class InboundLane {
     uint64_t messages_ = 0;  // read or lost
     uint32_t epoch_ = 0;
     bool asked_ = false;
-    std::optional<TraceContext> trace_;  // the last in the present frame
+    std::optional<TraceContext> trace_;  // the last in the current frame
     wire::EnvelopeReader envelopes_;
     Table<Type> types_;
     Table<Target> targets_;
     Table<Ref> senders_;
-    SharedBuffer::Part names_;  // about the memory that the tables take
+    SharedBuffer::Part names_;  // an estimate of the memory of the tables
 };
 
 }  // namespace motet

@@ -1,5 +1,5 @@
 // IpcPlace is the place of one local socket: a name in a directory that only its owner may change. While a process
-// holds it, no other process can listen there. ZeroMQ itself would take the place away from the process that listens.
+// holds it, no other process can listen there. ZeroMQ alone would replace the socket of the process that listens.
 // Knows: files. Must never know: ZeroMQ, addresses.
 #pragma once
 

@@ -1,8 +1,8 @@
 // LaneSender sends the frames of one lane to a peer, on one connection at a time. It keeps each frame until the peer
 // has acknowledged it, and sends it again on the next connection.
 //
-// Thread of the transport, where nothing else is said. Knows: numbers of frames, a connection. Must never know: what
-// the frames contain, whether the peer can be reached.
+// Thread of the transport, unless stated otherwise. Knows: numbers of frames, a connection. Must never know: what the
+// frames contain, whether the peer can be reached.
 #pragma once
 
 #include <atomic>
@@ -25,8 +25,8 @@ class LaneSender {
         connection_ = connection;
         needs_hello_ = true;
     }
-    // Returns the connection that is to be closed. What was sent on it, and not acknowledged, is sent again on the
-    // next.
+    // Returns the connection that the caller must close. Its unacknowledged frames are sent again on the next
+    // connection.
     ConnectionId close();
 
     // Whether the next frame on the connection must be a HELLO.
@@ -38,7 +38,7 @@ class LaneSender {
     void take(Frame frame) { taken_ = std::move(frame); }
     void drop_taken() { taken_.reset(); }
 
-    // Takes an empty frame if the peer still has to learn that frames before it were dropped. epoch: of the lane's
+    // Takes an empty frame if the peer must still be notified that earlier frames were dropped. epoch: of the lane's
     // names.
     bool take_reset(uint32_t epoch);
 
@@ -61,8 +61,7 @@ class LaneSender {
     // Returns how many messages were in frames that will not be sent again.
     uint64_t settled_messages() const { return settled_messages_; }
 
-    // Returns the number that the last frame gets of so many that wait, or the last one had that was sent; 0 if it may
-    // never arrive.
+    // Returns the sequence number of the last frame, if this many frames still wait; 0 if that frame may never arrive.
     uint64_t last_sequence(size_t waiting) const;
 
     // Forgets all frames. The peer will count the messages that have not arrived. Returns the frame that was taken, but
@@ -85,7 +84,7 @@ class LaneSender {
     uint64_t sequence_ = 0;  // of the last frame to this instance
     SentFrames sent_;
     uint64_t settled_messages_ = 0;
-    bool reset_ = false;  // some of these may not have arrived
+    bool reset_ = false;  // frames were given up, and the next frame must have the reset flag
     std::optional<Frame> taken_;
 };
 

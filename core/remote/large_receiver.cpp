@@ -57,7 +57,7 @@ wire::Problem LargeReceiver::fill(Now now, std::map<uint32_t, Partial>::iterator
     partial.filled += bytes.size();
     buffered_.resize(buffered_.size() + bytes.size());
     if (partial.filled == partial.size) {
-        whole_.push_back({std::move(partial.message), partial.after, now.mono + settings_.patience});
+        whole_.push_back({std::move(partial.message), partial.after, now.mono + settings_.max_delay});
         partial_.erase(found);
     }
     return nullptr;
@@ -83,7 +83,7 @@ std::vector<LargeReceiver::Arrived> LargeReceiver::incomplete() {
     return lost;
 }
 
-std::vector<LargeReceiver::Arrived> LargeReceiver::give_way() {
+std::vector<LargeReceiver::Arrived> LargeReceiver::take_all() {
     std::vector<Arrived> lost = incomplete();
     for (Whole &whole : std::exchange(whole_, {})) {
         lost.push_back(std::move(whole.message));

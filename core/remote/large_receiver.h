@@ -1,8 +1,8 @@
 // LargeReceiver assembles messages that one instance of a peer sends in pieces, each in the memory in which it is
 // delivered. A complete message waits for a while until the messages before it on the ordinary lane have arrived.
 //
-// It has three limits: for the messages that are under way, for the bytes that one peer announces, and for the bytes
-// that have arrived from all peers. Knows: pieces, incomplete envelopes. Must never know: connections, receivers.
+// It has three limits: for the messages in flight, for the bytes that one peer announces, and for the bytes that have
+// arrived from all peers. Knows: pieces, incomplete envelopes. Must never know: connections, receivers.
 #pragma once
 
 #include <list>
@@ -24,8 +24,8 @@ class LargeReceiver {
   public:
     struct Settings {
         size_t max_message;
-        size_t max_announced;                            // bytes of the messages that are under way or wait
-        Nanos patience = 60 * kSecond;                   // for the messages before
+        size_t max_announced;                            // bytes of the messages that are in flight or wait
+        Nanos max_delay = 60 * kSecond;                  // for the earlier messages of the ordinary lane
         Nanos silence = 120 * kSecond;                   // after which no further piece is expected
         std::shared_ptr<SharedBuffer> buffer = nullptr;  // for the bytes of all peers; nullptr: no limit
     };
@@ -40,11 +40,11 @@ class LargeReceiver {
     LargeReceiver(const LargeReceiver &) = delete;
     LargeReceiver &operator=(const LargeReceiver &) = delete;
 
-    // Returns whether the peer may send a message of so many bytes: OK, TOO_LARGE or QUEUE_FULL.
+    // Returns whether the peer may send a message of this size: OK, TOO_LARGE or QUEUE_FULL.
     Code admits(size_t size) const;
 
-    // Returns whether the shared buffer has room for so many more bytes.
-    bool has_room(size_t size) const { return !settings_.buffer || size <= settings_.buffer->free(); }
+    // Returns whether the shared buffer has space for this many more bytes.
+    bool has_space(size_t size) const { return !settings_.buffer || size <= settings_.buffer->free(); }
 
     // Adds the first piece of a message that was admitted. Destroys the message if there is a problem.
     wire::Problem begin(Now now, const wire::Large &large, Arrived message);
@@ -56,11 +56,11 @@ class LargeReceiver {
     // the ordinary lane.
     std::optional<Arrived> next(Now now, uint64_t ordinary);
 
-    // Removes and returns the incomplete messages, because frames of the large lane were lost, or the peer.
+    // Removes and returns the incomplete messages, because the peer or frames of the large lane were lost.
     std::vector<Arrived> incomplete();
 
     // Removes and returns all messages, also complete ones that wait, because others need the memory.
-    std::vector<Arrived> give_way();
+    std::vector<Arrived> take_all();
 
     // Returns whether the next piece of an incomplete message is so late that it will never arrive.
     bool given_up(Now now) const { return !partial_.empty() && now.mono - last_piece_ >= settings_.silence; }

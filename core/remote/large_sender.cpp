@@ -32,11 +32,11 @@ Code LargeSender::append(const Ref &target, std::string_view path, const Outboun
     uint8_t trace[wire::kTraceSize];
     std::string sender;
     if (wire::envelope_size(describe(item, trace, sender)) - size + wire::kLargeHeaderSize > settings_.max_frame) {
-        return Code::TOO_LARGE;  // its names alone
+        return Code::TOO_LARGE;  // its names alone do not fit in a frame
     }
     const std::lock_guard lock(mutex_);
     const auto known = targets_.find(std::string(path));
-    if (!motet::has_room(queue_.size(), size, settings_.max_queued, known == targets_.end() ? 0 : known->second) ||
+    if (!motet::has_space(queue_.size(), size, settings_.max_queued, known == targets_.end() ? 0 : known->second) ||
         !queue_.admits(queue_.size() + size)) {
         return Code::QUEUE_FULL;
     }
@@ -65,9 +65,9 @@ size_t LargeSender::queued() const {
     return queue_.size();
 }
 
-bool LargeSender::has_room(size_t size) const {
+bool LargeSender::has_space(size_t size) const {
     const std::lock_guard lock(mutex_);
-    return has_common_room(queue_.size(), size, settings_.max_queued) && queue_.admits(queue_.size() + size);
+    return has_common_space(queue_.size(), size, settings_.max_queued) && queue_.admits(queue_.size() + size);
 }
 
 // Counts bytes that wait, or no longer wait.
@@ -128,7 +128,7 @@ bool LargeSender::may_begin(const Item &item) const {
     return std::none_of(open_.begin(), open_.end(), [&](const Item &open) { return open.path == item.path; });
 }
 
-// Begins as many messages as may be under way. If a message to an actor is under way, later ones to the same actor
+// Begins as many messages as may be in flight. If a message to an actor is in flight, later ones to the same actor
 // wait.
 void LargeSender::begin_more() {
     constexpr int kPassedOver = 64;

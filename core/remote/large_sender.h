@@ -1,5 +1,5 @@
 // LargeSender is the queue of the large lane to one peer. It cuts messages into pieces only when they are sent, so they
-// need no memory twice. Up to eight messages are under way at the same time, and take turns with their pieces. Messages
+// need no memory twice. Up to eight messages are in flight at the same time, and take turns with their pieces. Messages
 // to the same actor are sent one after the other.
 //
 // After a large message to an actor, all later messages to it use this lane too, which preserves their order.
@@ -26,7 +26,7 @@ class LargeSender {
     struct Settings {
         size_t large;                                    // larger payloads use this lane
         size_t max_message;                              // larger ones are refused
-        size_t max_queued;                               // bytes of payload that wait, and of those that are under way
+        size_t max_queued;                               // bytes of payload that wait, and of those in flight
         size_t max_frame;                                // of bytes after the header
         std::shared_ptr<SharedBuffer> buffer = nullptr;  // for what waits for all peers; nullptr: no limit
     };
@@ -40,7 +40,7 @@ class LargeSender {
 
     // Any thread.
 
-    // In which a sender keeps whether its target gets large messages. Belongs to that target and this object.
+    // A sender caches here whether its target uses this lane. It is valid for one target and one LargeSender.
     using TargetCache = std::atomic<uint64_t>;
 
     // Returns whether a message to the actor with this path, without incarnation, must use this lane.
@@ -57,10 +57,10 @@ class LargeSender {
     // memory of message and path belongs to target or to the envelope, except for the hops.
     Code append(const Ref &target, std::string_view path, const OutboundMessage &message, Envelope *envelope);
     const Settings &settings() const { return settings_; }
-    size_t queued() const;  // bytes of payload that wait or are under way
+    size_t queued() const;  // bytes of payload that wait or are in flight
 
-    // Returns whether there is room for a message of this size to an actor with few waiting bytes.
-    bool has_room(size_t size) const;
+    // Returns whether a message of this size fits, whichever actor it is for.
+    bool has_space(size_t size) const;
 
     // One thread.
 
@@ -73,7 +73,7 @@ class LargeSender {
     // the messages to others pass those to this actor.
     void hold(std::string_view path, Nanos until);
 
-    // Ends hold() for actors whose time is over. Returns when to call it again.
+    // Ends each hold() that has expired. Returns when to call it again.
     Nanos release(Nanos now);
 
     // Returns how many messages were ever appended, and whether all up to that one were sent, held back or dropped.
@@ -125,10 +125,10 @@ class LargeSender {
     bool full_ MOTET_GUARDED_BY(mutex_) = false;  // there are more than are kept
     uint64_t appended_ MOTET_GUARDED_BY(mutex_) = 0;
     std::atomic<uint64_t> version_{0};                   // of targets_; changed under mutex_
-    SharedBuffer::Part queue_ MOTET_GUARDED_BY(mutex_);  // the size of what waits or is under way
+    SharedBuffer::Part queue_ MOTET_GUARDED_BY(mutex_);  // the size of what waits or is in flight
 
     // One thread.
-    std::vector<Item> open_;  // under way
+    std::vector<Item> open_;  // in flight
     size_t open_bytes_ = 0;
     size_t turn_ = 0;
     uint32_t last_number_ = 0;

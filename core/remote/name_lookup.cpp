@@ -15,7 +15,7 @@ namespace motet {
 
 namespace {
 
-// Adds the text of an address of IPv4 or IPv6; what needs a scope to be reached has no text.
+// Adds an IPv4 or IPv6 address as text. Skips an address that needs a scope.
 void add(std::vector<std::string> &hosts, const sockaddr *address) {
     std::array<char, INET6_ADDRSTRLEN> text = {};
     const void *bytes = nullptr;

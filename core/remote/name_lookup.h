@@ -26,7 +26,7 @@ class NameLookup {
     // Begins to resolve the name, on another thread.
     NameLookup(const std::string &host, Resolver resolver);
 
-    // Takes the result; nothing if it is not there yet. Errors: BAD_ADDRESS, NO_THREAD.
+    // Takes the result; nothing if the lookup has not finished. Errors: BAD_ADDRESS, NO_THREAD.
     std::optional<Result<std::vector<std::string>>> answer();
 
   private:

@@ -16,8 +16,8 @@ constexpr std::string_view kTemporary = "/temp/";  // asks: used once, so a numb
 constexpr size_t kMaxNames = size_t{4} << 20;      // bytes of names in one table
 constexpr size_t kBatch = 128 * 1024;              // at this size, a frame is not filled further
 
-// The memory of a frame comes from the thread that has sent the frame before. So after each written part, the processor
-// is told to fetch the memory that is so many bytes ahead.
+// The memory of a frame was last used by the thread that sent an earlier frame. So each write prefetches the memory
+// this many bytes ahead.
 constexpr size_t kAhead = 1024;
 
 }  // namespace
@@ -26,9 +26,9 @@ bool OutboundLane::fits(const Frame &frame, size_t size) const {
     return frame.bytes.size() + size <= std::min(wire::kHeaderSize + settings_.max_frame, kBatch);
 }
 
-bool OutboundLane::has_room(size_t size) const {
+bool OutboundLane::has_space(size_t size) const {
     const std::lock_guard lock(lock_);
-    return has_common_room(queue_.size(), size, settings_.max_queued) && queue_.admits(queue_.size() + size);
+    return has_common_space(queue_.size(), size, settings_.max_queued) && queue_.admits(queue_.size() + size);
 }
 
 // Returns the frame for a record of at most this size.
@@ -40,8 +40,8 @@ OutboundLane::Frame &OutboundLane::frame_for(size_t size) {
     return frames_.back();
 }
 
-// Does the same for a record of exactly this size, and counts it.
-ByteBuffer &OutboundLane::room_for(size_t size) {
+// Returns the buffer for a record of exactly this size, and counts the record.
+ByteBuffer &OutboundLane::reserve(size_t size) {
     queue_.resize(queue_.size() + size);
     return frame_for(size).bytes;
 }
@@ -52,7 +52,7 @@ Name OutboundLane::name(Table &table, RecordKind define, std::string_view text) 
         table.names.push_back(found->first);
         table.size += text.size();
         const wire::Define definition{found->second, text};
-        wire::write_define(room_for(wire::kRecordHeaderSize + 4 + text.size()), define, definition);
+        wire::write_define(reserve(wire::kRecordHeaderSize + 4 + text.size()), define, definition);
     }
     return Name::numbered(found->second);
 }
@@ -116,8 +116,8 @@ Code OutboundLane::append(const OutboundMessage &message, bool &first) {
         return Code::TOO_LARGE;
     }
     const size_t payload = message.payload.size();
-    if ((!has_common_room(queue_.size(), payload, settings_.max_queued) &&
-         !motet::has_room(queue_.size(), payload, settings_.max_queued, waiting_for(message))) ||
+    if ((!has_common_space(queue_.size(), payload, settings_.max_queued) &&
+         !motet::has_space(queue_.size(), payload, settings_.max_queued, waiting_for(message))) ||
         !queue_.admits(queue_.size() + payload)) {
         return Code::QUEUE_FULL;
     }
@@ -199,7 +199,7 @@ void OutboundLane::count(Frame &frame, size_t before, QueueShare *share) {
     }
 }
 
-// Returns the actor whose part of the queue a message uses: the target, or the sender of a reply to an ask.
+// Returns the share of the queue that a message uses: that of its target, or for a reply to an ask, of its sender.
 QueueShare *OutboundLane::share_of(const Name &target, const Name &sender) {
     Table &table = target.literal() ? senders_ : targets_;
     const Name &name = target.literal() ? sender : target;
@@ -210,7 +210,7 @@ QueueShare *OutboundLane::share_of(const Name &target, const Name &sender) {
     return &table.shares[name.number()];
 }
 
-// Returns how much may already wait in that part. Only needed if the queue is nearly full.
+// Returns how many bytes may already wait in the share of a message. Only needed if the queue is nearly full.
 size_t OutboundLane::waiting_for(const OutboundMessage &message) const {
     const bool answer = message.target.starts_with(kTemporary);
     const Table &table = answer ? senders_ : targets_;
@@ -231,7 +231,7 @@ Code OutboundLane::append_record(Bytes record, bool &first) {
         return Code::QUEUE_FULL;
     }
     first = frames_.empty();
-    room_for(record.size()).append(record);
+    reserve(record.size()).append(record);
     return Code::OK;
 }
 
@@ -272,10 +272,10 @@ std::string_view OutboundLane::text_of(const Table &table, const Name &name) con
     return name.number() < table.names.size() ? std::string_view(table.names[name.number()]) : "unknown";
 }
 
-// Reads the messages in a frame, with their names in full. Under lock_.
+// Reads the messages in a frame, with their names in full.
 void OutboundLane::read_messages(Bytes frame, uint32_t epoch, std::vector<Dropped> &messages) const {
     static const Table kForgotten;
-    const bool present = epoch == epoch_;
+    const bool is_current = epoch == epoch_;
     wire::RecordReader reader(frame.subspan(wire::kHeaderSize));
     wire::Record record;
     wire::EnvelopeReader envelopes;
@@ -287,9 +287,10 @@ void OutboundLane::read_messages(Bytes frame, uint32_t epoch, std::vector<Droppe
         const wire::Envelope &envelope = envelopes.envelope();
         trace = envelope.trace.empty() ? trace : envelope.trace;
         messages.push_back(
-            {std::string(text_of(present ? targets_ : kForgotten, envelope.target)) + std::string(envelope.selection),
-             envelope.has_sender ? std::string(text_of(present ? senders_ : kForgotten, envelope.sender)) : "",
-             std::string(text_of(present ? types_ : kForgotten, envelope.type)),
+            {std::string(text_of(is_current ? targets_ : kForgotten, envelope.target)) +
+                 std::string(envelope.selection),
+             envelope.has_sender ? std::string(text_of(is_current ? senders_ : kForgotten, envelope.sender)) : "",
+             std::string(text_of(is_current ? types_ : kForgotten, envelope.type)),
              envelope.same_trace ? trace : envelope.trace, envelope.hops, envelope.payload});
     }
 }

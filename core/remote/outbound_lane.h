@@ -23,7 +23,7 @@
 
 namespace motet {
 
-// In which a sender keeps the number that a lane has given to its target. Belongs to that lane.
+// A sender caches here the number that a lane has given to its target. It is valid for one lane.
 struct NumberCache {
     uint32_t epoch = 0;
     uint32_t number = 0;
@@ -61,7 +61,7 @@ class OutboundLane {
     };
 
     struct Frame {
-        ByteBuffer bytes;  // with room for the header at the start
+        ByteBuffer bytes;  // begins with space for the header
         uint32_t epoch = 0;
         uint64_t messages = 0;     // that begin in it
         TraceContext trace;        // the last that was written into it
@@ -75,11 +75,11 @@ class OutboundLane {
     // Any thread. Returns OK, QUEUE_FULL or TOO_LARGE. first: set if the queue was empty before.
     Code append(const OutboundMessage &message, bool &first);
 
-    // Does the same for a record that is already written.
+    // Appends an encoded record, with the results of append().
     Code append_record(Bytes record, bool &first);
 
-    // Returns whether there is room for a message of this size to an actor with few waiting bytes.
-    bool has_room(size_t size) const;
+    // Returns whether a message of this size fits, whichever actor it is for.
+    bool has_space(size_t size) const;
 
     // Takes the oldest frame. Returns false if none waits. Its bytes count as waiting until sent() or drop().
     bool take(Frame &frame);
@@ -134,7 +134,7 @@ class OutboundLane {
     void count(Frame &frame, size_t before, QueueShare *share) MOTET_REQUIRES(lock_);
     QueueShare *share_of(const wire::Name &target, const wire::Name &sender) MOTET_REQUIRES(lock_);
     size_t waiting_for(const OutboundMessage &message) const MOTET_REQUIRES(lock_);
-    ByteBuffer &room_for(size_t size) MOTET_REQUIRES(lock_);
+    ByteBuffer &reserve(size_t size) MOTET_REQUIRES(lock_);
     void begin_tables() MOTET_REQUIRES(lock_);
     wire::Name name(Table &table, wire::RecordKind define, std::string_view text) MOTET_REQUIRES(lock_);
     wire::Name target_name(const OutboundMessage &message) MOTET_REQUIRES(lock_);
@@ -150,15 +150,15 @@ class OutboundLane {
     std::list<Frame> frames_ MOTET_GUARDED_BY(lock_);
     SharedBuffer::Part
         queue_ MOTET_GUARDED_BY(lock_);           // the size of what waits, also in frames that are taken but not sent
-    uint32_t round_ MOTET_GUARDED_BY(lock_) = 0;  // how often the queue was filled once over
-    size_t filled_ MOTET_GUARDED_BY(lock_) = 0;   // since then
+    uint32_t round_ MOTET_GUARDED_BY(lock_) = 0;  // how often max_queued bytes were appended
+    size_t filled_ MOTET_GUARDED_BY(lock_) = 0;   // bytes appended in this round
     uint32_t epoch_ MOTET_GUARDED_BY(lock_) = 1;
     Table types_ MOTET_GUARDED_BY(lock_);
     Table targets_ MOTET_GUARDED_BY(lock_);
     Table senders_ MOTET_GUARDED_BY(lock_);
-    std::vector<uint32_t> type_numbers_ MOTET_GUARDED_BY(lock_);  // by type; 0: none, else the number and 1
+    std::vector<uint32_t> type_numbers_ MOTET_GUARDED_BY(lock_);  // by type; the number plus 1, or 0 for none
     std::unordered_map<SenderKey, uint32_t, HashSender> sender_numbers_ MOTET_GUARDED_BY(lock_);
-    SenderKey last_sender_ MOTET_GUARDED_BY(lock_){nullptr, 0};  // of them, as most come several times in a row
+    SenderKey last_sender_ MOTET_GUARDED_BY(lock_){nullptr, 0};  // a cache: most senders send several in a row
     uint32_t last_sender_number_ MOTET_GUARDED_BY(lock_) = 0;
     std::string scratch_ MOTET_GUARDED_BY(lock_);  // holds a literal path while it is written
 };

@@ -16,7 +16,7 @@ class OwnAddresses {
   public:
     OwnAddresses() = default;
 
-    // hosts: others that lead to the socket at bound_port.
+    // hosts: further names and addresses of the socket at bound_port.
     OwnAddresses(const Address &advertised, const ListenPlan &plan, uint16_t bound_port,
                  const std::vector<std::string> &hosts);
 
@@ -25,7 +25,7 @@ class OwnAddresses {
   private:
     std::string protocol_;
     std::string system_;
-    std::set<std::pair<std::string, uint16_t>> places_;  // hosts in their one spelling
+    std::set<std::pair<std::string, uint16_t>> places_;  // hosts in their canonical spelling
 };
 
 }  // namespace motet

@@ -56,8 +56,7 @@ Code Peer::send(Lane lane, const OutboundMessage &message) {
 
 // Association.
 
-// This is the only loop that carries out effects. Sending may show that the association has to decide something: those
-// effects come next.
+// This is the only loop that carries out effects. Sending can cause further effects, which the next round carries out.
 void Peer::apply(Now now, Association::Effects effects, const Cause &hello) {
     while (!effects.empty()) {
         carry_out(now, effects, hello);
@@ -71,7 +70,7 @@ void Peer::apply(Now now, Association::Effects effects, const Cause &hello) {
 void Peer::carry_out(Now now, const Association::Effects &effects, const Cause &hello) {
     bool new_instance = false;
     bool restarted = false;
-    std::vector<ByteBuffer> unreceived;  // system messages that the instance before has not acknowledged
+    std::vector<ByteBuffer> unreceived;  // system messages that the previous instance has not acknowledged
     for (const Association::Effect &effect : effects) {
         switch (effect.kind) {
         case EffectKind::connect:
@@ -105,7 +104,7 @@ void Peer::carry_out(Now now, const Association::Effects &effects, const Cause &
             break;
         case EffectKind::new_instance:
             new_instance = true;
-            restarted = node.peers.with_uid(association.uid()) == nullptr;  // else it has only forgotten this node
+            restarted = node.peers.with_uid(association.uid()) == nullptr;  // otherwise it has only forgotten this node
             unreceived = end_instance(now);
             break;
         case EffectKind::new_session:
@@ -134,8 +133,8 @@ void Peer::carry_out(Now now, const Association::Effects &effects, const Cause &
     }
 }
 
-// What was under way to the peer is lost. It cannot reply to asks that it has received, but replies that it has sent
-// before it closed may still arrive.
+// The messages in flight to the peer are lost, and it cannot reply to asks. If it has shut down, replies that it has
+// sent before may still arrive.
 void Peer::reset(const std::string &reason) {
     constexpr Nanos kLastReplies = 2 * kSecond;
     connection.close();
@@ -159,7 +158,7 @@ void Peer::reset(const std::string &reason) {
 // This node has forgotten the numbers of frames and system messages, but the peer has not. A greater generation in the
 // next HELLO or WELCOME makes the peer restart them too.
 void Peer::begin_session() {
-    if (connection.frames() > 0 || activity.last_heard() > 0) {  // otherwise no number was used
+    if (connection.frames() > 0 || activity.last_received() > 0) {  // otherwise no number was used
         session_generation = node.peers.next_session_generation();
         connection.expect_hello();
     }
@@ -180,11 +179,11 @@ void Peer::forget_received(Now now) {
 }
 
 void Peer::lose(Now now, uint64_t uid, const std::string &reason) {
-    const uint64_t present = association.uid();
-    const uint64_t lost = uid != 0 ? uid : present;
+    const uint64_t current = association.uid();
+    const uint64_t lost = uid != 0 ? uid : current;
     apply(now, association.quarantine(lost, reason));
-    if (present == 0 || lost == present) {
-        // Also if no node was ever met there, so that none is quarantined.
+    if (current == 0 || lost == current) {
+        // This is also needed if no instance is known, so that the association has quarantined none.
         messenger.unacknowledged().restart();
         messenger.lose_actors(now);
     }
@@ -200,7 +199,7 @@ void Peer::expect(uint64_t uid) {
 
 void Peer::on_ack(Now now, Lane lane, uint64_t sequence) {
     activity.on_ack(now.mono);
-    connection.probe().heard();
+    connection.probe().on_frame_received();
     if (connection.on_ack(lane, sequence)) {
         pump(now);
     }
@@ -224,7 +223,7 @@ void Peer::on_hello(Now now, Lane lane, const wire::Hello &hello, const Caller &
     const bool replaced =
         known ? inbound.has_replaced(lane, caller.connection) : inbound.has_replaced(caller.connection);
     if (replaced && (association.is_proved() || !sender.there)) {
-        return;  // it was under way on a connection that the peer has given up, or that an earlier instance had
+        return;  // it is from a connection that the peer has replaced, or of an earlier instance
     }
     const uint64_t last_secret = association.secret();
     Association::Effects effects = association.hello(now, hello.from.uid, hello.session_generation, sender);
@@ -235,7 +234,7 @@ void Peer::on_hello(Now now, Lane lane, const wire::Hello &hello, const Caller &
         return;
     }
     const bool same_sender = hello.secret == last_secret;
-    if (known && last_secret != 0 && !same_sender) {  // the one before was an impostor
+    if (known && last_secret != 0 && !same_sender) {  // the previous sender was an impostor
         forget_received(now);
         node.deployment.stop_created_for(*this);
     }
@@ -243,29 +242,29 @@ void Peer::on_hello(Now now, Lane lane, const wire::Hello &hello, const Caller &
     inbound.set_identity(caller.identity);
     receiver.reader().set_rights(caller.rights);
     if (std::exchange(resets_, hello.resets) != hello.resets || !same_sender || !same_identity) {
-        // What is under way on other lanes was sent before what comes now on this one, and would arrive after it. Or
-        // another node has sent it.
+        // Frames in flight on other lanes are older than the next frames on this lane, but could arrive after them. Or
+        // they are from another sender.
         inbound.drop_all();
     }
     const bool new_connection = inbound.accept(lane, caller.connection);
     if (known && new_connection && lane == Lane::control) {
-        connection.ask_for_sign(now.mono);
+        connection.probe_link(now.mono);
     }
     if (known && hello.known_peer_uid == system->uid()) {
         count_lost(lane, hello.sent);
     }
-    // The peer gets the secret if it has taken another node for this one, or may not have believed a HELLO of this one.
+    // The peer needs a HELLO if it has the secret of an impostor, or may have ignored a HELLO that had no proof.
     const bool mistaken = hello.echo != 0 && !sender.there;
-    const bool doubted = !same_sender && !association.is_confirmed() && connection.is_connected();
-    if (mistaken || doubted) {
-        connection.greet_again();
+    const bool unanswered = !same_sender && !association.is_confirmed() && connection.is_connected();
+    if (mistaken || unanswered) {
+        connection.resend_hello();
     }
 }
 
-// What was sent on the connections before this one, and has not arrived by now, never will.
+// Messages of earlier connections that have not arrived by now are lost.
 void Peer::count_lost(Lane lane, uint64_t sent) {
     const uint64_t lost = receiver.reader().count_lost(lane, sent);
-    if (lost > 0 && lane != Lane::control) {  // which has only messages of the engine, and may lose them
+    if (lost > 0 && lane != Lane::control) {  // the control lane has only messages of the engine, and may lose them
         system->dead_letters().count(Code::TRANSPORT, lost);
         node.log.warn("lost messages", std::to_string(lost) + " messages of " + text +
                                            " were lost with the connection on which they came");
@@ -279,12 +278,12 @@ void Peer::on_welcome(Now now, const wire::Welcome &welcome) {
     connection.probe().answered();
     messenger.unacknowledged().link_renewed();
     apply(now, association.welcome(now, welcome.from.uid, welcome.session_generation));
-    pump(now);  // what waited for it
+    pump(now);  // sends the messages that have waited for the WELCOME
 }
 
 std::optional<Code> Peer::on_reject(Now now, const wire::Reject &reject) {
     const std::optional<Code> refusal = Handshake::refusal(reject.code, association.state() == State::active);
-    if (reject.code != wire::RejectCode::client) {  // which changes nothing between the nodes
+    if (reject.code != wire::RejectCode::client) {  // that code does not affect the association
         apply(now, association.rejected(now, reject.code, reject.reason));
     }
     return refusal;
@@ -303,7 +302,7 @@ void Peer::set_rights(Now now, std::optional<Rights> rights) {
 void Peer::scan(Now now) {
     apply(now, association.tick(now));
     connection.refuse_messages();  // the end of a gate has no other effect
-    if (const std::string reason = messenger.unacknowledged().hopeless(now); !reason.empty()) {
+    if (const std::string reason = messenger.unacknowledged().give_up_reason(now); !reason.empty()) {
         lose(now, 0, reason);
     }
     if (receiver.reader().has_given_up(now)) {
@@ -322,7 +321,7 @@ void Peer::scan(Now now) {
 }
 
 Nanos Peer::deadline(Now now) const {
-    constexpr Nanos kSharedLook = 100 * kMillisecond;  // for room that the queues to other peers have left
+    constexpr Nanos kWritableCheck = 100 * kMillisecond;  // the queues to other peers may free shared memory
     const Nanos idle_timeout = node.peers.settings().idle_timeout;
     Nanos next = std::min(receiver.reader().deadline(), association.deadline().value_or(INT64_MAX));
     if (association.state() == State::active) {
@@ -331,12 +330,12 @@ Nanos Peer::deadline(Now now) const {
                         std::max(messenger.unacknowledged().deadline().value_or(INT64_MAX), now.mono + kMillisecond));
     }
     next = std::min(next, connection.unacknowledged() > 0 ? now.mono + kSecond : INT64_MAX);
-    return std::min(next, queue.has_waiters() ? now.mono + kSharedLook : INT64_MAX);
+    return std::min(next, queue.has_waiters() ? now.mono + kWritableCheck : INT64_MAX);
 }
 
 // Shutdown. A node that closes sends what waits, then a notice as the last message on the ordinary lane. The notice
-// tells how far the node has read what the peer has sent; it reads no more. So the peer knows what is lost, and
-// acknowledges the notice at once.
+// contains the last frames that the node has read, and the node reads no further ones. So the peer knows which messages
+// are lost. It acknowledges the notice at once.
 
 bool Peer::flush(Now now) {
     const State state = association.state();
@@ -360,7 +359,7 @@ bool Peer::flush(Now now) {
     return false;
 }
 
-// What the peer has not acknowledged becomes dead letters, although the peer may still handle it.
+// Unacknowledged messages become dead letters, although the peer may still handle them.
 void Peer::close(bool has_waited) {
     queue.refuse(Code::CLOSED);
     const uint64_t messages = connection.unacknowledged_messages();

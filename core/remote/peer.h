@@ -1,8 +1,8 @@
-// Peer is another node, as this one knows it: an address, and the instance that was met there last. It consists of
+// Peer is this node's view of another node: an address, and the last instance that was known there. It consists of
 // parts, and carries out what the association decides for all of them.
 //
 // Any thread appends to the queue and sends. Everything else belongs to the thread of the transport. A node may have
-// thousands of idle peers, so what waits is kept in lists, which take no memory when they are empty.
+// thousands of idle peers, so queues are lists, which take no memory when they are empty.
 //
 // Knows: its parts. Must never know: which peers there are, sockets.
 #pragma once
@@ -46,7 +46,7 @@ class Peer final : public RefCounted {
     // Sends what waits.
     void pump(Now now) { apply(now, connection.send_waiting(now)); }
 
-    // Looks after everything that has its time.
+    // Handles all timeouts that are due.
     void scan(Now now);
 
     // Returns when to call scan(), if nothing arrives before.
@@ -55,7 +55,7 @@ class Peer final : public RefCounted {
     // Events.
     struct Caller {
         InboundId connection;
-        std::string identity;  // which it has proved; empty: none
+        std::string identity;  // that it has proved; empty: none
         Rights rights;
     };
     void on_hello(Now now, wire::Lane lane, const wire::Hello &hello, const Caller &caller);
@@ -65,17 +65,17 @@ class Peer final : public RefCounted {
     void on_link_lost(Now now, wire::Lane lane, const std::string &reason);
     void on_shutdown(Now now, const wire::ShutdownNotice &notice);
 
-    // The keys were read again. rights: of the identity that the peer has proved; nothing: it has none any longer.
+    // The keys were read again. rights: of the identity that the peer has proved; nothing: its key was removed.
     void set_rights(Now now, std::optional<Rights> rights);
 
-    // The instance with this uid is gone for good; 0: the present one.
+    // The instance with this uid is permanently gone; 0: the current one.
     void lose(Now now, uint64_t uid, const std::string &reason);
 
-    // The instance with this uid is there, so nothing is held against it that was concluded before.
+    // The instance with this uid runs. Ends its quarantine, and the gate of the address.
     void expect(uint64_t uid);
 
-    // Forgets what was between this node and an instance that is over. Returns the system messages that the instance
-    // has not acknowledged.
+    // Forgets the session with an instance that has ended. Returns the system messages that the instance has not
+    // acknowledged.
     std::vector<ByteBuffer> end_instance(Now now);
 
     // This node shuts down. flush(): returns whether the peer has received everything. close(): the rest becomes dead
@@ -89,10 +89,10 @@ class Peer final : public RefCounted {
     const std::string text;               // of the address
     std::atomic<bool> ready{false};       // waits in the work queue
     std::atomic<bool> absent{false};      // connections fail, and no node has answered since this one began to try
-    std::atomic<uint64_t> times_lost{0};  // with everything that was under way to it
+    std::atomic<uint64_t> times_lost{0};  // how often all messages in flight to it were given up
 
     const uint64_t secret;        // see wire::Hello
-    uint64_t session_generation;  // greater after this node has forgotten the peer, which learns it so
+    uint64_t session_generation;  // grows when this node forgets the peer; see wire::Hello
     PeerActivity activity;
     Association association;
     SendQueue queue;
@@ -107,8 +107,8 @@ class Peer final : public RefCounted {
     void forget_received(Now now);
     void count_lost(wire::Lane lane, uint64_t sent);
 
-    uint64_t resets_ = 0;  // how often the peer has given up what was under way to this node, as it has told last
-    Timer last_replies_;   // of a node that has closed may still arrive
+    uint64_t resets_ = 0;  // of the peer's last HELLO; see wire::Hello
+    Timer last_replies_;   // until it fires, replies of a peer that has shut down may still arrive
 };
 
 }  // namespace motet

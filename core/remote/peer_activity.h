@@ -1,4 +1,4 @@
-// PeerActivity is when a peer was last heard, and since when it is unused.
+// PeerActivity records when the last frame of a peer arrived, and since when the peer is unused.
 //
 // Pure: each input takes a time. Knows: numbers of frames. Must never know: what they contain.
 #pragma once
@@ -17,9 +17,9 @@ class PeerActivity {
 
     void on_frame(Nanos now) {
         ++received_;
-        last_heard_ = now;
+        last_received_ = now;
     }
-    void on_ack(Nanos now) { last_heard_ = now; }
+    void on_ack(Nanos now) { last_received_ = now; }
 
     // Returns since when no frame was sent or received, as far as earlier calls have noticed. sent: how many frames
     // were ever sent. is_needed: the peer is in use without any frame.
@@ -31,13 +31,13 @@ class PeerActivity {
     }
     Nanos unused_since() const { return unused_since_; }
 
-    Nanos last_heard() const { return last_heard_; }                          // 0: never
-    Nanos last_sign() const { return std::max(unused_since_, last_heard_); }  // heard, or connected
+    Nanos last_received() const { return last_received_; }                           // 0: never
+    Nanos last_activity() const { return std::max(unused_since_, last_received_); }  // received, or connected
 
   private:
     uint64_t received_ = 0;
     uint64_t seen_ = 0;  // frames at the last call of unused_since()
-    Nanos last_heard_ = 0;
+    Nanos last_received_ = 0;
     Nanos unused_since_ = 0;
 };
 

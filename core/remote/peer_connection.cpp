@@ -17,7 +17,7 @@ PeerConnection::PeerConnection(Peer &peer, Association &association, SendQueue &
                                                 LaneSender(Lane::ordinary, settings.sent),
                                                 LaneSender(Lane::large, settings.sent)} {}
 
-// What is sent.
+// Frames.
 
 bool PeerConnection::send_at_once(Lane which) {
     constexpr Nanos kQuiet = 20 * kMicrosecond;  // without a frame
@@ -53,7 +53,7 @@ Association::Effects PeerConnection::send_waiting(Now now) {
             return association_.link_silent(now);
         }
         if (association_.is_renewing()) {
-            greet_all();
+            send_hellos();
         }
         ByteBuffer system;
         system_messages_.collect(now, system);
@@ -76,10 +76,10 @@ Association::Effects PeerConnection::send_waiting(Now now) {
     }
     case State::gated:
     case State::quarantined:
-        drop(queue_.refusal());  // what a sender was still adding when the refusal began
+        drop(queue_.refusal());  // messages that a sender was appending when the refusal began
         [[fallthrough]];
     case State::handshaking:
-        greet_all();
+        send_hellos();
     }
     return {};
 }
@@ -133,13 +133,13 @@ PeerConnection::Sent PeerConnection::send_frame(Lane which) {
     }
     if (association_.is_renewing()) {
         if (which == Lane::control) {
-            clear_control();  // what waits would be out of date when there is a new connection
+            clear_control();  // these records would be outdated on the new connection
         }
         check_silence(node_.system.clock().mono());
         return Sent::nothing;
     }
     open(which);
-    if (!greet(which)) {
+    if (!send_hello(which)) {
         return Sent::not_now;
     }
     if (!association_.is_confirmed()) {
@@ -174,7 +174,7 @@ bool PeerConnection::on_ack(Lane which, uint64_t sequence) { return lane(which).
 // HELLO.
 
 // Sends a HELLO if one is needed. Returns false if the transport does not take it yet.
-bool PeerConnection::greet(Lane which, uint64_t echo) {
+bool PeerConnection::send_hello(Lane which, uint64_t echo) {
     LaneSender &sender = lane(which);
     if (sender.needs_hello()) {
         wire::Hello hello = node_.handshake.hello(peer_.address);
@@ -190,27 +190,27 @@ bool PeerConnection::greet(Lane which, uint64_t echo) {
     return !sender.needs_hello();
 }
 
-void PeerConnection::greet_all() {
+void PeerConnection::send_hellos() {
     for (const Lane which : {Lane::control, Lane::ordinary, Lane::large}) {
-        if (lane(which).connection() != 0 && !greet(which)) {
+        if (lane(which).connection() != 0 && !send_hello(which)) {
             node_.work.retry(peer_);
         }
     }
 }
 
-void PeerConnection::greet_again() {
+void PeerConnection::resend_hello() {
     if (!is_connected()) {
         open();
     }
     expect_hello();
-    greet_all();
+    send_hellos();
 }
 
 void PeerConnection::challenge(uint64_t secret) {
     const Lane which = first_lane();
     open(which);
     lane(which).set_needs_hello(true);
-    if (!greet(which, secret)) {
+    if (!send_hello(which, secret)) {
         node_.work.retry(peer_);
     }
 }
@@ -222,16 +222,16 @@ void PeerConnection::expect_hello() {
 }
 
 void PeerConnection::check_silence(Nanos now) {
-    if (probe_.said(now)) {
-        ask_for_sign(now);
+    if (probe_.on_frame_sent(now)) {
+        probe_link(now);
     } else if (probe_.overdue(now)) {
         node_.work.send_soon(peer_);
     }
 }
 
-void PeerConnection::ask_for_sign(Nanos now) {
+void PeerConnection::probe_link(Nanos now) {
     if (association_.state() == State::active && association_.is_confirmed()) {
-        greet_again();
+        resend_hello();
         probe_.asked(now);
     }
 }
@@ -284,8 +284,8 @@ void PeerConnection::close(LaneSender &sender) {
     }
 }
 
-// The messages that wait on this lane use numbers that the next instance, or connection, does not know. They are of the
-// engine, which sends them again if they still matter.
+// The messages on the control lane use numbers that the next instance or connection does not know. They belong to the
+// engine, which sends them again if it still needs them.
 void PeerConnection::clear_control() {
     lane(Lane::control).drop_taken();
     queue_.lane(Lane::control).drop(nullptr, [](const OutboundLane::Dropped &) {});
@@ -304,11 +304,11 @@ void PeerConnection::set_identity(const std::string &identity, bool accepted) {
     }
 }
 
-// Ends.
+// The end of an association.
 
 void PeerConnection::refuse_messages() {
     const State state = association_.state();
-    if (queue_.refusal() != Code::CLOSED) {  // which is final
+    if (queue_.refusal() != Code::CLOSED) {  // CLOSED is final
         queue_.refuse(state == State::gated ? Code::GATED : state == State::quarantined ? Code::QUARANTINED : Code::OK);
     }
     if (state != State::handshaking) {

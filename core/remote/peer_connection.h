@@ -1,7 +1,7 @@
-// PeerConnection is the connections of this node to one peer, and the frames that go out on them. It opens connections
-// when they are needed, sends a HELLO first on each, and notices when nothing arrives.
+// PeerConnection sends the frames of all lanes to one peer. It opens connections when they are needed, sends a HELLO
+// first on each, and notices when nothing arrives.
 //
-// Thread of the transport, where nothing else is said.
+// Thread of the transport, unless stated otherwise.
 // Knows: the association, what waits in the send queue. Must never know: what the peer sends, actors.
 #pragma once
 
@@ -30,17 +30,17 @@ class PeerConnection {
     // that thread has to send.
     bool send_at_once(wire::Lane which);
 
-    // Sends what can be sent now. Returns what the association has to have done first.
+    // Sends what can be sent now. Returns effects of the association, which the caller must carry out first.
     Association::Effects send_waiting(Now now);
 
-    // Sends a record on the control lane. If there is no room, it is lost, as on a broken connection: heartbeats come
-    // again, and so do system messages.
+    // Sends a record on the control lane. If the queue is full, the record is lost, as on a broken connection.
+    // Heartbeats and system messages are sent again.
     void send_control(Bytes record);
 
     // Effects of the association.
     void open();             // a connection, on a lane that needs one
     void expect_hello();     // the next frame on each connection is a HELLO
-    void greet_again();      // sends a HELLO now: on the present connections, or on a new one
+    void resend_hello();     // sends a HELLO now: on the open connections, or on a new one
     void renew();            // closes all connections and opens a new one; nothing is lost
     void close();            // closes all connections; what waits stays
     void drop(Code cause);   // what waits, or was sent and not acknowledged, becomes dead letters
@@ -51,17 +51,17 @@ class PeerConnection {
     // HELLO of the other, only that proof helps. A HELLO on each lane would multiply with each reply.
     void challenge(uint64_t secret);
 
-    // The peer has the frames up to this one. Returns whether others have waited for that.
+    // The peer has the frames up to this one. Returns whether the window was full, so that more frames can be sent now.
     bool on_ack(wire::Lane which, uint64_t sequence);
     void on_link_lost(wire::Lane which);
 
-    // Notices whether what is sent arrives. ask_for_sign(): sends a HELLO, which the peer must answer soon.
+    // Notices whether what is sent arrives. probe_link(): sends a HELLO, which the peer must answer soon.
     LinkProbe &probe() { return probe_; }
     void check_silence(Nanos now);
-    void ask_for_sign(Nanos now);
+    void probe_link(Nanos now);
 
-    // New connections are made to the node that has this identity. Those to another one are closed if the node was
-    // accepted, and has not only called.
+    // New connections expect this identity. accepted: the HELLO with this identity was accepted, so connections that
+    // expect another one are closed.
     void set_identity(const std::string &identity, bool accepted);
 
     bool is_connected() const;
@@ -73,7 +73,7 @@ class PeerConnection {
     uint64_t frames() const { return frames_; }      // that were sent
 
   private:
-    enum class Sent { yes, nothing, not_now };  // nothing: or it waits for a WELCOME
+    enum class Sent { yes, nothing, not_now };  // nothing: no frame waits, or the WELCOME is missing
 
     LaneSender &lane(wire::Lane which) { return lanes_[static_cast<size_t>(which)]; }
     const LaneSender &lane(wire::Lane which) const { return lanes_[static_cast<size_t>(which)]; }
@@ -81,8 +81,8 @@ class PeerConnection {
     void open(wire::Lane which);
     void close(LaneSender &sender);
     void clear_control();
-    bool greet(wire::Lane which, uint64_t echo = 0);
-    void greet_all();
+    bool send_hello(wire::Lane which, uint64_t echo = 0);
+    void send_hellos();
     Sent send_frame(wire::Lane which);
     bool send_all(wire::Lane which);
     void send_pieces();

@@ -22,14 +22,14 @@ bool is_in_use(const Peer &peer) {
 }  // namespace
 
 // Departed peers are forgotten after a minute, in which they may connect again and send what was lost. If there are
-// many, the oldest go before.
+// many, the oldest are forgotten earlier.
 void PeerExpiry::begin(Now now, const std::vector<Ptr<Peer>> &peers) {
     constexpr Nanos kRemembered = 60 * kSecond;
     constexpr ptrdiff_t kMaxDeparted = 1'024;
     std::vector<Nanos> times;
     for (const Ptr<Peer> &peer : peers) {
         if (has_departed(*peer)) {
-            times.push_back(peer->activity.last_sign());
+            times.push_back(peer->activity.last_activity());
         }
     }
     departed_until_ = now.mono - kRemembered;
@@ -62,8 +62,8 @@ void PeerExpiry::close_if_unused(Now now, Peer &peer) const {
     }
 }
 
-// Returns whether a peer has only called, and has closed all its connections. Without keys, a program can call in the
-// name of any address, so it may never come back.
+// Returns whether a peer has never answered a HELLO, and has closed all its connections. Without keys, a program can
+// send a HELLO in the name of any address, so the peer may never return.
 bool PeerExpiry::has_departed(const Peer &peer) const {
     return !peer.association.has_answered() && !peer.association.has_quarantined() && !is_in_use(peer) &&
            !node_.watcher.is_member(peer.address) && !peer.receiver.connections().any([this](InboundId connection) {
@@ -71,8 +71,8 @@ bool PeerExpiry::has_departed(const Peer &peer) const {
            });
 }
 
-// Returns whether the address is no longer needed: no node was met there, or only one that is gone. Forgets an instance
-// that has ended, or was silent for long.
+// Returns whether the address is no longer needed: it has no known instance, or only one that is gone. Forgets an
+// instance that has ended, or was silent for long.
 bool PeerExpiry::is_past(Now now, Peer &peer) const {
     constexpr Nanos kMaxSilence = 3600 * kSecond;
     const Association &association = peer.association;
@@ -80,14 +80,14 @@ bool PeerExpiry::is_past(Now now, Peer &peer) const {
     if (has_left) {
         peer.receiver.reader().forget_types();
     }
-    const bool departed = has_left && peer.activity.last_sign() <= departed_until_;
+    const bool departed = has_left && peer.activity.last_activity() <= departed_until_;
     if (departed) {
         peer.apply(now, peer.association.unused("it has closed its connections"));
     }
     const bool is_idle = association.state() == State::idle;
     const bool is_silent =
-        departed || (now.mono - peer.activity.last_sign() >= kMaxSilence &&
-                     !node_.watcher.is_member(peer.address));  // the cluster knows whether its members are there
+        departed || (now.mono - peer.activity.last_activity() >= kMaxSilence &&
+                     !node_.watcher.is_member(peer.address));  // the cluster knows whether its members run
     const bool is_over = association.is_over() && !association.has_quarantined();
     if (is_idle && association.uid() != 0 && !peer.messenger.is_watching() && (is_silent || is_over)) {
         forget_instance(now, peer);
@@ -95,8 +95,8 @@ bool PeerExpiry::is_past(Now now, Peer &peer) const {
     return is_idle ? association.uid() == 0 : association.state() == State::quarantined && is_silent;
 }
 
-// The instance may only be quiet. It learns that it was forgotten on the connections that it keeps, or when the nodes
-// meet again.
+// The instance may only be quiet. A REJECT on its open connections notifies it that it was forgotten. Otherwise, the
+// next handshake does.
 void PeerExpiry::forget_instance(Now now, Peer &peer) const {
     wire::Reject reject;
     reject.from = node_.id();

@@ -20,7 +20,7 @@ class PeerExpiry {
     // A scan of all peers begins.
     void begin(Now now, const std::vector<Ptr<Peer>> &peers);
 
-    // Looks after one peer. REQUIRES: the caller has one reference to it.
+    // Closes the connections of a peer, or forgets it, if that is due. REQUIRES: the caller has one reference to it.
     void check(Now now, Peer &peer);
 
   private:
@@ -30,7 +30,7 @@ class PeerExpiry {
     void forget_instance(Now now, Peer &peer) const;
 
     RemotingNode &node_;
-    Nanos departed_until_ = 0;  // departed peers are forgotten if they were last heard by then
+    Nanos departed_until_ = 0;  // departed peers are forgotten if their last activity was at or before this time
 };
 
 }  // namespace motet

@@ -4,9 +4,7 @@
 //   # comment
 //   <public key> [client] <place> [<place>...]
 //
-// With the word "client", it is the key of clients, otherwise of members. A line of a client may have no place, which
-// means
-// "*".
+// With the word "client", it is the key of clients, otherwise of members. A client without a place has the place "*".
 //
 // A place is "host:port", "host" (all its ports), or "*" (every node that no other line names). A place may have
 // several keys, and the node there may use any of them. Knows: keys, places. Must never know: sockets, when the file
@@ -35,7 +33,7 @@ class PeerKeys {
     static Result<PeerKeys> parse(std::string_view text);
 
     size_t size() const { return keys_.size(); }
-    bool know(const CurveKey &key) const { return keys_.count(key) > 0; }
+    bool contains(const CurveKey &key) const { return keys_.count(key) > 0; }
 
     // Returns the key that the node at an address must have if it has not proved another one: the first key of a
     // member, or else of a client.

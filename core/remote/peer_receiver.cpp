@@ -27,14 +27,14 @@ void PeerReceiver::on_records(Now now, const wire::FrameHeader &header, Bytes re
         return;
     }
     peer_.activity.on_frame(now.mono);
-    peer_.connection.probe().heard();
+    peer_.connection.probe().on_frame_received();
     const InboundLane::Arrival arrival = reader_.arrive(header);
     if (arrival == InboundLane::Arrival::early) {
-        // The connection broke, and was made again before the peer has noticed.
-        node_.request_hello(header, connections_.drop(header.lane), "frames before this one have not come");
+        // The connection broke, and ZeroMQ reconnected before the peer noticed.
+        node_.request_hello(header, connections_.drop(header.lane), "earlier frames have not arrived");
         return;
     }
-    if (header.lane != Lane::control) {  // on which the engine repeats what still matters
+    if (header.lane != Lane::control) {  // frames of the control lane are not sent again
         if (connections_.count(header.lane, wire::kHeaderSize + records.size())) {
             acknowledge(header.lane);
         } else {
@@ -66,7 +66,7 @@ void PeerReceiver::read(Now now, Lane lane, Bytes records) {
     }
 }
 
-// This node has told the peer that it reads no more. It still matters whether the peer shuts down too.
+// This node has sent its shutdown notice, and reads no further messages. It reads only a shutdown notice of the peer.
 void PeerReceiver::read_shutdown_notice(Lane lane, Bytes records) {
     wire::Record record;
     for (wire::RecordReader reader(records); reader.next(record);) {
@@ -145,7 +145,7 @@ Problem PeerReceiver::on_record(Now now, Lane lane, const wire::Record &record) 
     return nullptr;
 }
 
-// The mailbox of an actor there fills up.
+// The mailbox of an actor of the peer is filling up.
 Problem PeerReceiver::on_hold(Now now, Bytes body) {
     wire::Define hold;
     if (const Problem problem = wire::read_define(body, wire::kMaxPath, hold)) {
@@ -164,7 +164,7 @@ Problem PeerReceiver::on_shutdown_notice(Lane lane, Bytes body) {
         return problem;
     }
     acknowledge(lane);  // the peer waits for it
-    // Not now: the frame is still being read, and the tables of its lane must stay.
+    // This is deferred, because the rest of the frame needs the tables of its lane.
     node_.work.post([peer = Ptr<Peer>(&peer_), uid = peer_.association.uid(), ordinary = notice.ordinary,
                      large = notice.large, reason = std::string(notice.reason)](Now then) {
         if (peer->association.uid() == uid) {
@@ -180,7 +180,7 @@ void PeerReceiver::request_tables(const wire::ResetTables &request) {
     peer_.connection.send_control(record.view());
 }
 
-// The client would wait for an answer, usually to a request to join.
+// Without this REJECT, the client would wait for an answer, usually to its request to join.
 void PeerReceiver::refuse_client() {
     wire::Reject reject{node_.id(), node_.address, wire::RejectCode::client, ""};
     reject.reason = connections_.identity().empty()

@@ -1,5 +1,5 @@
-// PeerReceiver handles the frames that one peer sends: it acknowledges them, has their messages read, and handles the
-// records that are about the nodes themselves.
+// PeerReceiver handles the frames that one peer sends: it acknowledges them, passes them to a FrameReader, and handles
+// the records that are not messages.
 //
 // Thread of the transport. Knows: the parts of the peer that records are for. Must never know: sockets, handshakes.
 #pragma once

@@ -25,14 +25,14 @@ size_t size_of(const Config &config, KeyOf<Kind::size> key) { return static_cast
 }  // namespace
 
 PeerSettings PeerSettings::of(const Config &config) {
-    constexpr size_t kPeersAtOnce = 4;              // whose queues may be full
+    constexpr size_t kPeersAtOnce = 4;              // peers that can have full queues at the same time
     constexpr size_t kMaxNames = size_t{16} << 20;  // bytes that the names of all peers take
     constexpr size_t kMaxSent = size_t{16} << 20;   // bytes of frames that peers have not acknowledged
     const size_t max_frame = size_of(config, "remote.max-frame-size");
     const size_t max_message = size_of(config, "remote.max-message-size");
     const size_t queue = size_of(config, "remote.queue-size");
     const size_t large_queue = std::max(size_of(config, "remote.large-queue-size"), max_message);
-    // What is not large must fit in a frame with all its names.
+    // A message that is not large must fit in a frame with all its names.
     const size_t large = std::min(size_of(config, "remote.large-message-size"), max_frame / 2);
     PeerSettings settings{
         association_settings(config),

@@ -1,4 +1,4 @@
-// PeerSettings is what the parts of a peer need to know of the configuration, and the memory that all peers share.
+// PeerSettings has the settings for the parts of a peer, and the memory that all peers share.
 // Knows: settings. Must never know: what they are used for.
 #pragma once
 
@@ -23,7 +23,7 @@ struct PeerSettings {
     LargeSender::Settings large_out;
     LargeReceiver::Settings large_in;
     Nanos idle_timeout;                   // after which unused connections are closed; 0: never
-    size_t max_watchers;                  // of actors here, on one other node
+    size_t max_watchers;                  // the most watches of local actors by one peer
     std::shared_ptr<SharedBuffer> names;  // that all peers have defined
     std::shared_ptr<SharedBuffer> sent;   // frames that peers have not acknowledged
 };

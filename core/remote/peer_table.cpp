@@ -89,7 +89,7 @@ bool PeerTable::drop_large_messages() {
         return false;
     }
     Peer &sender = *greatest->second;
-    node_.log.warn("dropped large messages", "the large messages that are under way from " + sender.text +
+    node_.log.warn("dropped large messages", "the large messages in flight from " + sender.text +
                                                  " were dropped: those of all nodes fill the memory for them");
     sender.receiver.reader().drop_large(Code::QUEUE_FULL);
     return true;

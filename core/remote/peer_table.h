@@ -1,7 +1,7 @@
-// PeerTable is the other nodes that this one knows: by address, by the uid of the present instance, and by connection.
+// PeerTable finds the peers of this node: by address, by the uid of the current instance, and by connection.
 //
 // Any thread gets peers by address. The rest belongs to the thread of the transport.
-// Knows: which peer is meant. Must never know: what happens between the nodes.
+// Knows: the keys of peers. Must never know: what happens between the nodes.
 #pragma once
 
 #include <atomic>
@@ -42,7 +42,7 @@ class PeerTable {
 
     // Thread of the transport.
 
-    // Returns the peer whose present instance has this uid; nullptr: none.
+    // Returns the peer with this uid as its current instance; nullptr: none.
     Peer *with_uid(uint64_t uid) const;
     const std::unordered_map<uint64_t, Peer *> &by_uid() const { return by_uid_; }
     void set_uid(uint64_t uid, Peer &peer) { by_uid_[uid] = &peer; }
@@ -57,7 +57,7 @@ class PeerTable {
     void add_connection(ConnectionId id, Peer &peer, wire::Lane lane) { by_connection_[id] = {&peer, lane}; }
     void remove_connection(ConnectionId id) { by_connection_.erase(id); }
 
-    // The address in whose name a peer has sent a HELLO on a connection; nullptr: none, or it was forgotten.
+    // Returns the sender's address in the first HELLO on a connection; nullptr: none, or it was forgotten.
     const Address *caller(InboundId connection) const;
     void set_caller(InboundId connection, const Address &address);
 

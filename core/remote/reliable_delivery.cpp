@@ -19,7 +19,7 @@ void ReliableSender::acknowledged(Now now, uint64_t sequence) {
         waiting_.pop_front();
         ++first_;
         sent_ -= sent_ > 0 ? 1 : 0;
-        resend_at_ = now.mono + settings_.resend_interval;  // there is progress: no hurry
+        resend_at_ = now.mono + settings_.resend_interval;  // the peer makes progress, so the resend can wait
     }
 }
 
@@ -30,7 +30,7 @@ void ReliableSender::collect(Now now, ByteBuffer &out) {
     if (sent_ == 0) {
         resend_at_ = now.mono + settings_.resend_interval;
     }
-    // What does not go now goes when acknowledgements have made room, or with the next resend.
+    // The remaining messages are sent after acknowledgements, or with the next resend.
     for (auto next = std::next(waiting_.begin(), static_cast<ptrdiff_t>(sent_));
          next != waiting_.end() && sent_ < kMaxResent; ++next) {
         out.append(next->record.view());
@@ -38,7 +38,7 @@ void ReliableSender::collect(Now now, ByteBuffer &out) {
     }
 }
 
-std::string ReliableSender::hopeless(Now now) const {
+std::string ReliableSender::give_up_reason(Now now) const {
     if (full_) {
         return "more than " + std::to_string(settings_.buffer) + " system messages wait for acknowledgement";
     }

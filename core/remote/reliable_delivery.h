@@ -16,12 +16,12 @@ namespace motet {
 struct ReliableSettings {
     Nanos resend_interval = 1 * kSecond;
     size_t buffer = 20'000;              // messages that may wait for acknowledgement
-    Nanos give_up = 6 * 3600 * kSecond;  // age of the oldest of them at which the peer is hopeless
+    Nanos give_up = 6 * 3600 * kSecond;  // age of the oldest of them at which the peer is given up
 };
 
 class ReliableSender {
   public:
-    static constexpr size_t kMaxResent = 200;  // in one go
+    static constexpr size_t kMaxResent = 200;  // in one call of collect()
 
     explicit ReliableSender(const ReliableSettings &settings) : settings_(settings) {}
 
@@ -29,7 +29,7 @@ class ReliableSender {
     uint64_t next_sequence() const { return first_ + waiting_.size(); }
 
     // Keeps a written message, which has the number next_sequence(), until it is acknowledged. If the buffer is full,
-    // the message is lost, and the peer is hopeless.
+    // the message is lost, and the peer must be given up.
     void add(Now now, ByteBuffer record);
 
     // All up to this number have arrived. Numbers that were never used are ignored.
@@ -42,9 +42,9 @@ class ReliableSender {
     // The link is new: everything that is not acknowledged is sent again.
     void link_renewed() { sent_ = 0; }
 
-    // Returns why the peer must be given up: a message was lost, or the oldest one waits for too long. Empty: it need
-    // not.
-    std::string hopeless(Now now) const;
+    // Returns why the peer must be given up: a message was lost, or the oldest one waits for too long. Empty: there is
+    // no reason.
+    std::string give_up_reason(Now now) const;
 
     // Returns when to call collect(); nothing if no message waits.
     std::optional<Nanos> deadline() const;

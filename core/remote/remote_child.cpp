@@ -27,7 +27,7 @@ class ChildProxy final : public Behavior {
         case types::post_restart:
             child_->undecided = false;
             deployment.order(child_, ChildOrder::restart, decode_failure(envelope.payload()));
-            poison_again(context);  // the instance before may have dropped the poison pill
+            poison_again(context);  // the previous instance may have dropped the poison pill
             return Code::OK;
         case types::post_stop:
             deployment.order(child_, ChildOrder::stop, {});  // also if the child has stopped by itself: both forget it

@@ -2,7 +2,7 @@
 // it, which is a local actor. The proxy forwards its messages, fails when the child fails, and passes on what the
 // parent decides.
 //
-// Knows: the child, as far as it is created. Must never know: how reports and orders travel; that is RemoteDeployment.
+// Knows: the state of the child. Must never know: how reports and orders travel; that is RemoteDeployment.
 #pragma once
 
 #include <atomic>
@@ -31,7 +31,7 @@ struct RemoteChild final : RefCounted {
 // What RemoteDeployment reports to a proxy: the first byte of a message that only proxies get.
 enum class ChildReport : uint8_t {
     created = 1,  // the child exists, so its messages can be forwarded
-    decide = 2,   // it has failed; if the parent has not decided by now, the child is to continue
+    decide = 2,   // it has failed; if the parent has not decided by now, the child resumes
 };
 
 // Returns the props of the proxy of a child. supervision: what the parent does about failures.

@@ -55,7 +55,7 @@ bool RemoteDeathWatch::receive(Now now, Notice notice) {
     if (notices_.size() >= watches_.size() + kMaxUnexpected) {
         return false;
     }
-    notices_.push_back({std::move(notice), now.mono + kPatience});
+    notices_.push_back({std::move(notice), now.mono + kMaxDelay});
     return true;
 }
 

@@ -1,5 +1,5 @@
 // RemoteDeathWatch is the death watch between the actors of this node and those of one peer. It also keeps notices of
-// terminated actors until the messages arrive that the actors have sent before.
+// terminated actors until the earlier messages of those actors have arrived.
 //
 // Pure: each input returns effects, in order. Knows: refs. Must never know: connections, frames, threads.
 #pragma once
@@ -44,7 +44,7 @@ class RemoteDeathWatch {
 
     // Actors of this node watch actors of the peer.
 
-    // quarantined: the peer is, so the watcher is notified at once.
+    // quarantined: the peer is quarantined, so the watcher is notified at once.
     Effects watch(const Ref &watchee, const Ref &watcher, const TraceContext &trace, bool quarantined);
     Effects unwatch(const Ref &watchee, const Ref &watcher, const TraceContext &trace);
     bool is_watching() const { return !watches_.empty(); }
@@ -62,7 +62,7 @@ class RemoteDeathWatch {
     // Returns false if there are more notices than watches.
     bool receive(Now now, Notice notice);
 
-    // Delivers the notices, in order, as far as the frames up to these have arrived.
+    // Delivers the notices, in order, that wait for no later frames than these.
     Effects deliver_notices(Now now, uint64_t ordinary, uint64_t large);
 
     // Returns when to try again, if no frame arrives before.
@@ -71,9 +71,9 @@ class RemoteDeathWatch {
     // The node of the peer is lost.
     Effects lose();
 
-    // The peer is another instance, in which the actors do not exist. It gets only the watches that the instance before
-    // has not received: their names, as name() returns them. restarted: if false, it is the same process, which has
-    // forgotten this node, and gets all watches.
+    // The peer is another instance, in which the actors do not exist. It gets only the watches that the previous
+    // instance has not received. unreceived: their names, as name() returns them. restarted: if false, it is the same
+    // process, which has forgotten this node, and gets all watches.
     Effects restart(const std::unordered_set<std::string> &unreceived, bool restarted);
     static std::string name(const std::string &watchee, const std::string &watcher) { return watchee + " " + watcher; }
 
@@ -85,7 +85,8 @@ class RemoteDeathWatch {
     // Forgets what the peer has sent: its watches end, and its notices are dropped.
     Effects forget_received();
 
-    // An actor of this node has terminated. The notice for its watcher leaves after so many large messages.
+    // An actor of this node has terminated. after: how many large messages must leave before the notice for its
+    // watcher.
     void terminated(const Ref &watcher, const SystemMessage &message, uint64_t after);
     bool has_unsent() const { return !unsent_.empty(); }
     Effects send_notices(const std::function<bool(uint64_t after)> &is_sent);
@@ -95,7 +96,7 @@ class RemoteDeathWatch {
 
   private:
     static constexpr size_t kMaxUnexpected = 1'024;  // notices for which there is no watch
-    static constexpr Nanos kPatience = 60 * kSecond;
+    static constexpr Nanos kMaxDelay = 60 * kSecond;
 
     struct Watch {
         Ref watchee;

@@ -127,7 +127,8 @@ void RemoteDeployment::restart(Peer &peer, Now now, const std::vector<wire::Syst
     auto children = std::exchange(found->second.children, {});
     for (const wire::System &message : unreceived) {
         if (message.kind == wire::SystemKind::create) {
-            if (auto child = children.extract(std::string(message.watchee)); !child.empty()) {  // else it was stopped
+            if (auto child = children.extract(std::string(message.watchee));
+                !child.empty()) {  // otherwise it was stopped
                 found->second.children.insert(std::move(child));
                 peer.messenger.send(now, message);
             }
@@ -168,7 +169,7 @@ Result<Ptr<Cell>> RemoteDeployment::spawn(const Address &node, Cell &parent, con
     if (!found.ok()) {
         return std::move(found.status());
     }
-    char unique[24];  // and secret: the node there takes the name from whichever peer uses it first
+    char unique[24];  // also secret, because the first peer that uses a name there gets it
     std::snprintf(unique, sizeof(unique), "-%llx", static_cast<unsigned long long>(node_.system.secret_number()));
     ActorPath path;
     path.address = node;
@@ -325,7 +326,7 @@ Ptr<Cell> RemoteDeployment::guardian() {
         };
         const Result<Ptr<Cell>> made =
             node_.system.spawner().create(*node_.system.user_guardian(), props, ActorName::of(std::string(kGuardian)));
-        guardian_ = made.ok() ? made.value() : node_.system.user_guardian();  // which is closing, and creates nothing
+        guardian_ = made.ok() ? made.value() : node_.system.user_guardian();  // it is closing, and creates nothing
     }
     return guardian_;
 }

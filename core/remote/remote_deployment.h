@@ -52,10 +52,10 @@ class RemoteDeployment {
     bool has_created_for(const Peer &peer) const;  // actors here
     bool forget_stopped(const Peer &peer);         // of the actors here; returns whether there were any
     void stop_created_for(const Peer &peer);       // their parents are gone
-    void forget_children_at(const Peer &peer);     // the node is lost; death watch tells the proxies
+    void forget_children_at(const Peer &peer);     // the node is lost; death watch notifies the proxies
 
-    // The peer is another instance than before, which has received no message of this node. Sends it the creations that
-    // the instance before has not received either: unreceived, among other messages.
+    // The peer is another instance than before, which has received no message of this node. Sends the creations in
+    // unreceived again: these are the system messages that the previous instance has not acknowledged.
     void restart(Peer &peer, Now now, const std::vector<wire::System> &unreceived);
 
     // Forgets everything.

@@ -56,8 +56,8 @@ Code RemoteRef::give_up(Envelope *envelope, Code cause) {
     return peer_->system->dead_letters().take(envelope, cause, *this, limit, why);
 }
 
-// Notes that the answer to an ask may come from that node. False: the node is absent, and the ask does not wait for it.
-// counted: the ask counts the message already.
+// Records that the reply to an ask may come from this peer. Returns false if the peer is absent, so that the ask fails
+// at once. counted: the ask has already counted the message.
 bool RemoteRef::may_answer(const ActorRef *sender, bool counted) const {
     if (!sender || !sender->awaits_answer()) [[likely]] {
         return true;
@@ -97,7 +97,7 @@ Code RemoteRef::deliver(Envelope *envelope) {
     return Code::OK;
 }
 
-// What fits in a frame is written there at once.
+// A message that fits in a frame is written into it without an envelope.
 Code RemoteRef::tell(TypeId type, Bytes payload, const ActorRef *sender, const TraceContext &trace) {
     if (goes_in_pieces(payload.size())) {
         return ActorRef::tell(type, payload, sender, trace);
@@ -114,9 +114,10 @@ Code RemoteRef::tell(TypeId type, Bytes payload, const ActorRef *sender, const T
     return lost == nullptr ? Code::NO_MEMORY : give_up(lost, code);
 }
 
-void RemoteRef::notify_writable(size_t bytes, WritableWaiters::Told told, const void *who) {
+void RemoteRef::notify_writable(size_t bytes, WritableWaiters::Callback callback, const void *token) {
     peer_->queue.notify_writable(
-        {path_, bytes, [self = Ptr<RemoteRef>(this), told = std::move(told)](Code code) { told(code); }, who});
+        {path_, bytes, [self = Ptr<RemoteRef>(this), callback = std::move(callback)](Code code) { callback(code); },
+         token});
 }
 
 // Waits for memory, because a system message must be sent.

@@ -25,11 +25,12 @@ class RemoteRef final : public ActorRef {
     // Returns the path on its own node, without the incarnation.
     const std::string &name() const { return path_; }
 
-    // Calls told once, when there is room for a message with so many bytes of payload (OK), or none is to be expected:
-    // TOO_LARGE, QUEUE_FULL (too many wait), GATED, QUARANTINED, CLOSED. The call is on the thread of the transport, or
-    // on this one. who: identifies the request for withdraw(), which returns false if told was called.
-    void notify_writable(size_t bytes, WritableWaiters::Told told, const void *who = nullptr);
-    bool withdraw(const void *who) { return peer_->queue.withdraw(who); }
+    // Calls callback once: with OK when a message with this many bytes of payload fits, or with the reason why it will
+    // not. Reasons: TOO_LARGE, QUEUE_FULL (too many senders wait), GATED, QUARANTINED, CLOSED. The call is on the
+    // thread of the transport, or on this one. token: identifies the request for withdraw(), which returns false if
+    // callback was called.
+    void notify_writable(size_t bytes, WritableWaiters::Callback callback, const void *token = nullptr);
+    bool withdraw(const void *token) { return peer_->queue.withdraw(token); }
 
     // Returns the path on its own node, with the incarnation: "/user/a#17".
     const std::string &local_path() const { return local_path_; }

@@ -15,7 +15,7 @@ void RemoteWatcher::set_member(Now now, const UniqueAddress &node, bool member) 
     if (member) {
         members_.insert(node);
     } else if (members_.erase(node) > 0 && !is_member(node.address) && nodes_.erase(node.address) > 0) {
-        watch(now, node.address);  // what was heard before the cluster took over says nothing about now
+        watch(now, node.address);  // heartbeats from before the cluster took over are outdated
     }
 }
 

@@ -24,13 +24,13 @@ class RemoteWatcher {
   public:
     explicit RemoteWatcher(const RemoteWatcherSettings &settings) : settings_(settings) {}
 
-    // An actor on that node is watched; no actor there is watched.
+    // Begins and ends the monitoring of a node.
     void watch(Now now, const Address &node);
     void forget(const Address &node);
 
     // Sets whether that instance of a node is a member of the cluster.
     void set_member(Now now, const UniqueAddress &node, bool member);
-    // Returns whether any instance at that address is.
+    // Returns whether any instance at that address is a member.
     bool is_member(const Address &node) const;
 
     // The node has answered a heartbeat.
@@ -45,7 +45,7 @@ class RemoteWatcher {
     // Returns when to call tick().
     Nanos deadline() const;
 
-    // Returns the present suspicion of a node; 0 for one that is not monitored.
+    // Returns the current suspicion of a node; 0 for one that is not monitored.
     double phi(Now now, const Address &node) const;
 
   private:

@@ -108,10 +108,10 @@ void Remoting::node_lost(const Address &node, uint64_t uid, const std::string &r
     });
 }
 
-void Remoting::last_heard(const UniqueAddress &node, std::function<void(Nanos)> answer) {
+void Remoting::last_received(const UniqueAddress &node, std::function<void(Nanos)> answer) {
     node_.work.post([this, uid = node.uid, answer = std::move(answer)](Now) {
-        if (const Peer *peer = node_.peers.with_uid(uid); peer != nullptr && peer->activity.last_heard() > 0) {
-            answer(peer->activity.last_heard());
+        if (const Peer *peer = node_.peers.with_uid(uid); peer != nullptr && peer->activity.last_received() > 0) {
+            answer(peer->activity.last_received());
         }
     });
 }
@@ -141,7 +141,7 @@ Status Remoting::reload_keys() {
 Remoting::Counters Remoting::counters() const {
     const RemotingCounters &counters = node_.counters;
     return {counters.frames_in,    counters.frames_out, counters.envelopes_in,   counters.malformed_frames,
-            counters.stale_frames, counters.gaps,       counters.refused_hellos, counters.refused_strangers,
+            counters.stale_frames, counters.gaps,       counters.refused_hellos, counters.refused_connections,
             counters.untrusted,    node_.peers.size()};
 }
 

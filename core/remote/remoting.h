@@ -2,11 +2,11 @@
 // requests of other modules to the peers. RemotingSink passes frames to them, and PeerScheduler gives them time to
 // send.
 //
-// Senders append to the queue of a peer from any thread, and may send what they have appended if the lane was quiet.
+// Senders append to the queue of a peer from any thread, and may send the frame themselves if the lane was quiet.
 // Everything else happens on the transport's one thread, to which other threads give jobs (WorkQueue). So a simulated
 // transport makes all of it deterministic.
 //
-// Knows: peers, transport. Must never know: ZeroMQ, membership; the cluster tells it what it needs.
+// Knows: peers, transport. Must never know: ZeroMQ, membership; the cluster passes in what remoting needs.
 #pragma once
 
 #include <functional>
@@ -27,7 +27,7 @@ namespace motet {
 // What this node knows of a peer.
 struct PeerReport {
     Address address;
-    uint64_t uid = 0;  // of the instance that was met last; 0: none was
+    uint64_t uid = 0;  // of the last known instance; 0: none
     Association::State state = Association::State::idle;
     double phi = 0;     // suspicion of a node that this one monitors; 0 for others
     size_t queued = 0;  // bytes that wait to be sent
@@ -59,30 +59,31 @@ class Remoting final : public RemoteProvider {
 
     // For the cluster, from any thread.
 
-    // Sets whether the cluster monitors that instance of a node. Then remoting draws no conclusion from its silence,
-    // and drops earlier ones.
+    // Sets whether the cluster monitors that instance of a node. Remoting then does not quarantine it for its silence,
+    // and ends an earlier quarantine.
     void set_member(const UniqueAddress &node, bool member);
 
-    // The cluster knows that these instances of nodes are there, so they are no longer quarantined. Calls then on the
-    // thread of the transport, when messages can be sent to them.
+    // The cluster knows that these instances of nodes run, so they are no longer quarantined. Calls then on the thread
+    // of the transport, when messages can be sent to them.
     void expect(std::vector<UniqueAddress> nodes, std::function<void()> then);
 
-    // That instance of a node is gone for good. It is quarantined, and all watchers of its actors are notified. uid 0:
-    // the present one.
+    // That instance of a node is permanently gone. It is quarantined, and all watchers of its actors are notified. uid
+    // 0: the current one.
     void node_lost(const Address &node, uint64_t uid, const std::string &reason);
 
-    // Calls answer on the transport's thread with the time of the last frame from that instance of a node; not if there
-    // was none.
-    void last_heard(const UniqueAddress &node, std::function<void(Nanos)> answer);
+    // Calls answer on the transport's thread with the time of the last frame from that instance of a node; does not
+    // call it if no frame has arrived.
+    void last_received(const UniqueAddress &node, std::function<void(Nanos)> answer);
 
-    // Called on the transport's thread when a peer refuses this node for good: because of its name, version, cookie or
-    // key, or because this instance is quarantined there. Must be set before actors are created.
+    // Called on the transport's thread when a peer refuses this node permanently: because of its name, version, cookie
+    // or key, or because this instance is quarantined there. Must be set before actors are created.
     void on_refused(RemotingSink::Refused refused) { sink_.on_refused(std::move(refused)); }
 
     // Returns what is known of every peer, by address. Not on the transport's thread. Errors: CLOSED, TIMEOUT.
     Result<std::vector<PeerReport>> peers();
 
-    // Reads the keys again, and accepts no more frames from peers whose key was removed. Not on the transport's thread.
+    // Reads the keys again, and accepts no more frames from a peer if its key was removed. Not on the transport's
+    // thread.
     // Errors: CLOSED, TIMEOUT, and those of Transport::reload_identities().
     Status reload_keys();
 
@@ -92,11 +93,11 @@ class Remoting final : public RemoteProvider {
         uint64_t envelopes_in = 0;
         uint64_t malformed_frames = 0;
         uint64_t stale_frames = 0;
-        uint64_t gaps = 0;               // in the numbers of frames
-        uint64_t refused_hellos = 0;     // of nodes that were rejected
-        uint64_t refused_strangers = 0;  // connections without a valid key
-        uint64_t untrusted = 0;          // messages that were dropped because the sender may not send them
-        uint64_t peers = 0;              // addresses that are known now
+        uint64_t gaps = 0;                 // in the numbers of frames
+        uint64_t refused_hellos = 0;       // of nodes that were rejected
+        uint64_t refused_connections = 0;  // connections without a valid key
+        uint64_t untrusted = 0;            // messages that were dropped because the sender may not send them
+        uint64_t peers = 0;                // addresses that are known now
     };
     Counters counters() const;
 

@@ -14,7 +14,7 @@ class System;
 
 struct RemotingEvent {
     std::string local;
-    std::string remote;  // empty: it is about no peer
+    std::string remote;  // empty: the event is not about a peer
     uint64_t uid = 0;    // of the peer's instance; 0: not known
     bool inbound = false;
     std::string cause;
@@ -41,7 +41,7 @@ class RemotingLog {
   private:
     System &system_;
     const std::string &local_;
-    const bool log_events_;  // also those that are no problem
+    const bool log_events_;  // also log events that are not warnings or errors
 };
 
 }  // namespace motet

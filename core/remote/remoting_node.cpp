@@ -28,13 +28,13 @@ void warn_if_open(const RemotingNode &node, const ListenPlan &where) {
     const std::vector<std::string> hosts = node.transport->hosts();
     const bool reached = !hosts.empty() && (is_wildcard_host(where.bind_host) ||
                                             !std::all_of(hosts.begin(), hosts.end(), is_loopback_host));
-    if (!reached || where.local || uses_keys(config) || node.trust.of_strangers() != Rights::member) {
+    if (!reached || where.local || uses_keys(config) || node.trust.of_unauthenticated() != Rights::member) {
         return;
     }
-    const std::string who = config.text("remote.cookie").empty()
-                                ? "every program that can reach " + node.text
-                                : "every program that reads the cookie on its way to " + node.text;
-    node.system.log().warning("this node is open: " + who +
+    const std::string programs = config.text("remote.cookie").empty()
+                                     ? "every program that can reach " + node.text
+                                     : "every program that reads the cookie on its way to " + node.text;
+    node.system.log().warning("this node is open: " + programs +
                               " can join its cluster, end its members and create actors; set remote.curve.enabled = on "
                               "(docs/security.md)");
 }
@@ -71,7 +71,7 @@ Status RemotingNode::listen() {
     return {};
 }
 
-// Each later subscriber gets the event first.
+// A later subscriber also receives this event, before all others.
 void RemotingNode::publish_listening() {
     const RemotingEvent event{.local = text};
     log.publish(LogLevel::info, types::listening, "listening at " + text, event);
@@ -90,7 +90,7 @@ std::string RemotingNode::own_path(const ActorRef &actor) const {
 void RemotingNode::report_malformed(const std::string &peer, const std::string &problem) {
     counters.malformed_frames.fetch_add(1, std::memory_order_relaxed);
     if (const std::optional<std::string> addition = log.admit("malformed frames")) {
-        const std::string sender = peer.empty() ? "a stranger" : peer;
+        const std::string sender = peer.empty() ? "an unknown sender" : peer;
         log.publish(LogLevel::warning, types::remoting_error,
                     "dropped what " + sender + " has sent: " + problem + *addition,
                     {.remote = peer, .inbound = true, .cause = sender + " has sent: " + problem});

@@ -1,5 +1,5 @@
-// RemotingNode is what the parts of remoting share of this node: its address, its transport, events, counters, and the
-// work that waits for the transport's thread, and the other nodes.
+// RemotingNode is the state that the parts of remoting share: the address and transport of this node, its log,
+// counters, work queue and peers.
 // Knows: what it consists of. Must never know: what is sent.
 #pragma once
 
@@ -29,7 +29,7 @@ struct RemotingCounters {
     std::atomic<uint64_t> stale_frames{0};
     std::atomic<uint64_t> gaps{0};
     std::atomic<uint64_t> refused_hellos{0};
-    std::atomic<uint64_t> refused_strangers{0};
+    std::atomic<uint64_t> refused_connections{0};
     std::atomic<uint64_t> untrusted{0};
 };
 
@@ -45,13 +45,13 @@ struct RemotingNode {
     // Returns the path of an actor of this node as other nodes get it, "/user/a#17"; empty for other refs.
     std::string own_path(const ActorRef &actor) const;
 
-    // Drops what a peer has sent, and logs why. peer: its address; empty: it is not known.
+    // Counts and logs a malformed frame. peer: the address of the sender; empty: unknown.
     void report_malformed(const std::string &peer, const std::string &problem);
 
-    // Asks for a HELLO, as no frame is accepted on a connection without one. header: of the frame.
+    // Asks for a HELLO, because no frame is accepted on a connection without one. header: of the frame.
     void request_hello(const wire::FrameHeader &header, InboundId connection, const std::string &reason);
 
-    System &system;  // which keeps remoting
+    System &system;  // which owns remoting
     const std::unique_ptr<Transport> transport;
     Address address;      // set before the transport starts
     std::string text;     // of the address

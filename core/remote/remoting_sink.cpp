@@ -103,7 +103,7 @@ void RemotingSink::refuse(const wire::Hello &hello, const wire::Reject &reject) 
 }
 
 std::optional<Rights> RemotingSink::rights_of(const std::string &identity, const Address &peer) const {
-    return node_.transport->rights(identity, peer, node_.trust.of_strangers());
+    return node_.transport->rights(identity, peer, node_.trust.of_unauthenticated());
 }
 
 void RemotingSink::on_welcome(const wire::FrameHeader &header, Bytes body, Peer &peer) {
@@ -149,8 +149,8 @@ void RemotingSink::link_refused(ConnectionId connection, const std::string &reas
 }
 
 void RemotingSink::inbound_refused(const std::string &description) {
-    node_.counters.refused_strangers.fetch_add(1, std::memory_order_relaxed);
-    node_.log.warn("refused strangers", "refused " + description);
+    node_.counters.refused_connections.fetch_add(1, std::memory_order_relaxed);
+    node_.log.warn("refused connections", "refused " + description);
 }
 
 bool RemotingSink::has_hello(InboundId inbound) const {

@@ -53,16 +53,17 @@ Code SendQueue::writable(const WritableWaiters::Waiter &waiter) const {
     const Code refusal = refusal_.load(std::memory_order_acquire);
     LargeSender::TargetCache looked_up{0};
     const bool is_large = large_.wants(waiter.target, waiter.bytes, looked_up);
-    const bool has_room = is_large ? large_.has_room(waiter.bytes) : lane(wire::Lane::ordinary).has_room(waiter.bytes);
+    const bool has_space =
+        is_large ? large_.has_space(waiter.bytes) : lane(wire::Lane::ordinary).has_space(waiter.bytes);
     return refusal != Code::OK                            ? refusal
            : waiter.bytes > large_.settings().max_message ? Code::TOO_LARGE
-           : has_room                                     ? Code::OK
+           : has_space                                    ? Code::OK
                                                           : Code::QUEUE_FULL;
 }
 
 void SendQueue::notify_writable(const WritableWaiters::Waiter &waiter) {
     if (!waiters_.add(waiter)) {
-        waiter.told(Code::QUEUE_FULL);
+        waiter.callback(Code::QUEUE_FULL);
         return;
     }
     notify_waiters();
@@ -73,7 +74,7 @@ void SendQueue::notify_writable(const WritableWaiters::Waiter &waiter) {
 
 void SendQueue::notify_waiters() {
     if (waiters_.any()) {
-        waiters_.look([this](const WritableWaiters::Waiter &waiter) { return writable(waiter); });
+        waiters_.notify([this](const WritableWaiters::Waiter &waiter) { return writable(waiter); });
     }
 }
 

@@ -1,7 +1,7 @@
-// SendQueue is what waits to be sent to one peer: a queue of frames for each lane, large messages, and senders that
-// wait for room. While the peer cannot be reached, it refuses messages at once.
+// SendQueue holds the outgoing data for one peer: frames for each lane, and large messages. It also has the senders
+// that wait until it is writable. While the peer cannot be reached, it refuses messages at once.
 //
-// Any thread, where nothing else is said. Knows: limits, whether messages are refused. Must never know: connections.
+// Any thread, unless stated otherwise. Knows: limits, whether messages are refused. Must never know: connections.
 #pragma once
 
 #include <array>
@@ -21,20 +21,20 @@ class SendQueue {
   public:
     SendQueue(Peer &peer, const PeerSettings &settings);
 
-    // Appends a message to a lane, or returns why it is refused. first: the queue of the lane was empty, so the message
-    // is to be sent.
+    // Appends a message to a lane, or returns why it is refused. first: the queue of the lane was empty, so the caller
+    // must start the sending.
     Code append(wire::Lane lane, const OutboundMessage &message, bool &first);
 
-    // Appends a message that is sent in pieces, and has it sent. Takes the envelope if the result is OK. path: of the
-    // target, without incarnation.
+    // Appends a message that is sent in pieces, and wakes the transport. Takes the envelope if the result is OK. path:
+    // of the target, without incarnation.
     Code append_large(const Ref &target, std::string_view path, const OutboundMessage &message, Envelope *envelope);
 
-    // Appends a record that is already written, and has it sent. Returns false if there is no room.
+    // Appends an encoded record, and wakes the transport. Returns false if the queue is full.
     bool append_record(wire::Lane lane, Bytes record);
 
-    // Notifies a sender once, when there is room or none is to be expected. See RemoteRef::notify_writable().
+    // Notifies a sender once, when its message fits or cannot be sent. See RemoteRef::notify_writable().
     void notify_writable(const WritableWaiters::Waiter &waiter);
-    bool withdraw(const void *who) { return waiters_.remove(who); }
+    bool withdraw(const void *token) { return waiters_.remove(token); }
     bool has_waiters() const { return waiters_.any(); }
     void notify_waiters();
 
@@ -51,7 +51,7 @@ class SendQueue {
     void refuse(Code refusal);
     Code refusal() const { return refusal_; }
 
-    // Whether a message was refused, so that the node is to be looked for.
+    // Whether a message was refused, so that the association must probe for the peer.
     bool is_wanted() const { return wanted_; }
     void clear_wanted() { wanted_ = false; }
 
@@ -62,7 +62,7 @@ class SendQueue {
     void drop(wire::Lane lane, const OutboundLane::Frame *taken, Code cause);
     void drop_large(Code cause);
 
-    // Does the same for a frame that was sent, but will not be acknowledged.
+    // Makes dead letters of a frame that was sent, but will not be acknowledged.
     void drop_sent(wire::Lane lane, const SentFrames::Frame &frame, Code cause);
 
   private:

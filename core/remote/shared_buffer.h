@@ -1,5 +1,5 @@
 // SharedBuffer limits the total size of the queues of all peers. A queue may grow as long as it is shorter than the
-// free rest. So a few long queues leave room for the next one. Switches share their packet buffers in the same way
+// free rest. So a few long queues leave space for the next one. Switches share their packet buffers in the same way
 // ("dynamic queue length thresholds").
 //
 // Any thread. Knows: bytes. Must never know: what the queues hold.
@@ -37,10 +37,10 @@ class SharedBuffer {
 
         size_t size() const { return size_; }  // in bytes
 
-        // Returns whether the queue may have so many bytes.
+        // Returns whether the queue may have this size.
         bool admits(size_t size) const { return size <= kOwn || !buffer_ || size <= buffer_->free(); }
 
-        // The queue has so many bytes now.
+        // Sets the size of the queue.
         void resize(size_t size) {
             const size_t more = size / kStep - std::exchange(size_, size) / kStep;  // modulo 2^64, like the sum
             if (more != 0 && buffer_) [[unlikely]] {

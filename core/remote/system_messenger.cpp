@@ -68,7 +68,7 @@ wire::Problem SystemMessenger::receive(Now now, Bytes body) {
         return nullptr;
     }
     if (system.kind != wire::SystemKind::terminated) {
-        return nullptr;  // of a later version; it is acknowledged, so that what follows it comes through
+        return nullptr;  // of a later version; it is acknowledged, so that later messages are delivered
     }
     if (!death_watch_.receive(now, {remote, local, system.flags, trace, system.after, system.after_large})) {
         return "system message: more terminated notices than there are watchers";
@@ -111,7 +111,8 @@ void SystemMessenger::carry_out(Now, RemoteDeathWatch::Deliver &deliver) {
 }
 
 void SystemMessenger::carry_out(Now now, const RemoteDeathWatch::Send &send) {
-    const bool is_notice = send.kind == wire::SystemKind::terminated;  // then the watchee is here, else the watcher
+    const bool is_notice =
+        send.kind == wire::SystemKind::terminated;  // then the watchee is local, otherwise the watcher
     const std::string here = node_.own_path(is_notice ? *send.watchee : *send.watcher);
     const std::string &there = static_cast<RemoteRef &>(is_notice ? *send.watcher : *send.watchee).local_path();
     if (here.empty()) {

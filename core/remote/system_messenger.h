@@ -36,12 +36,12 @@ class SystemMessenger {
     // Returns what to acknowledge, if a message has arrived since the last call.
     std::optional<uint64_t> take_acknowledgement();
 
-    // Sends or delivers notices of terminated actors, as far as the messages that the actors have sent before have left
-    // or arrived.
+    // Sends or delivers the notice of a terminated actor, once the earlier messages of that actor have left or arrived.
     void send_notices(Now now);
     void deliver_notices(Now now);
 
-    // The peer is another instance. unreceived: the messages that the instance before has not acknowledged. restarted:
+    // The peer is another instance. unreceived: the messages that the previous instance has not acknowledged.
+    // restarted:
     // if false, it is the same process, which has forgotten this node.
     void restart(Now now, const std::vector<ByteBuffer> &unreceived, bool restarted);
 

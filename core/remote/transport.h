@@ -19,13 +19,13 @@
 
 namespace motet {
 
-// A connection that this node opened; 0 names none.
+// A connection that this node opened; 0: none.
 using ConnectionId = uint64_t;
 
-// A connection that a peer opened to this node; replies can be sent on it. 0 names none.
+// A connection that a peer opened to this node; replies can be sent on it. 0: none.
 using InboundId = uint64_t;
 
-// Returns whether one was opened after the other. They are numbered in order, with 32 bits.
+// Returns whether one connection was opened after the other. Their numbers increase, and wrap around at 32 bits.
 inline bool is_later(InboundId one, InboundId other) { return static_cast<int32_t>(one - other) > 0; }
 
 class TransportSink {
@@ -40,23 +40,23 @@ class TransportSink {
     // A connection broke or could not be opened. The transport tries again until disconnect().
     virtual void link_lost(ConnectionId connection, const std::string &reason) = 0;
 
-    // The node there refuses this one, or has another key than expected. link_lost() follows.
+    // The peer refuses this node, or has another key than expected. link_lost() follows.
     virtual void link_refused(ConnectionId /*connection*/, const std::string & /*reason*/) {}
 
-    // A program without permission has tried to connect. who: what is known of it.
-    virtual void inbound_refused(const std::string & /*who*/) {}
+    // A program without permission has tried to connect. description: its address, and why it was refused.
+    virtual void inbound_refused(const std::string & /*description*/) {}
 
     // Returns whether a peer has sent a HELLO on a connection that it has opened. Others are closed after a while.
     virtual bool has_hello(InboundId /*inbound*/) const { return true; }
 
-    // Connections were closed at once, because the process has no file left for them.
+    // Inbound connections were closed, because the process has too few files left.
     virtual void connections_refused(const std::string & /*reason*/) {}
 
     // The identities of peers were read again, and rights() may return other values than before. After an error, they
     // are unchanged.
     virtual void identities_read(const Status & /*status*/) {}
 
-    // Called after wake(), and at the time that it returned last. Returns when it must be called again (monotonic).
+    // Called after wake(), and at the deadline. Returns the next deadline, in monotonic time.
     virtual Nanos work(Now now) = 0;
 };
 
@@ -86,7 +86,7 @@ class Transport {
     // Begins to call the sink. Errors: NO_THREAD.
     virtual Status start(TransportSink &sink) = 0;
 
-    // After it has returned, the sink is no longer called. Replies get a moment to be sent; the others are dropped.
+    // The sink is not called after stop() has returned. Replies get a moment to leave; other frames are dropped.
     // Idempotent. The sink must not call it.
     virtual void stop() = 0;
 
@@ -100,8 +100,8 @@ class Transport {
 
     // Only the sink may call the following.
 
-    // Opens a connection. A reply shows that it works; otherwise link_lost() follows. identity: that the node there has
-    // proved when it connected; empty: none.
+    // Opens a connection. A reply shows that it works; otherwise link_lost() follows. identity: what the peer has
+    // proved when it connected to this node; empty: none.
     virtual ConnectionId connect(const Address &peer, wire::Lane lane, const std::string &identity) = 0;
 
     // Closes a connection, and drops what was not sent yet.
@@ -113,7 +113,7 @@ class Transport {
     // During received(): returns the identity that the peer has proved on that connection; empty: none.
     virtual std::string identity() const { return {}; }
 
-    // Returns the identity that the node at an address must have, if it has proved this one before; empty: any.
+    // Returns the identity that the node at an address must have; empty: any. identity: what it has proved before.
     virtual std::string expected(const Address & /*peer*/, const std::string & /*identity*/) const { return {}; }
 
     // Returns the rights of an identity as the node at an address; nothing: it may not be that node. unproved: the

@@ -1,5 +1,5 @@
-// Trust is what clients may do on this node: peers that are not members. They may send messages of open types to open
-// actors: those whose full reference they have received, and those whose paths are in the settings.
+// Trust decides what clients may do on this node. A client is a peer that is not a member. They may send messages of
+// open types to open actors. An actor is open if the client has its full reference, or if the settings list its path.
 // Knows: settings, types, paths. Must never know: senders, connections.
 #pragma once
 
@@ -18,7 +18,7 @@ class Trust {
     Trust(const Config &config, TypeTable &types);
 
     // Returns the rights of peers that have proved no identity.
-    Rights of_strangers() const { return untrusted_ ? Rights::client : Rights::member; }
+    Rights of_unauthenticated() const { return untrusted_ ? Rights::client : Rights::member; }
 
     // Returns whether clients may send to a path at all.
     bool is_open(std::string_view path) const;
@@ -28,11 +28,11 @@ class Trust {
     bool admits(TypeId type, std::string_view path) const;
 
     // Returns whether a client may name an actor as the sender of a message, or in its payload: its own, or an open
-    // one. Otherwise, other actors would send there for the client, with rights of their own. path: without an address,
-    // it is one of this node.
+    // one. Otherwise, other actors would send there for the client, with their own rights. A path without an address
+    // belongs to this node.
     bool may_name(const Address &client, std::string_view path) const;
 
-    // Does the same for all references in a payload. A payload that is neither MessagePack nor JSON has none.
+    // Applies may_name() to all references in a payload. A payload that is neither MessagePack nor JSON has none.
     bool may_name_all(const Address &client, std::string_view type_name, Bytes payload) const;
 
   private:

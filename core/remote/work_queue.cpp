@@ -26,7 +26,7 @@ bool WorkQueue::post(Job job) {
 }
 
 Status WorkQueue::run(Job job) {
-    constexpr Nanos kPatience = 10 * kSecond;
+    constexpr Nanos kTimeout = 10 * kSecond;
     struct Shared {
         std::mutex mutex;
         std::condition_variable changed;
@@ -34,7 +34,7 @@ Status WorkQueue::run(Job job) {
         bool over = false;
     };
     const auto shared = std::make_shared<Shared>();
-    // The wait is over when the job is destroyed: it was done, or a transport that ends has dropped it.
+    // The wait is over when the job is destroyed: after it has run, or when a stopping transport drops it.
     std::shared_ptr<void> end(nullptr, [shared](void *) {
         const std::lock_guard lock(shared->mutex);
         shared->over = true;
@@ -46,7 +46,7 @@ Status WorkQueue::run(Job job) {
         shared->done = true;
     });
     std::unique_lock lock(shared->mutex);
-    if (!system_.await(lock, shared->changed, kPatience, [&] { return shared->over; })) {
+    if (!system_.await(lock, shared->changed, kTimeout, [&] { return shared->over; })) {
         return Status(Code::TIMEOUT, "remoting is too busy to answer");
     }
     return shared->done ? Status() : Status(Code::CLOSED, "remoting has ended");

@@ -1,6 +1,6 @@
-// WorkQueue is what waits for the thread of the transport: jobs of other threads, peers with something to send, and the
-// next scan of all peers.
-// Knows: the transport, as what it wakes. Must never know: what jobs do, what is sent.
+// WorkQueue holds the work for the thread of the transport: jobs of other threads, peers with something to send, and
+// the next scan of all peers.
+// Knows: how to wake the transport. Must never know: what jobs do, what is sent.
 #pragma once
 
 #include <functional>
@@ -28,17 +28,18 @@ class WorkQueue {
 
     // Any thread.
 
-    // Has a job run on the thread of the transport. Returns false if remoting has ended.
+    // Queues a job for the thread of the transport. Returns false if remoting has ended.
     bool post(Job job);
 
-    // Runs a job there, and waits until it is done. What the job uses must outlive a timeout. Errors: CLOSED, TIMEOUT.
+    // Queues a job, and waits until it is done. The data of the job must stay valid after a timeout. Errors: CLOSED,
+    // TIMEOUT.
     // REQUIRES: not on the thread of the transport.
     Status run(Job job);
 
-    // Has everything sent that waits for a peer.
+    // Makes the thread of the transport send the queues of a peer.
     void send_soon(Peer &peer);
 
-    // Drops what waits. Nothing is accepted from then on.
+    // Drops the queued work, and accepts no further work.
     void close();
 
     // Thread of the transport.
@@ -55,7 +56,7 @@ class WorkQueue {
     const std::set<Peer *> &retried() const { return retried_; }
     void forget(Peer &peer) { retried_.erase(&peer); }
 
-    // Has all peers looked after at that time at the latest.
+    // Schedules a scan of all peers for this time at the latest.
     void scan_by(Nanos time) { next_scan_ = std::min(next_scan_, time); }
     void begin_scan(Nanos next) { next_scan_ = next; }
     Nanos next_scan() const { return next_scan_; }

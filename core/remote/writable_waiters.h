@@ -1,5 +1,5 @@
-// WritableWaiters are the senders that wait until the queues to a peer have room.
-// Knows: how much room each needs, and how to notify it. Must never know: what the queues contain.
+// WritableWaiters are the senders that wait until the queues to a peer are writable.
+// Knows: the size of each message, and how to notify it. Must never know: what the queues contain.
 #pragma once
 
 #include <atomic>
@@ -14,14 +14,14 @@ namespace motet {
 
 class WritableWaiters {
   public:
-    // Called once: OK if there is room, or why none is to be expected.
-    using Told = std::function<void(Code)>;
+    // Called once: with OK if the message fits, or with the reason why it will not.
+    using Callback = std::function<void(Code)>;
 
     struct Waiter {
         std::string_view target;  // valid until the call
         size_t bytes;
-        Told told;
-        const void *who = nullptr;  // identifies it for remove()
+        Callback callback;
+        const void *token = nullptr;  // identifies it for remove()
     };
 
     // Returns false if too many wait already.
@@ -36,29 +36,29 @@ class WritableWaiters {
     }
 
     // Removes a sender. Returns false if it was notified, or is being notified now.
-    bool remove(const void *who) {
+    bool remove(const void *token) {
         const std::lock_guard lock(mutex_);
-        return std::erase_if(waiters_, [who](const Waiter &waiter) { return waiter.who == who; }) > 0;
+        return std::erase_if(waiters_, [token](const Waiter &waiter) { return waiter.token == token; }) > 0;
     }
 
     bool any() const { return any_.load(std::memory_order_relaxed); }
 
     // Notifies the senders for which writable() returns another code than QUEUE_FULL, in their order.
-    void look(const std::function<Code(const Waiter &)> &writable) {
-        std::vector<std::pair<Told, Code>> told;
+    void notify(const std::function<Code(const Waiter &)> &writable) {
+        std::vector<std::pair<Callback, Code>> callback;
         {
             const std::lock_guard lock(mutex_);
             std::erase_if(waiters_, [&](Waiter &waiter) {
                 const Code code = writable(waiter);
                 if (code != Code::QUEUE_FULL) {
-                    told.emplace_back(std::move(waiter.told), code);
+                    callback.emplace_back(std::move(waiter.callback), code);
                 }
                 return code != Code::QUEUE_FULL;
             });
             any_ = !waiters_.empty();
         }
-        for (const auto &[tell, code] : told) {
-            tell(code);
+        for (const auto &[notified, code] : callback) {
+            notified(code);
         }
     }
 

@@ -36,7 +36,7 @@ Result<std::unique_ptr<ZmqCurve>> ZmqCurve::open(const CurveSettings &settings) 
             return Status(Code::BAD_VALUE, std::string(key) + ": encryption needs this file; see docs/security.md");
         }
     }
-    const Stamps before = stamps(settings);  // what changes while it is read is read again
+    const Stamps before = stamps(settings);  // a file that changes during the read is reloaded
     Result<CurveKeyPair> keys = read_keys(settings);
     if (!keys.ok()) {
         return std::move(keys.status());
@@ -73,7 +73,7 @@ Status ZmqCurve::reload() {
     if (!keys.ok()) {
         return std::move(keys.status());
     }
-    // ZeroMQ takes the key of a socket when that is bound.
+    // ZeroMQ cannot change the key of a bound socket.
     if (keys.value().secret != keys_.secret) {
         return Status(Code::INVALID_STATE, "remote.curve.key-file: \"" + settings_.key_file +
                                                "\" has another key than the one with which this system was started; "
@@ -149,7 +149,7 @@ std::vector<std::string> ZmqCurve::authenticate() {
         if (whole) {
             std::memcpy(key.data(), request[zap::credentials].data(), key.size());
         }
-        const bool authorized = whole && peers_.know(key);
+        const bool authorized = whole && peers_.contains(key);
         if (!authorized) {
             refused.push_back("a connection from " + request[zap::address].to_string() + " with the public key " +
                               key_text(key) + ", which is not in remote.curve.authorized-keys-file");

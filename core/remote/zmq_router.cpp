@@ -13,7 +13,7 @@ namespace {
 
 constexpr size_t kMaxBytesPerTurn = size_t{256} * 1024;
 
-// TCP closes a connection whose data are not acknowledged for so long. That does not mean that the peer has failed.
+// TCP closes a connection if its data are not acknowledged for this long. That does not mean that the peer has failed.
 constexpr int kUnacknowledgedMs = kTcpMark;
 
 void release_frame(void *, void *frame) { static_cast<SharedBytes *>(frame)->release(); }

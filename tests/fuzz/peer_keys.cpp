@@ -10,7 +10,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     if (keys.ok()) {
         for (const Address &address : {Address::tcp("S", "one", 1), Address::tcp("S", "::1", 2552)}) {
             const std::optional<CurveKey> key = keys.value().key_of(address);
-            fuzz::require(!key || (keys.value().know(*key) && keys.value().rights(*key, address)),
+            fuzz::require(!key || (keys.value().contains(*key) && keys.value().rights(*key, address)),
                           "the node that is expected at an address may be there");
         }
     }

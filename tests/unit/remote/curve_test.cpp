@@ -77,7 +77,7 @@ TEST_F(Curve, WhoseKeyIsNotListedDoesNotComeIn) {
     const Ptr<Cell> events = stranger.spawn_noting("events");
     stranger.system->events().subscribe({types::associated, types::remoting_shut_down}, *events);
     EXPECT_EQ(stranger.tell(stranger.ref(b, "/user/actor"), "let me in"), Code::OK);
-    EXPECT_TRUE(soon([&] { return b.remoting->counters().refused_strangers > 0; }));
+    EXPECT_TRUE(soon([&] { return b.remoting->counters().refused_connections > 0; }));
     EXPECT_TRUE(stranger.journal.wait_for_line("events: signal motet.remote.AssociationError"));
     EXPECT_TRUE(soon([&] { return stranger.dead(Code::GATED) == 1; }));
     EXPECT_EQ(b.remoting->counters().frames_in, 0u);
@@ -90,7 +90,7 @@ TEST_F(Curve, APeerWithoutEncryptionIsNotHeard) {
     Node plain("S", 0, {{"remote.handshake-timeout", "3s"}});
     const Ref actor = plain.ref(b, "/user/actor");
     uint64_t sent = 0;
-    ASSERT_TRUE(soon([&] {  // a connection may be reset before the reason arrives; then the next one brings it
+    ASSERT_TRUE(soon([&] {  // a connection may be reset before the reason arrives; then the next one delivers it
         if (plain.dead(Code::GATED) == sent) {
             plain.tell(actor, "hi");
             ++sent;
@@ -165,7 +165,7 @@ TEST_F(Curve, ListsAreReadAgainWhenTheyChange) {
     const Ref actor = b.ref(a, "/user/actor");
     ASSERT_TRUE(soon([&] {
         b.tell(actor, "too early");
-        return a.remoting->counters().refused_strangers > 0;
+        return a.remoting->counters().refused_connections > 0;
     }));
 
     // A malformed list changes nothing. A correct one lets the other node connect.
@@ -187,7 +187,7 @@ TEST_F(Curve, ListsAreReadAgainWhenTheyChange) {
     const Remoting::Counters before = a.remoting->counters();
     ASSERT_TRUE(soon([&] {
         b.tell(actor, "out");
-        return a.remoting->counters().refused_strangers > before.refused_strangers;
+        return a.remoting->counters().refused_connections > before.refused_connections;
     }));
     EXPECT_GT(a.remoting->counters().frames_in, before.frames_in);
     EXPECT_EQ(a.journal.lines().size(), heard);

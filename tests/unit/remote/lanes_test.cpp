@@ -367,10 +367,10 @@ TEST(OutboundLane, LeavesSpaceForOtherPeers) {
     OutboundLane other(settings, std::string(kOwn));
     const size_t queued = fill(slow);
     EXPECT_GT(queued, kAll / 3);
-    EXPECT_FALSE(slow.has_room(payload.size()));
+    EXPECT_FALSE(slow.has_space(payload.size()));
     EXPECT_GT(fill(other), kAll / 6);
     slow.drop(nullptr, [](const OutboundLane::Dropped &) {});
-    EXPECT_TRUE(other.has_room(payload.size()));
+    EXPECT_TRUE(other.has_space(payload.size()));
 }
 
 TEST(InboundLane, RefusesANumberThatIsFarAhead) {

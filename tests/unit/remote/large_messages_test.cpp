@@ -216,13 +216,13 @@ TEST(LargeMessages, CountForOthersWhenTheyHaveCome) {
     LargeReceiver other(settings);
     ASSERT_EQ(other.begin(kNow, large, {Envelope::make_unfilled(64, large.size, nullptr, {}), "/user/a"}), nullptr);
     EXPECT_EQ(other.admits(50'001), Code::QUEUE_FULL) << "one peer may not announce more";
-    EXPECT_TRUE(one.has_room(100'000)) << "nothing has come yet";
+    EXPECT_TRUE(one.has_space(100'000)) << "nothing has come yet";
     ASSERT_EQ(other.add(kNow, {1, bytes(piece)}), nullptr);
-    EXPECT_FALSE(one.has_room(20'000));
-    const std::vector<LargeReceiver::Arrived> lost = other.give_way();
+    EXPECT_FALSE(one.has_space(20'000));
+    const std::vector<LargeReceiver::Arrived> lost = other.take_all();
     ASSERT_EQ(lost.size(), 1u);
     lost[0].envelope->destroy();
-    EXPECT_TRUE(one.has_room(100'000));
+    EXPECT_TRUE(one.has_space(100'000));
     EXPECT_EQ(other.admits(100'000), Code::OK);
 }
 

@@ -138,7 +138,7 @@ TEST(Limits, AConnectionWithoutAHelloIsClosed) {
     RawConnection greeted(node);
     greeted.greet();
     greeted.await_end();
-    EXPECT_EQ(node.remoting->counters().refused_strangers, 2u);
+    EXPECT_EQ(node.remoting->counters().refused_connections, 2u);
     EXPECT_TRUE(node.ask(node.ref(other, "/user/echo"), "after", &answer).ok());
 }
 
@@ -151,7 +151,7 @@ TEST(Limits, AMessageWithoutEndEndsItsConnection) {
     while (endless.send(part)) {
         ASSERT_LT(sent += part.size(), size_t{1} << 30);
     }
-    EXPECT_TRUE(soon([&] { return node.remoting->counters().refused_strangers == 1; }));
+    EXPECT_TRUE(soon([&] { return node.remoting->counters().refused_connections == 1; }));
 }
 
 TEST(Limits, ANodeThatCannotStartSaysWhy) {

@@ -7,28 +7,28 @@ namespace {
 
 TEST(LinkProbe, AsksAPeerThatIsSilentWhileItGetsMessages) {
     LinkProbe probe;
-    EXPECT_FALSE(probe.said(9 * kSecond));
-    EXPECT_FALSE(probe.said(10 * kSecond));
-    EXPECT_TRUE(probe.said(11 * kSecond));
+    EXPECT_FALSE(probe.on_frame_sent(9 * kSecond));
+    EXPECT_FALSE(probe.on_frame_sent(10 * kSecond));
+    EXPECT_TRUE(probe.on_frame_sent(11 * kSecond));
     probe.asked(11 * kSecond);
-    EXPECT_FALSE(probe.said(12 * kSecond));
+    EXPECT_FALSE(probe.on_frame_sent(12 * kSecond));
     probe.answered();
-    EXPECT_FALSE(probe.said(13 * kSecond));
-    EXPECT_TRUE(probe.said(15 * kSecond));
-    probe.heard();
-    EXPECT_FALSE(probe.said(16 * kSecond));
-    EXPECT_FALSE(probe.said(100 * kSecond));  // without messages, no answer is expected
+    EXPECT_FALSE(probe.on_frame_sent(13 * kSecond));
+    EXPECT_TRUE(probe.on_frame_sent(15 * kSecond));
+    probe.on_frame_received();
+    EXPECT_FALSE(probe.on_frame_sent(16 * kSecond));
+    EXPECT_FALSE(probe.on_frame_sent(100 * kSecond));  // without messages, no answer is expected
 }
 
 TEST(LinkProbe, WantsNewConnectionsWhenThereIsNoAnswerToWhatIsSaid) {
     LinkProbe probe;
-    probe.said(kSecond);
+    probe.on_frame_sent(kSecond);
     probe.asked(kSecond);
     EXPECT_FALSE(probe.overdue(kSecond + kSecond / 2));
     probe.asked(2 * kSecond);  // the first request counts
     EXPECT_TRUE(probe.overdue(2 * kSecond));
     EXPECT_FALSE(probe.overdue(100 * kSecond));  // no answer is expected
-    probe.said(100 * kSecond);
+    probe.on_frame_sent(100 * kSecond);
     EXPECT_TRUE(probe.overdue(100 * kSecond));
     probe.answered();
     EXPECT_FALSE(probe.overdue(100 * kSecond));

@@ -18,12 +18,12 @@ TEST(PeerActivity, IsUnusedSinceTheLastCallThatSawFrames) {
 
 TEST(PeerActivity, LastSignIsAFrameOrTheAssociation) {
     PeerActivity activity;
-    EXPECT_EQ(activity.last_heard(), 0);
+    EXPECT_EQ(activity.last_received(), 0);
     activity.begin(10);
-    EXPECT_EQ(activity.last_sign(), 10);
+    EXPECT_EQ(activity.last_activity(), 10);
     activity.on_ack(15);
-    EXPECT_EQ(activity.last_heard(), 15);
-    EXPECT_EQ(activity.last_sign(), 15);
+    EXPECT_EQ(activity.last_received(), 15);
+    EXPECT_EQ(activity.last_activity(), 15);
     EXPECT_EQ(activity.unused_since(), 10);
 }
 

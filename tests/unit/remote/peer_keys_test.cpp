@@ -32,8 +32,8 @@ TEST(PeerKeys, NameTheKeyOfEveryPlaceTheNearestFirst) {
     EXPECT_FALSE(keys.rights(key('2'), at("one", 2552)));
     EXPECT_FALSE(keys.rights(key('4'), at("one", 2552)));
     EXPECT_FALSE(keys.rights(key('6'), at("elsewhere", 1)));
-    EXPECT_TRUE(keys.know(key('5')));
-    EXPECT_FALSE(keys.know(key('6')));
+    EXPECT_TRUE(keys.contains(key('5')));
+    EXPECT_FALSE(keys.contains(key('6')));
 }
 
 TEST(PeerKeys, NameMembersAndClients) {

@@ -200,8 +200,8 @@ TEST(RemotingEvents, TellOfEverythingWithItsCause) {
     stranger.set(zmq::sockopt::linger, 0);
     stranger.connect("tcp://127.0.0.1:" + std::to_string(a.port()));
     stranger.send(zmq::str_buffer("rubbish"), zmq::send_flags::none);
-    EXPECT_TRUE(
-        a.journal.wait_for_line("motet.remote.Error|" + own + "||a stranger has sent: frame: shorter than a header"));
+    EXPECT_TRUE(a.journal.wait_for_line("motet.remote.Error|" + own +
+                                        "||an unknown sender has sent: frame: shorter than a header"));
 }
 
 }  // namespace

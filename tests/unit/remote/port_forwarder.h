@@ -37,7 +37,7 @@ class PortForwarder {
 
     // Drops all data from now on, but keeps the connections open.
     void swallow() { swallows_ = true; }
-    // Does the same for the existing connections only.
+    // Drops all data of the existing connections, but forwards new ones.
     void clog() {
         clogs_ = true;
         clogs_.wait(true);

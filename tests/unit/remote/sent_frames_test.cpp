@@ -7,7 +7,7 @@
 namespace motet {
 namespace {
 
-// Sends frames. Each has as many messages as its number says.
+// Sends frames. The number of messages in a frame is its sequence number.
 void send(SentFrames &frames, uint64_t first, uint64_t last) {
     for (uint64_t sequence = first; sequence <= last; ++sequence) {
         ByteBuffer two;

@@ -9,7 +9,7 @@
 namespace motet {
 namespace {
 
-constexpr uint64_t kLife = 7;
+constexpr uint64_t kUid = 7;
 constexpr Nanos kLater = kSecond * 1'000;
 const AssociationSettings kSettings{20 * kSecond, kSecond, 5 * kSecond};
 
@@ -22,7 +22,7 @@ const Association::Caller kProven{99, true};
 Association in_state(const std::string &state) {
     Association association(kSettings);
     association.wanted(at(0));
-    association.welcome(at(0), kLife);
+    association.welcome(at(0), kUid);
     if (state == "idle" || state == "handshaking") {
         association.unused("nothing happens");
     }
@@ -31,23 +31,23 @@ Association in_state(const std::string &state) {
     } else if (state == "gated") {
         association.on_shutdown_notice(at(0), "bye");
     } else if (state == "quarantined") {
-        association.quarantine(kLife, "bad");
+        association.quarantine(kUid, "bad");
     }
     return association;
 }
 
 const std::map<std::string, std::function<void(Association &)>> kInputs = {
     {"message to send", [](Association &it) { it.wanted(at(1)); }},
-    {"HELLO", [](Association &it) { it.hello(at(1), kLife, 0, kProven); }},
+    {"HELLO", [](Association &it) { it.hello(at(1), kUid, 0, kProven); }},
     {"HELLO of another instance", [](Association &it) { it.hello(at(1), 8, 0, kProven); }},
-    {"WELCOME", [](Association &it) { it.welcome(at(1), kLife); }},
+    {"WELCOME", [](Association &it) { it.welcome(at(1), kUid); }},
     {"refused", [](Association &it) { it.rejected(at(1), wire::RejectCode::wrong_cookie, "no"); }},
     {"no handshake", [](Association &it) { it.rejected(at(1), wire::RejectCode::no_handshake, "who?"); }},
     {"quarantined there", [](Association &it) { it.rejected(at(1), wire::RejectCode::quarantined, "no"); }},
     {"connection lost", [](Association &it) { it.link_lost(at(1), "cut"); }},
     {"shutdown notice", [](Association &it) { it.on_shutdown_notice(at(1), "bye"); }},
     {"unused", [](Association &it) { it.unused("nothing happens"); }},
-    {"quarantine", [](Association &it) { it.quarantine(kLife, "bad"); }},
+    {"quarantine", [](Association &it) { it.quarantine(kUid, "bad"); }},
     {"timeout", [](Association &it) { it.tick(at(kLater)); }},
 };
 
@@ -99,10 +99,10 @@ TEST(Transitions, EndsSayWhichSideBegan) {
     for (const bool inbound : {false, true}) {
         Association association(kSettings);
         if (inbound) {
-            association.hello(at(0), kLife);
+            association.hello(at(0), kUid);
         } else {
             association.wanted(at(0));
-            association.welcome(at(0), kLife);
+            association.welcome(at(0), kUid);
         }
         for (const Association::Effect &effect : Association(association).unused("")) {
             if (effect.kind == Association::Effect::Kind::disassociated) {

@@ -19,8 +19,8 @@ Trust trust(TypeTable &types, const std::map<std::string, std::string> &settings
 
 TEST(Trust, TakesStrangersForClientsOnlyInUntrustedMode) {
     TypeTable types;
-    EXPECT_EQ(trust(types, {}).of_strangers(), Rights::member);
-    EXPECT_EQ(trust(types, {{"remote.untrusted-mode", "on"}}).of_strangers(), Rights::client);
+    EXPECT_EQ(trust(types, {}).of_unauthenticated(), Rights::member);
+    EXPECT_EQ(trust(types, {{"remote.untrusted-mode", "on"}}).of_unauthenticated(), Rights::client);
 }
 
 TEST(Trust, AdmitsOpenTypesToOpenActors) {
@@ -92,15 +92,15 @@ TEST(Trust, AcceptsOnlyPathsThatMeanOneActor) {
 
 class UntrustedMode : public testing::Test {
   protected:
-    Node stranger{"S"};
+    Node client{"S"};
     Node node{"S",
               0,
               {{"remote.untrusted-mode", "on"},
                {"remote.trusted-selection-paths", "/user/door"},
                {"remote.possibly-harmful-types", "test.Harm"}}};
 
-    // Returns a ref that the stranger could have got in a message, in contrast to one made from a name.
-    Ref known(const Ptr<Cell> &actor) { return stranger.system->resolve(actor->full_path()).value(); }
+    // Returns a ref that the client could have got in a message, in contrast to one made from a name.
+    Ref known(const Ptr<Cell> &actor) { return client.system->resolve(actor->full_path()).value(); }
 
     void expect_dropped(uint64_t count) {
         EXPECT_TRUE(soon([&] { return node.dead(Code::UNTRUSTED) == count; })) << node.dead(Code::UNTRUSTED);
@@ -111,13 +111,13 @@ class UntrustedMode : public testing::Test {
 TEST_F(UntrustedMode, DropsWhatIsSentToNamesThatAreNotTrusted) {
     node.spawn_noting("door");
     const Ptr<Cell> other = node.spawn_noting("other");
-    stranger.tell(stranger.ref(node, "/user/other"), "by name");
-    stranger.tell(stranger.ref(node, "/user/*"), "by pattern");
-    stranger.tell(stranger.ref(node, "/user/door/../other"), "by a detour");
-    stranger.tell(stranger.ref(node, "/user/door"), "trusted");
+    client.tell(client.ref(node, "/user/other"), "by name");
+    client.tell(client.ref(node, "/user/*"), "by pattern");
+    client.tell(client.ref(node, "/user/door/../other"), "by a detour");
+    client.tell(client.ref(node, "/user/door"), "trusted");
     EXPECT_TRUE(node.journal.wait_for_line("door: trusted"));
     expect_dropped(3);
-    stranger.tell(known(other), "known");
+    client.tell(known(other), "known");
     EXPECT_TRUE(node.journal.wait_for_line("other: known"));
     EXPECT_EQ(node.journal.lines(), (std::vector<std::string>{"door: trusted", "other: known"}));
     const DeadLetterBody last = node.system->dead_letters().recent().back();
@@ -127,13 +127,13 @@ TEST_F(UntrustedMode, DropsWhatIsSentToNamesThatAreNotTrusted) {
 
 TEST_F(UntrustedMode, DropsWhatMayHarmAlsoWhenItsTargetIsTrusted) {
     const Ptr<Cell> door = node.spawn_noting("door");
-    const TypeId harm = stranger.system->types().intern("test.Harm").value();
-    for (const Ref &target : {known(door), stranger.ref(node, "/user/door")}) {
+    const TypeId harm = client.system->types().intern("test.Harm").value();
+    for (const Ref &target : {known(door), client.ref(node, "/user/door")}) {
         for (const TypeId type : {types::poison_pill, types::kill, types::broadcast, harm}) {
             target->deliver(Envelope::make(type, {}, nullptr, {}));
         }
     }
-    stranger.tell(known(door), "still there");
+    client.tell(known(door), "still there");
     EXPECT_TRUE(node.journal.wait_for_line("door: still there"));
     expect_dropped(8);
     EXPECT_EQ(node.journal.lines().size(), 1u);
@@ -144,24 +144,24 @@ TEST_F(UntrustedMode, DropsWhatMayHarmAlsoWhenItsTargetIsTrusted) {
 
 TEST_F(UntrustedMode, DropsSystemMessagesAndDoesNotHaveThemSentAgain) {
     const Ptr<Cell> door = node.spawn_noting("door");
-    const Ptr<Cell> watcher = stranger.spawn_noting("watcher");
+    const Ptr<Cell> watcher = client.spawn_noting("watcher");
     const Ref known_door = known(door);
     watcher->watch(*known_door);
     expect_dropped(1);
     door->deliver(Envelope::make(types::poison_pill, {}, nullptr, {}));
     EXPECT_TRUE(node.journal.wait_for_line("door: signal motet.PostStop"));
     // The second message arrives after the first one. So the first one has had no effect by then.
-    const Ref other = stranger.ref(node, "/user/other");
+    const Ref other = client.ref(node, "/user/other");
     watcher->watch(*other);
     expect_dropped(2);
-    EXPECT_TRUE(stranger.journal.lines().empty());
+    EXPECT_TRUE(client.journal.lines().empty());
 }
 
 TEST_F(UntrustedMode, DropsWhatNamesAnotherActorOfThisNodeAsItsSender) {
     const Ptr<Cell> door = node.spawn_echo("door");
     node.spawn_noting("other");
-    const TypeId word = stranger.system->types().intern("test.Word").value();
-    for (const Ref &sender : {stranger.ref(node, "/user/other"), known(door)}) {
+    const TypeId word = client.system->types().intern("test.Word").value();
+    for (const Ref &sender : {client.ref(node, "/user/other"), known(door)}) {
         known(door)->deliver(Envelope::make(word, {}, sender.get(), {}));
     }
     expect_dropped(2);
@@ -169,7 +169,7 @@ TEST_F(UntrustedMode, DropsWhatNamesAnotherActorOfThisNodeAsItsSender) {
 }
 
 TEST_F(UntrustedMode, HearsOfTheEndOfActorsThatItWatches) {
-    const Ptr<Cell> theirs = stranger.spawn_noting("theirs");
+    const Ptr<Cell> theirs = client.spawn_noting("theirs");
     const Ptr<Cell> watcher = node.spawn_noting("watcher");
     watcher->watch(*node.system->resolve(theirs->full_path()).value());
     theirs->deliver(Envelope::make(types::poison_pill, {}, nullptr, {}));
@@ -178,20 +178,20 @@ TEST_F(UntrustedMode, HearsOfTheEndOfActorsThatItWatches) {
 
 TEST_F(UntrustedMode, AnswersAndIsAnswered) {
     node.spawn_echo("door");
-    stranger.spawn_echo("echo");
+    client.spawn_echo("echo");
     std::string answer;
-    EXPECT_TRUE(stranger.ask(stranger.ref(node, "/user/door"), "hello", &answer).ok());
+    EXPECT_TRUE(client.ask(client.ref(node, "/user/door"), "hello", &answer).ok());
     EXPECT_EQ(answer, "hello");
-    EXPECT_TRUE(node.ask(node.ref(stranger, "/user/echo"), "and back", &answer).ok());
+    EXPECT_TRUE(node.ask(node.ref(client, "/user/echo"), "and back", &answer).ok());
     EXPECT_EQ(answer, "and back");
     EXPECT_EQ(node.dead(Code::UNTRUSTED), 0u);
 }
 
 TEST_F(UntrustedMode, SaysThatNoActorIsAtUntrustedPaths) {
     node.spawn_noting("other");
-    const Ptr<Cell> asker = stranger.spawn_noting("asker");
-    stranger.ref(node, "/user/other")->deliver(Envelope::make(types::identify, {}, asker.get(), {}));
-    EXPECT_TRUE(stranger.journal.wait_for_line("asker: signal motet.ActorIdentity"));
+    const Ptr<Cell> asker = client.spawn_noting("asker");
+    client.ref(node, "/user/other")->deliver(Envelope::make(types::identify, {}, asker.get(), {}));
+    EXPECT_TRUE(client.journal.wait_for_line("asker: signal motet.ActorIdentity"));
     expect_dropped(1);
 }
 

@@ -14,9 +14,9 @@ TEST(WritableWaiters, AreBoundedAndToldOnce) {
         ++taken;
     }
     EXPECT_EQ(taken, 100'000u);
-    waiters.look([](const WritableWaiters::Waiter &) { return Code::QUEUE_FULL; });
+    waiters.notify([](const WritableWaiters::Waiter &) { return Code::QUEUE_FULL; });
     EXPECT_EQ(told, 0u);
-    waiters.look([](const WritableWaiters::Waiter &) { return Code::OK; });
+    waiters.notify([](const WritableWaiters::Waiter &) { return Code::OK; });
     EXPECT_EQ(told, taken);
     EXPECT_FALSE(waiters.any());
     EXPECT_TRUE(waiters.add(waiter));
@@ -30,7 +30,7 @@ TEST(WritableWaiters, CanBeWithdrawnUntilTheyAreNotified) {
     add(&waiters);
     EXPECT_TRUE(waiters.remove(&told));
     EXPECT_FALSE(waiters.remove(&told));
-    waiters.look([](const WritableWaiters::Waiter &) { return Code::OK; });
+    waiters.notify([](const WritableWaiters::Waiter &) { return Code::OK; });
     EXPECT_EQ(told, 1);
     EXPECT_FALSE(waiters.remove(&waiters));
 }
