@@ -17,7 +17,7 @@ void talk(Node &a, Node &b) {
     EXPECT_EQ(answer, "and back");
 }
 
-TEST(Addresses, OfVersionSixTalkToEachOtherAndToThoseOfVersionFour) {
+TEST(Addresses, Ipv6NodesReachIpv6AndIpv4Nodes) {
     Node a("S", 0, {{"remote.host", "0:0::1"}});
     Node b("S", 0, {{"remote.host", "::1"}});
     EXPECT_EQ(a.remoting->address().text(), "motet.tcp://S@[::1]:" + std::to_string(a.port()));
@@ -26,13 +26,13 @@ TEST(Addresses, OfVersionSixTalkToEachOtherAndToThoseOfVersionFour) {
     talk(four, b);
 }
 
-TEST(Addresses, MayBeNames) {
+TEST(Addresses, HostNamesAreResolved) {
     Node a("S", 0, {{"remote.host", "localhost"}});
     Node b("S", 0, {{"remote.host", "localhost"}, {"remote.bind-host", "0.0.0.0"}});
     talk(a, b);
 }
 
-TEST(Addresses, OfTheOutsideLeadToWhereTheNodeListens) {
+TEST(Addresses, PublicAddressLeadsToBoundAddress) {
     PortForwarder outside;
     Node a;
     const uint16_t inside = PortForwarder::free_port();
@@ -42,7 +42,7 @@ TEST(Addresses, OfTheOutsideLeadToWhereTheNodeListens) {
     talk(a, b);
 }
 
-TEST(Addresses, ThatAreTheNodesOwnNeverTouchTheNetwork) {
+TEST(Addresses, OwnAddressBypassesTheNetwork) {
     Node a("S", 0, {{"remote.host", "no-such-host.invalid"}, {"remote.bind-host", "*"}});
     a.spawn_noting("here");
     const std::string port = ":" + std::to_string(a.port());
@@ -53,7 +53,7 @@ TEST(Addresses, ThatAreTheNodesOwnNeverTouchTheNetwork) {
     EXPECT_EQ(a.remoting->counters().frames_out, 0u);
 }
 
-TEST(Addresses, OfAnotherNameAreRefusedWithTheRightOne) {
+TEST(Addresses, WrongHostIsRejectedWithTheRightOne) {
     Node a;
     Node b;
     const std::string other = "motet.tcp://S@localhost:" + std::to_string(b.port());

@@ -39,7 +39,7 @@ Association gated(uint64_t uid, Nanos since) {
     return association;
 }
 
-TEST(Association, ShakesHandsWhenItIsWanted) {
+TEST(Association, QueuedMessageStartsHandshake) {
     Association association(kSettings);
     EXPECT_EQ(kinds(association.wanted(at(0))), (Kinds{Kind::connect, Kind::send_hello}));
     EXPECT_EQ(association.state(), State::handshaking);
@@ -50,7 +50,7 @@ TEST(Association, ShakesHandsWhenItIsWanted) {
     EXPECT_FALSE(association.deadline().has_value());
 }
 
-TEST(Association, RepeatsItsHelloAndGivesUpAtLast) {
+TEST(Association, UnansweredHelloIsRepeatedUntilTimeout) {
     Association association(kSettings);
     association.wanted(at(0));
     EXPECT_EQ(association.deadline(), kSecond);
@@ -63,7 +63,7 @@ TEST(Association, RepeatsItsHelloAndGivesUpAtLast) {
     EXPECT_EQ(association.state(), State::gated);
 }
 
-TEST(Association, AsksOnNewConnectionsWhetherALostPeerIsStillThere) {
+TEST(Association, LostLinkIsRetriedOnNewConnections) {
     Association association = active(7);
     EXPECT_EQ(kinds(association.link_lost(at(kSecond), "reset")), (Kinds{Kind::renew}));
     EXPECT_EQ(association.state(), State::active);
@@ -84,7 +84,7 @@ TEST(Association, AsksOnNewConnectionsWhetherALostPeerIsStillThere) {
     EXPECT_EQ(kinds(later.link_lost(at(6 * kSecond), "reset")), (Kinds{Kind::renew}));
 }
 
-TEST(Association, ExcusesLinksThatFailInAnOutage) {
+TEST(Association, LostLinksDuringOutageDoNotGate) {
     Association association = active(7);
     EXPECT_EQ(kinds(association.link_silent(at(0))), (Kinds{Kind::renew}));
     EXPECT_EQ(kinds(association.link_lost(at(kSecond), "no route")), (Kinds{}));
@@ -98,7 +98,7 @@ TEST(Association, ExcusesLinksThatFailInAnOutage) {
     EXPECT_EQ(effects[1].reason, "no answer to the handshake within 60000 ms; at last: no route");
 }
 
-TEST(Association, IsGatedForATimeWhenNoLinkComesAbout) {
+TEST(Association, FailedReconnectGatesForTheBackoff) {
     Association association = active(7);
     association.link_lost(at(kSecond), "reset");
     EXPECT_EQ(kinds(association.link_lost(at(kSecond), "refused")), (Kinds{Kind::reset, Kind::disassociated}));
@@ -110,14 +110,14 @@ TEST(Association, IsGatedForATimeWhenNoLinkComesAbout) {
     EXPECT_EQ(kinds(association.welcome(at(7 * kSecond), 7)), (Kinds{Kind::associated}));
 }
 
-TEST(Association, AHelloOpensTheGate) {
+TEST(Association, HelloEndsTheGate) {
     Association association = gated(7, kSecond);
     EXPECT_EQ(kinds(association.hello(at(0), 7, 0, kThere)), (Kinds{Kind::associated, Kind::send_welcome}));
     EXPECT_EQ(association.state(), State::active);
     EXPECT_EQ(kinds(association.hello(at(0), 7, 0, kThere)), (Kinds{Kind::send_welcome}));
 }
 
-TEST(Association, ARestartedPeerIsANewInstanceAndWorksAtOnce) {
+TEST(Association, RestartedPeerIsAcceptedAtOnce) {
     Association association = active(7);
     EXPECT_EQ(kinds(association.hello(at(0), 8, 0, kThere)),
               (Kinds{Kind::reset, Kind::disassociated, Kind::new_instance, Kind::associated, Kind::send_welcome}));
@@ -125,7 +125,7 @@ TEST(Association, ARestartedPeerIsANewInstanceAndWorksAtOnce) {
     EXPECT_EQ(association.state(), State::active);
 }
 
-TEST(Association, HelloInTheNameOfAConfirmedInstanceChangesNothing) {
+TEST(Association, UnprovedHelloChangesNothing) {
     Association association = active(7);
     for (const uint64_t uid : {8, 7}) {
         EXPECT_EQ(kinds(association.hello(at(0), uid, 9, {1, false})), (Kinds{Kind::ask}));
@@ -145,7 +145,7 @@ TEST(Association, HelloInTheNameOfAConfirmedInstanceChangesNothing) {
     EXPECT_EQ(kinds(association.hello(at(3), 8)), (Kinds{Kind::new_instance, Kind::associated, Kind::send_welcome}));
 }
 
-TEST(Association, HelloOfARestartedNodeHasItLookedForAtItsAddress) {
+TEST(Association, UnprovedNewInstanceIsVerifiedAtItsAddress) {
     Association association = active(7);
     EXPECT_EQ(kinds(association.hello(at(0), 8)), (Kinds{Kind::ask}));
     Association moved = association;
@@ -161,7 +161,7 @@ TEST(Association, HelloOfARestartedNodeHasItLookedForAtItsAddress) {
     EXPECT_EQ(kinds(lost.welcome(at(3), 8)), (Kinds{Kind::new_instance, Kind::associated}));
 }
 
-TEST(Association, WhatHasOnlyCalledGivesWayToTheNextCaller) {
+TEST(Association, UnconfirmedInstanceIsReplacedByNextHello) {
     Association association({});
     association.hello(at(0), 7, 0, {1, false});
     EXPECT_EQ(kinds(association.hello(at(0), 8, 0, {2, false})),
@@ -186,14 +186,14 @@ TEST(Association, ReplacedInstanceReturnsOnlyIfSuccessorIsSilent) {
         (Kinds{Kind::disassociated, Kind::new_instance, Kind::new_session, Kind::associated, Kind::send_welcome}));
 }
 
-TEST(Association, ANewInstanceIsAlsoFoundByOurOwnHandshake) {
+TEST(Association, OutboundHandshakeFindsNewInstance) {
     Association association = gated(7, kSecond);
     association.tick(at(6 * kSecond));
     association.wanted(at(6 * kSecond));
     EXPECT_EQ(kinds(association.welcome(at(7 * kSecond), 8)), (Kinds{Kind::new_instance, Kind::associated}));
 }
 
-TEST(Association, ANewInstanceIsAskedAgainWhenItsConnectionCloses) {
+TEST(Association, NewInstanceAfterResetIsUnconfirmed) {
     Association association = active(7);
     association.link_lost(at(kSecond), "reset");
     EXPECT_EQ(kinds(association.welcome(at(2 * kSecond), 8)),
@@ -201,7 +201,7 @@ TEST(Association, ANewInstanceIsAskedAgainWhenItsConnectionCloses) {
     EXPECT_FALSE(association.is_confirmed());
 }
 
-TEST(Association, AQuarantinedInstanceIsRefusedForeverANewOneIsNot) {
+TEST(Association, QuarantineRejectsOnlyThatInstance) {
     Association association = active(7);
     EXPECT_EQ(kinds(association.quarantine(7, "removed")),
               (Kinds{Kind::quarantined, Kind::reset, Kind::disassociated, Kind::new_instance}));
@@ -217,7 +217,7 @@ TEST(Association, AQuarantinedInstanceIsRefusedForeverANewOneIsNot) {
     EXPECT_EQ(association.uid(), 8u);
 }
 
-TEST(Association, LooksForANewInstanceWhileMessagesWait) {
+TEST(Association, QueuedMessagesProbeForNewInstance) {
     Association association = active(7);
     association.quarantine(7, "removed");
     EXPECT_FALSE(association.deadline());
@@ -246,7 +246,7 @@ TEST(Association, FindsARestartedPeerWhileGated) {
     EXPECT_EQ(silent.state(), State::idle);
 }
 
-TEST(Association, ForgetsTheKnownInstanceWhenAQuarantinedOneAnswers) {
+TEST(Association, QuarantinedWelcomeReplacesKnownInstance) {
     Association association = active(7);
     association.quarantine(8, "old");
     association.unused("nothing to say");
@@ -256,7 +256,7 @@ TEST(Association, ForgetsTheKnownInstanceWhenAQuarantinedOneAnswers) {
     EXPECT_EQ(association.state(), State::quarantined);
 }
 
-TEST(Association, QuarantineOfAnotherInstanceDoesNotAffectThePresentOne) {
+TEST(Association, QuarantineOfOtherInstanceKeepsCurrentOne) {
     Association association = active(8);
     EXPECT_EQ(kinds(association.quarantine(7, "old")), (Kinds{}));
     EXPECT_EQ(kinds(association.quarantine(0, "unknown")), (Kinds{}));
@@ -264,7 +264,7 @@ TEST(Association, QuarantineOfAnotherInstanceDoesNotAffectThePresentOne) {
     EXPECT_TRUE(association.is_quarantined(7));
 }
 
-TEST(Association, TreatsAPeerThatHasForgottenThisNodeAsANewInstance) {
+TEST(Association, GreaterSessionGenerationCountsAsNewInstance) {
     Association association({});
     EXPECT_EQ(kinds(association.hello(at(0), 7, 3)), (Kinds{Kind::associated, Kind::send_welcome}));
     for (const uint64_t same : {0, 2, 3}) {  // late, or from a node that does not send this number
@@ -296,7 +296,7 @@ TEST(Association, TreatsAnExpectedInstanceAsANewOne) {
     EXPECT_EQ(kinds(association.hello(at(0), 7, 0, kThere)), (Kinds{Kind::send_welcome}));
 }
 
-TEST(Association, LooksAtOnceForAnExpectedPeer) {
+TEST(Association, ExpectedPeerIsConnectedAtOnce) {
     for (const uint64_t next : {7, 8}) {
         Association lost = gated(7, 0);
         EXPECT_FALSE(lost.expect(next));
@@ -331,7 +331,7 @@ TEST(Association, ConfirmsAnInstanceThatHasOnlyConnected) {
     EXPECT_EQ(kinds(silent.tick(at(20 * kSecond))), (Kinds{Kind::reset, Kind::disassociated}));
 }
 
-TEST(Association, KeepsTheReasonOfEachQuarantineAndForgetsTheOldest) {
+TEST(Association, QuarantineKeepsReasonsAndForgetsTheOldest) {
     Association association = active(1'000);
     association.quarantine(1'000, "the first");
     association.quarantine(1, "the second");
@@ -354,14 +354,14 @@ TEST(Association, IsGatedWithTheReasonWhenRefused) {
     EXPECT_EQ(kinds(association.wanted(at(1))), (Kinds{}));  // the peer has refused
 }
 
-TEST(Association, LearnsThatThePeerHasQuarantinedIt) {
+TEST(Association, QuarantineByPeerGatesAndIsReported) {
     Association association = active(7);
     EXPECT_EQ(kinds(association.rejected(at(0), wire::RejectCode::quarantined, "removed")),
               (Kinds{Kind::reset, Kind::disassociated, Kind::quarantined_by_peer}));
     EXPECT_EQ(association.state(), State::gated);
 }
 
-TEST(Association, ShakesHandsAgainWithAPeerThatDoesNotKnowIt) {
+TEST(Association, NoHandshakeRejectRenewsConnections) {
     Association association = active(7);
     EXPECT_EQ(kinds(association.rejected(at(0), wire::RejectCode::no_handshake, "who?")), (Kinds{Kind::renew}));
     EXPECT_EQ(kinds(association.rejected(at(0), wire::RejectCode::no_handshake, "late")), (Kinds{}));

@@ -57,7 +57,7 @@ TEST(RemotingClose, LargeAndSmallMessagesOfAllActorsArrive) {
 }
 
 // Each message is handled, or becomes a dead letter on one of the nodes.
-TEST(RemotingClose, MessagesThatTheClosedNodeDoesNotReadAreDeadLettersOfTheirSender) {
+TEST(RemotingClose, UnreadMessagesAreDeadLettersOfTheSender) {
     for (int round = 0; round < 5; ++round) {
         Node sender;
         auto closing = std::make_unique<Node>();
@@ -118,7 +118,7 @@ TEST(RemotingClose, PeerWithoutAListenerDelaysNothing) {
     EXPECT_EQ(system->dead_letters().counts().at(Code::CLOSED), 1u);
 }
 
-TEST(RemotingClose, WatchersAreToldThatTheActorsHaveEnded) {
+TEST(RemotingClose, WatchersReceiveTerminated) {
     Node watcher("S", 0, {{"remote.watch.acceptable-pause", "1h"}});
     Node closing;
     const Ptr<Cell> watched = closing.spawn_noting("watched");

@@ -87,7 +87,7 @@ TEST_F(ConnectionWatchTest, GivesFramesBeforeAHelloTimeToArrive) {
     EXPECT_GE(now_.mono, suspected + kSecond / 2);
 }
 
-TEST_F(ConnectionWatchTest, LeavesAConnectionWithWholeFrames) {
+TEST_F(ConnectionWatchTest, KeepsAConnectionWithWholeFrames) {
     watch_.opened(now_, 1, true);
     has_hello_ = {1};
     for (int i = 0; i < 100; ++i) {
@@ -98,7 +98,7 @@ TEST_F(ConnectionWatchTest, LeavesAConnectionWithWholeFrames) {
     }
 }
 
-TEST_F(ConnectionWatchTest, LeavesAnIdleConnectionWithHeartbeats) {
+TEST_F(ConnectionWatchTest, KeepsAnIdleConnectionWithHeartbeats) {
     watch_.opened(now_, 1, true);
     has_hello_ = {1};
     for (int minute = 0; minute < 100'000; ++minute) {
@@ -108,7 +108,7 @@ TEST_F(ConnectionWatchTest, LeavesAnIdleConnectionWithHeartbeats) {
     }
 }
 
-TEST_F(ConnectionWatchTest, LooksOftenWhileSomethingComes) {
+TEST_F(ConnectionWatchTest, ChecksOftenWhileBytesArrive) {
     watch_.opened(now_, 1, true);
     check();
     EXPECT_TRUE(watch_.is_quiet());
@@ -123,7 +123,7 @@ TEST_F(ConnectionWatchTest, LooksOftenWhileSomethingComes) {
     EXPECT_TRUE(watch_.is_quiet());
 }
 
-TEST_F(ConnectionWatchTest, KnowsTheConnectionThatHasWaitedTheLongestForAHello) {
+TEST_F(ConnectionWatchTest, FindsTheOldestConnectionWithoutHello) {
     EXPECT_FALSE(watch_.oldest_without_hello(queries_).has_value());
     for (const int file : {4, 3, 2, 1}) {
         watch_.opened({now_.mono - file, 1}, file, file != 4);

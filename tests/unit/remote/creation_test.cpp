@@ -81,7 +81,7 @@ Ref child_of(const Ptr<Cell> &parent) {
     return Ref(parent->children().find("child"));
 }
 
-TEST(Creation, HappensThereWithItsArgumentsAndWhatIsToldAtOnceArrives) {
+TEST(Creation, ChildGetsArgumentsAndEarlyMessages) {
     Node a;
     Node b;
     register_worker(b);
@@ -99,7 +99,7 @@ TEST(Creation, HappensThereWithItsArgumentsAndWhatIsToldAtOnceArrives) {
     EXPECT_TRUE(b.journal.wait_for_line("stopped"));
 }
 
-TEST(Creation, IsSupervisedAcrossTheWire) {
+TEST(Creation, ParentSupervisesRemoteChild) {
     for (const auto &[directive, after] : std::vector<std::pair<Directive, std::string>>{
              {Directive::restart, "x 1"}, {Directive::resume, "x 2"}, {Directive::stop, ""}}) {
         Node a;
@@ -125,7 +125,7 @@ TEST(Creation, IsSupervisedAcrossTheWire) {
     }
 }
 
-TEST(Creation, FailsAsOftenAsItIsAllowedTo) {
+TEST(Creation, ChildStopsAtTheRestartLimit) {
     Node a;
     Node b;
     register_worker(b);
@@ -144,7 +144,7 @@ TEST(Creation, FailsAsOftenAsItIsAllowedTo) {
               2);
 }
 
-TEST(Creation, IsRefusedWithAReason) {
+TEST(Creation, RefusalNamesItsReason) {
     Node a;
     Node b("S", 0, {{"remote.creation.deny", "test.Secret*"}});
     register_worker(b);
@@ -168,7 +168,7 @@ TEST(Creation, IsRefusedWithAReason) {
     EXPECT_TRUE(d.journal.lines().empty());
 }
 
-TEST(Creation, ThatCannotWorkIsRefusedAtOnce) {
+TEST(Creation, InvalidPropsAreRefusedAtOnce) {
     Node a;
     Node b;
     const auto nameless = make_counted<Props>();
@@ -187,7 +187,7 @@ TEST(Creation, ThatCannotWorkIsRefusedAtOnce) {
               Code::ALREADY_EXISTS);
 }
 
-TEST(Creation, WorksFromANodeThatTakesTheOtherForAClient) {
+TEST(Creation, UntrustingParentNodeCanCreate) {
     Node a("S", 0, {{"remote.untrusted-mode", "on"}});
     Node b;
     register_worker(b);
@@ -197,7 +197,7 @@ TEST(Creation, WorksFromANodeThatTakesTheOtherForAClient) {
     EXPECT_TRUE(a.ask(Ref(worker.value()), "x", &answer).ok());
 }
 
-TEST(Creation, HappensWhereTheConfigurationSaysSo) {
+TEST(Creation, ConfigurationChoosesTheNode) {
     Node b;
     register_worker(b);
     Node a("S", 0,
@@ -218,7 +218,7 @@ TEST(Creation, HappensWhereTheConfigurationSaysSo) {
     EXPECT_EQ(a.journal.lines(), std::vector<std::string>{"made with near"});
 }
 
-TEST(Creation, HappensAtANodeThatWasRestartedDuringSilence) {
+TEST(Creation, SilentlyRestartedNodeCreatesTheChild) {
     Node a("S", 0, {{"remote.idle-timeout", "1s"}});
     auto b = std::make_unique<Node>();
     const uint16_t port = b->port();
@@ -236,7 +236,7 @@ TEST(Creation, HappensAtANodeThatWasRestartedDuringSilence) {
     EXPECT_EQ(answer, "y 1");
 }
 
-TEST(Creation, APoisonPillComesAfterWhatWasToldBefore) {
+TEST(Creation, PoisonPillFollowsEarlierMessages) {
     Node a;
     Node b;
     register_worker(b);
@@ -257,7 +257,7 @@ TEST(Creation, APoisonPillComesAfterWhatWasToldBefore) {
     EXPECT_TRUE(soon([&] { return worker->stopped(); }));
 }
 
-TEST(Creation, EndsWithTheNodeOfTheParent) {
+TEST(Creation, LostParentNodeStopsTheChild) {
     Node b;
     register_worker(b);
     {
@@ -270,7 +270,7 @@ TEST(Creation, EndsWithTheNodeOfTheParent) {
     EXPECT_TRUE(b.journal.wait_for_line("stopped"));
 }
 
-TEST(Creation, EndsForTheParentWithTheNodeOfTheActor) {
+TEST(Creation, LostChildNodeNotifiesTheParent) {
     Node a;
     Node b;
     register_worker(b);
@@ -282,7 +282,7 @@ TEST(Creation, EndsForTheParentWithTheNodeOfTheActor) {
     EXPECT_TRUE(a.journal.wait_for_line("parent: terminated " + child->path()));
 }
 
-TEST(Creation, AFailureMayHaveALongText) {
+TEST(Creation, FailureWithLongMessageRestartsTheChild) {
     Node here;
     Node there;
     register_worker(there);
@@ -295,7 +295,7 @@ TEST(Creation, AFailureMayHaveALongText) {
     EXPECT_TRUE(here.ask(Ref(proxy), "still there?", &answer).ok());
 }
 
-TEST(Creation, LeavesNothingOfAnActorThatHasEndedByItself) {
+TEST(Creation, StoppedChildLeavesNoState) {
     Node here;
     Node there;
     ASSERT_TRUE(there.system->spawner()

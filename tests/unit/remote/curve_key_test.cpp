@@ -41,7 +41,7 @@ TEST(CurveKeyPair, IsKeptWhereOnlyItsOwnerCanReadIt) {
     EXPECT_EQ(read.value().secret, keys.secret);
 }
 
-TEST(CurveKeyPair, NeverOverwritesAnother) {
+TEST(CurveKeyPair, NeverOverwritesAFile) {
     const KeyFiles files;
     const std::string first = files.make("node");
     const CurveKeyPair second = CurveKeyPair::make().value();
@@ -55,7 +55,7 @@ TEST(CurveKeyPair, NeverOverwritesAnother) {
     EXPECT_EQ(second.write(files.path("no/such/directory")).code(), Code::IO);
 }
 
-TEST(CurveKeyPair, IsWrittenWholeOrNotAtAll) {
+TEST(CurveKeyPair, FailedWriteLeavesNoFile) {
     const KeyFiles files;
     const CurveKeyPair keys = CurveKeyPair::make().value();
     const auto nothing_left = [&] { return std::filesystem::is_empty(files.path("")); };
@@ -97,7 +97,7 @@ TEST(CurveKeyPair, IsRefusedWhereOthersCanReadIt) {
     EXPECT_TRUE(CurveKeyPair::read(files.path("node")).ok());
 }
 
-TEST(CurveKeyPair, SaysWhyItCannotBeRead) {
+TEST(CurveKeyPair, ReadErrorNamesItsReason) {
     const KeyFiles files;
     const std::string absent = files.path("absent");
     EXPECT_EQ(CurveKeyPair::read(absent).status().message(),

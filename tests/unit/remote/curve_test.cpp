@@ -36,7 +36,7 @@ class Curve : public testing::Test {
     const KeyFiles files;
 };
 
-TEST_F(Curve, NodesTalkUnderTheirOwnKeysOnEveryLane) {
+TEST_F(Curve, NodesWithOwnKeysUseEveryLane) {
     files.write("peers", files.make("one") + " 127.0.0.1\n" + files.make("two") + " localhost\n");
     Node a("S", 0, with("one"));
     Node b("S", 0, with("two", {{"remote.host", "localhost"}}));
@@ -63,7 +63,7 @@ TEST_F(Curve, NodesMayShareOneKey) {
     EXPECT_TRUE(a.ask(a.ref(b, "/user/echo"), "hi", &answer).ok());
 }
 
-TEST_F(Curve, WhoseKeyIsNotListedDoesNotComeIn) {
+TEST_F(Curve, UnlistedKeyIsRefused) {
     const std::string good = files.make("good");
     files.write("peers", good + " *\n");
     files.write("wide", good + " *\n" + files.make("bad") + " 127.0.0.9\n");
@@ -84,7 +84,7 @@ TEST_F(Curve, WhoseKeyIsNotListedDoesNotComeIn) {
     EXPECT_TRUE(b.journal.lines().empty());
 }
 
-TEST_F(Curve, APeerWithoutEncryptionIsNotHeard) {
+TEST_F(Curve, PeerWithoutEncryptionIsRefused) {
     files.write("peers", files.make("good") + " *\n");
     Node b("S", 0, with("good"));
     Node plain("S", 0, {{"remote.handshake-timeout", "3s"}});
@@ -149,7 +149,7 @@ TEST_F(Curve, TheListNamesMembersAndClients) {
     EXPECT_TRUE(soon([&] { return actor->stopped(); }));
 }
 
-TEST_F(Curve, ListsAreReadAgainWhenTheyChange) {
+TEST_F(Curve, ChangedListIsReloaded) {
     const std::string one = files.make("one");
     const std::string two = files.make("two");
     files.write("peers", one + " 127.0.0.1\n");
@@ -193,7 +193,7 @@ TEST_F(Curve, ListsAreReadAgainWhenTheyChange) {
     EXPECT_EQ(a.journal.lines().size(), heard);
 }
 
-TEST_F(Curve, AGoodListIsTakenThoughTheOwnKeyFileIsNotGood) {
+TEST_F(Curve, ValidListAppliesDespiteInvalidOwnKey) {
     const std::string one = files.make("one");
     files.write("peers", one + " 127.0.0.1\n");
     Node a("S", 0, with("one"));
@@ -208,7 +208,7 @@ TEST_F(Curve, AGoodListIsTakenThoughTheOwnKeyFileIsNotGood) {
     }));
 }
 
-TEST_F(Curve, WhatCannotWorkIsRefusedAtStart) {
+TEST_F(Curve, InvalidSettingsFailAtStart) {
     const std::string key = files.make("node");
     files.write("peers", key + " *\n");
     EXPECT_EQ(refusal({{"remote.curve.enabled", "on"}}).message(),

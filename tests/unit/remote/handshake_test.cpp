@@ -88,7 +88,7 @@ TEST(Handshake, RejectsAnotherCookieWithoutShowingIt) {
     EXPECT_EQ(reject->reason.find("secret"), std::string::npos);
 }
 
-TEST(Handshake, TellsWhichRejectIsFinal) {
+TEST(Handshake, OnlyFinalRejectsHaveAStatusCode) {
     EXPECT_EQ(Handshake::refusal(RejectCode::wrong_cookie, false), Code::REFUSED);
     EXPECT_EQ(Handshake::refusal(RejectCode::wrong_cookie, true), std::nullopt);
     EXPECT_EQ(Handshake::refusal(RejectCode::wrong_version, false), Code::VERSION_MISMATCH);

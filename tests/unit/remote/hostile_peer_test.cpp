@@ -38,7 +38,7 @@ TEST(Remoting, RefusesAnotherCookie) {
                                                 a.remoting->address().text() + " and " + other + " differ");
 }
 
-TEST(Remoting, SurvivesGarbage) {
+TEST(Remoting, SurvivesMalformedFrames) {
     Node a;
     Node b;
     b.spawn_echo("echo");
@@ -202,7 +202,7 @@ class ForgedNode {
     zmq::socket_t out_;
 };
 
-TEST(Remoting, DropsReplayedFramesAndAsksForDefinitionsThatWereLost) {
+TEST(Remoting, DropsReplaysAndRequestsLostDefinitions) {
     Node b;
     b.spawn_noting("actor");
     ForgedNode forged(b);
@@ -225,7 +225,7 @@ TEST(Remoting, DropsReplayedFramesAndAsksForDefinitionsThatWereLost) {
     EXPECT_TRUE(c.journal.lines().empty());
 }
 
-TEST(Remoting, LearnsATypeOnlyForAnActorThatTakesTheMessage) {
+TEST(Remoting, RegistersTypeOnlyForDeliverableMessage) {
     Node b;
     std::atomic<int> taken{0};
     b.spawn("actor", [&](Context &, const Envelope &envelope) {
@@ -242,7 +242,7 @@ TEST(Remoting, LearnsATypeOnlyForAnActorThatTakesTheMessage) {
     EXPECT_FALSE(b.system->types().find("stranger.Lost").has_value());
 }
 
-TEST(Remoting, KnowsTypesOfAPeerAgainAfterItHasSentManyOthers) {
+TEST(Remoting, EvictedTypeIsRegisteredAgain) {
     constexpr int kMany = 2 * static_cast<int>(TypeTable::kMaxReleased);
     Node b;
     std::atomic<int> taken{0};
@@ -265,7 +265,7 @@ TEST(Remoting, KnowsTypesOfAPeerAgainAfterItHasSentManyOthers) {
     EXPECT_EQ(unnamed, 0);
 }
 
-TEST(Remoting, DoesNotListenToAConnectionThatThePeerHasGivenUp) {
+TEST(Remoting, IgnoresFramesOnReplacedConnection) {
     Node b;
     b.spawn_noting("actor");
     ForgedNode forged(b);
@@ -280,7 +280,7 @@ TEST(Remoting, DoesNotListenToAConnectionThatThePeerHasGivenUp) {
     EXPECT_TRUE(b.journal.wait_for_line("actor: one"));
 }
 
-TEST(Remoting, DropsFramesOfAVersionThatItDoesNotSpeak) {
+TEST(Remoting, DropsFramesOfUnsupportedVersion) {
     Node b;
     b.spawn_noting("actor");
     ForgedNode forged(b);
@@ -318,7 +318,7 @@ void come_and_go(uint16_t port, int turn) {
     close(stranger);
 }
 
-TEST(Remoting, OutlivesTenThousandConnectionsThatComeAndGo) {
+TEST(Remoting, SurvivesTenThousandShortConnections) {
     Node a;
     Node b;
     b.spawn_echo("echo");
@@ -333,7 +333,7 @@ TEST(Remoting, OutlivesTenThousandConnectionsThatComeAndGo) {
     EXPECT_EQ(b.remoting->counters().peers, 1u);
 }
 
-TEST(Remoting, HearsAPeerOnlyOnTheConnectionsThatItHasGreetedOn) {
+TEST(Remoting, AcceptsFramesOnlyOnConnectionsWithHello) {
     Node b;
     b.spawn_noting("actor");
     ForgedNode peer(b);
@@ -366,7 +366,7 @@ TEST(Remoting, RefusesAnInstanceThatIsKnownUnderAnotherAddress) {
     EXPECT_TRUE(b.journal.wait_for_line("actor: two"));
 }
 
-TEST(Remoting, KeepsNothingOfThoseItRefuses) {
+TEST(Remoting, RejectedPeersLeaveNoState) {
     Node b("S", 0, {{"remote.cookie", "secret"}});
     zmq::context_t context;
     constexpr uint64_t kConnections = 30;  // each sends less than the limit before the handshake
@@ -390,7 +390,7 @@ TEST(Remoting, KeepsNothingOfThoseItRefuses) {
     EXPECT_EQ(b.remoting->counters().frames_out, 0u);
 }
 
-TEST(Remoting, DoesNotListenToAHelloThatItCannotAnswer) {
+TEST(Remoting, IgnoresHelloThatAllowsNoReply) {
     Node b;
     zmq::context_t context;
     zmq::socket_t stranger(context, zmq::socket_type::dealer);

@@ -92,7 +92,7 @@ TEST(Impostor, ChangesNothingForANodeThatHasAnswered) {
     EXPECT_EQ(a.journal.lines(), std::vector<std::string>{"events: signal motet.remote.Listening"});
 }
 
-TEST(Impostor, LosesItsPlaceWhenTheNodeIsMet) {
+TEST(Impostor, IsReplacedWhenTheRealNodeAnswers) {
     Node a;
     Node b;
     b.spawn_echo("echo");
@@ -124,7 +124,7 @@ TEST(Impostor, HasOneAddressOnAConnection) {
     EXPECT_EQ(a.remoting->counters().peers, 1u);
 }
 
-TEST(Impostor, SpeaksForNoOtherNodeInTheProtocolsOfTheEngine) {
+TEST(Impostor, CannotSendEngineMessagesForAnotherNode) {
     Node a;
     a.spawn_noting("actor");
     Impostor impostor(a);

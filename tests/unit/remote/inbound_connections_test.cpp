@@ -16,7 +16,7 @@ TEST(InboundConnections, AcceptReplacesTheConnectionOfOneLane) {
     EXPECT_TRUE(connections.includes(2));
 }
 
-TEST(InboundConnections, KnowsWhichConnectionIsLater) {
+TEST(InboundConnections, DetectsReplacedConnections) {
     InboundConnections connections;
     EXPECT_FALSE(connections.has_replaced(5));
     (void)connections.accept(wire::Lane::ordinary, 7);

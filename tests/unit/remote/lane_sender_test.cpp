@@ -41,7 +41,7 @@ void send_message(LaneSender &sender, Transport &transport) {
     (void)sender.send(transport, 1, 2);
 }
 
-TEST(LaneSender, SendsUnacknowledgedFramesAgainOnTheNextConnection) {
+TEST(LaneSender, NextConnectionResendsUnacknowledgedFrames) {
     FrameRecorder transport;
     LaneSender sender(wire::Lane::ordinary, nullptr);
     sender.open(10);
@@ -75,7 +75,7 @@ TEST(LaneSender, KeepsAFrameThatTheTransportDoesNotTake) {
     EXPECT_EQ(transport.sent, Sent{"10: 1"});
 }
 
-TEST(LaneSender, TellsThePeerOnceThatFramesWereDropped) {
+TEST(LaneSender, SetsResetFlagOnceAfterDroppedFrames) {
     FrameRecorder transport;
     LaneSender sender(wire::Lane::ordinary, nullptr);
     sender.open(10);

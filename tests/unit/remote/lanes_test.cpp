@@ -97,7 +97,7 @@ wire::FrameHeader header(uint64_t sequence, uint32_t epoch) {
     return result;
 }
 
-TEST(OutboundLane, DefinesALearnedTypeOnceHoweverManyNumbersItHas) {
+TEST(OutboundLane, TypeWithSeveralIdsIsDefinedOnce) {
     Writer writer;
     writer.type = TypeTable::kFirstLearned;
     EXPECT_EQ(writer.append("1"), Code::OK);
@@ -109,7 +109,7 @@ TEST(OutboundLane, DefinesALearnedTypeOnceHoweverManyNumbersItHas) {
     EXPECT_EQ(second, (Lines{"frame of epoch 1", "0 - 0 2"}));
 }
 
-TEST(OutboundLane, NamesThingsOnceAndNumbersThemAfterwards) {
+TEST(OutboundLane, DefinesNamesOnceThenUsesNumbers) {
     Writer writer;
     const FakeActor sender(std::string(kOwn) + "/user/s", 9);
     EXPECT_EQ(writer.append("1", &sender), Code::OK);
@@ -124,7 +124,7 @@ TEST(OutboundLane, NamesThingsOnceAndNumbersThemAfterwards) {
     EXPECT_EQ(writer.lane.queued(), 0u);
 }
 
-TEST(OutboundLane, WritesWhatIsUsedOnceInFull) {
+TEST(OutboundLane, WritesSingleUseNamesInFull) {
     Writer writer;
     const FakeActor ask(std::string(kOwn) + "/temp/$a", 9);
     const FakeActor third("motet.tcp://S@h:2/user/s", 9);
@@ -136,7 +136,7 @@ TEST(OutboundLane, WritesWhatIsUsedOnceInFull) {
                                     "/temp/$b#3 motet.tcp://S@h:2/user/s#9 0 2", "0 motet.tcp://S@h:10/user/s#9 0 3"}));
 }
 
-TEST(OutboundLane, TakesAnActorInTheMemoryOfAnOtherForWhatItIs) {
+TEST(OutboundLane, NewActorInReusedMemoryGetsNewNumber) {
     Writer writer;
     alignas(FakeActor) unsigned char memory[sizeof(FakeActor)];
     auto *first = new (memory) FakeActor(std::string(kOwn) + "/user/first", 1);
@@ -149,7 +149,7 @@ TEST(OutboundLane, TakesAnActorInTheMemoryOfAnOtherForWhatItIs) {
                                     "sender 0 = /user/first#1", "0 0 0 1", "sender 1 = /user/second#2", "0 1 0 2"}));
 }
 
-TEST(OutboundLane, BeginsAgainWithNewTables) {
+TEST(OutboundLane, DefinesNamesAgainAfterTableReset) {
     Writer writer;
     writer.append("1");
     writer.lane.reset_tables();
@@ -158,7 +158,7 @@ TEST(OutboundLane, BeginsAgainWithNewTables) {
                                     "frame of epoch 2", "type 0 = t", "target 0 = /user/a#7", "0 - 0 2"}));
 }
 
-TEST(OutboundLane, WritesTheTraceOfManyOnce) {
+TEST(OutboundLane, WritesSharedTraceOnce) {
     Writer writer(10'000, 1'000'000);
     Random random(5);
     const TraceContext one = TraceContext::root(random, true);
@@ -197,7 +197,7 @@ TEST(OutboundLane, WritesTheTraceOfManyOnce) {
     EXPECT_EQ(writer.lane.queued(), 0u);
 }
 
-TEST(OutboundLane, WritesWhatMessagesHaveInCommonOnce) {
+TEST(OutboundLane, WritesSharedEnvelopeFieldsOnce) {
     Writer writer;
     const FakeActor one(std::string(kOwn) + "/user/s", 9);
     const FakeActor other(std::string(kOwn) + "/user/t", 10);
@@ -222,7 +222,7 @@ TEST(OutboundLane, WritesWhatMessagesHaveInCommonOnce) {
     EXPECT_EQ(writer.take(), (Lines{"frame of epoch 1", "0 1 0 k"}));
 }
 
-TEST(InboundLane, KnowsNoTraceOfAnotherFrame) {
+TEST(InboundLane, SharedTraceEndsWithItsFrame) {
     Random random(5);
     std::array<uint8_t, wire::kTraceSize> bytes;
     TraceContext::root(random, true).to_bytes(bytes.data());
@@ -240,7 +240,7 @@ TEST(InboundLane, KnowsNoTraceOfAnotherFrame) {
     EXPECT_EQ(lane.trace(wire::Envelope()), TraceContext());
 }
 
-TEST(OutboundLane, SplitsFramesAndRefusesWhatDoesNotFit) {
+TEST(OutboundLane, SplitsFramesAndRefusesOversizedMessages) {
     Writer writer(200, 500);
     EXPECT_EQ(writer.append(std::string(201, 'x')), Code::TOO_LARGE);
     EXPECT_EQ(writer.append(std::string(190, 'x')), Code::TOO_LARGE);
@@ -269,7 +269,7 @@ TEST(OutboundLane, KeepsSpaceForActorsWithLittleInTheQueue) {
     EXPECT_EQ(writer.append("an answer", &neighbour, "/temp/4"), Code::OK);
 }
 
-TEST(OutboundLane, GivesBackWhatItDropsWithNamesInFull) {
+TEST(OutboundLane, DroppedMessagesHaveFullNames) {
     Writer writer;
     const FakeActor sender(std::string(kOwn) + "/user/s", 9);
     writer.append("sent", &sender);
@@ -288,7 +288,7 @@ TEST(OutboundLane, GivesBackWhatItDropsWithNamesInFull) {
     EXPECT_EQ(writer.take(), (Lines{"frame of epoch 2", "type 0 = t", "target 0 = /user/a#7", "0 - 0 3"}));
 }
 
-TEST(InboundLane, KnowsFramesThatCameBeforeAndFramesThatWereLost) {
+TEST(InboundLane, DetectsStaleAndLostFrames) {
     using Arrival = InboundLane::Arrival;
     InboundLane lane;
     EXPECT_EQ(lane.arrived(header(5, 1)), Arrival::in_order);  // the first frame may have any number
@@ -302,7 +302,7 @@ TEST(InboundLane, KnowsFramesThatCameBeforeAndFramesThatWereLost) {
     EXPECT_EQ(lane.arrived(header(1, 1)), Arrival::in_order);
 }
 
-TEST(InboundLane, WaitsForWhatWillComeAgain) {
+TEST(InboundLane, EarlyFrameWaitsForResend) {
     using Arrival = InboundLane::Arrival;
     for (const wire::Lane which : {wire::Lane::ordinary, wire::Lane::large}) {
         const auto arrived = [which](InboundLane &lane, uint64_t sequence, bool reset = false) {
@@ -324,7 +324,7 @@ TEST(InboundLane, WaitsForWhatWillComeAgain) {
     }
 }
 
-TEST(InboundLane, NeverGivesANumberASecondMeaningInOneEpoch) {
+TEST(InboundLane, RejectsRedefinitionWithinAnEpoch) {
     using Defined = InboundLane::Defined;
     InboundLane lane;
     lane.arrived(header(1, 1));

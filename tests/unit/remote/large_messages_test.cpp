@@ -102,7 +102,7 @@ std::string noise(size_t size) {
     return text;
 }
 
-TEST(LargeMessages, ComeTogetherAsTheyWere) {
+TEST(LargeMessages, AreReassembledUnchanged) {
     Lane lane;
     for (const size_t size : {1'001u, 9'999u, 100'000u, 1'000'000u}) {
         const std::string payload = noise(size);
@@ -128,7 +128,7 @@ TEST(LargeMessages, ShareTheLaneAndKeepTheOrderOfEachActor) {
     EXPECT_TRUE(lane.out.wants("/user/a", 1, a));
 }
 
-TEST(LargeMessages, TakeWithThemWhatComesLaterToTheSameActor) {
+TEST(LargeMessages, LaterMessagesToSameActorUseTheLargeLane) {
     Lane lane;
     LargeSender::TargetCache a{0};
     LargeSender::TargetCache d{0};
@@ -146,7 +146,7 @@ TEST(LargeMessages, TakeWithThemWhatComesLaterToTheSameActor) {
     EXPECT_FALSE(lane.out.wants("/user/d", 1, d));
 }
 
-TEST(LargeMessages, AreEightAtATimeAtMost) {
+TEST(LargeMessages, AtMostEightAreInFlight) {
     Lane lane;
     for (int i = 0; i < 20; ++i) {
         ASSERT_EQ(lane.tell("/user/" + std::to_string(i), noise(50'000)), Code::OK);
@@ -177,7 +177,7 @@ TEST(LargeMessages, AreBounded) {
     EXPECT_EQ(lane.tell("/" + std::string(9'990, 'n'), "x"), Code::TOO_LARGE);  // because of the name alone
 }
 
-TEST(LargeMessages, WaitForAnActorThatTakesNoneAndLetOthersPass) {
+TEST(LargeMessages, HeldMessagesLetOthersPass) {
     Lane lane;
     ASSERT_EQ(lane.tell("/user/a", noise(20'000)), Code::OK);
     ASSERT_TRUE(lane.step());
@@ -207,7 +207,7 @@ TEST(LargeMessages, KeepSpaceForActorsWithLittleInTheQueue) {
     EXPECT_EQ(lane.tell("/user/c", "small"), Code::OK);
 }
 
-TEST(LargeMessages, CountForOthersWhenTheyHaveCome) {
+TEST(LargeMessages, ReceivedBytesCountInSharedBuffer) {
     LargeReceiver::Settings settings{100'000, 150'000};
     settings.buffer = std::make_shared<SharedBuffer>(100'000);
     const std::string piece(90'000, 'x');
@@ -226,7 +226,7 @@ TEST(LargeMessages, CountForOthersWhenTheyHaveCome) {
     EXPECT_EQ(other.admits(100'000), Code::OK);
 }
 
-TEST(LargeMessages, WaitForWhatWasSentBeforeThemForAWhile) {
+TEST(LargeMessages, WaitForEarlierMessagesUntilDeadline) {
     Lane lane;
     lane.after = 7;
     lane.tell("/user/a", noise(2'000));
@@ -241,7 +241,7 @@ TEST(LargeMessages, WaitForWhatWasSentBeforeThemForAWhile) {
     EXPECT_EQ(lane.arrived, (Lines{"/user/a: 2000", "/user/a: 3000"}));
 }
 
-TEST(LargeMessages, ThatAreNotWholeAreLostTogetherAndNoMoreIsTakenOfThem) {
+TEST(LargeMessages, IncompleteOnesAreDroppedWithLaterPieces) {
     Lane lane;
     lane.tell("/user/a", noise(50'000));
     lane.tell("/user/b", noise(50'000));
@@ -259,7 +259,7 @@ TEST(LargeMessages, ThatAreNotWholeAreLostTogetherAndNoMoreIsTakenOfThem) {
     EXPECT_TRUE(lane.arrived.empty());
 }
 
-TEST(LargeMessages, AreGivenUpWhenNoFurtherPieceComes) {
+TEST(LargeMessages, AreDroppedIfNoFurtherPieceArrives) {
     Lane lane;
     lane.tell("/user/a", noise(50'000));
     EXPECT_FALSE(lane.in.given_up({kNow.mono + 3600 * kSecond, 1}));
@@ -268,7 +268,7 @@ TEST(LargeMessages, AreGivenUpWhenNoFurtherPieceComes) {
     EXPECT_TRUE(lane.in.given_up({kNow.mono + 120 * kSecond, 1}));
 }
 
-TEST(LargeMessages, OfLiarsEndWithThePieceThatShowsIt) {
+TEST(LargeMessages, InvalidPieceDropsItsMessage) {
     LargeReceiver in({1'000, 10'000});
     const std::string piece(600, 'x');
     const auto begin = [&](uint32_t number) {
@@ -315,7 +315,7 @@ TEST(LargeMessages, CrossNodesInOrderWithSmallOnes) {
     EXPECT_EQ(sizes, expected);
 }
 
-TEST(LargeMessages, ComeBeforeTheNewsThatTheirSenderHasEnded) {
+TEST(LargeMessages, ArriveBeforeTerminatedOfTheirSender) {
     Node a("S", 0, kSmall);
     Node b("S", 0, kSmall);
     b.spawn("talker", [&](Context &context, const Envelope &envelope) {
@@ -341,7 +341,7 @@ TEST(LargeMessages, ComeBeforeTheNewsThatTheirSenderHasEnded) {
     EXPECT_EQ(a.journal.lines(), (std::vector<std::string>{"2000000", "10", "terminated"}));
 }
 
-TEST(LargeMessages, AboveTheLimitAreDeadLettersThatNameIt) {
+TEST(LargeMessages, OversizedOnesAreDeadLettersWithTheLimit) {
     Node a("S", 0, kSmall);
     Node b("S", 0, kSmall);
     const std::string payload = noise(3 * 1024 * 1024 + 1);
@@ -361,7 +361,7 @@ TEST(LargeMessages, AboveTheLimitAreDeadLettersThatNameIt) {
     EXPECT_EQ(c.system->dead_letters().recent().at(0).limit, 1024u * 1024);
 }
 
-TEST(LargeMessages, ThatWaitAreDeadLettersWhenTheirNodeIsLost) {
+TEST(LargeMessages, QueuedOnesAreDeadLettersIfNodeIsLost) {
     Node a("S", 0, kSmall);
     const Ref nobody = a.system->resolve("motet.tcp://S@127.0.0.1:1/user/x").value();
     EXPECT_EQ(a.tell(nobody, noise(1'000'000)), Code::OK);
@@ -370,7 +370,7 @@ TEST(LargeMessages, ThatWaitAreDeadLettersWhenTheirNodeIsLost) {
     EXPECT_EQ(a.dead(Code::CLOSED), 2u);
 }
 
-TEST(Writable, IsToldWhenThereIsSome) {
+TEST(Writable, SenderIsNotifiedWhenQueueDrains) {
     Node a("S", 0, kSmall);
     Node b("S", 0, kSmall);
     b.spawn_noting("actor");
@@ -398,7 +398,7 @@ TEST(Writable, IsToldWhenThereIsSome) {
     EXPECT_EQ(a.tell(ref, payload), Code::OK);
 }
 
-TEST(Writable, IsNotWaitedForWhereNoneIsToBeExpected) {
+TEST(Writable, WaitFailsAtOnceIfMessageCannotBeSent) {
     Node a("S", 0, {{"remote.handshake-timeout", "100ms"}, {"remote.reconnect-backoff", "1h"}});
     const Ref nobody = a.system->resolve("motet.tcp://S@127.0.0.1:1/user/x").value();
     auto &remote = static_cast<RemoteRef &>(*nobody);

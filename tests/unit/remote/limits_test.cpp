@@ -19,7 +19,7 @@ constexpr bool kSanitizerNeedsFiles = true;
 constexpr bool kSanitizerNeedsFiles = false;
 #endif
 
-TEST(Limits, ASenderIsToldWhenAnActorElsewhereHasTooMuch) {
+TEST(Limits, FullRemoteMailboxBlocksTheSender) {
     std::promise<void> release;
     const std::shared_future<void> released = release.get_future().share();
     std::atomic<uint64_t> handled{0};
@@ -53,7 +53,7 @@ int connect_to(uint16_t port, int client) {
     return connect(client, reinterpret_cast<const sockaddr *>(&place), sizeof place);
 }
 
-TEST(Limits, ConnectionsAreTurnedAwayWhenNoFileIsLeft) {
+TEST(Limits, ConnectionsAreClosedWhenNoFileIsLeft) {
     if (kSanitizerNeedsFiles) {
         GTEST_SKIP();
     }
@@ -142,7 +142,7 @@ TEST(Limits, AConnectionWithoutAHelloIsClosed) {
     EXPECT_TRUE(node.ask(node.ref(other, "/user/echo"), "after", &answer).ok());
 }
 
-TEST(Limits, AMessageWithoutEndEndsItsConnection) {
+TEST(Limits, EndlessMessageClosesItsConnection) {
     Node node;
     RawConnection endless(node);
     endless.greet();
@@ -154,7 +154,7 @@ TEST(Limits, AMessageWithoutEndEndsItsConnection) {
     EXPECT_TRUE(soon([&] { return node.remoting->counters().refused_connections == 1; }));
 }
 
-TEST(Limits, ANodeThatCannotStartSaysWhy) {
+TEST(Limits, FailedStartNamesItsReason) {
     if (kSanitizerNeedsFiles) {
         GTEST_SKIP();
     }
@@ -182,7 +182,7 @@ std::string warnings_of(std::map<std::string, std::string> settings) {
     return testing::internal::GetCapturedStderr();
 }
 
-TEST(Limits, ANodeThatIsOpenToAllWarnsOfIt) {
+TEST(Limits, UnprotectedNodeLogsAWarning) {
     EXPECT_EQ(warnings_of({}), "");
     EXPECT_NE(warnings_of({{"remote.bind-host", "0.0.0.0"}}).find("remote.curve.enabled"), std::string::npos);
     EXPECT_NE(warnings_of({{"remote.bind-host", "*"}, {"remote.cookie", "c"}}).find("cookie"), std::string::npos);

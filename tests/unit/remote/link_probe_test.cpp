@@ -5,7 +5,7 @@
 namespace motet {
 namespace {
 
-TEST(LinkProbe, AsksAPeerThatIsSilentWhileItGetsMessages) {
+TEST(LinkProbe, SilentPeerIsProbedWhileFramesAreSent) {
     LinkProbe probe;
     EXPECT_FALSE(probe.on_frame_sent(9 * kSecond));
     EXPECT_FALSE(probe.on_frame_sent(10 * kSecond));
@@ -20,7 +20,7 @@ TEST(LinkProbe, AsksAPeerThatIsSilentWhileItGetsMessages) {
     EXPECT_FALSE(probe.on_frame_sent(100 * kSecond));  // without messages, no answer is expected
 }
 
-TEST(LinkProbe, WantsNewConnectionsWhenThereIsNoAnswerToWhatIsSaid) {
+TEST(LinkProbe, UnansweredProbeNeedsNewConnections) {
     LinkProbe probe;
     probe.on_frame_sent(kSecond);
     probe.asked(kSecond);

@@ -33,7 +33,7 @@ class LocalSockets : public testing::Test {
     std::string directory;
 };
 
-TEST_F(LocalSockets, CarryEverythingAlsoToNodesWithAPort) {
+TEST_F(LocalSockets, ReachLocalAndTcpNodes) {
     Node a("S", 0, named("a"));
     Node b("S", 0, named(""));
     Node c("S", 0, {{"remote.ipc.directory", directory}});
@@ -55,7 +55,7 @@ TEST_F(LocalSockets, CarryEverythingAlsoToNodesWithAPort) {
     EXPECT_TRUE(a.journal.wait_for_line("watcher: terminated " + remote->path()));
 }
 
-TEST_F(LocalSockets, AreTakenByOneNodeAtATimeAndEndWithIt) {
+TEST_F(LocalSockets, BelongToOneNodeUntilItEnds) {
     auto first = std::make_unique<Node>("S", 0, named("a"));
     const Result<IpcPlace> second = IpcPlace::take(directory, "a");
     ASSERT_FALSE(second.ok());
@@ -72,7 +72,7 @@ TEST_F(LocalSockets, AreTakenByOneNodeAtATimeAndEndWithIt) {
     ask(other, *first);
 }
 
-TEST_F(LocalSockets, ThatAreOnesOwnNeverTouchTheNetwork) {
+TEST_F(LocalSockets, OwnSocketBypassesTheNetwork) {
     Node a("S", 0, named("a"));
     a.spawn_noting("here");
     a.tell(a.system->resolve("motet.ipc://S@a/user/here").value(), "hi");
@@ -80,7 +80,7 @@ TEST_F(LocalSockets, ThatAreOnesOwnNeverTouchTheNetwork) {
     EXPECT_EQ(a.remoting->counters().frames_out, 0u);
 }
 
-TEST_F(LocalSockets, EncryptToo) {
+TEST_F(LocalSockets, SupportEncryption) {
     files.write("peers", files.make("one") + " a\n" + files.make("two") + " b\n");
     auto a_settings = files.settings("one");
     auto b_settings = files.settings("two");

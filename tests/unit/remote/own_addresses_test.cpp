@@ -14,7 +14,7 @@ Result<ListenPlan> plan(const std::map<std::string, std::string> &settings) {
     return ListenPlan::of(config, 7);
 }
 
-TEST(ListenPlan, KeepsWhereItListensAndWhatItSaysApart) {
+TEST(ListenPlan, SeparatesBoundAndPublicAddress) {
     const Result<ListenPlan> same = plan({{"remote.host", "::1"}, {"remote.port", "2552"}});
     EXPECT_EQ(same.value().bind_host, "::1");
     EXPECT_EQ(same.value().bind_port, 2552);
@@ -30,7 +30,7 @@ TEST(ListenPlan, KeepsWhereItListensAndWhatItSaysApart) {
     EXPECT_EQ(chosen.value().bind_port, 0);
 }
 
-TEST(ListenPlan, NamesALocalSocketAfterTheNodeWhereNoNameIsGiven) {
+TEST(ListenPlan, UnnamedLocalSocketUsesTheUid) {
     EXPECT_EQ(plan({{"remote.transport", "ipc"}}).value().host, "node-7");
     const ListenPlan named = plan({{"remote.transport", "ipc"}, {"remote.ipc.name", "worker-1"}}).value();
     EXPECT_EQ(named.host, "worker-1");
@@ -41,7 +41,7 @@ TEST(ListenPlan, NamesALocalSocketAfterTheNodeWhereNoNameIsGiven) {
     EXPECT_FALSE(own.include(Address::tcp("S", "worker-1", 0)));
 }
 
-TEST(ListenPlan, RefusesWhatCannotWorkAndSaysWhatWould) {
+TEST(ListenPlan, InvalidSettingErrorNamesAValidValue) {
     const auto refused = [](const std::map<std::string, std::string> &settings, const std::string &reason) {
         const Result<ListenPlan> result = plan(settings);
         ASSERT_FALSE(result.ok()) << reason;
@@ -65,7 +65,7 @@ TEST(ListenPlan, RefusesWhatCannotWorkAndSaysWhatWould) {
         "to it; set it to the port to which that one leads, or to -1");
 }
 
-TEST(OwnAddresses, KnowTheNodeUnderEveryName) {
+TEST(OwnAddresses, IncludeEveryNameOfTheNode) {
     const Address advertised = Address::tcp("S", "My.example.org", 8000);
     const OwnAddresses own(advertised, {"*", 2552, "My.example.org", 8000, false}, 2552, {"10.0.0.1", "2001:db8::1"});
     for (const char *text : {"motet.tcp://S@my.example.ORG:8000", "motet.tcp://S@10.0.0.1:2552",
@@ -78,7 +78,7 @@ TEST(OwnAddresses, KnowTheNodeUnderEveryName) {
     }
 }
 
-TEST(OwnAddresses, TakeNoOtherNodeOfTheMachineForThisOne) {
+TEST(OwnAddresses, ExcludeOtherNodesOfTheMachine) {
     const Address advertised = Address::tcp("S", "127.0.0.1", 2552);
     const OwnAddresses own(advertised, {"127.0.0.1", 2552, "127.0.0.1", 2552, false}, 2552, {"127.0.0.1"});
     EXPECT_TRUE(own.include(Address::tcp("S", "localhost", 2552)));

@@ -16,7 +16,7 @@ TEST(PeerActivity, IsUnusedSinceTheLastCallThatSawFrames) {
     EXPECT_EQ(activity.unused_since(60, 1, true), 60);  // it is needed
 }
 
-TEST(PeerActivity, LastSignIsAFrameOrTheAssociation) {
+TEST(PeerActivity, LastActivityIsAFrameOrTheAssociation) {
     PeerActivity activity;
     EXPECT_EQ(activity.last_received(), 0);
     activity.begin(10);

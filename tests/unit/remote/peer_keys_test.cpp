@@ -10,7 +10,7 @@ std::string digits(char c) { return std::string(64, c); }
 CurveKey key(char c) { return *parse_key(digits(c)); }
 Address at(const std::string &host, uint16_t port) { return Address::tcp("S", host, port); }
 
-TEST(PeerKeys, NameTheKeyOfEveryPlaceTheNearestFirst) {
+TEST(PeerKeys, MostSpecificPlaceDecidesTheKey) {
     const Result<PeerKeys> read =
         PeerKeys::parse("# all nodes\n\n" + digits('1') + "  one:2552\tone:2553\r\n" + digits('2') +
                         " One 10.0.0.2:7\n" + "  # spare\n" + digits('3') + " [::1]:9 2001:DB8::5 [2001:db8::6]\n" +
@@ -53,14 +53,14 @@ TEST(PeerKeys, NameMembersAndClients) {
     EXPECT_EQ(keys.rights(key('5'), at("client", 2)), Rights::member) << "a host may have that name";
 }
 
-TEST(PeerKeys, KnowNoPeerWhereNothingIsListed) {
+TEST(PeerKeys, EmptyListAuthorizesNoPeer) {
     const PeerKeys keys = PeerKeys::parse(digits('1') + " one:1\n").value();
     EXPECT_FALSE(keys.key_of(at("two", 1)));
     EXPECT_FALSE(keys.rights(key('1'), at("two", 1)));
     EXPECT_EQ(PeerKeys::parse("").value().size(), 0u);
 }
 
-TEST(PeerKeys, SayWhichLineIsWrong) {
+TEST(PeerKeys, ErrorNamesTheInvalidLine) {
     const auto refused = [](const std::string &text, const std::string &reason) {
         const Result<PeerKeys> read = PeerKeys::parse(text);
         ASSERT_FALSE(read.ok()) << text;
@@ -93,7 +93,7 @@ TEST(PeerKeys, AreRefusedWhereOthersCanChangeThem) {
         0u);
 }
 
-TEST(PeerKeys, SurviveNoise) {
+TEST(PeerKeys, SurviveRandomInput) {
     Random random(11);
     const std::string alphabet = "0123456789abcdef:[]*# \t\r\n.-xyz";
     for (int i = 0; i < 2'000; ++i) {

@@ -39,7 +39,7 @@ TEST(RemotingEvents, ALaterSubscriberGetsTheListeningAddress) {
     EXPECT_EQ(a.journal.lines().size(), 2u);
 }
 
-TEST(Peers, AreReportedAsTheyAre) {
+TEST(Peers, ReportHasTheirCurrentState) {
     Node a;
     Node b;
     b.spawn_echo("echo");
@@ -65,7 +65,7 @@ size_t open_sockets() {
 }
 
 // Both ends of both connections are in this process.
-TEST(Peers, NeedOneConnectionEachWayForQuestionsAndAnswers) {
+TEST(Peers, AsksNeedOneConnectionEachWay) {
     Node a;
     Node b;
     b.spawn_echo("echo");
@@ -89,7 +89,7 @@ TEST(Peers, AreSuspectedMoreTheLongerTheyAreSilent) {
     EXPECT_TRUE(soon([&] { return c.remoting->peers().value().at(0).phi > 3.0; }));
 }
 
-TEST(Peers, ThatAreNotUsedAreLetGoAndComeBack) {
+TEST(Peers, UnusedPeerDisconnectsAndReconnects) {
     Node a("S", 0, {{"remote.idle-timeout", "2s"}});
     Node b("S", 0, {{"remote.idle-timeout", "2s"}});
     b.spawn_echo("echo");
@@ -111,7 +111,7 @@ TEST(Peers, ThatAreNotUsedAreLetGoAndComeBack) {
 }
 
 // The numbers for names on the old connections have no meaning for the new instance.
-TEST(Peers, ThatAreRestartedDuringSilenceGetWhatComesNext) {
+TEST(Peers, SilentlyRestartedPeerGetsNextMessage) {
     Node a("S", 0, {{"remote.idle-timeout", "1s"}});
     auto b = std::make_unique<Node>("S", 0, std::map<std::string, std::string>{{"remote.idle-timeout", "1s"}});
     const uint16_t port = b->port();
@@ -128,7 +128,7 @@ TEST(Peers, ThatAreRestartedDuringSilenceGetWhatComesNext) {
     EXPECT_TRUE(b->journal.wait_for_line("actor: two"));
 }
 
-TEST(Peers, ThatHaveEndedAreForgotten) {
+TEST(Peers, EndedPeerIsForgotten) {
     Node a;
     a.spawn_echo("echo");
     for (int i = 0; i < 5; ++i) {
@@ -143,7 +143,7 @@ TEST(Peers, ThatHaveEndedAreForgotten) {
 }
 
 // The machine may have run for longer than the timeout. That must not affect a new association.
-TEST(Peers, ThatAreNewAreInUse) {
+TEST(Peers, NewPeerIsNotIdle) {
     Node a("S", 0, {{"remote.idle-timeout", "60s"}});
     a.spawn_noting("actor");
     note_events(a);
@@ -157,7 +157,7 @@ TEST(Peers, ThatAreNewAreInUse) {
     }
 }
 
-TEST(Peers, ThatAreWatchedAreInUse) {
+TEST(Peers, WatchedPeerIsNotIdle) {
     Node a("S", 0, {{"remote.idle-timeout", "6s"}});
     Node b("S", 0, {{"remote.idle-timeout", "6s"}});
     b.spawn_noting("watched");
@@ -170,7 +170,7 @@ TEST(Peers, ThatAreWatchedAreInUse) {
     }
 }
 
-TEST(RemotingEvents, TellOfEverythingWithItsCause) {
+TEST(RemotingEvents, EveryEventHasItsCause) {
     Node a;
     note_events(a);
     const std::string own = a.remoting->address().text();

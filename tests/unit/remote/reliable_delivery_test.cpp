@@ -55,7 +55,7 @@ TEST(ReliableSender, SendsNewOnceAndAllAgainWhenOverdue) {
     EXPECT_FALSE(sender.deadline().has_value());
 }
 
-TEST(ReliableSender, IgnoresAcknowledgementsOfWhatWasNeverSent) {
+TEST(ReliableSender, IgnoresAcknowledgementsOfUnsentMessages) {
     ReliableSender sender({});
     add(sender, 0, 1);
     sender.acknowledged(at(0), 2);
@@ -66,7 +66,7 @@ TEST(ReliableSender, IgnoresAcknowledgementsOfWhatWasNeverSent) {
     EXPECT_EQ(sender.next_sequence(), 2u);
 }
 
-TEST(ReliableSender, IsHopelessWhenAcknowledgementIsLate) {
+TEST(ReliableSender, GivesUpWhenAcknowledgementIsLate) {
     ReliableSender sender({.buffer = 2, .give_up = 10 * kSecond});
     add(sender, 0, 2);
     EXPECT_EQ(sender.give_up_reason(at(10 * kSecond - 1)), "");
@@ -76,7 +76,7 @@ TEST(ReliableSender, IsHopelessWhenAcknowledgementIsLate) {
     EXPECT_EQ(sender.give_up_reason(at(10 * kSecond)), "");
 }
 
-TEST(ReliableSender, IsHopelessAfterItsBufferWasFull) {
+TEST(ReliableSender, GivesUpAfterBufferOverflow) {
     ReliableSender sender({.buffer = 2});
     add(sender, 0, 2);
     EXPECT_EQ(sender.give_up_reason(at(0)), "");

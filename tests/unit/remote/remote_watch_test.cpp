@@ -6,7 +6,7 @@ namespace {
 
 using Node = LoopbackNode;
 
-TEST(RemoteWatch, TellsOfAStop) {
+TEST(RemoteWatch, StoppedActorNotifiesWatcher) {
     Node a;
     Node b;
     const Ptr<Cell> watched = b.spawn_noting("watched");
@@ -19,7 +19,7 @@ TEST(RemoteWatch, TellsOfAStop) {
     EXPECT_TRUE(a.journal.wait_for_line("watcher: terminated " + remote->path()));
 }
 
-TEST(RemoteWatch, TellsOfAStopAfterEverythingTheActorHasSaid) {
+TEST(RemoteWatch, TerminatedFollowsTheLastMessage) {
     Node a;
     Node b;
     const Ptr<Cell> watcher = a.spawn_noting("watcher");
@@ -40,7 +40,7 @@ TEST(RemoteWatch, TellsOfAStopAfterEverythingTheActorHasSaid) {
     EXPECT_EQ(lines[2000], "watcher: terminated " + remote->path());
 }
 
-TEST(RemoteWatch, TellsOfAnActorThatNeverWas) {
+TEST(RemoteWatch, MissingActorNotifiesWatcher) {
     Node a;
     Node b;
     const Ptr<Cell> watcher = a.spawn_noting("watcher");
@@ -68,7 +68,7 @@ TEST(RemoteWatch, IsEndedByUnwatch) {
     }
 }
 
-TEST(RemoteWatch, IsForNoMoreActorsOfANodeThanTheLimitAllows) {
+TEST(RemoteWatch, WatchersOfOneNodeAreLimited) {
     Node a;
     Node b("S", 0, {{"remote.watch.max-watchers", "2"}});
     const Ptr<Cell> watched = b.spawn_noting("watched");
@@ -97,7 +97,7 @@ TEST(RemoteWatch, IsForNoMoreActorsOfANodeThanTheLimitAllows) {
     EXPECT_EQ(a.journal.wait_for(3), (std::vector<std::string>{"was not", "was there", "was there"}));
 }
 
-TEST(RemoteWatch, TellsOfANodeThatWasKilledOrNeverWas) {
+TEST(RemoteWatch, KilledOrMissingNodeNotifiesWatcher) {
     Node a;
     Node b;
     b.spawn_noting("watched");
@@ -112,7 +112,7 @@ TEST(RemoteWatch, TellsOfANodeThatWasKilledOrNeverWas) {
     EXPECT_TRUE(a.journal.wait_for_line("watcher: terminated " + nowhere->path()));
 }
 
-TEST(RemoteWatch, TellsWhenTheClusterSaysThatANodeIsLost) {
+TEST(RemoteWatch, NodeLostByClusterNotifiesWatcher) {
     Node a;
     Node b;
     b.spawn_noting("watched");
@@ -129,7 +129,7 @@ TEST(RemoteWatch, TellsWhenTheClusterSaysThatANodeIsLost) {
 }
 
 // Watches more actors than the limit of unacknowledged messages. Some are watched by a path without a uid.
-TEST(RemoteWatch, TellsOfAllWhenTheirNodeIsStartedAgain) {
+TEST(RemoteWatch, RestartedNodeNotifiesAllWatchers) {
     constexpr int kWatched = 200;
     Node a("S", 0, {{"remote.system-message-buffer", "50"}});
     auto b = std::make_unique<Node>();

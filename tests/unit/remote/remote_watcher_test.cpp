@@ -12,7 +12,7 @@ Now at(Nanos mono) { return {mono, mono}; }
 
 using Addresses = std::vector<Address>;
 
-TEST(RemoteWatcher, BeatsOnlyForNodesThatAreWatched) {
+TEST(RemoteWatcher, SendsHeartbeatsOnlyToWatchedNodes) {
     RemoteWatcher watcher({});
     EXPECT_TRUE(watcher.tick(at(0)).heartbeat.empty());
     watcher.watch(at(0), kNode);
@@ -38,7 +38,7 @@ Nanos lost_at(RemoteWatcher &watcher, Nanos until) {
     return -1;
 }
 
-TEST(RemoteWatcher, TellsOnceThatANodeIsLost) {
+TEST(RemoteWatcher, ReportsALostNodeOnce) {
     RemoteWatcher watcher({});
     watcher.watch(at(0), kNode);
     const Nanos lost = lost_at(watcher, 300 * kSecond);
@@ -69,7 +69,7 @@ TEST(RemoteWatcher, LeavesMembersToTheCluster) {
 }
 
 // The cluster removes the previous instance when the next one has already joined.
-TEST(RemoteWatcher, ANodeThatWasStartedAgainIsStillAMember) {
+TEST(RemoteWatcher, RestartedNodeIsStillAMember) {
     RemoteWatcher watcher({});
     watcher.set_member(at(0), {kNode, 1}, true);
     watcher.watch(at(0), kNode);

@@ -81,7 +81,7 @@ TEST(Remoting, ReachesSelectionsAndThirdParties) {
     EXPECT_TRUE(c.journal.wait_for_line("far: for c"));
 }
 
-TEST(Remoting, TellsWhichWayALostMessageHasCome) {
+TEST(Remoting, DeadLetterNamesItsHops) {
     Node a;
     Node b;
     const Ref gone = a.ref(b, "/user/gone");
@@ -99,7 +99,7 @@ TEST(Remoting, TellsWhichWayALostMessageHasCome) {
     EXPECT_EQ(letters[1].hops.first, std::vector<std::string>{node});
 }
 
-TEST(Remoting, IdentifiesActorsThereAndSaysWhenThereIsNone) {
+TEST(Remoting, IdentifyFindsRemoteActorOrNone) {
     Node a;
     Node b;
     const Ptr<Cell> actor = b.spawn_noting("present");
@@ -131,7 +131,7 @@ TEST(Remoting, NeverTouchesTheNetworkForItsOwnAddress) {
     EXPECT_EQ(a.remoting->counters().frames_out, 0u);
 }
 
-TEST(Remoting, WorksAtOnceWithANodeThatWasStartedAgain) {
+TEST(Remoting, RestartedNodeIsReachedAtOnce) {
     Node a;
     auto b = std::make_unique<Node>();
     const uint16_t port = b->port();
@@ -181,7 +181,7 @@ TEST(Remoting, NeverMistakesANewActorForAnOldOne) {
     EXPECT_EQ(b.dead(Code::STOPPED), 1u);
 }
 
-TEST(Remoting, TellsThePresentActorOfAName) {
+TEST(Remoting, NameReachesTheCurrentIncarnation) {
     Node a;
     Node b;
     const Ref whoever = a.ref(b, "/user/actor");
@@ -198,7 +198,7 @@ TEST(Remoting, TellsThePresentActorOfAName) {
     EXPECT_TRUE(soon([&] { return b.dead(Code::STOPPED) == 2; }));
 }
 
-TEST(Remoting, TellsOfAMessageAboveTheLimit) {
+TEST(Remoting, OversizedMessageIsADeadLetter) {
     Node a("S", 0, {{"remote.max-frame-size", "8KiB"}, {"remote.max-message-size", "8100"}});
     Node b;
     b.spawn_noting("actor");
@@ -210,7 +210,7 @@ TEST(Remoting, TellsOfAMessageAboveTheLimit) {
     EXPECT_TRUE(b.journal.wait_for_line("actor: " + std::string(8000, 'x')));
 }
 
-TEST(Remoting, TellsOfAFullQueueAndLosesNothingUntold) {
+TEST(Remoting, FullQueueReportsEveryRefusedMessage) {
     Node a("S", 0, {{"remote.queue-size", "64KiB"}});
     const Ref nowhere = a.system->resolve("motet.tcp://S@127.0.0.1:1/user/x").value();
     int taken = 0;
@@ -244,7 +244,7 @@ struct Divided {
     Node b;
 };
 
-TEST(Remoting, LosesNothingWithAConnection) {
+TEST(Remoting, BrokenConnectionLosesNoMessage) {
     Divided nodes;
     auto &[between, a, b] = nodes;
     const Ptr<Cell> events = a.spawn_noting("events");
@@ -273,7 +273,7 @@ TEST(Remoting, LosesNothingWithAConnection) {
     EXPECT_TRUE(a.journal.lines().empty());
 }
 
-TEST(Remoting, CountsExactlyWhatWasLostWithAnAssociation) {
+TEST(Remoting, EndedAssociationCountsEveryLostMessage) {
     Divided nodes(Settings{{"remote.handshake-timeout", "3s"}});
     auto &[between, a, b] = nodes;
     const std::string much(100'000, 'x');
@@ -335,7 +335,7 @@ TEST(Remoting, SendsShutdownNotice) {
     EXPECT_TRUE(a.journal.wait_for_line("events: signal motet.remote.Disassociated"));
 }
 
-TEST(Remoting, NamesTheValueThatCannotWork) {
+TEST(Remoting, InvalidSettingErrorNamesTheValue) {
     Config config;
     ASSERT_TRUE(config.set("log.level", "off").ok());
     ASSERT_TRUE(config.set("remote.host", "0.0.0.0").ok());

@@ -26,7 +26,7 @@ std::vector<uint64_t> sent_again(SentFrames &frames, size_t most = 100) {
 
 using Numbers = std::vector<uint64_t>;
 
-TEST(SentFrames, KeepsWhatIsNotAcknowledged) {
+TEST(SentFrames, KeepsUnacknowledgedFrames) {
     SentFrames frames;
     EXPECT_TRUE(frames.empty());
     send(frames, 1, 4);
@@ -39,7 +39,7 @@ TEST(SentFrames, KeepsWhatIsNotAcknowledged) {
     EXPECT_EQ(frames.size(), 0u);
 }
 
-TEST(SentFrames, GivesANewConnectionAllOfThemOnce) {
+TEST(SentFrames, NewConnectionGetsEachFrameOnce) {
     SentFrames frames;
     frames.begin_again();
     EXPECT_EQ(frames.again(), nullptr);

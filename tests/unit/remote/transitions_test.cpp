@@ -62,7 +62,7 @@ std::vector<std::string> cells(const std::string &line) {
     return found;
 }
 
-TEST(Transitions, AreThoseThatAreDocumented) {
+TEST(Transitions, MatchTheDocumentation) {
     std::ifstream file("docs/remoting.md");  // tests run in the root of the repository
     std::vector<std::string> inputs;
     size_t states = 0;
@@ -95,7 +95,7 @@ TEST(Transitions, AfterTheBackoffTheNextMessageConnectsAgain) {
     EXPECT_EQ(association.state(), Association::State::handshaking);
 }
 
-TEST(Transitions, EndsSayWhichSideBegan) {
+TEST(Transitions, DisassociatedNamesTheSideThatBegan) {
     for (const bool inbound : {false, true}) {
         Association association(kSettings);
         if (inbound) {

@@ -17,7 +17,7 @@ Trust trust(TypeTable &types, const std::map<std::string, std::string> &settings
     return Trust(config, types);
 }
 
-TEST(Trust, TakesStrangersForClientsOnlyInUntrustedMode) {
+TEST(Trust, KeylessPeersAreClientsOnlyInUntrustedMode) {
     TypeTable types;
     EXPECT_EQ(trust(types, {}).of_unauthenticated(), Rights::member);
     EXPECT_EQ(trust(types, {{"remote.untrusted-mode", "on"}}).of_unauthenticated(), Rights::client);
@@ -108,7 +108,7 @@ class UntrustedMode : public testing::Test {
     }
 };
 
-TEST_F(UntrustedMode, DropsWhatIsSentToNamesThatAreNotTrusted) {
+TEST_F(UntrustedMode, DropsMessagesToUntrustedNames) {
     node.spawn_noting("door");
     const Ptr<Cell> other = node.spawn_noting("other");
     client.tell(client.ref(node, "/user/other"), "by name");
@@ -125,7 +125,7 @@ TEST_F(UntrustedMode, DropsWhatIsSentToNamesThatAreNotTrusted) {
     EXPECT_EQ(last.target, node.remoting->address().text() + "/user/door/../other");
 }
 
-TEST_F(UntrustedMode, DropsWhatMayHarmAlsoWhenItsTargetIsTrusted) {
+TEST_F(UntrustedMode, DropsHarmfulTypesEvenForTrustedTargets) {
     const Ptr<Cell> door = node.spawn_noting("door");
     const TypeId harm = client.system->types().intern("test.Harm").value();
     for (const Ref &target : {known(door), client.ref(node, "/user/door")}) {
@@ -142,7 +142,7 @@ TEST_F(UntrustedMode, DropsWhatMayHarmAlsoWhenItsTargetIsTrusted) {
     EXPECT_TRUE(node.journal.wait_for_line("door: signal motet.PostStop"));
 }
 
-TEST_F(UntrustedMode, DropsSystemMessagesAndDoesNotHaveThemSentAgain) {
+TEST_F(UntrustedMode, DropsAndAcknowledgesSystemMessages) {
     const Ptr<Cell> door = node.spawn_noting("door");
     const Ptr<Cell> watcher = client.spawn_noting("watcher");
     const Ref known_door = known(door);
@@ -157,7 +157,7 @@ TEST_F(UntrustedMode, DropsSystemMessagesAndDoesNotHaveThemSentAgain) {
     EXPECT_TRUE(client.journal.lines().empty());
 }
 
-TEST_F(UntrustedMode, DropsWhatNamesAnotherActorOfThisNodeAsItsSender) {
+TEST_F(UntrustedMode, DropsMessagesWithALocalSender) {
     const Ptr<Cell> door = node.spawn_echo("door");
     node.spawn_noting("other");
     const TypeId word = client.system->types().intern("test.Word").value();
@@ -168,7 +168,7 @@ TEST_F(UntrustedMode, DropsWhatNamesAnotherActorOfThisNodeAsItsSender) {
     EXPECT_TRUE(node.journal.lines().empty());
 }
 
-TEST_F(UntrustedMode, HearsOfTheEndOfActorsThatItWatches) {
+TEST_F(UntrustedMode, ReceivesTerminatedForItsOwnWatches) {
     const Ptr<Cell> theirs = client.spawn_noting("theirs");
     const Ptr<Cell> watcher = node.spawn_noting("watcher");
     watcher->watch(*node.system->resolve(theirs->full_path()).value());
@@ -176,7 +176,7 @@ TEST_F(UntrustedMode, HearsOfTheEndOfActorsThatItWatches) {
     EXPECT_TRUE(node.journal.wait_for_line("watcher: terminated " + theirs->path()));
 }
 
-TEST_F(UntrustedMode, AnswersAndIsAnswered) {
+TEST_F(UntrustedMode, AsksWorkInBothDirections) {
     node.spawn_echo("door");
     client.spawn_echo("echo");
     std::string answer;
@@ -187,7 +187,7 @@ TEST_F(UntrustedMode, AnswersAndIsAnswered) {
     EXPECT_EQ(node.dead(Code::UNTRUSTED), 0u);
 }
 
-TEST_F(UntrustedMode, SaysThatNoActorIsAtUntrustedPaths) {
+TEST_F(UntrustedMode, IdentifyFindsNoActorAtUntrustedPaths) {
     node.spawn_noting("other");
     const Ptr<Cell> asker = client.spawn_noting("asker");
     client.ref(node, "/user/other")->deliver(Envelope::make(types::identify, {}, asker.get(), {}));

@@ -5,7 +5,7 @@
 namespace motet {
 namespace {
 
-TEST(WritableWaiters, AreBoundedAndToldOnce) {
+TEST(WritableWaiters, AreBoundedAndNotifiedOnce) {
     WritableWaiters waiters;
     size_t told = 0;
     const WritableWaiters::Waiter waiter{"/user/a", 1, [&](Code code) { told += code == Code::OK ? 1 : 0; }};

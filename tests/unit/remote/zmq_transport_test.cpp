@@ -186,7 +186,7 @@ TEST(ZmqTransport, NumbersConnectionsInTurn) {
     EXPECT_FALSE(b.sees("out of turn", std::chrono::milliseconds(0)));
 }
 
-TEST(ZmqTransport, SendsLargeMessagesBehindAllElse) {
+TEST(ZmqTransport, LargeLaneHasTheLowestPriority) {
     Node near, far;
     near.start();
     far.start();
@@ -201,7 +201,7 @@ TEST(ZmqTransport, SendsLargeMessagesBehindAllElse) {
     EXPECT_TRUE(near.sees("answer " + std::to_string(large) + " pong"));
 }
 
-TEST(ZmqTransport, HearsEveryAnswerToWhatOtherThreadsSend) {
+TEST(ZmqTransport, ReceivesRepliesToFramesOfOtherThreads) {
     Node a;
     Node b;
     a.start();
@@ -242,7 +242,7 @@ TEST(ZmqTransport, KeepsItsPortBeforeItStartsAndAfterItHasStopped) {
     EXPECT_FALSE(transport.try_enter());
 }
 
-TEST(ZmqTransport, TellsWhichPortIsInUse) {
+TEST(ZmqTransport, ErrorNamesThePortInUse) {
     Node a;
     a.start();
     const SystemClock clock;
@@ -254,7 +254,7 @@ TEST(ZmqTransport, TellsWhichPortIsInUse) {
               "cannot listen on tcp://127.0.0.1:" + std::to_string(a.port) + ": Address already in use");
 }
 
-TEST(ZmqTransport, TellsWhichHostDoesNotResolveOrIsNotHere) {
+TEST(ZmqTransport, ErrorNamesAnUnresolvedOrRemoteHost) {
     const SystemClock clock;
     ZmqTransport unknown({}, clock);
     const Result<uint16_t> first = unknown.listen("no-such-host.invalid", 0);
@@ -267,7 +267,7 @@ TEST(ZmqTransport, TellsWhichHostDoesNotResolveOrIsNotHere) {
     EXPECT_EQ(second.status().code(), Code::BAD_ADDRESS);
 }
 
-TEST(ZmqTransport, TellsThatAPeerIsNotThereOrGone) {
+TEST(ZmqTransport, ReportsAMissingOrLostPeer) {
     Node a;
     a.start();
     auto b = std::make_unique<Node>();
@@ -284,7 +284,7 @@ TEST(ZmqTransport, TellsThatAPeerIsNotThereOrGone) {
     EXPECT_TRUE(a.sees("lost " + std::to_string(second) + " cannot connect to tcp://127.0.0.1:"));
 }
 
-TEST(ZmqTransport, ConnectsByNameAndTellsOfANameThatIsNone) {
+TEST(ZmqTransport, ConnectsByNameAndReportsUnknownNames) {
     Node a;
     Node b;
     a.start();
@@ -402,7 +402,7 @@ TEST(ZmqTransport, ListensOnBothFamilies) {
     EXPECT_TRUE(a.sees("lost " + std::to_string(none) + " cannot connect to tcp://[::1]:"));
 }
 
-TEST(ZmqTransport, ConnectionsToOnePlaceLiveIndependently) {
+TEST(ZmqTransport, ConnectionsToOneEndpointCloseIndependently) {
     Node a;
     Node b;
     a.start();
@@ -426,7 +426,7 @@ TEST(ZmqTransport, ConnectionsToOnePlaceLiveIndependently) {
     EXPECT_TRUE(b.sees("got at last"));
 }
 
-TEST(ZmqTransport, IsFullInsteadOfWaiting) {
+TEST(ZmqTransport, FullConnectionDoesNotBlock) {
     Node a;
     a.start();
     // No program reads at this port. It is bound but never accepts a ZMTP greeting.
@@ -441,7 +441,7 @@ TEST(ZmqTransport, IsFullInsteadOfWaiting) {
     EXPECT_LE(taken, 200);
 }
 
-TEST(ZmqTransport, SurvivesStrangersAndFramesAboveTheLimit) {
+TEST(ZmqTransport, SurvivesUnknownClientsAndOversizedFrames) {
     Node a(1000);
     a.start();
     zmq::context_t context;
@@ -467,7 +467,7 @@ TEST(ZmqTransport, SurvivesStrangersAndFramesAboveTheLimit) {
     EXPECT_TRUE(a.sees("got still there?"));
 }
 
-TEST(ZmqTransport, StopsAtOnceAndTwiceAlsoWhenItNeverStarted) {
+TEST(ZmqTransport, StopIsIdempotentEvenWithoutStart) {
     const SystemClock clock;
     ZmqTransport never({}, clock);
     never.stop();
