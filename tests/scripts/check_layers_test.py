@@ -67,6 +67,11 @@ class CheckLayers(unittest.TestCase):
                 self.assertIn(expected, output)
                 self.assertEqual(len(output.splitlines()), 1, output)
 
+    def test_reports_a_cycle_of_includes(self):
+        ring = {f"core/base/{name}.h": f'#include "{included}"\n' for name, included in (("a", "core/base/b.h"), ("b", "c.h"), ("c", "a.h"))}
+        code, output = check({**GOOD, **ring})
+        self.assertEqual((code, output), (1, "core/base/a.h: includes itself: core/base/a.h -> core/base/b.h -> core/base/c.h -> core/base/a.h\n"))
+
     def test_rejects_a_page_without_a_table(self):
         code, output = check({**GOOD, "docs/architecture.md": "# Architecture\n"})
         self.assertEqual((code, output.startswith("docs/architecture.md: no table of layers")), (1, True))
