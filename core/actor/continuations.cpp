@@ -78,7 +78,8 @@ void Continuations::cancel_all() {
     std::set<const Message *> abandoned;  // a message can have several continuations
     for (const auto &[number, entry] : ended) {
         entry->future->cancel();
-        if (patiently([&] { return abandoned.insert(&entry->message->message()).second; })) {
+        const Message *message = &entry->message->message();
+        if (patiently([&] { return abandoned.insert(message).second; })) {
             abandon_handling(owner_, *entry->message);
         }
         const Envelope *unseen = entry->future->done() ? entry->future->reply() : nullptr;
