@@ -99,7 +99,7 @@ TEST_F(AskTest, EndsWhenTheActorIsRestartedWithoutAnswer) {
     expect("reply", ask(actor, "reply"));
 }
 
-TEST_F(AskTest, StashedQuestionOutlivesARestart) {
+TEST_F(AskTest, StashedAskSurvivesARestart) {
     Ptr<Cell> actor = spawn(props(obedient()), "actor");
     const Ptr<Future> open = ask(actor, "stash");
     stashes = false;
@@ -107,7 +107,7 @@ TEST_F(AskTest, StashedQuestionOutlivesARestart) {
     expect("unstashed", open);
 }
 
-TEST_F(AskTest, ForwardedQuestionIsAnsweredAfterItsFirstReceiverHasStopped) {
+TEST_F(AskTest, ForwardedAskSurvivesItsFirstReceiver) {
     Ptr<Cell> other = spawn(props(obedient()), "other");
     Ptr<Cell> first = spawn(props([this, other](Context &context, const Envelope &envelope) {
                                 return envelope.type() == word ? context.forward(*other) : Code::OK;
@@ -138,7 +138,7 @@ TEST_F(AskTest, NamesTheFailureThatEndedTheActor) {
     expect(told, ask(actor, "late"));
 }
 
-TEST_F(AskTest, NamesWhatDoesNotFit) {
+TEST_F(AskTest, ErrorNamesTheMismatch) {
     Ptr<Cell> actor =
         spawn(props([this](Context &context, const Envelope &envelope) {
                   return envelope.type() == word ? context.fail(Code::UNHANDLED, "field \"a\" is a text") : Code::OK;

@@ -44,7 +44,7 @@ MailboxSettings prioritised() {
     return settings;
 }
 
-TEST(BacklogTest, ComesByPriorityAndThenByArrival) {
+TEST(BacklogTest, OrdersByPriorityThenByArrival) {
     Backlog backlog(prioritised());
     for (auto [type, mark] : {std::pair(kBulk, 'd'), {kPlain, 'b'}, {kUrgent, 'a'}, {kBulk, 'e'}, {kPlain, 'c'}}) {
         EXPECT_EQ(backlog.push(message(type, mark)).code, Code::OK);
@@ -125,7 +125,7 @@ TEST(BacklogTest, NeverDropsATick) {
     EXPECT_EQ(drained(backlog), "tab");
 }
 
-TEST(BacklogTest, TellsOfHighWatermarkOncePerRise) {
+TEST(BacklogTest, ReportsHighWatermarkOncePerRise) {
     MailboxSettings settings;
     settings.high_watermark = 4;
     Backlog backlog(settings);
@@ -145,7 +145,7 @@ TEST(BacklogTest, TellsOfHighWatermarkOncePerRise) {
     EXPECT_EQ(told, 2);
 }
 
-TEST(BacklogTest, AClosedOneTakesNothingAndGivesBackTheRest) {
+TEST(BacklogTest, CloseRefusesNewAndReturnsQueuedMessages) {
     Backlog backlog(prioritised());
     backlog.push(message(kPlain, 'a'));
     EnvelopeList left;

@@ -46,7 +46,7 @@ class DeadLettersTest : public ActorTest {
     HandClock clock;
 };
 
-TEST_F(DeadLettersTest, TheLogGoesQuietAndSaysHowManyItHasNotTold) {
+TEST_F(DeadLettersTest, LogIsRateLimitedAndCountsOmittedLines) {
     restart({{"log.level", "info"}, {"dead-letters.log-count", "2"}, {"dead-letters.log-pause", "10s"}});
     std::vector<std::string> lines = logged([&] {
         for (int i = 0; i < 5; ++i) {
@@ -97,13 +97,13 @@ TEST_F(DeadLettersTest, AnAskFailsAtOnceWithTheCause) {
     EXPECT_EQ(system->dead_letters().counts()[Code::UNHANDLED], 1u);
 }
 
-TEST_F(DeadLettersTest, NothingIsLoggedWhereNothingMay) {
+TEST_F(DeadLettersTest, DisabledLogHasNoLines) {
     restart({{"log.level", "info"}, {"dead-letters.log-count", "0"}});
     EXPECT_TRUE(logged([&] { lose("word"); }).empty());
     EXPECT_EQ(system->dead_letters().recent().size(), 1u);
 }
 
-TEST_F(DeadLettersTest, TheLogTellsTheWayAndTheTrace) {
+TEST_F(DeadLettersTest, LogNamesTheHopsAndTheTrace) {
     restart({{"log.level", "info"}});
     Random random(3);
     const TraceContext trace = TraceContext::root(random, false);
@@ -116,7 +116,7 @@ TEST_F(DeadLettersTest, TheLogTellsTheWayAndTheTrace) {
     EXPECT_TRUE(lines[1].ends_with(", by way of /user/a and 3 more, trace " + trace_id_hex(trace))) << lines[1];
 }
 
-TEST_F(DeadLettersTest, TheRingKeepsTheLastOnes) {
+TEST_F(DeadLettersTest, HistoryKeepsTheLastOnes) {
     restart({{"dead-letters.history-size", "3"}});
     for (int i = 0; i < 5; ++i) {
         lose(std::string(static_cast<size_t>(i), 'x'), {{"/user/a"}, 1});
@@ -132,7 +132,7 @@ TEST_F(DeadLettersTest, TheRingKeepsTheLastOnes) {
     EXPECT_TRUE(system->dead_letters().recent().empty());
 }
 
-TEST_F(DeadLettersTest, TheForwardingActorsAreToldInOrder) {
+TEST_F(DeadLettersTest, ForwardingActorsAreListedInOrder) {
     Ptr<Cell> gone = spawn([](Context &, const Envelope &) { return Code::OK; }, "gone");
     stop(gone);
     wait_stopped(gone);
@@ -158,7 +158,7 @@ TEST_F(DeadLettersTest, TheForwardingActorsAreToldInOrder) {
     EXPECT_EQ(recent[0].target, gone->path());
 }
 
-TEST_F(DeadLettersTest, ASelectionWithPatternsIsAHopAndAnExactPathIsNone) {
+TEST_F(DeadLettersTest, OnlyASelectionWithPatternsIsAHop) {
     Ptr<Cell> silent =
         spawn([](Context &,
                  const Envelope &envelope) { return envelope.type() > types::terminated ? Code::UNHANDLED : Code::OK; },
@@ -176,7 +176,7 @@ TEST_F(DeadLettersTest, ASelectionWithPatternsIsAHopAndAnExactPathIsNone) {
               (std::multiset<std::string>{user + "silent by " + user + "sil*", user + "silent", user + "nobody"}));
 }
 
-TEST_F(DeadLettersTest, AMessageThatGoesRoundKeepsItsFirstHops) {
+TEST_F(DeadLettersTest, CirculatingMessageKeepsItsFirstHops) {
     std::atomic<int> left{100};
     Ptr<Cell> gone = spawn([](Context &, const Envelope &) { return Code::OK; }, "gone");
     stop(gone);

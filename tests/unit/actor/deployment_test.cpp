@@ -50,7 +50,7 @@ TEST(DeploymentTest, TheLongerPrefixComesFirst) {
     EXPECT_EQ(chosen(read.value(), {"wall"}), "/w*");
 }
 
-TEST(DeploymentTest, PathsThatAreNoneAreRefused) {
+TEST(DeploymentTest, InvalidPathsAreRefused) {
     for (const char *path : {"a", "/", "/a//b", "/a/**/b", "/a*b", "/a/b**", "/ä", "/$a"}) {
         Result<Deployments> read = Deployments::read(deployed({path}));
         EXPECT_FALSE(read.ok()) << path;
@@ -59,7 +59,7 @@ TEST(DeploymentTest, PathsThatAreNoneAreRefused) {
     }
 }
 
-TEST(DeploymentTest, TheDispatcherOfTheEngineIsNotForActorsOfUsers) {
+TEST(DeploymentTest, InternalDispatcherIsRefusedForUserActors) {
     Props props;
     Status set = set_property(kActorModuleOnly, props, "dispatcher", "internal");
     EXPECT_EQ(set.code(), Code::BAD_VALUE);
@@ -72,7 +72,7 @@ TEST(DeploymentTest, TheDispatcherOfTheEngineIsNotForActorsOfUsers) {
     EXPECT_NE(system.status().message().find("actor.deployment.\"/a\""), std::string::npos);
 }
 
-TEST(DeploymentTest, AnUnknownDispatcherOrMailboxIsRefusedAtTheStart) {
+TEST(DeploymentTest, UnknownDispatcherOrMailboxFailsAtStart) {
     Config config;
     ASSERT_TRUE(config.set("actor.deployment.\"/a\".dispatcher", "nowhere").ok());
     Result<Ptr<System>> system = System::start(config);

@@ -15,7 +15,7 @@ struct IdleDispatcher final : Dispatcher {
     Progress told;
 };
 
-TEST(DispatchersTest, ThePinnedThreadThatHasStoodStillForLongestIsTold) {
+TEST(DispatchersTest, LongestStalledPinnedThreadIsReported) {
     std::vector<IdleDispatcher *> made;
     const Config config;
     Dispatchers dispatchers(config, [&](const std::string &, int, Slice) -> Result<std::unique_ptr<Dispatcher>> {
@@ -100,12 +100,12 @@ class FairnessTest : public ActorTest {
     }
 };
 
-TEST_F(FairnessTest, ABusyActorGivesWayAfterSoManyMessages) {
+TEST_F(FairnessTest, BusyActorYieldsAfterItsThroughput) {
     restart("3", "0s");
     EXPECT_EQ(turns([] {}), std::vector<int>(8, 3));
 }
 
-TEST_F(FairnessTest, ABusyActorGivesWayWhenItsTimeIsOver) {
+TEST_F(FairnessTest, BusyActorYieldsAfterItsTimeSlice) {
     restart("1000", "1us");
     const auto work = [] {
         for (const auto start = std::chrono::steady_clock::now();

@@ -52,7 +52,7 @@ TEST_F(EventStreamTest, SubscribersGetTheTypesTheySubscribedTo) {
     EXPECT_TRUE(journal.wait_for_line("right:d"));
 }
 
-TEST_F(EventStreamTest, SenderAndTraceTravel) {
+TEST_F(EventStreamTest, EventsKeepSenderAndTrace) {
     Random random(7);
     const TraceContext trace = TraceContext::root(random, false);
     Ptr<Cell> publisher = listener("publisher");
@@ -102,7 +102,7 @@ TEST_F(EventStreamTest, OtherNamesThanEventsAreRefused) {
               std::string::npos);
 }
 
-TEST_F(EventStreamTest, AGreeterComesBeforeTheEvents) {
+TEST_F(EventStreamTest, InitialMessagePrecedesTheEvents) {
     Ptr<Cell> subscriber = listener("new");
     stream().greet(types::cluster_state, [&](const Ref &who, TypeRange range) {
         who->deliver(Envelope::make(types::cluster_state, bytes("state"), nullptr, {}));

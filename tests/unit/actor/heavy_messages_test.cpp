@@ -67,7 +67,7 @@ TEST_F(HeavyMessages, FillAMailboxByTheirBytes) {
     EXPECT_TRUE(soon([&] { return tell(actor, std::string(16 * kKiB, 'x')) == Code::OK; }));
 }
 
-TEST_F(HeavyMessages, FillAMailboxWithASizeOfItsOwn) {
+TEST_F(HeavyMessages, FillAMailboxWithItsOwnByteLimit) {
     start();
     const Ptr<Props> description = busy();
     description->mailbox = "other";

@@ -64,7 +64,7 @@ TEST_F(LifeTest, SupervisionStopsAfterTheLastRetry) {
               (Lines{"motet.PreStart", "fail", "motet.PreRestart", "motet.PostRestart", "fail", "motet.PostStop"}));
 }
 
-TEST_F(LifeTest, ResumeGoesOnWithTheSameInstance) {
+TEST_F(LifeTest, ResumeKeepsTheInstance) {
     auto description = props(recorder());
     description->supervision.directive = Directive::resume;
     Ptr<Cell> actor = spawn(description);
@@ -82,7 +82,7 @@ TEST_F(LifeTest, FailureInPreStartStops) {
     EXPECT_EQ(journal.lines().front(), "motet.PreStart");
 }
 
-TEST_F(LifeTest, EscalationStopsTheParentWhoseOwnDirectiveIsStop) {
+TEST_F(LifeTest, EscalationAppliesTheParentsStopDirective) {
     auto child = props([](Context &context, const Envelope &envelope) {
         return envelope.type() == types::pre_start ? Code::OK : context.fail(Code::FAILED, "too much for me");
     });
@@ -109,7 +109,7 @@ TEST_F(LifeTest, EscalationStopsTheParentWhoseOwnDirectiveIsStop) {
     wait_stopped(top);
 }
 
-TEST_F(LifeTest, WhatReachesTheRootClosesTheSystemAndSaysWhoseFailureItWas) {
+TEST_F(LifeTest, FailureAtRootClosesSystemAndNamesActor) {
     ASSERT_TRUE(system->close(60 * kSecond).ok());
     ASSERT_TRUE(config.set("log.level", "error").ok());
     start();
@@ -135,7 +135,7 @@ TEST_F(LifeTest, WhatReachesTheRootClosesTheSystemAndSaysWhoseFailureItWas) {
 }
 
 // The parent resumes the child that escalated the failure, and with it the grandchild that failed.
-TEST_F(LifeTest, WhatWasEscalatedGoesOnWhenTheParentIsResumed) {
+TEST_F(LifeTest, ResumedParentResumesEscalatedChild) {
     auto grandchild = props(recorder());
     auto child = props([&, grandchild](Context &context, const Envelope &envelope) {
         if (envelope.type() == types::pre_start) {
@@ -189,7 +189,7 @@ TEST_F(LifeTest, ChildrenStopBeforeTheirParent) {
     EXPECT_EQ(journal.wait_for(5), (Lines{"child here", "child here", "child gone", "child gone", "parent gone"}));
 }
 
-TEST_F(LifeTest, TerminatedComesOnceAndAfterWhatTheActorSaid) {
+TEST_F(LifeTest, TerminatedArrivesOnceAfterLastMessage) {
     Ptr<Cell> watched = spawn([](Context &context, const Envelope &envelope) {
         return is_signal(envelope.type()) ? Code::OK : context.reply(envelope.type(), envelope.payload());
     });
@@ -228,7 +228,7 @@ TEST_F(LifeTest, AFailureIsNotSentToASenderWithoutAnAsk) {
     EXPECT_EQ(std::count(lines.begin(), lines.end(), "motet.Failure"), 0);
 }
 
-TEST_F(LifeTest, TheTraceOfWhatEndedAnActorReachesItsWatchersAndItsHooks) {
+TEST_F(LifeTest, TraceOfStopReachesWatchersAndHooks) {
     TraceContext trace{1, 2, 3, 0};
     auto traced = [&](const Envelope &envelope) {
         journal.add(std::string(system->types().name(envelope.type())) + (envelope.trace() == trace ? " traced" : ""));
@@ -258,7 +258,7 @@ TEST_F(LifeTest, TheTraceOfWhatEndedAnActorReachesItsWatchersAndItsHooks) {
     EXPECT_TRUE(system->close(60 * kSecond).ok());  // before the objects that the behaviors capture end
 }
 
-TEST_F(LifeTest, WatchingTheDeadTellsAtOnceAndUnhandledNewsFailTheWatcher) {
+TEST_F(LifeTest, DeadActorNotifiesAtOnceAndUnhandledFails) {
     Ptr<Cell> dead = spawn(recorder());
     stop(dead);
     wait_stopped(dead);
@@ -272,7 +272,7 @@ TEST_F(LifeTest, WatchingTheDeadTellsAtOnceAndUnhandledNewsFailTheWatcher) {
     wait_stopped(spawn(description));
 }
 
-TEST_F(LifeTest, UnwatchedNewsNeverCome) {
+TEST_F(LifeTest, UnwatchSuppressesTerminated) {
     Ptr<Cell> watched = spawn(recorder());
     Ptr<Cell> watcher = spawn([&](Context &context, const Envelope &envelope) {
         if (envelope.type() == types::pre_start) {
@@ -295,7 +295,7 @@ TEST_F(LifeTest, UnwatchedNewsNeverCome) {
     EXPECT_EQ(std::count(lines.begin(), lines.end(), "terminated"), 0);
 }
 
-TEST_F(LifeTest, KillAndUnhandled) {
+TEST_F(LifeTest, KillStopsAndUnhandledIsADeadLetter) {
     Ptr<Cell> actor = spawn([](Context &, const Envelope &) { return Code::UNHANDLED; });
     tell(actor, "what is that");
     actor->deliver(Envelope::make(types::kill, {}, nullptr, {}));
@@ -344,7 +344,7 @@ TEST_F(LifeTest, AskEndsWithTheFirstAnswerOrInTime) {
     EXPECT_EQ(journal.wait_for(3).back(), "STOPPED");
 }
 
-TEST_F(LifeTest, AFailureEndsTheAskAndTheNextInstanceGoesOn) {
+TEST_F(LifeTest, FailureEndsAskAndNextInstanceContinues) {
     Ptr<Cell> actor = spawn([](Context &context, const Envelope &envelope) {
         if (is_signal(envelope.type())) {
             return Code::OK;
@@ -365,7 +365,7 @@ TEST_F(LifeTest, AFailureEndsTheAskAndTheNextInstanceGoesOn) {
     EXPECT_EQ(journal.wait_for(2).back(), "again");
 }
 
-TEST_F(LifeTest, SelectionsFindThePresentActors) {
+TEST_F(LifeTest, SelectionsFindTheCurrentActors) {
     spawn(recorder(), "worker-1");
     spawn(recorder(), "worker-2");
     Result<Ref> selection = system->resolve("/user/worker-*");
@@ -408,7 +408,7 @@ TEST_F(LifeTest, CloseStopsAllAndRefusesNewActors) {
     EXPECT_EQ(system->user_guardian().get(), nullptr);
 }
 
-TEST_F(LifeTest, BadNamesAndUnknownDispatchers) {
+TEST_F(LifeTest, BadNamesAndUnknownDispatchersAreRefused) {
     auto spawn_named = [&](const std::string &name, Ptr<Props> description) {
         return system->spawn(*system->user_guardian(), Ptr<const Props>(description), name).status().code();
     };

@@ -39,7 +39,7 @@ TEST(MailboxTest, TheFirstMessageToAnIdleActorWakesIt) {
     EXPECT_EQ(mailbox.push(first), Mailbox::Pushed::woken);
 }
 
-TEST(MailboxTest, MessagesComeInTheOrderInWhichTheyWerePushed) {
+TEST(MailboxTest, MessagesArriveInPushOrder) {
     IdleMailbox mailbox(10);
     std::vector<Numbered> nodes(5);
     for (int i = 0; i < 5; ++i) {
@@ -53,7 +53,7 @@ TEST(MailboxTest, MessagesComeInTheOrderInWhichTheyWerePushed) {
     EXPECT_TRUE(mailbox.idle());
 }
 
-TEST(MailboxTest, TheBoundCountsWhatWaitsBehindTheFirst) {
+TEST(MailboxTest, LimitCountsMessagesBehindTheFirst) {
     IdleMailbox mailbox(2);
     std::vector<Numbered> nodes(5);
     EXPECT_EQ(mailbox.push(nodes[0]), Mailbox::Pushed::woken);

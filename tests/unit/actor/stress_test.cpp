@@ -51,7 +51,7 @@ TEST_F(StressTest, EveryMessageOfEverySenderArrivesInOrder) {
     }
 }
 
-TEST_F(StressTest, LivesUnderFire) {
+TEST_F(StressTest, LifecycleStaysValidUnderLoad) {
     constexpr int kThreads = 4;
     constexpr int kRounds = 200;
     std::atomic<int> began{0};

@@ -65,7 +65,7 @@ class SupervisionTest : public SimulatedActorTest {
     Ptr<Cell> parent;
 };
 
-TEST_F(SupervisionTest, WhoseRestartFailedIsRestartedWhenItIsToGoOn) {
+TEST_F(SupervisionTest, ResumeAfterFailedRestartRestartsAgain) {
     Ptr<Props> description = recorder([](int instance) { return instance == 2; });
     description->supervision.directive = Directive::resume;
     description->supervision.by_code[Code::FAILED] = Directive::restart;
@@ -77,7 +77,7 @@ TEST_F(SupervisionTest, WhoseRestartFailedIsRestartedWhenItIsToGoOn) {
                               "a: motet.PostRestart", "a: after"}));
 }
 
-TEST_F(SupervisionTest, SuchRestartsCountAgainstTheLimit) {
+TEST_F(SupervisionTest, RestartsByResumeCountAgainstTheLimit) {
     Ptr<Props> description = recorder([](int instance) { return instance > 1; });
     description->supervision.directive = Directive::resume;
     description->supervision.by_code[Code::FAILED] = Directive::restart;
@@ -120,7 +120,7 @@ TEST_F(SupervisionTest, NewChildHasAllRetries) {
     }
 }
 
-TEST_F(SupervisionTest, WhoseRestartFailedIsRestartedWhenItsParentGoesOn) {
+TEST_F(SupervisionTest, ResumedParentRestartsChildAfterFailedRestart) {
     Ptr<Props> above = recorder();
     above->supervision.directive = Directive::resume;
     parent = spawn(above, "parent");
@@ -139,7 +139,7 @@ TEST_F(SupervisionTest, WhoseRestartFailedIsRestartedWhenItsParentGoesOn) {
                               "parent: after"}));
 }
 
-TEST_F(SupervisionTest, AllForOneIsDoneToAllSiblings) {
+TEST_F(SupervisionTest, AllForOneAppliesToAllSiblings) {
     const std::vector<Ptr<Cell>> all = siblings({.all_for_one = true, .max_retries = 1});
     tell(all[0], "FAILED");
     pass();
@@ -148,7 +148,7 @@ TEST_F(SupervisionTest, AllForOneIsDoneToAllSiblings) {
                      "b: motet.PreRestart", "c: motet.PostRestart", "c: motet.PreRestart"}));
 }
 
-TEST_F(SupervisionTest, AllForOneLeavesSiblingsAloneWhenOneGoesOn) {
+TEST_F(SupervisionTest, AllForOneResumeDoesNotAffectSiblings) {
     const std::vector<Ptr<Cell>> all = siblings({.directive = Directive::resume, .all_for_one = true});
     tell(all[0], "FAILED");
     tell(all[0], "after");
@@ -156,7 +156,7 @@ TEST_F(SupervisionTest, AllForOneLeavesSiblingsAloneWhenOneGoesOn) {
     EXPECT_EQ(lines(), (Lines{"a: FAILED", "a: after"}));
 }
 
-TEST_F(SupervisionTest, AllForOneStopsAllWhenOneOfThemMayNotBeRestarted) {
+TEST_F(SupervisionTest, AllForOneStopsAllWhenOneReachesItsLimit) {
     const Supervision supervision{.all_for_one = true, .max_retries = 1};
     const std::vector<Ptr<Cell>> all = siblings(supervision);
     tell(all[0], "FAILED");
@@ -169,7 +169,7 @@ TEST_F(SupervisionTest, AllForOneStopsAllWhenOneOfThemMayNotBeRestarted) {
     EXPECT_FALSE(parent->stopped());
 }
 
-TEST_F(SupervisionTest, WithBackoffAStartThatFailsIsTriedAgain) {
+TEST_F(SupervisionTest, BackoffRetriesAFailedStart) {
     Ptr<Props> description = recorder([](int instance) { return instance < 3; });
     description->supervision.backoff = {.least = 100 * kMillisecond, .most = kSecond};
     Ptr<Cell> actor = spawn(description, "a");
@@ -183,7 +183,7 @@ TEST_F(SupervisionTest, WithBackoffAStartThatFailsIsTriedAgain) {
     EXPECT_EQ(lines(), (Lines{"a: FAILED", "a: motet.PreRestart", "a: motet.PostRestart"}));
 }
 
-TEST_F(SupervisionTest, WithBackoffAStartIsTriedAsOftenAsTheLimitSaysAndAKilledActorStops) {
+TEST_F(SupervisionTest, BackoffEndsAtRetryLimitOrKill) {
     Ptr<Props> description = recorder([](int) { return true; });
     description->supervision.backoff = {.least = 100 * kMillisecond, .most = kSecond};
     description->supervision.max_retries = 2;
@@ -198,7 +198,7 @@ TEST_F(SupervisionTest, WithBackoffAStartIsTriedAsOftenAsTheLimitSaysAndAKilledA
     EXPECT_TRUE(barren->stopped());
 }
 
-TEST_F(SupervisionTest, BackoffGrowsAndStartsAgainAfterAQuietTime) {
+TEST_F(SupervisionTest, BackoffGrowsAndResetsAfterAQuietTime) {
     Ptr<Props> description = recorder();
     description->supervision.backoff = {
         .least = 100 * kMillisecond, .most = 300 * kMillisecond, .reset_after = 10 * kSecond};
@@ -213,7 +213,7 @@ TEST_F(SupervisionTest, BackoffGrowsAndStartsAgainAfterAQuietTime) {
     EXPECT_EQ(pause_after_failure(actor), 200 * kMillisecond);
 }
 
-TEST_F(SupervisionTest, TheWaitsOfABackoffAreNotQuietTime) {
+TEST_F(SupervisionTest, BackoffDelayDoesNotCountAsQuietTime) {
     Ptr<Props> description = recorder();
     description->supervision.backoff = {.least = 100 * kMillisecond, .most = 800 * kMillisecond};
     Ptr<Cell> actor = spawn(description, "a");

@@ -64,7 +64,7 @@ size_t allocated() {
 #endif
 }
 
-TEST_F(ActorTimersTest, ComeOnceInTimeAndNotBefore) {
+TEST_F(ActorTimersTest, FireOnceAndNotEarly) {
     in_actor([this](Context &, ActorTimers &timers) {
         EXPECT_TRUE(start(timers, 1, {.delay = 100}, "once").ok());
         EXPECT_TRUE(start(timers, 2, {.delay = 0}, "now").ok());
@@ -84,7 +84,7 @@ TEST_F(ActorTimersTest, ComeOnceInTimeAndNotBefore) {
     EXPECT_EQ(lines(), Lines{});
 }
 
-TEST_F(ActorTimersTest, ComeInOrderOfTimeThenOfStarting) {
+TEST_F(ActorTimersTest, FireInOrderOfDeadlineThenOfStart) {
     in_actor([this](Context &, ActorTimers &timers) {
         for (int64_t key = 0; key < 6; ++key) {
             EXPECT_TRUE(start(timers, key, {.delay = 20 - key / 2}, std::to_string(key)).ok());
@@ -95,7 +95,7 @@ TEST_F(ActorTimersTest, ComeInOrderOfTimeThenOfStarting) {
     EXPECT_EQ(lines(), (Lines{"4", "5", "2", "3", "0", "1"}));
 }
 
-TEST_F(ActorTimersTest, AFixedDelayCountsFromWhenTheActorTookTheTick) {
+TEST_F(ActorTimersTest, FixedDelayCountsFromHandledTick) {
     in_actor([this](Context &, ActorTimers &timers) {
         EXPECT_TRUE(start(timers, 1, {.delay = 10, .interval = 100}, "tick").ok());
         return Code::OK;
@@ -116,7 +116,7 @@ TEST_F(ActorTimersTest, AFixedDelayCountsFromWhenTheActorTookTheTick) {
     EXPECT_EQ(lines(), Lines{"tick"});
 }
 
-TEST_F(ActorTimersTest, AFixedRateMakesUpForWhatWasMissed) {
+TEST_F(ActorTimersTest, FixedRateCatchesUpOnMissedTicks) {
     in_actor([this](Context &, ActorTimers &timers) {
         EXPECT_TRUE(start(timers, 1, {.delay = 10, .interval = 100, .fixed_rate = true}, "tick").ok());
         return Code::OK;
@@ -135,7 +135,7 @@ TEST_F(ActorTimersTest, AFixedRateMakesUpForWhatWasMissed) {
     EXPECT_EQ(lines(), Lines{"tick"});
 }
 
-TEST_F(ActorTimersTest, OfACancelledTimerNothingComesNorOfOneReplaced) {
+TEST_F(ActorTimersTest, CanceledOrReplacedTimerDoesNotFire) {
     in_actor(
         [this](Context &, ActorTimers &timers) {  // handled before the ticks in the mailbox
             EXPECT_EQ(system->timers().size(), 0u);
@@ -188,7 +188,7 @@ TEST_F(ActorTimersTest, EndWithTheInstance) {
     EXPECT_TRUE(system->dead_letters().counts().empty());
 }
 
-TEST_F(ActorTimersTest, RefuseTimesThatCannotBe) {
+TEST_F(ActorTimersTest, RejectInvalidTimes) {
     in_actor([this](Context &, ActorTimers &timers) {
         EXPECT_TRUE(start(timers, 7, {.delay = 10}, "kept").ok());
         const std::string most = " to 4611686018427387903 ns (146 years), not ";
@@ -214,7 +214,7 @@ TEST_F(ActorTimersTest, RefuseTimesThatCannotBe) {
     EXPECT_EQ(lines(), Lines{"kept"});
 }
 
-TEST_F(ActorTimersTest, CancellingFreesTheMemoryAtOnce) {
+TEST_F(ActorTimersTest, CancelFreesTheMemoryAtOnce) {
     in_actor([this](Context &, ActorTimers &timers) {
         const std::string payload(8000, 'x');
         const size_t before = allocated();
@@ -232,7 +232,7 @@ TEST_F(ActorTimersTest, CancellingFreesTheMemoryAtOnce) {
     });
 }
 
-TEST_F(ActorTimersTest, ATickFindsItsPlaceInAFullMailbox) {
+TEST_F(ActorTimersTest, FullMailboxAcceptsATick) {
     Ptr<Props> made_of = actor->props().copy();
     made_of->mailbox_capacity = 3;
     actor = system->spawn(*system->user_guardian(), Ptr<const Props>(made_of), "small", true).value();
@@ -252,7 +252,7 @@ TEST_F(ActorTimersTest, ATickFindsItsPlaceInAFullMailbox) {
     EXPECT_EQ(lines().back(), "tick");
 }
 
-TEST_F(ActorTimersTest, AReceiveTimeoutComesAfterEachIdleTime) {
+TEST_F(ActorTimersTest, ReceiveTimeoutFiresAfterEachIdleTime) {
     in_actor([](Context &, ActorTimers &timers) { return timers.set_receive_timeout(100).code(); });
     pass(99);
     tell("a");
@@ -273,7 +273,7 @@ TEST_F(ActorTimersTest, AReceiveTimeoutComesAfterEachIdleTime) {
     EXPECT_EQ(lines(), Lines{});
 }
 
-TEST_F(ActorTimersTest, OnlyMessagesOfOthersKeepTheReceiveTimeoutAway) {
+TEST_F(ActorTimersTest, OnlyMessagesOfOthersResetReceiveTimeout) {
     in_actor([this](Context &, ActorTimers &timers) {
         EXPECT_TRUE(start(timers, 1, {.delay = 60, .interval = 30}, "tick").ok());
         return timers.set_receive_timeout(100).code();
@@ -284,7 +284,7 @@ TEST_F(ActorTimersTest, OnlyMessagesOfOthersKeepTheReceiveTimeoutAway) {
     EXPECT_EQ(lines(), (Lines{"tick", "tick", "idle"}));
 }
 
-TEST_F(ActorTimersTest, AReceiveTimeoutThatIsDueComesToNothingBehindAMessage) {
+TEST_F(ActorTimersTest, DueReceiveTimeoutBehindMessageIsDropped) {
     in_actor([this](Context &, ActorTimers &) { return Code::OK; }, 100);  // handled before the tick in the mailbox
     in_actor([](Context &, ActorTimers &timers) { return timers.set_receive_timeout(100).code(); });
     pass(199);

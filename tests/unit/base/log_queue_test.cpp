@@ -36,7 +36,7 @@ TEST(LogQueue, ReportsTheNumberOfDroppedLines) {
     EXPECT_EQ(Code::TIMEOUT, queue.take(0).status().code());
 }
 
-TEST(LogQueue, GivesWhatItHasAfterItIsClosed) {
+TEST(LogQueue, ReturnsQueuedLinesAfterClose) {
     LogQueue queue;
     add(queue, 1);
     queue.close();

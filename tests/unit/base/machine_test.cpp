@@ -6,7 +6,7 @@
 namespace motet {
 namespace {
 
-TEST(Machine, SaysWhatIsMissing) {
+TEST(Machine, ErrorNamesTheMissingResource) {
     EXPECT_TRUE(check_free(10, 2).ok());
     rlimit before{};
     ASSERT_EQ(getrlimit(RLIMIT_NOFILE, &before), 0);
@@ -19,7 +19,7 @@ TEST(Machine, SaysWhatIsMissing) {
 }
 
 #if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)  // these use more address space than memory
-TEST(Machine, HasLessMemoryWhereItIsLimited) {
+TEST(Machine, MemoryLimitReducesAvailableMemory) {
     const std::size_t all = memory_limit();
     const std::size_t less = all - 4096;
     rlimit before{};

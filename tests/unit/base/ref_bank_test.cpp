@@ -25,7 +25,7 @@ TEST(RefBankTest, WithoutABankCountsAsUsual) {
     EXPECT_EQ(ended, 1);
 }
 
-TEST(RefBankTest, WithinAnotherBankItTakesItsPlace) {
+TEST(RefBankTest, NestedBankReplacesTheOuterOne) {
     int ended = 0;
     auto object = make_counted<Counted>(ended);
     const RefCounted &held = *object;
@@ -43,7 +43,7 @@ TEST(RefBankTest, WithinAnotherBankItTakesItsPlace) {
     EXPECT_EQ(ended, 1);
 }
 
-TEST(RefBankTest, AnObjectEndsWithTheFlushAfterItsLastHolder) {
+TEST(RefBankTest, FlushDestroysUnreferencedObject) {
     int ended = 0;
     auto object = make_counted<Counted>(ended);
     const RefCounted &held = *object;

@@ -7,7 +7,7 @@
 namespace motet {
 namespace {
 
-TEST(SnapshotTest, WhatIsChangedTakesThePlace) {
+TEST(SnapshotTest, ChangeReplacesTheValue) {
     Snapshot<std::vector<int>> numbers({1, 2});
     EXPECT_EQ(numbers.change([](std::vector<int> &all) {
         all.push_back(3);

@@ -5,7 +5,7 @@
 namespace motet {
 namespace {
 
-TEST(Text, EscapesWhatIsNotPrintable) {
+TEST(Text, EscapesUnprintableBytes) {
     EXPECT_EQ(printable("a plain text, with \"quotes\" and \\"), "a plain text, with \"quotes\" and \\");
     EXPECT_EQ(printable("two\nlines\r\n\tand"), "two\\nlines\\r\\n\\tand");
     EXPECT_EQ(printable("\x1b[31mred\x7f"), "\\x1b[31mred\\x7f");

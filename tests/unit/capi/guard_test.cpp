@@ -48,7 +48,7 @@ TEST(Guard, NoExceptionPasses) {
     EXPECT_EQ(guarded([]() -> Status { throw 7; }).code, MOTET_E_INTERNAL);
 }
 
-TEST(Guard, NumbersAndOthers) {
+TEST(Guard, ExceptionsBecomeCodesForOtherResults) {
     EXPECT_EQ(guard_number([]() -> int64_t { return 1ll << 40; }), 1ll << 40);
     EXPECT_EQ(guard_number([]() -> int32_t { throw std::bad_alloc(); }), MOTET_E_NO_MEMORY);
     EXPECT_EQ(guard_number([]() -> int64_t { throw "text"; }), MOTET_E_INTERNAL);

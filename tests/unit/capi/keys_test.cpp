@@ -86,7 +86,7 @@ TEST_F(ReloadKeys, TimesOutAndIsDoneLater) {
     EXPECT_EQ(seen_->reloads, 1);
 }
 
-TEST_F(ReloadKeys, IsAnsweredByACloseThatComesMeanwhile) {
+TEST_F(ReloadKeys, ConcurrentCloseEndsTheCall) {
     seen_->expected = true;
     std::future<int32_t> reloaded = std::async(std::launch::async, [this] { return reload(); });
     seen_->asked.get_future().wait();

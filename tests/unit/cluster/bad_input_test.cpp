@@ -31,7 +31,7 @@ struct Refused {
     std::vector<std::string> named;  // texts of the error: the wrong value and the accepted ones
 };
 
-TEST(BadInput, SettingsThatCannotBeAreRefusedWithTheReason) {
+TEST(BadInput, InvalidSettingsAreRefusedWithTheReason) {
     const Refused table[] = {
         {{{"cluster.seed-nodes", ","}}, Code::BAD_VALUE, {"cluster.seed-nodes", "motet.tcp://System@host:port"}},
         {{{"cluster.seed-nodes", "10.0.0.1:1001"}}, Code::BAD_VALUE, {"10.0.0.1:1001", "motet.tcp://"}},
@@ -80,7 +80,7 @@ TEST(BadInput, SettingsThatCannotBeAreRefusedWithTheReason) {
     }
 }
 
-TEST(BadInput, WhatIsOnlyUnusualIsTaken) {
+TEST(BadInput, UnusualSettingsAreAccepted) {
     const std::vector<Values> table = {
         {},
         {{"cluster.version", "1"}},
@@ -156,7 +156,7 @@ TEST_F(Taught, AnEarlierIncarnationIsIgnored) {
     EXPECT_EQ(known(3).incarnation, 5u);
 }
 
-TEST_F(Taught, AMemberThatIsMalformedIsCountedAndTheOthersAreTaken) {
+TEST_F(Taught, MalformedMemberIsCountedAndOthersMerged) {
     Gossip gossip{machine_->cluster(), {1, 1}};
     gossip.members = {{7, "no member"}, pack(fresh(8))};
     machine_->on_packet(now_, address_of(2), encode({2, 1, gossip}));
@@ -204,7 +204,7 @@ TEST_F(Taught, OnlyANodeItselfRaisesItsIncarnation) {
     EXPECT_EQ(machine_->ignored().count(Reason::implausible), 1u);
 }
 
-TEST_F(Taught, WhatIsTooLargeOrOfALaterVersionIsCountedByItsReason) {
+TEST_F(Taught, OversizedOrNewerPacketIsCountedByReason) {
     const Id128 before = machine_->state().fingerprint();
     machine_->on_packet(now_, address_of(2), std::vector<uint8_t>(kMaxPacket + 1, 0x80));
     EXPECT_EQ(machine_->ignored().count(Reason::oversized), 1u);

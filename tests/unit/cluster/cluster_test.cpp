@@ -232,7 +232,7 @@ TEST(Cluster, LeavesBeforeItEnds) {
     EXPECT_TRUE(one.journal.wait_for_line("left"));
 }
 
-TEST(Cluster, JoinsByCodeAndSaysWhatIsWrong) {
+TEST(Cluster, JoinByCodeWorksAndNamesErrors) {
     Wire wire;
     WiredNode one(wire, 1001, {});
     EXPECT_EQ(one.cluster->wait_up(0).code(), Code::TIMEOUT);

@@ -47,7 +47,7 @@ std::vector<Packet> one_of_each() {
     };
 }
 
-TEST(Codec, EveryPacketComesBackAsItWas) {
+TEST(Codec, EveryPacketSurvivesARoundTrip) {
     for (const Packet &packet : one_of_each()) {
         const PacketBytes bytes = encode(packet);
         const Result<Packet> decoded = decode(bytes);
@@ -167,7 +167,7 @@ TEST(CodecDeathTest, TheEncoderRefusesToExceedTheCap) {
     EXPECT_DEATH(encode({1, 2, gossip}), "above the cap");
 }
 
-TEST(Codec, AMemberTakesNoMoreThanItSays) {
+TEST(Codec, MemberFitsInItsReportedSize) {
     const size_t empty = encode({1, 2, Gossip{}}).size();
     for (const size_t accusations : {0u, 1u, 20u, 256u}) {
         Member member = full_member();

@@ -61,7 +61,7 @@ TEST(Compatibility, IsReadFromTheConfiguration) {
     EXPECT_FALSE(of({{"cluster.compatibility.enforce", "off"}}).value().enforced);
 }
 
-TEST(Compatibility, WhatCannotBeComparedIsRefused) {
+TEST(Compatibility, IncomparableKeyIsRefused) {
     const std::vector<std::pair<std::vector<std::pair<std::string, std::string>>, std::string>> table = {
         {{{"cluster.compatibility.keys", "remote.cookie"}}, "secret"},
         {{{"cluster.compatibility.keys", "remote.curve.key-file"}}, "secret"},
@@ -129,7 +129,7 @@ TEST_F(Asked, AnIncompatibleNodeIsRefusedWithTheReason) {
     EXPECT_NE(logged_.find("a is"), std::string::npos);
 }
 
-TEST_F(Asked, WhatIsNotEnforcedIsLoggedOnBothSides) {
+TEST_F(Asked, UnenforcedDifferenceIsLoggedOnBothSides) {
     const std::vector<Packet> answers = ask(with({{"a", {"2"}}}, false));
     ASSERT_EQ(answers.size(), 2u);
     EXPECT_NE(std::get<Offer>(answers[0].body).note.find("a is \"2\""), std::string::npos);
@@ -146,7 +146,7 @@ TEST_F(Asked, ACompatibleNodeIsAcceptedWithoutALogLine) {
     EXPECT_EQ(logged_.find("differs"), std::string::npos);
 }
 
-TEST_F(Asked, AJoinerThatIsRefusedByAllGivesUpAndOneThatIsLetInLogsTheNote) {
+TEST_F(Asked, RefusedJoinerGivesUpAndAdmittedOneLogs) {
     ClusterSettings settings;
     settings.seeds = {address_of(1)};
     Membership joiner({address_of(2), 2}, settings, Random(2));

@@ -100,14 +100,14 @@ TEST(DnsDiscovery, FindsEveryAddressOfAName) {
               found.value().end());
 }
 
-TEST(DnsDiscovery, SaysWhyItFoundNoNode) {
+TEST(DnsDiscovery, ReportsWhyItFoundNoNode) {
     const Result<std::vector<Address>> found = found_by("no-such-host.invalid");
     EXPECT_FALSE(found.ok());
     EXPECT_NE(found.status().message().find("no-such-host.invalid"), std::string::npos);
     EXPECT_NE(found_by("_motet._tcp.invalid").status().message().find("_motet._tcp.invalid"), std::string::npos);
 }
 
-TEST(DiscoverySettings, ThatCannotBeAreRefused) {
+TEST(DiscoverySettings, InvalidValuesAreRefused) {
     const std::vector<std::pair<std::vector<std::pair<std::string, std::string>>, std::string>> table = {
         {{{"cluster.discovery.method", "dns"}}, "dns-name"},
         {{{"cluster.discovery.method", "dns"}, {"cluster.discovery.dns-name", "a b"}}, "a b"},

@@ -50,7 +50,7 @@ TEST(KeepMajority, DownsTheSmallerSide) {
     EXPECT_EQ(downed_by({}, make_members(5), {1, 2, 3}), (Uids{4, 5}));
 }
 
-TEST(KeepMajority, OfEqualSidesTheOneWithTheLowestAddressStays) {
+TEST(KeepMajority, TieKeepsTheSideWithTheLowestAddress) {
     EXPECT_EQ(downed_by({}, make_members(4), {3, 4}), (Uids{3, 4}));
     EXPECT_EQ(downed_by({}, make_members(4), {1, 2}), (Uids{3, 4}));
 }
@@ -372,7 +372,7 @@ TEST(LeaseMajority, BothSidesAskAndTheSmallerOneLater) {
     EXPECT_FALSE(decide_downing(settings, 1, make_members(5), {}).by_lease);
 }
 
-TEST(LeaseMajority, IsNotForASideWithoutAMemberThatIsUpToStay) {
+TEST(LeaseMajority, IsNotRequestedWithoutAStayingUpMember) {
     const DowningSettings settings = with(DowningStrategy::lease_majority);
     for (const MemberStatus status : {MemberStatus::joining, MemberStatus::weakly_up, MemberStatus::leaving}) {
         Members members = make_members(5);
@@ -399,7 +399,7 @@ Members with_bad_links(uint64_t count, std::initializer_list<std::pair<uint64_t,
     return members;
 }
 
-TEST(IndirectConnections, AMemberThatSpeaksOrHasSeenTheStateIsConnected) {
+TEST(IndirectConnections, MemberThatSendsOrHasSeenStateIsConnected) {
     Members members = make_members(5);
     accuse(members, 1, {4, 5});
     EXPECT_TRUE(indirectly_connected(members, {4, 5}, {}).empty());
@@ -410,7 +410,7 @@ TEST(IndirectConnections, AMemberThatSpeaksOrHasSeenTheStateIsConnected) {
     EXPECT_TRUE(indirectly_connected(members, {4, 5}, {}).empty());
 }
 
-TEST(IndirectConnections, TheFewestThatTouchEveryBadLinkGo) {
+TEST(IndirectConnections, MinimumCoverOfBadLinksIsDowned) {
     // Only 3 and 4 can reach 5. So 5 is removed, and not the two members that it cannot reach.
     EXPECT_EQ(downed_by({}, with_bad_links(5, {{1, 5}, {2, 5}}), {5}), (Uids{5}));
     // Of the two ends of a single bad link, the younger member is removed.
@@ -419,7 +419,7 @@ TEST(IndirectConnections, TheFewestThatTouchEveryBadLinkGo) {
     EXPECT_EQ(downed_by({}, with_bad_links(7, {{1, 6}, {2, 6}, {3, 7}, {4, 7}}), {6, 7}), (Uids{6, 7}));
 }
 
-TEST(IndirectConnections, WhenThatWouldLeaveNoMajorityAllCountAsCutOff) {
+TEST(IndirectConnections, WithoutRemainingMajorityAllAreCutOff) {
     EXPECT_EQ(downed_by({}, with_bad_links(4, {{1, 3}, {2, 4}}), {3, 4}), (Uids{3, 4}));
     EXPECT_EQ(downed_by(with(DowningStrategy::static_quorum, 5), with_bad_links(5, {{1, 5}, {2, 5}}), {5}),
               (Uids{1, 2, 3, 4}));
@@ -459,7 +459,7 @@ size_t smallest_cover(const std::vector<BadLink> &links, uint64_t count) {
     return best;
 }
 
-TEST(MinimumCover, IsACoverAndNoSmallerOneExistsInAnyGraphOfFive) {
+TEST(MinimumCover, IsMinimalInEveryGraphOfFive) {
     const Members members = make_members(5);
     std::vector<BadLink> all;
     for (uint64_t one = 1; one <= 5; ++one) {

@@ -18,7 +18,7 @@ TEST(EventLog, LineNamesTheObserversOfAnUnreachableMember) {
     EXPECT_EQ(line->text, address_of(3).text() + " cannot be reached for " + address_of(2).text());
 }
 
-TEST(EventLog, LimitOfGoodNewsLeavesRoomForBadNews) {
+TEST(EventLog, InfoLinesDoNotUseUpTheLimitOfWarnings) {
     EventLog log;
     const State state = state_of(1, {make_member(1)});
     size_t lines = 0;

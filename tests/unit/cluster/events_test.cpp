@@ -28,7 +28,7 @@ struct Source {
     std::vector<ClusterEvent> last;
 };
 
-TEST(EventSource, TellsEachChangeOnce) {
+TEST(EventSource, ReportsEachChangeOnce) {
     Source source;
     source.state.apply(make_member(1), 0);
     source.state.apply(make_member(2, MemberStatus::joining), 0);
@@ -143,7 +143,7 @@ TEST(EventSource, EachRoleHasALeaderOfItsOwn) {
     EXPECT_FALSE(source.last[2].address.has_value());
 }
 
-TEST(EventSource, TheEventsThatLeadToASnapshotSayTheSame) {
+TEST(EventSource, EventsAndSnapshotAgree) {
     Source source;
     source.state.apply(with_roles(make_member(1), {"front"}), 0);
     source.state.apply(make_member(2, MemberStatus::preparing_for_shutdown), 0);
@@ -178,7 +178,7 @@ TEST(EventSource, ASnapshotHasAllSuspicionsWithTheirReasons) {
     EXPECT_NE(suspicions[0].reason().find("4500 ms"), std::string::npos);
 }
 
-TEST(ConvergenceWatch, NamesTheBlockersAfterAWhileAndTellsTheEnd) {
+TEST(ConvergenceWatch, ReportsBlockersAfterADelayAndTheEnd) {
     State state = state_of(1, {make_member(1), make_member(2)});
     ConvergenceWatch watch;
     const std::set<uint64_t> nobody;
@@ -197,7 +197,7 @@ TEST(ConvergenceWatch, NamesTheBlockersAfterAWhileAndTellsTheEnd) {
     EXPECT_FALSE(watch.update(12 * kSecond, {state, 1, nobody, nobody}));
 }
 
-TEST(SnapshotJson, IsWhatItSays) {
+TEST(SnapshotJson, MatchesTheSnapshot) {
     ClusterSnapshot snapshot;
     snapshot.self = {address_of(1), 1};
     snapshot.cluster = {1, 2};

@@ -107,7 +107,7 @@ class FencesByLease : public Fences {
     FencesByLease() : Fences({DowningStrategy::lease_majority}) {}
 };
 
-TEST_F(FencesByLease, AllAreNeededWhereAnySideMayGoOn) {
+TEST_F(FencesByLease, AllAreNeededIfAnySideMayContinue) {
     run(10 * kSecond);
     EXPECT_GT(left(1), 0);
     cut_off_ = {5};

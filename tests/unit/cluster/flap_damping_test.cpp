@@ -37,7 +37,7 @@ struct Damped {
     std::vector<FlapDamping::Hold> holds;
 };
 
-TEST(FlapDamping, OneReturnIsToldAtOnce) {
+TEST(FlapDamping, FirstReturnIsReportedAtOnce) {
     Damped damped;
     EXPECT_TRUE(damped.told(0, true));
     EXPECT_TRUE(damped.told(kSecond, true));
@@ -46,7 +46,7 @@ TEST(FlapDamping, OneReturnIsToldAtOnce) {
     EXPECT_FALSE(damped.damping.holding());
 }
 
-TEST(FlapDamping, TheSecondHasToLast) {
+TEST(FlapDamping, SecondReturnIsReportedAfterADelay) {
     Damped damped;
     damped.hold_of_return();
     EXPECT_EQ(damped.hold_of_return(), 2 * kSecond);
@@ -57,7 +57,7 @@ TEST(FlapDamping, TheSecondHasToLast) {
     EXPECT_FALSE(damped.damping.holding());
 }
 
-TEST(FlapDamping, EachFurtherOneTwiceAsLongUpToTheLongest) {
+TEST(FlapDamping, DelayDoublesUpToTheMaximum) {
     Damped damped;
     const std::vector<Nanos> expected = {0, 2, 4, 8, 16, 32, 64, 64, 64};
     for (const Nanos seconds : expected) {
@@ -78,7 +78,7 @@ TEST(FlapDamping, AMemberThatGoesWhileHeldBackIsNotReported) {
     }
 }
 
-TEST(FlapDamping, WhatIsLongPastDoesNotCount) {
+TEST(FlapDamping, OldFlapsDoNotCount) {
     Damped damped;
     damped.hold_of_return();
     damped.hold_of_return();

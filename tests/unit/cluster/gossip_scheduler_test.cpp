@@ -19,7 +19,7 @@ TEST(GossipScheduler, RoundsAreAnIntervalApart) {
     EXPECT_FALSE(take_sent<Gossip>(node).empty());
 }
 
-TEST(GossipScheduler, WithoutNewsItSendsOnePacketPerIdleInterval) {
+TEST(GossipScheduler, IdleNodeSendsOnePacketPerIdleInterval) {
     LocalNode node = make_node(1);
     enter(node, {make_member(1), make_member(2), make_member(3)});
     node.state().mark_all_seen();

@@ -31,7 +31,7 @@ int converse(State &one, State &other, Gossip first, Nanos now = 0) {
     return packets;
 }
 
-TEST(Gossip, NewsIsTakenInAndSeenMarked) {
+TEST(Gossip, ChangesAreMergedAndMarkedAsSeen) {
     State one = state_of(1, {make_member(1), make_member(2)});
     State other = state_of(2, {make_member(1), make_member(2)});
     one.apply(make_member(3, MemberStatus::joining), 0);
@@ -52,7 +52,7 @@ TEST(Gossip, AMissingWitnessComesFromAnyMemberThatKnows) {
     EXPECT_EQ(converse(one, other, compose_gossip(one, kCluster)), 1);  // both know everything
 }
 
-TEST(Gossip, OldNewsIsCorrected) {
+TEST(Gossip, OutdatedChangeIsCorrected) {
     State one = state_of(1, {make_member(1), make_member(2), make_member(3)});
     State other = state_of(2, {make_member(1), make_member(2), make_member(3)});
     other.apply(make_member(3, MemberStatus::removed), 0);
@@ -86,7 +86,7 @@ TEST(Gossip, AnUnexplainedDifferenceIsFoundByBuckets) {
     }
 }
 
-TEST(Gossip, ADifferenceTooLargeForOneAnswerIsClosedPartByPart) {
+TEST(Gossip, OversizedDifferenceIsSentInParts) {
     State one(1), other(2);
     for (uint64_t number = 1; number <= kMaxMembers; ++number) {
         one.apply(make_member(number), 0);
@@ -102,7 +102,7 @@ TEST(Gossip, ADifferenceTooLargeForOneAnswerIsClosedPartByPart) {
     EXPECT_LT(talks, 10);
 }
 
-TEST(Gossip, ABucketTooLargeForOneAnswerIsClosedPartByPart) {
+TEST(Gossip, OversizedBucketIsSentInParts) {
     State one(kBuckets), other(2 * kBuckets);
     for (uint64_t number = kBuckets; number <= 90 * kBuckets; number += kBuckets) {
         Member member = make_member(number);
@@ -122,7 +122,7 @@ TEST(Gossip, ABucketTooLargeForOneAnswerIsClosedPartByPart) {
     EXPECT_LT(talks, 100);
 }
 
-TEST(Gossip, AJoinerLearnsAllWhateverFitsIntoTheWelcome) {
+TEST(Gossip, JoinerGetsAllMembersDespiteSmallWelcome) {
     State contact(1);
     for (uint64_t number = 1; number <= 1000; ++number) {
         contact.apply(make_member(number), 0);
@@ -136,7 +136,7 @@ TEST(Gossip, AJoinerLearnsAllWhateverFitsIntoTheWelcome) {
     EXPECT_LT(packets, 40);
 }
 
-TEST(Gossip, AWelcomeContainsBothNodesHoweverLargeTheirEntriesAre) {
+TEST(Gossip, WelcomeContainsBothNodesAtAnyEntrySize) {
     const auto make_large = [](uint64_t number, MemberStatus status) {
         Member member = make_member(number, status);
         member.data = {{"key", std::string(kMaxDataSize - 3, 'x')}};
@@ -160,7 +160,7 @@ TEST(Gossip, OnlyAMemberItselfCanRaiseItsIncarnation) {
     EXPECT_EQ(state.find(1)->incarnation, 0u);
 }
 
-TEST(Gossip, AnAnswerWithNothingNewEndsTheTalk) {
+TEST(Gossip, ReplyWithoutChangesEndsTheExchange) {
     State one = state_of(1, {make_member(1), make_member(2)});
     State other = state_of(2, {make_member(1), make_member(2)});
     EXPECT_LE(converse(one, other, compose_gossip(one, kCluster)), 2);

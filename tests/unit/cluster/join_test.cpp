@@ -38,7 +38,7 @@ TEST(JoinProcess, TheFirstSeedFoundsWhenNoOtherHasACluster) {
     EXPECT_TRUE(join.step(at(2)).found);
 }
 
-TEST(JoinProcess, AskingNodesAreToldOfTheClusterThatIsFounded) {
+TEST(JoinProcess, AskingNodesAreNotifiedOfTheNewCluster) {
     JoinProcess join{{}};
     join.start(kSelf, {kSelf, kOne}, at(0));
     join.step(at(0));
@@ -54,7 +54,7 @@ TEST(JoinProcess, AskingNodesAreToldOfTheClusterThatIsFounded) {
 }
 
 // A peer that sends to an earlier instance of this node may know the cluster of that instance.
-TEST(JoinProcess, APeerThatRemembersThisNodeIsAskedBeforeItFounds) {
+TEST(JoinProcess, PeerThatKnowsNodeIsAskedBeforeFounding) {
     JoinProcess join{{}};
     join.start(kSelf, {kSelf}, at(0));
     join.step(at(0));
@@ -75,7 +75,7 @@ TEST(JoinProcess, TheFirstSeedFoundsWithoutAnAnswerInTime) {
     EXPECT_TRUE(join.step(at(5)).found);
 }
 
-TEST(JoinProcess, SaysWhatItWaitsForWhenThatTakesLong) {
+TEST(JoinProcess, LongWaitIsLoggedWithItsReason) {
     JoinProcess join{{}};
     join.start(kSelf, {kOne, kTwo}, at(0));
     join.has_none(kTwo);

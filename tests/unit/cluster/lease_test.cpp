@@ -72,7 +72,7 @@ class LeaseHolderTest : public ThirdPartyTest {
     std::unique_ptr<LeaseHolder> holder;
 };
 
-TEST_F(LeaseHolderTest, GivesBackWhatItStillHolds) {
+TEST_F(LeaseHolderTest, ReleasesTheLeaseThatItStillHolds) {
     EXPECT_TRUE(acquire());
     EXPECT_TRUE(holder->holds());
     EXPECT_EQ(release(), "");
@@ -80,7 +80,7 @@ TEST_F(LeaseHolderTest, GivesBackWhatItStillHolds) {
     EXPECT_EQ(lease->asked, (std::vector{Operation::acquire, Operation::check, Operation::release}));
 }
 
-TEST_F(LeaseHolderTest, SaysWhyItCannotGiveItBack) {
+TEST_F(LeaseHolderTest, FailedReleaseIsReportedWithItsReason) {
     EXPECT_TRUE(acquire());
     lease->answers[Operation::release] = Code::IO;
     EXPECT_NE(release().find("the lease was not returned: as told"), std::string::npos);
@@ -135,7 +135,7 @@ class LookupTest : public ThirdPartyTest {
     const std::vector<Address> one = {Address::tcp("S", "10.0.0.1", 1)};
 };
 
-TEST_F(LookupTest, AsksOneQuestionAtATime) {
+TEST_F(LookupTest, RunsOneLookupAtATime) {
     EXPECT_EQ(ask(), 1u);
     EXPECT_EQ(ask(), 1u);
     discovery->questions[0](one);
@@ -170,7 +170,7 @@ TEST_F(LookupTest, GivesUpWithoutAnAnswer) {
     EXPECT_EQ(another->questions.size(), 1u);
 }
 
-TEST_F(LookupTest, SaysOnceWhyNothingIsFound) {
+TEST_F(LookupTest, ReportsOnceWhyNothingIsFound) {
     const std::string log = logged([&] {
         for (size_t i = 0; i < 3; ++i) {
             ask();

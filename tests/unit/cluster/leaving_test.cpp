@@ -28,7 +28,7 @@ TEST(Leaving, MemberLeavesWhenAllHaveShownThatTheyAreHere) {
     EXPECT_EQ(leaver.node.state().find(2)->vote, Vote::none);
 }
 
-TEST(Leaving, EndIsToldToTheOthersAndReported) {
+TEST(Leaving, EndIsSentToTheOthersAndReported) {
     Leaver leaver;
     leaver.leaving.set_acts(true);
     leaver.leaving.confirm_exit(at(kSecond));

@@ -7,7 +7,7 @@
 namespace motet {
 namespace {
 
-TEST(LocalHealth, CountsThoseOfAMinuteButOne) {
+TEST(LocalHealth, CountsRefutingPeersOfAMinuteExceptOne) {
     LocalHealth health;
     EXPECT_EQ(health.score(0), 0);
     health.on_mistake(7, 10 * kSecond);
@@ -21,7 +21,7 @@ TEST(LocalHealth, CountsThoseOfAMinuteButOne) {
 }
 
 // Node 1 gets one packet in ten. Later all works, except for one node that crashes.
-TEST(LocalHealth, ANodeThatIsWrongAboutSeveralIsMorePatient) {
+TEST(LocalHealth, SeveralRefutationsExtendTheTimeout) {
     Wire wire;
     Membership &one = wire.add(1, seeded({1}));
     Membership &other = wire.add(4, seeded({1}));

@@ -43,7 +43,7 @@ TEST(MembershipGossip, SeedsAndRemovedNodesAreTriedForEverAtALowRate) {
     }
 }
 
-TEST(MembershipGossip, ARemovedMemberIsToldHoweverLongItWasAway) {
+TEST(MembershipGossip, RemovedMemberIsNotifiedAfterAnyAbsence) {
     Wire wire;
     ClusterSettings settings = seeded({1});
     settings.downing.strategy = DowningStrategy::manual;
@@ -64,7 +64,7 @@ TEST(MembershipGossip, ARemovedMemberIsToldHoweverLongItWasAway) {
     EXPECT_FALSE(one.ended());
 }
 
-TEST(MembershipGossip, ADownedMemberIsToldThoughItIsSilent) {
+TEST(MembershipGossip, SilentDownedMemberIsNotified) {
     Wire wire;
     ClusterSettings settings = seeded({1});
     settings.downing.strategy = DowningStrategy::keep_oldest;
@@ -141,7 +141,7 @@ struct Lagging {
 };
 
 // If 39 members sent it gossip in every round, it would get 780 packets per second. The leader waits for confirmations.
-TEST(MembershipGossip, LaggingMembersAndTheLeaderAreToldMoreOftenButNotByAllAtOnce) {
+TEST(MembershipGossip, LaggingMembersAndLeaderGetMoreGossip) {
     Lagging lagging(3600 * kSecond);
     lagging.wire.add(41, seeded({1}));
     std::map<uint64_t, double> rates = lagging.gossip(20 * kSecond);
@@ -161,7 +161,7 @@ TEST(MembershipGossip, LaggingMembersAndTheLeaderAreToldMoreOftenButNotByAllAtOn
     EXPECT_NEAR(leader, mean + 200, 50);
 }
 
-TEST(MembershipGossip, UnreachableMembersAreToldAtALowRate) {
+TEST(MembershipGossip, UnreachableMembersGetGossipAtALowRate) {
     Lagging lagging(3 * kSecond);
     lagging.wire.run(20 * kSecond);
     std::map<uint64_t, double> rates = lagging.gossip(20 * kSecond);

@@ -41,7 +41,7 @@ struct TwoSides {
     std::vector<Membership *> members;
 };
 
-TEST(MembershipMerge, OfTwoSidesThatFindEachOtherAgainTheOneWithTheOldestMemberStays) {
+TEST(MembershipMerge, SideWithTheOldestMemberStays) {
     TwoSides sides(true);
     sides.wire.run(120 * kSecond);
     for (const size_t index : {0, 1}) {
@@ -75,7 +75,7 @@ TEST(MembershipMerge, SidesFindEachOtherAlsoWhenOneHasOnlyNewMembers) {
     EXPECT_EQ(status_at(other_side, 2), MemberStatus::up);
 }
 
-TEST(MembershipMerge, SidesThatAreNotToMergeStayApartAndSaySo) {
+TEST(MembershipMerge, DisabledMergeKeepsSidesApartAndLogs) {
     TwoSides sides(false);
     sides.wire.run(120 * kSecond);
     uint64_t told = 0;

@@ -23,7 +23,7 @@ TEST(Membership, ANodeWithoutSeedsWaitsForAJoinByCode) {
     EXPECT_EQ(one.join(wire.now, {address_of(1)}).code(), Code::INVALID_STATE);
 }
 
-TEST(Membership, AJoinerIsUpEverywhereAndEventsTellIt) {
+TEST(Membership, JoinerIsUpEverywhereWithEvents) {
     Wire wire;
     Membership &one = wire.add(1, seeded({1}));
     wire.run(kSecond);
@@ -41,7 +41,7 @@ TEST(Membership, AJoinerIsUpEverywhereAndEventsTellIt) {
     EXPECT_NE(std::find_if(joined, events.end(), of_two(ClusterEvent::Kind::member_up)), events.end());
 }
 
-TEST(Membership, ANodeAcceptedByAnEndedMemberIsAskedInByTheOthersOrEnds) {
+TEST(Membership, NodeAdmittedByEndedMemberJoinsOrEnds) {
     for (const bool takes_nobody : {false, true}) {
         Wire wire;
         wire.add(1, seeded({1}));
@@ -188,7 +188,7 @@ TEST(Membership, ADownedInstanceCannotReturnButANewOneCan) {
     EXPECT_EQ(status_at(one, 22), MemberStatus::joining);
 }
 
-TEST(Membership, LeavesInGoodOrderAlsoAsTheLeader) {
+TEST(Membership, LeavesGracefullyAlsoAsTheLeader) {
     Wire wire;
     Membership &one = wire.add(1, seeded({1}));
     Membership &two = wire.add(2, seeded({1}));
@@ -233,7 +233,7 @@ TEST(Membership, ANewMemberWaitsForThoseRemovedBeforeItCame) {
     EXPECT_GT(wait.value(), three.fence().valid_until() - wire.now.mono);
 }
 
-TEST(Membership, APausedNodeSaysSoOnceForAllThatWaited) {
+TEST(Membership, PauseIsReportedOnce) {
     Wire wire;
     Membership &one = wire.add(1, seeded({1}));
     Membership &two = wire.add(2, seeded({1}));
@@ -318,7 +318,7 @@ TEST(Membership, MalformedPacketsAreCountedAndNamedAFewTimes) {
     EXPECT_EQ(one.state().fingerprint(), before);
 }
 
-TEST(Membership, PacketsForAnEarlierInstanceAndFromStrangersAreIgnored) {
+TEST(Membership, PacketsForOldUidOrOfNonMembersAreIgnored) {
     Wire wire;
     Membership &one = wire.add(1, seeded({1}));
     wire.add(2, seeded({1}));
@@ -346,7 +346,7 @@ TEST(Membership, NoMemberIsUpBeforeEnoughAreThere) {
     }
 }
 
-TEST(ClusterSettings, NameWhatIsWrong) {
+TEST(ClusterSettings, ErrorNamesTheInvalidSetting) {
     ClusterSettings settings;
     const Address self = address_of(1);
     EXPECT_TRUE(settings.check(self).ok());
@@ -434,7 +434,7 @@ TEST(Membership, WaitingForAClusterIsNotAPause) {
     EXPECT_EQ(wire.count<WriteLog>(two), 0u);
 }
 
-TEST(Membership, ALeaseThatComesTooLateIsGivenBack) {
+TEST(Membership, LateLeaseIsReleased) {
     Wire wire;
     Membership &one = wire.add(1, seeded({1}));
     one.on_lease(wire.now, true);

@@ -44,7 +44,7 @@ TEST(Monitor, SuspectsAlsoAMemberThatNeverAnswered) {
     EXPECT_FALSE(alive(watched.monitor, 2, 7 * kSecond));
 }
 
-TEST(Monitor, AnySignOfLifeCounts) {
+TEST(Monitor, AnyReceivedFrameCounts) {
     Watched watched;
     watched.run(60 * kSecond);
     watched.monitor.heard(2, 65 * kSecond);
@@ -87,7 +87,7 @@ TEST(Monitor, ARestartForgetsWhatWasMissed) {
     EXPECT_FALSE(alive(watched.monitor, 2, 37 * kSecond));
 }
 
-TEST(Monitor, HasAnOpinionOnlyOnThoseItWatches) {
+TEST(Monitor, SuspectsOnlyMonitoredMembers) {
     Watched watched;
     watched.monitor.watch({3, 4}, 0);
     EXPECT_EQ(watched.monitor.opinions(0).size(), 2u);

@@ -26,7 +26,7 @@ std::vector<Member> variants() {
     return variants;
 }
 
-TEST(PackedMember, ComesBackAsItWasAndHasItsOwnDigest) {
+TEST(PackedMember, SurvivesRoundTripWithItsOwnDigest) {
     const PackedMember base = pack(make_member(1));
     EXPECT_EQ(base, pack(make_member(1)));
     for (const Member &member : variants()) {
@@ -50,7 +50,7 @@ TEST(PackedMember, KeysOfDataAreTextsForEveryLanguage) {
     }
 }
 
-TEST(PackedMember, WhatIsDamagedIsRefusedWithTheReason) {
+TEST(PackedMember, DamagedMemberIsRefusedWithTheReason) {
     Random random(1);
     for (const Member &member : variants()) {
         const PackedMember whole = pack(member);

@@ -28,7 +28,7 @@ TEST(Reachability, TwoSuspicionsAreEnough) {
     EXPECT_EQ(unreachable_members(state), Uids{4});
 }
 
-TEST(Reachability, ADeafMemberConcludesItAlone) {
+TEST(Reachability, IsolatedReceiverDecidesAlone) {
     State state = state_of(1, {accusing(make_member(1), {2, 3, 4}), make_member(2), make_member(3), make_member(4)});
     EXPECT_EQ(unreachable_members(state), (Uids{2, 3, 4}));
     // No other member confirms it.
@@ -47,7 +47,7 @@ TEST(Reachability, NoMemberIsUnreachableToItself) {
     EXPECT_EQ(unreachable_members(state), Uids{});
 }
 
-TEST(Reachability, LeavingMembersAndThoseThatWeSuspectDoNotCount) {
+TEST(Reachability, LeavingAndSuspectedObserversDoNotCount) {
     Member leaving = accusing(make_member(2, MemberStatus::leaving), {4});
     State state = state_of(1, {make_member(1), leaving, accusing(make_member(3), {4}), make_member(4)});
     EXPECT_EQ(unreachable_members(state), Uids{});
@@ -65,7 +65,7 @@ TEST(Reachability, ARefutedSuspicionIsVoid) {
     EXPECT_EQ(unreachable_members(state), Uids{});
 }
 
-TEST(Reachability, AMemberThatMissesSeveralDenialsIsDeaf) {
+TEST(Reachability, MissedRefutationsMarkMemberAsIsolated) {
     const auto denying = [](uint64_t uid) {
         Member member = make_member(uid);
         member.incarnation = 1;

@@ -88,7 +88,7 @@ class Resolving : public testing::Test {
     SplitBrainResolver resolver_;
 };
 
-TEST_F(Resolving, WaitsForThePictureToStayTheSame) {
+TEST_F(Resolving, WaitsForStableReachability) {
     EXPECT_TRUE(run(100 * kSecond).down.empty());  // no member is unreachable
     lose({4});
     EXPECT_TRUE(run(4 * kSecond).down.empty());
@@ -106,7 +106,7 @@ TEST_F(Resolving, AMemberWithoutTheStateCountsAsMissingToo) {
     EXPECT_EQ(run(2 * kSecond).down, (Uids{4, 5}));
 }
 
-TEST_F(Resolving, TheLeaderSendsTheStateDirectlyBeforeAMemberCountsAsMissing) {
+TEST_F(Resolving, LeaderSendsStateBeforeMemberIsMissing) {
     lose({5});
     change({1, 2, 3});
     EXPECT_TRUE(run(2 * kSecond).down.empty());
@@ -125,7 +125,7 @@ TEST_F(Resolving, ASmallRestNeedNotAgreeOnTheMissingMembers) {
     EXPECT_EQ(run(2 * kSecond).down, (Uids{1, 2}));
 }
 
-TEST_F(Resolving, AMemberWithALoneSuspicionDecidesNothingWhileMostAreHere) {
+TEST_F(Resolving, LoneSuspicionDecidesNothingInMajority) {
     state_.apply(accusing(*state_.find(1), {3}), 0);
     for (const uint64_t uid : {2, 4}) {
         state_.mark_seen(uid);
@@ -173,7 +173,7 @@ TEST_F(OfTheSecondMember, OnlyTheFirstMemberDecides) {
     EXPECT_EQ(run(20 * kSecond).down, (Uids{1, 5}));
 }
 
-TEST_F(OfTheSecondMember, OnlyTheFirstMemberTellsDoubtfulMembers) {
+TEST_F(OfTheSecondMember, OnlyFirstMemberSendsToDoubtfulMembers) {
     lose({5});
     change({1, 2, 3});
     EXPECT_TRUE(run(4 * kSecond).down.empty());
@@ -288,9 +288,9 @@ class WhenUnstable : public Resolving {
     }
 };
 
-TEST_F(WhenUnstable, AllGoWhenReachabilityDoesNotComeToRest) { EXPECT_TRUE(all_go(12 * kSecond, false)); }
+TEST_F(WhenUnstable, AllAreDownedIfReachabilityStaysUnstable) { EXPECT_TRUE(all_go(12 * kSecond, false)); }
 
-TEST_F(WhenUnstable, NoMemberGoesWhenItDoesInBetween) { EXPECT_FALSE(all_go(60 * kSecond, true)); }
+TEST_F(WhenUnstable, StablePeriodPreventsDowning) { EXPECT_FALSE(all_go(60 * kSecond, true)); }
 
 class ByLease : public Resolving {
   protected:
@@ -355,7 +355,7 @@ TEST_F(ByLease, ASideThatLeavesDoesNotAskForIt) {
     EXPECT_EQ(step.down, (Uids{1, 2}));
 }
 
-TEST_F(ByLease, AMemberConnectedWithSomeOnlySpeaksForItselfAlone) {
+TEST_F(ByLease, PartlyConnectedMemberAsksOnlyForItself) {
     lose({5});
     EXPECT_TRUE(run(6 * kSecond).acquire);
     state_.apply(accusing(*state_.find(1), {2, 3}), 0);
@@ -366,7 +366,7 @@ TEST_F(ByLease, AMemberConnectedWithSomeOnlySpeaksForItselfAlone) {
     EXPECT_EQ(resolver_.lease_answered(now_, view(), false).down, Uids{1});
 }
 
-TEST_F(ByLease, AMemberThatCameBackSinceItAskedMayHoldItAndStays) {
+TEST_F(ByLease, MemberThatReturnedAfterRequestStays) {
     lose({3, 4, 5});
     EXPECT_TRUE(run(8 * kSecond).acquire);
     lose({4, 5});
@@ -404,7 +404,7 @@ TEST_F(ByLease, EachSplitHasItsOwnRequests) {
     }
 }
 
-TEST_F(ByLease, WhatMayHaveBeenGrantedIsGivenBackWhenAllIsWellAgain) {
+TEST_F(ByLease, PossiblyGrantedLeaseIsReleasedAfterHeal) {
     lose({4, 5});
     EXPECT_TRUE(run(6 * kSecond).acquire);
     lose({});
@@ -412,7 +412,7 @@ TEST_F(ByLease, WhatMayHaveBeenGrantedIsGivenBackWhenAllIsWellAgain) {
     EXPECT_TRUE(run(2 * kSecond).release);
 }
 
-TEST_F(ByLease, SoonAfterASplitAMemberHereMayHoldItAndDecideTheNext) {
+TEST_F(ByLease, EarlierOwnerMayDecideTheNextSplit) {
     state_.learn_epoch(1);
     run(kSecond);
     remove({5});
@@ -425,7 +425,7 @@ TEST_F(ByLease, SoonAfterASplitAMemberHereMayHoldItAndDecideTheNext) {
     EXPECT_EQ(run(8 * kSecond).down, (Uids{1, 2, 3})) << "it does not";
 }
 
-TEST_F(ByLease, WhatWasRefusedTooLateIsNotGivenBack) {
+TEST_F(ByLease, LateRefusalCausesNoRelease) {
     lose({4, 5});
     EXPECT_TRUE(run(6 * kSecond).acquire);
     lose({});
@@ -452,7 +452,7 @@ TEST_F(ByLeaseOfTheOtherSide, TheSmallerSideAsksLater) {
     EXPECT_NEAR(static_cast<double>(now_.mono - lost), 7.0 * kSecond, 0.5 * kSecond);
 }
 
-TEST_F(ByLease, WhenAllIsWellAgainNoMemberGoes) {
+TEST_F(ByLease, HealedSplitDownsNoMember) {
     lose({4, 5});
     EXPECT_TRUE(run(6 * kSecond).acquire);
     lose({});

@@ -7,7 +7,7 @@
 namespace motet {
 namespace {
 
-TEST(State, FingerprintDependsOnWhatIsKnownAndNotOnTheWayThere) {
+TEST(State, FingerprintIsIndependentOfMergeOrder) {
     State one = state_of(1, {make_member(1), make_member(2), make_member(3)});
     State other = state_of(9, {make_member(3), make_member(2, MemberStatus::joining), make_member(1)});
     EXPECT_FALSE(one.fingerprint() == other.fingerprint());
@@ -30,7 +30,7 @@ TEST(State, TheRemovedNeverComeBack) {
     EXPECT_FALSE(state.apply(make_member(3), 0));
 }
 
-TEST(State, ARemovalIsNewsForADayAndRememberedLonger) {
+TEST(State, RemovalIsGossipedForADayAndKeptLonger) {
     State state = state_of(1, {make_member(1), make_member(2)});
     state.apply(make_member(2, MemberStatus::removed), 0);
     const std::bitset<kBuckets> bucket(uint64_t{1} << bucket_of(2));
@@ -42,7 +42,7 @@ TEST(State, ARemovalIsNewsForADayAndRememberedLonger) {
     EXPECT_EQ(state.removed_places(), std::vector{make_member(2).node});
 }
 
-TEST(State, TheLongestRemovedAreForgottenWhenThereAreTooMany) {
+TEST(State, OldestTombstonesAreDroppedAtTheLimit) {
     State state = state_of(1, {make_member(1)});
     for (uint64_t uid = 2; uid <= kMaxTombstones + 2; ++uid) {
         state.apply(make_member(uid, MemberStatus::removed), static_cast<Nanos>(uid));
@@ -88,7 +88,7 @@ std::vector<Member> news_of(const State &state) {
     return news;
 }
 
-TEST(State, NewsIsNewestFirstUntilAllHaveSeenIt) {
+TEST(State, ChangesAreNewestFirstUntilSeenByAll) {
     State state = state_of(1, {make_member(1), make_member(2)});
     state.mark_seen(2);
     EXPECT_TRUE(news_of(state).empty());
@@ -113,7 +113,7 @@ TEST(State, ABucketHoldsTheRemovedToo) {
     EXPECT_TRUE(bucket[1]->removed());
 }
 
-TEST(State, FindsTheLivingAtAnAddress) {
+TEST(State, FindsUnremovedMembersAtAnAddress) {
     Member old = make_member(5, MemberStatus::down);
     old.node.address = address_of(2);
     State state = state_of(1, {make_member(1), make_member(2), old});

@@ -15,7 +15,7 @@ struct Observer {
     Suspicions suspicions{node, gossip};
 };
 
-TEST(Suspicions, SilentMemberIsSuspectedAndLearnsItFirst) {
+TEST(Suspicions, SilentMemberIsSuspectedAndNotifiedFirst) {
     Observer observer({make_member(1), make_member(2)});
     observer.suspicions.choose_subjects(at(0), {});
     observer.suspicions.update_by(0);

@@ -34,7 +34,7 @@ TEST(Config, StartsWithDefaults) {
     EXPECT_EQ(config.get("cluster.downing.strategy").value(), "keep-majority");
 }
 
-TEST(Config, SetIsReadBackAndACopyIsItsOwn) {
+TEST(Config, SetIsReadBackAndCopyIsIndependent) {
     Config config;
     ASSERT_TRUE(config.set("remote.port", " 4711 ").ok());
     ASSERT_TRUE(config.set("cluster.roles", "frontend, backend").ok());
@@ -74,7 +74,7 @@ TEST(Config, BadValueNamesKeyValueAndWhatIsAccepted) {
               "trace.sample-ratio: \"2\" is not accepted; expected a number from 0 to 1");
 }
 
-TEST(Config, RefusesWhatIsNotOfTheKind) {
+TEST(Config, RefusesValuesOfAnotherKind) {
     const std::pair<const char *, std::vector<std::string>> cases[] = {
         {"remote.enabled", {"", "yes", "1", "On"}},
         {"remote.port", {"", "x", "1x", "1.0", "0x10", "99999999999999999999", "-1"}},
@@ -98,7 +98,7 @@ TEST(Config, RefusesWhatIsNotOfTheKind) {
     EXPECT_EQ(config.set("remote.cookie", std::string(65537, 'x')).code(), Code::BAD_VALUE);
 }
 
-TEST(Config, NegativeAndTooLongDurationsAreRefusedWithAMessage) {
+TEST(Config, NegativeAndTooLongDurationsAreRefused) {
     Config config;
     EXPECT_EQ(config.set("remote.reconnect-backoff", "-1s").message(),
               "remote.reconnect-backoff: \"-1s\" is not accepted; expected a duration from 1ms to 1h (units ns, us, "
@@ -119,7 +119,7 @@ TEST(Config, NegativeAndTooLongDurationsAreRefusedWithAMessage) {
     }
 }
 
-TEST(Config, AcceptsWhatIsOfTheKind) {
+TEST(Config, AcceptsValuesOfTheRightKind) {
     const std::pair<const char *, std::vector<std::string>> cases[] = {
         {"remote.enabled", {"on", "off", "true", "false"}},
         {"cluster.join-timeout", {"0", "0s", "5ms", "1h", "2d", "1.5m", "100us", "7ns"}},

@@ -54,7 +54,7 @@ min-members = 2
     EXPECT_EQ(config_.integer("cluster.role.<name>.min-members", "a.b"), 2);
 }
 
-TEST_F(LoadFile, WhereAKeyIsMissingTheFileIsRefused) {
+TEST_F(LoadFile, FileWithMissingKeyIsRefused) {
     for (const std::string text : {"[= 5\n", "[\1", "[[", "[a.=]", "= 1", "[remote]\n, = 1"}) {
         const Status status = load(text);
         EXPECT_EQ(status.code(), Code::MALFORMED) << text;
@@ -62,7 +62,7 @@ TEST_F(LoadFile, WhereAKeyIsMissingTheFileIsRefused) {
     }
 }
 
-TEST_F(LoadFile, PropertiesOfADeploymentAreOneKeyHoweverTheyAreWritten) {
+TEST_F(LoadFile, DeploymentPropertiesAreOneKeyInAnySyntax) {
     Status status = load(R"(
 [actor.deployment."/service/worker"]
 router = "round-robin-pool"

@@ -105,7 +105,7 @@ class Copies {
     size_t largest = 0;  // size of an exchange
 };
 
-TEST(Replica, WhatIsPutIsTold) {
+TEST(Replica, PutIsSentToOtherCopies) {
     Copies copies(3);
     copies.deliver();
     const uint64_t time = copies.put(1, "a", "one");
@@ -130,7 +130,7 @@ TEST(Replica, ACopyThatHasAnEntryReplacesIt) {
     EXPECT_EQ(copies.get(2, "a"), "two");
 }
 
-TEST(Replica, OfTwoAtOnceTheLaterWinsEverywhere) {
+TEST(Replica, LastWriterWinsOnEveryCopy) {
     Copies copies(3);
     copies.cut_off = {1};
     copies.connect();
@@ -146,7 +146,7 @@ TEST(Replica, OfTwoAtOnceTheLaterWinsEverywhere) {
     }
 }
 
-TEST(Replica, ALaterCopyGetsAll) {
+TEST(Replica, NewCopyReceivesAllEntries) {
     Copies copies(3);
     for (int i = 0; i < 10'000; ++i) {
         copies.put(1 + static_cast<uint64_t>(i) % 3, "key " + std::to_string(i), "a value of some length");
@@ -162,7 +162,7 @@ TEST(Replica, ALaterCopyGetsAll) {
 }
 
 // Two nodes that start at the same time both have no entries.
-TEST(Replica, ANewCopyIsCompleteWhenItHasWhatThereWas) {
+TEST(Replica, NewCopyIsCompleteAfterExistingEntries) {
     Copies copies(1);
     copies.put(1, "a", "one");
     for (uint64_t node = 2; node <= 4; ++node) {
@@ -193,7 +193,7 @@ TEST(Replica, ANewCopyIsCompleteWhenItHasWhatThereWas) {
     EXPECT_EQ(copies.get(6, "a"), "one");
 }
 
-TEST(Replica, WhatOnlyOneHasOfAnotherSpreads) {
+TEST(Replica, EntryKnownToOneCopySpreads) {
     Copies copies(5);
     copies.cut_off = {3, 4, 5};
     copies.connect();
@@ -207,7 +207,7 @@ TEST(Replica, WhatOnlyOneHasOfAnotherSpreads) {
     EXPECT_EQ(copies.get(5, "a"), "one");
 }
 
-TEST(Replica, WhatIsLostOnTheWayIsToldAgain) {
+TEST(Replica, LostUpdateIsSentAgain) {
     Copies copies(2);
     copies.deliver();
     const uint64_t time = copies.put(1, "a", "one");
@@ -219,7 +219,7 @@ TEST(Replica, WhatIsLostOnTheWayIsToldAgain) {
 }
 
 // An entry of one node is replaced by an entry of another node, which has not reached all nodes either.
-TEST(Replica, AllHaveAnEntryOnlyWhenTheyHaveItOrANewerOne) {
+TEST(Replica, EntryIsEverywhereOnlyIfNoCopyIsOlder) {
     Copies copies(3);
     copies.deliver();
     copies.cut_off = {2};  // it still counts as reachable
@@ -240,7 +240,7 @@ TEST(Replica, AllHaveAnEntryOnlyWhenTheyHaveItOrANewerOne) {
     EXPECT_EQ(copies.get(2, "a"), "three");
 }
 
-TEST(Replica, OneMessageHasAtMostWhatCanBeSent) {
+TEST(Replica, MessageStaysWithinTheSizeLimit) {
     constexpr size_t kMost = 4096;
     Copies copies(0);
     copies.nodes.emplace(1, Replica(1, copies.now, kMost));
@@ -264,7 +264,7 @@ TEST(Replica, OneMessageHasAtMostWhatCanBeSent) {
     EXPECT_EQ(copies.refused, 0);
 }
 
-TEST(Replica, AClockThatWasFarAheadIsForgiven) {
+TEST(Replica, ClockFarAheadDoesNotBlockLaterWrites) {
     Copies copies(3);
     copies.deliver();
     copies.put(1, "a", "before");
@@ -287,7 +287,7 @@ TEST(Replica, AClockThatWasFarAheadIsForgiven) {
     EXPECT_EQ(copies.refused, 0);
 }
 
-TEST(Replica, NothingIsToldTwiceWhenNothingHappens) {
+TEST(Replica, IdleCopiesSendNoEntryTwice) {
     Copies copies(4);
     for (int i = 0; i < 100; ++i) {
         copies.put(1, std::to_string(i), "x");
@@ -298,7 +298,7 @@ TEST(Replica, NothingIsToldTwiceWhenNothingHappens) {
     EXPECT_EQ(copies.exchanges, 4 * 10) << "one comparison of each in each second";
 }
 
-TEST(Replica, TheRemovedStaysRemoved) {
+TEST(Replica, RemovedEntryStaysRemoved) {
     Copies copies(3);
     copies.put(1, "a", "one");
     copies.deliver();
@@ -320,7 +320,7 @@ TEST(Replica, TheRemovedStaysRemoved) {
     }
 }
 
-TEST(Replica, TheRemovedIsForgottenThoughNodesComeAndGo) {
+TEST(Replica, TombstoneExpiresWhileNodesChange) {
     Copies copies(2);
     for (int i = 0; i < 4; ++i) {
         const std::string key = "session " + std::to_string(i);
@@ -340,7 +340,7 @@ TEST(Replica, TheRemovedIsForgottenThoughNodesComeAndGo) {
     }
 }
 
-TEST(Replica, ALaterCopyForgetsTheRemovedWithTheOthers) {
+TEST(Replica, NewCopyExpiresTombstonesWithTheOthers) {
     Copies copies(2);
     for (int i = 0; i < 1200; ++i) {
         if (i == 900) {
@@ -354,7 +354,7 @@ TEST(Replica, ALaterCopyForgetsTheRemovedWithTheOthers) {
     }
 }
 
-TEST(Replica, AClientThatWasAwayBringsNothingBack) {
+TEST(Replica, ReturningClientRestoresNoRemovedEntry) {
     Copies copies(2);
     copies.add_client(9);
     copies.put(1, "a", "of a member");
@@ -390,7 +390,7 @@ TEST(Replica, AClientThatWasAwayBringsNothingBack) {
     }
 }
 
-TEST(Replica, TheEphemeralGoesWithItsNode) {
+TEST(Replica, EphemeralEntryEndsWithItsNode) {
     Copies copies(4);
     copies.nodes.at(1).put(copies.now, "here/1", word("x", true));
     copies.nodes.at(2).put(copies.now, "here/2", word("x", true));
@@ -420,7 +420,7 @@ TEST(Replica, TheEphemeralGoesWithItsNode) {
 }
 
 // The clock of the node is behind its own last write. The next write gets the time just after that.
-TEST(Replica, WhatANodeHasPutLastIsNotTakenForItsRemoval) {
+TEST(Replica, LastPutOfANodeIsNotMistakenForRemoval) {
     Copies copies(4);
     copies.put(2, "other", "x");
     copies.deliver();
@@ -442,7 +442,7 @@ TEST(Replica, WhatANodeHasPutLastIsNotTakenForItsRemoval) {
     }
 }
 
-TEST(Replica, NonsenseIsRefused) {
+TEST(Replica, MalformedMessageIsRefused) {
     Copies copies(2);
     copies.deliver();
     copies.tick();

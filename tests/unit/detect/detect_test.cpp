@@ -26,7 +26,7 @@ TEST(Phi, FollowsTheNormalDistribution) {
     EXPECT_NEAR(cdf(35), 0.99977, 0.001);
 }
 
-TEST(Phi, IsZeroOrInfiniteWhereTheExponentLeavesTheRange) {
+TEST(Phi, IsZeroOrInfiniteIfExponentOverflows) {
     EXPECT_EQ(phi_of(0, 1e9, 1), 0.0);
     EXPECT_TRUE(std::isinf(phi_of(1e9, 0, 1)));
 }
@@ -92,7 +92,7 @@ TEST(PhiAccrual, SeedsItsHistoryAroundTheEstimate) {
     EXPECT_NEAR(detector.deviation(), 250, 1e-6);
 }
 
-TEST(PhiAccrual, DoesNotLearnFromAnOutage) {
+TEST(PhiAccrual, ExcludesAnOutageFromItsHistory) {
     PhiAccrual detector(cluster_settings());
     Nanos now = beat_steadily(detector, 50);
     const double mean = detector.mean();
@@ -116,13 +116,13 @@ TEST(PhiAccrual, ForgetsAllButTheNewestIntervals) {
     EXPECT_NEAR(detector.mean(), 700, 1e-6);
 }
 
-TEST(PhiAccrual, NeverTakesTheDeviationBelowItsFloor) {
+TEST(PhiAccrual, KeepsTheMinimumDeviation) {
     PhiAccrual detector(cluster_settings());
     beat_steadily(detector, 2000);
     EXPECT_EQ(detector.deviation(), 100.0);
 }
 
-TEST(PhiAccrualSettings, NamesTheValueThatCannotBe) {
+TEST(PhiAccrualSettings, ErrorNamesTheInvalidValue) {
     PhiAccrualSettings settings;
     EXPECT_TRUE(settings.check().ok());
     settings.threshold = -1;

@@ -64,7 +64,7 @@ TEST(ReadyBatchTest, HandsOverAtItsEndInOrder) {
     EXPECT_EQ(order.numbers, (std::vector<int>{0, 1, 2, 3, 4, 5, 6, 7, 8, 9}));
 }
 
-TEST(ReadyBatchTest, WhatDoesNotFitGoesEarlierAndNothingIsLost) {
+TEST(ReadyBatchTest, OverflowIsHandedOverEarlyWithoutLoss) {
     std::deque<std::unique_ptr<ThreadPool>> pools;
     for (int i = 0; i < 6; ++i) {
         pools.push_back(pool(2));

@@ -91,7 +91,7 @@ TEST(ThreadPoolTest, ReadyWorkRunsOnceOnAnyThread) {
 }
 
 // Schedules another task and does not end before that one has run.
-TEST(ThreadPoolTest, AnIdleThreadTakesWhatWaitsBehindOneThatIsBusy) {
+TEST(ThreadPoolTest, IdleThreadStealsFromBusyThread) {
     struct Work final : Runnable {
         explicit Work(std::function<void()> what) : does(std::move(what)) {}
         bool run(int) override {

@@ -58,7 +58,7 @@ TEST(Timers, RunInOrderOfDeadlinesThenOfScheduling) {
     EXPECT_EQ(timer[0].due(), 1020);
 }
 
-TEST(Timers, ThreadsOfDifferentShardsAreServedInOrderOfDeadlines) {
+TEST(Timers, ShardsFireInOrderOfDeadlines) {
     HandClock clock;
     Timers timers(clock, 4);
     auto journal = make_counted<Journal>();
@@ -79,7 +79,7 @@ TEST(Timers, ThreadsOfDifferentShardsAreServedInOrderOfDeadlines) {
     EXPECT_EQ(journal->lines, sorted);
 }
 
-TEST(Timers, CancelLetsGoAtOnce) {
+TEST(Timers, CancelReleasesTheWorkAtOnce) {
     HandClock clock;
     Timers timers(clock);
     std::array<Timer, 100> timer;
@@ -148,7 +148,7 @@ TEST(Timers, WorkMaySchedule) {
     EXPECT_EQ(chain->runs, 11);
 }
 
-TEST(Timers, TellWhenOneComesBeforeAllOthers) {
+TEST(Timers, NewEarliestDeadlineIsReported) {
     HandClock clock;
     Timers timers(clock);
     int told = 0;
@@ -170,7 +170,7 @@ TEST(Timers, TellWhenOneComesBeforeAllOthers) {
 }
 
 // Every timer either runs once and not early, or is cancelled. After that it releases its object.
-TEST(TimerThread, RunsWhatIsNotCancelledWhileThreadsSchedule) {
+TEST(TimerThread, RunsUncanceledTimersWhileThreadsSchedule) {
     struct Slot final : RefCounted {
         Timer timer;
         std::atomic<int> runs{0};

@@ -25,7 +25,7 @@ std::vector<TimerNode *> take_due(TimingWheel &wheel, Nanos now) {
     return due;
 }
 
-TEST(TimingWheel, GivesTimersInOrderOfDeadlinesToTheNanosecond) {
+TEST(TimingWheel, OrdersDeadlinesToTheNanosecond) {
     TimingWheel wheel(1000);
     std::deque<TimerNode> nodes(6);
     const Nanos deadlines[] = {kHour, 1001, 5000, 1000, kHour - 1, 64 * kSecond};
@@ -45,7 +45,7 @@ TEST(TimingWheel, GivesTimersInOrderOfDeadlinesToTheNanosecond) {
     EXPECT_EQ(wheel.next(), std::nullopt);
 }
 
-TEST(TimingWheel, EqualDeadlinesKeepTheOrderInWhichTheyWereAdded) {
+TEST(TimingWheel, EqualDeadlinesKeepInsertionOrder) {
     TimingWheel wheel(0);
     std::deque<TimerNode> nodes(300);
     std::vector<TimerNode *> expected;
@@ -60,7 +60,7 @@ TEST(TimingWheel, EqualDeadlinesKeepTheOrderInWhichTheyWereAdded) {
     EXPECT_EQ(take_due(wheel, kHour), expected);
 }
 
-TEST(TimingWheel, WhatIsLateComesAtOnce) {
+TEST(TimingWheel, OverdueTimerFiresAtOnce) {
     TimingWheel wheel(0);
     EXPECT_TRUE(take_due(wheel, kSecond).empty());
     TimerNode late;
@@ -70,7 +70,7 @@ TEST(TimingWheel, WhatIsLateComesAtOnce) {
     EXPECT_EQ(take_due(wheel, kSecond), (std::vector{&late}));
 }
 
-TEST(TimingWheel, HoldsTheLatestDeadlineThereIs) {
+TEST(TimingWheel, AcceptsTheMaximumDeadline) {
     TimingWheel wheel(0);
     TimerNode node;
     node.deadline = INT64_MAX;
@@ -100,7 +100,7 @@ TEST(TimingWheel, PausesWhileItSortsManyTimers) {
     EXPECT_EQ(wheel.size(), 0u);
 }
 
-TEST(TimingWheel, DoesAsAnOrderedListDoes) {
+TEST(TimingWheel, BehavesLikeAnOrderedList) {
     for (uint64_t seed = 1; seed <= 20; ++seed) {
         SCOPED_TRACE("seed " + std::to_string(seed));
         Random random = Random::keyed(seed, 1);
@@ -152,7 +152,7 @@ size_t idle_wakeups(TimingWheel &wheel, Nanos until) {
     return wakeups;
 }
 
-TEST(TimingWheel, HardlyWakesForATimeFarAway) {
+TEST(TimingWheel, DistantDeadlineCausesFewWakeups) {
     TimingWheel few(0);
     std::deque<TimerNode> nodes(100'000);
     for (size_t i = 0; i < 10; ++i) {

@@ -116,7 +116,7 @@ TEST_F(EtcdTest, AnyBytesMayBeNamesAndOwners) {
     }
 }
 
-TEST_F(EtcdTest, RunsOutWithoutRenewal) {
+TEST_F(EtcdTest, LeaseExpiresWithoutRenewal) {
     start_and_await();
     Keeper gone(keeper(2s));
     Keeper other(keeper(2s));
@@ -147,7 +147,7 @@ TEST_F(EtcdTest, TheNextEndpointIsTried) {
     EXPECT_EQ(holder.acquire("lease", "me").code, MOTET_OK);
 }
 
-TEST_F(EtcdTest, ADeadOneIsNamed) {
+TEST_F(EtcdTest, ErrorNamesADeadEndpoint) {
     const Port closed;
     Client client(this->client(closed.url()));
     LeaseId lease;
@@ -156,7 +156,7 @@ TEST_F(EtcdTest, ADeadOneIsNamed) {
     EXPECT_NE(outcome.message.find("etcd at " + closed.url() + ": "), std::string::npos) << outcome.message;
 }
 
-TEST_F(EtcdTest, ASilentOneIsGivenUp) {
+TEST_F(EtcdTest, SilentEndpointTimesOut) {
     Port silent;
     Client client(waiting_for(silent, 200ms));
     LeaseId lease;
@@ -164,7 +164,7 @@ TEST_F(EtcdTest, ASilentOneIsGivenUp) {
     EXPECT_EQ(outcome.code, MOTET_E_TIMEOUT) << outcome.message;
 }
 
-TEST_F(EtcdTest, AStopEndsWhatIsUnderWay) {
+TEST_F(EtcdTest, StopCancelsRunningRequests) {
     Port silent;
     Client client(waiting_for(silent, 1h));
     std::jthread stopping([&] { client.stop(); });
@@ -172,7 +172,7 @@ TEST_F(EtcdTest, AStopEndsWhatIsUnderWay) {
     EXPECT_FALSE(client.grant(60s, lease).ok());
 }
 
-TEST_F(EtcdTest, OneThatHoldsALeaseMayRestart) {
+TEST_F(EtcdTest, PausedServerKeepsTheLease) {
     start_and_await();
     Keeper holder(keeper());
     ASSERT_EQ(holder.acquire("lease", "me").code, MOTET_OK);
@@ -298,7 +298,7 @@ void make_certificate(const std::string &certificate, const std::string &key) {
     ASSERT_EQ(std::system(command.c_str()), 0) << command;
 }
 
-TEST_F(EtcdTest, SpeaksTlsWithTrustedServers) {
+TEST_F(EtcdTest, UsesTlsWithTrustedServers) {
     const std::string certificate = scratch_.file("etcd.pem");
     const std::string own = scratch_.file("own.pem");
     const std::string stranger = scratch_.file("stranger.pem");

@@ -70,7 +70,7 @@ TEST_F(Control, NoOtherUserMayOpenIt) {
     EXPECT_EQ(found.st_mode & 0777, 0600u);
 }
 
-TEST_F(Control, GoesAwayWithTheNodeAndReplacesWhatADeadOneLeft) {
+TEST_F(Control, SocketEndsWithNodeAndReplacesAStaleOne) {
     { const auto socket = open(); }
     EXPECT_FALSE(std::filesystem::exists(path_));
     EXPECT_EQ(call("status").status().code(), Code::NOT_FOUND);

@@ -20,7 +20,7 @@ std::set<std::string> names_in(const std::string &text, const char *pattern) {
     return names;
 }
 
-TEST(Metrics, AreThoseOfTheDocument) {
+TEST(Metrics, MatchTheDocumentation) {
     Simulation simulation(1);
     Config config;
     ASSERT_TRUE(config.set("log.level", "off").ok() && config.set("system.name", "Sim").ok());

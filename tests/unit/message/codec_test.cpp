@@ -21,7 +21,7 @@ std::string value_of(std::string_view json) {
     return value.ok() ? value.value() : std::string(code_name(value.status().code())) + ": " + value.status().message();
 }
 
-TEST(Codec, StandsBehindThePlus) {
+TEST(Codec, IsNamedAfterThePlusSign) {
     EXPECT_EQ(codec_of("demo.Job"), "msgpack");
     EXPECT_EQ(codec_of("demo.Job+json"), "json");
     TypeTable types;
@@ -35,7 +35,7 @@ TEST(Codec, StandsBehindThePlus) {
     }
 }
 
-TEST(JsonCodec, ValuesComeAndGo) {
+TEST(JsonCodec, ValuesSurviveARoundTrip) {
     const struct {
         std::string value;
         const char *json;
@@ -70,7 +70,7 @@ TEST(JsonCodec, ValuesComeAndGo) {
     EXPECT_EQ(value_of("18446744073709551616"), packed({0xcb, 0x43, 0xf0, 0, 0, 0, 0, 0, 0}));
 }
 
-TEST(JsonCodec, WhatJsonDoesNotHaveIsRefused) {
+TEST(JsonCodec, ValuesWithoutJsonFormAreRefused) {
     const std::string refused = "MALFORMED: the value cannot be JSON: ";
     EXPECT_EQ(json_of(packed({0xc4, 0x01, 0x00})), refused + "JSON has no binaries");
     EXPECT_EQ(json_of(packed({0xd4, 0x02, 0x00})), refused + "JSON has no extensions but refs and times");
@@ -89,7 +89,7 @@ TEST(JsonCodec, WhatJsonDoesNotHaveIsRefused) {
     }
 }
 
-TEST(JsonCodec, KeyThatComesTwiceIsRefused) {
+TEST(JsonCodec, DuplicateKeyIsRefused) {
     EXPECT_EQ(value_of("{\"a\":{\"b\":1},\"b\":[{\"a\":1}]}")[0], '\x82');
     EXPECT_EQ(value_of("[{\"a\":{\"b\":1,\"b\":2}}]"), "MALFORMED: the JSON is refused: the key \"b\" comes twice");
 }

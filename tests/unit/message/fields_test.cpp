@@ -42,7 +42,7 @@ msgpack::sbuffer sample() {
     return buffer;
 }
 
-TEST(FieldsTest, FindsWhatStandsAtTheTop) {
+TEST(FieldsTest, FindsTopLevelFields) {
     const msgpack::sbuffer map = sample();
     const auto found = find_fields(bytes(map), {"f", "e", "d", "c", "b", "a", "nothing"});
     ASSERT_TRUE(found);
@@ -121,7 +121,7 @@ TEST(FieldsTest, DeepNestingIsRefused) {
     EXPECT_FALSE(find_fields(deep, {"b"}));
 }
 
-TEST(FieldsTest, DamageAndNoiseDoNoHarm) {
+TEST(FieldsTest, SurvivesDamagedAndRandomInput) {
     Random random(1);
     const msgpack::sbuffer map = sample();
     for (int round = 0; round < 20'000; ++round) {

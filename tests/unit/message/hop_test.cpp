@@ -14,7 +14,7 @@ TEST(HopTest, ADirectMessageHasNone) {
     envelope->destroy();
 }
 
-TEST(HopTest, TheFirstAreKeptAndAllAreCounted) {
+TEST(HopTest, FirstHopsAreKeptAndAllAreCounted) {
     const Ptr<const Hop> first = make_counted<Hop>("/first");
     Envelope *envelope = Envelope::make(64, {}, nullptr, {});
     envelope->pass(first);
@@ -30,7 +30,7 @@ TEST(HopTest, TheFirstAreKeptAndAllAreCounted) {
     EXPECT_EQ(first->before(), nullptr) << "who passes on is not changed by it";
 }
 
-TEST(HopTest, ACopyHasTheSameAndThenItsOwn) {
+TEST(HopTest, CopyKeepsHopsAndAddsItsOwn) {
     Envelope *envelope = Envelope::make(64, {}, nullptr, {});
     envelope->pass(make_counted<Hop>("/a"));
     Envelope *left = envelope->copy(), *right = envelope->copy();
@@ -52,7 +52,7 @@ TEST(HopTest, TextIsReadAsItWasWritten) {
     EXPECT_EQ(read.all, 7);
 }
 
-TEST(HopTest, TextThatIsNoneIsHarmless) {
+TEST(HopTest, InvalidTextIsHarmless) {
     for (const char *text : {"", "x", "-1 /a", "70000 /a", " 1 /a", "99999999999999999999"}) {
         EXPECT_EQ(Hops::from_text(text).all, 0) << text;
     }

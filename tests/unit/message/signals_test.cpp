@@ -24,7 +24,7 @@ TEST(SignalsTest, ADeadLetterIsReadAsItWasWritten) {
     EXPECT_EQ(read.value().hops.all, 5);
 }
 
-TEST(SignalsTest, OtherBytesThanADeadLetterAreMalformed) {
+TEST(SignalsTest, InvalidDeadLetterIsMalformed) {
     const ByteVector failure = encode_failure(Code::FAILED, "x");
     EXPECT_TRUE(decode_dead_letter(failure).ok());  // unknown keys are skipped
     for (size_t size = 0; size < failure.size(); ++size) {
@@ -39,7 +39,7 @@ TEST(SignalsTest, AFailureIsReadAsItWasWritten) {
 }
 
 // A length from a peer allocates no memory by itself: here an array claims 2^32 - 1 values that do not follow.
-TEST(SignalsTest, AFailureThatIsNoneIsAFailureStill) {
+TEST(SignalsTest, MalformedFailureIsStillAFailure) {
     const std::vector<uint8_t> huge = {0x81, 0xa4, 'c', 'o', 'd', 'e', 0xdd, 0xff, 0xff, 0xff, 0xff};
     EXPECT_EQ(decode_failure(huge).code(), Code::MALFORMED);
     EXPECT_EQ(decode_failure({}).code(), Code::MALFORMED);

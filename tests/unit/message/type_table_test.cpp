@@ -34,7 +34,7 @@ const std::set<TypeId> kForMembers{types::poison_pill,
                                    types::handover_answer,
                                    types::cluster_packet};
 
-TEST(TypeTable, SaysWhatEachTypeOfTheEngineNeeds) {
+TEST(TypeTable, EveryEngineTypeHasItsRequiredRights) {
     const TypeTable table;
     size_t named = 0;
     for (TypeId type = -1; type < types::first_user; ++type) {
@@ -50,7 +50,7 @@ TEST(TypeTable, SaysWhatEachTypeOfTheEngineNeeds) {
     EXPECT_EQ(rights_needed(types::first_user), Rights::client);
 }
 
-TEST(TypeTable, KnowsTheProtocolsInWhichANodeSpeaksForItself) {
+TEST(TypeTable, ProtocolTypesAreMarked) {
     for (TypeId type = 0; type <= types::first_user; ++type) {
         const bool expected = type == types::map_exchange || type == types::cluster_packet ||
                               (type >= types::singleton_question && type <= types::client_answer);

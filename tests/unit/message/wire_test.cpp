@@ -191,7 +191,7 @@ TEST(WireFuzz, EveryReaderTakesRandomBodies) {
     }
 }
 
-TEST(Wire, WhatIsLikeTheEnvelopeBeforeItNeedsOne) {
+TEST(Wire, ResendNeedsAnEarlierEnvelope) {
     const std::vector<uint8_t> trace(kTraceSize, 1);
     Envelope first;
     first.trace = trace;

@@ -22,7 +22,7 @@ std::string said(const std::string &name) {
     return {};
 }
 
-TEST(WireText, SaysWhatFramesSay) {
+TEST(WireText, DescribesValidFrames) {
     EXPECT_EQ(said("hello"), "HELLO on lane control, version 1, from instance 1122334455667788 to any\n"
                              "  I am motet.tcp://A@127.0.0.1:2552, you are motet.tcp://B@[::1]:2553; versions 1 to 1, "
                              "with a cookie\n");

@@ -51,7 +51,7 @@ Ptr<Cell> spawn_journal(Node &node, Journal &journal) {
     return cell;
 }
 
-TEST(NodeMembership, ThreeJoinOneDiesAndAllLearnIt) {
+TEST(NodeMembership, CrashOfOneOfThreeReachesAllMembers) {
     const Ptr<Node> one = start_node("");
     ASSERT_TRUE(one->cluster()->join(one->system().address()).ok());
     const Ptr<Node> two = start_node(address_of(*one));
@@ -117,7 +117,7 @@ TEST(NodeMembership, APeerThatSendsAnythingIsAlive) {
     EXPECT_TRUE(one->close(kPatience).ok());
 }
 
-TEST(NodeMembership, ClosingLeavesInGoodOrder) {
+TEST(NodeMembership, ClosingLeavesGracefully) {
     const Ptr<Node> one = start_node("");
     ASSERT_TRUE(one->cluster()->join(one->system().address()).ok());
     const Ptr<Node> two = start_node(address_of(*one));

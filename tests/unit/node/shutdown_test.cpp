@@ -85,7 +85,7 @@ TEST(NodeShutdown, ClosingRunsThePhases) {
     EXPECT_EQ(journal.lines(), kPhases);
 }
 
-TEST(NodeShutdown, ItMayBeginWithAPhase) {
+TEST(NodeShutdown, CanBeginAtAGivenPhase) {
     Journal journal;
     const Ptr<Node> node = start_alone();
     note_phases(*node, journal);
@@ -121,7 +121,7 @@ TEST(NodeShutdown, ActorsWorkUntilTheLastPhase) {
 }
 
 // Each actor sends to the next one. So the waiting messages of the first actor cause more after the close has begun.
-TEST(NodeShutdown, ActorsHandleWhatTheyWereToldBefore) {
+TEST(NodeShutdown, ActorsHandleEarlierMessages) {
     constexpr int kMessages = 2000;
     const Ptr<Node> node = start_alone();
     const TypeId word = node->system().types().intern("test.Word").value();
@@ -145,7 +145,7 @@ TEST(NodeShutdown, ActorsHandleWhatTheyWereToldBefore) {
     EXPECT_TRUE(node->system().dead_letters().counts().empty());
 }
 
-TEST(NodeShutdown, AnActorThatRestartsHandlesWhatItWasToldBefore) {
+TEST(NodeShutdown, RestartingActorHandlesEarlierMessages) {
     constexpr int kMessages = 200;
     const Ptr<Node> node = start_alone();
     const TypeId word = node->system().types().intern("test.Word").value();
@@ -160,7 +160,7 @@ TEST(NodeShutdown, AnActorThatRestartsHandlesWhatItWasToldBefore) {
     EXPECT_EQ(handled, kMessages);
 }
 
-TEST(NodeShutdown, AHandlerMayBeginItAndGoesOn) {
+TEST(NodeShutdown, HandlerCanStartShutdownAndContinue) {
     Journal journal;
     const Ptr<Node> node = start_alone();
     note_phases(*node, journal);
@@ -177,7 +177,7 @@ TEST(NodeShutdown, AHandlerMayBeginItAndGoesOn) {
     EXPECT_EQ(journal.lines(), kPhases);
 }
 
-TEST(NodeShutdown, AFailureAtTheRootRunsItToo) {
+TEST(NodeShutdown, FailureAtTheRootStartsShutdown) {
     Journal journal;
     const Ptr<Node> node = start_alone();
     note_phases(*node, journal);
@@ -191,7 +191,7 @@ TEST(NodeShutdown, AFailureAtTheRootRunsItToo) {
     EXPECT_EQ(node->shutdown().reason(), ShutdownReason::actor_system_terminate);
 }
 
-TEST(NodeShutdown, WhatHangsIsLeftBehindWithinTheTime) {
+TEST(NodeShutdown, HangingTaskIsAbandonedAtTheTimeout) {
     const Ptr<Node> node = start_alone();
     for (const char *phase : {"service-unbind", "service-stop"}) {
         ASSERT_TRUE(node->shutdown().add(phase, "hang", [](TaskNumber) {}).ok());
@@ -202,7 +202,7 @@ TEST(NodeShutdown, WhatHangsIsLeftBehindWithinTheTime) {
     EXPECT_GE(clock.now().mono - begun, 5 * kSecond);
 }
 
-TEST(NodeShutdown, TheShortestTimeEndsItForAll) {
+TEST(NodeShutdown, ShortestTimeoutAppliesToAllCallers) {
     const Ptr<Node> node = start_alone();
     std::promise<void> hung;
     ASSERT_TRUE(node->shutdown().add("service-unbind", "hang", [&](TaskNumber) { hung.set_value(); }).ok());
@@ -215,7 +215,7 @@ TEST(NodeShutdown, TheShortestTimeEndsItForAll) {
     EXPECT_EQ(patient_outcome, outcome);
 }
 
-TEST(NodeShutdown, AHandlerThatDoesNotEndTakesNoMoreThanTheTime) {
+TEST(NodeShutdown, EndlessHandlerDoesNotExtendTheTimeout) {
     // Objects used by such a handler are never freed. The leak checker finds them here.
     static const auto &node = *new Ptr<Node>(start_alone());
     static auto &gate = *new std::promise<void>;
@@ -267,7 +267,7 @@ TEST(NodeShutdown, ABadPhaseIsRefusedAtTheStart) {
     EXPECT_NE(node.status().message().find("nowhere"), std::string::npos);
 }
 
-TEST(NodeShutdown, LeavingTheClusterRunsIt) {
+TEST(NodeShutdown, LeavingTheClusterStartsShutdown) {
     Journal journal;
     const Ptr<Node> one = start();
     ASSERT_TRUE(one->cluster()->join(one->system().address()).ok());
@@ -319,7 +319,7 @@ TEST(NodeShutdown, ACloseWithoutTimeStillLeavesTheCluster) {
     EXPECT_TRUE(one->close(kPatience).ok());
 }
 
-TEST(NodeShutdown, BeingDeclaredDownRunsItUnlessTheUserDoes) {
+TEST(NodeShutdown, DowningStartsShutdownUnlessTheUserDoes) {
     for (const bool automatic : {true, false}) {
         const Ptr<Node> one = start();
         ASSERT_TRUE(one->cluster()->join(one->system().address()).ok());
@@ -341,7 +341,7 @@ TEST(NodeShutdown, BeingDeclaredDownRunsItUnlessTheUserDoes) {
     }
 }
 
-TEST(NodeShutdown, AJoinThatIsGivenUpRunsIt) {
+TEST(NodeShutdown, JoinTimeoutStartsShutdown) {
     const Ptr<Node> node =
         start({{"cluster.seed-nodes", "motet.tcp://Unit@127.0.0.1:1"}, {"cluster.join-timeout", "100ms"}});
     EXPECT_TRUE(node->wait_closed(kPatience).ok());

@@ -52,7 +52,7 @@ TEST(Termination, SubscribersAreNotifiedAndTheProcessContinues) {
               0);
 }
 
-TEST(Termination, TheHandlerBeforeIsCalledTooAndPutBack) {
+TEST(Termination, PreviousHandlerIsCalledAndRestored) {
     EXPECT_EQ(run_in_process([] {
                   signal(SIGTERM, hear);
                   {
@@ -86,7 +86,7 @@ TEST(Termination, IgnoredOrDefaultWithSigInfoIsNotCalled) {
     }
 }
 
-TEST(Termination, TheDefaultIsPutBack) {
+TEST(Termination, DefaultActionIsRestored) {
     EXPECT_EQ(run_in_process([] {
                   Termination termination;
                   (void)termination.start([] {});
@@ -110,7 +110,7 @@ TEST(Termination, AHandlerInstalledMeanwhileStays) {
               0);
 }
 
-TEST(Termination, AfterTheLastSubscriberTheFormerHandlerIsBack) {
+TEST(Termination, LastUnsubscribeRestoresPreviousHandler) {
     EXPECT_EQ(run_in_process([] {
                   struct sigaction ours {};
                   {
@@ -126,7 +126,7 @@ TEST(Termination, AfterTheLastSubscriberTheFormerHandlerIsBack) {
               -SIGTERM);
 }
 
-TEST(Termination, ItMayBeWantedAgain) {
+TEST(Termination, SubscribingAgainWorks) {
     EXPECT_EQ(run_in_process([] {
                   for (int i = 0; i < 3; ++i) {
                       Termination termination;
@@ -141,7 +141,7 @@ TEST(Termination, ItMayBeWantedAgain) {
 }
 
 #ifndef __SANITIZE_THREAD__  // it delivers no signals to a child of a process with several threads
-TEST(Termination, AForkedChildEndsAsItWouldWithoutUs) {
+TEST(Termination, ForkedChildKeepsTheDefaultAction) {
     EXPECT_EQ(run_in_process([] {
                   Termination termination;
                   bool told = false;

@@ -70,7 +70,7 @@ TEST_F(BalancingTest, AnIdleRouteeTakesTheWork) {
     gate_->open();
 }
 
-TEST_F(BalancingTest, WhatWaitsIsTakenInOrderAndBounded) {
+TEST_F(BalancingTest, SharedMailboxIsOrderedAndBounded) {
     auto routee = working();
     routee->mailbox_capacity = 3;
     Ptr<Cell> pool = balancing(1, routee);
@@ -154,7 +154,7 @@ TEST_F(BalancingTest, ARemovedRouteeFinishesItsMessage) {
     EXPECT_EQ(dead(Code::STOPPED), 0u);
 }
 
-TEST_F(BalancingTest, WhatWaitsWhenThePoolEndsIsDeadLetters) {
+TEST_F(BalancingTest, QueuedMessagesAreDeadLettersAtPoolStop) {
     Ptr<Cell> pool = balancing(1, working());
     tell(pool, "wait");
     received(1);

@@ -5,7 +5,7 @@
 namespace motet {
 namespace {
 
-TEST_F(RouteTest, ANodeThatComesIsThereBeforeAnotherOneGoes) {
+TEST_F(RouteTest, NewNodeIsAddedBeforeOldOneIsRemoved) {
     const Ptr<Cell> group = router({{"router", "broadcast-group"}, {"router.paths", ""}}, noting());
     auto &router = static_cast<Router &>(*group->routing());
     std::vector<size_t> present;  // recorded whenever a routee is created

@@ -35,7 +35,7 @@ class RouterDeploymentTest : public RouteTest {
     static size_t size_of(const Ptr<Cell> &router) { return routing(router).routees()->size(); }
 };
 
-TEST_F(RouterDeploymentTest, AnActorBecomesARouterOfSuchActors) {
+TEST_F(RouterDeploymentTest, ActorBecomesARouterOfItsOwnType) {
     start_with({{"\"/pool\".router", "round-robin-pool"}, {"\"/pool\".router.instances", "3"}});
     Ptr<Cell> pool = spawn(noting(), "pool");
     ASSERT_NE(pool->routing(), nullptr);
@@ -51,7 +51,7 @@ TEST_F(RouterDeploymentTest, AnActorBecomesARouterOfSuchActors) {
     EXPECT_EQ(spawn(noting(), "other")->routing(), nullptr);
 }
 
-TEST_F(RouterDeploymentTest, ARouterThatIsNamedTakesThePlaceOfThatInTheCode) {
+TEST_F(RouterDeploymentTest, ConfiguredRouterReplacesThatOfTheCode) {
     start_with({{"\"/router\".router", "broadcast-pool"}});
     Ptr<Cell> pool = router(
         {{"router", "consistent-hashing-pool"}, {"router.hash-key", "key"}, {"router.instances", "4"}}, noting());
@@ -107,7 +107,7 @@ TEST_F(RouterDeploymentTest, OtherPropertiesAreThoseOfTheRoutees) {
     EXPECT_EQ(pool->props().dispatcher, "internal");
 }
 
-TEST_F(RouterDeploymentTest, WhatCannotWorkIsRefusedAtTheStart) {
+TEST_F(RouterDeploymentTest, InvalidDeploymentFailsAtStart) {
     struct Bad {
         Settings settings;
         Code code;

@@ -59,7 +59,7 @@ TEST(HashRingTest, OnlyTheKeysOfALeavingNodeMove) {
     EXPECT_LT(moved, kKeys / 4);
 }
 
-TEST(HashRingTest, MorePlacesSpreadMoreEvenly) {
+TEST(HashRingTest, MoreVirtualNodesSpreadMoreEvenly) {
     const std::vector<std::string> all = names(10);
     const HashRing ring(all, 1000);
     std::map<size_t, int> keys;

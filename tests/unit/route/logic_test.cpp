@@ -56,7 +56,7 @@ TEST_F(LogicTest, RoundRobinTakesTurns) {
     EXPECT_EQ(chosen, (std::vector<size_t>{0, 1, 2, 0, 1}));
 }
 
-TEST_F(LogicTest, RandomIsEvenAndOfItsSeed) {
+TEST_F(LogicTest, RandomIsUniformAndFollowsItsSeed) {
     const auto random = logic("random-pool", 7);
     const auto same = logic("random-pool", 7);
     const auto other = logic("random-pool", 8);

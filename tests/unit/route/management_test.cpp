@@ -14,7 +14,7 @@ class ManagementTest : public RouteTest {
     }
 };
 
-TEST_F(ManagementTest, ARouterTellsItsRoutees) {
+TEST_F(ManagementTest, RouterReturnsItsRoutees) {
     Ptr<Cell> pool = router("round-robin-pool", 2);
     std::vector<Ptr<Cell>> routees = children(pool);
     EXPECT_EQ(ask_routees(pool), (std::vector<std::string>{routees[0]->full_path(), routees[1]->full_path()}));
@@ -91,7 +91,7 @@ TEST_F(ManagementTest, AnAddedRouteeThatEndsLeaves) {
     EXPECT_FALSE(group->stopped()) << "a group may be empty for a while";
 }
 
-TEST_F(ManagementTest, WhatDoesNotFitIsADeadLetter) {
+TEST_F(ManagementTest, InvalidCommandIsADeadLetter) {
     Ptr<Cell> group = router({{"router", "random-group"}, {"router.paths", "/user/x"}}, noting());
     send(group, types::add_routee, body("routee", "/user/x"));
     send(group, types::add_routee, {});
@@ -159,7 +159,7 @@ TEST_F(ManagementTest, EveryMessageIsHandledOnceWhileRouteesComeAndGo) {
     EXPECT_EQ(dead(Code::STOPPED), 0u) << "who is taken away first does what it was sent";
 }
 
-TEST_F(ManagementTest, EveryMessageIsHandledOnceOrADeadLetterWhileRouteesDie) {
+TEST_F(ManagementTest, NoMessageIsLostOrDoubledWhileRouteesStop) {
     constexpr int kSenders = 3;
     constexpr int kMessages = 2000;
     auto handled = std::make_shared<std::atomic<uint64_t>>(0);

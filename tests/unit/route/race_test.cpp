@@ -108,7 +108,7 @@ class RaceTest : public RouteTest {
     std::vector<std::string> order_;    // under mutex_
 };
 
-TEST_F(RaceTest, ScatterGatherAsksAllAndPassesTheFirstAnswerOn) {
+TEST_F(RaceTest, ScatterGatherAsksAllAndReturnsFirstReply) {
     Ptr<Cell> scatter = group("scatter-gather-group");
     Ptr<Cell> asker = spawn_asker();
     tell(scatter, "question", asker.get());
@@ -186,7 +186,7 @@ TEST_F(RaceTest, TailChoppingAsksOneMoreEachInterval) {
     EXPECT_EQ(dead(Code::STOPPED), 0u);
 }
 
-TEST_F(RaceTest, TailChoppingGoesOnAtOnceWhenOneFails) {
+TEST_F(RaceTest, TailChoppingAsksTheNextAfterAFailure) {
     Ptr<Cell> chopping = group("tail-chopping-group");
     Ptr<Cell> asker = spawn_asker();
     tell(chopping, "question", asker.get());

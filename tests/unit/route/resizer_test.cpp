@@ -46,7 +46,7 @@ TEST(PressureResizerTest, StaysWithinItsBounds) {
     EXPECT_EQ(pressure_change({.upper_bound = 4}, loads(9, 5, 1)), -5);
 }
 
-TEST(PressureResizerTest, TheThresholdSaysWhatBusyMeans) {
+TEST(PressureResizerTest, ThresholdDefinesBusy) {
     EXPECT_EQ(pressure_change({.pressure_threshold = 0}, loads(2, 2, 0)), 1);
     EXPECT_EQ(pressure_change({.pressure_threshold = 1}, loads(2, 2, 0)), -1);
     EXPECT_EQ(pressure_change({.pressure_threshold = 3}, loads(2, 2, 2)), -1);
@@ -110,7 +110,7 @@ TEST_F(OptimalSizeTest, MovesHalfWayTowardsTheBestNearby) {
     EXPECT_EQ(pass(26, 26, 3000), 0);
 }
 
-TEST_F(OptimalSizeTest, WhatWaitsIsNotDone) {
+TEST_F(OptimalSizeTest, QueuedMessagesDoNotCountAsProcessed) {
     settings_.upper_bound = 1000;
     settings_.chance_of_exploration = 0;
     make();

@@ -9,7 +9,7 @@ namespace {
 
 using RouterTest = RouteTest;
 
-TEST_F(RouterTest, RoundRobinPoolDealsInTurn) {
+TEST_F(RouterTest, RoundRobinPoolUsesRouteesInTurn) {
     Ptr<Cell> pool = router("round-robin-pool", 3);
     for (const char *message : {"1", "2", "3", "4"}) {
         EXPECT_EQ(tell(pool, message), Code::OK);
@@ -49,7 +49,7 @@ TEST_F(RouterTest, RandomAndSmallestMailboxUseEveryRoutee) {
     }
 }
 
-TEST_F(RouterTest, GroupSendsToPathsAndLivesOn) {
+TEST_F(RouterTest, GroupSendsToPathsAndSurvivesItsRoutees) {
     spawn(noting(), "a");
     spawn(noting(), "b");
     Ptr<Cell> group =
@@ -60,7 +60,7 @@ TEST_F(RouterTest, GroupSendsToPathsAndLivesOn) {
     EXPECT_EQ(received(2), (Lines{"a:1", "b:2"}));
 }
 
-TEST_F(RouterTest, GroupReachesThePresentActorAtThePath) {
+TEST_F(RouterTest, GroupReachesTheCurrentActorAtThePath) {
     Ptr<Cell> group = router({{"router", "round-robin-group"}, {"router.paths", "/user/a"}}, noting());
     EXPECT_EQ(tell(group, "early"), Code::STOPPED);
     Ptr<Cell> first = spawn(noting(), "a");
@@ -77,7 +77,7 @@ TEST_F(RouterTest, GroupReachesThePresentActorAtThePath) {
     EXPECT_EQ(received(3), (Lines{"a:1", "a:2", "a:3"}));
 }
 
-TEST_F(RouterTest, ThePoolEndsWithItsLastRouteeAndItsRouteesWithThePool) {
+TEST_F(RouterTest, PoolAndRouteesStopTogether) {
     Ptr<Cell> pool = router("round-robin-pool", 2);
     for (const Ptr<Cell> &routee : children(pool)) {
         stop(routee);
@@ -95,7 +95,7 @@ TEST_F(RouterTest, ThePoolEndsWithItsLastRouteeAndItsRouteesWithThePool) {
     }
 }
 
-TEST_F(RouterTest, ABroadcastPoisonPillLetsRouteesFinishAndEndsThePool) {
+TEST_F(RouterTest, BroadcastPoisonPillDrainsAndStopsThePool) {
     Ptr<Cell> pool = router("round-robin-pool", 3);
     for (int i = 0; i < 30; ++i) {
         tell(pool, "x");
@@ -137,7 +137,7 @@ TEST_F(RouterTest, AKeyStaysWithItsRoutee) {
                   "\"id\" that is a text, bytes or a whole number");
 }
 
-TEST_F(RouterTest, WrappersThatAreNotWellFormedAreDeadLetters) {
+TEST_F(RouterTest, MalformedWrappersAreDeadLetters) {
     Ptr<Cell> pool = router("round-robin-pool", 1);
     const ByteVector bad[] = {{},
                               {0x90},
@@ -157,7 +157,7 @@ TEST_F(RouterTest, WrappersThatAreNotWellFormedAreDeadLetters) {
     EXPECT_TRUE(soon([&] { return dead(Code::UNHANDLED) == 1; })) << "who is no router does not understand it";
 }
 
-TEST_F(RouterTest, RoutersOfRoutersWorkUntilTheyGoInACircle) {
+TEST_F(RouterTest, NestedRoutersWorkUnlessTheyFormACycle) {
     router({{"router", "round-robin-pool"}, {"router.instances", "2"}}, noting(), "inner");
     Ptr<Cell> outer =
         router({{"router", "broadcast-group"}, {"router.paths", "/user/inner,/user/inner"}}, noting(), "outer");
@@ -184,7 +184,7 @@ TEST_F(RouterTest, ARouteeThatFailsIsRestartedAlone) {
     EXPECT_EQ(children(pool), before);
 }
 
-TEST_F(RouterTest, WhatARouteeEscalatesRestartsThePoolWithNewRoutees) {
+TEST_F(RouterTest, EscalationRestartsPoolWithNewRoutees) {
     auto failing = props([](Context &context, const Envelope &envelope) {
         return envelope.type() >= types::first_user ? context.fail(Code::FAILED, "told to") : Code::OK;
     });
@@ -205,7 +205,7 @@ TEST_F(RouterTest, WhatARouteeEscalatesRestartsThePoolWithNewRoutees) {
     wait_stopped(pool);  // one stop is enough
 }
 
-TEST_F(RouterTest, SaysWhatIsWrong) {
+TEST_F(RouterTest, ErrorNamesTheInvalidValue) {
     auto refused = [&](const Properties &properties, Ptr<Props> routee) {
         Status status = std::move(try_router(properties, std::move(routee)).status());
         EXPECT_FALSE(status.ok());
@@ -224,7 +224,7 @@ TEST_F(RouterTest, SaysWhatIsWrong) {
     EXPECT_FALSE(system->user_guardian()->children().find("router"));
 }
 
-TEST_F(RouterTest, ARouterIsAHopOfWhatItPassesOn) {
+TEST_F(RouterTest, RouterIsAHopOfForwardedMessages) {
     Ptr<Cell> inner = router({{"router", "round-robin-group"}, {"router.paths", "/user/nobody"}}, noting(), "inner");
     Ptr<Cell> outer = router({{"router", "round-robin-group"}, {"router.paths", "/user/inner"}}, noting(), "outer");
     tell(outer, "w");

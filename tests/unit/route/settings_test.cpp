@@ -77,7 +77,7 @@ TEST(RouterSettingsTest, ValuesAreReadAndKeptWhenOneIsBad) {
     EXPECT_EQ(settings.within, 2 * kSecond);
 }
 
-TEST(RouterSettingsTest, EachRefusalSaysWhatIsAccepted) {
+TEST(RouterSettingsTest, EachErrorNamesTheAcceptedValues) {
     RouterSettings settings;
     const struct {
         const char *key, *value, *accepted;
@@ -115,7 +115,7 @@ TEST(RouterSettingsTest, EachRefusalSaysWhatIsAccepted) {
     EXPECT_NE(unknown.message().find("router.hash-key"), std::string::npos) << unknown.message();
 }
 
-TEST(RouterSettingsTest, WhatDoesNotGoTogetherIsRefused) {
+TEST(RouterSettingsTest, ConflictingSettingsAreRefused) {
     EXPECT_NE(refusal({{"router.instances", "2"}}).find("router is not"), std::string::npos);
     EXPECT_NE(refusal({{"router", "random-group"}}).find("router.paths"), std::string::npos);
     EXPECT_NE(refusal({{"router", "random-group"}, {"router.paths", ""}}).find("router.paths"), std::string::npos);

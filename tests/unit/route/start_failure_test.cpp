@@ -44,7 +44,7 @@ TEST_F(StartFailureTest, PoolMakesAnotherRoutee) {
     EXPECT_EQ(size(router), 4u);
 }
 
-TEST_F(StartFailureTest, PoolGoesOnUntilItsRouteesStart) {
+TEST_F(StartFailureTest, PoolRetriesUntilItsRouteesStart) {
     const Ptr<Cell> router = pool(4 * 5);
     EXPECT_EQ(size(router), 0u);
     EXPECT_EQ(ask(router), router->path() +

@@ -74,7 +74,7 @@ TEST_F(CoordinatedShutdownTest, TasksMayEndAtOnceOrOnAnyThread) {
     }
 }
 
-TEST_F(CoordinatedShutdownTest, ATimerEndsAPhaseWhoseTaskHangs) {
+TEST_F(CoordinatedShutdownTest, TimerEndsPhaseWithHangingTask) {
     auto held = std::make_shared<int>();
     const std::weak_ptr<int> watched = held;
     TaskNumber hung = 0;
@@ -95,7 +95,7 @@ TEST_F(CoordinatedShutdownTest, AFailureOfAStrictPhaseIsTheOutcome) {
     EXPECT_EQ(wait(), Code::IO);
 }
 
-TEST_F(CoordinatedShutdownTest, WhatIsNeverBegunIsLetGo) {
+TEST_F(CoordinatedShutdownTest, UnstartedTasksAreReleased) {
     auto cancelled = std::make_shared<int>();
     auto skipped = std::make_shared<int>();
     const std::weak_ptr<int> watch_cancelled = cancelled;
@@ -110,7 +110,7 @@ TEST_F(CoordinatedShutdownTest, WhatIsNeverBegunIsLetGo) {
     EXPECT_TRUE(watch_skipped.expired());
 }
 
-TEST_F(CoordinatedShutdownTest, ManyMayRunItAtOnceAndATaskMayToo) {
+TEST_F(CoordinatedShutdownTest, ConcurrentCallersAndTasksCanRunShutdown) {
     std::atomic<int> begun{0};
     add("first", [&](TaskNumber task) {
         ++begun;

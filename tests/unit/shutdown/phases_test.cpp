@@ -33,7 +33,7 @@ std::string refusal(const Settings &settings) {
     return made.status().message();
 }
 
-TEST(ShutdownPhases, TheStandardOnesHaveTheirOrderAndTimes) {
+TEST(ShutdownPhases, StandardPhasesHaveOrderAndTimeouts) {
     const std::vector<Phase> expected = {{"before-service-unbind", 5 * kSecond},
                                          {"service-unbind", 5 * kSecond},
                                          {"service-requests-done", 5 * kSecond},
@@ -49,7 +49,7 @@ TEST(ShutdownPhases, TheStandardOnesHaveTheirOrderAndTimes) {
     EXPECT_EQ(phases({}).value(), expected);
 }
 
-TEST(ShutdownPhases, WhatIsSetCounts) {
+TEST(ShutdownPhases, SettingsOverrideTheDefaults) {
     const std::vector<Phase> made = phases({{"shutdown.phase-timeout", "7s"},
                                             {"shutdown.phase.service-stop.timeout", "1s"},
                                             {"shutdown.phase.service-unbind.recover", "off"},
@@ -65,7 +65,7 @@ TEST(ShutdownPhases, WhatIsSetCounts) {
     EXPECT_EQ(last, (Phase{"actor-system-terminate", 2 * kSecond}));
 }
 
-TEST(ShutdownPhases, OnesOfTheUserComeAsSoonAsTheyMay) {
+TEST(ShutdownPhases, UserPhasesRunAsEarlyAsPossible) {
     const std::vector<std::string> names = order({{"shutdown.phase.flush.depends-on", "service-stop"},
                                                   {"shutdown.phase.say.timeout", "1s"},
                                                   {"shutdown.phase.archive.depends-on", "flush, cluster-leave"}});
@@ -76,14 +76,14 @@ TEST(ShutdownPhases, OnesOfTheUserComeAsSoonAsTheyMay) {
                                                "before-actor-system-terminate", "actor-system-terminate"}));
 }
 
-TEST(ShutdownPhases, AStandardOneMayWaitForOneOfTheUser) {
+TEST(ShutdownPhases, StandardPhaseCanDependOnUserPhase) {
     const std::vector<std::string> names = order(
         {{"shutdown.phase.service-stop.depends-on", "drain"}, {"shutdown.phase.drain.depends-on", "service-unbind"}});
     EXPECT_EQ(names[2], "drain");
     EXPECT_EQ(names[4], "service-stop");
 }
 
-TEST(ShutdownPhases, WhatCannotBeIsRefusedByName) {
+TEST(ShutdownPhases, ErrorNamesTheInvalidPhase) {
     EXPECT_NE(refusal({{"shutdown.phase.flush.depends-on", "service-stob"}}).find("there is no phase \"service-stob\""),
               std::string::npos);
     EXPECT_NE(refusal({{"shutdown.phase.one.depends-on", "two"},

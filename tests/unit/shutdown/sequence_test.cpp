@@ -94,13 +94,13 @@ TEST_F(ShutdownSequenceTest, PhasesFollowEachOtherAndTheirTasksRunTogether) {
     EXPECT_EQ(sequence.next_deadline(), INT64_MAX);
 }
 
-TEST_F(ShutdownSequenceTest, WithoutTasksItIsOverAtOnce) {
+TEST_F(ShutdownSequenceTest, WithoutTasksItEndsAtOnce) {
     run();
     EXPECT_TRUE(finished);
     EXPECT_EQ(outcome, Code::OK);
 }
 
-TEST_F(ShutdownSequenceTest, ATaskThatFailsIsToldAndThePhaseGoesOn) {
+TEST_F(ShutdownSequenceTest, FailedTaskIsReportedAndPhaseContinues) {
     const TaskNumber bad = add("first", "bad");
     const TaskNumber good = add("first", "good");
     const TaskNumber next = add("last", "next");
@@ -131,7 +131,7 @@ TEST_F(ShutdownSequenceTest, APhaseEndsAtItsTimeout) {
     EXPECT_EQ(outcome, Code::OK);
 }
 
-TEST_F(ShutdownSequenceTest, WhatEndsTooLateChangesNothing) {
+TEST_F(ShutdownSequenceTest, LateCompletionChangesNothing) {
     const TaskNumber slow = add("first", "slow");
     const TaskNumber next = add("last", "next");
     run();
@@ -145,7 +145,7 @@ TEST_F(ShutdownSequenceTest, WhatEndsTooLateChangesNothing) {
     EXPECT_TRUE(finished);
 }
 
-TEST_F(ShutdownSequenceTest, AStrictPhaseThatFailsHasTheLastOneFollow) {
+TEST_F(ShutdownSequenceTest, FailedStrictPhaseSkipsToTheLastPhase) {
     const TaskNumber bad = add("strict", "bad");
     const TaskNumber other = add("strict", "other");
     add("empty", "skipped");
@@ -161,7 +161,7 @@ TEST_F(ShutdownSequenceTest, AStrictPhaseThatFailsHasTheLastOneFollow) {
     EXPECT_NE(sentence.find("phase strict, task \"bad\" failed: no disk"), std::string::npos);
 }
 
-TEST_F(ShutdownSequenceTest, AStrictPhaseThatTakesTooLongHasTheLastOneFollow) {
+TEST_F(ShutdownSequenceTest, StrictPhaseTimeoutSkipsToTheLastPhase) {
     add("strict", "slow");
     add("empty", "skipped");
     const TaskNumber end = add("last", "end");
@@ -172,7 +172,7 @@ TEST_F(ShutdownSequenceTest, AStrictPhaseThatTakesTooLongHasTheLastOneFollow) {
     EXPECT_EQ(outcome, Code::TIMEOUT);
 }
 
-TEST_F(ShutdownSequenceTest, ADisabledPhaseIsPassedBy) {
+TEST_F(ShutdownSequenceTest, DisabledPhaseIsSkipped) {
     add("off", "never");
     const TaskNumber end = add("last", "end");
     run();
@@ -182,7 +182,7 @@ TEST_F(ShutdownSequenceTest, ADisabledPhaseIsPassedBy) {
     EXPECT_TRUE(finished);
 }
 
-TEST_F(ShutdownSequenceTest, ItMayBeginLater) {
+TEST_F(ShutdownSequenceTest, CanBeginAtALaterPhase) {
     add("first", "never");
     const TaskNumber middle = add("empty", "middle");
     run(-1, "empty");
@@ -213,7 +213,7 @@ TEST_F(ShutdownSequenceTest, TasksAreRefusedByName) {
     EXPECT_EQ(sequence.add("first", "").status().code(), Code::INVALID);
 }
 
-TEST_F(ShutdownSequenceTest, ATaskMayBeCancelledUntilItBegins) {
+TEST_F(ShutdownSequenceTest, TaskCanBeCanceledUntilItBegins) {
     const TaskNumber a = add("first", "a");
     const TaskNumber b = add("first", "b");
     const TaskNumber c = add("last", "c");
@@ -238,7 +238,7 @@ TEST_F(ShutdownSequenceTest, TheFirstReasonCounts) {
     EXPECT_EQ(sequence.reason(), ShutdownReason::cluster_leaving);
 }
 
-TEST_F(ShutdownSequenceTest, OfATimeForTheWholeEachPhaseHasHalfOfWhatIsLeft) {
+TEST_F(ShutdownSequenceTest, EachPhaseGetsHalfOfTheRemainingTime) {
     add("first", "a");
     add("empty", "b");
     add("last", "c");
@@ -256,7 +256,7 @@ TEST_F(ShutdownSequenceTest, OfATimeForTheWholeEachPhaseHasHalfOfWhatIsLeft) {
     EXPECT_EQ(deadline, kStart + 8 * kSecond);
 }
 
-TEST_F(ShutdownSequenceTest, OfALongTimeTheLastPhaseHasTheRestButForTheEnd) {
+TEST_F(ShutdownSequenceTest, LastPhaseGetsTheRestOfALongTimeout) {
     add("first", "a");
     const TaskNumber last = add("last", "b");
     run(60 * kSecond);
@@ -288,7 +288,7 @@ TEST_F(ShutdownSequenceTest, TheLastPhaseKeepsToATimeoutThatIsSet) {
     EXPECT_EQ(deadline, kStart + 2 * kSecond + kLeastEnd);
 }
 
-TEST_F(ShutdownSequenceTest, APhaseHasItsLeastTimeAlsoWhereNoneIsLeft) {
+TEST_F(ShutdownSequenceTest, PhaseGetsItsMinimumWhenNoTimeIsLeft) {
     sequence = ShutdownSequence({{"first", 5 * kSecond},
                                  {"leave", 5 * kSecond, true, true, 3 * kSecond},
                                  {"last", 10 * kSecond, true, true, 0, true}});
@@ -306,7 +306,7 @@ TEST_F(ShutdownSequenceTest, APhaseHasItsLeastTimeAlsoWhereNoneIsLeft) {
     EXPECT_EQ(deadline, kStart + 3 * kSecond + kLeastEnd);
 }
 
-TEST_F(ShutdownSequenceTest, ALaterPhaseMayBeGoneToAtOnce) {
+TEST_F(ShutdownSequenceTest, CanSkipToALaterPhase) {
     add("first", "a");
     add("empty", "left out");
     const TaskNumber last = add("last", "b");
@@ -318,7 +318,7 @@ TEST_F(ShutdownSequenceTest, ALaterPhaseMayBeGoneToAtOnce) {
     EXPECT_TRUE(finished);
 }
 
-TEST_F(ShutdownSequenceTest, ACallWithLessTimeShortensIt) {
+TEST_F(ShutdownSequenceTest, ShorterTimeoutOfSecondCallApplies) {
     add("first", "a");
     add("empty", "b");
     add("last", "c");

@@ -18,7 +18,7 @@ TEST(TraceContext, DefaultIsNone) {
     static_assert(std::is_trivially_copyable_v<TraceContext> && sizeof(TraceContext) <= 32);
 }
 
-TEST(TraceContext, RootIsRandomAndDrawnFromTheGivenGenerator) {
+TEST(TraceContext, RootUsesTheGivenGenerator) {
     Random first(7), second(7);
     TraceContext context = TraceContext::root(first, true);
     EXPECT_EQ(context, TraceContext::root(second, true));
@@ -86,7 +86,7 @@ TEST(Traceparent, FlagsAreBits) {
     EXPECT_EQ(TraceContext::from_traceparent(text)->to_traceparent().substr(53), "01") << "what all others know";
 }
 
-TEST(Traceparent, HigherVersionIsReadAsFarAsKnownAndWrittenAsOurs) {
+TEST(Traceparent, HigherVersionIsReadAndWrittenAsCurrent) {
     std::string text = kExample;
     text.replace(0, 2, "cc");
     EXPECT_EQ(TraceContext::from_traceparent(text)->to_traceparent(), kExample);

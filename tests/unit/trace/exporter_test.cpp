@@ -104,7 +104,7 @@ TEST_F(SpanExporterTest, ClosingWritesWhatIsLeft) {
     EXPECT_EQ(spans_in_file(), 1301u);
 }
 
-TEST_F(SpanExporterTest, WritesEverySoOften) {
+TEST_F(SpanExporterTest, WritesPeriodically) {
     ASSERT_TRUE(start(directory_ + "/trace.jsonl", kMillisecond).ok());
     record(recorder_, 1);
     ASSERT_TRUE(soon([&] { return std::filesystem::file_size(directory_ + "/trace.jsonl") != 0; }));
@@ -146,7 +146,7 @@ class SlowSink final : public SpanSink {
     std::atomic<bool> hurried_{false};
 };
 
-TEST_F(SpanExporterTest, ASlowSinkIsToldToHurryAtTheEnd) {
+TEST_F(SpanExporterTest, SlowSinkIsHurriedAtClose) {
     std::atomic<int> sent{0};
     ASSERT_TRUE(start(std::make_unique<SlowSink>(sent), kMillisecond).ok());
     record(recorder_, 1);

@@ -11,7 +11,7 @@ namespace {
 constexpr Now kStart{1000, 5'000'000};
 constexpr Now kEnd{1700, 1};  // the wall clock was set back meanwhile
 
-TEST(SpanRecorder, RecordsWhatIsSampled) {
+TEST(SpanRecorder, RecordsSampledSpans) {
     SpanRecorder recorder(true, 1.0, 10, 7);
     auto span = recorder.start("send", SpanKind::producer, TraceContext{}, kStart);
     TraceContext root = span->context;
@@ -51,7 +51,7 @@ TEST(SpanRecorder, ChildrenFollowTheFirst) {
     EXPECT_TRUE(never.below(always.root()).sampled());
 }
 
-TEST(SpanRecorder, SamplesTheShareAskedFor) {
+TEST(SpanRecorder, SamplesTheConfiguredRatio) {
     SpanRecorder recorder(true, 0.25, 10, 7), wider(true, 0.75, 10, 7);
     int sampled = 0;
     for (int i = 0; i < 10000; ++i) {
