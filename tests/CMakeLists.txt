@@ -39,7 +39,7 @@ endforeach()
 
 # Checks of the source code, and their own tests. They do not depend on the preset.
 if(NOT MOTET_SANITIZE)
-    foreach(check format layers locks ownership prose sizes)
+    foreach(check calls format layers locks ownership prose sizes)
         add_test(NAME source/${check} COMMAND ${PROJECT_SOURCE_DIR}/scripts/check-${check})
     endforeach()
     add_test(NAME source/tables COMMAND ${PROJECT_SOURCE_DIR}/scripts/generate-tables --check)
