@@ -1,36 +1,18 @@
 #include "core/singleton/singleton_actor.h"
 
-#include <cstring>
-
 #include "core/actor/actor_timers.h"
 #include "core/actor/ask.h"
 #include "core/actor/context.h"
 #include "core/actor/path.h"
 #include "core/actor/stash.h"
 #include "core/actor/system.h"
+#include "core/singleton/mark.h"
 
 namespace motet {
 
 namespace {
 
 constexpr const char *kName = "singleton";
-
-// The payload of a question: the uid of a node, and a secret number. The answer contains it, so only the asked node can
-// answer.
-struct Mark {
-    uint64_t node = 0;
-    uint64_t number = 0;
-
-    static Mark read(Bytes payload) {
-        Mark mark;
-        if (payload.size() == sizeof mark) {
-            std::memcpy(&mark, payload.data(), sizeof mark);
-        }
-        return mark;
-    }
-    Bytes bytes() const { return {reinterpret_cast<const uint8_t *>(this), sizeof *this}; }
-    bool operator==(const Mark &) const = default;
-};
 
 class SingletonActor final : public Behavior {
   public:
@@ -44,6 +26,7 @@ class SingletonActor final : public Behavior {
     static constexpr int64_t kCheck = 1;  // a timer
     static constexpr Nanos kAskAgain = 200 * kMillisecond;
     static constexpr Nanos kLookAgain = 500 * kMillisecond;  // checks whether it may continue, or has ended
+    static constexpr Nanos kInFlight = 100 * kMillisecond;   // for messages that the gossip has overtaken
     static constexpr Nanos kPatience = 5 * kSecond;          // for an actor that must end, until the log reports it
 
     void follow(Context &context);
@@ -58,6 +41,7 @@ class SingletonActor final : public Behavior {
     Ref find_remote(Context &context);
     void on_answer(Context &context, const Envelope &answer);
     ActorPath path_at(const Context &context, const Address &node) const;
+    bool must_stop(Nanos now, const Assignment &assignment);
     void hand_over(Context &context);
     Ref send_on(Context &context, const UniqueAddress &successor);
     void ended(Context &context);
@@ -84,6 +68,7 @@ class SingletonActor final : public Behavior {
     std::unique_ptr<Singletons::Held> running_;
     Ptr<Cell> actor_;
     bool stays_ = false;                   // it runs here, and must not move
+    std::optional<Nanos> stop_at_;         // when it must begin to end
     std::optional<Nanos> handed_over_at_;  // when it began to end
     bool hurried_ = false;
     bool named_ = false;  // the log reports that it does not end
@@ -166,7 +151,7 @@ void SingletonActor::follow(Context &context) {
     if (sent_to_ && assignment.successor != sent_to_) {
         have_arrived();  // or never will, because that node has left or crashed
     }
-    if (actor_ && !assignment.keeps) {
+    if (actor_ && must_stop(context.system().clock().mono(), assignment)) {
         hand_over(context);
     } else if (handed_over_at_ && is_own && partition_->left() && partition_->is_free() && partition_->take_back()) {
         handed_over_at_.reset();  // it continues, with the actors that had to end
@@ -175,7 +160,7 @@ void SingletonActor::follow(Context &context) {
     Nanos again = 0;
     if (actor_ && (is_own || !partition_->left())) {
         target = handed_over_at_ ? Ref() : Ref(actor_);
-        again = handed_over_at_ ? kLookAgain : is_own ? 0 : kAskAgain;
+        again = handed_over_at_ ? kLookAgain : is_own ? 0 : stop_at_ ? kInFlight : kAskAgain;
     } else if (is_own) {
         target = assignment.wait == 0 ? begin(context) : Ref();
         again = target ? 0 : std::max(assignment.wait, kAskAgain);
@@ -298,6 +283,17 @@ void SingletonActor::refuse(Context &context, const Envelope &envelope) const {
     context.drop(refusal_.code());
 }
 
+// A member that has seen the new owner sends no further messages. But its last ones use another lane than the gossip
+// that reports this, and can arrive after it.
+bool SingletonActor::must_stop(Nanos now, const Assignment &assignment) {
+    if (assignment.is_owned_by(cluster_->self())) {
+        stop_at_.reset();
+    } else if (!assignment.keeps && (!stop_at_ || all_->hurries())) {
+        stop_at_ = all_->hurries() ? now : now + kInFlight;
+    }
+    return stop_at_ && now >= *stop_at_;
+}
+
 // The singleton ends after the messages that it already has, or after the present one if this node has no more time. No
 // other one starts before.
 void SingletonActor::hand_over(Context &context) {
@@ -366,6 +362,7 @@ void SingletonActor::ended(Context &context) {
     const bool handed_over = std::exchange(handed_over_at_, std::nullopt).has_value();
     actor_ = nullptr;
     stays_ = false;
+    stop_at_.reset();
     hurried_ = false;
     named_ = false;
     target_ = nullptr;
