@@ -365,6 +365,15 @@ type Entries struct {
 	Entries []Entry `msgpack:"entries"`
 }
 
+// SetPartitionShare changes which partitions a node gets. The receiver is the actor that was spawned with the property
+// partitions on that node.
+type SetPartitionShare struct {
+	// Weight is the new value of the property partitions.weight: 0 to 10000.
+	Weight int64 `msgpack:"weight"`
+	// Preferred is the new value of the property partitions.preferred; empty: none.
+	Preferred string `msgpack:"preferred"`
+}
+
 func (ClusterState) clusterEvent()               {}
 func (MemberJoined) clusterEvent()               {}
 func (MemberWeaklyUp) clusterEvent()             {}
@@ -440,4 +449,5 @@ var sent = map[reflect.Type]int{
 	reflect.TypeOf(GetEntry{}):                   raw.TYPE_GET_ENTRY,
 	reflect.TypeOf(GetEntries{}):                 raw.TYPE_GET_ENTRIES,
 	reflect.TypeOf(SubscribeEntries{}):           raw.TYPE_SUBSCRIBE_ENTRIES,
+	reflect.TypeOf(SetPartitionShare{}):          raw.TYPE_SET_PARTITION_SHARE,
 }

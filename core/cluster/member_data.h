@@ -19,7 +19,7 @@ constexpr size_t kMaxDataKeySize = 64;
 constexpr size_t kMaxDataKeys = 32;  // of the program
 constexpr size_t kMaxDataSize = 2048;
 constexpr size_t kMaxReservedKeys = 4;
-constexpr size_t kMaxReservedSize = 1536;
+constexpr size_t kMaxReservedSize = 2048;
 
 // Returns whether a text can be a key. It has no zero byte, because C would end it there.
 bool is_data_key(std::string_view text);

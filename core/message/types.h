@@ -77,6 +77,7 @@ constexpr TypeId get_entries = 64;                    // motet.GetEntries
 constexpr TypeId cluster_packet = 65;                 // motet.cluster.Packet
 constexpr TypeId cluster_tick = 66;                   // motet.cluster.Tick
 constexpr TypeId entry = 67;                          // motet.Entry
+constexpr TypeId set_partition_share = 68;            // motet.SetPartitionShare
 
 constexpr TypeId first_user = 128;  // the types of programs
 }  // namespace types
@@ -149,6 +150,7 @@ constexpr EngineType kEngineTypes[] = {
     {types::cluster_packet, "motet.cluster.Packet", TypeGroup::protocol, Rights::member, Sender::peer},
     {types::cluster_tick, "motet.cluster.Tick", TypeGroup::protocol, Rights::self, Sender::any},
     {types::entry, "motet.Entry", TypeGroup::signal, Rights::member, Sender::any},
+    {types::set_partition_share, "motet.SetPartitionShare", TypeGroup::request, Rights::member, Sender::any},
 };
 
 constexpr TypeRange kDeadLettersEvents{types::dead_letter, types::dead_letter};

@@ -3,12 +3,13 @@
 //
 // The layout of the oldest participant counts. A member with another layout gets no partitions.
 //
-// Each member has as many partitions as any other, or one more. When a member comes or goes, most partitions of the
-// others stay where they were. A singleton is one partition, which the oldest member has.
+// A member gets the partitions that it prefers. The others are distributed in proportion to the weights, rounded up or
+// down. When a member comes, goes or changes its share, most partitions of the others stay where they were. A singleton
+// is one partition, which the oldest member has.
 //
 // Knows: one view of the cluster. Must never know: what a partition is, where its actors still are.
 // See docs/internals/handover.md. Source: D. G. Thaler, C. V. Ravishankar, "Using Name-Based Mappings to Increase Hit
-// Rates", 1998 (rendezvous hashing), here with equal shares.
+// Rates", 1998 (rendezvous hashing), here with quotas.
 #pragma once
 
 #include <optional>
@@ -17,6 +18,7 @@
 
 #include "core/cluster/membership.h"
 #include "core/singleton/participation.h"
+#include "core/singleton/share.h"
 
 namespace motet {
 
@@ -53,7 +55,7 @@ class Allocation {
 
     // nullptr: there is no candidate.
     const UniqueAddress *owner(size_t partition) const {
-        return owners_.empty() ? nullptr : &nodes_[owners_[partition]];
+        return owners_.empty() ? nullptr : &candidates_[owners_[partition]].node;
     }
 
     // Returns the older member with another layout, which counts; nullptr: the layout of this node counts.
@@ -63,6 +65,13 @@ class Allocation {
     const std::vector<UniqueAddress> &others() const { return others_; }
 
   private:
+    struct Candidate {
+        UniqueAddress node;
+        Share share;
+
+        bool operator==(const Candidate &) const = default;
+    };
+
     void distribute();
     std::optional<UniqueAddress> any_other_candidate(const View &view) const;
 
@@ -71,8 +80,8 @@ class Allocation {
     const bool of_singleton_;
     const size_t partitions_;
     StateVersion version_;
-    std::vector<UniqueAddress> nodes_;  // over which they are distributed, by address
-    std::vector<size_t> owners_;        // of each partition, in nodes_
+    std::vector<Candidate> candidates_;  // by address
+    std::vector<size_t> owners_;         // of each partition, in candidates_
     std::vector<UniqueAddress> others_;
     std::optional<Member> overruled_by_;
 };

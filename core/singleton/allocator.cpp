@@ -41,6 +41,11 @@ void Allocator::end() {
     handover_->end(path_);
 }
 
+Status Allocator::set_share(const Share &share) {
+    return cluster_->update_reserved_data(
+        kSharesKey, [&](std::string &value) { return share.write_to(value, participation_.path); });
+}
+
 Assignment Allocator::assignment(size_t number) {
     return cluster_->inspect([allocation = &allocation_, number](const Membership &machine, Now now) {
         return allocation->assignment(machine, now, number);

@@ -23,6 +23,9 @@ class Allocator final : public RefCounted {
     void begin(Logger &log);
     void end();
 
+    // Sets how many partitions this node wants, and which ones. Errors: TOO_LARGE, CLOSED.
+    Status set_share(const Share &share);
+
     // Returns the node that must run one of them, and what this node must do.
     Assignment look(size_t number);
 

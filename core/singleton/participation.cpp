@@ -9,12 +9,9 @@ namespace motet {
 namespace {
 
 // The value is a row of records. Each is a path and a layout, as 32 bits in big endian.
-constexpr size_t kRecordSize = 8;
-static_assert(std::string_view(kPathsKey).size() + kMaxPaths * kRecordSize <= kMaxReservedSize);
-
 Participation record_at(std::string_view value, size_t offset) {
     uint64_t bits = 0;
-    for (const char byte : value.substr(offset, kRecordSize)) {
+    for (const char byte : value.substr(offset, Participation::kSize)) {
         bits = bits << 8 | static_cast<uint8_t>(byte);
     }
     return {static_cast<uint32_t>(bits >> 32), static_cast<uint32_t>(bits)};
@@ -22,7 +19,7 @@ Participation record_at(std::string_view value, size_t offset) {
 
 // Returns the offset of the record of a path. An incomplete last record does not count.
 std::optional<size_t> find_record(std::string_view value, uint32_t path) {
-    for (size_t offset = 0; offset + kRecordSize <= value.size(); offset += kRecordSize) {
+    for (size_t offset = 0; offset + Participation::kSize <= value.size(); offset += Participation::kSize) {
         if (record_at(value, offset).path == path) {
             return offset;
         }
@@ -55,7 +52,7 @@ Participation Participation::in(std::string_view path, uint32_t layout) {
 
 Status Participation::write_to(std::string &value) const {
     const size_t offset = find_record(value, path).value_or(value.size());
-    if (offset >= kMaxPaths * kRecordSize) {
+    if (offset >= kMaxPaths * kSize) {
         return Status(Code::TOO_LARGE, "it has spawned singletons and partitions under " + std::to_string(kMaxPaths) +
                                            " other paths, the limit");
     }
@@ -63,7 +60,7 @@ Status Participation::write_to(std::string &value) const {
     for (int shift = 56; shift >= 0; shift -= 8) {
         record += static_cast<char>((uint64_t{path} << 32 | layout) >> shift);
     }
-    value.replace(offset, kRecordSize, record);
+    value.replace(offset, kSize, record);
     return {};
 }
 
@@ -97,7 +94,7 @@ std::set<uint64_t> find_successors(const Member &leaver, const State &state) {
     roles.emplace_back();
     std::set<uint64_t> successors;
     const std::string_view value = paths_of(leaver);
-    for (size_t offset = 0; offset < value.size(); offset += kRecordSize) {
+    for (size_t offset = 0; offset < value.size(); offset += Participation::kSize) {
         for (const std::string &role : roles) {
             if (const Member *successor = record_at(value, offset).oldest_candidate(state, role)) {
                 successors.insert(successor->uid());

@@ -16,6 +16,7 @@ constexpr const char *kPathsKey = "motet.paths";
 constexpr size_t kMaxPaths = 120;  // of one member, so that the value fits into the reserved member data
 
 struct Participation {
+    static constexpr size_t kSize = 8;     // in the member data
     static constexpr uint32_t kEnded = 0;  // the layout of a member on which the spawned actor has stopped
 
     uint32_t path = 0;    // a hash of it

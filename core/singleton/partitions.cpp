@@ -17,13 +17,17 @@ namespace {
 // The actor of the router. The parts of this node in the partitions are below it.
 class PartitionsActor final : public Behavior {
   public:
-    explicit PartitionsActor(Ptr<Allocator> allocator) : allocator_(std::move(allocator)) {}
+    PartitionsActor(Ptr<Allocator> allocator, int count, Share share)
+        : allocator_(std::move(allocator)), count_(count), first_share_(std::move(share)) {}
 
     Code receive(Context &context, const Envelope &envelope) override {
         if (envelope.type() == types::pre_start) {
+            report(context, allocator_->set_share(first_share_));  // first, so that no partition moves twice
             allocator_->begin(context.system().log());
         } else if (envelope.type() == types::post_stop) {
             allocator_->end();
+        } else if (envelope.type() == types::set_partition_share) {
+            change_share(context, envelope);
         } else if (envelope.type() == types::get_routees) {
             const auto &router = static_cast<const Router &>(*context.self().routing());
             (void)context.reply(types::routees, encode_routees(router.routees()->list));
@@ -34,7 +38,29 @@ class PartitionsActor final : public Behavior {
     }
 
   private:
+    void change_share(Context &context, const Envelope &request) {
+        Result<Share> share = Share::from_request(request.payload(), count_);
+        if (const Status status = share.ok() ? allocator_->set_share(share.value()) : std::move(share.status());
+            !status.ok()) {
+            report(context, status);
+            context.drop(status.code());
+        }
+    }
+
+    static void report(Context &context, const Status &status) {
+        System &system = context.system();
+        if (status.ok() || status.code() == Code::CLOSED) {
+            return;
+        }
+        if (const std::optional<std::string> more = system.log().admit("shares", system.clock().mono())) {
+            system.log().error(context.self().path() + ": the share of this node was not changed: " + status.message() +
+                               *more);
+        }
+    }
+
     const Ptr<Allocator> allocator_;
+    const int count_;
+    const Share first_share_;
 };
 
 }  // namespace
@@ -46,8 +72,9 @@ Result<Ptr<Cell>> spawn_partitions(Ptr<Singletons> all, Ptr<Cluster> cluster, co
     const std::string path = parent.path() + "/" + name.text();
     Ptr<Props> props = of.for_maker();
     props->dispatcher = "internal";
-    props->make_behavior = [allocator](Context &) -> Result<std::unique_ptr<Behavior>> {
-        return std::unique_ptr<Behavior>(std::make_unique<PartitionsActor>(allocator));
+    props->make_behavior = [allocator, count = settings.count,
+                            share = settings.share](Context &) -> Result<std::unique_ptr<Behavior>> {
+        return std::unique_ptr<Behavior>(std::make_unique<PartitionsActor>(allocator, count, share));
     };
     props->make_routing = [key = settings.key, path] {
         return std::unique_ptr<Routing>(new Router({}, make_partitioning(key), path, nullptr, 0));

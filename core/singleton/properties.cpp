@@ -55,6 +55,10 @@ std::optional<Status> SingletonStrategy::set(const std::string &key, const std::
         return property::set_switch(partitions_.entities, key, value);
     } else if (key == "partitions.passivate-after") {
         return property::set_duration(partitions_.passivate_after, "never", key, value);
+    } else if (key == "partitions.weight") {
+        return property::set_number(partitions_.share.weight, 0, Share::kMaxWeight, key, value);
+    } else if (key == "partitions.preferred") {
+        return partitions_.share.set_preferred(value);
     } else {
         return std::nullopt;
     }
@@ -98,6 +102,10 @@ Status SingletonStrategy::check(const System &system, const Props &props, const 
     if (partitions_.entities && partitions_.key.empty()) {
         return Status(Code::BAD_VALUE, actor + "partitions.entities is on, but partitions.key does not say which "
                                                "field of a message is the key");
+    }
+    if (const Status wrong = partitions_.count > 0 ? partitions_.share.check(partitions_.count) : Status();
+        !wrong.ok()) {
+        return Status(wrong.code(), actor + wrong.message());
     }
     const std::vector<std::string> roles = system.config().list("cluster.roles");
     const std::string &role = singleton_ ? singleton_role_ : partitions_.role;

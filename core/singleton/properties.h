@@ -5,6 +5,7 @@
 #include <string>
 
 #include "core/actor/modules.h"
+#include "core/singleton/share.h"
 
 namespace motet {
 
@@ -16,6 +17,7 @@ struct PartitionSettings {
     std::string role;  // of the members that run them; empty: all members
     bool entities = false;
     Nanos passivate_after = 0;  // the idle time after which an entity stops; 0: never
+    Share share;                // of this node, at its start
 };
 
 }  // namespace motet

@@ -11,6 +11,7 @@ MODULES = {
     "remote": ("Remoting", 'Subscribers of "remoting" receive these events.'),
     "route": ("Routers", "Programs and routers exchange these messages."),
     "data": ("Replicated maps", "Programs and replicated maps exchange these messages."),
+    "singleton": ("Partitions", "Programs send this message to partitions."),
 }
 
 #: How the payload represents a field.

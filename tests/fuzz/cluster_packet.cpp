@@ -1,5 +1,7 @@
 // Packets of the membership protocol.
 #include "core/cluster/codec.h"
+#include "core/singleton/participation.h"
+#include "core/singleton/share.h"
 #include "tests/fuzz/fuzz.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
@@ -19,6 +21,10 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
             const Result<Member> member = unpack(packed);
             require(!member.ok() || unpack(pack(member.value())).value() == member.value(),
                     "a member comes back as it was");
+            if (member.ok()) {
+                (void)Participation().layout_at(member.value());
+                (void)Share::of(member.value(), 0);
+            }
         }
     }
     return 0;

@@ -5,6 +5,7 @@
 #include "core/message/signals.h"
 #include "core/route/hash_key.h"
 #include "core/route/protocol.h"
+#include "core/singleton/share.h"
 #include "tests/fuzz/fuzz.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
@@ -29,6 +30,11 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         require(path->size() <= size, "a routee's path stands within the bytes");
     }
     decode_change(body);
+    if (const Result<Share> share = Share::from_request(body, 100); share.ok()) {
+        Member member;
+        require(share.value().write_to(member.data[kSharesKey], 1).ok() && Share::of(member, 1) == share.value(),
+                "a share comes back as it was");
+    }
     if (const auto question = decode_question(body)) {
         require(decode_question(encode_question(*question))->search == question->search,
                 "a question comes back as it was");

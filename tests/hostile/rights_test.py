@@ -15,7 +15,8 @@ SOURCE = pathlib.Path(__file__).resolve().parents[2] / "core/message"
 TYPES = {
     CLIENT: """Identify ActorIdentity Failure client.Question client.Answer GetEntry GetEntries SubscribeEntries""",
     MEMBER: """PoisonPill Kill Stopped GetRoutees Routees AddRoutee RemoveRoutee AdjustPoolSize Broadcast ConsistentHashableEnvelope
-        singleton.Question singleton.Answer handover.Question handover.Answer Entry Entries map.Exchange PutEntry cluster.Packet""",
+        SetPartitionShare singleton.Question singleton.Answer handover.Question handover.Answer Entry Entries map.Exchange PutEntry
+        cluster.Packet""",
     SELF: """PreStart PostStop PreRestart PostRestart Terminated DeadLetter MailboxHighWatermark TimerTick ReceiveTimeout RemoteChild Writable
         Continuation Check cluster.Tick cluster.State cluster.MemberJoined cluster.MemberWeaklyUp cluster.MemberUp cluster.MemberLeft
         cluster.MemberExited cluster.MemberDowned cluster.MemberRemoved cluster.MemberUnreachable cluster.MemberReachable

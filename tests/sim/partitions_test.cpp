@@ -10,6 +10,7 @@
 #include "core/singleton/entities.h"
 #include "tests/sim/troubled_cluster.h"
 #include "tests/unit/actor/fixture.h"
+#include "tests/unit/singleton/share_request.h"
 
 namespace motet {
 namespace {
@@ -60,6 +61,22 @@ class Bank final : public TroubledCluster {
     // Sets the number of partitions for later spawns.
     void divide_by(int partitions) { properties_["partitions"] = std::to_string(partitions); }
 
+    void set_share(uint8_t number, int64_t weight, const std::string &preferred = {}) {
+        (void)banks[number]->tell(types::set_partition_share, share_request(weight, preferred), nullptr, {});
+    }
+
+    // Changes the share of a random node after random pauses, as long as shares_change is set.
+    void change_shares(Nanos longest_pause) {
+        if (!shares_change) {
+            return;
+        }
+        if (const uint8_t number = any(); !nodes[number]->closed() && !banks[number]->stopped()) {
+            const std::string preferred = random.below(2) == 0 ? "" : std::to_string(random.below(kPartitions));
+            set_share(number, static_cast<int64_t>(random.below(4)) * 100, preferred);
+        }
+        simulation.scheduler.after(some(longest_pause), [this, longest_pause] { change_shares(longest_pause); });
+    }
+
     // Asks an account through a node. Returns the result and the time until the answer.
     std::pair<Status, Nanos> ask(uint8_t number, uint8_t account) {
         const Nanos begin = simulation.scheduler.now().mono;
@@ -104,6 +121,7 @@ class Bank final : public TroubledCluster {
 
     std::map<uint8_t, Ptr<Cell>> banks;
     bool open = true;
+    bool shares_change = true;
     std::map<Customer, uint32_t> told;
     std::map<Customer, uint32_t> heard;  // the last payment of each customer
     int instances = 0;
@@ -209,14 +227,18 @@ TEST(Partitions, MoveWithTheActorsOfTheirKeys) {
 }
 
 // At no time do two actors run for one partition. At the end, all nodes can reach all partitions.
-void trouble(uint64_t seed, const Bank::Properties &properties) {
+void trouble(uint64_t seed, const Bank::Properties &properties, bool shares_change = false) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     const char *const strategies[] = {"keep-majority", "keep-oldest", "down-all"};
     Bank bank(seed, {{"cluster.downing.strategy", strategies[seed % 3]}}, properties);
     bank.pay_in(200 * kMillisecond);
+    if (shares_change) {
+        bank.change_shares(6 * kSecond);
+    }
     for (int i = 0; i < 8; ++i) {
         bank.trouble();
     }
+    bank.shares_change = false;
     bank.calm_down();
     const auto before = bank.told;
     bank.run_for(kSecond);
@@ -231,6 +253,59 @@ TEST(Partitions, AreNeverTwiceAtWork) {
     for (uint64_t seed = 1; seed <= MOTET_SIM_SEEDS; ++seed) {
         trouble(seed, seed % 2 == 0 ? Bank::Properties() : kPerKey);
     }
+}
+
+TEST(Partitions, AreNeverTwiceAtWorkWhileSharesChange) {
+    for (uint64_t seed = 1; seed <= MOTET_SIM_SEEDS; ++seed) {
+        trouble(seed, seed % 2 == 0 ? Bank::Properties() : kPerKey, true);
+    }
+}
+
+// With the shortest pauses, a partition gets another owner before the previous one has started it. The delays let
+// gossip overtake messages.
+TEST(Partitions, MoveWithoutALossWhileSharesChange) {
+    for (uint64_t seed = 1; seed <= MOTET_SIM_SEEDS; ++seed) {
+        SCOPED_TRACE("seed " + std::to_string(seed));
+        Bank bank(seed, {}, seed % 2 == 0 ? Bank::Properties() : kPerKey);
+        for (uint8_t from = 1; from <= Bank::kNodes; ++from) {
+            for (uint8_t to = 1; to <= Bank::kNodes; ++to) {
+                bank.simulation.network.delay(from, to, 80 * kMillisecond);
+            }
+        }
+        bank.pay_in(50 * kMillisecond);
+        bank.change_shares(static_cast<Nanos>(1 + seed % 5) * 700 * kMillisecond);
+        bank.run_for(30 * kSecond);
+        bank.shares_change = false;
+        bank.close_counters(10 * kSecond);
+        EXPECT_GT(bank.instances, 20);
+        EXPECT_EQ(bank.heard, bank.told);
+        EXPECT_EQ(bank.lost_payments(), 0u);
+    }
+}
+
+TEST(Partitions, FollowTheSharesOfPropertiesAndMessages) {
+    Bank bank(1, {}, {{"partitions.weight", "0"}});
+    bank.set_share(1, 10);
+    bank.set_share(2, 20);
+    bank.run_for(10 * kSecond);
+    EXPECT_EQ(bank.spread(), (std::map<uint8_t, size_t>{{1, 2}, {2, 4}}));
+    bank.set_share(3, 0, "0-2");
+    bank.set_share(4, 10, "6");
+    bank.run_for(10 * kSecond);
+    EXPECT_EQ(bank.spread(), (std::map<uint8_t, size_t>{{1, 1}, {2, 2}, {3, 3}}));
+    const auto letters = bank.nodes[4]->system().dead_letters().recent();
+    ASSERT_FALSE(letters.empty());
+    EXPECT_EQ(letters.back().cause, Code::BAD_VALUE) << "there is no partition 6";
+}
+
+TEST(Partitions, PreferenceForAMissingOneFailsTheSpawn) {
+    Bank bank(1);
+    const Ptr<Props> wrong = props([](Context &, const Envelope &) { return Code::OK; });
+    ASSERT_TRUE(set_property(*wrong, "partitions", "6").ok() &&
+                set_property(*wrong, "partitions.preferred", "2-6").ok());
+    System &system = bank.nodes[1]->system();
+    EXPECT_EQ(system.spawn(*system.user_guardian(), Ptr<const Props>(wrong), "wrong").status().message(),
+              "actor \"wrong\": partitions.preferred: there is no partition 6; use 0 to 5");
 }
 
 // Waits until a node has no running partition and all have started on other nodes. Returns whether that happened in

@@ -150,6 +150,9 @@ motet_system_register_actor(motet_system_t *system, const char *type, const mote
  *   partitions.entities (off)        on: each key has its own actor, an entity. Accepted: on or off
  *   partitions.passivate-after (0s)  an entity stops when it has handled no message for this time. Accepted: a
  *                                    duration; 0s: never
+ *   partitions.weight (100)          this node gets partitions in proportion to its weight. Accepted: 0 to 10000
+ *   partitions.preferred             this node gets these partitions, in addition to those by its weight. Accepted:
+ *                                    numbers and ranges, such as 0-9, 17; empty: none
  *
  * Kinds:
  *

@@ -335,6 +335,16 @@
  */
 #define MOTET_TYPE_ENTRIES 35
 
+/* Partitions. Programs send this message to partitions. */
+
+/* Changes which partitions a node gets. The receiver is the actor that was spawned with the property partitions on that
+ * node.
+ *
+ *   weight     integer: the new value of the property partitions.weight: 0 to 10000
+ *   preferred  text: the new value of the property partitions.preferred; empty: none
+ */
+#define MOTET_TYPE_SET_PARTITION_SHARE 68
+
 /* The types of programs have numbers from here on. */
 #define MOTET_TYPE_FIRST_USER 128
 

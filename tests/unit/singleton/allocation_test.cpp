@@ -2,6 +2,9 @@
 
 #include <gtest/gtest.h>
 
+#include <numeric>
+
+#include "core/base/random.h"
 #include "tests/unit/singleton/fixtures.h"
 
 namespace motet {
@@ -83,6 +86,78 @@ TEST(Allocation, NodeWithAnotherLayoutThanTheOldestHasNone) {
     std::vector<Member> all = members(3);
     all[0] = participating(all[0], {kLedger.path, 5});
     EXPECT_EQ(owners(all), std::vector<Address>(kPartitions));
+}
+
+void set_share(Member &member, const Share &share) {
+    ASSERT_TRUE(share.write_to(member.data[kSharesKey], kLedger.path).ok());
+}
+
+size_t count_of(const std::vector<Address> &owners, const Member &member) {
+    return static_cast<size_t>(std::count(owners.begin(), owners.end(), member.node.address));
+}
+
+TEST(Allocation, FollowsTheWeightsUpToRounding) {
+    Random random(1);
+    for (int round = 0; round < 200; ++round) {
+        std::vector<Member> all = members(1 + random.below(12));
+        std::vector<size_t> weights;
+        for (Member &member : all) {
+            weights.push_back(weights.empty() || random.below(4) > 0 ? 1 + random.below(Share::kMaxWeight) : 0);
+            set_share(member, {static_cast<int>(weights.back())});
+        }
+        const size_t total = std::accumulate(weights.begin(), weights.end(), size_t{0});
+        const std::vector<Address> result = owners(all);
+        for (size_t i = 0; i < all.size(); ++i) {
+            EXPECT_GE(count_of(result, all[i]), kPartitions * weights[i] / total);
+            EXPECT_LE(count_of(result, all[i]), (kPartitions * weights[i] + total - 1) / total);
+        }
+        std::reverse(all.begin(), all.end());
+        EXPECT_EQ(owners(all), result) << "as another member sees it";
+    }
+}
+
+TEST(Allocation, EqualWeightsOfAnySizeGiveTheSameOwners) {
+    for (const int weight : {0, 1, Share::kMaxWeight}) {
+        std::vector<Member> all = members(7);
+        for (Member &member : all) {
+            set_share(member, {weight});
+        }
+        EXPECT_EQ(owners(all), owners(members(7))) << weight;
+    }
+}
+
+// The member gains or loses five to ten partitions. Some others move too, so that all quotas hold. A new allocation
+// without regard to the previous one would move 90.
+TEST(Allocation, MovesFewWhenAWeightChanges) {
+    for (size_t changed = 0; changed < 10; ++changed) {
+        for (const int weight : {0, 50, 200}) {
+            std::vector<Member> all = members(10);
+            set_share(all[changed], {weight});
+            EXPECT_LE(differences(owners(members(10)), owners(all)), 25u) << changed << " " << weight;
+        }
+    }
+}
+
+TEST(Allocation, PreferredPartitionsComeOnTopOfTheQuota) {
+    std::vector<Member> all = members(4);
+    set_share(all[0], {0, {{0, 9}}});
+    set_share(all[1], {100, {{90, 98}}});
+    const std::vector<Address> result = owners(all);
+    EXPECT_EQ(std::vector(result.begin(), result.begin() + 10), std::vector(10, all[0].node.address));
+    EXPECT_EQ(std::vector(result.begin() + 90, result.begin() + 99), std::vector(9, all[1].node.address));
+    EXPECT_EQ(count_of(result, all[0]), 10u);
+    EXPECT_EQ(count_of(result, all[1]), 9u + 27u);
+    EXPECT_EQ(count_of(result, all[2]), 27u);
+}
+
+TEST(Allocation, MembersThatPreferTheSameDivideThem) {
+    std::vector<Member> all = members(3);
+    set_share(all[0], {100, {{0, UINT16_MAX}}});
+    set_share(all[1], {100, {{0, 99}}});
+    const std::vector<Address> result = owners(all);
+    EXPECT_GT(count_of(result, all[0]), 30u);
+    EXPECT_GT(count_of(result, all[1]), 30u);
+    EXPECT_EQ(count_of(result, all[2]), 0u);
 }
 
 }  // namespace

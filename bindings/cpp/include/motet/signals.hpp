@@ -399,6 +399,17 @@ struct SubscribeEntries {
     MOTET_FIELDS(prefix)
 };
 
+// Changes which partitions a node gets. The receiver is the actor that was spawned with the property partitions on that
+// node.
+//
+//   weight     the new value of the property partitions.weight: 0 to 10000
+//   preferred  the new value of the property partitions.preferred; empty: none
+struct SetPartitionShare {
+    std::int64_t weight = 0;
+    std::string preferred;
+    MOTET_FIELDS(weight, preferred)
+};
+
 }  // namespace motet
 
 MOTET_ENGINE_MESSAGE(motet::PreStart, "motet.PreStart", MOTET_TYPE_PRE_START);
@@ -453,6 +464,7 @@ MOTET_ENGINE_MESSAGE(motet::AdjustPoolSize, "motet.AdjustPoolSize", MOTET_TYPE_A
 MOTET_ENGINE_MESSAGE(motet::GetEntry, "motet.GetEntry", MOTET_TYPE_GET_ENTRY);
 MOTET_ENGINE_MESSAGE(motet::GetEntries, "motet.GetEntries", MOTET_TYPE_GET_ENTRIES);
 MOTET_ENGINE_MESSAGE(motet::SubscribeEntries, "motet.SubscribeEntries", MOTET_TYPE_SUBSCRIBE_ENTRIES);
+MOTET_ENGINE_MESSAGE(motet::SetPartitionShare, "motet.SetPartitionShare", MOTET_TYPE_SET_PARTITION_SHARE);
 
 namespace motet {
 

@@ -1005,6 +1005,7 @@ const TYPE_GET_ENTRIES int = 64
 const TYPE_SUBSCRIBE_ENTRIES int = 63
 const TYPE_ENTRY int = 67
 const TYPE_ENTRIES int = 35
+const TYPE_SET_PARTITION_SHARE int = 68
 const TYPE_FIRST_USER int = 128
 const EXTENSION_REF int = 1
 func Message_type(arg1 uintptr) (_swig_ret int) {

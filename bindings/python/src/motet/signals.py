@@ -64,6 +64,7 @@ __all__ = [
     "RemoveRoutee",
     "RoleLeaderChanged",
     "Routees",
+    "SetPartitionShare",
     "Signal",
     "Stopped",
     "SubscribeEntries",
@@ -549,6 +550,19 @@ class Entry(Signal):
 
 
 @dataclass(frozen=True, slots=True)
+class SetPartitionShare(Signal):
+    """Changes which partitions a node gets.
+
+    The receiver is the actor that was spawned with the property partitions on that node.
+    """
+
+    #: The new value of the property partitions.weight: 0 to 10000.
+    weight: int
+    #: The new value of the property partitions.preferred; empty: none.
+    preferred: str = ""
+
+
+@dataclass(frozen=True, slots=True)
 class Entries(Signal):
     """A replicated map has these entries."""
 
@@ -616,6 +630,7 @@ SENT: dict[type, int] = {
     GetEntry: _native.TYPE_GET_ENTRY,
     GetEntries: _native.TYPE_GET_ENTRIES,
     SubscribeEntries: _native.TYPE_SUBSCRIBE_ENTRIES,
+    SetPartitionShare: _native.TYPE_SET_PARTITION_SHARE,
 }
 
 #: The fields of these that are messages.

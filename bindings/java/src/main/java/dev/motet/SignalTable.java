@@ -63,7 +63,8 @@ final class SignalTable {
             Map.entry(PutEntry.class, Motet.TYPE_PUT_ENTRY),
             Map.entry(GetEntry.class, Motet.TYPE_GET_ENTRY),
             Map.entry(GetEntries.class, Motet.TYPE_GET_ENTRIES),
-            Map.entry(SubscribeEntries.class, Motet.TYPE_SUBSCRIBE_ENTRIES));
+            Map.entry(SubscribeEntries.class, Motet.TYPE_SUBSCRIBE_ENTRIES),
+            Map.entry(SetPartitionShare.class, Motet.TYPE_SET_PARTITION_SHARE));
 
     private SignalTable() {}
 }
