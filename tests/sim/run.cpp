@@ -283,6 +283,22 @@ class Run {
         return agreed();
     }
 
+    // Whether all members belong to one cluster, and none knows a living member of another side, not even as removed.
+    // Such sides cannot merge: each takes the members of the other one for newcomers whose admission is on its way.
+    bool sides_are_strangers() const {
+        std::vector<const Membership *> all;
+        for (const auto &[name, side] : clusters()) {
+            all.insert(all.end(), side.begin(), side.end());
+        }
+        return std::all_of(all.begin(), all.end(), [&](const Membership *one) {
+            return std::all_of(all.begin(), all.end(), [&](const Membership *other) {
+                return one->cluster() == other->cluster() &&
+                       (one->state().fingerprint() == other->state().fingerprint() ||
+                        !one->state().known(other->self().uid));
+            });
+        });
+    }
+
     bool agreed() const {
         for (uint32_t slot = 0; slot < plan_.nodes; ++slot) {
             if (simulation_.active(slot) && !is_member(slot) && should_be_member(slot)) {
@@ -290,7 +306,7 @@ class Run {
             }
         }
         const auto found = clusters();
-        return (found.size() <= 1 || !plan_.merge) &&
+        return (found.size() <= 1 || !plan_.merge || (by_hand_ && sides_are_strangers())) &&
                std::all_of(found.begin(), found.end(), [](const auto &entry) { return agree(entry.second); });
     }
 
