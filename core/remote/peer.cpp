@@ -236,7 +236,7 @@ void Peer::on_hello(Now now, Lane lane, const wire::Hello &hello, const Caller &
     const bool same_sender = hello.secret == last_secret;
     if (known && last_secret != 0 && !same_sender) {  // the previous sender was an impostor
         forget_received(now);
-        node.deployment.stop_created_for(*this);
+        node.hosted.stop_all(*this);
     }
     const bool same_identity = inbound.identity() == caller.identity;
     inbound.set_identity(caller.identity);
@@ -315,7 +315,7 @@ void Peer::scan(Now now) {
         connection.check_silence(now.mono);
     }
     pump(now);
-    if (node.deployment.forget_stopped(*this)) {
+    if (node.hosted.forget_stopped(*this)) {
         messenger.update_heartbeats(now);
     }
 }

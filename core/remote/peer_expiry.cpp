@@ -14,9 +14,8 @@ namespace {
 
 // Whether anything is connected, waits to be sent, or was created by one node for the other.
 bool is_in_use(const Peer &peer) {
-    const RemoteDeployment &deployment = peer.node.deployment;
-    return peer.messenger.unacknowledged().waiting() > 0 || deployment.has_children_at(peer) ||
-           deployment.has_created_for(peer) || peer.connection.is_connected() || peer.queue.has_frames();
+    return peer.messenger.unacknowledged().waiting() > 0 || peer.node.deployment.has_children_at(peer) ||
+           peer.node.hosted.has_any(peer) || peer.connection.is_connected() || peer.queue.has_frames();
 }
 
 }  // namespace

@@ -1,6 +1,5 @@
-// RemoteDeployment creates actors on other nodes for parents here, and actors here for parents on other nodes. The
-// nodes exchange three system messages: create, order (what the parent decides) and report (what happened to the
-// actor).
+// RemoteDeployment creates actors on other nodes for parents on this node. It sends them the orders of their parents,
+// and passes their reports to their proxies. HostedActors is the other end.
 //
 // Any thread may spawn and order. The rest belongs to the thread of the transport.
 // Knows: actors, their parents, peers as receivers. Must never know: connections, frames.
@@ -14,6 +13,7 @@
 #include "core/base/clock.h"
 #include "core/base/ref_counted.h"
 #include "core/base/status.h"
+#include "core/message/address.h"
 #include "core/message/wire.h"
 
 namespace motet {
@@ -23,7 +23,6 @@ class Peer;
 struct RemotingNode;
 struct Props;
 struct RemoteChild;
-struct SystemMessage;
 
 // What a parent decides about a child on another node.
 enum class ChildOrder { restart, resume, stop };
@@ -45,14 +44,10 @@ class RemoteDeployment {
 
     // Thread of the transport.
 
-    // Handles a create, order or report.
-    void receive(Peer &peer, Now now, const wire::System &message);
+    void on_report(const Peer &peer, const wire::System &message);
 
-    bool has_children_at(const Peer &peer) const;  // of parents here
-    bool has_created_for(const Peer &peer) const;  // actors here
-    bool forget_stopped(const Peer &peer);         // of the actors here; returns whether there were any
-    void stop_created_for(const Peer &peer);       // their parents are gone
-    void forget_children_at(const Peer &peer);     // the node is lost; death watch notifies the proxies
+    bool has_children_at(const Peer &peer) const { return children_.contains(&peer); }
+    void forget_children_at(const Peer &peer);  // the node is lost; death watch notifies the proxies
 
     // The peer is another instance than before, which has received no message of this node. Sends the creations in
     // unreceived again: these are the system messages that the previous instance has not acknowledged.
@@ -62,27 +57,12 @@ class RemoteDeployment {
     void close();
 
   private:
-    struct Actors {
-        std::unordered_map<std::string, Ptr<RemoteChild>> children;  // there, by path
-        std::unordered_map<std::string, Ptr<Cell>> created;          // here, by path
-    };
-
     void forget_if_empty(const Peer &peer);
-    Status may_create(const Peer &peer, const std::string &type) const;
-    Status create_here(Peer &peer, const wire::System &message);
-    void on_failure(const Ptr<Peer> &peer, const std::string &path, const std::string &proxy, Cell &child,
-                    const SystemMessage &failure);
-    void report(Peer &peer, Now now, const std::string &path, const std::string &proxy, std::string_view event,
-                const Status &reason);
-    void on_report(const Peer &peer, const wire::System &message);
-    void on_order(const Peer &peer, const wire::System &message);
-    Ptr<Cell> guardian();
 
     RemotingNode &node_;
 
-    // Thread of the transport.
-    std::unordered_map<const Peer *, Actors> actors_;  // of peers that have any
-    Ptr<Cell> guardian_;                               // the parent here of all actors that other nodes create
+    // Thread of the transport. By path; no inner map is empty.
+    std::unordered_map<const Peer *, std::unordered_map<std::string, Ptr<RemoteChild>>> children_;
 };
 
 }  // namespace motet

@@ -50,6 +50,7 @@ void Remoting::stop(Nanos most) {
     }
     node_.work.close();
     node_.deployment.close();
+    node_.hosted.close();
     node_.holds.clear();
     for (const Ptr<Peer> &peer : *peers) {
         peer->close(most > 0);

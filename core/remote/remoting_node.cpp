@@ -44,7 +44,7 @@ void warn_if_open(const RemotingNode &node, const ListenPlan &where) {
 RemotingNode::RemotingNode(System &its_system, std::unique_ptr<Transport> its_transport)
     : system(its_system), transport(std::move(its_transport)), trust(system.config(), system.types()),
       log(system, text), work(system, *transport), peers(*this), watcher(watcher_settings(system.config())),
-      deployment(*this) {}
+      deployment(*this), hosted(*this) {}
 
 Status RemotingNode::listen() {
     const Result<ListenPlan> plan = ListenPlan::of(system.config(), system.uid());

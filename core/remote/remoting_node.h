@@ -10,6 +10,7 @@
 #include "core/actor/system.h"
 #include "core/remote/handshake.h"
 #include "core/remote/hold_requests.h"
+#include "core/remote/hosted_actors.h"
 #include "core/remote/peer_table.h"
 #include "core/remote/remote_deployment.h"
 #include "core/remote/remote_watcher.h"
@@ -62,6 +63,7 @@ struct RemotingNode {
     PeerTable peers;
     RemoteWatcher watcher;  // thread of the transport
     RemoteDeployment deployment;
+    HostedActors hosted;
     HoldRequests holds;
     RemotingCounters counters;
 };

@@ -41,8 +41,7 @@ wire::Problem SystemMessenger::receive(Now now, Bytes body) {
     }
     if (system.kind == wire::SystemKind::create || system.kind == wire::SystemKind::order ||
         system.kind == wire::SystemKind::report) {
-        node_.deployment.receive(peer_, now, system);
-        update_heartbeats(now);
+        receive_deployment(now, system);
         return nullptr;
     }
     const TraceContext trace = TraceContext::from_bytes(system.trace.data(), system.trace.size());
@@ -75,6 +74,17 @@ wire::Problem SystemMessenger::receive(Now now, Bytes body) {
     }
     deliver_notices(now);
     return nullptr;
+}
+
+void SystemMessenger::receive_deployment(Now now, const wire::System &message) {
+    if (message.kind == wire::SystemKind::create) {
+        node_.hosted.on_create(peer_, now, message);
+    } else if (message.kind == wire::SystemKind::order) {
+        node_.hosted.on_order(peer_, message);
+    } else {
+        node_.deployment.on_report(peer_, message);
+    }
+    update_heartbeats(now);
 }
 
 void SystemMessenger::send(Now now, RemoteRef &receiver, const SystemMessage &message) {
@@ -171,6 +181,7 @@ void SystemMessenger::restart(Now now, const std::vector<ByteBuffer> &unreceived
             }
         }
     }
+    node_.hosted.stop_all(peer_);
     node_.deployment.restart(peer_, now, messages);
     carry_out(now, death_watch_.restart(watches, restarted));
     update_heartbeats(now);
@@ -179,12 +190,12 @@ void SystemMessenger::restart(Now now, const std::vector<ByteBuffer> &unreceived
 void SystemMessenger::lose_actors(Now now) {
     carry_out(now, death_watch_.lose());
     node_.deployment.forget_children_at(peer_);
-    node_.deployment.stop_created_for(peer_);
+    node_.hosted.stop_all(peer_);
     update_heartbeats(now);
 }
 
 void SystemMessenger::update_heartbeats(Now now) {
-    if (death_watch_.is_watching() || node_.deployment.has_created_for(peer_)) {
+    if (death_watch_.is_watching() || node_.hosted.has_any(peer_)) {
         node_.watcher.watch(now, peer_.address);
     } else {
         node_.watcher.forget(peer_.address);

@@ -59,6 +59,7 @@ class SystemMessenger {
     void update_heartbeats(Now now);
 
   private:
+    void receive_deployment(Now now, const wire::System &message);
     void carry_out(Now now, RemoteDeathWatch::Effects effects);
     void carry_out(Now now, RemoteDeathWatch::Deliver &deliver);
     void carry_out(Now now, const RemoteDeathWatch::Send &send);
