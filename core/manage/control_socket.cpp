@@ -14,6 +14,7 @@
 #include <cstring>
 
 #include "core/base/clock.h"
+#include "core/base/descriptor.h"
 #include "core/base/fork.h"
 #include "core/base/thread.h"
 
@@ -32,24 +33,6 @@ int64_t now_ms() {
     clock_gettime(CLOCK_MONOTONIC, &now);
     return static_cast<int64_t>(now.tv_sec) * 1000 + now.tv_nsec / 1'000'000;
 }
-
-// A descriptor that this object closes.
-class Descriptor {
-  public:
-    explicit Descriptor(int number) : number_(number) {}
-    ~Descriptor() {
-        if (number_ >= 0) {
-            close(number_);
-        }
-    }
-    Descriptor(const Descriptor &) = delete;
-    Descriptor &operator=(const Descriptor &) = delete;
-    int get() const { return number_; }
-    int release() { return std::exchange(number_, -1); }
-
-  private:
-    int number_;
-};
 
 Result<sockaddr_un> place_of(const std::string &path) {
     sockaddr_un place{};

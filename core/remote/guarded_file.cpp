@@ -7,27 +7,13 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "core/base/descriptor.h"
+
 namespace motet {
 
 namespace {
 
 constexpr size_t kMaxFile = 1 << 20;
-
-class Descriptor {
-  public:
-    explicit Descriptor(int fd) : fd_(fd) {}
-    ~Descriptor() {
-        if (fd_ >= 0) {
-            ::close(fd_);
-        }
-    }
-    Descriptor(const Descriptor &) = delete;
-    Descriptor &operator=(const Descriptor &) = delete;
-    int get() const { return fd_; }
-
-  private:
-    const int fd_;
-};
 
 Status io_error(const std::string &what, const std::string &path) {
     return Status(Code::IO, what + " \"" + path + "\": " + std::strerror(errno));
