@@ -139,6 +139,10 @@ Status Remoting::reload_keys() {
     return done.ok() ? std::move(*reloaded) : std::move(done);
 }
 
+Status Remoting::share_key(const Address &node, bool shared) {
+    return node_.work.run([this, node, shared](Now) { node_.transport->share_identity(node, shared); });
+}
+
 Remoting::Counters Remoting::counters() const {
     const RemotingCounters &counters = node_.counters;
     return {counters.frames_in,    counters.frames_out, counters.envelopes_in,   counters.malformed_frames,

@@ -87,6 +87,10 @@ class Remoting final : public RemoteProvider {
     // Errors: CLOSED, TIMEOUT, and those of Transport::reload_identities().
     Status reload_keys();
 
+    // Sets whether the node at an address uses the key of this one, as a worker process and its parent do. Such a node
+    // needs no line in the list of authorized keys. Not on the transport's thread. Errors: CLOSED, TIMEOUT.
+    Status share_key(const Address &node, bool shared);
+
     struct Counters {
         uint64_t frames_in = 0;
         uint64_t frames_out = 0;

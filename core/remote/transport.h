@@ -123,6 +123,9 @@ class Transport {
         return unproved;
     }
 
+    // Sets whether the node at an address has the identity of this one, and the rights of a member.
+    virtual void share_identity(const Address & /*peer*/, bool /*shared*/) {}
+
     // Reads the identities of the peers again, and calls identities_read(). Errors: INVALID_STATE (this transport
     // proves none, or the identity of this node would change), and those of reading.
     virtual Status reload_identities() { return Status(Code::INVALID_STATE, "this transport has no keys"); }

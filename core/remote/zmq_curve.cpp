@@ -121,8 +121,26 @@ void ZmqCurve::secure_client(zmq::socket_t &socket) const {
 }
 
 std::optional<CurveKey> ZmqCurve::key_of(const Address &peer, const std::string &identity) const {
+    if (sharing_.contains(peer)) {
+        return keys_.open;
+    }
     const std::optional<CurveKey> proved = parse_key(identity);
     return proved && peers_.rights(*proved, peer) ? proved : peers_.key_of(peer);
+}
+
+std::optional<Rights> ZmqCurve::rights(const CurveKey &key, const Address &peer) const {
+    if (sharing_.contains(peer)) {
+        return key == keys_.open ? std::optional(Rights::member) : std::nullopt;
+    }
+    return peers_.rights(key, peer);
+}
+
+void ZmqCurve::share(const Address &peer, bool shared) {
+    if (shared) {
+        sharing_.insert(peer);
+    } else {
+        sharing_.erase(peer);
+    }
 }
 
 std::vector<std::string> ZmqCurve::authenticate() {
@@ -149,7 +167,7 @@ std::vector<std::string> ZmqCurve::authenticate() {
         if (whole) {
             std::memcpy(key.data(), request[zap::credentials].data(), key.size());
         }
-        const bool authorized = whole && peers_.contains(key);
+        const bool authorized = whole && (peers_.contains(key) || (key == keys_.open && !sharing_.empty()));
         if (!authorized) {
             refused.push_back("a connection from " + request[zap::address].to_string() + " with the public key " +
                               key_text(key) + ", which is not in remote.curve.authorized-keys-file");

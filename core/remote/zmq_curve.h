@@ -7,6 +7,7 @@
 
 #include <array>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -51,7 +52,11 @@ class ZmqCurve {
     // Errors: those of open(), and INVALID_STATE if this node's own key has changed.
     Status reload();
 
-    const PeerKeys &peers() const { return peers_; }
+    // Returns the rights of a key as the node at an address; nothing: it may not be that node.
+    std::optional<Rights> rights(const CurveKey &key, const Address &peer) const;
+
+    // See Transport::share_identity().
+    void share(const Address &peer, bool shared);
 
   private:
     // Identifies one version of a file.
@@ -75,6 +80,7 @@ class ZmqCurve {
     Nanos next_check_ = 0;  // of the files
     const CurveKeyPair keys_;
     PeerKeys peers_;
+    std::set<Address> sharing_;  // the nodes that have the key of this one
     std::unique_ptr<zmq::socket_t> handler_;
     bool has_requests_ = true;
 };

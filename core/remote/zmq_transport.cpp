@@ -129,7 +129,13 @@ std::optional<Rights> ZmqTransport::rights(const std::string &identity, const Ad
         return unproved;
     }
     const std::optional<CurveKey> key = parse_key(identity);
-    return key ? curve_->peers().rights(*key, peer) : std::nullopt;
+    return key ? curve_->rights(*key, peer) : std::nullopt;
+}
+
+void ZmqTransport::share_identity(const Address &peer, bool shared) {
+    if (curve_) {
+        curve_->share(peer, shared);
+    }
 }
 
 Status ZmqTransport::reload_identities() {

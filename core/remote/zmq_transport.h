@@ -51,6 +51,7 @@ class ZmqTransport final : public Transport {
     std::string identity() const override { return listener_.identity(); }
     std::string expected(const Address &peer, const std::string &identity) const override;
     std::optional<Rights> rights(const std::string &identity, const Address &peer, Rights unproved) const override;
+    void share_identity(const Address &peer, bool shared) override;
     Status reload_identities() override;
 
   private:
