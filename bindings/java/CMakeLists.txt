@@ -48,7 +48,7 @@ add_custom_command(OUTPUT ${programs_dir}/compiled
     COMMAND ${CMAKE_COMMAND} -E touch ${programs_dir}/compiled
     DEPENDS ${jar} ${program_sources} VERBATIM)
 add_custom_target(motet_java_programs ALL DEPENDS ${programs_dir}/compiled)
-foreach(program Backend Peer Bench)
+foreach(program Backend Peer Worker Bench)
     string(TOLOWER ${program} name)
     file(CONFIGURE OUTPUT ${java_build}/bin/${name} @ONLY NEWLINE_STYLE UNIX CONTENT
 "#!/bin/sh

@@ -160,7 +160,7 @@ Status load_plugins(motet_system_t *system, const motet_config_t *config) {
         return config == nullptr ? Status() : Status(node.status().code(), node.status().message());
     }
     const EngineSignals signals;  // their threads inherit it
-    motet_config own{config->config, ""};
+    motet_config own{node.value()->system().config(), ""};
     Status loaded;
     if (own.config.text("trace.export") == "otlp") {
         loaded = send_spans(&own, *node.value());

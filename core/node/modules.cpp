@@ -2,6 +2,7 @@
 
 #include "core/actor/properties.h"
 #include "core/data/replicated_map.h"
+#include "core/process/properties.h"
 #include "core/remote/placement.h"
 #include "core/route/properties.h"
 #include "core/singleton/properties.h"
@@ -15,6 +16,7 @@ Modules all_modules() {
         &kSingletonModule,  //
         &kMapModule,        //
         &kRouterModule,     //
+        &kProcessModule,    //
     };
     return kAll;
 }

@@ -1,4 +1,4 @@
-"""The properties of actors in motet/actor.h and docs/actors.md: the rows of core/<module>/properties.def."""
+"""The properties of actors in motet/actor.h and docs/: the rows of core/<module>/properties.def."""
 import re
 
 from tables.text import ROOT, replaced, table
@@ -8,6 +8,7 @@ GROUPS = {
     "execution": "Execution:",
     "supervision": "Supervision determines what happens when the actor fails:",
     "placement": "Placement:",
+    "process": "A worker process:",
     "kind": "Kinds:",
 }
 
@@ -35,8 +36,10 @@ def outputs():
     rows = read()
     header = (ROOT / "capi/include/motet/actor.h").read_text()
     page = (ROOT / "docs/actors.md").read_text()
+    workers = (ROOT / "docs/worker-processes.md").read_text()
     end = " * Since 0.1.\n */\nMOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_props_set"
     return {
         "capi/include/motet/actor.h": replaced(header, " * The properties, with their defaults in parentheses:", end, c_list(rows)),
         "docs/actors.md": replaced(page, "| property | values | default | meaning |", "Durations have a unit:", page_table(rows, "supervision")),
+        "docs/worker-processes.md": replaced(workers, "| property | values | default | meaning |", "No shell runs", page_table(rows, "process")),
     }

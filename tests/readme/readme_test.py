@@ -302,6 +302,16 @@ class Readme(unittest.TestCase):
         (self.folder / "shop.py").write_text(program)
         self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "shop.py"), output)
 
+    def test_worker_processes(self):
+        self.take("python", "worker.py", "docs/worker-processes.md", 0, of=2)
+        output = self.take("python", "parent.py", "docs/worker-processes.md", 1, of=2)
+        self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "parent.py"), output)
+        self.take("toml", "motet.toml", "docs/worker-processes.md")
+        program = re.sub(r"\.with_setting\(.*", "", (self.folder / "parent.py").read_text())
+        (self.folder / "parent.py").write_text(program.replace("})", '}, file="motet.toml")'))
+        self.environment["PATH"] = "/usr/bin"
+        self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "parent.py"), output)
+
     def test_health(self):
         output = self.take("python", "served.py", "docs/health.md")
         self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "served.py"), output)

@@ -154,6 +154,22 @@ motet_system_register_actor(motet_system_t *system, const char *type, const mote
  *   partitions.preferred             this node gets these partitions, in addition to those by its weight. Accepted:
  *                                    numbers and ranges, such as 0-9, 17; empty: none
  *
+ * A worker process:
+ *
+ *   process.command              the actor runs in a new process of this command, which must register its type. The
+ *                                local actor is then a proxy (docs/worker-processes.md). Accepted: a program and its
+ *                                arguments, with quotes as in a shell; empty: none
+ *   process.directory            the working directory of the process. Accepted: a directory; empty: that of this
+ *                                process
+ *   process.environment.<NAME>   a variable that the process gets in addition to those of this process. Accepted: any
+ *                                text
+ *   process.start-timeout (60s)  the time in which the process must start a system and register the type. Accepted: a
+ *                                duration; 0s: no limit
+ *   process.idle-timeout (0s)    the process ends after this time without a message. The next message starts it again.
+ *                                Accepted: a duration; 0s: never
+ *   process.stop-timeout (5s)    the time in which the process must exit when it is asked to. After that, it is killed.
+ *                                Accepted: a duration; 0s: no time
+ *
  * Kinds:
  *
  *   replicated-map (off)  on: the actor is a replicated map, and needs no handler (motet/map.h). Accepted: on or off
