@@ -127,14 +127,16 @@ class Run {
         const State &state = by.state();
         for (const MemberRef &member : state.members()) {
             const bool down = member->status == MemberStatus::down;
-            const Member *heir = down ? state.living_at(member->node.address, member->uid()) : nullptr;
+            const Member *heir = down && member->vote == Vote::successor
+                                     ? state.living_at(member->node.address, member->uid())
+                                     : nullptr;
             const bool votes_itself = member->full() && member->status != MemberStatus::leaving;
             const bool is_counted = votes_itself || (down && member->vote != Vote::none && !(heir && heir->full()));
             if (member->up_number == 0 || member->up_number > up_to || !is_counted) {
                 continue;
             }
             // A member may have been declared down just now, and wrongly.
-            const bool is_well = !is_troubled(member->vote == Vote::successor && heir ? *heir : *member, by);
+            const bool is_well = !is_troubled(heir ? *heir : *member, by);
             ++(is_well ? votes.well : votes.troubled);
             if (!votes.oldest || older(*member, *votes.oldest)) {
                 votes.oldest = member.get();
