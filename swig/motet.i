@@ -29,7 +29,10 @@
 %ignore motet_props_new;
 %ignore motet_props_state;
 %ignore motet_future_then;
-/* Functions that the languages do not use, or use through a dispatcher. */
+/* Functions that the languages do not use, or use through a dispatcher or with a trace. */
+%ignore motet_system_spawn;
+%ignore motet_ref_spawn;
+%ignore motet_ref_stop;
 %ignore motet_ref_graceful_stop;
 %ignore motet_system_resolve;
 %ignore motet_future_poll;

@@ -166,7 +166,7 @@ func (c *Context) Forward(target *Ref) error {
 // Spawn creates a child of this actor, which supervises it. name is unique among its siblings; "" stands for a
 // generated one.
 func (c *Context) Spawn(props Props, name string) (*Ref, error) {
-	return c.cell.system.spawn(c.cell.self, props, name)
+	return c.cell.system.spawn(c, props, name)
 }
 
 // Child returns the child with this name; nil if there is none.
@@ -244,7 +244,7 @@ func (c *Context) Unwatch(target *Ref) error {
 
 // Stop stops this actor after the current message.
 func (c *Context) Stop() error {
-	return c.cell.self.Stop()
+	return c.cell.self.stop(c.trace)
 }
 
 // Timer starts a timer, which sends this actor a message after a delay. If interval is above 0, it repeats this;

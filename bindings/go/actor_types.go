@@ -85,7 +85,7 @@ func (s *System) made(first *delivery, arena []byte) *cell {
 }
 
 // spawnOfType creates an actor by the name of its type, on this node or another one.
-func (s *System) spawnOfType(parent *Ref, props Props, name string) (*Ref, error) {
+func (s *System) spawnOfType(parent *Context, props Props, name string) (*Ref, error) {
 	if err := checkText("the name of an actor type", props.Type); err != nil {
 		return nil, err
 	}

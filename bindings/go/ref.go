@@ -208,13 +208,15 @@ func (r *Ref) NotifyWritable(message any, actor *Ref) error {
 }
 
 // Stop stops an actor of this node after its current message: first its children, then the actor itself.
-func (r *Ref) Stop() error {
+func (r *Ref) Stop() error { return r.stop(Trace{}) }
+
+func (r *Ref) stop(trace Trace) error {
 	handle, err := r.use()
 	if err != nil {
 		return err
 	}
 	defer r.release()
-	return codeError(raw.Ref_stop(handle), func() string { return fmt.Sprintf("stopping %s", r) })
+	return codeError(raw.Ref_stop_in_trace(handle, trace[:]), func() string { return fmt.Sprintf("stopping %s", r) })
 }
 
 // readText returns a text of any length that a function of the C interface writes to a buffer.

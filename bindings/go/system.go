@@ -169,7 +169,8 @@ func (s *System) Cluster() Cluster { return Cluster{system: s} }
 // Spawn creates an actor below /user. name is unique among its siblings; "" stands for a generated one.
 func (s *System) Spawn(props Props, name string) (*Ref, error) { return s.spawn(nil, props, name) }
 
-func (s *System) spawn(parent *Ref, props Props, name string) (*Ref, error) {
+// spawn creates a child of the actor that parent belongs to, in its trace; or an actor below /user, if parent is nil.
+func (s *System) spawn(parent *Context, props Props, name string) (*Ref, error) {
 	if err := checkText("the name of an actor", name); err != nil {
 		return nil, err
 	}
@@ -185,7 +186,7 @@ func (s *System) spawn(parent *Ref, props Props, name string) (*Ref, error) {
 }
 
 // create creates an actor from its props, and frees them.
-func (s *System) create(parent *Ref, described uintptr, props Props, name string) (*Ref, error) {
+func (s *System) create(parent *Context, described uintptr, props Props, name string) (*Ref, error) {
 	if described == 0 {
 		return nil, ErrNoMemory
 	}
@@ -195,14 +196,12 @@ func (s *System) create(parent *Ref, described uintptr, props Props, name string
 			return nil, err
 		}
 	}
-	var handle uintptr
-	var failed uintptr
-	if parent == nil {
-		failed = raw.System_spawn(s.handle, described, name, &handle)
-	} else {
-		failed = raw.Ref_spawn(parent.handle, described, name, &handle)
+	var handle, parentHandle uintptr
+	var trace []byte
+	if parent != nil {
+		parentHandle, trace = parent.cell.self.handle, append(trace, parent.trace[:]...)
 	}
-	if err := takeError(failed); err != nil {
+	if err := takeError(raw.System_spawn_in_trace(s.handle, parentHandle, described, name, trace, &handle)); err != nil {
 		return nil, err
 	}
 	return newRef(s, handle), nil

@@ -208,6 +208,32 @@ func TestATraceGoesThroughEveryHop(t *testing.T) {
 	}
 }
 
+// tracedHooks reports the traces of its hooks, and stops at its first message.
+type tracedHooks struct{ traces chan<- Trace }
+
+func (h tracedHooks) PreStart(ctx *Context) error       { h.traces <- TraceFrom(ctx); return nil }
+func (h tracedHooks) PostStop(ctx *Context) error       { h.traces <- TraceFrom(ctx); return nil }
+func (h tracedHooks) Receive(ctx *Context, _ any) error { return ctx.Stop() }
+
+func TestStartAndStopBelongToTheirTrace(t *testing.T) {
+	system := local(t)
+	traces := make(chan Trace, 2)
+	parent := mustSpawn(t, system, "", func(ctx *Context, message any) error {
+		child, err := ctx.Spawn(Props{New: func() Actor { return tracedHooks{traces} }}, "")
+		if err != nil {
+			return err
+		}
+		return ctx.Forward(child)
+	})
+	trace, _ := ParseTrace("00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01")
+	if _, err := Ask[text](WithTrace(within(t), trace), parent, text{}); err == nil {
+		t.Fatal("the child has answered instead of stopping")
+	}
+	if started, stopped := <-traces, <-traces; started != trace || stopped != trace {
+		t.Errorf("the child started in %q and stopped in %q", started, stopped)
+	}
+}
+
 func TestAnActorThatNeverBeganIsForgotten(t *testing.T) {
 	system := local(t)
 	for i := 0; i < 200; i++ {

@@ -226,6 +226,17 @@ motet_error_t *motet_ref_spawn(const motet_ref_t *parent, const motet_props_t *p
     });
 }
 
+motet_error_t *motet_system_spawn_in_trace(motet_system_t *system, const motet_ref_t *parent,
+                                           const motet_props_t *props, const char *name, const uint8_t *trace,
+                                           size_t trace_size, motet_ref_t **out) {
+    if (!is_trace(trace, trace_size)) {
+        return guard([&] { return bad_trace(trace_size); });
+    }
+    const motet::TraceContext context = to_trace(trace, trace_size);
+    const motet::CurrentTrace current(context);
+    return parent == nullptr ? motet_system_spawn(system, props, name, out) : motet_ref_spawn(parent, props, name, out);
+}
+
 motet_error_t *motet_ref_child(const motet_ref_t *parent, const char *name, motet_ref_t **out) {
     return guard([&]() -> Status {
         if (parent == nullptr || name == nullptr || out == nullptr) {

@@ -145,3 +145,12 @@ int32_t motet_ref_stop(const motet_ref_t *ref) {
         return MOTET_OK;
     });
 }
+
+int32_t motet_ref_stop_in_trace(const motet_ref_t *ref, const uint8_t *trace, size_t trace_size) {
+    if (!is_trace(trace, trace_size)) {
+        return MOTET_E_INVALID;
+    }
+    const motet::TraceContext context = to_trace(trace, trace_size);
+    const motet::CurrentTrace current(context);
+    return motet_ref_stop(ref);
+}

@@ -27,6 +27,9 @@ LifecycleEffects ActorLifecycle::signal_handled(Signal signal, bool ok) {
 }
 
 LifecycleEffects ActorLifecycle::start() {
+    if (state_ != State::fresh) {
+        return {};
+    }
     state_ = State::starting;
     return {.create_instance = true};
 }

@@ -69,7 +69,7 @@ class ActorLifecycle {
     void signal_returned(Signal signal) { signal_ = signal; }
     LifecycleEffects signal_handled(Signal signal, bool ok);
 
-    // REQUIRES: the state is fresh.
+    // Returns no effects unless the state is fresh.
     LifecycleEffects start();
     LifecycleEffects created();
     LifecycleEffects creation_failed();

@@ -125,6 +125,13 @@ Cell::~Cell() {
     state_.set_cold(nullptr);
 }
 
+void Cell::start() {
+    if (const TraceContext trace = CurrentTrace::get(); !trace.none()) [[unlikely]] {
+        deliver_system(SystemMessage::certain({.kind = SystemKind::start, .subject = {}, .trace = trace}));
+    }
+    dispatcher_.schedule(this);
+}
+
 Code Cell::tell(TypeId type, Bytes payload, const ActorRef *sender, const TraceContext &trace) {
     Envelope *envelope = Letter::make(type, payload, sender, trace);
     return envelope ? accept(*this, envelope) : Code::NO_MEMORY;

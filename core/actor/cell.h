@@ -38,7 +38,8 @@ class Cell final : public ActorRef, public Runnable, public Pooled {
         return ref && typeid(*ref) == typeid(Cell) ? static_cast<Cell *>(ref) : nullptr;  // faster than a dynamic_cast
     }
 
-    void start() { dispatcher_.schedule(this); }
+    // Schedules the first turn. The factory and pre-start belong to the CurrentTrace of the caller.
+    void start();
 
     // ---- From any thread
 

@@ -51,6 +51,11 @@ std::string describe_origin(const SystemMessage &failure, const TypeTable &types
 
 }  // namespace
 
+void LifecycleDriver::start(const TraceContext &creation) {
+    creation_ = creation;
+    apply(lifecycle_.start());
+}
+
 void LifecycleDriver::restart(const SystemMessage &directive) {
     state_.set_cause(directive.trace);
     const LifecycleEffects effects = lifecycle_.restart();
@@ -74,9 +79,7 @@ void LifecycleDriver::child_terminated() {
 }
 
 void LifecycleDriver::fail(Code code, std::string text, FailedAt at, const SystemMessage *escalated) {
-    if (lifecycle_.state() == ActorLifecycle::State::fresh) {
-        start();  // a child has failed before the first turn of this actor
-    }
+    start({});  // a child can fail before the first turn of this actor
     Failure failure{code, std::move(text), escalated};
     apply(lifecycle_.fail(at), &failure);
 }
@@ -101,17 +104,21 @@ void LifecycleDriver::return_signal(Envelope *signal) {
     cell_.inbox().set_aside().push_front(signal);
 }
 
-void LifecycleDriver::signal_handled(TypeId signal, Code code, std::string text) {
+void LifecycleDriver::signal_handled(const Envelope &signal, Code code, std::string text) {
+    const TypeId type = signal.type();
     const bool ok = code == Code::OK || code == Code::UNHANDLED;
-    if (!ok && (signal == types::pre_restart || signal == types::post_stop)) {
-        const char *hook = signal == types::post_stop ? ": post-stop failed: " : ": pre-restart failed: ";
+    if (!ok && (type == types::pre_restart || type == types::post_stop)) {
+        const char *hook = type == types::post_stop ? ": post-stop failed: " : ": pre-restart failed: ";
         cell_.system().log().write(LogLevel::warning, [&] { return cell_.full_path() + hook + text; });
+    }
+    if (!ok && type == types::pre_start && !lifecycle_.is_ending()) {
+        state_.set_cause(signal.trace());
     }
     if (!ok && text.empty()) {
         patiently([&] { text = code_text(code); });
     }
     Failure failure{code, std::move(text)};
-    apply(lifecycle_.signal_handled(signal_of(signal), ok), &failure);
+    apply(lifecycle_.signal_handled(signal_of(type), ok), &failure);
 }
 
 void LifecycleDriver::apply(LifecycleEffects effects, Failure *failure) {
@@ -174,8 +181,9 @@ void LifecycleDriver::drop_instance() {
 void LifecycleDriver::create_instance() {
     const Props &props = cell_.props();
     if (props.make_behavior) {
-        const TraceContext cause = state_.cause();
-        Context context(cell_, nullptr, cause);
+        const TraceContext trace = cause();
+        Context context(cell_, nullptr, trace);
+        CurrentTrace current(trace);
         Result<std::unique_ptr<Behavior>> made = Status(Code::NO_MEMORY, "");
         (void)if_memory_allows([&] { made = props.make_behavior(context); });
         (void)state_.take_explanation();  // the status has it too
@@ -193,7 +201,7 @@ void LifecycleDriver::create_instance() {
 }
 
 void LifecycleDriver::queue_signal() {
-    const auto make = [&](TypeId type, Bytes body) { return Envelope::certain(type, body, nullptr, state_.cause()); };
+    const auto make = [&](TypeId type, Bytes body) { return Envelope::certain(type, body, nullptr, cause()); };
     cell_.inbox().set_aside().push_front(patiently([&] {
         switch (lifecycle_.signal()) {
         case ActorLifecycle::Signal::pre_start:
@@ -213,7 +221,7 @@ void LifecycleDriver::queue_signal() {
 void LifecycleDriver::send_to_children(SystemKind kind, const ActorRef *except) {
     for (const Ptr<Cell> &child : patiently([&] { return cell_.children().all(); })) {
         if (child.get() != except) {
-            child->deliver_system(SystemMessage::certain({.kind = kind, .subject = {}, .trace = state_.cause()}));
+            child->deliver_system(SystemMessage::certain({.kind = kind, .subject = {}, .trace = cause()}));
         }
     }
 }
@@ -224,7 +232,7 @@ void LifecycleDriver::notify_supervisor(Failure &failure) {
     message->at = lifecycle_.failed_at();
     message->delay = count_failure();
     message->props = Ptr<const Props>(&cell_.props());
-    message->trace = state_.cause();
+    message->trace = cause();
     message->origin = failure.escalated ? failure.escalated->origin : message->subject;
     message->type = failure.escalated ? failure.escalated->type : failed ? failed->type() : 0;
     if (Cell *parent = cell_.parent()) {

@@ -1,6 +1,6 @@
-// LifecycleDriver gives inputs to the ActorLifecycle of a cell, and carries out the effects. It has no state of its
-// own, and is used in turns of the actor.
-// Knows: instances, signals, children, the parent. Must never know: which transition is allowed.
+// LifecycleDriver gives inputs to the ActorLifecycle of a cell, and carries out the effects. A turn of the actor
+// creates one for each input. Knows: instances, signals, children, the parent. Must never know: which transition is
+// allowed.
 #pragma once
 
 #include <string>
@@ -18,7 +18,7 @@ class LifecycleDriver {
     explicit LifecycleDriver(Cell &cell) : cell_(cell), state_(cell.state()), lifecycle_(state_.lifecycle()) {}
 
     // The inputs of ActorLifecycle.
-    void start() { apply(lifecycle_.start()); }
+    void start(const TraceContext &creation);
     void suspend() { apply(lifecycle_.suspend()); }
     void resume() { apply(lifecycle_.resume()); }
     void restart(const SystemMessage &directive);
@@ -33,7 +33,7 @@ class LifecycleDriver {
 
     // Takes the queued signal. The caller reports its outcome, or gives it back unhandled.
     Envelope *take_signal();
-    void signal_handled(TypeId signal, Code code, std::string text);
+    void signal_handled(const Envelope &signal, Code code, std::string text);
     void return_signal(Envelope *signal);
 
     // Ends the behavior and all that belongs to it: timers, continuations, open asks.
@@ -53,10 +53,12 @@ class LifecycleDriver {
     void send_to_children(SystemKind kind, const ActorRef *except = nullptr);
     void notify_supervisor(Failure &failure);
     Nanos count_failure();
+    TraceContext cause() const { return creation_.none() ? state_.cause() : creation_; }
 
     Cell &cell_;
     ActorState &state_;
     ActorLifecycle &lifecycle_;
+    TraceContext creation_;  // during start(). The actor does not keep it, because that would need a cold state
 };
 
 }  // namespace motet

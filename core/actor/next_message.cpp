@@ -28,6 +28,8 @@ void queue_terminated(Cell &cell, const SystemMessage &message) {
 void process_system_message(Cell &cell, SystemMessage &message) {
     LifecycleDriver driver(cell);
     switch (message.kind) {
+    case SystemKind::start:
+        return driver.start(message.trace);
     case SystemKind::stop:
         if (message.code != Code::OK) {
             patiently(
@@ -154,7 +156,7 @@ Envelope *take_next_message(Cell &cell) {
             process_system_messages(cell);
         }
         if (lifecycle.state() == ActorLifecycle::State::fresh) {
-            LifecycleDriver(cell).start();
+            LifecycleDriver(cell).start({});
             continue;
         }
         const bool takes_messages = lifecycle.is_active() && cell.may_act();

@@ -162,7 +162,7 @@ bool run_turn(Cell &cell, int throughput) {
 void apply_outcome(Cell &cell, Envelope *message, Code code, std::string text) {
     const TypeId type = message->type();
     if (is_lifecycle_signal(type)) {
-        LifecycleDriver(cell).signal_handled(type, code, std::move(text));
+        LifecycleDriver(cell).signal_handled(*message, code, std::move(text));
         message->destroy();
     } else if (code == Code::UNHANDLED && type == types::terminated) {
         text = patiently(

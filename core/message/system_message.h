@@ -19,6 +19,7 @@ namespace motet {
 class ActorRef;
 
 enum class SystemKind : uint8_t {
+    start,             // to a new actor: start in this trace. Without a trace, it starts without this message
     stop,              // to an actor: stop
     failed,            // to a supervisor: subject failed with code and text
     fail,              // to an actor: fail with code and text

@@ -11,6 +11,7 @@
 #include <string_view>
 
 #include "core/base/byte_buffer.h"
+#include "core/trace/context.h"
 
 namespace motet::wire {
 
@@ -157,6 +158,8 @@ struct System {
     std::string_view watchee;  // from "/", on whichever of the two nodes it is: that which is watched is on the
     std::string_view watcher;  // receiving node of a watch and an unwatch, on the sending one of a terminated
     Bytes content;             // empty for watch, unwatch and terminated
+
+    TraceContext context() const { return TraceContext::from_bytes(trace.data(), trace.size()); }
 };
 
 // The first record of a message in pieces. Its envelope has all names in full, and the payload is the first piece.

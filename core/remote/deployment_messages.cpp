@@ -4,6 +4,7 @@
 
 #include <msgpack.hpp>
 
+#include "core/message/signals.h"
 #include "core/remote/peer.h"
 
 namespace motet::deployment_message {
@@ -34,32 +35,41 @@ msgpack::sbuffer pack(const char *key, std::string_view value, const Status &rea
     return buffer;
 }
 
-void send(Peer &peer, Now now, wire::SystemKind kind, const Paths &paths, const msgpack::sbuffer &content) {
+void send(Peer &peer, Now now, wire::SystemKind kind, const Header &header, const msgpack::sbuffer &content) {
+    uint8_t trace[wire::kTraceSize];
+    header.trace.to_bytes(trace);
     wire::System message;
+    message.trace = {trace, sizeof(trace)};
     message.kind = kind;
-    message.watchee = paths.actor;
-    message.watcher = paths.proxy;
+    message.watchee = header.actor;
+    message.watcher = header.proxy;
     message.content = {reinterpret_cast<const uint8_t *>(content.data()), content.size()};
     peer.messenger.send(now, message);
 }
 
 }  // namespace
 
-void send_create(Peer &peer, Now now, const Paths &paths, std::string_view type, Bytes arguments) {
+void send_create(Peer &peer, Now now, const Header &header, std::string_view type, Bytes arguments) {
     msgpack::sbuffer content;
     Packer packer(content);
     packer.pack_map(2).pack("type").pack(type).pack("arguments");
     const auto size = static_cast<uint32_t>(arguments.size());
     packer.pack_bin(size).pack_bin_body(size > 0 ? reinterpret_cast<const char *>(arguments.data()) : "", size);
-    send(peer, now, wire::SystemKind::create, paths, content);
+    send(peer, now, wire::SystemKind::create, header, content);
 }
 
-void send_order(Peer &peer, Now now, const Paths &paths, std::string_view order, const Status &reason) {
-    send(peer, now, wire::SystemKind::order, paths, pack("order", order, reason));
+void send_order(Peer &peer, Now now, const Header &header, std::string_view order, const Status &reason) {
+    send(peer, now, wire::SystemKind::order, header, pack("order", order, reason));
 }
 
-void send_report(Peer &peer, Now now, const Paths &paths, std::string_view event, const Status &reason) {
-    send(peer, now, wire::SystemKind::report, paths, pack("report", event, reason));
+void send_report(Peer &peer, Now now, const Header &header, std::string_view event, const Status &reason) {
+    send(peer, now, wire::SystemKind::report, header, pack("report", event, reason));
+}
+
+SystemMessage *to_local(SystemKind kind, const wire::System &message) {
+    const Status reason = decode_failure(message.content);
+    return SystemMessage::certain(
+        {.kind = kind, .subject = {}, .code = reason.code(), .text = reason.message(), .trace = message.context()});
 }
 
 }  // namespace motet::deployment_message

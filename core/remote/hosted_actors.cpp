@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "core/actor/actor_types.h"
-#include "core/actor/cell.h"
+#include "core/actor/context.h"
 #include "core/message/fields.h"
 #include "core/remote/deployment_messages.h"
 #include "core/remote/peer.h"
@@ -45,13 +45,15 @@ void HostedActors::forget_if_empty(const Peer &peer) {
 }
 
 void HostedActors::on_create(Peer &peer, Now now, const wire::System &message) {
+    const TraceContext trace = message.context();
+    const CurrentTrace current(trace);  // for the start of the actor
     const Status created = create(peer, message);
     if (!created.ok()) {
         node_.log.warn("refused creations", "refused to create " + std::string(message.watchee) + " for " + peer.text +
                                                 ": " + created.message());
     }
-    deployment_message::send_report(peer, now, {message.watchee, message.watcher}, created.ok() ? "created" : "refused",
-                                    created);
+    deployment_message::send_report(peer, now, {message.watchee, message.watcher, trace},
+                                    created.ok() ? "created" : "refused", created);
 }
 
 Status HostedActors::may_create(const Peer &peer, const std::string &type) const {
@@ -112,11 +114,11 @@ void HostedActors::on_failure(const Ptr<Peer> &peer, const std::string &path, co
                               const SystemMessage &failure) {
     const bool ends = failure.at == FailedAt::start || failure.at == FailedAt::kill;
     if (ends) {
-        child.deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
+        child.deliver_system(SystemMessage::certain({.kind = SystemKind::stop, .subject = {}, .trace = failure.trace}));
     }
     node_.work.post([peer, path, proxy, event = std::string(ends ? "refused" : "failed"), code = failure.code,
-                     text = failure.text](Now now) {
-        deployment_message::send_report(*peer, now, {path, proxy}, event, {code, text});
+                     text = failure.text, trace = failure.trace](Now now) {
+        deployment_message::send_report(*peer, now, {path, proxy, trace}, event, {code, text});
     });
 }
 
@@ -142,15 +144,15 @@ void HostedActors::on_order(const Peer &peer, const wire::System &message) {
     }
     const Ptr<Cell> actor = found->second[path];
     const std::string_view order = (*fields)[0].bytes;
-    const Status reason = decode_failure(message.content);
     if (order == "restart") {
-        actor->deliver_system(SystemMessage::certain({SystemKind::restart, {}, reason.code(), reason.message()}));
+        actor->deliver_system(deployment_message::to_local(SystemKind::restart, message));
     } else if (order == "resume") {
         actor->deliver_system(SystemMessage::certain({SystemKind::resume, {}}));
     } else if (order == "stop") {
         found->second.erase(path);
         forget_if_empty(peer);
-        actor->deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
+        actor->deliver_system(
+            SystemMessage::certain({.kind = SystemKind::stop, .subject = {}, .trace = message.context()}));
     }
 }
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cstdio>
 
-#include "core/actor/cell.h"
+#include "core/actor/context.h"
 #include "core/message/fields.h"
 #include "core/remote/deployment_messages.h"
 #include "core/remote/peer.h"
@@ -89,18 +89,19 @@ Result<Ptr<Cell>> RemoteDeployment::spawn(const Address &node, Cell &parent, con
 }
 
 void RemoteDeployment::create(const Ptr<RemoteChild> &child, Cell &proxy) {
-    node_.work.post([this, child, held = Ptr<Cell>(&proxy)](Now now) {
+    node_.work.post([this, child, held = Ptr<Cell>(&proxy), trace = CurrentTrace::get()](Now now) {
         Peer &peer = child->actor->peer();
         const std::string &path = child->actor->local_path();
         child->proxy = held;
         children_[&peer][path] = child;
-        deployment_message::send_create(peer, now, {path, node_.own_path(*held)}, child->type,
+        deployment_message::send_create(peer, now, {path, node_.own_path(*held), trace}, child->type,
                                         child->arguments ? Bytes(*child->arguments) : Bytes());
     });
 }
 
 void RemoteDeployment::order(const Ptr<RemoteChild> &child, ChildOrder order, const Status &reason) {
-    node_.work.post([this, child, order, code = reason.code(), text = std::string(reason.message())](Now now) {
+    node_.work.post([this, child, order, code = reason.code(), text = std::string(reason.message()),
+                     trace = CurrentTrace::get()](Now now) {
         Peer &peer = child->actor->peer();
         const std::string &path = child->actor->local_path();
         const auto found = children_.find(&peer);
@@ -113,7 +114,8 @@ void RemoteDeployment::order(const Ptr<RemoteChild> &child, ChildOrder order, co
             forget_if_empty(peer);
             child->proxy = nullptr;
         }
-        deployment_message::send_order(peer, now, {path, proxy}, kOrders[static_cast<size_t>(order)], {code, text});
+        deployment_message::send_order(peer, now, {path, proxy, trace}, kOrders[static_cast<size_t>(order)],
+                                       {code, text});
     });
 }
 
@@ -127,23 +129,23 @@ void RemoteDeployment::on_report(const Peer &peer, const wire::System &message) 
     const Ptr<RemoteChild> child = found->second[path];
     const Ptr<Cell> proxy = child->proxy;
     const std::string_view event = (*fields)[0].bytes;
-    const Status reason = decode_failure(message.content);
     const auto tell_proxy = [&](ChildReport report) {
         const auto number = static_cast<uint8_t>(report);
         proxy->deliver_unbounded(patiently([&] {
-            return Envelope::certain(types::remote_child, {&number, 1}, nullptr, {});
+            return Envelope::certain(types::remote_child, {&number, 1}, nullptr, message.context());
         }));
     };
     if (event == "created") {
         tell_proxy(ChildReport::created);
     } else if (event == "failed") {
         child->undecided = true;
-        proxy->deliver_system(SystemMessage::certain({SystemKind::fail, {}, reason.code(), reason.message()}));
+        proxy->deliver_system(deployment_message::to_local(SystemKind::fail, message));
         tell_proxy(ChildReport::decide);
     } else if (event == "refused" && proxy->parent() != nullptr) {
         found->second.erase(path);
         forget_if_empty(peer);
-        auto *failure = SystemMessage::certain({SystemKind::failed, Ref(proxy), reason.code(), reason.message()});
+        SystemMessage *failure = deployment_message::to_local(SystemKind::failed, message);
+        failure->subject = proxy;
         failure->at = FailedAt::start;  // so it is stopped
         failure->props = make_counted<Props>();
         proxy->parent()->deliver_system(failure);

@@ -38,7 +38,7 @@ class RemoteDeployment {
     // of the child. Errors: INVALID, BAD_VALUE, TOO_LARGE, BAD_ADDRESS, and those of Spawner::create().
     Result<Ptr<Cell>> spawn(const Address &node, Cell &parent, const Props &props, ActorName name);
 
-    // For the proxy of a child.
+    // For the handlers of the proxy of a child. The messages belong to their CurrentTrace.
     void create(const Ptr<RemoteChild> &child, Cell &proxy);
     void order(const Ptr<RemoteChild> &child, ChildOrder order, const Status &reason);
 

@@ -44,7 +44,7 @@ wire::Problem SystemMessenger::receive(Now now, Bytes body) {
         receive_deployment(now, system);
         return nullptr;
     }
-    const TraceContext trace = TraceContext::from_bytes(system.trace.data(), system.trace.size());
+    const TraceContext trace = system.context();
     const bool watching = system.kind == wire::SystemKind::watch || system.kind == wire::SystemKind::unwatch;
     if (watching && peer_.receiver.reader().rights() != Rights::member) {
         node_.counters.untrusted.fetch_add(1, std::memory_order_relaxed);

@@ -34,6 +34,10 @@ void put_span(std::string &out, const Span &span) {
     out += ",\"startTimeUnixNano\":\"" + std::to_string(span.start.wall);
     out += "\",\"endTimeUnixNano\":\"" + std::to_string(span.start.wall + span.duration) + "\",";
     put_attributes(out, span.attributes);
+    if (!span.link.none()) {
+        out += ",\"links\":[{\"traceId\":\"" + trace_id_hex(span.link) + "\",\"spanId\":\"" +
+               span_id_hex(span.link.span) + "\"}]";
+    }
     out += ",\"status\":{";
     if (span.code != Code::OK) {
         out += "\"code\":2,\"message\":";

@@ -14,6 +14,21 @@ uint64_t rejection_threshold(double ratio) {
     return static_cast<uint64_t>(std::llround((1.0 - std::clamp(ratio, 0.0, 1.0)) * static_cast<double>(kRandomBits)));
 }
 
+// A context has no field for the length of a chain of own messages. So the lowest 16 bits of a span id hold it, and
+// every language passes it on. The id of a span outside of a chain has a larger number there.
+constexpr uint64_t kChainBits = 0xffff;
+constexpr uint64_t kNoChain = 0x8000;
+
+uint64_t chain_length(const TraceContext &context) {
+    const uint64_t bits = context.span & kChainBits;
+    return bits <= SpanRecorder::kMaxOwnMessages ? bits : 0;
+}
+
+TraceContext with_chain_length(TraceContext context, uint64_t length) {
+    context.span = length == 0 ? context.span | kNoChain : (context.span & ~kChainBits) | length;
+    return context;
+}
+
 }  // namespace
 
 SpanRecorder::SpanRecorder(bool on, double ratio, size_t capacity, uint64_t seed)
@@ -30,7 +45,7 @@ TraceContext SpanRecorder::root() {
     if (context.trace_low % kRandomBits >= threshold_) {
         context.flags |= TraceContext::kSampled;
     }
-    return context;
+    return with_chain_length(context, 0);
 }
 
 TraceContext SpanRecorder::below(const TraceContext &parent) {
@@ -38,11 +53,23 @@ TraceContext SpanRecorder::below(const TraceContext &parent) {
         return parent;
     }
     Random generator = random();
-    return parent.child(generator);
+    return with_chain_length(parent.child(generator), chain_length(parent));
 }
 
 std::unique_ptr<Span> SpanRecorder::start(std::string_view name, SpanKind kind, const TraceContext &parent, Now now) {
     return std::make_unique<Span>(name, kind, parent.none() ? root() : below(parent), parent.span, now);
+}
+
+std::unique_ptr<Span> SpanRecorder::start_handler(std::string_view name, const TraceContext &message, bool is_own,
+                                                  Now now) {
+    const uint64_t length = is_own ? chain_length(message) + 1 : 0;
+    if (length <= kMaxOwnMessages) {
+        return std::make_unique<Span>(name, SpanKind::consumer, with_chain_length(below(message), length), message.span,
+                                      now);
+    }
+    std::unique_ptr<Span> first = start(name, SpanKind::consumer, {}, now);
+    first->link = message;
+    return first;
 }
 
 void SpanRecorder::finish(std::unique_ptr<Span> span, Now now, Code code, std::string_view message) {

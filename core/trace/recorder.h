@@ -14,6 +14,9 @@ namespace motet {
 // All methods can be called from any thread. None blocks.
 class SpanRecorder {
   public:
+    // The longest chain of messages that an actor sends to itself in one trace.
+    static constexpr uint64_t kMaxOwnMessages = 100;
+
     // on: false records no span; contexts are still passed on. ratio: the share of new traces that are sampled.
     // capacity: the largest number of finished spans.
     SpanRecorder(bool on, double ratio, size_t capacity, uint64_t seed);
@@ -35,6 +38,11 @@ class SpanRecorder {
 
     // Starts a span below parent, or the first span of a new trace if parent is empty. End it with finish().
     std::unique_ptr<Span> start(std::string_view name, SpanKind kind, const TraceContext &parent, Now now);
+
+    // Starts the span of a handler. is_own: the actor has sent the message to itself, directly or by a timer. After
+    // kMaxOwnMessages of these in a row, the span starts a new trace, with a link to its cause.
+    // REQUIRES: records(message).
+    std::unique_ptr<Span> start_handler(std::string_view name, const TraceContext &message, bool is_own, Now now);
 
     // Ends a span and queues it, unless it is not recorded. If the queue is full, the span is counted and dropped.
     void finish(std::unique_ptr<Span> span, Now now, Code code = Code::OK, std::string_view message = {});

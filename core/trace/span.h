@@ -46,7 +46,8 @@ struct Span {
     }
 
     TraceContext context;
-    uint64_t parent;  // 0 for the first span of a trace
+    uint64_t parent;    // 0 for the first span of a trace
+    TraceContext link;  // the cause of a first span, in another trace; mostly none
     SpanKind kind;
     std::string name;
     Now start;

@@ -243,6 +243,34 @@ static void test_backoff_waits_before_a_restart(void) {
     probe_free(probe);
 }
 
+/* Passes every signal on to the probe, in its trace. */
+static int32_t report_signal(motet_context_t *context, const motet_message_t *message, void *probe) {
+    return pass_on(context, message, probe);
+}
+
+static void test_start_and_stop_belong_to_their_traces(void) {
+    uint8_t start[MOTET_TRACE_SIZE];
+    uint8_t stop[MOTET_TRACE_SIZE];
+    CHECK_CODE(MOTET_TRACE_SIZE,
+               motet_trace_parse("00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01", start, sizeof start));
+    CHECK_CODE(MOTET_TRACE_SIZE,
+               motet_trace_parse("00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01", stop, sizeof stop));
+    motet_system_t *system = start_system(NULL);
+    probe_t *probe = probe_new(system);
+    motet_props_t *props = motet_props_new(report_signal, probe);
+    motet_ref_t *ref = NULL;
+    CHECK_ERROR(MOTET_E_INVALID, "trace", motet_system_spawn_in_trace(system, NULL, props, NULL, start, 3, &ref));
+    CHECK_OK(motet_system_spawn_in_trace(system, NULL, props, NULL, start, sizeof start, &ref));
+    CHECK(memcmp(probe_expect(probe, 0)->trace, start, sizeof start) == 0);
+    CHECK_CODE(MOTET_E_INVALID, motet_ref_stop_in_trace(ref, stop, 3));
+    CHECK_CODE(MOTET_OK, motet_ref_stop_in_trace(ref, stop, sizeof stop));
+    CHECK(memcmp(probe_expect(probe, 1)->trace, stop, sizeof stop) == 0);
+    motet_props_free(props);
+    motet_ref_free(ref);
+    end_system(system);
+    probe_free(probe);
+}
+
 int main(int argc, char **argv) {
     const test_t tests[] = {
         TEST(test_stash),
@@ -252,6 +280,7 @@ int main(int argc, char **argv) {
         TEST(test_the_directive_may_depend_on_the_code),
         TEST(test_a_failed_instance_receives_the_message_of_its_failure),
         TEST(test_backoff_waits_before_a_restart),
+        TEST(test_start_and_stop_belong_to_their_traces),
     };
     return run_tests(tests, sizeof tests / sizeof *tests, argc, argv);
 }

@@ -120,6 +120,20 @@ TEST(CppSystem, ClosedSystemSaysSo) {
     EXPECT_THROW((void)system.ref("/user/a"), motet::Error);
 }
 
+TEST(CppSystem, StartAndStopBelongToTheirTraces) {
+    motet::System system(quiet());
+    auto traces = std::make_shared<Box<std::string>>();
+    const motet::Props reporter = motet::actor(
+        [traces](motet::Context &context, const motet::PreStart &) { traces->put(context.trace().format()); },
+        [traces](motet::Context &context, const motet::PostStop &) { traces->put(context.trace().format()); });
+    const motet::Span spawn = system.span("spawn");
+    const motet::Ref actor = system.spawn(reporter, "reporter", spawn.trace());
+    EXPECT_EQ(traces->take(1).at(0), spawn.trace().format());
+    const motet::Span stop = system.span("stop");
+    EXPECT_EQ(system.stop(actor, stop.trace()), motet::Code::ok);
+    EXPECT_EQ(traces->take(2).at(1), stop.trace().format());
+}
+
 TEST(CppSystem, TracesFollowMessages) {
     motet::System system(quiet());
     auto traces = std::make_shared<Box<motet::Trace>>();

@@ -88,3 +88,55 @@ def test_a_trace_from_outside_goes_on():
             assert span.traceparent.split("-")[1] != parent.split("-")[1]
 
     run_local(main)
+
+
+def test_start_and_stop_belong_to_their_traces():
+    seen = []
+
+    class Reporter(motet.Actor):
+        def __init__(self):
+            seen.append(motet.current_traceparent())
+
+        def post_stop(self, context):
+            seen.append(motet.current_traceparent())
+
+    async def main(system):
+        with system.span("spawn") as spawn:
+            ref = system.spawn(Reporter)
+        await until(lambda: seen, "the start")
+        with system.span("stop") as stop:
+            ref.stop()
+        await until(lambda: len(seen) == 2, "the stop")
+        assert seen == [spawn.traceparent, stop.traceparent]
+
+    run_local(main)
+
+
+def test_a_long_chain_of_own_messages_starts_a_linked_trace(tmp_path):
+    path = tmp_path / "trace.jsonl"
+
+    async def main(system):
+        ended = asyncio.Event()
+
+        def count_down(context, message):
+            with system.span("step"):
+                if message.left == 0:
+                    ended.set()
+                elif message.left % 2:
+                    context.self.tell(Hop(message.left - 1))
+                else:
+                    context.timer(1, 0, Hop(message.left - 1))
+
+        ref = system.spawn(count_down)
+        with system.span("root") as span:
+            ref.tell(Hop(151))
+        await ended.wait()
+        return span.traceparent.split("-")[1]
+
+    trace_id = run_local(main, **{"trace.export": "file", "trace.file": path})
+    spans = spans_in(path)
+    steps = [span["traceId"] == trace_id for span in spans if span["name"] == "step"]
+    assert steps == [True] * 101 + [False] * 51
+    (first,) = [span for span in spans if "links" in span]
+    cause = [span for span in spans if span["name"] == "step"][100]
+    assert "parentSpanId" not in first and first["links"] == [{"traceId": trace_id, "spanId": cause["spanId"]}]

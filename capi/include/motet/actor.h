@@ -203,6 +203,15 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_ref_spawn(const motet_
                                                                     MOTET_NULLABLE const char *name,
                                                                     MOTET_OWNED MOTET_NULLABLE motet_ref_t **out);
 
+/* Creates an actor as motet_ref_spawn() does; or as motet_system_spawn() does, if parent is NULL. With these two, the
+ * start of the actor belongs to the trace of the calling handler. With this function, it belongs to the given trace: a
+ * context of MOTET_TRACE_SIZE bytes, or size 0. Free the reference with motet_ref_free(). Since 0.1. */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
+motet_system_spawn_in_trace(motet_system_t *system, MOTET_NULLABLE const motet_ref_t *parent,
+                            const motet_props_t *props, MOTET_NULLABLE const char *name,
+                            MOTET_NULLABLE const uint8_t *trace, size_t trace_size,
+                            MOTET_OWNED MOTET_NULLABLE motet_ref_t **out);
+
 /* Finds a child of an actor of this node by its name. Free the reference with motet_ref_free(). Errors: INVALID,
  * NOT_FOUND. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_ref_child(const motet_ref_t *parent, const char *name,

@@ -101,6 +101,11 @@ MOTET_API int32_t motet_ref_notify_writable(const motet_ref_t *target, size_t si
  */
 MOTET_API int32_t motet_ref_stop(const motet_ref_t *ref);
 
+/* Stops an actor as motet_ref_stop() does. Its end belongs to the given trace, instead of that of the calling handler.
+ * Since 0.1. */
+MOTET_API int32_t motet_ref_stop_in_trace(const motet_ref_t *ref, MOTET_NULLABLE const uint8_t *trace,
+                                          size_t trace_size);
+
 #ifdef __cplusplus
 }
 #endif

@@ -57,6 +57,7 @@ TEST(ActorLifecycle, PostStopComesAfterTheChildren) {
 TEST(ActorLifecycle, StoppingActorIgnoresOtherInputs) {
     ActorLifecycle actor = running();
     (void)actor.stop();
+    EXPECT_EQ(actor.start(), Effects());
     EXPECT_EQ(actor.stop(), Effects());
     EXPECT_EQ(actor.restart(), Effects());
     EXPECT_EQ(actor.resume(), Effects());

@@ -258,6 +258,24 @@ TEST_F(LifeTest, TraceOfStopReachesWatchersAndHooks) {
     EXPECT_TRUE(system->close(60 * kSecond).ok());  // before the objects that the behaviors capture end
 }
 
+TEST_F(LifeTest, StartBelongsToTheTraceOfTheSpawn) {
+    const TraceContext trace{1, 2, 3, 0};
+    const auto note = [&](const std::string &what, const Context &context) {
+        journal.add(what + (context.trace() == trace && CurrentTrace::get() == trace ? " traced" : ""));
+    };
+    auto description = make_counted<Props>();
+    description->make_behavior = [&](Context &creation) -> Result<std::unique_ptr<Behavior>> {
+        note("factory", creation);
+        return std::unique_ptr<Behavior>(new FunctionBehavior([&](Context &context, const Envelope &envelope) {
+            note(system->types().name(envelope.type()), context);
+            return envelope.type() == types::pre_start ? Code::FAILED : Code::OK;
+        }));
+    };
+    const CurrentTrace current(trace);
+    wait_stopped(spawn(description));
+    EXPECT_EQ(journal.lines(), (Lines{"factory traced", "motet.PreStart traced", "motet.PostStop traced"}));
+}
+
 TEST_F(LifeTest, DeadActorNotifiesAtOnceAndUnhandledFails) {
     Ptr<Cell> dead = spawn(recorder());
     stop(dead);

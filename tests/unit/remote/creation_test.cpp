@@ -81,6 +81,31 @@ Ref child_of(const Ptr<Cell> &parent) {
     return Ref(parent->children().find("child"));
 }
 
+TEST(Creation, LifecycleKeepsItsTracesAcrossNodes) {
+    Node a;
+    Node b;
+    auto traced = make_counted<Props>();
+    traced->make_behavior = [&b](Context &creation) -> Result<std::unique_ptr<Behavior>> {
+        b.journal.add("factory " + std::to_string(creation.trace().trace_low));
+        return std::unique_ptr<Behavior>(new FunctionBehavior([&b](Context &context, const Envelope &envelope) {
+            b.journal.add(b.system->types().name(envelope.type()) + (" " + std::to_string(context.trace().trace_low)));
+            return envelope.type() == b.word ? Code::FAILED : Code::OK;
+        }));
+    };
+    ASSERT_TRUE(b.system->spawner().types().add("test.Worker", traced).ok());
+    const auto trace = [](uint64_t id) { return TraceContext{.trace_low = id, .span = 1}; };
+
+    const TraceContext creation = trace(1);
+    const CurrentTrace current(creation);
+    const Ptr<Cell> worker = spawn(a, worker_at(b), "worker").value();
+    worker->tell(a.word, {}, nullptr, trace(2));
+    ASSERT_TRUE(b.journal.wait_for_line("motet.PostRestart 2"));
+    worker->deliver_system(new SystemMessage{.kind = SystemKind::stop, .subject = {}, .trace = trace(3)});
+    EXPECT_EQ(b.journal.wait_for(7),
+              (std::vector<std::string>{"factory 1", "motet.PreStart 1", "test.Word 2", "motet.PreRestart 2",
+                                        "factory 2", "motet.PostRestart 2", "motet.PostStop 3"}));
+}
+
 TEST(Creation, ChildGetsArgumentsAndEarlyMessages) {
     Node a;
     Node b;

@@ -113,7 +113,7 @@ class Node:
                 f"{scope.self} asks itself with {self.codec.name(number)} while it handles a message: it takes the question "
                 "only after that. Tell it, or call the function that answers",
             )
-        trace = scope.trace if scope is not None and scope.node is self else None
+        trace = self.trace()
         correlation = next(self.numbers)
         future = self._asks[correlation] = asyncio.get_running_loop().create_future()
         try:
@@ -128,6 +128,11 @@ class Node:
             return await future
         finally:
             del self._asks[correlation]
+
+    def trace(self) -> bytes | None:
+        """Returns the trace context of the running code, if that works for this node."""
+        scope = current.get()
+        return scope.trace if scope is not None and scope.node is self else None
 
     async def graceful_stop(self, target: Any, message: Any, timeout: float) -> None:
         """Stops an actor. Its end is reported like the reply to an ask."""

@@ -111,12 +111,9 @@ final class ActorRunner {
                 cells.put(number, new Cell(system, this, number, props));
             }
             props.settings.forEach((key, value) -> Motet.props_set(description, key, value));
-            if (parent == null) {
-                Motet.system_spawn(system.handle(), description, name, out);
-            } else {
-                Motet.ref_spawn(parent.handle(), description, name, out);
-                Reference.reachabilityFence(parent);
-            }
+            long parentHandle = parent == null ? 0 : parent.handle();
+            Motet.system_spawn_in_trace(system.handle(), parentHandle, description, name, system.trace(), out);
+            Reference.reachabilityFence(parent);
         } catch (RuntimeException refused) {
             cells.remove(number);
             throw refused;

@@ -443,6 +443,33 @@ class ActorTest {
     }
 
     @Test
+    void startAndStopBelongToTheirTraces() {
+        Props reporter = Props.of(() -> new Actor() {
+            @Override
+            public void preStart(Context context) {
+                probe.ref().tell(new Text("started"));
+            }
+
+            @Override
+            public void receive(Context context, Object message) {}
+
+            @Override
+            public void postStop(Context context) {
+                probe.ref().tell(new Text("stopped"));
+            }
+        });
+        ActorRef actor;
+        try (Span span = system.span("spawn")) {
+            actor = system.spawn(reporter);
+            assertEquals(span.traceparent(), probe.next().traceparent());
+        }
+        try (Span span = system.span("stop")) {
+            actor.stop();
+            assertEquals(span.traceparent(), probe.next().traceparent());
+        }
+    }
+
+    @Test
     void theTraceGoesOnInTheAnswerOfAnAsk() {
         ActorRef echo = spawn(ECHO);
         String parent = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
