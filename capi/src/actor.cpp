@@ -56,7 +56,8 @@ Status spawn_below(Cell &parent, const motet_props_t *props, const char *name, m
         *out = nullptr;
     }
     std::atomic_ref(props->used).store(true, std::memory_order_relaxed);  // several threads can spawn with them
-    Result<Ptr<Cell>> cell = parent.system().spawn(parent, props->props, name == nullptr ? "" : name, name != nullptr);
+    Result<Ptr<Cell>> cell =
+        parent.system().spawn(parent, props->props, name == nullptr ? std::string() : name, name != nullptr);
     if (!cell.ok()) {
         return std::move(cell.status());
     }

@@ -72,7 +72,7 @@ Inbox::Popped Inbox::pop() {
     return {envelope};
 }
 
-bool Inbox::set_aside_all() {
+bool Inbox::move_mailbox() {
     bool nudged = false;
     while (QueueNode *front = mailbox_.front()) {
         if (Envelope *envelope = remove(*front)) {

@@ -82,7 +82,7 @@ class Inbox {
     void count_returned(const Envelope &envelope);
 
     // Moves the content of the mailbox behind the messages that are set aside. Returns whether the nudge was in it.
-    bool set_aside_all();
+    bool set_aside_all() { return mailbox_.front() && move_mailbox(); }
     EnvelopeList &set_aside() { return set_aside_; }
 
     // Moves messages before all others.
@@ -103,6 +103,7 @@ class Inbox {
     static int64_t bytes_of(uint32_t weight) { return int64_t{static_cast<int32_t>(weight)} * 1024; }
     Envelope *as_envelope(QueueNode *node) const { return node == &nudge_ ? nullptr : static_cast<Envelope *>(node); }
     Envelope *remove(QueueNode &front);
+    bool move_mailbox();
 
     // Senders use the fields up to the middle of the mailbox. Cell puts the border of a cache line there.
     const bool diverted_;

@@ -78,9 +78,9 @@ void LifecycleDriver::child_terminated() {
     }
 }
 
-void LifecycleDriver::fail(Code code, std::string text, FailedAt at, const SystemMessage *escalated) {
+void LifecycleDriver::fail(Code code, std::string_view text, FailedAt at, const SystemMessage *escalated) {
     start({});  // a child can fail before the first turn of this actor
-    Failure failure{code, std::move(text), escalated};
+    const Failure failure{code, text, escalated};
     apply(lifecycle_.fail(at), &failure);
 }
 
@@ -104,27 +104,27 @@ void LifecycleDriver::return_signal(Envelope *signal) {
     cell_.inbox().set_aside().push_front(signal);
 }
 
-void LifecycleDriver::signal_handled(const Envelope &signal, Code code, std::string text) {
+void LifecycleDriver::signal_handled(const Envelope &signal, Code code, std::string_view text) {
     const TypeId type = signal.type();
-    const bool ok = code == Code::OK || code == Code::UNHANDLED;
-    if (!ok && (type == types::pre_restart || type == types::post_stop)) {
-        const char *hook = type == types::post_stop ? ": post-stop failed: " : ": pre-restart failed: ";
-        cell_.system().log().write(LogLevel::warning, [&] { return cell_.full_path() + hook + text; });
+    if (code == Code::OK || code == Code::UNHANDLED) {
+        apply(lifecycle_.signal_handled(signal_of(type), true));
+        return;
     }
-    if (!ok && type == types::pre_start && !lifecycle_.is_ending()) {
+    const Failure failure{code, text.empty() ? code_text(code) : text};
+    if (type == types::pre_restart || type == types::post_stop) {
+        const char *hook = type == types::post_stop ? ": post-stop failed: " : ": pre-restart failed: ";
+        cell_.system().log().write(LogLevel::warning,
+                                   [&] { return cell_.full_path() + hook + std::string(failure.text); });
+    } else if (!lifecycle_.is_ending()) {
         state_.set_cause(signal.trace());
     }
-    if (!ok && text.empty()) {
-        patiently([&] { text = code_text(code); });
-    }
-    Failure failure{code, std::move(text)};
-    apply(lifecycle_.signal_handled(signal_of(type), ok), &failure);
+    apply(lifecycle_.signal_handled(signal_of(type), false), &failure);
 }
 
-void LifecycleDriver::apply(LifecycleEffects effects, Failure *failure) {
+void LifecycleDriver::apply(LifecycleEffects effects, const Failure *failure) {
     if (effects.log_late_failure) {
         cell_.system().log().write(LogLevel::warning, [&] {
-            return cell_.full_path() + " failed while it was stopping or restarting: " + failure->text;
+            return cell_.full_path() + " failed while it was stopping or restarting: " + std::string(failure->text);
         });
     }
     if (effects.drop_instance) {
@@ -184,11 +184,11 @@ void LifecycleDriver::create_instance() {
         const TraceContext trace = cause();
         Context context(cell_, nullptr, trace);
         CurrentTrace current(trace);
-        Result<std::unique_ptr<Behavior>> made = Status(Code::NO_MEMORY, "");
+        Result<std::unique_ptr<Behavior>> made = Status(Code::NO_MEMORY);
         (void)if_memory_allows([&] { made = props.make_behavior(context); });
         (void)state_.take_explanation();  // the status has it too
         if (!made.ok()) {
-            Failure failure{made.status().code(), patiently([&] { return made.status().message(); })};
+            const Failure failure{made.status().code(), made.status().message()};
             apply(lifecycle_.creation_failed(), &failure);
             return;
         }
@@ -219,6 +219,9 @@ void LifecycleDriver::queue_signal() {
 }
 
 void LifecycleDriver::send_to_children(SystemKind kind, const ActorRef *except) {
+    if (cell_.children().empty()) {
+        return;
+    }
     for (const Ptr<Cell> &child : patiently([&] { return cell_.children().all(); })) {
         if (child.get() != except) {
             child->deliver_system(SystemMessage::certain({.kind = kind, .subject = {}, .trace = cause()}));
@@ -226,9 +229,10 @@ void LifecycleDriver::send_to_children(SystemKind kind, const ActorRef *except) 
     }
 }
 
-void LifecycleDriver::notify_supervisor(Failure &failure) {
+void LifecycleDriver::notify_supervisor(const Failure &failure) {
     const Envelope *failed = state_.cold().failed_message;
-    auto *message = SystemMessage::certain({SystemKind::failed, hold(&cell_), failure.code, std::move(failure.text)});
+    auto *message = SystemMessage::certain({SystemKind::failed, hold(&cell_), failure.code});
+    patiently([&] { message->text = failure.text; });
     message->at = lifecycle_.failed_at();
     message->delay = count_failure();
     message->props = Ptr<const Props>(&cell_.props());

@@ -3,7 +3,7 @@
 // allowed.
 #pragma once
 
-#include <string>
+#include <string_view>
 
 #include "core/actor/cell.h"
 #include "core/message/types.h"
@@ -26,14 +26,14 @@ class LifecycleDriver {
     void child_terminated();
 
     // escalated: the failure of a child that becomes this actor's own. That child has suspended itself.
-    void fail(Code code, std::string text, FailedAt at, const SystemMessage *escalated = nullptr);
+    void fail(Code code, std::string_view text, FailedAt at, const SystemMessage *escalated = nullptr);
 
     // Stops the actor after its earlier messages, so also after the handlers that still wait for a future.
     void poison(const TraceContext &cause);
 
     // Takes the queued signal. The caller reports its outcome, or gives it back unhandled.
     Envelope *take_signal();
-    void signal_handled(const Envelope &signal, Code code, std::string text);
+    void signal_handled(const Envelope &signal, Code code, std::string_view text);
     void return_signal(Envelope *signal);
 
     // Ends the behavior and all that belongs to it: timers, continuations, open asks.
@@ -42,16 +42,16 @@ class LifecycleDriver {
   private:
     struct Failure {
         Code code;
-        std::string text;
+        std::string_view text;
         const SystemMessage *escalated = nullptr;
     };
 
     // failure: set if the input was a failure.
-    void apply(LifecycleEffects effects, Failure *failure = nullptr);
+    void apply(LifecycleEffects effects, const Failure *failure = nullptr);
     void create_instance();
     void queue_signal();
     void send_to_children(SystemKind kind, const ActorRef *except = nullptr);
-    void notify_supervisor(Failure &failure);
+    void notify_supervisor(const Failure &failure);
     Nanos count_failure();
     TraceContext cause() const { return creation_.none() ? state_.cause() : creation_; }
 

@@ -35,6 +35,9 @@ class ActorName {
     uint64_t hash() const;
     bool operator==(const ActorName &other) const;
 
+    // Returns whether a program has given the actor this name.
+    bool is(std::string_view given) const { return !is_number() && *string() == given; }
+
   private:
     explicit ActorName(uint64_t bits) : bits_(bits) {}
     bool is_number() const { return (bits_ & 1) != 0; }

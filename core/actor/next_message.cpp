@@ -38,7 +38,7 @@ void process_system_message(Cell &cell, SystemMessage &message) {
         return driver.stop(message.trace);
     case SystemKind::fail:
         cell.state().set_cause(message.trace);
-        return driver.fail(message.code, std::move(message.text), FailedAt::work);
+        return driver.fail(message.code, message.text, FailedAt::work);
     case SystemKind::suspend:
         return driver.suspend();
     case SystemKind::resume:
@@ -48,7 +48,7 @@ void process_system_message(Cell &cell, SystemMessage &message) {
     case SystemKind::failed:
         cell.state().set_cause(message.trace);
         if (!supervise(cell, message)) {
-            driver.fail(message.code, patiently([&] { return message.text; }), FailedAt::work, &message);
+            driver.fail(message.code, message.text, FailedAt::work, &message);
         }
         return;
     case SystemKind::child_terminated:

@@ -189,7 +189,7 @@ Code PolledDispatcher::complete(uint64_t actor, int64_t handled, Code code, std:
     if (turn.span && all) {
         system_->recorder().finish(std::move(turn.span), system_->clock().now(), code, text);
     }
-    complete_polled_turn(*turn.cell, count, code, std::move(text));
+    complete_polled_turn(*turn.cell, count, code, text);
     return Code::OK;
 }
 

@@ -59,7 +59,7 @@ const PolledClaim *begin_polled_turn(Cell &cell, size_t most) {
     return &claim;
 }
 
-void complete_polled_turn(Cell &cell, size_t handled, Code code, std::string text) {
+void complete_polled_turn(Cell &cell, size_t handled, Code code, std::string_view text) {
     PolledClaim &claim = cell.claim();
     const ColdState &cold = cell.state().cold();
     const std::vector<Envelope *> &claimed = claim.messages();
@@ -83,7 +83,7 @@ void complete_polled_turn(Cell &cell, size_t handled, Code code, std::string tex
         if (cold.attendant) {
             cold.attendant->ended(*messages[i], outcome);
         }
-        apply_outcome(cell, messages[i], outcome, i < handled ? "" : std::move(text));
+        apply_outcome(cell, messages[i], outcome, i < handled ? std::string_view() : text);
     }
     end_turn(cell);
 }

@@ -2,7 +2,7 @@
 // Knows: which messages can be given out together. Must never know: the language.
 #pragma once
 
-#include <string>
+#include <string_view>
 
 #include "core/base/status.h"
 
@@ -16,6 +16,6 @@ class PolledClaim;
 const PolledClaim *begin_polled_turn(Cell &cell, size_t most);
 
 // The first handled messages of the claim were handled. If code is not OK, the next one has failed. The others go back.
-void complete_polled_turn(Cell &cell, size_t handled, Code code, std::string text);
+void complete_polled_turn(Cell &cell, size_t handled, Code code, std::string_view text);
 
 }  // namespace motet

@@ -6,6 +6,8 @@
 
 namespace motet {
 
+using namespace std::string_view_literals;  // their size is known, so a comparison needs no call
+
 Status Spawner::read_deployments() {
     Result<Deployments> read = Deployments::read(system_.config());
     if (!read.ok()) {
@@ -103,11 +105,11 @@ Result<Ptr<Cell>> Spawner::create(Cell &parent, Ptr<const Props> props, ActorNam
     if (!mailbox.ok()) {
         return std::move(mailbox.status());
     }
-    Status added = Status(Code::NO_MEMORY, "");
+    Status added = Status(Code::NO_MEMORY);
     Dispatcher *runs = nullptr;
     if (props->run_elsewhere()) {
         runs = props->polled.get();
-    } else if (props->dispatcher == "default") {
+    } else if (props->dispatcher == "default"sv) {
         runs = &system_.dispatchers().standard();
     } else {
         Result<Dispatcher *> found = system_.dispatchers().get(props->dispatcher);
@@ -133,7 +135,7 @@ Result<Ptr<Cell>> Spawner::create(Cell &parent, Ptr<const Props> props, ActorNam
 void Spawner::release(const Props &props, Dispatcher &dispatcher, const Cell *cell) {
     if (props.polled && cell) {
         props.polled->remove(*cell);
-    } else if (props.dispatcher == "pinned") {
+    } else if (props.dispatcher == "pinned"sv) {
         system_.dispatchers().release(dispatcher);
     }
 }

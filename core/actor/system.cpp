@@ -52,7 +52,7 @@ System::~System() = default;
 
 Result<Ptr<System>> System::start(const Config &config, Seams seams) {
     auto system = Ptr<System>::adopt(new System(config, std::move(seams)));
-    Status started = Status(Code::NO_MEMORY, "");
+    Status started = Status(Code::NO_MEMORY);
     (void)if_memory_allows([&] { started = system->begin(); });
     if (!started.ok()) {
         (void)patiently([&] { return system->shut_down(kSecond); });

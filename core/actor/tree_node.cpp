@@ -28,7 +28,7 @@ bool TreeNode::is_system_actor() const {
     while (top->parent_ && top->parent_->parent()) {
         top = &top->parent_->tree();
     }
-    return top == this || top->name_.text() == "system";
+    return top == this || top->name_.is("system");
 }
 
 Family &TreeNode::family() {

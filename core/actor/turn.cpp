@@ -37,19 +37,22 @@ inline Code run_in_trace(Cell &cell, const Envelope &message, const TraceContext
     return code;
 }
 
+template <typename Handler>
+[[gnu::noinline]] Code run_in_span(Cell &cell, const Envelope &message, const Handler &handler) {
+    System &system = cell.system();
+    std::unique_ptr<Span> span = process_span(system, message, cell);
+    const Code code = run_in_trace(cell, message, span->context, handler);
+    const ColdState *cold = cell.state().cold_if_any();
+    system.recorder().finish(std::move(span), system.clock().now(), code, cold ? cold->explanation : "");
+    return code;
+}
+
 // Runs a handler, in a span of its own if the trace of the message is recorded.
 template <typename Handler> inline Code run_handler(Cell &cell, const Envelope &message, const Handler &handler) {
-    System &system = cell.system();
-    if (!system.recorder().records(message.trace())) [[likely]] {
-        return run_in_trace(cell, message, message.trace(), handler);
+    if (cell.system().recorder().records(message.trace())) [[unlikely]] {
+        return run_in_span(cell, message, handler);
     }
-    std::unique_ptr<Span> span = process_span(system, message, cell);
-    const Code code = run_in_trace(cell, message, span ? span->context : message.trace(), handler);
-    if (span) {
-        const ColdState *cold = cell.state().cold_if_any();
-        system.recorder().finish(std::move(span), system.clock().now(), code, cold ? cold->explanation : "");
-    }
-    return code;
+    return run_in_trace(cell, message, message.trace(), handler);
 }
 
 inline Code run_behavior(Cell &cell, const Envelope &message) {
@@ -66,16 +69,14 @@ inline Code run_behavior(Cell &cell, const Envelope &message) {
 }
 
 // Keeps the message, because pre-restart shows it.
-void fail_with_message(Cell &cell, Envelope *message, Code code, std::string text) {
+void fail_with_message(Cell &cell, Envelope *message, Code code, std::string_view text) {
     cell.state().set_cause(message->trace());
-    if (text.empty()) {
-        patiently([&] { text = code_text(code); });
-    }
+    text = text.empty() ? code_text(code) : text;
     (void)if_memory_allows([&] { Ask::fail(*message, code, text, &cell); });  // else the ask ends by its timeout
     ColdState &cold = cell.state().cold();
     cold.drop_failed_message();
     cold.failed_message = message;
-    LifecycleDriver(cell).fail(code, std::move(text), FailedAt::work);
+    LifecycleDriver(cell).fail(code, text, FailedAt::work);
 }
 
 // Continues a handler that has waited for a future.
@@ -89,13 +90,13 @@ void run_continuation(Cell &cell, Envelope *tick) {
         code = run_handler(cell, *entry->message,
                            [&](Context &context) { return entry->continuation->run(context, *entry->future); });
     }
-    std::string text = cell.state().take_explanation();
+    const std::string text = cell.state().take_explanation();
     Envelope *message = std::exchange(entry->message, nullptr);
     entry.reset();
     if (code == Code::UNHANDLED && !is_signal(message->type())) {
         cell.system().dead_letters().take(message, code, cell, 0, text);
     } else if (code != Code::OK && code != Code::UNHANDLED) {
-        fail_with_message(cell, message, code, std::move(text));
+        fail_with_message(cell, message, code, text);
     } else {
         message->destroy();
     }
@@ -159,19 +160,19 @@ bool run_turn(Cell &cell, int throughput) {
     return true;
 }
 
-void apply_outcome(Cell &cell, Envelope *message, Code code, std::string text) {
+void apply_outcome(Cell &cell, Envelope *message, Code code, std::string_view text) {
     const TypeId type = message->type();
     if (is_lifecycle_signal(type)) {
-        LifecycleDriver(cell).signal_handled(*message, code, std::move(text));
+        LifecycleDriver(cell).signal_handled(*message, code, text);
         message->destroy();
     } else if (code == Code::UNHANDLED && type == types::terminated) {
-        text = patiently(
+        const std::string reason = patiently(
             [&] { return "it watches " + message->sender()->full_path() + " and does not handle Terminated"; });
-        fail_with_message(cell, message, code, std::move(text));
+        fail_with_message(cell, message, code, reason);
     } else if (code == Code::UNHANDLED && !is_signal(type)) {
         cell.system().dead_letters().take(message, code, cell, 0, text);
     } else if (code != Code::OK && code != Code::UNHANDLED) {
-        fail_with_message(cell, message, code, std::move(text));
+        fail_with_message(cell, message, code, text);
     } else {
         release_handled(cell, message);
     }

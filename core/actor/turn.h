@@ -2,7 +2,7 @@
 // Knows: handlers, their spans and outcomes. Must never know: how the next message is chosen, or what a failure causes.
 #pragma once
 
-#include <string>
+#include <string_view>
 
 #include "core/base/status.h"
 #include "core/message/message.h"
@@ -16,7 +16,7 @@ class Cell;
 bool run_turn(Cell &cell, int throughput);
 
 // Acts on the result of a handler, and takes its message. text describes a failure.
-void apply_outcome(Cell &cell, Envelope *message, Code code, std::string text);
+void apply_outcome(Cell &cell, Envelope *message, Code code, std::string_view text);
 
 // Ends a turn that run_turn() has not begun: the cell terminates, becomes idle, or is scheduled again.
 void end_turn(Cell &cell);

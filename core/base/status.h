@@ -27,6 +27,7 @@ bool code_retriable(Code code);
 class [[nodiscard]] Status {
   public:
     Status() = default;
+    explicit Status(Code code) noexcept : code_(code) {}
     Status(Code code, std::string message) noexcept : code_(code) {
         if (!message.empty()) {
             message_.reset(new (std::nothrow) std::string(std::move(message)));

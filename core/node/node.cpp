@@ -300,7 +300,7 @@ void Node::kill() {
 }
 
 Status Node::begin_shut_down(ShutdownReason reason, std::string_view from, Nanos within) {
-    Status begun = Status(Code::NO_MEMORY, "");
+    Status begun = Status(Code::NO_MEMORY);
     (void)if_memory_allows([&] { begun = shutdown_->run(reason, from, within); });
     return begun;
 }
@@ -318,7 +318,7 @@ void Node::phases_done(Status outcome, Nanos deadline) {
             return;
         }
     }
-    Status begun = Status(Code::NO_MEMORY, "");
+    Status begun = Status(Code::NO_MEMORY);
     (void)if_memory_allows([&] {
         begun = system_->run_elsewhere("motet-close", [self = Ptr<Node>(this)] { (void)self->wait_and_end(); });
     });

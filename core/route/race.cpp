@@ -39,7 +39,7 @@ void Race::fail(const Envelope &question, Code code, std::string_view text, cons
 Nanos Race::left() const { return deadline_ - system_.clock().now().mono; }
 
 void Race::ask(const Ref &routee) {
-    Result<Ptr<Ask>> asked = Status(Code::NO_MEMORY, "");
+    Result<Ptr<Ask>> asked = Status(Code::NO_MEMORY);
     (void)if_memory_allows([&] {
         asked = Ask::send(
             system_, *routee, question_->message(), std::max<Nanos>(left(), 1), question_->trace(),

@@ -108,7 +108,7 @@ void CoordinatedShutdown::carry_out(ShutdownSequence::Effect &effect) {
         log_.log(line->level, line->text);
     } else if (const auto *task = std::get_if<ShutdownSequence::BeginTask>(&effect)) {
         if (!if_memory_allows([&] { begin(task->task); })) {
-            complete(task->task, Status(Code::NO_MEMORY, ""));
+            complete(task->task, Status(Code::NO_MEMORY));
         }
     } else {
         const auto &finish = std::get<ShutdownSequence::Finish>(effect);
