@@ -11,7 +11,7 @@
 #include "core/actor/stash.h"
 #include "core/actor/system.h"
 #include "core/actor/turn.h"
-#include "core/message/letter.h"
+#include "core/message/inline_envelope.h"
 #include "core/message/signals.h"
 
 namespace motet {
@@ -133,7 +133,7 @@ void Cell::start() {
 }
 
 Code Cell::tell(TypeId type, Bytes payload, const ActorRef *sender, const TraceContext &trace) {
-    Envelope *envelope = Letter::make(type, payload, sender, trace);
+    Envelope *envelope = InlineEnvelope::make(type, payload, sender, trace);
     return envelope ? accept(*this, envelope) : Code::NO_MEMORY;
 }
 

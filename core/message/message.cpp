@@ -8,14 +8,14 @@
 #include "core/base/block_pool.h"
 #include "core/base/ref_bank.h"
 #include "core/message/actor_ref.h"
-#include "core/message/letter.h"
+#include "core/message/inline_envelope.h"
 
 namespace motet {
 
-// The position of the message in a letter, and in its own block. Both align the payload.
-static constexpr std::size_t kInLetter = sizeof(Letter) - sizeof(Message);
+// The position of the message in an InlineEnvelope, and in its own block. Both align the payload.
+static constexpr std::size_t kInEnvelope = sizeof(InlineEnvelope) - sizeof(Message);
 static constexpr std::size_t kInBlock = 4;
-static_assert((kInLetter + sizeof(Message)) % 8 == 0 && (kInBlock + sizeof(Message)) % 8 == 0);
+static_assert((kInEnvelope + sizeof(Message)) % 8 == 0 && (kInBlock + sizeof(Message)) % 8 == 0);
 
 Message *Message::make(TypeId type, Bytes payload) {
     void *block = allocate_block(kInBlock + sizeof(Message) + payload.size());
@@ -24,13 +24,13 @@ Message *Message::make(TypeId type, Bytes payload) {
 
 void Message::release() {
     if (let_go()) {
-        std::size_t before = in_letter() ? kInLetter : kInBlock;
+        std::size_t before = in_envelope() ? kInEnvelope : kInBlock;
         free_block(reinterpret_cast<char *>(this) - before, before + sizeof(Message) + size());
     }
 }
 
 Envelope *Envelope::make(TypeId type, Bytes payload, const ActorRef *sender, const TraceContext &trace) {
-    return Letter::make(type, payload, sender, trace);
+    return InlineEnvelope::make(type, payload, sender, trace);
 }
 
 Envelope *Envelope::make_unfilled(TypeId type, size_t size, const ActorRef *sender, const TraceContext &trace) {
@@ -103,11 +103,11 @@ void Envelope::destroy() {
         RefBank::release(*hops_);
     }
     Message *message = message_;
-    if (reinterpret_cast<char *>(message) != reinterpret_cast<char *>(this) + kInLetter) [[unlikely]] {
+    if (reinterpret_cast<char *>(message) != reinterpret_cast<char *>(this) + kInEnvelope) [[unlikely]] {
         free_block(this, sizeof(Envelope));
         message->release();
     } else if (message->let_go()) {
-        free_block(this, sizeof(Letter) + message->size());
+        free_block(this, sizeof(InlineEnvelope) + message->size());
     }
 }
 

@@ -28,8 +28,8 @@ constexpr size_t kMaxPayloadSize = size_t{1} << 30;
 // enough.
 constexpr size_t kHeavy = 1024;
 
-// A payload with its type. It is in its own block of memory, or in that of its first envelope (see Letter). So a usual
-// tell needs one allocation. The payload follows the message, at a multiple of 8.
+// A payload with its type. It is in its own block of memory, or in that of its first envelope (see InlineEnvelope). So
+// a usual tell needs one allocation. The payload follows the message, at a multiple of 8.
 class Message {
   public:
     // Creates a message in its own block, with one reference. Returns nullptr if there is no memory.
@@ -44,9 +44,9 @@ class Message {
 
   private:
     friend class Envelope;
-    friend class Letter;
-    Message(TypeId type, Bytes payload, bool in_letter)
-        : size_(static_cast<uint32_t>(payload.size()) << 1 | in_letter), type_(type) {
+    friend class InlineEnvelope;
+    Message(TypeId type, Bytes payload, bool in_envelope)
+        : size_(static_cast<uint32_t>(payload.size()) << 1 | in_envelope), type_(type) {
         if (payload.data() != nullptr) {
             std::memcpy(static_cast<void *>(this + 1), payload.data(), payload.size());
         }
@@ -59,10 +59,10 @@ class Message {
                references_.fetch_sub(1, std::memory_order_acq_rel) == 1;
     }
 
-    bool in_letter() const { return (size_ & 1) != 0; }
+    bool in_envelope() const { return (size_ & 1) != 0; }
 
-    const uint32_t size_;  // twice the size, plus 1 in a letter. It is the first member, because reading the trace of a
-                           // letter reads its cache line too, which should not change
+    const uint32_t size_;  // twice the size, plus 1 in an envelope. It is the first member, because reading the trace
+                           // of an envelope reads its cache line too, which should not change
     std::atomic<uint32_t> references_{1};
     TypeId type_;
 };

@@ -28,8 +28,8 @@ struct Key {
 };
 
 // The position of the scanner: an item of an array, or the value of a key, inside an outer position.
-struct Place {
-    const Place *outer;
+struct Location {
+    const Location *outer;
     const Key *key;  // nullptr in an array
     uint64_t index;
 
@@ -47,8 +47,8 @@ struct Invalid {
     std::string why;
 };
 
-[[noreturn]] void refuse(const Place *place, const std::string &why) {
-    throw Invalid{"the value is not valid: " + (place ? place->text() + ": " : "") + why};
+[[noreturn]] void refuse(const Location *location, const std::string &why) {
+    throw Invalid{"the value is not valid: " + (location ? location->text() + ": " : "") + why};
 }
 
 bool is_text(std::string_view text) {
@@ -72,7 +72,7 @@ class Scanner {
     bool at_end() const { return at_ == end_; }
 
     // Scans a value. Returns it as a key, which is used only in a map.
-    Key scan(const Place *place, size_t depth) {
+    Key scan(const Location *location, size_t depth) {
         const char *begin = at_;
         const auto first = static_cast<unsigned char>(*take(1));
         if (first <= 0x7f) {
@@ -82,9 +82,9 @@ class Scanner {
             return integer(static_cast<int8_t>(first));
         }
         if (first <= 0x9f) {
-            return items(first <= 0x8f, first & 0x0f, begin, place, depth);
+            return items(first <= 0x8f, first & 0x0f, begin, location, depth);
         }
-        return first <= 0xbf ? text(first & 0x1f, place) : marked(first, begin, place, depth);
+        return first <= 0xbf ? text(first & 0x1f, location) : marked(first, begin, location, depth);
     }
 
   private:
@@ -115,7 +115,7 @@ class Scanner {
     }
 
     // Scans a value whose first byte selects its form. The size of the length doubles from form to form.
-    Key marked(int first, const char *begin, const Place *place, size_t depth) {
+    Key marked(int first, const char *begin, const Location *location, size_t depth) {
         switch (first) {
         case 0xc0:
             return {0, {}, Key::Kind::nil};
@@ -130,7 +130,7 @@ class Scanner {
         case 0xc7:
         case 0xc8:
         case 0xc9:
-            return extension(number(1 << (first - 0xc7)), begin, place);
+            return extension(number(1 << (first - 0xc7)), begin, location);
         case 0xca:
             return real(static_cast<double>(std::bit_cast<float>(static_cast<uint32_t>(number(4)))));
         case 0xcb:
@@ -152,17 +152,17 @@ class Scanner {
         case 0xd6:
         case 0xd7:
         case 0xd8:
-            return extension(uint64_t{1} << (first - 0xd4), begin, place);
+            return extension(uint64_t{1} << (first - 0xd4), begin, location);
         case 0xd9:
         case 0xda:
         case 0xdb:
-            return text(number(1 << (first - 0xd9)), place);
+            return text(number(1 << (first - 0xd9)), location);
         case 0xdc:
         case 0xdd:
-            return items(false, number(2 << (first - 0xdc)), begin, place, depth);
+            return items(false, number(2 << (first - 0xdc)), begin, location, depth);
         case 0xde:
         case 0xdf:
-            return items(true, number(2 << (first - 0xde)), begin, place, depth);
+            return items(true, number(2 << (first - 0xde)), begin, location, depth);
         default:
             throw Invalid{"the value is not one value of MessagePack"};
         }
@@ -170,46 +170,46 @@ class Scanner {
 
     Key whole(const char *begin) const { return {0, {begin, static_cast<size_t>(at_ - begin)}, Key::Kind::other}; }
 
-    Key text(uint64_t size, const Place *place) {
+    Key text(uint64_t size, const Location *location) {
         const std::string_view text(take(size), size);
         if (!is_text(text)) {
-            refuse(place, "the text is not UTF-8");
+            refuse(location, "the text is not UTF-8");
         }
         uint64_t first = 0;
         std::memcpy(&first, text.data(), std::min<size_t>(size, 8));
         return {first, text, Key::Kind::text};
     }
 
-    Key extension(uint64_t size, const char *begin, const Place *place) {
+    Key extension(uint64_t size, const char *begin, const Location *location) {
         const int8_t type = static_cast<int8_t>(*take(1));
         const std::string_view body(take(size), size);
         if (type == kTimestampExtension && !read_timestamp(body)) {
-            refuse(place, "the timestamp is not valid");
+            refuse(location, "the timestamp is not valid");
         }
         return whole(begin);
     }
 
     // Scans an array or a map.
-    Key items(bool is_map, uint64_t size, const char *begin, const Place *place, size_t depth) {
+    Key items(bool is_map, uint64_t size, const char *begin, const Location *location, size_t depth) {
         if (depth == kMaxValueDepth) {
-            refuse(place, "it is nested deeper than " + std::to_string(kMaxValueDepth));
+            refuse(location, "it is nested deeper than " + std::to_string(kMaxValueDepth));
         }
         if (is_map) {
-            map(size, place, depth + 1);
+            map(size, location, depth + 1);
         } else {
-            for (Place item{place, nullptr, 0}; item.index < size; ++item.index) {
+            for (Location item{location, nullptr, 0}; item.index < size; ++item.index) {
                 scan(&item, depth + 1);
             }
         }
         return whole(begin);
     }
 
-    void map(uint64_t size, const Place *place, size_t depth) {
+    void map(uint64_t size, const Location *location, size_t depth) {
         Key few[kFewKeys];
         std::vector<Key> many;
         for (uint64_t i = 0; i < size; ++i) {
-            const Key key = scan(place, depth);
-            const Place item{place, &key, 0};
+            const Key key = scan(location, depth);
+            const Location item{location, &key, 0};
             if (size > kFewKeys) {
                 many.push_back(key);
             } else if (few[i] = key; std::find(few, few + i, key) != few + i) {
@@ -220,7 +220,7 @@ class Scanner {
         std::sort(many.begin(), many.end());
         const auto twice = std::adjacent_find(many.begin(), many.end());
         if (twice != many.end()) {
-            const Place item{place, &*twice, 0};
+            const Location item{location, &*twice, 0};
             refuse(&item, "the key comes twice");
         }
     }
