@@ -107,7 +107,7 @@ bool Copies::all_known() const {
     return std::none_of(asked_.begin(), asked_.end(), [this](const auto &node) { return may_have_one(node.first); });
 }
 
-Ref Copies::hear(const Envelope &identity) {
+Ref Copies::handle_identity(const Envelope &identity) {
     uint64_t node = 0;
     if (identity.payload().size() == sizeof node) {
         std::memcpy(&node, identity.payload().data(), sizeof node);

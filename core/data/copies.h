@@ -26,7 +26,7 @@ class Copies {
     void ask_again();
 
     // Processes an answer. Returns the actor there, which can be a copy, or nothing.
-    Ref hear(const Envelope &identity);
+    Ref handle_identity(const Envelope &identity);
 
     // Returns the uid of the node of a copy that has sent a message; this node has a copy from then on. 0: it cannot be
     // reached, or is not a member.

@@ -21,7 +21,7 @@ struct Exchange {
         taken = 3,    // number: that of an accepted put; 0: the answer to begin
         compare = 4,  // number: of the question. data: the sums of the sender's buckets, and the key to continue after
         differ = 5,   // number: of that question. data: the next entries of different buckets; none: complete
-        so_far = 6,   // the same from an incomplete copy
+        so_far = 6,   // like differ, from an incomplete copy
         end = 7,      // the sender no longer has a copy
         ahead = 8,    // the receiver has sent entries that were refused, because their time is more than a day ahead
     };

@@ -29,7 +29,7 @@ uint64_t Replica::put(Nanos wall, const std::string &key, Entry entry) {
     const uint64_t time = later + later % 2;
     entry.version = {time, self_};
     take(key, std::move(entry));
-    tell_all();
+    send_to_peers();
     return time;
 }
 
@@ -110,17 +110,17 @@ void Replica::put_again() {
 // The others may have forgotten entries that were removed while a client was disconnected. So the client takes a new
 // copy. It keeps only entries that it has written and not sent yet.
 void Replica::begin_again() {
-    uint64_t told = 0;
+    uint64_t confirmed = 0;
     for (const auto &[peer, progress] : progress_) {
-        told = std::max(told, progress.has);
+        confirmed = std::max(confirmed, progress.has);
     }
-    own_.erase(own_.begin(), own_.upper_bound(told));
+    own_.erase(own_.begin(), own_.upper_bound(confirmed));
     removed_.clear();
     const Entries before = std::exchange(entries_, {});
     for (size_t bucket = 0; bucket < Entries::kBuckets; ++bucket) {
         for (const auto &[key, entry] : before.bucket(bucket)) {
             changed_.insert(key);
-            if (entry.version.node == self_ && entry.version.time > told) {
+            if (entry.version.node == self_ && entry.version.time > confirmed) {
                 take(key, entry);
             }
         }
@@ -130,7 +130,7 @@ void Replica::begin_again() {
     compare_with_next();
 }
 
-bool Replica::everybody_has(uint64_t time) const {
+bool Replica::all_peers_have(uint64_t time) const {
     return std::all_of(peers_.begin(), peers_.end(), [&](uint64_t peer) {
         const auto missing = own_.upper_bound(progress_.at(peer).has);
         return missing == own_.end() || missing->first > time;
@@ -164,7 +164,7 @@ void Replica::set_peers(std::set<uint64_t> peers) {
     if (comparison_.is_urgent(peers_)) {
         compare_with_next();
     }
-    tell_all();
+    send_to_peers();
 }
 
 void Replica::node_removed(uint64_t node) {
@@ -191,7 +191,7 @@ void Replica::node_removed(uint64_t node) {
 void Replica::tick(Nanos wall, bool all_there) {
     wall_ = static_cast<uint64_t>(wall);
     remember_ = all_there ? std::max<int64_t>(remember_ - 1, 0) : kCatchUp;
-    stale_ = stale_ || (is_client_ && heard_ + kMostAway < wall_);
+    stale_ = stale_ || (is_client_ && answered_at_ + kMostAway < wall_);
     forget_removed();
     for (const uint64_t peer : peers_) {
         Progress &progress = progress_[peer];
@@ -199,14 +199,14 @@ void Replica::tick(Nanos wall, bool all_there) {
             progress.waits = 0;
         }
     }
-    tell_all();
+    send_to_peers();
     if (comparison_.tick()) {
         compare_with_next();
     }
 }
 
-// By then, all nodes have received the removal. Later messages about it are ignored. Otherwise, two nodes that forget
-// it at different times would send it to each other forever.
+// When an entry is forgotten, all nodes have received its removal. Later messages about it are ignored. Otherwise, two
+// nodes that forget it at different times would send it to each other forever.
 bool Replica::may_forget(uint64_t time) const { return remember_ == 0 && time + kKeepRemoved < wall_; }
 
 void Replica::forget_removed() {
@@ -221,9 +221,9 @@ void Replica::forget_removed() {
     }
 }
 
-void Replica::tell_all() {
+void Replica::send_to_peers() {
     for (const uint64_t peer : peers_) {
-        tell(peer);
+        send_entries(peer);
     }
 }
 
@@ -238,7 +238,7 @@ bool Replica::append(ByteVector &entries, const std::string &key, const Entry &e
 
 // Sends a peer the entries that it does not have yet, or a part of them. The next part follows when the peer has
 // accepted this one.
-void Replica::tell(uint64_t peer) {
+void Replica::send_entries(uint64_t peer) {
     Progress &progress = progress_[peer];
     const auto first = own_.upper_bound(progress.has);
     if (stale_ || progress.waits > 0 || first == own_.end()) {
@@ -299,7 +299,7 @@ Status Replica::on_difference(uint64_t from, const Exchange &difference, ByteVec
     if (!comparison_.awaits(from, difference.number)) {
         return {};
     }
-    heard_ = wall_;
+    answered_at_ = wall_;
     if (stale_) {
         begin_again();
         return {};
@@ -351,7 +351,7 @@ Status Replica::receive(uint64_t from, Bytes bytes, ByteVector &answer) {
         if (peers_.contains(from)) {
             Progress &progress = progress_[from];
             progress = {std::max(progress.has, exchange->number), 0};
-            tell(from);
+            send_entries(from);
         }
         return {};
     case Exchange::Kind::compare: {

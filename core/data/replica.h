@@ -25,16 +25,16 @@ class Replica {
     // not a member. So the others do not keep removals for it while it is disconnected.
     Replica(uint64_t node, Nanos wall, size_t max_exchange = kMaxKey + kMaxValue, bool is_client = false)
         : self_(node), max_exchange_(max_exchange), is_client_(is_client), wall_(static_cast<uint64_t>(wall)),
-          comparison_(node), heard_(wall_) {}
+          comparison_(node), answered_at_(wall_) {}
 
     const Entries &entries() const { return entries_; }
 
-    // Writes an entry, and assigns its version. Returns its time for everybody_has().
+    // Writes an entry, and assigns its version. Returns its time for all_peers_have().
     uint64_t put(Nanos wall, const std::string &key, Entry entry);
 
     // Returns whether all peers have the entries that were written here up to a time, or newer ones. An entry that was
     // replaced before counts only while it is awaited.
-    bool everybody_has(uint64_t time) const;
+    bool all_peers_have(uint64_t time) const;
     void await(uint64_t time) { awaited_.insert(time); }
     void stop_awaiting(uint64_t time);
 
@@ -87,8 +87,8 @@ class Replica {
     bool may_forget(uint64_t time) const;
     void forget_removed();
     bool append(ByteVector &entries, const std::string &key, const Entry &entry) const;
-    void tell(uint64_t peer);
-    void tell_all();
+    void send_entries(uint64_t peer);
+    void send_to_peers();
     void compare(uint64_t peer, const std::string &after);
     void compare_with_next();
     Status on_difference(uint64_t from, const Exchange &difference, ByteVector &answer);
@@ -110,8 +110,8 @@ class Replica {
     LastPut last_put_;
     Comparison comparison_;
 
-    uint64_t heard_;        // the time of the last answer to a comparison
-    bool stale_ = false;    // for a client: that is too long ago
+    uint64_t answered_at_;  // the time of the last answer to a comparison
+    bool stale_ = false;    // for a client: answered_at_ is too long ago
     int64_t remember_ = 0;  // ticks for which nothing is forgotten, because a node was unreachable
     std::vector<Sending> sendings_;
     std::set<std::string> changed_;

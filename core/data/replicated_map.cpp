@@ -50,11 +50,11 @@ class ReplicatedMap final : public Behavior {
     bool ready() const { return !copies_.joined() || replica_.complete(); }
 
     void serve(Context &context, const Envelope &envelope);
-    Status tell(Context &context, const Envelope &envelope);
+    Status handle_read(Context &context, const Envelope &envelope);
     Status select(Context &context, const std::string &prefix);
     Status put(Context &context, const Envelope &envelope);
     Result<Entry> read_value(Bytes body) const;
-    void tell_all();
+    void send_pending();
 
     Cell &self_;
     System &system_;
@@ -85,7 +85,7 @@ Code ReplicatedMap::receive(Context &context, const Envelope &envelope) {
         replica_.tick(system_.clock().now().wall, copies_.all_there());
         break;
     case types::actor_identity:
-        if (const Ref there = copies_.hear(envelope)) {
+        if (const Ref there = copies_.handle_identity(envelope)) {
             (void)there->tell(types::map_exchange, encode_exchange({.kind = Exchange::Kind::begin}), &self_, {});
         }
         break;
@@ -116,7 +116,7 @@ Code ReplicatedMap::receive(Context &context, const Envelope &envelope) {
             node_removed(envelope.payload());
         }
     }
-    tell_all();
+    send_pending();
     if (ready() && std::exchange(some_wait_, false)) {
         (void)context.unstash_all();
     }
@@ -124,7 +124,7 @@ Code ReplicatedMap::receive(Context &context, const Envelope &envelope) {
 }
 
 // Sends everything that is new after a message was handled.
-void ReplicatedMap::tell_all() {
+void ReplicatedMap::send_pending() {
     if (!replica_.complete() && copies_.joined() && copies_.all_known() && copies_.all_there()) {
         replica_.peers_are_all();
     }
@@ -135,9 +135,9 @@ void ReplicatedMap::tell_all() {
     }
     if (ready()) {
         subscribers_.changed(replica_.take_changed());
-        subscribers_.tell(replica_.entries());
+        subscribers_.send_changes(replica_.entries());
     }
-    while (!askers_.empty() && copies_.all_known() && replica_.everybody_has(askers_.begin()->first)) {
+    while (!askers_.empty() && copies_.all_known() && replica_.all_peers_have(askers_.begin()->first)) {
         replica_.stop_awaiting(askers_.begin()->first);
         const Asker asker = std::move(askers_.extract(askers_.begin()).mapped());
         (void)asker.ref->tell(types::entry, encode_entry(asker.key, replica_.entries().find(asker.key)), &self_,
@@ -207,7 +207,7 @@ void ReplicatedMap::serve(Context &context, const Envelope &envelope) {
         some_wait_ = true;
         return;
     }
-    const Status done = envelope.type() == types::put_entry ? put(context, envelope) : tell(context, envelope);
+    const Status done = envelope.type() == types::put_entry ? put(context, envelope) : handle_read(context, envelope);
     if (!done.ok() && envelope.sender()) {
         (void)context.reply(types::failure, encode_failure(done.code(), done.message()));
     } else if (!done.ok()) {
@@ -216,7 +216,7 @@ void ReplicatedMap::serve(Context &context, const Envelope &envelope) {
 }
 
 // Handles a request for entries: once, or with a subscription.
-Status ReplicatedMap::tell(Context &context, const Envelope &envelope) {
+Status ReplicatedMap::handle_read(Context &context, const Envelope &envelope) {
     const std::string field = envelope.type() == types::get_entry ? "key" : "prefix";
     const std::optional<std::string> text = text_in(envelope.payload(), field);
     if (!text || !envelope.sender()) {

@@ -15,7 +15,7 @@ void Subscribers::add(const Ref &subscriber, const std::string &prefix, const En
         known = all_.insert(all_.end(), Subscriber{subscriber, prefix});
     }
     for (const auto &[key, entry] : entries.select(prefix)) {
-        known->news.emplace(key);
+        known->changed_keys.emplace(key);
     }
 }
 
@@ -25,19 +25,19 @@ void Subscribers::remove(const ActorRef &subscriber) {
 
 void Subscribers::changed(const std::set<std::string> &keys) {
     for (Subscriber &subscriber : all_) {
-        std::copy_if(keys.begin(), keys.end(), std::inserter(subscriber.news, subscriber.news.end()),
+        std::copy_if(keys.begin(), keys.end(), std::inserter(subscriber.changed_keys, subscriber.changed_keys.end()),
                      [&](const std::string &key) { return key.starts_with(subscriber.prefix); });
     }
 }
 
-void Subscribers::tell(const Entries &entries) {
+void Subscribers::send_changes(const Entries &entries) {
     for (Subscriber &subscriber : all_) {
-        while (!subscriber.full && !subscriber.news.empty()) {
-            const auto key = subscriber.news.begin();
+        while (!subscriber.full && !subscriber.changed_keys.empty()) {
+            const auto key = subscriber.changed_keys.begin();
             const Code code = subscriber.ref->tell(types::entry, encode_entry(*key, entries.find(*key)), &self_, {});
             subscriber.full = code == Code::MAILBOX_FULL || code == Code::QUEUE_FULL;
             if (!subscriber.full) {
-                subscriber.news.erase(key);
+                subscriber.changed_keys.erase(key);
             }
         }
     }

@@ -25,14 +25,14 @@ class Subscribers {
     void changed(const std::set<std::string> &keys);
 
     // Sends the changes. A subscriber with a full mailbox receives the rest after the next try_again().
-    void tell(const Entries &entries);
+    void send_changes(const Entries &entries);
     void try_again();
 
   private:
     struct Subscriber {
         Ref ref;
         std::string prefix;
-        std::set<std::string> news;  // changed keys
+        std::set<std::string> changed_keys;  // changed keys
         bool full = false;
     };
 

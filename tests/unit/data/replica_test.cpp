@@ -109,9 +109,9 @@ TEST(Replica, PutIsSentToOtherCopies) {
     Copies copies(3);
     copies.deliver();
     const uint64_t time = copies.put(1, "a", "one");
-    EXPECT_FALSE(copies.nodes.at(1).everybody_has(time));
+    EXPECT_FALSE(copies.nodes.at(1).all_peers_have(time));
     copies.deliver();
-    EXPECT_TRUE(copies.nodes.at(1).everybody_has(time));
+    EXPECT_TRUE(copies.nodes.at(1).all_peers_have(time));
     EXPECT_EQ(copies.get(2, "a"), "one");
     EXPECT_EQ(copies.get(3, "a"), "one");
     EXPECT_EQ(copies.nodes.at(3).take_changed(), std::set<std::string>{"a"});
@@ -213,9 +213,9 @@ TEST(Replica, LostUpdateIsSentAgain) {
     const uint64_t time = copies.put(1, "a", "one");
     (void)copies.nodes.at(1).take_sendings();
     copies.tick(1);
-    EXPECT_FALSE(copies.nodes.at(1).everybody_has(time)) << "it may still be under way";
+    EXPECT_FALSE(copies.nodes.at(1).all_peers_have(time)) << "it may still be under way";
     copies.tick(2);
-    EXPECT_TRUE(copies.nodes.at(1).everybody_has(time));
+    EXPECT_TRUE(copies.nodes.at(1).all_peers_have(time));
 }
 
 // An entry of one node is replaced by an entry of another node, which has not reached all nodes either.
@@ -227,16 +227,16 @@ TEST(Replica, EntryIsEverywhereOnlyIfNoCopyIsOlder) {
     copies.nodes.at(1).await(time);
     copies.put(1, "a", "two");
     copies.deliver();
-    EXPECT_FALSE(copies.nodes.at(1).everybody_has(time));
+    EXPECT_FALSE(copies.nodes.at(1).all_peers_have(time));
     copies.now += 1;
     copies.put(3, "a", "three");
     copies.deliver();
     EXPECT_EQ(copies.get(1, "a"), "three");
-    EXPECT_FALSE(copies.nodes.at(1).everybody_has(time));
+    EXPECT_FALSE(copies.nodes.at(1).all_peers_have(time));
 
     copies.cut_off.clear();
     copies.tick(3);
-    EXPECT_TRUE(copies.nodes.at(1).everybody_has(time));
+    EXPECT_TRUE(copies.nodes.at(1).all_peers_have(time));
     EXPECT_EQ(copies.get(2, "a"), "three");
 }
 
@@ -276,7 +276,7 @@ TEST(Replica, ClockFarAheadDoesNotBlockLaterWrites) {
     copies.tick();  // the clock is correct again
     const uint64_t time = copies.put(3, "b", "later");
     copies.tick(5);
-    EXPECT_TRUE(copies.nodes.at(3).everybody_has(time));
+    EXPECT_TRUE(copies.nodes.at(3).all_peers_have(time));
     EXPECT_TRUE(copies.equal());
     EXPECT_EQ(copies.get(1, "a"), "by the wrong clock");
     EXPECT_EQ(copies.get(1, "b"), "later");
@@ -474,7 +474,7 @@ TEST(Replica, AnEndedCopyReceivesNothingMore) {
     ByteVector answer;
     EXPECT_TRUE(copies.nodes.at(1).receive(2, encode_exchange({.kind = Exchange::Kind::end}), answer).ok());
     EXPECT_TRUE(copies.nodes.at(1).peers().empty());
-    EXPECT_TRUE(copies.nodes.at(1).everybody_has(copies.put(1, "a", "one")));
+    EXPECT_TRUE(copies.nodes.at(1).all_peers_have(copies.put(1, "a", "one")));
     EXPECT_TRUE(copies.nodes.at(1).take_sendings().empty());
 }
 

@@ -36,11 +36,11 @@ TEST_F(SubscribersTest, AnotherReferenceToASubscriberIsTheSame) {
     subscribers.add(far(), "a/", entries);
     subscribers.add(far(), "a/", entries);
     subscribers.changed({"a/1"});
-    subscribers.tell(entries);
+    subscribers.send_changes(entries);
     EXPECT_EQ(told, 1);
     subscribers.remove(*far());
     subscribers.changed({"a/1"});
-    subscribers.tell(entries);
+    subscribers.send_changes(entries);
     EXPECT_EQ(told, 1);
     stop(self);
     wait_stopped(self);
@@ -72,7 +72,7 @@ TEST_F(SubscribersTest, ASlowSubscriberGetsTheLastOfEachKey) {
     }
     Subscribers subscribers(*self);
     subscribers.add(subscriber, "a/", entries);
-    subscribers.tell(entries);
+    subscribers.send_changes(entries);
     for (int i = 0; i < 100; ++i) {
         set(i, "last");
         subscribers.changed({"a/" + std::to_string(i), "b/" + std::to_string(i)});
@@ -80,7 +80,7 @@ TEST_F(SubscribersTest, ASlowSubscriberGetsTheLastOfEachKey) {
     open = true;
     EXPECT_TRUE(soon([&] {
         subscribers.try_again();
-        subscribers.tell(entries);
+        subscribers.send_changes(entries);
         return last == 100;
     }));
     EXPECT_GE(first, 10);
@@ -88,7 +88,7 @@ TEST_F(SubscribersTest, ASlowSubscriberGetsTheLastOfEachKey) {
 
     subscribers.remove(*subscriber);
     subscribers.changed({"a/1"});
-    subscribers.tell(entries);
+    subscribers.send_changes(entries);
     stop(subscriber);
     wait_stopped(subscriber);
     EXPECT_EQ(last, 100);
