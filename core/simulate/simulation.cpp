@@ -27,9 +27,9 @@ struct Simulation::World {
 };
 
 // The simulated interfaces of a node. Its system owns it.
-class Simulation::Life final : public Driver, public std::enable_shared_from_this<Life> {
+class Simulation::NodeInstance final : public Driver, public std::enable_shared_from_this<NodeInstance> {
   public:
-    explicit Life(std::shared_ptr<World> world) : world_(std::move(world)) {}
+    explicit NodeInstance(std::shared_ptr<World> world) : world_(std::move(world)) {}
 
     bool run_until(Nanos timeout, const std::function<bool()> &condition) override {
         return killed_ ? condition() : world_->scheduler.run_until(world_->scheduler.now().mono + timeout, condition);
@@ -79,11 +79,11 @@ class Simulation::Life final : public Driver, public std::enable_shared_from_thi
         }
         next_pump_ = *deadline;
         world_->scheduler.at(*deadline, [weak = weak_from_this(), time = *deadline] {
-            const std::shared_ptr<Life> life = weak.lock();
-            if (life && life->node_ && life->next_pump_ == time) {
-                life->next_pump_ = INT64_MAX;
-                life->node_->system().timers().advance();
-                life->pump_timers();
+            const std::shared_ptr<NodeInstance> instance = weak.lock();
+            if (instance && instance->node_ && instance->next_pump_ == time) {
+                instance->next_pump_ = INT64_MAX;
+                instance->node_->system().timers().advance();
+                instance->pump_timers();
             }
         });
     }
@@ -100,8 +100,8 @@ Simulation::Simulation(uint64_t seed, NetworkSettings network_settings)
       network(world_->network), internet(world_->internet), random_(Random::keyed(seed, 2)) {}
 
 Simulation::~Simulation() {
-    while (!lives_.empty()) {
-        crash(lives_.begin()->first);
+    while (!instances_.empty()) {
+        crash(instances_.begin()->first);
     }
     scheduler.close();
 }
@@ -110,22 +110,22 @@ Address Simulation::address(uint8_t number, const std::string &system) {
     return Address::tcp(system, host_of(number), kPort);
 }
 
-bool Simulation::lives(int number) const {
-    const auto found = lives_.find(static_cast<uint8_t>(number));
-    return found != lives_.end() && !found->second->node()->closed();
+bool Simulation::is_running(int number) const {
+    const auto found = instances_.find(static_cast<uint8_t>(number));
+    return found != instances_.end() && !found->second->node()->closed();
 }
 
 int Simulation::free_number() const {
     int number = 1;
-    while (number <= UINT8_MAX && lives(number)) {
+    while (number <= UINT8_MAX && is_running(number)) {
         ++number;
     }
     return number;
 }
 
 Result<Ptr<Node>> Simulation::start(uint8_t number, Config config, std::shared_ptr<LogQueue> log) {
-    if (lives(number)) {
-        return Status(Code::ADDRESS_IN_USE, "node " + std::to_string(number) + " of the simulation lives already");
+    if (is_running(number)) {
+        return Status(Code::ADDRESS_IN_USE, "node " + std::to_string(number) + " of the simulation is already running");
     }
     for (const auto &[key, value] : {std::pair<std::string, std::string>("remote.host", host_of(number)),
                                      std::pair<std::string, std::string>("remote.port", std::to_string(kPort))}) {
@@ -133,25 +133,25 @@ Result<Ptr<Node>> Simulation::start(uint8_t number, Config config, std::shared_p
             return set;
         }
     }
-    auto life = std::make_shared<Life>(world_);
-    if (Status begun = life->begin(number, random_.next(), config, std::move(log)); !begun.ok()) {
+    auto instance = std::make_shared<NodeInstance>(world_);
+    if (Status begun = instance->begin(number, random_.next(), config, std::move(log)); !begun.ok()) {
         return begun;
     }
     crash(number);
-    lives_[number] = life;
-    return life->node();
+    instances_[number] = instance;
+    return instance->node();
 }
 
 void Simulation::reset(uint8_t one, uint8_t other) { world_->internet.reset(one, other); }
 
 bool Simulation::crash(uint8_t number) {
-    const auto found = lives_.find(number);
-    if (found == lives_.end()) {
+    const auto found = instances_.find(number);
+    if (found == instances_.end()) {
         return false;
     }
-    const std::shared_ptr<Life> life = std::move(found->second);
-    lives_.erase(found);
-    life->kill();
+    const std::shared_ptr<NodeInstance> instance = std::move(found->second);
+    instances_.erase(found);
+    instance->kill();
     return true;
 }
 

@@ -15,8 +15,8 @@
 namespace motet {
 
 class Simulation {
-    struct World;  // shared by the nodes; exists as long as the last of them
-    class Life;    // an instance of a node
+    struct World;        // shared by the nodes; exists as long as the last of them
+    class NodeInstance;  // an instance of a node
     const std::shared_ptr<World> world_;
 
   public:
@@ -44,10 +44,10 @@ class Simulation {
     SimulatedInternet &internet;  // for a test that plays a node with a transport of its own
 
   private:
-    bool lives(int number) const;
+    bool is_running(int number) const;
 
     Random random_;
-    std::map<uint8_t, std::shared_ptr<Life>> lives_;
+    std::map<uint8_t, std::shared_ptr<NodeInstance>> instances_;
 };
 
 }  // namespace motet

@@ -9,16 +9,16 @@ SimulatedTransport *SimulatedInternet::at(const std::string &host, uint16_t port
 
 void SimulatedInternet::reset(SimulatedNetwork::Node one, SimulatedNetwork::Node other) {
     network.reset({one}, {other});
-    for (const auto &[number, life] : lives_) {
-        if (life->node_ == one || life->node_ == other) {
-            life->lose_connections(life->node_ == one ? other : one);
+    for (const auto &[number, instance] : instances_) {
+        if (instance->node_ == one || instance->node_ == other) {
+            instance->lose_connections(instance->node_ == one ? other : one);
         }
     }
 }
 
 SimulatedTransport::SimulatedTransport(SimulatedInternet &internet, SimulatedNetwork::Node node)
-    : internet_(internet), node_(node), life_(++internet.last_life_) {
-    internet_.lives_[life_] = this;
+    : internet_(internet), node_(node), instance_(++internet.last_instance_) {
+    internet_.instances_[instance_] = this;
 }
 
 Result<uint16_t> SimulatedTransport::listen(const std::string &host, uint16_t port) {
@@ -38,7 +38,7 @@ Status SimulatedTransport::start(TransportSink &sink) {
 void SimulatedTransport::stop() {
     sink_ = nullptr;
     cut_off();
-    internet_.lives_.erase(life_);
+    internet_.instances_.erase(instance_);
 }
 
 // Each peer detects that its connection to this instance broke, after it has received everything that was sent on it.
@@ -50,10 +50,10 @@ void SimulatedTransport::cut_off() {
     }
     internet_.listening_.erase(listening);
     for (const auto &[inbound, opener] : openers_) {
-        const auto life = internet_.lives_.find(opener.life);
-        if (life != internet_.lives_.end() && !life->second->silent_) {
-            life->second->lost_soon(opener.connection, "the connection was reset",
-                                    internet_.network.settings().most_delay + kMillisecond);
+        const auto instance = internet_.instances_.find(opener.instance);
+        if (instance != internet_.instances_.end() && !instance->second->silent_) {
+            instance->second->lost_soon(opener.connection, "the connection was reset",
+                                        internet_.network.settings().most_delay + kMillisecond);
         }
     }
 }
@@ -65,9 +65,9 @@ void SimulatedTransport::work_at(Nanos time) {
         return;
     }
     next_work_ = time;
-    internet_.scheduler.at(time, [&internet = internet_, life = life_, time] {
-        const auto found = internet.lives_.find(life);
-        if (found == internet.lives_.end() || !found->second->sink_ || found->second->next_work_ != time) {
+    internet_.scheduler.at(time, [&internet = internet_, instance = instance_, time] {
+        const auto found = internet.instances_.find(instance);
+        if (found == internet.instances_.end() || !found->second->sink_ || found->second->next_work_ != time) {
             return;
         }
         SimulatedTransport &self = *found->second;
@@ -78,13 +78,13 @@ void SimulatedTransport::work_at(Nanos time) {
 
 // Calls a function for the other end if a frame arrives there and that instance still exists.
 template <typename What>
-void SimulatedTransport::later(uint64_t life, SimulatedNetwork::Node to, ConnectionId connection, What what) {
+void SimulatedTransport::later(uint64_t instance, SimulatedNetwork::Node to, ConnectionId connection, What what) {
     if (silent_) {
         return;
     }
-    const auto arrive = [&internet = internet_, life, what = std::move(what)] {
-        const auto found = internet.lives_.find(life);
-        if (found != internet.lives_.end() && found->second->sink_ && !found->second->silent_) {
+    const auto arrive = [&internet = internet_, instance, what = std::move(what)] {
+        const auto found = internet.instances_.find(instance);
+        if (found != internet.instances_.end() && found->second->sink_ && !found->second->silent_) {
             what(*found->second);
         }
     };
@@ -101,9 +101,9 @@ ConnectionId SimulatedTransport::connect(const Address &peer, wire::Lane, const 
 }
 
 void SimulatedTransport::lost_soon(ConnectionId connection, const std::string &reason, Nanos after) {
-    internet_.scheduler.after(after, [&internet = internet_, life = life_, connection, reason] {
-        const auto found = internet.lives_.find(life);
-        if (found != internet.lives_.end() && found->second->sink_ &&
+    internet_.scheduler.after(after, [&internet = internet_, instance = instance_, connection, reason] {
+        const auto found = internet.instances_.find(instance);
+        if (found != internet.instances_.end() && found->second->sink_ &&
             found->second->connections_.count(connection) != 0) {
             found->second->sink_->link_lost(connection, reason);
         }
@@ -114,7 +114,7 @@ void SimulatedTransport::lose_connections(SimulatedNetwork::Node to) {
     for (const auto &[connection, place] : connections_) {
         SimulatedTransport *peer = internet_.at(place.first, place.second);
         if (peer && peer->node_ == to) {
-            const auto inbound = peer->inbound_.find({life_, connection});
+            const auto inbound = peer->inbound_.find({instance_, connection});
             if (inbound != peer->inbound_.end()) {  // later frames use another connection
                 peer->openers_.erase(inbound->second);
                 peer->inbound_.erase(inbound);
@@ -130,8 +130,8 @@ Transport::Sent SimulatedTransport::send(ConnectionId connection, const Ptr<Shar
         return Sent::gone;
     }
     if (SimulatedTransport *peer = internet_.at(found->second.first, found->second.second)) {
-        later(peer->life_, peer->node_, connection,
-              [opener = Opener{life_, connection}, frame](SimulatedTransport &receiver) {
+        later(peer->instance_, peer->node_, connection,
+              [opener = Opener{instance_, connection}, frame](SimulatedTransport &receiver) {
                   receiver.arrived(opener, frame->view());
               });
     }
@@ -143,7 +143,7 @@ void SimulatedTransport::arrived(const Opener &opener, Bytes frame) {
     if (known != inbound_.end()) {
         return sink_->received(frame, known->second, 0);
     }
-    if (internet_.lives_.count(opener.life) != 0) {  // otherwise it has ended before
+    if (internet_.instances_.count(opener.instance) != 0) {  // otherwise it has ended before
         inbound_[opener] = ++last_inbound_;
         openers_[last_inbound_] = opener;
         sink_->received(frame, last_inbound_, 0);
@@ -152,8 +152,9 @@ void SimulatedTransport::arrived(const Opener &opener, Bytes frame) {
 
 bool SimulatedTransport::is_open(InboundId inbound) const {
     const auto found = openers_.find(inbound);
-    const auto life = found == openers_.end() ? internet_.lives_.end() : internet_.lives_.find(found->second.life);
-    return life != internet_.lives_.end() && life->second->connections_.contains(found->second.connection);
+    const auto instance =
+        found == openers_.end() ? internet_.instances_.end() : internet_.instances_.find(found->second.instance);
+    return instance != internet_.instances_.end() && instance->second->connections_.contains(found->second.connection);
 }
 
 void SimulatedTransport::reply(InboundId inbound, ByteBuffer frame) {
@@ -161,12 +162,12 @@ void SimulatedTransport::reply(InboundId inbound, ByteBuffer frame) {
     if (found == openers_.end()) {
         return;
     }
-    const auto life = internet_.lives_.find(found->second.life);
-    if (life == internet_.lives_.end()) {
+    const auto instance = internet_.instances_.find(found->second.instance);
+    if (instance == internet_.instances_.end()) {
         return;
     }
     const ConnectionId connection = found->second.connection;
-    later(found->second.life, life->second->node_, connection,
+    later(found->second.instance, instance->second->node_, connection,
           [connection, shared = make_counted<SharedBytes>(std::move(frame))](SimulatedTransport &receiver) {
               receiver.answered(connection, shared->view());
           });

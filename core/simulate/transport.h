@@ -35,8 +35,8 @@ class SimulatedInternet {
   private:
     friend class SimulatedTransport;
     std::map<std::pair<std::string, uint16_t>, SimulatedTransport *> listening_;
-    std::map<uint64_t, SimulatedTransport *> lives_;
-    uint64_t last_life_ = 0;
+    std::map<uint64_t, SimulatedTransport *> instances_;
+    uint64_t last_instance_ = 0;
     ConnectionId last_connection_ = 0;
     uint16_t last_port_ = 20'000;
 };
@@ -64,10 +64,10 @@ class SimulatedTransport final : public Transport {
     friend class SimulatedInternet;
     // The other end of a connection that was opened to this node.
     struct Opener {
-        uint64_t life;
+        uint64_t instance;
         ConnectionId connection;
         bool operator<(const Opener &other) const {
-            return std::tie(life, connection) < std::tie(other.life, other.connection);
+            return std::tie(instance, connection) < std::tie(other.instance, other.connection);
         }
     };
 
@@ -76,11 +76,12 @@ class SimulatedTransport final : public Transport {
     void answered(ConnectionId connection, Bytes frame);
     void lost_soon(ConnectionId connection, const std::string &reason, Nanos after = kMillisecond);
     void lose_connections(SimulatedNetwork::Node to);
-    template <typename What> void later(uint64_t life, SimulatedNetwork::Node to, ConnectionId connection, What what);
+    template <typename What>
+    void later(uint64_t instance, SimulatedNetwork::Node to, ConnectionId connection, What what);
 
     SimulatedInternet &internet_;
     const SimulatedNetwork::Node node_;
-    const uint64_t life_;
+    const uint64_t instance_;
     TransportSink *sink_ = nullptr;
     bool silent_ = false;
     std::pair<std::string, uint16_t> place_;
