@@ -54,7 +54,7 @@ const sockaddr *as_address(const sockaddr_un &place) { return reinterpret_cast<c
 int new_socket() { return socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0); }
 
 // Removes the socket of a node that was killed.
-Status make_room(const std::string &path, const sockaddr_un &place) {
+Status free_socket_path(const std::string &path, const sockaddr_un &place) {
     struct stat found {};
     if (lstat(path.c_str(), &found) != 0) {
         return errno == ENOENT ? Status() : failed(path, "cannot be looked at", errno);
@@ -136,8 +136,8 @@ Status ControlSocket::listen() {
     if (!place.ok()) {
         return Status(place.status().code(), place.status().message());
     }
-    if (Status room = make_room(path_, place.value()); !room.ok()) {
-        return room;
+    if (Status freed = free_socket_path(path_, place.value()); !freed.ok()) {
+        return freed;
     }
     stop_ = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     Descriptor listener(new_socket());

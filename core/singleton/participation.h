@@ -1,6 +1,6 @@
-// A Participation says that a member has spawned the singleton or the partitions with a path, and with which
-// properties. Each member keeps all of its own under one reserved key of its member data. Knows: the form of that
-// value, and which members are candidates. Must never know: clocks, actors.
+// A Participation records that a member has spawned the singleton or the partitions with a path, and with which
+// properties. Each member keeps all of its own under one reserved key of its member data.
+// Knows: the form of that value, and which members are candidates. Must never know: clocks, actors.
 #pragma once
 
 #include <optional>

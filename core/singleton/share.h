@@ -1,5 +1,5 @@
-// A Share says how many partitions with one path a member wants, and which ones. Each member keeps all of its shares
-// that differ from the default under one reserved key of its member data.
+// A Share specifies how many partitions with one path a member wants, and which ones. Each member keeps all of its
+// shares that differ from the default under one reserved key of its member data.
 // Knows: the forms of a share in properties, messages and member data. Must never know: other members.
 #pragma once
 

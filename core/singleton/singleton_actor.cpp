@@ -149,7 +149,7 @@ void SingletonActor::follow(Context &context) {
         remote_ = nullptr;  // another instance can be at its address later: ask again
     }
     if (sent_to_ && assignment.successor != sent_to_) {
-        have_arrived();  // or never will, because that node has left or crashed
+        have_arrived();  // or they never will, because that node has left or crashed
     }
     if (actor_ && must_stop(context.system().clock().mono(), assignment)) {
         hand_over(context);
@@ -207,8 +207,8 @@ void SingletonActor::check_again(Context &context, Nanos delay) {
 
 // The messages that the previous node has forwarded are older than those that other nodes still hold.
 void SingletonActor::wait(Context &context, const Envelope &envelope) {
-    const auto room = static_cast<size_t>(context.self().props().stash_capacity);
-    Envelope *copy = context.has_forwarded() && first_.list.size() < room ? envelope.copy() : nullptr;
+    const auto capacity = static_cast<size_t>(context.self().props().stash_capacity);
+    Envelope *copy = context.has_forwarded() && first_.list.size() < capacity ? envelope.copy() : nullptr;
     if (copy) {
         first_.list.push_back(copy);
         if (!ahead_) {

@@ -105,7 +105,7 @@ void Singletons::leave(bool now, std::function<void()> none_left) {
     }
 }
 
-// Checks again when the right to act ends, because it usually was renewed. After its end, checks more
+// Checks again when the quorum lease ends, because it usually was renewed. After its end, checks more
 // often, because a handler can have started at the last moment.
 void Singletons::watch_right() {
     constexpr Nanos kOften = 250 * kMillisecond;
