@@ -36,7 +36,7 @@ struct ColdState {
     std::unique_ptr<Backlog> backlog;  // of an actor whose mailbox is not plain
 
     // Of the present instance.
-    std::unique_ptr<Attendant> attendant;
+    std::unique_ptr<HandlerObserver> handler_observer;
     std::unique_ptr<ActorTimers> timers;
     std::unique_ptr<Continuations> continuations;
     std::vector<Ref> open_asks;  // that it has received and can still answer

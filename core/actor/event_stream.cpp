@@ -36,16 +36,16 @@ Result<TypeRange> EventStream::named(const TypeTable &types, std::string_view na
 }
 
 void EventStream::subscribe(TypeRange events, const ActorRef &subscriber) {
-    Greeter greeter;
+    SubscribeHook hook;
     {
         std::lock_guard lock(mutex_);
-        auto found = greeters_.lower_bound(events.first);
-        if (found != greeters_.end() && found->first <= events.last) {
-            greeter = found->second;
+        auto found = subscribe_hooks_.lower_bound(events.first);
+        if (found != subscribe_hooks_.end() && found->first <= events.last) {
+            hook = found->second;
         }
     }
-    if (greeter) {
-        greeter(hold(&subscriber), events);
+    if (hook) {
+        hook(hold(&subscriber), events);
     } else {
         admit(events, subscriber);
     }
@@ -131,12 +131,12 @@ int64_t EventStream::publish(TypeId type, Bytes payload, const ActorRef *sender,
     return taken;
 }
 
-void EventStream::greet(TypeId type, Greeter greeter) {
+void EventStream::set_subscribe_hook(TypeId type, SubscribeHook hook) {
     std::lock_guard lock(mutex_);
-    if (greeter) {
-        greeters_[type] = std::move(greeter);
+    if (hook) {
+        subscribe_hooks_[type] = std::move(hook);
     } else {
-        greeters_.erase(type);
+        subscribe_hooks_.erase(type);
     }
 }
 

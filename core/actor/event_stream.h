@@ -39,8 +39,8 @@ class EventStream {
 
     // Sets a function that receives each new subscriber to an event. It sends the subscriber the state that the events
     // change, and then calls admit().
-    using Greeter = std::function<void(const Ref &subscriber, TypeRange events)>;
-    void greet(TypeId type, Greeter greeter);
+    using SubscribeHook = std::function<void(const Ref &subscriber, TypeRange events)>;
+    void set_subscribe_hook(TypeId type, SubscribeHook hook);
     void admit(TypeRange events, const ActorRef &subscriber);
 
   private:
@@ -48,7 +48,7 @@ class EventStream {
     std::map<TypeId, std::vector<Ref>> subscribers_ MOTET_GUARDED_BY(mutex_);
     std::unordered_map<const ActorRef *, std::set<TypeId>>
         subscribed_ MOTET_GUARDED_BY(mutex_);  // the same, by subscriber
-    std::map<TypeId, Greeter> greeters_ MOTET_GUARDED_BY(mutex_);
+    std::map<TypeId, SubscribeHook> subscribe_hooks_ MOTET_GUARDED_BY(mutex_);
     std::atomic<size_t> count_{0};  // of subscriptions; written under mutex_
 };
 

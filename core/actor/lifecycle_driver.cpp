@@ -172,7 +172,7 @@ void LifecycleDriver::drop_instance() {
         if (cold->continuations) {
             cold->continuations->cancel_all();  // before the behavior ends, because they use it
         }
-        cold->attendant.reset();
+        cold->handler_observer.reset();
         fail_open_asks(cell_);
     }
     state_.set_behavior(nullptr);
@@ -194,8 +194,8 @@ void LifecycleDriver::create_instance() {
         }
         state_.set_behavior(std::move(made.value()));
     }
-    if (props.make_attendant) {
-        state_.cold().attendant = patiently([&] { return props.make_attendant(cell_); });
+    if (props.make_handler_observer) {
+        state_.cold().handler_observer = patiently([&] { return props.make_handler_observer(cell_); });
     }
     apply(lifecycle_.created());
 }

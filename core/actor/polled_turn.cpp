@@ -43,8 +43,8 @@ const PolledClaim *begin_polled_turn(Cell &cell, size_t most) {
     most = claim.begin(most, cell.system().clock().mono());
     for (size_t bytes = 0; Envelope *message = take_next_message(cell);) {
         claim.add(message);
-        if (cold.attendant) {
-            cold.attendant->begins(*message);
+        if (cold.handler_observer) {
+            cold.handler_observer->begins(*message);
         }
         bytes += message->payload().size();
         if (claim.messages().size() >= most || bytes >= kMostBytes || comes_last(cell, *message) ||
@@ -80,8 +80,8 @@ void complete_polled_turn(Cell &cell, size_t handled, Code code, std::string_vie
     }
     for (size_t i = 0; i < messages.size(); ++i) {
         const Code outcome = i < handled ? Code::OK : code;
-        if (cold.attendant) {
-            cold.attendant->ended(*messages[i], outcome);
+        if (cold.handler_observer) {
+            cold.handler_observer->ended(*messages[i], outcome);
         }
         apply_outcome(cell, messages[i], outcome, i < handled ? std::string_view() : text);
     }

@@ -95,7 +95,7 @@ std::optional<Status> set_actor_property(Props &props, const std::string &key, c
     } else if (key == "supervision.max-retries") {
         return property::set_number(props.supervision.max_retries, -1, std::numeric_limits<int>::max(), key, value);
     } else if (key == "supervision.within") {
-        return property::set_duration(props.supervision.within, "for ever", key, value);
+        return property::set_duration(props.supervision.within, "forever", key, value);
     } else {
         return std::nullopt;
     }

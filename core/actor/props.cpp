@@ -10,7 +10,7 @@ Props::~Props() = default;
 Ptr<Props> Props::copy() const {
     auto result = make_counted<Props>();
     result->make_behavior = make_behavior;
-    result->make_attendant = make_attendant;
+    result->make_handler_observer = make_handler_observer;
     result->make_routing = make_routing;
     result->strategies = strategies;
     result->dispatcher = dispatcher;

@@ -37,9 +37,9 @@ class Behavior : public Pooled {
 using BehaviorFactory = std::function<Result<std::unique_ptr<Behavior>>(Context &)>;
 
 // Observes the handlers of one instance of an actor, in any language. core/route implements it.
-class Attendant : public Pooled {
+class HandlerObserver : public Pooled {
   public:
-    virtual ~Attendant() = default;
+    virtual ~HandlerObserver() = default;
 
     // The instance is about to handle a message.
     virtual void begins(const Envelope &envelope) = 0;
@@ -76,9 +76,9 @@ struct Props final : RefCounted {
     Ptr<Props> for_made() const;
 
     // Begins a new cache line, because the reference count changes often.
-    alignas(64) BehaviorFactory make_behavior;                         // none for an actor of a polled dispatcher
-    std::function<std::unique_ptr<Attendant>(Cell &)> make_attendant;  // optional
-    std::function<std::unique_ptr<Routing>()> make_routing;            // none: it handles its messages itself
+    alignas(64) BehaviorFactory make_behavior;  // none for an actor of a polled dispatcher
+    std::function<std::unique_ptr<HandlerObserver>(Cell &)> make_handler_observer;  // optional
+    std::function<std::unique_ptr<Routing>()> make_routing;  // none: it handles its messages itself
     SpawnStrategies strategies;
     std::string dispatcher = "default";
     std::string mailbox;           // a configured name; empty: the default

@@ -57,13 +57,13 @@ template <typename Handler> inline Code run_handler(Cell &cell, const Envelope &
 
 inline Code run_behavior(Cell &cell, const Envelope &message) {
     const ActorState &state = cell.state();
-    if (const ColdState *cold = state.cold_if_any(); cold && cold->attendant) [[unlikely]] {
-        cold->attendant->begins(message);
+    if (const ColdState *cold = state.cold_if_any(); cold && cold->handler_observer) [[unlikely]] {
+        cold->handler_observer->begins(message);
     }
     const Code code =
         run_handler(cell, message, [&](Context &context) { return state.behavior()->receive(context, message); });
-    if (const ColdState *cold = state.cold_if_any(); cold && cold->attendant) [[unlikely]] {
-        cold->attendant->ended(message, code);
+    if (const ColdState *cold = state.cold_if_any(); cold && cold->handler_observer) [[unlikely]] {
+        cold->handler_observer->ended(message, code);
     }
     return code;
 }

@@ -21,11 +21,11 @@ constexpr size_t kOtherContacts = 3;  // asked in addition to the initial ones
 
 // The state of the cluster as this node knows it. If a subscriber arrives during a change, it receives the later state
 // last.
-class News {
+class StatePublisher {
   public:
-    explicit News(System &system) : nodes_(system.available_nodes()), events_(system.events()) {}
+    explicit StatePublisher(System &system) : nodes_(system.available_nodes()), events_(system.events()) {}
 
-    void tell(AvailableNodes::Nodes nodes, ByteVector state) {
+    void publish(AvailableNodes::Nodes nodes, ByteVector state) {
         nodes_.set(std::move(nodes));
         {
             const std::lock_guard lock(mutex_);
@@ -34,10 +34,10 @@ class News {
         }
         events_.publish(types::cluster_state, state);
     }
-    void greet(const ActorRef &subscriber, TypeRange events) {
+    void send_initial_state(const ActorRef &subscriber, TypeRange events) {
         events_.admit(events, subscriber);
-        for (uint64_t told = 0; told != version();) {
-            if (Envelope *envelope = read_state(told)) {
+        for (uint64_t sent = 0; sent != version();) {
+            if (Envelope *envelope = read_state(sent)) {
                 hold(&subscriber)->deliver(envelope);
             }
         }
@@ -63,11 +63,12 @@ class News {
 
 class ClusterClient final : public Behavior {
   public:
-    ClusterClient(Cell &self, std::vector<Address> contacts, ExpectNodes expect, std::shared_ptr<News> news)
+    ClusterClient(Cell &self, std::vector<Address> contacts, ExpectNodes expect,
+                  std::shared_ptr<StatePublisher> publisher)
         : self_(self), system_(self.system()),
           interval_(system_.config().duration("cluster.client.heartbeat-interval")),
           pause_(system_.config().duration("cluster.client.acceptable-pause")), initial_(std::move(contacts)),
-          expect_(std::move(expect)), news_(std::move(news)) {}
+          expect_(std::move(expect)), publisher_(std::move(publisher)) {}
 
     Code receive(Context &context, const Envelope &envelope) override {
         switch (envelope.type()) {
@@ -78,7 +79,7 @@ class ClusterClient final : public Behavior {
             look();
             return Code::OK;
         case types::client_answer:
-            if (!hear(envelope)) {
+            if (!handle_answer(envelope)) {
                 context.drop(Code::MALFORMED);
             }
             return Code::OK;
@@ -91,7 +92,7 @@ class ClusterClient final : public Behavior {
     void look();
     void lose_contact();
     void ask(const Address &member);
-    bool hear(const Envelope &envelope);
+    bool handle_answer(const Envelope &envelope);
 
     Cell &self_;
     System &system_;
@@ -99,18 +100,18 @@ class ClusterClient final : public Behavior {
     const Nanos pause_;
     const std::vector<Address> initial_;
     const ExpectNodes expect_;
-    const std::shared_ptr<News> news_;
+    const std::shared_ptr<StatePublisher> publisher_;
     AvailableNodes::Nodes nodes_;     // from the last answer
     std::optional<Address> contact_;  // the member that answers; none: several are asked
     uint64_t search_ = 0;             // identifies valid answers
     uint64_t change_ = 0;             // the last received one
-    Nanos heard_ = 0;                 // time of the last answer, or of the start of the search
-    bool warned_ = false;             // the log contains that the search takes long
+    Nanos answered_at_ = 0;           // time of the last answer, or of the start of the search
+    bool warned_ = false;             // a warning that the search takes long was logged
 };
 
 // Asks the contact for an answer, or searches for a new contact.
 void ClusterClient::look() {
-    const bool silent = system_.clock().mono() - heard_ >= pause_;
+    const bool silent = system_.clock().mono() - answered_at_ >= pause_;
     if (contact_ && silent) {
         system_.log().warning("cluster client: " + contact_->text() + " no longer answers, asking others");
         return lose_contact();
@@ -136,7 +137,7 @@ void ClusterClient::look() {
 void ClusterClient::lose_contact() {
     contact_.reset();
     search_ = system_.secret_number();
-    heard_ = system_.clock().mono();
+    answered_at_ = system_.clock().mono();
     warned_ = false;
     look();
 }
@@ -148,7 +149,7 @@ void ClusterClient::ask(const Address &member) {
 }
 
 // Returns false if the message is not an answer.
-bool ClusterClient::hear(const Envelope &envelope) {
+bool ClusterClient::handle_answer(const Envelope &envelope) {
     const std::optional<ClientAnswer> answer = decode_answer(envelope.payload());
     const std::optional<Address> from = envelope.sender() ? node_in(envelope.sender()->path()) : std::nullopt;
     if (!answer || !from) {
@@ -158,7 +159,7 @@ bool ClusterClient::hear(const Envelope &envelope) {
     if (answer->search != search_ || (contact_ && !(*contact_ == member))) {
         return true;  // too late: another member was faster
     }
-    heard_ = system_.clock().mono();
+    answered_at_ = system_.clock().mono();
     if (!contact_) {
         contact_ = member;
         system_.log().info("cluster client: " + member.text() + " provides the list of members");
@@ -179,8 +180,8 @@ bool ClusterClient::hear(const Envelope &envelope) {
     }
     nodes_ = std::move(*nodes);
     expect_(std::move(fresh),
-            [news = news_, nodes = nodes_, state = ByteVector(answer->state.begin(), answer->state.end())] {
-                news->tell(nodes, state);
+            [publisher = publisher_, nodes = nodes_, state = ByteVector(answer->state.begin(), answer->state.end())] {
+                publisher->publish(nodes, state);
             });
     if (std::none_of(nodes_.begin(), nodes_.end(), [&](const auto &node) { return node.first.address == member; })) {
         lose_contact();  // it will leave
@@ -217,13 +218,14 @@ Status open_cluster_client(System &system, ExpectNodes expect) {
         }
         contacts.push_back(std::move(address.value()));
     }
-    const auto news = std::make_shared<News>(system);
-    system.events().greet(types::cluster_state,
-                          [news](const Ref &subscriber, TypeRange events) { news->greet(*subscriber, events); });
+    const auto publisher = std::make_shared<StatePublisher>(system);
+    system.events().set_subscribe_hook(types::cluster_state, [publisher](const Ref &subscriber, TypeRange events) {
+        publisher->send_initial_state(*subscriber, events);
+    });
     auto props = make_counted<Props>();
     props->dispatcher = "internal";
-    props->make_behavior = [contacts, expect, news](Context &context) -> Result<std::unique_ptr<Behavior>> {
-        return std::unique_ptr<Behavior>(new ClusterClient(context.self(), contacts, expect, news));
+    props->make_behavior = [contacts, expect, publisher](Context &context) -> Result<std::unique_ptr<Behavior>> {
+        return std::unique_ptr<Behavior>(new ClusterClient(context.self(), contacts, expect, publisher));
     };
     Result<Ptr<Cell>> made =
         system.spawner().create(*system.user_guardian(), Ptr<const Props>(props), ActorName::of(kName));

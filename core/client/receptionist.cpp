@@ -35,10 +35,10 @@ class Receptionist final : public Behavior {
         }
         if (envelope.type() != types::check) {
             stale_ = true;
-            untold_ = true;
+            has_unsent_change_ = true;
         }
-        if (untold_ && !self_.timers().active(kPause)) {
-            tell_all();
+        if (has_unsent_change_ && !self_.timers().active(kPause)) {
+            send_to_clients();
             (void)self_.timers().start(kPause, {.delay = pause()}, types::check, {}, {});
         }
         return Code::OK;
@@ -73,9 +73,9 @@ class Receptionist final : public Behavior {
         if (clients_.size() < kMaxClients || clients_.contains(node)) {
             clients_[node] = {question->search, hold(envelope.sender()), self_.system().clock().mono() + kRemembered};
         }
-        const bool news = question->change != change_;
+        const bool has_changed = question->change != change_;
         (void)context.reply(types::client_answer,
-                            encode_answer({question->search, change_, news ? Bytes(state_) : Bytes()}));
+                            encode_answer({question->search, change_, has_changed ? Bytes(state_) : Bytes()}));
         return Code::OK;
     }
 
@@ -98,8 +98,8 @@ class Receptionist final : public Behavior {
         }
     }
 
-    void tell_all() {
-        untold_ = false;
+    void send_to_clients() {
+        has_unsent_change_ = false;
         const Nanos now = self_.system().clock().mono();
         std::erase_if(clients_, [now](const auto &client) { return client.second.until < now; });
         if (!clients_.empty()) {
@@ -112,8 +112,8 @@ class Receptionist final : public Behavior {
 
     Cell &self_;
     const Ptr<Cluster> cluster_;
-    bool untold_ = false;  // there is a change that was not sent
-    bool stale_ = true;    // the encoded state below must be computed again
+    bool has_unsent_change_ = false;  // there is a change that was not sent
+    bool stale_ = true;               // the encoded state below must be computed again
     bool available_ = false;
     uint64_t change_;  // unique over all instances
     ByteVector state_;

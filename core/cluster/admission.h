@@ -12,7 +12,7 @@ class Admission {
     Admission(LocalNode &node, const Takeover &takeover, const DowningActions &downing)
         : node_(node), takeover_(takeover), downing_(downing) {}
 
-    // Whether a node can belong to the same cluster at all. Otherwise, refuses it.
+    // Returns whether a node can belong to the same cluster at all. If not, sends it a refusal.
     bool check_hello(Now now, const Packet &packet, const Address &from, const Hello &hello);
 
     // Admits the node, or refuses it.

@@ -15,7 +15,7 @@ class ChangeLog {
 
     // Adds a change, and returns its number. previous: the number of the same member's change before; 0: none.
     uint64_t add(const MemberRef &version, uint64_t previous);
-    // The version of this change is no longer news.
+    // Drops the version of this change, so that gossip no longer spreads it.
     void forget(uint64_t number);
 
     // Calls visit with the versions that changed after a number, newest first, until one call returns false. A removed
@@ -28,9 +28,9 @@ class ChangeLog {
         }
     }
 
-    // All members have seen the changes so far. News are the changes since then.
+    // All members have seen the changes so far. The recent changes are those after this call.
     void settle() { settled_ = count_; }
-    template <typename Visit> void each_news(Visit visit) const { each_since(settled_, visit); }
+    template <typename Visit> void each_recent(Visit visit) const { each_since(settled_, visit); }
 
   private:
     struct Change {

@@ -76,8 +76,8 @@ Result<Ptr<Cluster>> Cluster::create(Ptr<System> system, ClusterHooks hooks) {
         return std::move(daemon.status());
     }
     cluster->daemon_ = std::move(daemon.value());
-    system->events().greet(types::cluster_state, [cluster](const Ref &subscriber, TypeRange events) {
-        cluster->greet(subscriber, events, false);
+    system->events().set_subscribe_hook(types::cluster_state, [cluster](const Ref &subscriber, TypeRange events) {
+        cluster->send_initial_events(subscriber, events, false);
     });
     return cluster;
 }
@@ -94,7 +94,7 @@ template <typename Input> void Cluster::feed(Input input) {
     machine_.set_acts(acts_.load(std::memory_order_relaxed) > 0);
     const Now now = system_->clock().now();
     input(machine_, now);
-    fence_.publish(machine_.fence());  // before any packet, as a leave notice may say that this node has stopped acting
+    fence_.publish(machine_.fence());  // before any packet: a leave notice may report that this node stopped acting
     bool moved = false;
     for (Effect &effect : machine_.take_effects()) {
         readiness_.on_effect(effect);
@@ -149,7 +149,7 @@ void Cluster::carry_out_all(std::unique_lock<std::mutex> &lock) {
         lock.unlock();
         std::visit(Overloaded{
                        [this](Effect &effect) { carry_out(effect); },
-                       [this](const Greet &greeting) { deliver(greeting); },
+                       [this](const InitialEvents &initial) { deliver(initial); },
                        [this](const Rise &) { milestones_.pass(Milestone::up); },
                    },
                    next);
@@ -166,11 +166,11 @@ void Cluster::carry_out(Effect &effect) {
                    [this](const WriteLog &line) { system_->log().log(line.level, line.text); },
                    [this](const LookUp &) { look_up(); },
                    [this](const AskForSigns &silent) {
-                       if (hooks_.last_heard) {
-                           hooks_.last_heard(silent.member,
-                                             [self = Ptr<Cluster>(this), uid = silent.member.uid](Nanos at) {
-                                                 self->feed([&](Membership &machine, Now) { machine.heard(uid, at); });
-                                             });
+                       if (hooks_.last_received) {
+                           hooks_.last_received(
+                               silent.member, [self = Ptr<Cluster>(this), uid = silent.member.uid](Nanos at) {
+                                   self->feed([&](Membership &machine, Now) { machine.on_traffic(uid, at); });
+                               });
                        }
                    },
                    [this](const AcquireLease &) {
@@ -249,31 +249,31 @@ void Cluster::look_up() {
     });
 }
 
-void Cluster::greet(const Ref &subscriber, TypeRange events, bool as_events) {
+void Cluster::send_initial_events(const Ref &subscriber, TypeRange events, bool as_events) {
     std::unique_lock lock(mutex_);
     if (stopped_) {
         return;
     }
     const ClusterSnapshot snapshot = machine_.snapshot(system_->clock().now());
-    work_.emplace_back(Greet{subscriber, events,
-                             as_events ? encode_events(events_leading_to(snapshot))
-                                       : EncodedEvents{{types::cluster_state, encode_state(snapshot)}}});
+    work_.emplace_back(InitialEvents{subscriber, events,
+                                     as_events ? encode_events(events_leading_to(snapshot))
+                                               : EncodedEvents{{types::cluster_state, encode_state(snapshot)}}});
     carry_out_all(lock);
 }
 
-void Cluster::deliver(const Greet &greeting) {
-    for (const auto &[type, body] : greeting.messages) {
+void Cluster::deliver(const InitialEvents &initial) {
+    for (const auto &[type, body] : initial.messages) {
         Envelope *envelope = Envelope::make(type, body, nullptr, {});
         if (!envelope) {
-            return;  // without the beginning the rest would make no sense
+            return;  // the later events make no sense without the earlier ones
         }
-        greeting.subscriber->deliver(envelope);
+        initial.subscriber->deliver(envelope);
     }
-    system_->events().admit(greeting.events, *greeting.subscriber);
+    system_->events().admit(initial.events, *initial.subscriber);
 }
 
 void Cluster::subscribe_with_events(const ActorRef &subscriber) {
-    greet(hold(&subscriber), {types::cluster_state, types::cluster_shutting_down}, true);
+    send_initial_events(hold(&subscriber), {types::cluster_state, types::cluster_shutting_down}, true);
 }
 
 template <typename Command> Status Cluster::command(Command run) {
@@ -351,7 +351,7 @@ void Cluster::confirm_exit() {
 }
 
 void Cluster::stop() {
-    system_->events().greet(types::cluster_state, {});
+    system_->events().set_subscribe_hook(types::cluster_state, {});
     lease_.close();
     lookup_->close();
     milestones_.pass(Milestone::removed);
@@ -363,7 +363,7 @@ void Cluster::stop() {
     changed_.notify_all();
     milestones_.close();
     packets_.clear();
-    daemon_ = nullptr;  // which holds this in turn
+    daemon_ = nullptr;  // the actor holds a reference to this object
 }
 
 }  // namespace motet

@@ -31,15 +31,15 @@
 
 namespace motet {
 
-// What the cluster tells the modules around it. Called on any thread, never under the cluster's lock.
+// The callbacks through which the cluster notifies other modules. Called on any thread, never under the cluster's lock.
 struct ClusterHooks {
-    std::function<void(const UniqueAddress &, bool member)> member;  // has become one, or is not one any longer
-    // It was removed, and its actors are gone. left: it had asked for that.
+    std::function<void(const UniqueAddress &, bool member)> member;  // a node became or ceased to be a member
+    // A member was removed, and its actors are gone. left: it had asked to leave.
     std::function<void(const UniqueAddress &, bool left)> node_lost;
-    // Asks when anything came from a member last. The answer comes on any thread, or never.
-    std::function<void(const UniqueAddress &, std::function<void(Nanos)> answer)> last_heard;
+    // Asks when the transport last received anything from a member. The answer comes on any thread, or never.
+    std::function<void(const UniqueAddress &, std::function<void(Nanos)> answer)> last_received;
     std::function<void()> exiting;                   // this node is Exiting: confirm_exit() must follow
-    std::function<void(bool downed)> ended;          // this node is not a member any longer
+    std::function<void(bool downed)> ended;          // this node is no longer a member
     std::function<void(bool incompatible)> gave_up;  // joining failed: for its configuration, or after the timeout
 };
 
@@ -63,14 +63,14 @@ class Cluster final : public RefCounted {
     double phi(const UniqueAddress &node) const;  // how strongly this node suspects it; 0 if it does not monitor it
     const UniqueAddress &self() const { return self_; }
 
-    // Whether this node may act now, where no two nodes may at once: 0, or the epoch as a token for storage. From any
-    // thread, without a lock.
+    // Returns the fencing token (epoch) if this node holds its quorum lease now, else 0. Can be called from any thread,
+    // and takes no lock.
     uint64_t fence() const { return fence_.token(system_->clock()); }
-    // Returns until when it may, by the monotonic clock, if that is not renewed.
+    // Returns when the quorum lease expires unless it is renewed, by the monotonic clock.
     Nanos fence_until() const { return fence_.until(); }
     std::string hindrance() const;  // see Membership
-    // This node has begun to do so many more things that no two nodes may do at once; below 0: has ended them. From any
-    // thread.
+    // Adds to the number of running activities that no two nodes may do at once. A negative number ends that many. Can
+    // be called from any thread.
     void add_acts(int64_t count) { acts_.fetch_add(count, std::memory_order_relaxed); }
     // See Membership.
     Result<Nanos> takeover_wait(uint64_t uid) const;
@@ -92,17 +92,17 @@ class Cluster final : public RefCounted {
     // Sets the lease that lease-majority asks from now on. Errors: CLOSED.
     Status set_lease(Ptr<Lease> lease) { return lease_.set(std::move(lease)); }
 
-    // Returns the lease if this node holds it and is the last of its side; other members of the side still rely on it.
-    // done is called once, when that is over.
+    // Releases the lease if this node holds it and is the last of its side. Until then, other members of the side rely
+    // on it. done is called once, when the release is over.
     void give_lease_back(std::function<void()> done);
 
     // Sets the discovery that cluster.discovery.method = custom asks from now on. Errors: CLOSED.
     Status set_discovery(Ptr<Discovery> discovery) { return lookup_->set(std::move(discovery)); }
 
-    // A node has refused the connection of the transport for good.
+    // A node has permanently refused the connection of the transport.
     void refused(const Address &by, Code code, const std::string &reason);
 
-    // This node has done all that it had to do as a member: it may be removed.
+    // Confirms that this node has finished its work as a member, and may be removed.
     void confirm_exit();
 
     // Calls back once this node has passed the milestone: at once if it has. After stop(), only for Milestone::removed.
@@ -115,13 +115,13 @@ class Cluster final : public RefCounted {
     void stop();
 
   private:
-    struct Greet {
+    struct InitialEvents {
         Ref subscriber;
         TypeRange events;
-        EncodedEvents messages;  // the first ones
+        EncodedEvents messages;  // the first ones that the subscriber receives
     };
     struct Rise {};  // this node is Up, and ready for work
-    using Work = std::variant<Effect, Greet, Rise>;
+    using Work = std::variant<Effect, InitialEvents, Rise>;
 
     class Daemon;
 
@@ -129,14 +129,14 @@ class Cluster final : public RefCounted {
 
     // Runs input on the machine, then carries out what follows.
     template <typename Input> void feed(Input input);
-    template <typename Command> Status command(Command run);  // the same, with the result of the command
+    template <typename Command> Status command(Command run);  // like feed(), and returns the command's result
     void carry_out_all(std::unique_lock<std::mutex> &lock) MOTET_UNANALYZED;
     void carry_out(Effect &effect);
     void emit(const ClusterEvent &event);
     void end(bool downed);
     void look_up();
-    void greet(const Ref &subscriber, TypeRange events, bool as_events);
-    void deliver(const Greet &greeting);
+    void send_initial_events(const Ref &subscriber, TypeRange events, bool as_events);
+    void deliver(const InitialEvents &initial);
 
     const Ptr<System> system_;
     const ClusterHooks hooks_;
@@ -147,13 +147,13 @@ class Cluster final : public RefCounted {
     SharedFence fence_;
     std::atomic<int64_t> acts_{0};
     Milestones milestones_;
-    PacketSender packets_;  // of the thread that carries out
+    PacketSender packets_;  // used by the thread that carries out the effects
 
     mutable std::mutex mutex_;
     std::condition_variable changed_;
     Membership machine_ MOTET_GUARDED_BY(mutex_);
     std::deque<Work> work_ MOTET_GUARDED_BY(mutex_);  // still to be carried out
-    bool working_ MOTET_GUARDED_BY(mutex_) = false;   // a thread carries it out
+    bool working_ MOTET_GUARDED_BY(mutex_) = false;   // a thread is carrying out work_
     bool stopped_ MOTET_GUARDED_BY(mutex_) = false;
     Readiness readiness_ MOTET_GUARDED_BY(mutex_);
     EventLog event_log_ MOTET_GUARDED_BY(mutex_);

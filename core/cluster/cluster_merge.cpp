@@ -27,7 +27,7 @@ std::optional<Claim> ClusterMerge::own_claim() const {
         return std::nullopt;
     }
     Claim claim{node_.cluster(), *oldest};
-    claim.oldest.accusations.clear();
+    claim.oldest.suspicions.clear();
     return claim;
 }
 
@@ -48,7 +48,7 @@ bool ClusterMerge::check_gossip(Now now, const Packet &packet, const Address &fr
     const State &state = node_.state();
     if (!(gossip.cluster == node_.cluster())) {
         node_.ignore(now, IgnoredPackets::Reason::other_cluster, from, describe_other_cluster(gossip.cluster));
-        node_.send(from, packet.from, seeds_.hello(now));  // it counts this node as a member, and learns the truth
+        node_.send(from, packet.from, seeds_.hello(now));  // it wrongly counts this node as a member
         return false;
     }
     if (state.find(packet.from)) {
@@ -61,7 +61,7 @@ bool ClusterMerge::check_gossip(Now now, const Packet &packet, const Address &fr
         node_.send(from, packet.from, compose_tombstone(state, node_.cluster(), packet.from));
     } else if (own && own->removed() && (removed || takeover_.fence().valid_until() > now.mono)) {
         send_claim(packet, from);  // another side, which may have no members left that this one knows
-    } else if (!removed) {         // the member that admitted it may have ended before it told others: invite it again
+    } else if (!removed) {         // the member that admitted it may have ended before any gossip: invite it again
         node_.send(from, packet.from, seeds_.hello(now));
     }
     return false;
@@ -80,9 +80,9 @@ void ClusterMerge::on_claim(Now now, const Packet &packet, const Address &from, 
         }
         return;
     }
-    const bool speaks_for_itself = packet.from == theirs.oldest.uid() && from == theirs.oldest.node.address;
+    const bool is_from_oldest = packet.from == theirs.oldest.uid() && from == theirs.oldest.node.address;
     const bool stays = is_older(*own, theirs);
-    if (stays || !speaks_for_itself) {
+    if (stays || !is_from_oldest) {
         node_.send(theirs.oldest.node.address, theirs.oldest.uid(), *own);
     }
     const std::string met =
@@ -93,7 +93,7 @@ void ClusterMerge::on_claim(Now now, const Packet &packet, const Address &from, 
                      met + "; restart the nodes of one of them, or set cluster.downing.merge");
     } else if (stays) {
         claimed_at_ = now.mono;
-    } else if (speaks_for_itself && (!claimed_at_ || now.mono - *claimed_at_ >= kStands)) {
+    } else if (is_from_oldest && (!claimed_at_ || now.mono - *claimed_at_ >= kStands)) {
         std::vector<uint64_t> all = state.members().uids();
         std::erase_if(all, [&state](uint64_t uid) { return state.find(uid)->gone(); });
         downing_.declare_down(now, all, "found an older one, " + met);

@@ -1,10 +1,10 @@
 // ClusterMerge unites clusters that have met: two that were founded apart, or two sides of one that have removed each
 // other.
 //
-// The oldest member of each side speaks for it. When the two have found each other, the older side claims to stay, and
+// The oldest member of each side represents it. When the two have found each other, the older side claims to stay, and
 // the younger side declares itself down. The older side is the one founded earlier, or else the one with the older
 // member. The nodes of the younger side join the older one when they are started again. A side that has recently
-// claimed to stay does not yield: its oldest member may have just left, and both sides must not end.
+// claimed to stay does not yield: its oldest member may have just left, and one side must survive.
 //
 // Knows: which side is the older one. Must never know: how the two clusters came about.
 #pragma once
@@ -21,10 +21,10 @@ class ClusterMerge {
     ClusterMerge(LocalNode &node, const Takeover &takeover, const Seeds &seeds, DowningActions &downing)
         : node_(node), takeover_(takeover), seeds_(seeds), downing_(downing) {}
 
-    // A node of another cluster has greeted this one.
+    // Handles a packet with which a node of another cluster contacts this node.
     void on_foreign_hello(Now now, const Packet &packet, const Address &from, const Hello &hello);
-    // Whether gossip comes from a member of this cluster. Otherwise, tells the sender how it stands. REQUIRES: this
-    // node is a member.
+    // Returns whether gossip comes from a member of this cluster. If not, notifies the sender of its status here.
+    // REQUIRES: this node is a member.
     bool check_gossip(Now now, const Packet &packet, const Address &from, const Gossip &gossip);
     void on_claim(Now now, const Packet &packet, const Address &from, const Claim &theirs);
 

@@ -192,7 +192,7 @@ Requirements read_requirements(MapReader &map) {
     return requirements;
 }
 
-uint64_t read_epoch(MapReader &map, uint32_t key) {  // at most INT64_MAX, because some languages have only that
+uint64_t read_epoch(MapReader &map, uint32_t key) {  // at most INT64_MAX: some languages have no uint64
     return map.number(key, INT64_MAX, "epoch");
 }
 
@@ -282,7 +282,7 @@ bool is_for_members_only(PacketKind kind) {
 }
 
 PacketBytes encode(uint64_t from, uint64_t to, const Body &body) {
-    constexpr size_t kMostPackets = 256;  // are not longer
+    constexpr size_t kMostPackets = 256;  // most packets are not longer
     msgpack::sbuffer buffer(kMostPackets);
     Packer packer(buffer);
     std::visit(PacketPacker{packer, from, to, kind_of(body)}, body);

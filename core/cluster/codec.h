@@ -18,7 +18,7 @@ namespace motet {
 
 constexpr uint32_t kClusterProtocol = 1;
 constexpr size_t kMaxPacket = 12 * 1024;
-constexpr size_t kFullGossip = 8 * 1024;  // gossip gets no further members beyond this size; one may be larger alone
+constexpr size_t kFullGossip = 8 * 1024;  // gossip takes no more members beyond this size; one alone may exceed it
 
 using PacketBytes = std::vector<uint8_t>;
 
@@ -111,27 +111,27 @@ struct ProbeRequest {
 // The last packet of a node that ends.
 struct LeaveNotice {
     static constexpr PacketKind kKind = PacketKind::leave_notice;
-    bool acts = false;  // a handler may still run there, until the node's right to act is over
+    bool acts = false;  // a handler may still run there, until the node's quorum lease expires
 };
 
-// Asks for the right to act, and acknowledges the receiver. Each time is by the clock of the node that the comment
+// Requests the quorum lease, and acknowledges the receiver. Each time is by the clock of the node that its comment
 // names.
 struct FenceRequest {
     static constexpr PacketKind kKind = PacketKind::fence_request;
-    Nanos asked = 0;     // the sender
-    Nanos stamp = 0;     // the receiver: the newest that the sender had from it
-    uint64_t epoch = 0;  // that the sender knows
+    Nanos asked = 0;     // by the sender's clock
+    Nanos stamp = 0;     // by the receiver's clock: the newest stamp that the sender has from it
+    uint64_t epoch = 0;  // the highest that the sender knows
 };
 
 struct FenceReply {
     static constexpr PacketKind kKind = PacketKind::fence_reply;
     Nanos asked = 0;     // as in the request
-    Nanos stamp = 0;     // the sender
-    Nanos left = 0;      // of the right to act, a duration; 0: there is none
-    uint64_t epoch = 0;  // that a quorum knows
+    Nanos stamp = 0;     // by the sender's clock
+    Nanos left = 0;      // the remaining duration of the quorum lease; 0: none is granted
+    uint64_t epoch = 0;  // the epoch that a quorum knows
 };
 
-// Two clusters have met, or two sides of one that have removed each other: this is the one of the sender.
+// Describes the sender's side when two clusters have met, or two sides of one cluster that have removed each other.
 struct Claim {
     static constexpr PacketKind kKind = PacketKind::claim;
     Id128 cluster;

@@ -7,13 +7,13 @@ namespace motet {
 
 namespace {
 
-// What all must decide alike.
+// The settings that must be equal on all members.
 constexpr const char *kOwnKeys[] = {"cluster.downing.strategy",      "cluster.downing.role",
                                     "cluster.downing.quorum-size",   "cluster.downing.down-if-alone",
                                     "cluster.downing.lease-name",    "cluster.downing.merge",
                                     "cluster.quorum-lease.duration", "cluster.quorum-lease.margin"};
 
-// Never to be told to others.
+// The settings whose values must never be sent to other nodes.
 bool is_secret(const std::string &key) {
     return key == "remote.cookie" || key == "trace.otlp.endpoint" || key == "trace.otlp.headers" ||
            key == "cluster.etcd.endpoints" || key.rfind("remote.curve.", 0) == 0;

@@ -23,18 +23,19 @@ struct Requirement {
 
 struct Requirements {
     std::map<std::string, Requirement> by_key;
-    bool enforced = true;  // whether this node keeps away when something differs that is enforced on both sides
+    bool enforced = true;  // whether this node refuses to join if a value differs that both sides enforce
 
-    // Those of a configuration: the engine's own keys, keys and values of the user's. Errors: BAD_VALUE.
+    // Reads the requirements from a configuration: the engine's own keys, and the user's keys and values. Errors:
+    // BAD_VALUE.
     static Result<Requirements> from(const Config &config);
 
     friend bool operator==(const Requirements &a, const Requirements &b) = default;
 };
 
-// What differs, in words; empty: nothing.
+// Describes the differences; empty: there are none.
 struct Difference {
-    std::string fatal;   // for the node that wants to join
-    std::string logged;  // everything, this included
+    std::string fatal;   // the differences that keep the node from joining
+    std::string logged;  // all differences, including the fatal ones
 };
 Difference difference(const Requirements &joiner, const Requirements &member);
 

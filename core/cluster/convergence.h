@@ -33,17 +33,17 @@ struct UpConditions {
 std::vector<uint64_t> convergence_blockers(const View &view);
 bool converged(const View &view);
 
-// The first in address order that is Up or Leaving and reachable, else the first of the others that are not gone; of a
-// role, where one is named.
+// Returns the leader: the first member in address order that is Up or Leaving and reachable. Without one, it is the
+// first of the others that are not gone. If a role is given, only members with that role count.
 std::optional<uint64_t> leader_of(const View &view, std::string_view role = {});
 
 // Whether a shutdown of the whole cluster is being prepared. Then no node joins or becomes Up.
 bool is_ending(const Members &members);
 
-// The new versions of members by which a leader moves them on; only to be applied when converged.
+// Returns the new versions of the members that the leader moves to their next status. Apply them only when converged.
 std::vector<Member> leader_actions(const View &view, const UpConditions &conditions);
 
-// The same for a leader that cannot converge because members are unreachable: Joining to WeaklyUp.
+// Returns the new versions for a leader that cannot converge because members are unreachable: Joining to WeaklyUp.
 std::vector<Member> weakly_up_actions(const View &view, const UpConditions &conditions);
 
 }  // namespace motet

@@ -78,7 +78,7 @@ Status Lookup::set(Ptr<Discovery> discovery) {
     if (closed_) {
         return Status(Code::CLOSED, "the system is closed");
     }
-    std::swap(discovery_, discovery);  // the one before is freed without the lock
+    std::swap(discovery_, discovery);  // the previous one is freed without the lock
     unanswered_.clear();
     return {};
 }
@@ -134,7 +134,7 @@ void Lookup::failed(const std::string &why) {
     }
 }
 
-// The resolver of the operating system blocks, and nothing can hurry it: a thread of its own for each question.
+// The resolver of the operating system blocks and cannot be interrupted, so each lookup has its own thread.
 void DnsDiscovery::look_up(Found found) {
     Result<std::thread> thread =
         start_thread("motet-discovery", [self = Ptr<DnsDiscovery>(this), found] { found(self->ask()); });

@@ -1,4 +1,4 @@
-// Discovery finds the addresses of nodes through which a cluster can be joined, where no seeds are written down.
+// Discovery finds the addresses of nodes through which a cluster can be joined, if no seeds are configured.
 // Knows: how to ask. Must never know: what is done with the answer.
 #pragma once
 
@@ -15,31 +15,32 @@
 
 namespace motet {
 
-constexpr size_t kMaxDiscovered = 1000;  // addresses of one answer; what comes beyond is left out
+constexpr size_t kMaxDiscovered = 1000;  // addresses in one answer; further ones are dropped
 constexpr size_t kMaxUnanswered = 16;    // questions to one discovery
 
 class Discovery : public RefCounted {
   public:
     using Found = std::function<void(Result<std::vector<Address>> addresses)>;
 
-    // Begins to ask and returns at once; found is called once, on any thread, also before that.
+    // Starts a lookup and returns at once. found is called once, on any thread, possibly before this returns.
     virtual void look_up(Found found) = 0;
 };
 
-// Lookup asks a discovery, one question at a time. One that is not answered within cluster.discovery.timeout has
-// failed; a discovery that leaves too many unanswered is asked no more. From any thread.
+// Lookup queries a discovery, one query at a time. A query fails if it is not answered within
+// cluster.discovery.timeout. A discovery with too many unanswered queries gets no further ones. Can be called from any
+// thread.
 class Lookup final : public RefCounted {
   public:
     explicit Lookup(Ptr<System> system)
         : system_(std::move(system)), timeout_(system_->config().duration("cluster.discovery.timeout")) {}
 
-    // What is asked from now on. Errors: CLOSED.
+    // Sets the discovery to query from now on. Errors: CLOSED.
     Status set(Ptr<Discovery> discovery);
 
-    // Asks, unless there is nothing to ask yet or an answer is still to come. found is called with what was found.
+    // Starts a query, unless there is no discovery yet or an answer is pending. found is called with the addresses.
     void ask(std::function<void(std::vector<Address> addresses)> found);
 
-    // Lets go of the discovery, for good.
+    // Releases the discovery permanently.
     void close();
 
   private:
@@ -50,14 +51,14 @@ class Lookup final : public RefCounted {
     std::mutex mutex_;
     Ptr<Discovery> discovery_ MOTET_GUARDED_BY(mutex_);
     std::set<uint64_t> unanswered_ MOTET_GUARDED_BY(mutex_);  // the numbers of its questions
-    uint64_t last_ MOTET_GUARDED_BY(mutex_) = 0;              // question
-    Nanos asked_ MOTET_GUARDED_BY(mutex_) = 0;                // when that was
-    bool failed_ MOTET_GUARDED_BY(mutex_) = false;            // and that has been logged
+    uint64_t last_ MOTET_GUARDED_BY(mutex_) = 0;              // the number of the last query
+    Nanos asked_ MOTET_GUARDED_BY(mutex_) = 0;                // when the last query began
+    bool failed_ MOTET_GUARDED_BY(mutex_) = false;            // a failure has been logged
     bool closed_ MOTET_GUARDED_BY(mutex_) = false;
 };
 
-// By DNS: all addresses (A, AAAA) of a name at one port, or all targets of a service (SRV, "_service._tcp.domain") at
-// theirs.
+// A discovery by DNS. It finds all addresses (A, AAAA) of a name with one port, or all targets of a service (SRV,
+// "_service._tcp.domain") with their own ports.
 class DnsDiscovery final : public Discovery {
   public:
     DnsDiscovery(std::string system, std::string name, uint16_t port)
@@ -73,7 +74,7 @@ class DnsDiscovery final : public Discovery {
     const uint16_t port_;
 };
 
-// The targets of an answer of the DNS to a question for SRV records; not those of port 0, nor ".". Errors: MALFORMED.
+// Returns the targets in a DNS answer with SRV records, except "." and those with port 0. Errors: MALFORMED.
 struct ServiceTarget {
     std::string host;
     uint16_t port;

@@ -30,8 +30,8 @@ struct Split {
     size_t counted() const { return reachable.counted.size() + unreachable.counted.size(); }
 };
 
-// The next instance at the address of a member that is Down, as long as it votes in the place of that; nullptr: none
-// does.
+// Returns the next instance at the address of a member that is Down, as long as it votes in place of that member;
+// nullptr if there is none.
 const Member *successor_of(const Member &member, const Members &members) {
     const auto follows = [&](const MemberRef &other) {
         return !other->gone() && other->node.address == member.node.address;
@@ -41,8 +41,8 @@ const Member *successor_of(const Member &member, const Members &members) {
     return found == members.end() ? nullptr : found->get();
 }
 
-// A member that is Down may have declared that itself, after others had counted it as theirs and gone on: until it is
-// removed it counts for the other side. Unless it was on this side until its successor began.
+// A member that is Down may have declared that itself, after others had counted it as theirs and continued. So it
+// counts for the other side until it is removed, unless it was on this side until its successor began.
 Split split_of(const Members &members, const std::set<uint64_t> &unreachable, const std::string &role) {
     Split split;
     for (const MemberRef &member : members) {
@@ -84,7 +84,7 @@ template <typename Before> const Member *first_counted(const Split &split, Befor
     return first;
 }
 
-// The side with more survives; with as many, the one with the lowest address.
+// The side with more members survives. In a tie, the side with the lowest address survives.
 bool is_majority(const Split &split) {
     const size_t here = split.reachable.counted.size();
     const size_t there = split.unreachable.counted.size();
@@ -141,8 +141,8 @@ bool survives(const DowningSettings &settings, const Split &split, uint32_t sett
     return false;
 }
 
-// Whether no member here is sure to know which others are Up by now. Only members that are Up learn of each new one.
-// And a leaving member may already have left in the view of the other side.
+// Returns whether no member here is sure to know which others are Up by now. Only members that are Up are sure to see
+// each new one. And a leaving member may already have left in the view of the other side.
 bool may_be_outdated(const Split &split) {
     return split.reachable.staying_electors == 0 && split.reachable.electors + split.unreachable.electors > 0;
 }
@@ -173,8 +173,8 @@ DowningDecision decide_split(const DowningSettings &settings, const Split &split
     return decision;
 }
 
-// Whether the members outside of the cover may continue if no other member is missing. For some of them it may still
-// look like a split, because their news arrive later. They must not find another winner.
+// Returns whether the members outside of the cover may continue if no other member is missing. For some of them it may
+// still look like a split, because gossip reaches them later. They must not find another winner.
 bool rest_survives(const DowningSettings &settings, const Split &rest, uint32_t settled) {
     if (settings.strategy == DowningStrategy::keep_oldest) {
         return survives(settings, rest, settled);
@@ -217,7 +217,7 @@ DowningDecision decide_downing(const DowningSettings &settings, uint64_t self, c
     std::set_difference(unreachable.begin(), unreachable.end(), indirect.begin(), indirect.end(),
                         std::inserter(apart, apart.end()));
     const std::set<uint64_t> cover = minimum_cover(bad_links(members, apart), members);
-    const bool is_cut = cover.count(self) != 0;  // such a member speaks for itself alone
+    const bool is_cut = cover.count(self) != 0;  // such a member decides only for itself
     if (!split_of(members, apart, {}).unreachable.all.empty()) {
         if (is_cut) {
             return {{self}, false, false, {self}};

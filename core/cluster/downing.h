@@ -24,7 +24,7 @@ struct DowningSettings {
     std::string role;                   // only members with it are counted; empty: all
     size_t quorum_size = 0;             // of static_quorum
     bool down_if_alone = true;          // of keep_oldest
-    Nanos lease_delay = 2 * kSecond;    // of lease_majority: by which the smaller side asks later
+    Nanos lease_delay = 2 * kSecond;    // of lease_majority: the smaller side asks this much later
     Nanos lease_timeout = 5 * kSecond;
     Nanos lease_release_after = 40 * kSecond;  // after the removal of the downed members
 
@@ -33,8 +33,8 @@ struct DowningSettings {
 
 struct DowningDecision {
     std::vector<uint64_t> down;             // empty: nothing to do, or no decision is possible
-    bool by_lease = false;                  // only the node that gets the lease may do that
-    bool smaller_side = false;              // and the smaller side asks later
+    bool by_lease = false;                  // only the node that gets the lease may declare them down
+    bool smaller_side = false;              // this is the smaller side, which asks later
     std::vector<uint64_t> down_if_refused;  // the members to declare down without the lease: the own side
     // No member of the own side is Up and stays. The others may have removed leaving members, or admitted members that
     // this side does not know. Both need no lease, and they may continue.

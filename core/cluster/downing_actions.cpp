@@ -4,7 +4,7 @@ namespace motet {
 
 void DowningActions::run(Now now, const View &found, bool misses_any) {
     carry_out(now, resolver_.step(now, found, !misses_any));
-    gossip_.tell(resolver_.doubted(now, found));
+    gossip_.send_to(resolver_.doubted(now, found));
 }
 
 void DowningActions::on_lease(Now now, const View &found, bool granted) {
@@ -36,7 +36,7 @@ void DowningActions::declare_down(Now now, const std::vector<uint64_t> &uids, co
         }
     }
     node_.log(LogLevel::warning, why + ": declares down " + names);
-    gossip_.tell_all();
+    gossip_.send_to_all();
 }
 
 void DowningActions::on_refused(const Address &by, Code code) {

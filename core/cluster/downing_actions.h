@@ -24,15 +24,15 @@ class DowningActions {
 
     void declare_down(Now now, const std::vector<uint64_t> &uids, const std::string &why);
 
-    void on_packet_from(uint64_t uid, Now now) { resolver_.heard(now.mono, uid); }
+    void on_packet_from(uint64_t uid, Now now) { resolver_.on_packet_from(now.mono, uid); }
     // A node refuses this one. If it is a member here, its side has removed this node.
     void on_refused(const Address &by, Code code);
-    // This node was stopped itself, and knows nothing until then.
+    // This node was paused, and has no valid view until the given time.
     void restart(Nanos until) { resolver_.restart(until); }
 
     // The members that seem reachable, but have not confirmed the present state for long.
     const std::set<uint64_t> &silent() const { return resolver_.silent(); }
-    // How long any side of a split waits at least before it decides.
+    // Returns the minimum time that any side of a split waits before it decides.
     Nanos soonest_decision() const { return resolver_.soonest(); }
 
   private:

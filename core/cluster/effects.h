@@ -24,8 +24,8 @@ struct WriteLog {
 };
 // Ask the discovery. Its answer goes to Membership::discovered().
 struct LookUp {};
-// A member has been silent for a while. Ask the transport when anything else came from it. The answer goes to
-// Membership::heard().
+// A member has been silent for a while. Ask the transport when it last received anything from that member. The answer
+// goes to Membership::on_traffic().
 struct AskForSigns {
     UniqueAddress member;
 };

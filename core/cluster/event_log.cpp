@@ -13,13 +13,13 @@ std::optional<WriteLog> EventLog::line_for(const ClusterEvent &event, const Stat
     }
     const bool unreachable = event.kind == ClusterEvent::Kind::member_unreachable;
     const bool bad = unreachable || event.kind == ClusterEvent::Kind::member_downed;
-    const std::optional<std::string> addition = (bad ? bad_news_ : good_news_).admit(now);
+    const std::optional<std::string> addition = (bad ? problem_lines_ : routine_lines_).admit(now);
     if (!addition) {
         return std::nullopt;
     }
     if (unreachable) {
         const char *separator = " for ";
-        for (const uint64_t observer : accusers_of(event.member.uid(), state)) {
+        for (const uint64_t observer : unrefuted_suspecters_of(event.member.uid(), state)) {
             text += std::exchange(separator, ", ") + state.find(observer)->node.address.text();
         }
     }

@@ -1,5 +1,5 @@
 // EventLog writes a log line for each change of a member, but not hundreds if hundreds change at once.
-// Knows: events, and which ones are bad news. Must never know: the log.
+// Knows: events, and which ones report a problem. Must never know: the log.
 #pragma once
 
 #include <optional>
@@ -19,8 +19,8 @@ class EventLog {
     static constexpr int64_t kLogCount = 20;
     static constexpr Nanos kLogPause = 10 * kSecond;
 
-    LogRestraint good_news_{kLogCount, kLogPause};
-    LogRestraint bad_news_{kLogCount, kLogPause};
+    LogRestraint routine_lines_{kLogCount, kLogPause};
+    LogRestraint problem_lines_{kLogCount, kLogPause};
 };
 
 }  // namespace motet

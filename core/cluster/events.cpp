@@ -62,22 +62,22 @@ ClusterEvent data_event(const Member &member, std::vector<std::string> keys) {
 std::vector<ClusterEvent> EventSource::update(const View &view, const std::set<uint64_t> &unreachable) {
     std::vector<ClusterEvent> events;
     std::vector<MemberRef> changed;
-    view.state.changes().each_since(told_changes_, [&changed](const MemberRef &member) {
+    view.state.changes().each_since(reported_changes_, [&changed](const MemberRef &member) {
         changed.push_back(member);
         return true;
     });
-    told_changes_ = view.state.changes().count();
+    reported_changes_ = view.state.changes().count();
     reserved_data_changed_ = false;
     sort_by_address(changed);
-    tell_removed(changed, events);
-    tell_statuses(changed, events);
-    tell_reachability(unreachable, events);
-    tell_leaders(view, changed, events);
+    report_removed(changed, events);
+    report_statuses(changed, events);
+    report_reachability(unreachable, events);
+    report_leaders(view, changed, events);
     return events;
 }
 
-void EventSource::tell_leaders(const View &view, const std::vector<MemberRef> &changed,
-                               std::vector<ClusterEvent> &events) {
+void EventSource::report_leaders(const View &view, const std::vector<MemberRef> &changed,
+                                 std::vector<ClusterEvent> &events) {
     const auto address_of_leader = [&](std::string_view role) {
         const std::optional<uint64_t> uid = leader_of(view, role);
         return uid ? std::optional<Address>(view.state.find(*uid)->node.address) : std::nullopt;
@@ -108,9 +108,9 @@ void EventSource::tell_leaders(const View &view, const std::vector<MemberRef> &c
     }
 }
 
-void EventSource::tell_removed(const std::vector<MemberRef> &changed, std::vector<ClusterEvent> &events) {
+void EventSource::report_removed(const std::vector<MemberRef> &changed, std::vector<ClusterEvent> &events) {
     for (const MemberRef &now : changed) {
-        const MemberVersion *before = told_.find(now->uid());
+        const MemberVersion *before = reported_.find(now->uid());
         if (!now->removed() || !before) {
             continue;
         }
@@ -118,27 +118,27 @@ void EventSource::tell_removed(const std::vector<MemberRef> &changed, std::vecto
         member.status = MemberStatus::removed;
         events.push_back({Kind::member_removed, std::move(member), before->status});
         unreachable_.erase(now->uid());
-        told_.erase(now->uid());
+        reported_.erase(now->uid());
     }
 }
 
-void EventSource::tell_statuses(const std::vector<MemberRef> &changed, std::vector<ClusterEvent> &events) {
+void EventSource::report_statuses(const std::vector<MemberRef> &changed, std::vector<ClusterEvent> &events) {
     for (const MemberRef &member : changed) {
         if (member->removed()) {
             continue;
         }
-        const MemberVersion *before = told_.find(member->uid());
+        const MemberVersion *before = reported_.find(member->uid());
         if (!before || before->status != member->status) {
             events.push_back({kind_of(member->status), *member,
                               before ? std::optional<MemberStatus>(before->status) : std::nullopt});
         }
-        tell_data(before, *member, events);
-        told_.put(member);
+        report_data(before, *member, events);
+        reported_.put(member);
     }
 }
 
 // The data of a member that is down end with it. Its status reports that.
-void EventSource::tell_data(const Member *before, const Member &member, std::vector<ClusterEvent> &events) {
+void EventSource::report_data(const Member *before, const Member &member, std::vector<ClusterEvent> &events) {
     if (member.gone()) {
         return;
     }
@@ -152,10 +152,10 @@ void EventSource::tell_data(const Member *before, const Member &member, std::vec
     }
 }
 
-void EventSource::tell_reachability(const std::set<uint64_t> &unreachable, std::vector<ClusterEvent> &events) {
-    const auto tell = [&](const std::set<uint64_t> &now, const std::set<uint64_t> &before, Kind kind) {
+void EventSource::report_reachability(const std::set<uint64_t> &unreachable, std::vector<ClusterEvent> &events) {
+    const auto report = [&](const std::set<uint64_t> &now, const std::set<uint64_t> &before, Kind kind) {
         std::vector<MemberRef> changed;
-        for (const MemberRef &member : told_) {
+        for (const MemberRef &member : reported_) {
             if (now.count(member->uid()) != 0 && before.count(member->uid()) == 0) {
                 changed.push_back(member);
             }
@@ -166,15 +166,15 @@ void EventSource::tell_reachability(const std::set<uint64_t> &unreachable, std::
         }
     };
     if (unreachable_ != unreachable) {
-        tell(unreachable, unreachable_, Kind::member_unreachable);
-        tell(unreachable_, unreachable, Kind::member_reachable);
+        report(unreachable, unreachable_, Kind::member_unreachable);
+        report(unreachable_, unreachable, Kind::member_reachable);
         unreachable_ = unreachable;
     }
 }
 
 ClusterSnapshot EventSource::snapshot() const {
     ClusterSnapshot snapshot;
-    std::vector<MemberRef> members(told_.begin(), told_.end());
+    std::vector<MemberRef> members(reported_.begin(), reported_.end());
     sort_by_address(members);
     for (const MemberRef &member : members) {
         snapshot.members.push_back(*member);
@@ -235,10 +235,10 @@ std::vector<Suspicion> ClusterSnapshot::suspicions() const {
     }
     std::vector<Suspicion> suspicions;
     for (const Member &observer : members) {
-        for (const Accusation &accusation : observer.accusations) {
-            const auto subject = by_uid.find(accusation.subject);
-            if (subject != by_uid.end() && stands(accusation, *subject->second)) {
-                suspicions.push_back({observer.node.address, subject->second->node.address, accusation.silence_ms});
+        for (const SuspicionRecord &suspicion : observer.suspicions) {
+            const auto subject = by_uid.find(suspicion.subject);
+            if (subject != by_uid.end() && stands(suspicion, *subject->second)) {
+                suspicions.push_back({observer.node.address, subject->second->node.address, suspicion.silence_ms});
             }
         }
     }

@@ -40,7 +40,7 @@ struct ClusterEvent {
     Code code = Code::OK;                  // of join_refused
     std::string error;
     std::string role;               // of role_leader_changed
-    std::vector<Address> blockers;  // of convergence_blocked; none: it is so no more
+    std::vector<Address> blockers;  // of convergence_blocked; empty: no longer blocked
     std::vector<std::string> keys;  // of member_data_changed
     bool downed = false;            // of shutting_down
 
@@ -51,10 +51,10 @@ struct ClusterEvent {
     }
 };
 
-// What has happened to a member, in a few words for the log; "": nothing that other events do not tell.
+// Describes an event of a member in a few words for the log; "": other events already cover it.
 std::string in_words(const ClusterEvent &event);
 
-// Why a member is suspected: an observer has heard nothing from it for so long, by no way.
+// Why a member is suspected: an observer has received nothing from it for this time, directly or indirectly.
 struct Suspicion {
     Address observer;
     Address subject;
@@ -97,14 +97,14 @@ class EventSource {
     bool reserved_data_changed() const { return reserved_data_changed_; }
 
   private:
-    void tell_removed(const std::vector<MemberRef> &changed, std::vector<ClusterEvent> &events);
-    void tell_statuses(const std::vector<MemberRef> &changed, std::vector<ClusterEvent> &events);
-    void tell_data(const Member *before, const Member &member, std::vector<ClusterEvent> &events);
-    void tell_leaders(const View &view, const std::vector<MemberRef> &changed, std::vector<ClusterEvent> &events);
-    void tell_reachability(const std::set<uint64_t> &unreachable, std::vector<ClusterEvent> &events);
+    void report_removed(const std::vector<MemberRef> &changed, std::vector<ClusterEvent> &events);
+    void report_statuses(const std::vector<MemberRef> &changed, std::vector<ClusterEvent> &events);
+    void report_data(const Member *before, const Member &member, std::vector<ClusterEvent> &events);
+    void report_leaders(const View &view, const std::vector<MemberRef> &changed, std::vector<ClusterEvent> &events);
+    void report_reachability(const std::set<uint64_t> &unreachable, std::vector<ClusterEvent> &events);
 
-    Members told_;
-    uint64_t told_changes_ = 0;  // of the state, up to which all is told
+    Members reported_;
+    uint64_t reported_changes_ = 0;  // the state's changes up to this one are reported
     bool reserved_data_changed_ = false;
     std::set<uint64_t> unreachable_;
     std::optional<Address> leader_;
@@ -114,7 +114,7 @@ class EventSource {
 // Names the members that have kept the cluster from converging for a while, and reports when that is over.
 class ConvergenceWatch {
   public:
-    // To be called often.
+    // Call it often.
     std::optional<ClusterEvent> update(Nanos now, const View &view);
 
   private:

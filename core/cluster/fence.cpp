@@ -7,19 +7,19 @@ namespace motet {
 
 namespace {
 
-constexpr size_t kKeepers = 3;
+constexpr size_t kGrantors = 3;
 
-std::vector<uint64_t> keepers(const View &view) {
-    std::vector<uint64_t> keepers;
+std::vector<uint64_t> grantors(const View &view) {
+    std::vector<uint64_t> grantors;
     for (const Member *member : view.state.by_address()) {
-        if (keepers.size() == kKeepers) {
+        if (grantors.size() == kGrantors) {
             break;
         }
         if (member->full() && view.reachable(member->uid())) {
-            keepers.push_back(member->uid());
+            grantors.push_back(member->uid());
         }
     }
-    return keepers;
+    return grantors;
 }
 
 // An exiting member still has to end the work that only one node may do.
@@ -27,34 +27,34 @@ bool may_have_work(const Member &member) { return member.up_number != 0 && !memb
 
 }  // namespace
 
-// A node asks more often if it may not act now, or soon would not. It also does so while it waits until a quorum knows
-// of a removal. Then it reports at once that it knows of it.
+// A node renews more often if its quorum lease has expired, or soon will. It also does so while it waits until a quorum
+// knows of a removal. It reports at once when it knows of a removal itself.
 std::vector<Fence::Sending> Fence::renew(Nanos now, const View &view) {
     const Member *own = view.state.own();
     if (!own || !may_have_work(*own)) {
         return {};
     }
-    const std::vector<uint64_t> keepers = motet::keepers(view);
-    const bool keeps = std::find(keepers.begin(), keepers.end(), view.self) != keepers.end();
-    if (keeps && now >= next_confirmation_) {
+    const std::vector<uint64_t> grantors = motet::grantors(view);
+    const bool is_grantor = std::find(grantors.begin(), grantors.end(), view.self) != grantors.end();
+    if (is_grantor && now >= next_confirmation_) {
         next_confirmation_ = now + settings_.duration / 12;
         confirm(now, view);
         extend(confirmed_.at + settings_.duration, confirmed_.epoch);
     }
     const uint64_t epoch = view.state.epoch();
-    if (now < next_round_ && told_epoch_ == epoch) {
+    if (now < next_round_ && sent_epoch_ == epoch) {
         return {};
     }
-    told_epoch_ = epoch;
+    sent_epoch_ = epoch;
     next_round_ = now + settings_.duration / (valid_until_ - now < settings_.duration / 2 || epoch_ < epoch ? 12 : 4);
     const auto is_gone = [&](const auto &entry) { return !view.state.find(entry.first); };
     std::erase_if(stamps_, is_gone);
     std::erase_if(acknowledgements_, is_gone);
     std::vector<Sending> sendings;
     const bool stays = own->status < MemberStatus::leaving;  // else it counts for no side, and acknowledges none
-    for (const uint64_t keeper : keepers) {
-        if (keeper != view.self) {
-            sendings.push_back({keeper, {now, stays ? stamps_[keeper] : 0, epoch}});
+    for (const uint64_t grantor : grantors) {
+        if (grantor != view.self) {
+            sendings.push_back({grantor, {now, stays ? stamps_[grantor] : 0, epoch}});
         }
     }
     return sendings;
@@ -82,7 +82,7 @@ void Fence::confirm(Nanos now, const View &view) {
             (suffice(count) ? enough : too_few) = count;
         }
     };
-    narrow(quorum_);  // mostly as many as last time
+    narrow(quorum_);  // usually as many as last time
     narrow(quorum_ - 1);
     while (enough - too_few > 1) {
         narrow((too_few + enough) / 2);

@@ -1,9 +1,10 @@
-// Fence is one node's right to act: for a time it knows that no other side of a split can have taken over its work.
+// Fence is one node's quorum lease: while it is valid, no other side of a split can have taken over the node's work.
 //
-// Every member regularly asks the first members, its keepers, for that right. With each request it acknowledges them. A
-// keeper that a quorum has acknowledged recently grants the rest of the duration. This is counted from the moment at
-// which the last member of that quorum was known to be with it. Any side that continues after a split has a member of
-// every such quorum. So when all there know that a member is removed, its right ends within the duration.
+// Every member regularly requests the lease from the first members, its grantors. Each request also acknowledges the
+// grantor. A grantor that a quorum has acknowledged recently grants the rest of the duration. This is counted from the
+// moment at which the last member of that quorum was known to reach it. Any side that continues after a split has a
+// member of every such quorum. So when all members of that side know that a member is removed, its lease expires within
+// the duration.
 //
 // Knows: clocks of this node, and when each member acknowledged it. Must never know: the work, and the node that
 // continues it.
@@ -21,9 +22,9 @@ namespace motet {
 
 struct FenceSettings {
     Nanos duration = 6 * kSecond;
-    Nanos margin = 500 * kMillisecond;  // that one act takes at most, once it was allowed
+    Nanos margin = 500 * kMillisecond;  // the longest time of one action, once it was allowed
 
-    // After a removal, until the work may be taken over: clocks may go 5 % faster than others.
+    // The time from a removal until the work may be taken over. It allows for clocks that run 5 % faster than others.
     Nanos wait() const { return duration + duration / 20 + margin; }
 };
 
@@ -38,19 +39,19 @@ class Fence {
     };
     std::vector<Sending> renew(Nanos now, const View &view);
 
-    // What a keeper answers to a member, and what it makes of that.
+    // The grantor's answer to a request, and the member's handling of that answer.
     FenceReply answer(uint64_t from, const FenceRequest &request, Nanos now, const View &view);
     void answered(uint64_t from, const FenceReply &reply, Nanos now);
 
-    // This node may act before that time.
+    // Returns when the quorum lease of this node expires.
     Nanos valid_until() const { return valid_until_; }
-    // What storage can tell later acts from earlier ones by: a quorum knows it. Grows with every removal.
+    // Returns the fencing token, by which storage orders actions. A quorum knows it. It grows with every removal.
     uint64_t epoch() const { return epoch_; }
 
     void close() { valid_until_ = 0; }
 
   private:
-    // That a member was with this node, and what it knew.
+    // When a member last reached this node, and the epoch that it knew.
     struct Acknowledgement {
         Nanos at = 0;
         uint64_t epoch = 0;
@@ -64,14 +65,14 @@ class Fence {
     Nanos valid_until_ = 0;
     uint64_t epoch_ = 0;
     Nanos next_round_ = 0;
-    uint64_t told_epoch_ = 0;           // to the keepers
-    Nanos next_confirmation_ = 0;       // which looks at all members
-    std::map<uint64_t, Nanos> stamps_;  // the newest of each keeper, by its clock
+    uint64_t sent_epoch_ = 0;           // the last one sent to the grantors
+    Nanos next_confirmation_ = 0;       // a confirmation looks at all members
+    std::map<uint64_t, Nanos> stamps_;  // the newest of each grantor, by its clock
 
-    // As a keeper.
+    // The state of this node as a grantor.
     std::map<uint64_t, Acknowledgement> acknowledgements_;
-    size_t quorum_ = 0;                            // how many that took
-    Acknowledgement confirmed_{INT64_MIN / 2, 0};  // since when a quorum was with this node, and what all of it knew
+    size_t quorum_ = 0;                            // how many acknowledgements the last quorum took
+    Acknowledgement confirmed_{INT64_MIN / 2, 0};  // since when a quorum has reached this node, and its epoch
 };
 
 }  // namespace motet

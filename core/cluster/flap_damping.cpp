@@ -11,7 +11,7 @@ std::set<uint64_t> FlapDamping::update(Nanos now, const State &state, const std:
         seen.unreachable = true;
         seen.held_until = 0;
     }
-    std::set<uint64_t> told = unreachable;
+    std::set<uint64_t> reported = unreachable;
     std::erase_if(members_, [&](const auto &entry) { return state.find(entry.first) == nullptr; });
     for (auto at = members_.begin(); at != members_.end();) {
         auto &[uid, seen] = *at;
@@ -20,14 +20,14 @@ std::set<uint64_t> FlapDamping::update(Nanos now, const State &state, const std:
             returned(now, uid, seen, begun);
         }
         if (now < seen.held_until) {
-            told.insert(uid);
+            reported.insert(uid);
         } else {
             seen.held_until = 0;
         }
         const bool past = !seen.unreachable && seen.held_until == 0 && now - seen.last_return > kWindow;
         at = past ? members_.erase(at) : std::next(at);
     }
-    return told;
+    return reported;
 }
 
 void FlapDamping::returned(Nanos now, uint64_t uid, Seen &seen, std::vector<Hold> &begun) const {

@@ -15,9 +15,9 @@ namespace motet {
 
 class FlapDamping {
   public:
-    // Returns within this time count together.
+    // The returns of a member within this time count together.
     static constexpr Nanos kWindow = 300 * kSecond;
-    // How long the second of them has to last; each further one twice as long as the one before.
+    // How long the second return must last until it is reported. The time doubles with each further return.
     static constexpr Nanos kFirstHold = 2 * kSecond;
 
     // longest: how long a return has to last at most; 0: nothing is damped.
@@ -34,7 +34,7 @@ class FlapDamping {
     std::set<uint64_t> update(Nanos now, const State &state, const std::set<uint64_t> &unreachable,
                               std::vector<Hold> &begun);
 
-    // Whether a member is held back. Then update() must be called again, also without news.
+    // Returns whether a member is held back. Then update() must be called again, even if nothing changes.
     bool holding() const;
 
   private:
@@ -42,13 +42,13 @@ class FlapDamping {
         bool unreachable = false;
         int returns = 0;  // each within kWindow of the one before
         Nanos last_return = 0;
-        Nanos held_until = 0;  // 0: it is not
+        Nanos held_until = 0;  // 0: it is not held back
     };
 
     void returned(Nanos now, uint64_t uid, Seen &seen, std::vector<Hold> &begun) const;
 
     const Nanos longest_;
-    std::map<uint64_t, Seen> members_;  // that were unreachable within kWindow
+    std::map<uint64_t, Seen> members_;  // those that were unreachable within kWindow
 };
 
 }  // namespace motet

@@ -9,7 +9,7 @@ namespace motet {
 namespace {
 
 constexpr size_t kMaxAnswers = 16;    // packets in one answer
-constexpr uint32_t kLongestTalk = 8;  // of answers to answers; what is not settled then is left to the next round
+constexpr uint32_t kLongestTalk = 8;  // replies to replies; remaining differences wait for the next round
 
 // Fills a packet with members as long as they fit.
 class Filler {
@@ -24,7 +24,7 @@ class Filler {
         size_ = kGossipOverhead + packet.seen.size();
     }
 
-    // limit: of the whole packet.
+    // limit: the maximum size of the whole packet.
     bool add(const PackedMember &member, size_t limit = kFullGossip) {
         const size_t size = member.size();
         if (size_ + size > limit && !packet.members.empty()) {
@@ -35,15 +35,15 @@ class Filler {
         return true;
     }
 
-    // As many as fit. True when all did.
+    // Adds as many members as fit. Returns whether all did.
     bool add_all(const std::vector<PackedMember> &members) {
         return std::all_of(members.begin(), members.end(), [this](const PackedMember &member) { return add(member); });
     }
 
-    // As much as fits of what changed lately, but not about these members. True when all did.
-    bool add_news(const State &state, const std::set<uint64_t> &except = {}) {
+    // Adds as many recent changes as fit, except those of the given members. Returns whether all did.
+    bool add_recent_changes(const State &state, const std::set<uint64_t> &except = {}) {
         bool all = true;
-        state.changes().each_news(
+        state.changes().each_recent(
             [&](const MemberRef &member) { return all = except.count(member->uid()) != 0 || add(member->packed); });
         return all;
     }
@@ -82,10 +82,10 @@ std::vector<const MemberVersion *> find_difference(const State &state, const Gos
     return members;
 }
 
-// Everything in the buckets that differ from theirs, or as many whole buckets as there is room for: those are then no
-// longer different, and the next answer goes on behind them. The last packet carries our own hashes when they have not
-// yet sent what they have in those buckets.
-std::vector<Gossip> tell_difference(const State &state, const Gossip &theirs, Nanos now) {
+// Sends all members in the buckets that differ from the peer's, or as many whole buckets as fit. Those buckets are then
+// equal, and the next answer continues after them. The last packet carries this node's hashes if the peer has not yet
+// sent its members of those buckets.
+std::vector<Gossip> send_difference(const State &state, const Gossip &theirs, Nanos now) {
     std::vector<Gossip> answers;
     const auto start = [&] {
         Filler filler(state, theirs.cluster);
@@ -107,7 +107,7 @@ std::vector<Gossip> tell_difference(const State &state, const Gossip &theirs, Na
     return answers;
 }
 
-// Takes in the members of a packet; returns our version of those on which we know better.
+// Merges the members of a packet. Returns this node's versions of those for which it has a later one.
 std::vector<PackedMember> take_in(State &state, const Gossip &gossip, Nanos now, GossipOutcome &outcome) {
     std::vector<PackedMember> corrections;
     for (const PackedMember &packed : gossip.members) {
@@ -120,19 +120,19 @@ std::vector<PackedMember> take_in(State &state, const Gossip &gossip, Nanos now,
             outcome.malformed = read.status().message();
             continue;
         }
-        const MemberRef &told = read.value();
+        const MemberRef &received = read.value();
         const Member *living = state.find(packed.uid);
-        if (living && !(living->node == told->node)) {
-            outcome.implausible = "uid " + std::to_string(packed.uid) + " at " + told->node.address.text() +
+        if (living && !(living->node == received->node)) {
+            outcome.implausible = "uid " + std::to_string(packed.uid) + " at " + received->node.address.text() +
                                   ", which is that of " + living->node.address.text();
         } else if (living && packed.uid == state.self() &&
-                   (told->incarnation > living->incarnation || told->observed > living->observed)) {
+                   (received->incarnation > living->incarnation || received->observed > living->observed)) {
             outcome.implausible = "a version of this node that it has never sent";
             continue;
         }
-        outcome.changed |= state.apply(told, now);
+        outcome.changed |= state.apply(received, now);
         known = state.known(packed.uid);
-        if (known && !(*known == *told) && !(known->removed() && told->removed())) {
+        if (known && !(*known == *received) && !(known->removed() && received->removed())) {
             corrections.push_back(known->packed);
         }
     }
@@ -162,17 +162,17 @@ GossipOutcome take_in_and_answer(State &state, const Gossip &gossip, uint64_t fr
     }
     if (!gossip.buckets.empty()) {
         outcome.repair.tell = repair.tell;
-        outcome.answers = repair.tell ? tell_difference(state, gossip, now) : std::vector<Gossip>();
+        outcome.answers = repair.tell ? send_difference(state, gossip, now) : std::vector<Gossip>();
         return outcome;
     }
     Filler filler(state, gossip.cluster);
     bool explained = filler.add_all(corrections) && !gossip.welcome;
     if (gossip.answers == 0) {
-        std::set<uint64_t> told;  // what the other said of them is right, or corrected above
+        std::set<uint64_t> received;  // the peer's versions of these are current, or corrected above
         for (const PackedMember &member : gossip.members) {
-            told.insert(member.uid);
+            received.insert(member.uid);
         }
-        explained = explained && filler.add_news(state, told);
+        explained = explained && filler.add_recent_changes(state, received);
     }
     if (explained && !filler.packet.members.empty()) {
         outcome.answers.push_back(std::move(filler.packet));
@@ -187,7 +187,7 @@ GossipOutcome take_in_and_answer(State &state, const Gossip &gossip, uint64_t fr
 
 Gossip compose_gossip(const State &state, const Id128 &cluster) {
     Filler filler(state, cluster);
-    filler.add_news(state);
+    filler.add_recent_changes(state);
     return std::move(filler.packet);
 }
 
@@ -231,7 +231,7 @@ std::optional<Member> member_in(const Gossip &gossip, uint64_t uid) {
 }
 
 GossipOutcome receive_gossip(State &state, const Gossip &gossip, uint64_t from, Nanos now, Repair repair) {
-    state.learn_epoch(gossip.epoch);
+    state.raise_epoch(gossip.epoch);
     GossipOutcome outcome = take_in_and_answer(state, gossip, from, now, repair);
     if (gossip.answers >= kLongestTalk) {
         outcome.answers.clear();

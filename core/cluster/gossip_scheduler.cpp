@@ -16,7 +16,7 @@ void GossipScheduler::run(Now now) {
     }
     urgent_ = false;
     last_round_ = now.mono;
-    differences_told_ = 0;
+    differences_sent_ = 0;
     Random &random = node_.random();
     std::vector<uint64_t> unaware;
     node_.state().each_unaware([&](uint64_t uid) {
@@ -48,12 +48,12 @@ void GossipScheduler::run(Now now) {
             chosen.insert(*leader);
         }
     }
-    const Body news = this->news();
+    const Body delta = make_delta();
     for (const uint64_t uid : chosen) {
-        node_.send(uid, news);
+        node_.send(uid, delta);
     }
     if (random.unit() < share_of_round(node_.unreachable().size())) {
-        tell_an_unreachable(news);
+        send_to_unreachable(delta);
     }
 }
 
@@ -66,35 +66,35 @@ double GossipScheduler::share_of_round(size_t few) const {
            static_cast<double>(node_.state().members().size());
 }
 
-void GossipScheduler::tell(const std::vector<uint64_t> &members) {
+void GossipScheduler::send_to(const std::vector<uint64_t> &members) {
     if (!members.empty()) {
-        const Body news = this->news();
-        std::for_each(members.begin(), members.end(), [&](uint64_t uid) { node_.send(uid, news); });
+        const Body delta = make_delta();
+        std::for_each(members.begin(), members.end(), [&](uint64_t uid) { node_.send(uid, delta); });
     }
 }
 
-void GossipScheduler::tell_some(size_t most) {
-    const Body news = this->news();
+void GossipScheduler::send_to_some(size_t most) {
+    const Body delta = make_delta();
     std::vector<uint64_t> targets = node_.targets_among(node_.state().members().uids());
     for (size_t i = 0; i < std::min(most, targets.size()); ++i) {
         std::swap(targets[i], targets[i + node_.random().below(targets.size() - i)]);
-        node_.send(targets[i], news);
+        node_.send(targets[i], delta);
     }
 }
 
-void GossipScheduler::tell_an_unreachable() { tell_an_unreachable(news()); }
+void GossipScheduler::send_to_unreachable() { send_to_unreachable(make_delta()); }
 
-// A member may be unreachable only because the news that would clear it has not arrived there.
-void GossipScheduler::tell_an_unreachable(const Body &news) {
+// A member may be unreachable only because the changes that would clear it have not arrived there.
+void GossipScheduler::send_to_unreachable(const Body &delta) {
     const std::set<uint64_t> &unreachable = node_.unreachable();
     if (!unreachable.empty()) {
         const auto skipped = static_cast<ptrdiff_t>(node_.random().below(unreachable.size()));
-        node_.send(*std::next(unreachable.begin(), skipped), news);
+        node_.send(*std::next(unreachable.begin(), skipped), delta);
     }
 }
 
 void GossipScheduler::receive(Now now, const Packet &packet, const Address &from, const Gossip &gossip) {
-    const Repair allowed{now.mono >= next_request_ || gossip.welcome, differences_told_ < kMostDifferencesTold};
+    const Repair allowed{now.mono >= next_request_ || gossip.welcome, differences_sent_ < kMostDifferencesTold};
     GossipOutcome outcome = receive_gossip(node_.state(), gossip, packet.from, now.mono, allowed);
     if (!outcome.malformed.empty()) {
         node_.ignore(now, IgnoredPackets::Reason::malformed, from, outcome.malformed);
@@ -103,7 +103,7 @@ void GossipScheduler::receive(Now now, const Packet &packet, const Address &from
         node_.ignore(now, IgnoredPackets::Reason::implausible, from, outcome.implausible);
     }
     next_request_ = outcome.repair.ask ? now.mono + node_.settings().gossip_interval : next_request_;
-    differences_told_ += outcome.repair.tell ? 1 : 0;
+    differences_sent_ += outcome.repair.tell ? 1 : 0;
     for (Gossip &answer : outcome.answers) {
         node_.send(from, packet.from, std::move(answer));
     }

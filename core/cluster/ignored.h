@@ -1,5 +1,5 @@
-// IgnoredPackets counts what a membership has not acted upon, by reason, and names it: a few lines of log for each
-// reason, then none for a while.
+// IgnoredPackets counts the packets that a membership has ignored, by reason. It logs a few lines for each reason, and
+// then none for a while.
 // Knows: how often, and when last. Must never know: what a packet means.
 #pragma once
 
@@ -20,8 +20,8 @@ class IgnoredPackets {
         oversized,
         unknown_kind,   // of a later version
         not_for_us,     // for an earlier instance of this node
-        not_a_member,   // from a node that is none, or not from where that member is
-        other_cluster,  // gossip of it
+        not_a_member,   // from a node that is not a member, or not from that member's address
+        other_cluster,  // gossip of another cluster
         implausible,    // a uid that moved, or a claim about this node that only this node could make
     };
     static constexpr size_t kReasons = 7;

@@ -23,7 +23,7 @@ std::vector<uint64_t> youngest_first(const std::vector<BadLink> &links, const Me
     return order;
 }
 
-// Tries all sets. Bit 0 is the youngest, so that of sets of one size the smallest number spares the oldest.
+// Tries all sets. Bit 0 is the youngest member, so among sets of one size the smallest number spares the oldest.
 std::set<uint64_t> exact_cover(const std::vector<BadLink> &links, const std::vector<uint64_t> &order) {
     std::map<uint64_t, uint32_t> bit;
     for (const uint64_t uid : order) {
@@ -75,12 +75,13 @@ std::set<uint64_t> indirectly_connected(const Members &members, const std::set<u
         if (!member || member->gone()) {
             continue;
         }
-        const std::vector<Accusation> &word = member->accusations;
-        const bool speaks = std::any_of(word.begin(), word.end(), [&](const Accusation &accusation) {
-            return stands(accusation, members) && unreachable.count(accusation.subject) == 0 &&
-                   !members.find(accusation.subject)->gone();
-        });
-        if (speaks || seen.count(uid) != 0) {
+        const std::vector<SuspicionRecord> &records = member->suspicions;
+        const bool suspects_reachable =
+            std::any_of(records.begin(), records.end(), [&](const SuspicionRecord &suspicion) {
+                return stands(suspicion, members) && unreachable.count(suspicion.subject) == 0 &&
+                       !members.find(suspicion.subject)->gone();
+            });
+        if (suspects_reachable || seen.count(uid) != 0) {
             connected.insert(uid);
         }
     }
@@ -93,9 +94,9 @@ std::vector<BadLink> bad_links(const Members &members, const std::set<uint64_t> 
     };
     std::set<std::pair<uint64_t, uint64_t>> pairs;
     for (const MemberRef &observer : members) {
-        for (const Accusation &accusation : observer->accusations) {
-            if (counts(observer->uid()) && counts(accusation.subject)) {
-                pairs.insert(std::minmax(observer->uid(), accusation.subject));
+        for (const SuspicionRecord &suspicion : observer->suspicions) {
+            if (counts(observer->uid()) && counts(suspicion.subject)) {
+                pairs.insert(std::minmax(observer->uid(), suspicion.subject));
             }
         }
     }

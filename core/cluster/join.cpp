@@ -8,7 +8,7 @@ namespace motet {
 namespace {
 
 constexpr Nanos kPatience = 10 * kSecond;
-constexpr size_t kMostAskers = 1'000;  // that are told at once when a cluster is founded; others ask again
+constexpr size_t kMostAskers = 1'000;  // nodes notified when a cluster is founded; others ask again
 constexpr Nanos kBetweenComplaints = 60 * kSecond;
 
 }  // namespace

@@ -1,4 +1,4 @@
-// JoinProcess is a node's way into a cluster: ask the seeds for one, ask to be let in, or found one.
+// JoinProcess is the steps by which a node enters a cluster: ask the seeds for one, ask to be admitted, or found one.
 // Knows: what was asked and when. Must never know: the state of the cluster it gets into.
 #pragma once
 
@@ -14,20 +14,20 @@ namespace motet {
 
 struct JoinSettings {
     Nanos retry_interval = 500 * kMillisecond;  // between two attempts to reach the same seed
-    Nanos listening = 2 * kSecond;              // in which a cluster that lives greets a seed that was started again
+    Nanos listening = 2 * kSecond;              // in which a running cluster contacts a restarted seed
     Nanos refusal_pause = 10 * kSecond;         // after which a node that has refused is asked again
     Nanos seed_timeout = 5 * kSecond;           // after which the first seed founds a cluster of its own
-    Nanos join_timeout = 5 * kSecond;           // after which a contact that does not let us in is given up
-    Nanos give_up = 0;                          // after which the whole attempt is; 0: never
+    Nanos join_timeout = 5 * kSecond;           // after which a contact that does not admit this node is dropped
+    Nanos give_up = 0;                          // after which the whole attempt fails; 0: never
     Nanos discovery_interval = 0;               // between two questions for contacts; 0: there is no discovery
-    size_t required_contacts = 2;               // found and without a cluster, this one included, before one is founded
+    size_t required_contacts = 2;               // found nodes without a cluster, including this one, to found one
 };
 
 class JoinProcess {
   public:
     explicit JoinProcess(const JoinSettings &settings) : settings_(settings) {}
 
-    // The first seed is the one that may found the cluster, when it has listened and no other seed has one.
+    // The first seed may found the cluster, if it has listened and no other seed has a cluster.
     void start(const Address &self, const std::vector<Address> &seeds, Now now);
     // Begins without contacts, which discovered() brings.
     void start_discovery(Now now);
@@ -43,12 +43,12 @@ class JoinProcess {
 
     // What to do now.
     struct Step {
-        std::vector<Address> hello;   // ask these whether they have a cluster, or tell them of the one that is found
-        std::optional<Address> join;  // ask this one to be let in
+        std::vector<Address> hello;   // ask these whether they have a cluster, or announce the founded one
+        std::optional<Address> join;  // ask this one for admission
         bool found = false;           // start a cluster
-        bool given_up = false;        // the time allowed has passed: say so, with situation(), and cancel()
+        bool given_up = false;        // the time allowed has passed: report situation(), and cancel()
         bool look_up = false;         // ask for contacts
-        bool takes_long = false;      // say so, with situation()
+        bool takes_long = false;      // report situation()
     };
     Step step(Now now);
 
@@ -62,13 +62,13 @@ class JoinProcess {
     // A node that was asked is a member of one. cut_off: another side of that cluster may have continued, which is
     // better to join. It gets time to reply.
     void offered(const Address &from, bool cut_off, Now now);
-    // A member of a cluster has asked by itself.
+    // A member of a cluster has contacted this node without being asked.
     void invited(const Address &from, bool cut_off, Now now);
     // A node knows an earlier instance of this one, and may be a member of its cluster.
     void remembered(const Address &by, Now now);
     // A node that has refused is asked again after a pause, since the reason may go away.
     void refused(const Address &from, Now now);
-    // Whether it is one of those whose answer counts, however late it comes.
+    // Returns whether the answer of a node counts, however late it comes.
     bool asks(const Address &address) const;
 
   private:

@@ -78,8 +78,8 @@ void Joining::found_cluster(Now now) {
     const uint64_t high = time << 16 | node_.random().next() >> 48;
     node_.set_cluster({high, node_.random().next()});
     node_.state().apply(own_entry_.newcomer(), now.mono);
-    // Storage may remember an earlier cluster. The epoch begins above any value that that one can have reached.
-    node_.state().learn_epoch(static_cast<uint64_t>(std::max<Nanos>(now.wall / kMillisecond, 1)));
+    // Storage may remember an earlier cluster. The epoch begins above any value that such a cluster can have reached.
+    node_.state().raise_epoch(static_cast<uint64_t>(std::max<Nanos>(now.wall / kMillisecond, 1)));
     node_.log(LogLevel::info, "founded cluster " + node_.cluster().text());
 }
 
@@ -96,7 +96,7 @@ void Joining::on_hello(Now now, const Packet &packet, const Address &from, const
     } else if (!hello.cluster.zero() && hello.cluster != node_.cluster()) {
         merge_.on_foreign_hello(now, packet, from, hello);
     } else if (own && own->up_number == 0 && !hello.cluster.zero()) {
-        // A member that does not know this one yet. This one also cannot leave before it does.
+        // The sender is a member that does not know this node yet. This node cannot leave before it does.
         node_.send(from, packet.from, request());
     } else {
         process_.asked(from);
@@ -134,8 +134,8 @@ bool Joining::check_welcome(Now now, const Packet &packet, const Address &from, 
 
 // There are two cases in which a refusal ends the membership of this node:
 //
-// - It was admitted but never learned that. Then it was removed, because it was silent.
-// - The members that admitted it have ended, and the others admit no nodes any longer.
+// - It was admitted but never received the admission. Then it was removed, because it was silent.
+// - The members that admitted it have ended, and the others no longer admit nodes.
 bool Joining::on_refusal(Now now, const Packet &packet, const Address &from, const Refusal &refusal) {
     const Member *own = node_.own();
     const bool removed = refusal.code == Code::QUARANTINED && process_.asks(from);

@@ -12,7 +12,7 @@ void LeaderActions::run(Now now, const std::set<uint64_t> &silent) {
     next_run_ = now.mono + node_.settings().leader_interval;
     const std::vector<Member> actions = next_actions(now, silent);
     if (std::any_of(actions.begin(), actions.end(), [](const Member &action) { return action.removed(); })) {
-        node_.state().learn_epoch(node_.state().epoch() + 1);
+        node_.state().raise_epoch(node_.state().epoch() + 1);
     }
     for (const Member &action : actions) {
         node_.state().apply(action, now.mono);
@@ -44,8 +44,9 @@ std::vector<Member> LeaderActions::next_actions(Now now, const std::set<uint64_t
     return is_long ? weakly_up_actions(view, settings.up) : std::vector<Member>();
 }
 
-// A node that knows that it is Up, but not yet which others became Up with it, would take itself for the leader. It
-// waits until all have seen its new status. The wait is limited, because the news may have been lost with the leader.
+// A node that knows that it is Up, but not yet which others became Up with it, would consider itself the leader. It
+// waits until all have seen its new status. The wait is limited, because that change may have been lost with the
+// leader.
 bool LeaderActions::has_just_risen(Now now) {
     constexpr Nanos kLongest = 3 * kSecond;
     if (node_.own()->up_number <= node_.state().settled_up_number()) {

@@ -1,5 +1,5 @@
 // LeaderActions move the members on while this node is the leader: from Joining to Up, from Leaving to removed.
-// Knows: when this node leads, and when it may act. Must never know: how others learn of it.
+// Knows: when this node leads, and when it may act. Must never know: how its changes reach other members.
 #pragma once
 
 #include "core/cluster/local_node.h"
@@ -10,7 +10,7 @@ class LeaderActions {
   public:
     explicit LeaderActions(LocalNode &node) : node_(node) {}
 
-    // Does what there is to do. Call it often. REQUIRES: this node is a member. silent: see DowningActions.
+    // Does the actions that are due. Call it often. REQUIRES: this node is a member. silent: see DowningActions.
     void run(Now now, const std::set<uint64_t> &silent);
 
   private:
@@ -19,7 +19,7 @@ class LeaderActions {
 
     LocalNode &node_;
     Nanos next_run_ = 0;
-    std::optional<Nanos> risen_at_;       // until all have seen it
+    std::optional<Nanos> risen_at_;       // when this node became Up; kept until all have seen that
     std::optional<Nanos> blocked_since_;  // by unreachable members
 };
 

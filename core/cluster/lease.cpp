@@ -7,7 +7,7 @@ Status LeaseHolder::set(Ptr<Lease> lease) {
     if (closed_) {
         return Status(Code::CLOSED, "the system is closed");
     }
-    std::swap(lease_, lease);  // the one before is freed without the lock
+    std::swap(lease_, lease);  // the previous one is freed without the lock
     return {};
 }
 

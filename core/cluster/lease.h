@@ -1,4 +1,4 @@
-// Lease is something that at most one owner holds at a time, kept by a third party that both sides of a split can ask.
+// Lease is a lock that at most one owner holds at a time. A third party keeps it, which both sides of a split can ask.
 // Knows: names and owners. Must never know: what is decided with it.
 #pragma once
 
@@ -23,33 +23,33 @@ class Lease : public RefCounted {
         std::string name;
         std::string owner;
     };
-    // OK: the owner holds it, or has given it back. REFUSED: it does not, another one does. Others: unknown.
+    // OK: the owner holds the lease, or has released it. REFUSED: another owner holds it. Other codes: unknown.
     using Done = std::function<void(const Status &outcome)>;
 
-    // Begins a request and returns at once; done is called once, on any thread, also before that.
+    // Starts a request and returns at once. done is called once, on any thread, possibly before this returns.
     virtual void request(const Request &request, Done done) = 0;
 };
 
-// LeaseHolder asks a lease on behalf of one node. From any thread.
+// LeaseHolder requests a lease on behalf of one node. Can be called from any thread.
 class LeaseHolder {
   public:
     LeaseHolder(Ptr<System> system, std::string name, std::string owner)
         : system_(std::move(system)), name_(std::move(name)), owner_(std::move(owner)) {}
 
-    // What is asked from now on. Errors: CLOSED.
+    // Sets the lease to request from now on. Errors: CLOSED.
     Status set(Ptr<Lease> lease);
 
     // answered: called when it is known whether the lease was granted. REQUIRES: it keeps this object alive.
     void acquire(std::function<void(bool granted)> answered);
 
-    // Gives back what is still held: the third party may have let it run out, and granted it to another. over is called
-    // once, when that is done or has failed.
+    // Releases the lease if it is still held: the third party may have let it expire, and granted it to another owner.
+    // over is called once, when the release is done or has failed.
     void release(std::function<void()> over = [] {});
 
-    // Whether it was granted, and is not being given back.
+    // Returns whether the lease was granted, and is not being released.
     bool holds() const { return holds_; }
 
-    // Lets go of the lease, for good.
+    // Drops the reference to the lease permanently.
     void close();
 
   private:

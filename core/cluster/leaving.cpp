@@ -20,9 +20,9 @@ void Leaving::run(Now now) {
     }
     for (const uint64_t uid : std::exchange(requested_, {})) {
         mark_leaving(now, uid);
-        gossip_.tell({uid});
+        gossip_.send_to({uid});
     }
-    gossip_.tell_some(3);
+    gossip_.send_to_some(3);
 }
 
 void Leaving::mark_leaving(Now now, uint64_t uid) {
@@ -35,7 +35,7 @@ void Leaving::mark_leaving(Now now, uint64_t uid) {
     }
 }
 
-// The sender has left, even if the news that it was about to leave has not arrived.
+// The sender has left, even if its change to Leaving has not arrived here.
 void Leaving::on_leave_notice(Now now, const Packet &packet, const LeaveNotice &notice) {
     mark_leaving(now, packet.from);
     node_.add_departed(packet.from);
@@ -55,16 +55,16 @@ void Leaving::confirm_exit(Now now) {
     end(false);
 }
 
-// The last packets carry what this node knows to so many members that it will not be lost. One goes to a member that
-// this node cannot reach: it may still receive it.
+// The last packets carry this node's state to enough members that it is not lost. One goes to a member that this node
+// cannot reach, because that member may still receive it.
 void Leaving::end(bool downed) {
     if (!node_.state().was_removed(node_.self().uid)) {
-        gossip_.tell_some(kConfidants);
-        gossip_.tell_an_unreachable();
+        gossip_.send_to_some(kLeaveFanout);
+        gossip_.send_to_unreachable();
         send_leave_notice();
     }
     node_.end();
-    if (!acts_) {  // else its right ends by itself, and the others wait for that
+    if (!acts_) {  // else its quorum lease expires, and the others wait for that
         takeover_.close_fence();
     }
     node_.set_unreachable({});
@@ -86,12 +86,12 @@ void Leaving::send_leave_notice() {
     const View view = node_.view();
     const std::set<uint64_t> successors =
         find_successors_ ? find_successors_(own_entry_.newcomer(), view.state) : std::set<uint64_t>();
-    size_t told[2] = {};  // reachable ones, and others
+    size_t notified[2] = {};  // reachable ones, and others
     for (const Member *member : view.state.by_address()) {
         const uint64_t uid = member->uid();
         const bool may_lead = view.state.any_full() ? member->full() : !member->gone();
         if (uid != view.self && view.departed.count(uid) == 0 &&
-            ((may_lead && ++told[view.unreachable.count(uid)] <= kConfidants) || successors.contains(uid))) {
+            ((may_lead && ++notified[view.unreachable.count(uid)] <= kLeaveFanout) || successors.contains(uid))) {
             node_.send(uid, LeaveNotice{acts_});
         }
     }

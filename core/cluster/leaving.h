@@ -1,5 +1,5 @@
 // Leaving takes members out of the cluster in good order: others on request, and this node at its end.
-// Knows: which members want to leave, and what they must tell the others. Must never know: the tasks before the end.
+// Knows: which members want to leave, and what they must send to others. Must never know: the tasks before the end.
 #pragma once
 
 #include "core/cluster/gossip_scheduler.h"
@@ -8,8 +8,8 @@
 
 namespace motet {
 
-// Returns the members that continue what only a node did that ends. They receive its leave notice, which shortens their
-// wait. leaver: that node, with its roles and data.
+// Returns the members that take over the exclusive work of a node that ends. They receive its leave notice, which
+// shortens their wait. leaver: that node, with its roles and data.
 using FindSuccessors = std::set<uint64_t> (*)(const Member &leaver, const State &state);
 
 class Leaving {
@@ -19,19 +19,19 @@ class Leaving {
 
     // A member becomes Leaving as soon as all others have shown that they are here.
     void request(Now now, uint64_t uid);
-    // Does that, if it is possible now. Call it often.
+    // Makes the requested members Leaving, if that is possible now. Call it often.
     void run(Now now);
     void on_leave_notice(Now now, const Packet &packet, const LeaveNotice &notice);
 
     // Asks for the end of this node's work, once it is Exiting. REQUIRES: this node is a member.
     void begin_exit_if_due();
-    // Ends the membership of this node at its own wish.
+    // Ends the membership of this node at its own request.
     void confirm_exit(Now now);
-    // Ends it, and tells the others.
+    // Ends the membership of this node, and notifies the others.
     void end(bool downed);
 
-    // Whether this node acts now, where no two may at once. If it still does at the end, others wait until its right to
-    // act has ended.
+    // Sets whether this node now does work that no two nodes may do at once. If it still does at the end, others wait
+    // until its quorum lease has expired.
     void set_acts(bool acts) { acts_ = acts; }
     void set_successor_search(FindSuccessors find) { find_successors_ = find; }
 
@@ -39,7 +39,7 @@ class Leaving {
     void mark_leaving(Now now, uint64_t uid);
     void send_leave_notice();
 
-    static constexpr size_t kConfidants = 16;  // the members that learn of the end of this node from itself
+    static constexpr size_t kLeaveFanout = 16;  // the members that this node itself notifies of its end
 
     LocalNode &node_;
     GossipScheduler &gossip_;

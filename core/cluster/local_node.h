@@ -37,7 +37,7 @@ class LocalNode {
     const std::set<uint64_t> &unreachable() const { return unreachable_; }
     void set_unreachable(std::set<uint64_t> unreachable) { unreachable_ = std::move(unreachable); }
     void add_departed(uint64_t uid) { departed_.insert(uid); }  // it has sent a leave notice
-    void forget_departed();                                     // those that the state does not know any longer
+    void forget_departed();                                     // those that the state no longer contains
     View view() const { return view_without(unreachable_); }
     View view_without(const std::set<uint64_t> &unreachable) const {
         return {state_, self_.uid, unreachable, departed_};

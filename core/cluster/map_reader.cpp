@@ -46,7 +46,7 @@ std::optional<std::string_view> ArrayReader::binary(size_t index) const {
 Status MapReader::read(std::string_view bytes, size_t depth, const char *name,
                        const std::function<void(MapReader &)> &read) {
     const auto malformed = [name](const std::string &why) { return Status(Code::MALFORMED, name + why); };
-    const size_t most = bytes.size();  // of anything: each takes a byte at least
+    const size_t most = bytes.size();  // elements of any kind: each takes at least a byte
     const msgpack::unpack_limit limit(most, most, most, most, 0, depth);
     const auto in_place = [](msgpack::type::object_type, size_t, void *) { return true; };
     msgpack::zone zone(kZone);

@@ -58,7 +58,7 @@ Member merge(const Member &left, const Member &right) {
     }
     joined.vote = std::max(left.vote, right.vote);
     if (joined.gone()) {  // its suspicions no longer count: there is nothing to agree on
-        joined.accusations.clear();
+        joined.suspicions.clear();
         joined.data.clear();
     }
     return joined;

@@ -1,6 +1,6 @@
-// Member is what the cluster knows of one instance of a node, its accusations of others included. Two versions of a
-// member are joined as in a lattice, so that it does not matter in which order, or how often, news arrives.
-// Knows: the statuses and how two versions merge. Must never know: other members, time, how news travels.
+// Member is what the cluster knows of one instance of a node, including its suspicions of others. Two versions of a
+// member are joined as in a lattice, so that it does not matter in which order, or how often, updates arrive.
+// Knows: the statuses and how two versions merge. Must never know: other members, time, how updates travel.
 #pragma once
 
 #include <compare>
@@ -15,7 +15,7 @@
 
 namespace motet {
 
-// In the order of a life: a merge keeps the later one.
+// In the order in which a member passes them: a merge keeps the later one.
 enum class MemberStatus : uint8_t {
     joining,
     weakly_up,
@@ -39,7 +39,7 @@ constexpr bool takes_work(MemberStatus status) {
 // For which side of a split a member counts once it is Down. A merge keeps the later one.
 enum class Vote : uint8_t {
     other_side,  // it may have been there until it was declared down
-    successor,   // for that of the next instance at its address: it was here until that began
+    successor,   // the side of the next instance at its address: it was here until that began
     expired,     // for the other side again: that side may remove it as soon as all have seen this
     none         // it had begun to leave, and has counted for no side since then
 };
@@ -47,9 +47,9 @@ enum class Vote : uint8_t {
 constexpr size_t kMaxRoles = 32;
 constexpr size_t kMaxRoleSize = 64;
 constexpr size_t kMaxVersionSize = 64;
-constexpr size_t kMaxAccusations = 192;  // of one observer, so that its entry always fits into one packet
+constexpr size_t kMaxSuspicions = 192;  // of one observer, so that its entry always fits into one packet
 
-constexpr uint32_t kMaxSilence = 65535;  // milliseconds that an accusation tells
+constexpr uint32_t kMaxSilence = 65535;  // the longest silence that a suspicion reports, in milliseconds
 
 // 128 bits: the identity of a cluster, lower for those founded earlier, and the fingerprint of a state.
 struct Id128 {
@@ -63,14 +63,14 @@ struct Id128 {
     void subtract(const Id128 &other) { high -= other.high, low -= other.low; }
 };
 
-// An observer's word that it cannot reach a subject. It stands for that incarnation of the subject only.
-struct Accusation {
+// An observer's statement that it cannot reach a subject. It applies only to that incarnation of the subject.
+struct SuspicionRecord {
     uint64_t subject = 0;
     uint32_t incarnation = 0;
-    uint32_t silence_ms = 0;  // the reason: for so long nothing had come from it, by no way
+    uint32_t silence_ms = 0;  // the reason: how long nothing had arrived from it, directly or indirectly
 
-    // One is the other, whatever its reason.
-    friend bool operator==(const Accusation &a, const Accusation &b) {
+    // Equality ignores the reason.
+    friend bool operator==(const SuspicionRecord &a, const SuspicionRecord &b) {
         return a.subject == b.subject && a.incarnation == b.incarnation;
     }
 };
@@ -83,8 +83,8 @@ struct Member {
     uint32_t elders = 0;       // the youngest age when it became Up: those up to it were the electorate before
     std::vector<std::string> roles;
     std::string version;
-    uint32_t observed = 0;  // counts the changes of accusations and data; only the node itself raises it
-    std::vector<Accusation> accusations;
+    uint32_t observed = 0;  // counts the changes of suspicions and data; only the node itself raises it
+    std::vector<SuspicionRecord> suspicions;
     Vote vote = Vote::other_side;
     MemberData data;
 
@@ -111,7 +111,7 @@ struct Member {
 // older.
 bool older(const Member &a, const Member &b);
 
-// The join of two versions of the same member.
+// Returns the join of two versions of the same member.
 Member merge(const Member &left, const Member &right);
 
 }  // namespace motet

@@ -40,7 +40,7 @@ const MemberVersion *Members::find(uint64_t uid) const {
     return is_at(place, uid) ? versions_[place].get() : nullptr;
 }
 
-// Uids are random: one stands among the others about where it stands among all numbers. The search begins there.
+// Uids are random, so the value of a uid predicts its position among the others. The search begins there.
 size_t Members::place_of(uint64_t uid) const {
     constexpr size_t kNear = 16;
     const double share = static_cast<double>(uid) * 0x1p-64;

@@ -16,12 +16,12 @@ struct MemberVersion : Member {
     MemberVersion(Member member, PackedMember bytes)
         : Member(std::move(member)), packed(std::move(bytes)), digest(packed.digest()) {}
 
-    const PackedMember packed;  // the same as it travels
+    const PackedMember packed;  // the same member in its wire format
     const Id128 digest;
 };
 using MemberRef = std::shared_ptr<const MemberVersion>;
 
-// The versions in use, and some that were: late news of a member, which comes from many, is read once.
+// The versions in use, and some earlier ones. So a late update of a member, which many nodes send, is parsed once.
 class MemberVersions {
   public:
     // Errors: MALFORMED, with what is wrong.
@@ -31,7 +31,7 @@ class MemberVersions {
   private:
     MemberRef find(const PackedMember &packed) const;
 
-    static constexpr size_t kUnused = 1024;  // at most, beside those in use
+    static constexpr size_t kUnused = 1024;  // the most versions that are kept beside those in use
     std::unordered_map<uint64_t, MemberRef> by_digest_;
     size_t most_ = kUnused;
 };
@@ -47,11 +47,11 @@ class Members {
     size_t size() const { return uids_.size(); }
     bool empty() const { return uids_.empty(); }
 
-    // Where a uid stands, or would stand.
+    // Returns the position that a uid has, or would have.
     size_t place_of(uint64_t uid) const;
     bool is_at(size_t place, uint64_t uid) const { return place < size() && uids_[place] == uid; }
 
-    void put(MemberRef version);  // in the place of the one of that uid, if there is one
+    void put(MemberRef version);  // replaces the version of that uid, if there is one
     void erase(uint64_t uid);
 
   private:

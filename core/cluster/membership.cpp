@@ -32,8 +32,8 @@ Nanos Membership::next_deadline() const {
     return node_.own() ? std::min({next_tick_, next_heartbeat_, suspicions_.next_update()}) : next_tick_;
 }
 
-// A node that was itself stopped has missed the packets of others: it must not take its own absence for theirs. It logs
-// that once, also if hundreds of packets have waited for it.
+// A node that was paused has missed the packets of others, and must not suspect them for that. It logs the pause once,
+// even if hundreds of packets have waited for it.
 void Membership::notice_stop(Now now) {
     const Nanos since = std::max(next_deadline(), noticed_stop_);
     if (node_.own() && now.mono > since + settings().pause_guard) {
@@ -74,7 +74,7 @@ static Id128 cluster_of(const Body &body) {
         body);
 }
 
-// A member must send from its own address. Other nodes may only try to join, or learn how they stand.
+// A member must send from its own address. Other nodes may only try to join, or find out their status here.
 bool Membership::check_sender(Now now, const Packet &packet, const Address &from) {
     const Member *sender = state().find(packet.from);
     const bool known = sender && sender->node.address == from;
@@ -91,11 +91,12 @@ bool Membership::check_sender(Now now, const Packet &packet, const Address &from
     const PacketKind kind = kind_of(packet.body);
     const Id128 theirs = cluster_of(packet.body);
     if (known && !sender->gone() && !theirs.zero() && !(theirs == cluster())) {
-        // It was admitted, but had founded another cluster before it learned that. An instance has one cluster at most.
+        // It was admitted, but founded another cluster before the admission arrived. An instance has one cluster at
+        // most.
         downing_.declare_down(now, {packet.from}, describe_other_cluster(theirs));
     } else if (known) {
         if (kind != PacketKind::hello) {  // its sender does not count this node as a member
-            suspicions_.on_sign_of_life(packet.from, now.mono);
+            suspicions_.on_traffic(packet.from, now.mono);
         }
     } else if (is_for_members_only(kind)) {
         node_.ignore(now, Reason::not_a_member, from, "it is not a member of this cluster, or not at that address");
@@ -204,7 +205,7 @@ void Membership::settle(Now now) {
     suspicions_.update_by(next_tick_);  // the monitored members may be different now
     settled_ = state().fingerprint();
     if (events_.report(now)) {
-        next_tick_ = now.mono;  // this node is Up: it asks for the right to act
+        next_tick_ = now.mono;  // this node is Up: it requests the quorum lease
     }
 }
 
@@ -274,7 +275,7 @@ Status Membership::prepare_for_shutdown(Now now) {
         member.status = MemberStatus::preparing_for_shutdown;
         node_.state().apply(member, now.mono);
     }
-    gossip_.tell_some(3);
+    gossip_.send_to_some(3);
     settle(now);
     return {};
 }

@@ -30,12 +30,12 @@ class Membership {
     Nanos next_deadline() const;
     std::vector<Effect> take_effects() { return node_.take_effects(); }
 
-    // Something other than a packet of the cluster came from a member, at that time.
-    void heard(uint64_t uid, Nanos at) { suspicions_.on_sign_of_life(uid, at); }
+    // Records that something other than a packet of the cluster arrived from a member at that time.
+    void on_traffic(uint64_t uid, Nanos at) { suspicions_.on_traffic(uid, at); }
     // Whether this node holds the lease now, after AcquireLease. Not called if that is unknown.
     void on_lease(Now now, bool granted);
-    // A node has refused the transport's connection for good: it has another system name or protocol version, or this
-    // instance is quarantined there.
+    // A node has permanently refused the transport's connection: it has another system name or protocol version, or
+    // this instance is quarantined there.
     void on_refused(Now now, const Address &by, Code code, const std::string &reason);
 
     // Begins to join through seeds, as start() does. Errors: INVALID_STATE (a member already, or has ended),
@@ -50,8 +50,8 @@ class Membership {
     Status down(Now now, const Address &address);
     // All members that are Up prepare for the end of the whole cluster. Errors: INVALID_STATE.
     Status prepare_for_shutdown(Now now);
-    // This node has nothing more to do as a member, or no more time for it: its membership ends. If it is not Exiting
-    // yet, it tells the others that it leaves.
+    // Ends the membership, because this node has finished its work as a member or has no more time for it. If it is not
+    // Exiting yet, it notifies the others that it leaves.
     void confirm_exit(Now now);
 
     // Whether this node is not a member, and there is no node left that it could ask now.
@@ -65,9 +65,10 @@ class Membership {
     // do. Empty: there is no reason.
     std::string hindrance(Now now) const;
 
-    // Whether this node may act, where no two nodes may at once.
+    // The quorum lease: whether this node may do work that no two nodes may do at once.
     const Fence &fence() const { return takeover_.fence(); }
-    // Whether it does so now. If it still does when its membership ends, the others wait until its right is over.
+    // Sets whether this node does such work now. If it still does when its membership ends, the others wait until its
+    // quorum lease has expired.
     void set_acts(bool acts) { leaving_.set_acts(acts); }
     // Returns how long this node must wait until it may continue the work of a removed member; 0: it may now, if its
     // fence is valid. Errors: INVALID_STATE (that is still a member, or this node is not one), NOT_FOUND.

@@ -15,8 +15,8 @@ enum class Milestone {
     up,       // the node is Up, and may act unless the others do not allow that soon
     leaving,  // the node is Leaving, or its membership has ended
     exiting,  // the node is Exiting, or its membership has ended
-    ended,    // the node is not a member any longer
-    removed   // the same, or the cluster is stopped
+    ended,    // the node is no longer a member
+    removed   // the node is no longer a member, or the cluster is stopped
 };
 
 // All functions may be called from any thread.

@@ -13,7 +13,7 @@ constexpr size_t kHelpers = 3;
 
 }  // namespace
 
-// A member never heard of yet is given the benefit of one heartbeat: its silence counts from now.
+// A new subject is treated as if it had just answered a heartbeat: its silence counts from now.
 Monitor::Subject Monitor::fresh(Nanos now) const {
     Subject subject;
     if (settings_.detector == MonitorSettings::Detector::deadline) {
@@ -22,7 +22,7 @@ Monitor::Subject Monitor::fresh(Nanos now) const {
         subject.detector = std::make_unique<PhiAccrual>(settings_.phi);
     }
     subject.detector->heartbeat(now);
-    subject.last_heard = now;
+    subject.last_received = now;
     subject.last_reached = now;
     subject.last_answer = sequence_;
     return subject;
@@ -38,10 +38,10 @@ void Monitor::watch(const std::vector<uint64_t> &subjects, Nanos now) {
     }
 }
 
-void Monitor::heard(uint64_t uid, Nanos at) {
+void Monitor::on_traffic(uint64_t uid, Nanos at) {
     const auto found = subjects_.find(uid);
     if (found != subjects_.end()) {
-        found->second.last_heard = std::max(found->second.last_heard, at);
+        found->second.last_received = std::max(found->second.last_received, at);
     }
 }
 
@@ -51,8 +51,8 @@ bool Monitor::answered(uint64_t uid, uint32_t sequence, bool by_way_of_another, 
         return false;
     }
     Subject &subject = found->second;
-    subject.last_heard = now;
-    // Answers that come in a burst are one sign of life, not many short intervals.
+    subject.last_received = now;
+    // Answers that arrive in a burst count as one heartbeat, not as many short intervals.
     if (by_way_of_another || sequence <= subject.last_answer) {
         return false;
     }
@@ -78,7 +78,7 @@ void Monitor::restart_all(Nanos now) {
 }
 
 bool Monitor::misses(const Subject &subject, Nanos now) const {
-    return now - subject.last_heard > 2 * settings_.interval;
+    return now - subject.last_received > 2 * settings_.interval;
 }
 
 std::vector<uint64_t> Monitor::missing(Nanos now) const {
@@ -118,15 +118,15 @@ std::vector<Monitor::Sending> Monitor::beat(uint64_t self, const std::vector<uin
 std::vector<Monitor::Opinion> Monitor::opinions(Nanos now) const {
     std::vector<Opinion> opinions;
     for (const auto &[uid, subject] : subjects_) {
-        const Nanos patience = subject.last_heard + settings_.phi.acceptable_pause;
-        opinions.push_back({uid, std::max(patience, subject.detector->available_until()), now - subject.last_heard});
+        const Nanos patience = subject.last_received + settings_.phi.acceptable_pause;
+        opinions.push_back({uid, std::max(patience, subject.detector->available_until()), now - subject.last_received});
     }
     return opinions;
 }
 
 Monitor::Reach Monitor::reach() const {
     const auto missed = std::count_if(subjects_.begin(), subjects_.end(), [this](const auto &entry) {
-        return entry.second.last_heard - entry.second.last_reached > time_to_notice();
+        return entry.second.last_received - entry.second.last_reached > time_to_notice();
     });
     return {subjects_.size(), static_cast<size_t>(missed)};
 }

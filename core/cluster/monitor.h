@@ -1,6 +1,6 @@
 // Monitor watches the members that it is given. It sends heartbeats, asks other members to try when one is silent, and
 // forms an opinion on each.
-// Knows: when each member was last heard. Must never know: what the cluster concludes from an opinion.
+// Knows: when something last arrived from each member. Must never know: what the cluster concludes from an opinion.
 #pragma once
 
 #include <map>
@@ -16,7 +16,7 @@
 namespace motet {
 
 struct MonitorSettings {
-    enum class Detector { phi_accrual, deadline };  // the latter knows no more of phi than the acceptable pause
+    enum class Detector { phi_accrual, deadline };  // deadline uses only phi's acceptable pause
 
     Nanos interval = 1 * kSecond;  // between two heartbeats
     Detector detector = Detector::phi_accrual;
@@ -27,16 +27,17 @@ class Monitor {
   public:
     explicit Monitor(const MonitorSettings &settings) : settings_(settings) {}
 
-    // From now on exactly these are watched.
+    // Sets the members to monitor from now on.
     void watch(const std::vector<uint64_t> &subjects, Nanos now);
 
-    // Anything at all came from a member, at that time.
-    void heard(uint64_t uid, Nanos at);
+    // Records that any data arrived from a member at that time.
+    void on_traffic(uint64_t uid, Nanos at);
 
-    // A member answered heartbeat number sequence; by_way_of_another: through a helper. True when that is news.
+    // Records a member's answer to heartbeat number sequence. by_way_of_another: it came through a helper. Returns
+    // whether the answer is new.
     bool answered(uint64_t uid, uint32_t sequence, bool by_way_of_another, Nanos now);
 
-    // The member has refuted, or this node has been stopped: what was missed counts for nothing.
+    // Discards the missed heartbeats, because the member has refuted a suspicion or this node was paused.
     void restart(uint64_t uid, Nanos now);
     void restart_all(Nanos now);
 
@@ -51,8 +52,8 @@ class Monitor {
     };
     std::vector<Sending> beat(uint64_t self, const std::vector<uint64_t> &possible_helpers, Nanos now, Random &random);
 
-    // The present opinion on every subject: until when it passes for alive if nothing more comes from it, and for how
-    // long nothing has.
+    // The present opinion on every subject: until when it counts as alive if nothing more arrives from it, and how long
+    // it has been silent.
     struct Opinion {
         uint64_t subject;
         Nanos alive_until;
@@ -60,7 +61,7 @@ class Monitor {
     };
     std::vector<Opinion> opinions(Nanos now) const;
 
-    // How many subjects there are, and how many of these live but have not answered this node itself for a while.
+    // The number of subjects, and how many of them are alive but have not answered directly for a while.
     struct Reach {
         size_t watched;
         size_t missed;
@@ -77,8 +78,8 @@ class Monitor {
     struct Subject {
         std::unique_ptr<FailureDetector> detector;
         uint32_t last_answer = 0;  // the number of the newest heartbeat answered
-        Nanos last_heard = 0;
-        Nanos last_reached = 0;  // it answered, and not by way of another
+        Nanos last_received = 0;
+        Nanos last_reached = 0;  // when it last answered directly
     };
     Subject fresh(Nanos now) const;
     bool misses(const Subject &subject, Nanos now) const;

@@ -10,18 +10,18 @@ static auto place_in(std::vector<Observers::Entry> &entries, uint64_t observer) 
 }
 
 void Observers::add(const Member &observer) {
-    for (const Accusation &accusation : observer.accusations) {
-        std::vector<Entry> &entries = by_subject_[accusation.subject];
-        entries.insert(place_in(entries, observer.uid()), {observer.uid(), accusation.incarnation});
+    for (const SuspicionRecord &suspicion : observer.suspicions) {
+        std::vector<Entry> &entries = by_subject_[suspicion.subject];
+        entries.insert(place_in(entries, observer.uid()), {observer.uid(), suspicion.incarnation});
     }
 }
 
 void Observers::remove(const Member &observer) {
-    for (const Accusation &accusation : observer.accusations) {
-        std::vector<Entry> &entries = by_subject_[accusation.subject];
+    for (const SuspicionRecord &suspicion : observer.suspicions) {
+        std::vector<Entry> &entries = by_subject_[suspicion.subject];
         entries.erase(place_in(entries, observer.uid()));
         if (entries.empty()) {
-            by_subject_.erase(accusation.subject);
+            by_subject_.erase(suspicion.subject);
         }
     }
 }

@@ -20,14 +20,14 @@ enum MemberKey : uint32_t {
     kRoles,
     kVersion,
     kObserved,
-    kAccusations,
+    kSuspicions,
     kVote,
     kData
 };
 
-std::vector<Accusation> read_accusations(MapReader &map) {
-    const ArrayReader array = map.array(kAccusations, kMaxAccusations * 3, "suspicions");
-    std::vector<Accusation> accusations;
+std::vector<SuspicionRecord> read_suspicions(MapReader &map) {
+    const ArrayReader array = map.array(kSuspicions, kMaxSuspicions * 3, "suspicions");
+    std::vector<SuspicionRecord> suspicions;
     for (size_t at = 0; at < array.size(); at += 3) {
         const bool whole = array.size() - at >= 3;
         const std::optional<uint64_t> subject = whole ? array.number(at) : std::nullopt;
@@ -37,13 +37,13 @@ std::vector<Accusation> read_accusations(MapReader &map) {
             map.fail("suspicions are not a subject, an incarnation and a silence each");
             return {};
         }
-        if (!accusations.empty() && *subject <= accusations.back().subject) {  // else one would count for two
+        if (!suspicions.empty() && *subject <= suspicions.back().subject) {  // else one would count for two
             map.fail("suspicions are not in ascending order of their subjects");
             return {};
         }
-        accusations.push_back({*subject, static_cast<uint32_t>(*incarnation), static_cast<uint32_t>(*silence)});
+        suspicions.push_back({*subject, static_cast<uint32_t>(*incarnation), static_cast<uint32_t>(*silence)});
     }
-    return accusations;
+    return suspicions;
 }
 
 std::vector<std::string> read_roles(MapReader &map) {
@@ -97,7 +97,7 @@ Member read_fields(MapReader &map) {
     member.roles = read_roles(map);
     member.version = map.text(kVersion, kMaxVersionSize, "version");
     member.observed = map.number32(kObserved, "observed");
-    member.accusations = read_accusations(map);
+    member.suspicions = read_suspicions(map);
     member.vote = static_cast<Vote>(map.number(kVote, static_cast<uint64_t>(Vote::none), "vote"));
     member.data = read_data(map);
     return member;
@@ -106,7 +106,7 @@ Member read_fields(MapReader &map) {
 }  // namespace
 
 PackedMember pack(const Member &member) {
-    constexpr size_t kMostMembers = 128;  // are not longer
+    constexpr size_t kMostMembers = 128;  // most members are not longer
     msgpack::sbuffer buffer(kMostMembers);
     msgpack::packer<msgpack::sbuffer> packer(buffer);
     packer.pack_map(11);
@@ -118,9 +118,9 @@ PackedMember pack(const Member &member) {
     packer.pack(uint32_t{kRoles}).pack(member.roles);
     packer.pack(uint32_t{kVersion}).pack(member.version);
     packer.pack(uint32_t{kObserved}).pack(member.observed);
-    packer.pack(uint32_t{kAccusations}).pack_array(static_cast<uint32_t>(member.accusations.size() * 3));
-    for (const Accusation &accusation : member.accusations) {
-        packer.pack(accusation.subject).pack(accusation.incarnation).pack(accusation.silence_ms);
+    packer.pack(uint32_t{kSuspicions}).pack_array(static_cast<uint32_t>(member.suspicions.size() * 3));
+    for (const SuspicionRecord &suspicion : member.suspicions) {
+        packer.pack(suspicion.subject).pack(suspicion.incarnation).pack(suspicion.silence_ms);
     }
     packer.pack(uint32_t{kVote}).pack(static_cast<uint32_t>(member.vote));
     packer.pack(uint32_t{kData}).pack_array(static_cast<uint32_t>(member.data.size() * 2));

@@ -17,7 +17,7 @@ class PacketSender {
     // sender: the cluster actor of this node.
     void send(const Address &to, const PacketBytes &bytes, ActorRef *sender);
 
-    // The node has been removed: its actor is not kept any longer.
+    // Drops the reference to the cluster actor of a removed node.
     void forget(const Address &node) { receivers_.erase(node); }
     void clear() { receivers_.clear(); }
 

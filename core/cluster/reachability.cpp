@@ -8,85 +8,86 @@ namespace motet {
 namespace {
 
 // Returns the members that this node itself cannot reach. Their suspicions do not count here.
-std::set<uint64_t> accused_by_self(const State &state) {
-    std::set<uint64_t> accused;
+std::set<uint64_t> suspected_by_self(const State &state) {
+    std::set<uint64_t> subjects;
     if (const Member *own = state.own()) {
-        for (const Accusation &accusation : own->accusations) {
-            if (stands(accusation, state.members())) {
-                accused.insert(accusation.subject);
+        for (const SuspicionRecord &suspicion : own->suspicions) {
+            if (stands(suspicion, state.members())) {
+                subjects.insert(suspicion.subject);
             }
         }
     }
-    return accused;
+    return subjects;
 }
 
-bool is_heard(uint64_t observer, const State &state, const std::set<uint64_t> &unheard) {
-    return observer == state.self() || unheard.count(observer) == 0;
+bool is_trusted(uint64_t observer, const State &state, const std::set<uint64_t> &distrusted) {
+    return observer == state.self() || distrusted.count(observer) == 0;
 }
 
 // Calls visit for each member that suspects the subject, if its suspicions count.
 template <typename Visit>
-void each_accuser(uint64_t subject, const State &state, const std::set<uint64_t> &unheard, Visit visit) {
-    const auto accused = state.observers().find(subject);
-    if (accused == state.observers().end()) {
+void each_suspecter(uint64_t subject, const State &state, const std::set<uint64_t> &distrusted, Visit visit) {
+    const auto found = state.observers().find(subject);
+    if (found == state.observers().end()) {
         return;
     }
-    for (const Observers::Entry &accuser : accused->second) {
-        if (accuser.observer != subject && is_heard(accuser.observer, state, unheard)) {
-            visit(accuser);
+    for (const Observers::Entry &entry : found->second) {
+        if (entry.observer != subject && is_trusted(entry.observer, state, distrusted)) {
+            visit(entry);
         }
     }
 }
 
 template <typename Visit>
-void each_standing_accuser(uint64_t subject, const State &state, const std::set<uint64_t> &unheard, Visit visit) {
+void each_unrefuted_suspecter(uint64_t subject, const State &state, const std::set<uint64_t> &distrusted, Visit visit) {
     const Member *member = state.find(subject);
-    each_accuser(subject, state, unheard, [&](const Observers::Entry &accuser) {
-        if (member && member->incarnation <= accuser.incarnation) {
-            visit(accuser);
+    each_suspecter(subject, state, distrusted, [&](const Observers::Entry &entry) {
+        if (member && member->incarnation <= entry.incarnation) {
+            visit(entry);
         }
     });
 }
 
-bool may_speak(const Member &observer, const State &state, const std::set<uint64_t> &unheard) {
+bool may_vote(const Member &observer, const State &state, const std::set<uint64_t> &distrusted) {
     return observer.uid() == state.self() ||
-           (observer.status < MemberStatus::leaving && unheard.count(observer.uid()) == 0);
+           (observer.status < MemberStatus::leaving && distrusted.count(observer.uid()) == 0);
 }
 
-// Whether several have denied what it says of them, and it has not heard that: it speaks but does not hear.
-bool is_deaf(const Member &member, const State &state) {
-    const auto denied = [&state](const Accusation &accusation) {
-        const Member *subject = state.find(accusation.subject);
-        return subject && !subject->gone() && !stands(accusation, *subject);
+// Returns whether several subjects have refuted the member's suspicions, and it has not withdrawn them. Such a member
+// can send, but does not receive.
+bool misses_refutations(const Member &member, const State &state) {
+    const auto refuted = [&state](const SuspicionRecord &suspicion) {
+        const Member *subject = state.find(suspicion.subject);
+        return subject && !subject->gone() && !stands(suspicion, *subject);
     };
-    const auto count = std::count_if(member.accusations.begin(), member.accusations.end(), denied);
+    const auto count = std::count_if(member.suspicions.begin(), member.suspicions.end(), refuted);
     return member.status < MemberStatus::leaving && static_cast<size_t>(count) >= kCorroboration;
 }
 
-// Puts it into the set, or takes it out. Whether it was in.
+// Inserts the uid into the set, or erases it. Returns whether it was in the set.
 bool set_in(std::set<uint64_t> &set, uint64_t uid, bool in) {
     return in ? !set.insert(uid).second : set.erase(uid) > 0;
 }
 
 }  // namespace
 
-bool stands(const Accusation &accusation, const Members &members) {
-    const Member *subject = members.find(accusation.subject);
-    return subject && stands(accusation, *subject);
+bool stands(const SuspicionRecord &suspicion, const Members &members) {
+    const Member *subject = members.find(suspicion.subject);
+    return subject && stands(suspicion, *subject);
 }
 
-std::vector<uint64_t> witnesses_against(uint64_t subject, const State &state) {
-    std::vector<uint64_t> witnesses;
-    each_accuser(subject, state, accused_by_self(state),
-                 [&](const Observers::Entry &accuser) { witnesses.push_back(accuser.observer); });
-    return witnesses;
+std::vector<uint64_t> suspecters_of(uint64_t subject, const State &state) {
+    std::vector<uint64_t> suspecters;
+    each_suspecter(subject, state, suspected_by_self(state),
+                   [&](const Observers::Entry &entry) { suspecters.push_back(entry.observer); });
+    return suspecters;
 }
 
-std::vector<uint64_t> accusers_of(uint64_t subject, const State &state) {
-    std::vector<uint64_t> accusers;
-    each_standing_accuser(subject, state, accused_by_self(state),
-                          [&](const Observers::Entry &accuser) { accusers.push_back(accuser.observer); });
-    return accusers;
+std::vector<uint64_t> unrefuted_suspecters_of(uint64_t subject, const State &state) {
+    std::vector<uint64_t> suspecters;
+    each_unrefuted_suspecter(subject, state, suspected_by_self(state),
+                             [&](const Observers::Entry &entry) { suspecters.push_back(entry.observer); });
+    return suspecters;
 }
 
 // Returns the members that have changed since the last call, and those of which a suspicion has changed.
@@ -94,22 +95,22 @@ std::set<uint64_t> Reachability::find_changed(const State &state) {
     std::set<uint64_t> changed;
     state.changes().each_since(std::exchange(changes_, state.changes().count()), [&](const MemberRef &member) {
         changed.insert(member->uid());
-        if (const auto accused = state.observers().find(member->uid()); accused != state.observers().end()) {
-            for (const Observers::Entry &accuser : accused->second) {  // it may have refuted them
-                changed.insert(accuser.observer);
+        if (const auto found = state.observers().find(member->uid()); found != state.observers().end()) {
+            for (const Observers::Entry &entry : found->second) {  // it may have refuted them
+                changed.insert(entry.observer);
             }
         }
-        std::vector<uint64_t> accused;
-        for (const Accusation &accusation : member->accusations) {
-            accused.push_back(accusation.subject);
+        std::vector<uint64_t> subjects;
+        for (const SuspicionRecord &suspicion : member->suspicions) {
+            subjects.push_back(suspicion.subject);
         }
-        changed.insert(accused.begin(), accused.end());
-        if (const auto before = accused_by_.find(member->uid()); before != accused_by_.end()) {
+        changed.insert(subjects.begin(), subjects.end());
+        if (const auto before = subjects_by_observer_.find(member->uid()); before != subjects_by_observer_.end()) {
             changed.insert(before->second.begin(), before->second.end());
-            accused_by_.erase(before);
+            subjects_by_observer_.erase(before);
         }
-        if (!accused.empty()) {
-            accused_by_.emplace(member->uid(), std::move(accused));
+        if (!subjects.empty()) {
+            subjects_by_observer_.emplace(member->uid(), std::move(subjects));
         }
         return true;
     });
@@ -118,42 +119,42 @@ std::set<uint64_t> Reachability::find_changed(const State &state) {
 
 Reachability::Change Reachability::update(const State &state) {
     std::set<uint64_t> subjects = find_changed(state);
-    std::set<uint64_t> unheard = accused_by_self(state);
-    size_t speakers = 0;  // more than these make no difference
+    std::set<uint64_t> distrusted = suspected_by_self(state);
+    size_t voters = 0;  // more than these make no difference
     const Members &members = state.members();
-    for (auto at = members.begin(); at != members.end() && speakers <= kCorroboration; ++at) {
-        speakers += may_speak(**at, state, unheard) ? 1 : 0;
+    for (auto at = members.begin(); at != members.end() && voters <= kCorroboration; ++at) {
+        voters += may_vote(**at, state, distrusted) ? 1 : 0;
     }
-    if (speakers <= kCorroboration || speakers != speakers_ || unheard != unheard_) {
-        for (const auto &[subject, accusers] : state.observers()) {
+    if (voters <= kCorroboration || voters != voters_ || distrusted != distrusted_) {
+        for (const auto &[subject, suspecters] : state.observers()) {
             subjects.insert(subject);
         }
         subjects.insert(unreachable_.begin(), unreachable_.end());
         subjects.insert(suspected_.begin(), suspected_.end());
     }
-    speakers_ = speakers;
-    unheard_ = std::move(unheard);
+    voters_ = voters;
+    distrusted_ = std::move(distrusted);
     Change change;
     for (const uint64_t subject : subjects) {
-        judge(state, subject, change);
+        update_subject(state, subject, change);
     }
     return change;
 }
 
-void Reachability::judge(const State &state, uint64_t subject, Change &change) {
+void Reachability::update_subject(const State &state, uint64_t subject, Change &change) {
     size_t votes = 0;
     if (subject != state.self()) {
-        each_standing_accuser(subject, state, unheard_, [&votes](const Observers::Entry &) { ++votes; });
+        each_unrefuted_suspecter(subject, state, distrusted_, [&votes](const Observers::Entry &) { ++votes; });
     }
     const Member *member = state.find(subject);
-    const size_t others = speakers_ - (member && may_speak(*member, state, unheard_) ? 1 : 0);
-    const bool convicted = votes >= kCorroboration || (votes > 0 && others <= votes) ||
-                           (subject != state.self() && member && is_deaf(*member, state));
-    const bool suspected = votes > 0 && !convicted;
-    const bool was_convicted = set_in(unreachable_, subject, convicted);
+    const size_t others = voters_ - (member && may_vote(*member, state, distrusted_) ? 1 : 0);
+    const bool is_unreachable = votes >= kCorroboration || (votes > 0 && others <= votes) ||
+                                (subject != state.self() && member && misses_refutations(*member, state));
+    const bool suspected = votes > 0 && !is_unreachable;
+    const bool was_unreachable = set_in(unreachable_, subject, is_unreachable);
     const bool was_suspected = set_in(suspected_, subject, suspected);
-    change.unreachable |= convicted != was_convicted;
-    change.accused |= (convicted && !was_convicted) || (suspected && !was_suspected && !was_convicted);
+    change.unreachable |= is_unreachable != was_unreachable;
+    change.newly_suspected |= (is_unreachable && !was_unreachable) || (suspected && !was_suspected && !was_unreachable);
 }
 
 }  // namespace motet

@@ -9,7 +9,7 @@ bool ReachabilityWindow::update(Now now) {
     if (change.unreachable) {
         found_at_ = now.mono;
     }
-    return change.accused;
+    return change.newly_suspected;
 }
 
 // If several are newly unreachable, others may follow within a heartbeat interval, as monitors differ in time.

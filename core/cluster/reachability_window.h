@@ -12,8 +12,8 @@ class ReachabilityWindow {
   public:
     ReachabilityWindow(LocalNode &node, const Suspicions &suspicions) : node_(node), suspicions_(suspicions) {}
 
-    // Takes in the new suspicions of all members. Returns whether others must learn of one quickly, before it can
-    // count.
+    // Processes the new suspicions of all members. Returns whether one must reach the other members quickly, before it
+    // can count.
     bool update(Now now);
 
     // Updates LocalNode::unreachable(). silent: see DowningActions.
@@ -21,10 +21,11 @@ class ReachabilityWindow {
 
     // The members that are unreachable, including those that are held back.
     const std::set<uint64_t> &found() const { return reachability_.unreachable(); }
-    View view() const { return node_.view_without(found()); }  // with these
+    View view() const { return node_.view_without(found()); }  // with the members of found() unreachable
     bool holds_back() const { return held_since_.has_value(); }
 
-    // Whether this node receives nothing from a member that is neither found nor silent in the other sense.
+    // Returns whether this node receives nothing from a member that is neither in found() nor silent for
+    // DowningActions.
     bool misses_another(Now now, const std::set<uint64_t> &silent) const {
         return suspicions_.misses_any_but(found(), silent, now);
     }

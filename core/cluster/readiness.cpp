@@ -28,7 +28,7 @@ bool Readiness::update(Nanos now, bool may_act) {
 }
 
 std::optional<Status> Readiness::outcome(bool closed) const {
-    if (!refusal_.ok() && machine_.refused()) {  // first, as a node that was refused for good ends
+    if (!refusal_.ok() && machine_.refused()) {  // first, because a permanently refused node ends
         return Status(refusal_.code(), refusal_.message());
     }
     if (closed) {

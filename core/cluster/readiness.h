@@ -1,5 +1,6 @@
 // Readiness follows whether this node has become a working member, or why it never will. Cluster::wait_up() waits for
-// it. Knows: the effects that concern this node. Must never know: locks, the callers that wait.
+// it.
+// Knows: the effects that concern this node. Must never know: locks, the callers that wait.
 #pragma once
 
 #include <optional>

@@ -74,8 +74,8 @@ Nanos SplitBrainResolver::stable_after() const {
     return std::clamp(2 * spread_.longest() + round_, shortest(), std::max(kLongest, shortest()));
 }
 
-// Those that fail together are found within about a round of the detection. Where the window is set by hand, nothing
-// may change in all of it.
+// Members that fail together are found within about one round of the detection. If the window is configured, nothing
+// may change during all of it.
 Nanos SplitBrainResolver::quiet() const {
     return settings_.stable_after > 0 ? settings_.stable_after : stable_after() / 2;
 }
@@ -89,7 +89,7 @@ void SplitBrainResolver::restart(Nanos since) {
 
 bool SplitBrainResolver::is_whole(const View &view) {
     const Member *own = view.state.own();
-    return view.unreachable.empty() && (!own || own->accusations.empty());
+    return view.unreachable.empty() && (!own || own->suspicions.empty());
 }
 
 // A member may seem reachable but be on the other side, if its observers are there too. New observers take over then,
@@ -104,13 +104,13 @@ std::set<uint64_t> SplitBrainResolver::find_missing(Now now, const View &view) {
         return {};
     }
     std::erase_if(unaware_since_, [&](const auto &entry) { return knows(entry.first); });
-    const bool told = spread_.told_for(now.mono) >= quiet();
+    const bool gossiped = spread_.gossiped_for(now.mono) >= quiet();
     state.each_unaware([&](uint64_t uid) {
         Nanos &since = unaware_since_.try_emplace(uid, now.mono).first->second;
-        if (!view.reachable(uid)) {  // what it was told has hardly reached it
+        if (!view.reachable(uid)) {  // the gossip has probably not reached it
             since = now.mono;
         }
-        if (told && now.mono - since >= silence_ && view.departed.count(uid) == 0 && !state.find(uid)->gone()) {
+        if (gossiped && now.mono - since >= silence_ && view.departed.count(uid) == 0 && !state.find(uid)->gone()) {
             silent_.insert(uid);
         }
         return true;
@@ -124,7 +124,7 @@ std::set<uint64_t> SplitBrainResolver::find_missing(Now now, const View &view) {
 
 std::vector<uint64_t> SplitBrainResolver::doubted(Now now, const View &view) {
     const Nanos ahead = quiet() / 2;
-    if (unaware_since_.empty() || now.mono < next_question_ || spread_.told_for(now.mono) < quiet() - ahead) {
+    if (unaware_since_.empty() || now.mono < next_question_ || spread_.gossiped_for(now.mono) < quiet() - ahead) {
         return {};
     }
     next_question_ = now.mono + ahead / 2;
@@ -162,9 +162,9 @@ bool SplitBrainResolver::decides(const View &view) {
     const Members &members = view.state.members();
     // Members that seem to be on this side suspect this node, or have not received its refutation. Either they withdraw
     // that soon, or this node finds that it cannot reach them either. Until then, it does not know its side.
-    const std::vector<uint64_t> witnesses = witnesses_against(view.self, view.state);
+    const std::vector<uint64_t> suspecters = suspecters_of(view.self, view.state);
     const auto is_here = [&](uint64_t uid) { return view.reachable(uid) && view.departed.count(uid) == 0; };
-    const auto here = static_cast<size_t>(std::count_if(witnesses.begin(), witnesses.end(), is_here));
+    const auto here = static_cast<size_t>(std::count_if(suspecters.begin(), suspecters.end(), is_here));
     const auto others = static_cast<size_t>(std::count_if(members.begin(), members.end(), [&](const MemberRef &member) {
         return member->uid() != view.self && !member->gone() && is_here(member->uid());
     }));
@@ -172,9 +172,9 @@ bool SplitBrainResolver::decides(const View &view) {
         return false;
     }
     const auto has_lone_opinion = [&](const Member &member) {
-        return std::any_of(member.accusations.begin(), member.accusations.end(), [&](const Accusation &accusation) {
-            return stands(accusation, members) && view.reachable(accusation.subject) &&
-                   !members.find(accusation.subject)->gone();
+        return std::any_of(member.suspicions.begin(), member.suspicions.end(), [&](const SuspicionRecord &suspicion) {
+            return stands(suspicion, members) && view.reachable(suspicion.subject) &&
+                   !members.find(suspicion.subject)->gone();
         });
     };
     const Member *first = nullptr;
@@ -190,7 +190,7 @@ bool SplitBrainResolver::decides(const View &view) {
     return first && first->uid() == view.self;
 }
 
-SplitBrainResolver::Step SplitBrainResolver::step(Now now, const View &found, bool hears_all) {
+SplitBrainResolver::Step SplitBrainResolver::step(Now now, const View &found, bool receives_from_all) {
     spread_.observe(now.mono, found.state);
     const std::set<uint64_t> missing = find_missing(now, found);
     const View view{found.state, found.self, missing, found.departed};
@@ -210,9 +210,9 @@ SplitBrainResolver::Step SplitBrainResolver::step(Now now, const View &found, bo
     if (follow_lease(now, view, due, step) || give_up(now.mono, view, due, patience, step)) {
         return step;
     }
-    // If only silence speaks against the others, they must have had the time to show that they know the present state.
-    const bool told = !found.unreachable.empty() || spread_.told_for(now.mono) >= quiet();
-    if (due && told && hears_all && decides(view) && lease_ != Lease::delayed && lease_ != Lease::asked) {
+    // If the only evidence against the others is silence, they must have had time to confirm the present state.
+    const bool gossiped = !found.unreachable.empty() || spread_.gossiped_for(now.mono) >= quiet();
+    if (due && gossiped && receives_from_all && decides(view) && lease_ != Lease::delayed && lease_ != Lease::asked) {
         apply_strategy(now, view, patience, step);
     }
     return step;
@@ -233,7 +233,7 @@ bool SplitBrainResolver::follow_lease(Now now, const View &view, bool due, Step 
             step = refused(view, "the lease is not granted");
             return true;
         }
-        lease_ = Lease::unanswered;  // maybe held: then it is given back later, unless this node asks again
+        lease_ = Lease::unanswered;  // maybe held: then it is released later, unless this node asks again
         lease_since_ = now.mono;
     }
     return false;
@@ -281,9 +281,9 @@ void SplitBrainResolver::conclude(std::vector<uint64_t> down, const char *why, S
 }
 
 // Perhaps no side has won: the whole network has failed, or the missing nodes are being restarted. Then all continue if
-// they return in time. A node that the others have removed meanwhile learns that when it sends them a packet, and ends
-// its wait. Until then it may not act where no two nodes may, see Fence. The first nodes that return must not remove
-// the rest, whose connections may need longer.
+// they return in time. A node that the others have removed meanwhile is notified when it sends them a packet, and ends
+// its wait. Until then it has no quorum lease, see Fence. The first nodes that return must not remove the rest, whose
+// connections may need longer.
 bool SplitBrainResolver::waits_for_the_others(Nanos now, bool loses, Nanos window) {
     if (settings_.strategy == DowningStrategy::down_all) {
         return false;
@@ -338,7 +338,7 @@ SplitBrainResolver::Step SplitBrainResolver::refused(const View &view, std::stri
 }
 
 // The lease is kept until the downed members must know the decision. One that still sends packets does not know it.
-void SplitBrainResolver::heard(Nanos now, uint64_t uid) {
+void SplitBrainResolver::on_packet_from(Nanos now, uint64_t uid) {
     if (may_hold_lease() &&
         std::find(downed_by_lease_.begin(), downed_by_lease_.end(), uid) != downed_by_lease_.end()) {
         lease_since_ = now;

@@ -14,16 +14,16 @@
 
 namespace motet {
 
-// How long it takes until all know the last of some changes, as this node has seen it lately.
+// Measures how long it takes until all members have seen the last of some changes, from this node's recent samples.
 class ChangeSpread {
   public:
     void observe(Nanos now, const State &state);
     Nanos longest() const;  // of the newest samples; 0 before the first
 
-    // For how long the present state has been told without being known to all; 0: it is.
-    Nanos told_for(Nanos now) const { return since_ ? now - *since_ : 0; }
+    // Returns how long the present state has been gossiped without being known to all; 0: all know it.
+    Nanos gossiped_for(Nanos now) const { return since_ ? now - *since_ : 0; }
 
-    // For a node that was itself stopped: it has sent nothing before that time.
+    // For a node that was paused: it has sent nothing before that time.
     void restart(Nanos since) { since_ = since; }
 
   private:
@@ -41,7 +41,7 @@ class StabilityWindow {
     // the time `quiet`. Call it often.
     bool due(Nanos now, Nanos window, Nanos quiet, const Members &members, const std::set<uint64_t> &unreachable);
 
-    // For a node that was itself stopped: what it remembers is not how things are. since: when it will know better.
+    // For a node that was paused: its view is out of date. since: when the view will be valid again.
     void restart(Nanos since);
 
     // Since when a member has been unreachable without a decision.
@@ -67,14 +67,14 @@ class SplitBrainResolver {
         std::vector<uint64_t> down;
         std::string why;
         bool acquire = false;  // ask for the lease; the answer goes to lease_answered()
-        bool release = false;  // give it back
+        bool release = false;  // release the lease
     };
     // Whether no member is unreachable, and this node suspects none. Then there is nothing to decide.
     static bool is_whole(const View &view);
 
-    // Call it often. hears_all: this node receives packets from all members that seem to be here; else it does not
-    // decide.
-    Step step(Now now, const View &view, bool hears_all = true);
+    // Call it often. receives_from_all: this node receives packets from all members that seem to be here; else it does
+    // not decide.
+    Step step(Now now, const View &view, bool receives_from_all = true);
 
     // Returns the members that would soon count as silent. Send them the present state directly: they may be here, and
     // only their confirmation may be late. Empty unless this node is the one to decide. Call it often.
@@ -88,7 +88,7 @@ class SplitBrainResolver {
     void excluded(uint64_t by) { excluded_by_ = by; }
 
     // A packet came from a node that may have been declared down by the lease.
-    void heard(Nanos now, uint64_t uid);
+    void on_packet_from(Nanos now, uint64_t uid);
 
     void restart(Nanos since);
 
@@ -98,12 +98,12 @@ class SplitBrainResolver {
     // The window that applies now, if all members of this side are known: as set, or derived.
     Nanos stable_after() const;
 
-    // How long it takes at least, on any side of a split, from the last sign of the others to a decision.
+    // Returns the minimum time, on any side of a split, from the last packet of the other side to a decision.
     Nanos soonest() const { return silence_ + (settings_.stable_after > 0 ? settings_.stable_after : shortest()); }
 
   private:
-    static constexpr Nanos kLongest = 30 * kSecond;  // that is waited for
-    static constexpr int kRequests = 4;  // for the lease that are not answered before that counts as a refusal
+    static constexpr Nanos kLongest = 30 * kSecond;  // the longest wait
+    static constexpr int kRequests = 4;              // this many unanswered requests for the lease count as a refusal
 
     enum class Lease { none, delayed, asked, unanswered, held };
 
@@ -118,7 +118,7 @@ class SplitBrainResolver {
     void release_when_over(Now now, const View &view, Step &step);
     static bool decides(const View &view);
     Nanos quiet() const;  // for how long nothing may have changed when the window ends
-    Nanos shortest() const { return std::max(3 * kSecond, silence_); }  // derived window
+    Nanos shortest() const { return std::max(3 * kSecond, silence_); }  // the shortest derived window
     std::set<uint64_t> find_missing(Now now, const View &view);
     bool most_are_silent(const State &state) const;
     static bool knows_its_side(const View &view);
@@ -128,10 +128,10 @@ class SplitBrainResolver {
     Nanos silence_;
     ChangeSpread spread_;
     StabilityWindow window_;
-    std::optional<Nanos> lost_at_;         // when this side was last the one that goes, until all are back
-    std::optional<uint64_t> excluded_by_;  // the member that has, until all are back
+    std::optional<Nanos> lost_at_;         // when this side last lost; kept until all are back
+    std::optional<uint64_t> excluded_by_;  // the member that excluded this node; kept until all are back
     Lease lease_ = Lease::none;
-    Nanos lease_since_ = 0;            // of that
+    Nanos lease_since_ = 0;            // when the present wait about the lease began
     int unanswered_ = 0;               // requests for the lease in a row
     std::vector<uint64_t> asked_for_;  // its side at that time: a later member may have the lease
     std::vector<uint64_t> downed_by_lease_;

@@ -46,10 +46,10 @@ bool Seeds::is_sought_by(const Address &other, const std::vector<uint64_t> &thei
     return is_in(theirs, node_.self().address) || are_shared_with(other, theirs);
 }
 
-// This never ends: a removed node that is alive must learn that it is removed, and a seed without a cluster must learn
-// that there is one.
+// This never ends: a removed node that is alive must be notified of its removal, and a seed without a cluster must be
+// notified that there is one.
 //
-// - The first seed founds its own cluster if it hears of none within JoinSettings::listening. So a few members try the
+// - The first seed founds its own cluster if none contacts it within JoinSettings::listening. So a few members try the
 //   seeds twice per second. Any other member tries them now and then, because its seeds may be different ones.
 // - One member of the whole cluster at a time tries the others.
 void Seeds::find_lost_nodes(Now now) {
@@ -63,7 +63,7 @@ void Seeds::find_lost_nodes(Now now) {
     const State &state = node_.state();
     const bool is_turn = random.below(state.members().size()) == 0;
     for (const Address &seed : addresses_) {
-        if (!(seed == node_.self().address) && !state.living_at(seed) && (is_turn || greets_seeds())) {
+        if (!(seed == node_.self().address) && !state.living_at(seed) && (is_turn || contacts_seeds())) {
             node_.send(seed, 0, hello(now));
         }
     }
@@ -81,7 +81,7 @@ void Seeds::find_lost_nodes(Now now) {
 }
 
 // Whether this node is one of the first reachable members, in the order of addresses.
-bool Seeds::greets_seeds() const {
+bool Seeds::contacts_seeds() const {
     int before = 0;
     for (const Member *member : node_.state().by_address()) {
         if (member->uid() == node_.self().uid) {

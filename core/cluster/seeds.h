@@ -25,11 +25,11 @@ class Seeds {
     // Whether this node is one of the seeds of another one, or they share them.
     bool is_sought_by(const Address &other, const std::vector<uint64_t> &theirs) const;
 
-    // Sends packets to nodes that no member talks to any longer. Call it often. REQUIRES: this node is a member.
+    // Sends packets to nodes that members no longer contact. Call it often. REQUIRES: this node is a member.
     void find_lost_nodes(Now now);
 
   private:
-    bool greets_seeds() const;
+    bool contacts_seeds() const;
 
     LocalNode &node_;
     const Takeover &takeover_;

@@ -172,7 +172,7 @@ Status ClusterSettings::check(const Address &self) const {
     return check_fit();
 }
 
-// What is in order by itself, but not together.
+// Checks the settings that are valid alone, but not in combination.
 Status ClusterSettings::check_fit() const {
     const Nanos silence = monitor.phi.acceptable_pause;
     const bool decides = downing.strategy != DowningStrategy::manual && downing.stable_after > 0;

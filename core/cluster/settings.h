@@ -29,10 +29,10 @@ struct ClusterSettings {
     DowningSettings downing;
     FenceSettings fence;
     Nanos gossip_interval = 200 * kMillisecond;  // while a member has not seen the present state
-    Nanos leader_interval = 200 * kMillisecond;  // between two looks at what there is to do
-    Nanos idle_interval = 1 * kSecond;           // otherwise
+    Nanos leader_interval = 200 * kMillisecond;  // between two checks for leader actions
+    Nanos idle_interval = 1 * kSecond;           // between two rounds of gossip once all have seen it
     Nanos weakly_up_after = 3 * kSecond;         // of not converging because of unreachable members; negative: never
-    Nanos pause_guard = 1 * kSecond;             // a timer later than this means that this node itself was stopped
+    Nanos pause_guard = 1 * kSecond;             // a timer later than this means that this node was paused
 
     // From the keys "cluster.*". Errors: BAD_ADDRESS.
     static Result<ClusterSettings> from(const Config &config);
@@ -44,7 +44,7 @@ struct ClusterSettings {
     Status check_fit() const;
 };
 
-// Whether a node could join these. Errors: BAD_ADDRESS.
+// Checks whether a node could join these seeds. Errors: BAD_ADDRESS.
 Status check_seeds(const std::vector<Address> &seeds, const Address &self);
 
 }  // namespace motet

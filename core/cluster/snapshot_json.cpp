@@ -16,7 +16,7 @@ std::string quoted(std::string_view text) {
 
 std::string truth(bool value) { return value ? "true" : "false"; }
 
-// The elements, each made a text, as an array.
+// Returns a JSON array of the elements, each converted to a string.
 template <typename Elements, typename ToText> std::string array(const Elements &elements, ToText to_text) {
     std::string out = "[";
     for (const auto &element : elements) {

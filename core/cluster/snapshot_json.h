@@ -10,7 +10,7 @@ namespace motet {
 
 std::string to_json(const ClusterSnapshot &snapshot);
 
-// Parts of it.
+// These write parts of a snapshot.
 std::string to_json(const ClusterSnapshot &snapshot, const Member &member);
 std::string to_json(const std::optional<Address> &address);  // null: none
 

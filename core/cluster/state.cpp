@@ -20,32 +20,32 @@ const MemberVersion *State::living_at(const Address &address, uint64_t but) cons
     return nullptr;
 }
 
-bool State::apply(const MemberRef &news, Nanos now) {
-    last_up_number_ = std::max(last_up_number_, news->up_number);
-    const MemberVersion *known = this->known(news->uid());
-    if (!known && news->removed()) {
-        bury(news->node, now, false);
+bool State::apply(const MemberRef &update, Nanos now) {
+    last_up_number_ = std::max(last_up_number_, update->up_number);
+    const MemberVersion *known = this->known(update->uid());
+    if (!known && update->removed()) {
+        add_tombstone(update->node, now, false);
         return false;
     }
     if (!known) {
         if (members_.size() < kMaxMembers) {
-            put(news);
+            put(update);
         }
-        return members_.contains(news->uid());
+        return members_.contains(update->uid());
     }
-    if (known->removed() || known == news.get() || !(known->node.address == news->node.address)) {
+    if (known->removed() || known == update.get() || !(known->node.address == update->node.address)) {
         return false;
     }
-    const Member joined = merge(*known, *news);
+    const Member joined = merge(*known, *update);
     if (joined == *known) {
         return false;
     }
     count(*known, false);
     if (joined.removed()) {
         remove(joined.uid());
-        bury(joined.node, now, true);
+        add_tombstone(joined.node, now, true);
     } else {
-        put(joined == *news ? news : versions_->write(joined));
+        put(joined == *update ? update : versions_->write(joined));
     }
     return true;
 }
@@ -76,17 +76,17 @@ void State::remove(uint64_t uid) {
     own_ = uid == self_ ? nullptr : own_;
 }
 
-void State::bury(const UniqueAddress &node, Nanos now, bool news) {
+void State::add_tombstone(const UniqueAddress &node, Nanos now, bool is_recent) {
     Member remains;
     remains.node = node;
     remains.status = MemberStatus::removed;
-    tombstones_.add(versions_->write(remains), {now, epoch_}, changes_, news);
-    if (news) {
+    tombstones_.add(versions_->write(remains), {now, epoch_}, changes_, is_recent);
+    if (is_recent) {
         begin_state();
     }
 }
 
-// Where a node stands, or would stand, in address order.
+// Returns the position that a node has, or would have, in address order.
 size_t State::place_of(const UniqueAddress &node) const {
     const auto before = [](const MemberVersion *member, const UniqueAddress &other) { return member->node < other; };
     return static_cast<size_t>(std::lower_bound(by_address_.begin(), by_address_.end(), node, before) -
@@ -95,7 +95,7 @@ size_t State::place_of(const UniqueAddress &node) const {
 
 void State::count(const MemberVersion &version, bool add) {
     uint64_t &bucket = buckets_[bucket_of(version.uid())];
-    const bool speaks = version.status < MemberStatus::leaving || version.uid() == self_;
+    const bool suspicions_count = version.status < MemberStatus::leaving || version.uid() == self_;
     if (add) {
         fingerprint_.add(version.digest);
         bucket += version.digest.high;
@@ -105,7 +105,7 @@ void State::count(const MemberVersion &version, bool add) {
         bucket -= version.digest.high;
         full_count_ -= version.full() ? 1 : 0;
     }
-    if (speaks) {
+    if (suspicions_count) {
         add ? observers_.add(version) : observers_.remove(version);
     }
 }
@@ -159,7 +159,7 @@ std::vector<const MemberVersion *> State::in_buckets(const std::bitset<kBuckets>
         }
     };
     std::for_each(members_.begin(), members_.end(), add);
-    tombstones_.each_news(add);
+    tombstones_.each_recent(add);
     std::vector<const MemberVersion *> found;
     for (const auto &bucket : sorted) {
         found.insert(found.end(), bucket.begin(), bucket.end());

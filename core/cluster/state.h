@@ -1,6 +1,6 @@
 // State is everything that gossip spreads: the members, their fingerprint, which members have seen it, and which
-// changes are still news.
-// Knows: how to take in news about one member. Must never know: packets, time of day, the receivers of news.
+// changes are recent.
+// Knows: how to merge an update of one member. Must never know: packets, time of day, the receivers of updates.
 #pragma once
 
 #include <algorithm>
@@ -24,7 +24,7 @@ constexpr size_t bucket_of(uint64_t uid) { return uid % kBuckets; }
 // What a node knew at a time.
 struct StateVersion {
     Id128 fingerprint;    // the same at two nodes exactly when they agree on every member
-    uint64_t change = 0;  // of this node: it never comes again
+    uint64_t change = 0;  // this node's number of the change; it never repeats
 
     friend bool operator==(const StateVersion &, const StateVersion &) = default;
 };
@@ -48,11 +48,12 @@ class State {
     // of this node itself.
     const std::map<uint64_t, std::vector<Observers::Entry>> &observers() const { return observers_.by_subject(); }
 
-    // The highest that this node has seen. Whose it was may have been removed here, and live on for another side of a
-    // split.
+    // The highest up number that this node has seen. Its member may have been removed here, and still exist for another
+    // side of a split.
     uint32_t last_up_number() const { return last_up_number_; }
 
-    // The highest that all members are known to have seen: no other side of a split can be without those up to it.
+    // The highest up number that all members are known to have seen. Every other side of a split knows the members up
+    // to it.
     uint32_t settled_up_number() const { return settled_up_number_; }
     // Whether all have seen that a member is Up. Every member that becomes Up from then on is younger, and knows of it.
     bool is_known_to_all(const Member &member) const {
@@ -62,19 +63,19 @@ class State {
     // Grows with every removal, at the leader first. A node that knows of the removal knows a number that is at least
     // as high.
     uint64_t epoch() const { return epoch_; }
-    void learn_epoch(uint64_t epoch) { epoch_ = std::max(epoch_, epoch); }
+    void raise_epoch(uint64_t epoch) { epoch_ = std::max(epoch_, epoch); }
     // Returns the instance at an address that is not gone, other than this one; nullptr if there is none.
     const MemberVersion *living_at(const Address &address, uint64_t but = 0) const;
 
-    // Joins news into what is known. True when that changed something. News that cannot be true (a uid that moved to
-    // another address) and members beyond kMaxMembers change nothing.
-    bool apply(const MemberRef &news, Nanos now);
-    bool apply(const Member &news, Nanos now) { return apply(versions_->write(news), now); }
+    // Merges an update into the state. Returns whether that changed something. An update that cannot be true (a uid
+    // that moved to another address) and members beyond kMaxMembers change nothing.
+    bool apply(const MemberRef &update, Nanos now);
+    bool apply(const Member &update, Nanos now) { return apply(versions_->write(update), now); }
 
-    // The same at two nodes exactly when they agree on every member.
+    // The fingerprint is equal at two nodes exactly when they agree on every member.
     Id128 fingerprint() const { return fingerprint_; }
     StateVersion version() const { return {fingerprint_, changes_.count()}; }
-    // The same for the members of each bucket_of(uid).
+    // A fingerprint of the members of each bucket_of(uid).
     const std::array<uint64_t, kBuckets> &buckets() const { return buckets_; }
 
     // The members that are known to have had this fingerprint too. The bits have the order of the uids, and only mean
@@ -91,9 +92,9 @@ class State {
     }
 
     const ChangeLog &changes() const { return changes_; }
-    // What this node holds in some buckets, the lately removed included, one bucket after the other.
+    // Returns the versions in some buckets, including recently removed members, one bucket after the other.
     std::vector<const MemberVersion *> in_buckets(const std::bitset<kBuckets> &buckets) const;
-    // What it holds about one uid: a member or the fact that it was removed; nullptr when nothing.
+    // Returns the version of one uid: a member or its tombstone; nullptr if there is none.
     const MemberVersion *known(uint64_t uid) const;
 
     const Tombstones &tombstones() const { return tombstones_; }
@@ -104,7 +105,7 @@ class State {
   private:
     void put(const MemberRef &version);
     void remove(uint64_t uid);
-    void bury(const UniqueAddress &node, Nanos now, bool news);
+    void add_tombstone(const UniqueAddress &node, Nanos now, bool is_recent);
     void count(const MemberVersion &version, bool add);
     size_t place_of(const UniqueAddress &node) const;
     void begin_state();

@@ -8,8 +8,8 @@
 namespace motet {
 
 void Suspicions::choose_subjects(Now now, std::set<uint64_t> unreachable) {
-    for (const Accusation &accusation : node_.own()->accusations) {
-        unreachable.insert(accusation.subject);
+    for (const SuspicionRecord &suspicion : node_.own()->suspicions) {
+        unreachable.insert(suspicion.subject);
     }
     monitor_.watch(
         subjects_of(node_.self().uid, node_.state().members(), unreachable, node_.settings().monitors_per_member),
@@ -17,66 +17,66 @@ void Suspicions::choose_subjects(Now now, std::set<uint64_t> unreachable) {
 }
 
 void Suspicions::update(Now now) {
-    const std::vector<Accusation> &before = node_.own()->accusations;
+    const std::vector<SuspicionRecord> &before = node_.own()->suspicions;
     if (now.mono < next_update_ && before.empty()) {
         return;
     }
-    std::vector<Accusation> accusations;
+    std::vector<SuspicionRecord> suspicions;
     const Nanos patience = health_.score(now.mono) * node_.settings().monitor.phi.acceptable_pause;
     next_update_ = INT64_MAX;
     for (const Monitor::Opinion &opinion : monitor_.opinions(now.mono)) {
         const Member *subject = node_.state().find(opinion.subject);
-        if (!subject || accusations.size() >= kMaxAccusations) {
+        if (!subject || suspicions.size() >= kMaxSuspicions) {
             continue;
         }
         const auto earlier = std::find_if(before.begin(), before.end(),
-                                          [&](const Accusation &a) { return a.subject == opinion.subject; });
-        const bool accused = earlier != before.end();
-        const bool refuted = accused && !stands(*earlier, *subject);
+                                          [&](const SuspicionRecord &a) { return a.subject == opinion.subject; });
+        const bool was_suspected = earlier != before.end();
+        const bool refuted = was_suspected && !stands(*earlier, *subject);
         if (refuted) {
             health_.on_mistake(opinion.subject, now.mono);
         }
-        const Nanos alive_until = opinion.alive_until + (accused ? 0 : patience);
+        const Nanos alive_until = opinion.alive_until + (was_suspected ? 0 : patience);
         if (now.mono < alive_until) {
             next_update_ = std::min(next_update_, alive_until);
         } else if (refuted) {  // it gets a new chance
             monitor_.restart(opinion.subject, now.mono);
-        } else if (accused) {
-            accusations.push_back(*earlier);
+        } else if (was_suspected) {
+            suspicions.push_back(*earlier);
         } else if (!subject->gone()) {  // the cluster no longer waits for it
             const auto silence = static_cast<uint32_t>(std::min<Nanos>(opinion.silence / kMillisecond, kMaxSilence));
-            accusations.push_back({opinion.subject, subject->incarnation, silence});
+            suspicions.push_back({opinion.subject, subject->incarnation, silence});
         }
     }
-    publish(now, std::move(accusations));
+    publish(now, std::move(suspicions));
 }
 
-void Suspicions::publish(Now now, std::vector<Accusation> accusations) {
-    if (node_.own()->accusations == accusations) {
+void Suspicions::publish(Now now, std::vector<SuspicionRecord> suspicions) {
+    if (node_.own()->suspicions == suspicions) {
         return;
     }
     Member own = *node_.own();
-    std::vector<uint64_t> accused;
-    for (const Accusation &accusation : accusations) {
-        if (std::find(own.accusations.begin(), own.accusations.end(), accusation) == own.accusations.end()) {
-            accused.push_back(accusation.subject);
+    std::vector<uint64_t> newly_suspected;
+    for (const SuspicionRecord &suspicion : suspicions) {
+        if (std::find(own.suspicions.begin(), own.suspicions.end(), suspicion) == own.suspicions.end()) {
+            newly_suspected.push_back(suspicion.subject);
         }
     }
-    own.accusations = std::move(accusations);
+    own.suspicions = std::move(suspicions);
     ++own.observed;
     node_.state().apply(own, now.mono);
-    gossip_.tell(accused);  // first, so that they can refute
+    gossip_.send_to(newly_suspected);  // first, so that they can refute
 }
 
 void Suspicions::refute(Now now) {
     const uint64_t self = node_.self().uid;
-    const size_t accusers = accusers_of(self, node_.state()).size();
-    if (accusers == 0 || accusers >= kCorroboration) {
+    const size_t suspecters = unrefuted_suspecters_of(self, node_.state()).size();
+    if (suspecters == 0 || suspecters >= kCorroboration) {
         return;
     }
     Member own = *node_.own();
-    for (const Observers::Entry &accuser : node_.state().observers().at(self)) {
-        own.incarnation = std::max(own.incarnation, accuser.incarnation + 1);
+    for (const Observers::Entry &entry : node_.state().observers().at(self)) {
+        own.incarnation = std::max(own.incarnation, entry.incarnation + 1);
     }
     node_.state().apply(own, now.mono);
 }

@@ -1,5 +1,5 @@
-// Suspicions are what this node says about the members that it monitors. It writes them into its own entry, and refutes
-// what others say about it.
+// Suspicions are this node's statements that members which it monitors do not respond. It writes them into its own
+// entry, and refutes the suspicions of others against itself.
 // Knows: the monitor's opinions, and its own mistakes. Must never know: what the cluster concludes.
 #pragma once
 
@@ -23,7 +23,7 @@ class Suspicions {
     Nanos next_update() const { return next_update_; }
     void update_by(Nanos time) { next_update_ = std::min(next_update_, time); }
 
-    // Against a single observer this node speaks for itself. If several agree, only they can take it back.
+    // Refutes the suspicion of a single observer against this node. If several agree, only they can withdraw it.
     void refute(Now now);
 
     // Sends heartbeats to the monitored members, and asks others to help with those that are silent.
@@ -31,10 +31,10 @@ class Suspicions {
     void on_heartbeat(const Packet &packet, const Address &from, const Heartbeat &heartbeat);
     void on_heartbeat_reply(Now now, const Packet &packet, const HeartbeatReply &reply);
     void on_probe_request(const Packet &packet, const ProbeRequest &request);
-    // Anything else came from a member, at that time.
-    void on_sign_of_life(uint64_t uid, Nanos at) { monitor_.heard(uid, at); }
+    // Records that any other data arrived from a member at that time.
+    void on_traffic(uint64_t uid, Nanos at) { monitor_.on_traffic(uid, at); }
 
-    // This node was stopped itself. Returns when it can have noticed again that a member is silent.
+    // This node was paused. Returns the earliest time at which it can detect a silent member again.
     Nanos restart(Now now);
 
     // Whether a monitored member is silent, beyond those that are known to be missing.
@@ -45,7 +45,7 @@ class Suspicions {
     int64_t health_score(Now now) const { return health_.score(now.mono); }
 
   private:
-    void publish(Now now, std::vector<Accusation> accusations);
+    void publish(Now now, std::vector<SuspicionRecord> suspicions);
 
     LocalNode &node_;
     GossipScheduler &gossip_;

@@ -38,8 +38,8 @@ Result<Nanos> Takeover::wait_for(Now now, uint64_t uid) const {
     return wait_for(now, uid, *removal);
 }
 
-// An inactive member had stopped acting before. All others may continue until their right to act has ended, and one act
-// longer.
+// An inactive member had stopped acting before. All others may continue until their quorum lease has expired, and for
+// one more action.
 Nanos Takeover::wait_for(Now now, uint64_t uid, const Removal &removal) const {
     const FenceSettings &fence = node_.settings().fence;
     const Nanos wait = inactive_.count(uid) != 0 ? fence.margin : fence.wait();

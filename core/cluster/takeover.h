@@ -1,5 +1,5 @@
-// Takeover decides when a node may continue what another one did. It uses the fence: the right to act of a removed
-// member ends after a known time.
+// Takeover decides when a node may continue the work of another one. It uses the fence: the quorum lease of a removed
+// member expires after a known time.
 // Knows: the fence, and removed members. Must never know: the work, and which node continues it.
 #pragma once
 
@@ -13,7 +13,7 @@ class Takeover {
     explicit Takeover(LocalNode &node) : node_(node), fence_(node.settings().fence, node.settings().downing) {}
 
     const Fence &fence() const { return fence_; }
-    // Renews this node's right to act. Call it often.
+    // Renews this node's quorum lease. Call it often.
     void renew_fence(Now now);
     void on_fence_request(Now now, const Packet &packet, const FenceRequest &request);
     void on_fence_reply(Now now, const Packet &packet, const FenceReply &reply);
@@ -24,13 +24,13 @@ class Takeover {
 
     // The member had stopped acting before it was removed.
     void add_inactive(uint64_t uid) { inactive_.insert(uid); }
-    void forget_inactive();  // those that the state does not know any longer
+    void forget_inactive();  // those that the state no longer contains
 
     // Returns how long this node must wait until it may continue the work of a removed member. Errors: INVALID_STATE
     // (it is still a member), NOT_FOUND.
     Result<Nanos> wait_for(Now now, uint64_t uid) const;
 
-    // The members that were removed too recently. A joining node learns of no others that it has to wait for.
+    // Returns the members that were removed too recently. These are the only ones that a joining node has to wait for.
     std::vector<uint64_t> may_still_act(Now now) const;
 
     // Returns how long this node must wait until it may begin work that no two nodes may do at once; 0: it may now.

@@ -1,4 +1,4 @@
-// Tombstones are what a node remembers of removed members, so that old news cannot bring them back.
+// Tombstones are what a node remembers of removed members, so that old gossip cannot bring them back.
 // Knows: when each was removed. Must never know: the other members.
 #pragma once
 
@@ -11,9 +11,9 @@
 namespace motet {
 
 constexpr size_t kMaxTombstones = 10000;
-constexpr Nanos kRemovalIsNews = 24 * 3600 * kSecond;
+constexpr Nanos kRemovalIsRecent = 24 * 3600 * kSecond;
 
-// When this node learned that a member was removed, and the epoch at that time.
+// When this node recorded that a member was removed, and the epoch at that time.
 struct Removal {
     Nanos at;
     uint64_t epoch;
@@ -30,8 +30,8 @@ class Tombstones {
             visit(tombstone.version, tombstone.removal);
         }
     }
-    // The same, only for those that are still news.
-    template <typename Visit> void each_news(Visit visit) const {
+    // Visits only the tombstones of recent removals, which gossip still spreads.
+    template <typename Visit> void each_recent(Visit visit) const {
         for (const auto &[uid, tombstone] : tombstones_) {
             if (tombstone.change != 0) {
                 visit(tombstone.version);
@@ -39,17 +39,17 @@ class Tombstones {
         }
     }
 
-    // news: this node knew the member, so others may need to learn of the removal.
-    void add(const MemberRef &version, Removal removal, ChangeLog &changes, bool news);
+    // is_recent: this node knew the member, so gossip must spread the removal.
+    void add(const MemberRef &version, Removal removal, ChangeLog &changes, bool is_recent);
 
-    // A removal is news for kRemovalIsNews. Call this often.
+    // A removal stays recent for kRemovalIsRecent. Call this often.
     void retire(Nanos now, ChangeLog &changes);
 
   private:
     struct Tombstone {
         MemberRef version;
         Removal removal;
-        uint64_t change = 0;  // 0: it is not news
+        uint64_t change = 0;  // 0: the removal is not recent
     };
 
     std::map<uint64_t, Tombstone> tombstones_;

@@ -151,7 +151,7 @@ Status Node::begin_membership() {
             remoting->node_lost(node.address, node.uid, "it was removed from the cluster");
         }
     };
-    hooks.last_heard = [remoting = remoting_](const UniqueAddress &node, std::function<void(Nanos)> answer) {
+    hooks.last_received = [remoting = remoting_](const UniqueAddress &node, std::function<void(Nanos)> answer) {
         remoting->last_received(node, std::move(answer));
     };
     hooks.exiting = [shutdown = shutdown_] { (void)shutdown->run(ShutdownReason::cluster_leaving); };

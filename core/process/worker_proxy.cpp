@@ -145,7 +145,7 @@ Ptr<const Props> worker_proxy_props(const Props &actor, WorkerSettings settings)
          process = std::make_shared<Ptr<WorkerProcess>>()](Context &) -> Result<std::unique_ptr<Behavior>> {
         return std::unique_ptr<Behavior>(std::make_unique<WorkerProxy>(shared, *process));
     };
-    props->make_attendant = actor.make_attendant;
+    props->make_handler_observer = actor.make_handler_observer;
     props->mailbox = actor.mailbox;
     props->mailbox_capacity = actor.mailbox_capacity;
     props->stash_capacity = actor.stash_capacity > 0 ? actor.stash_capacity : kMostWaitingForWorker;

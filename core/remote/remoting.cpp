@@ -39,7 +39,7 @@ Result<Ptr<Remoting>> Remoting::start(System &system, std::unique_ptr<Transport>
 }
 
 void Remoting::stop(Nanos most) {
-    node_.system.events().greet(types::listening, {});
+    node_.system.events().set_subscribe_hook(types::listening, {});
     if (most > 0) {
         scheduler_.flush(most);
     }

@@ -76,7 +76,7 @@ void RemotingNode::publish_listening() {
     const RemotingEvent event{.local = text};
     log.publish(LogLevel::info, types::listening, "listening at " + text, event);
     EventStream &events = system.events();
-    events.greet(types::listening, [&events, event](const Ref &subscriber, TypeRange wanted) {
+    events.set_subscribe_hook(types::listening, [&events, event](const Ref &subscriber, TypeRange wanted) {
         subscriber->tell(types::listening, encode_remoting_event(event), nullptr, {});
         events.admit(wanted, *subscriber);
     });

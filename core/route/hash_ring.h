@@ -1,5 +1,5 @@
 // HashRing assigns each key to one of several names. If a name is added or removed, few keys change their names. Each
-// name has many places on a ring of hashes, and a key belongs to the next place after its hash.
+// name has many virtual nodes on a ring of hashes, and a key belongs to the next virtual node after its hash.
 //
 // The hashes depend only on bytes. So the same names give the same ring in every process and on every platform.
 //
@@ -22,11 +22,11 @@ class HashRing {
     size_t owner(uint64_t hash) const;
 
   private:
-    struct Place {
+    struct VirtualNode {
         uint64_t hash;
         uint32_t name;
     };
-    std::vector<Place> places_;  // in order
+    std::vector<VirtualNode> virtual_nodes_;  // in order
 };
 
 }  // namespace motet

@@ -123,7 +123,7 @@ class ConsistentHashing final : public ByKey {
 
     Choice choose(const Message &message, std::optional<uint64_t> key, const Routees &routees) override {
         key = key ? key : find_key(message, field_);
-        return key ? Choice{Choice::Who::one, routees.ring.owner(*key)} : Choice{Choice::Who::nobody};
+        return key ? Choice{Choice::Who::one, routees.ring.owner(*key)} : Choice{Choice::Who::none};
     }
 
   private:
@@ -137,7 +137,7 @@ class Partitioning final : public ByKey {
     Choice choose(const Message &message, std::optional<uint64_t> given, const Routees &routees) override {
         const std::optional<uint64_t> found = find_key(message, field_);
         const std::optional<uint64_t> key = found ? found : given;
-        return key ? Choice{Choice::Who::one, *key % routees.size()} : Choice{Choice::Who::nobody};
+        return key ? Choice{Choice::Who::one, *key % routees.size()} : Choice{Choice::Who::none};
     }
 };
 
@@ -156,7 +156,7 @@ std::unique_ptr<RoutingLogic> make_logic(const RouterSettings &settings, uint64_
     case Logic::broadcast:
         return std::make_unique<Always>(Choice::Who::all);
     case Logic::balancing:
-        return std::make_unique<Always>(Choice::Who::whoever_is_free);
+        return std::make_unique<Always>(Choice::Who::first_idle);
     case Logic::scatter_gather:
     case Logic::tail_chopping:
         return std::make_unique<Always>(Choice::Who::first_answer);

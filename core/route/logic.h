@@ -14,11 +14,11 @@ namespace motet {
 
 struct Choice {
     enum class Who {
-        one,              // the routee with the index
-        all,              // each of them
-        first_answer,     // as many as necessary to get a reply
-        whoever_is_free,  // the first idle one
-        nobody,           // none, because the message has no key
+        one,           // the routee with the index
+        all,           // each of them
+        first_answer,  // as many as necessary to get a reply
+        first_idle,    // the first idle one
+        none,          // no routee, because the message has no key
     };
     Who who;
     size_t index = 0;

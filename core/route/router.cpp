@@ -151,7 +151,7 @@ Code Router::choose_and_send(Envelope *envelope, std::optional<uint64_t> key, bo
             return refuse(envelope, router);
         }
         const Choice choice = to_all ? Choice{Choice::Who::all} : logic_->choose(envelope->message(), key, *routees);
-        if (choice.who != Choice::Who::nobody) {
+        if (choice.who != Choice::Who::none) {
             envelope->pass(hop_);
         }
         switch (choice.who) {
@@ -159,9 +159,9 @@ Code Router::choose_and_send(Envelope *envelope, std::optional<uint64_t> key, bo
             return send(envelope, (*routees)[choice.index], router);
         case Choice::Who::all:
             return send_to_all(envelope, *routees, router);
-        case Choice::Who::whoever_is_free:
+        case Choice::Who::first_idle:
             return mailbox_->put(envelope, router);
-        case Choice::Who::nobody:
+        case Choice::Who::none:
             return refuse_without_key(envelope, router);
         case Choice::Who::first_answer:
             break;

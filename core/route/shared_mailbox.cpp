@@ -8,80 +8,80 @@
 namespace motet {
 
 // Gives a routee the next message when it has handled one.
-class SharedMailbox::Taker final : public Attendant {
+class SharedMailbox::Taker final : public HandlerObserver {
   public:
     Taker(std::shared_ptr<SharedMailbox> mailbox, Cell &routee)
-        : mailbox_(std::move(mailbox)), place_(std::make_shared<Place>(routee)) {
-        mailbox_->join(place_);
+        : mailbox_(std::move(mailbox)), slot_(std::make_shared<RouteeSlot>(routee)) {
+        mailbox_->join(slot_);
     }
-    ~Taker() override { mailbox_->leave(place_); }
+    ~Taker() override { mailbox_->leave(slot_); }
 
     void begins(const Envelope &envelope) override {
         if (envelope.type() == types::pre_restart || envelope.type() == types::post_stop) {
-            mailbox_->leave(place_);
+            mailbox_->leave(slot_);
         }
     }
 
     void ended(const Envelope &envelope, Code code) override {
-        const bool given = place_->given.load(std::memory_order_relaxed) == &envelope;
+        const bool given = slot_->given.load(std::memory_order_relaxed) == &envelope;
         if (given) {
-            place_->given.store(nullptr, std::memory_order_relaxed);
+            slot_->given.store(nullptr, std::memory_order_relaxed);
         }
         const bool well = code == Code::OK || code == Code::UNHANDLED;
         const bool begun = envelope.type() == types::pre_start || envelope.type() == types::post_restart;
         // A failed routee gets the next message when it continues: as a new instance, or at once after "resume".
-        const Supervisor supervisor(place_->cell->props().supervision);
+        const Supervisor supervisor(slot_->cell->props().supervision);
         if (well ? begun || given : given && supervisor.decide(code, FailedAt::work).directive == Directive::resume) {
-            mailbox_->take_next(place_);
+            mailbox_->take_next(slot_);
         }
     }
 
   private:
     const std::shared_ptr<SharedMailbox> mailbox_;
-    const std::shared_ptr<Place> place_;
+    const std::shared_ptr<RouteeSlot> slot_;
 };
 
 Ptr<const Props> SharedMailbox::for_routees(const Props &props) {
     Ptr<Props> taking = props.copy();
-    taking->make_attendant = [mailbox = shared_from_this()](Cell &routee) {
+    taking->make_handler_observer = [mailbox = shared_from_this()](Cell &routee) {
         return std::make_unique<Taker>(mailbox, routee);
     };
     return taking;
 }
 
-void SharedMailbox::join(const std::shared_ptr<Place> &place) {
+void SharedMailbox::join(const std::shared_ptr<RouteeSlot> &slot) {
     std::lock_guard lock(lock_);
-    places_.push_back(place);
+    slots_.push_back(slot);
 }
 
-void SharedMailbox::leave(const std::shared_ptr<Place> &place) {
+void SharedMailbox::leave(const std::shared_ptr<RouteeSlot> &slot) {
     std::lock_guard lock(lock_);
-    place->left = true;
-    std::erase(places_, place);
-    std::erase(free_, place);
+    slot->left = true;
+    std::erase(slots_, slot);
+    std::erase(free_, slot);
 }
 
 void SharedMailbox::leave(const Cell &routee) {
-    std::vector<std::shared_ptr<Place>> left;
+    std::vector<std::shared_ptr<RouteeSlot>> left;
     {
         std::lock_guard lock(lock_);
-        for (const std::shared_ptr<Place> &place : places_) {
-            if (place->cell == &routee) {
-                place->left = true;
-                left.push_back(place);
+        for (const std::shared_ptr<RouteeSlot> &slot : slots_) {
+            if (slot->cell == &routee) {
+                slot->left = true;
+                left.push_back(slot);
             }
         }
-        std::erase_if(free_, [](const std::shared_ptr<Place> &place) { return place->left; });
+        std::erase_if(free_, [](const std::shared_ptr<RouteeSlot> &slot) { return slot->left; });
     }
-    for (const std::shared_ptr<Place> &place : left) {
-        while (place->gifts.load(std::memory_order_acquire) != 0) {
+    for (const std::shared_ptr<RouteeSlot> &slot : left) {
+        while (slot->in_flight.load(std::memory_order_acquire) != 0) {
             std::this_thread::yield();
         }
     }
 }
 
 Code SharedMailbox::put(Envelope *envelope, Cell &router) {
-    std::shared_ptr<Place> place;
+    std::shared_ptr<RouteeSlot> slot;
     Ptr<Cell> routee;
     Backlog::Pushed pushed;
     DeadLetters &dead_letters = router.system().dead_letters();
@@ -91,16 +91,16 @@ Code SharedMailbox::put(Envelope *envelope, Cell &router) {
     {
         std::lock_guard lock(lock_);
         if (!free_.empty()) {
-            place = std::move(free_.back());
+            slot = std::move(free_.back());
             free_.pop_back();
-            place->gifts.fetch_add(1, std::memory_order_relaxed);
-            routee = Ptr<Cell>(place->cell);  // it exists, because its instance has not left
+            slot->in_flight.fetch_add(1, std::memory_order_relaxed);
+            routee = Ptr<Cell>(slot->cell);  // it exists, because its instance has not left
         } else {
             pushed = queue_.push(envelope);
         }
     }
-    if (place) {
-        return give(envelope, place, std::move(routee));
+    if (slot) {
+        return give(envelope, slot, std::move(routee));
     }
     while (Envelope *dropped = pushed.dropped.pop_front()) {
         dead_letters.take(dropped, Code::MAILBOX_FULL, router);
@@ -108,32 +108,32 @@ Code SharedMailbox::put(Envelope *envelope, Cell &router) {
     return pushed.code == Code::OK ? Code::OK : dead_letters.take(envelope, pushed.code, router);
 }
 
-void SharedMailbox::take_next(const std::shared_ptr<Place> &place) {
+void SharedMailbox::take_next(const std::shared_ptr<RouteeSlot> &slot) {
     Envelope *next = nullptr;
     {
         std::lock_guard lock(lock_);
-        if (place->left) {
+        if (slot->left) {
             return;
         }
         next = queue_.pop();
         if (!next) {
-            free_.push_back(place);
+            free_.push_back(slot);
             return;
         }
-        place->gifts.fetch_add(1, std::memory_order_relaxed);
+        slot->in_flight.fetch_add(1, std::memory_order_relaxed);
     }
-    give(next, place, Ptr<Cell>(place->cell));
+    give(next, slot, Ptr<Cell>(slot->cell));
 }
 
-Code SharedMailbox::give(Envelope *envelope, const std::shared_ptr<Place> &place, Ptr<Cell> routee) {
-    place->given.store(envelope, std::memory_order_relaxed);
+Code SharedMailbox::give(Envelope *envelope, const std::shared_ptr<RouteeSlot> &slot, Ptr<Cell> routee) {
+    slot->given.store(envelope, std::memory_order_relaxed);
     const Code code = routee->deliver(envelope);
-    place->gifts.fetch_sub(1, std::memory_order_release);
+    slot->in_flight.fetch_sub(1, std::memory_order_release);
     if (code != Code::OK) {  // its own mailbox is full of other messages, or it has stopped
         std::lock_guard lock(lock_);
-        place->given.store(nullptr, std::memory_order_relaxed);
-        if (!place->left) {
-            free_.push_back(place);
+        slot->given.store(nullptr, std::memory_order_relaxed);
+        if (!slot->left) {
+            free_.push_back(slot);
         }
     }
     return code;

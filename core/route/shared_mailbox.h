@@ -43,23 +43,23 @@ class SharedMailbox : public std::enable_shared_from_this<SharedMailbox> {
     class Taker;
 
     // One instance of a routee, in any language.
-    struct Place {
-        explicit Place(Cell &routee) : cell(&routee) {}
+    struct RouteeSlot {
+        explicit RouteeSlot(Cell &routee) : cell(&routee) {}
         Cell *const cell;                              // owns the instance
         std::atomic<const Envelope *> given{nullptr};  // a message that it has received but not begun
-        std::atomic<int> gifts{0};                     // messages in flight to its mailbox; started under lock_
+        std::atomic<int> in_flight{0};                 // messages in flight to its mailbox; started under lock_
         bool left = false;                             // under lock_
     };
 
-    void join(const std::shared_ptr<Place> &place);
-    void leave(const std::shared_ptr<Place> &place);
-    void take_next(const std::shared_ptr<Place> &place);
-    Code give(Envelope *envelope, const std::shared_ptr<Place> &place, Ptr<Cell> routee);
+    void join(const std::shared_ptr<RouteeSlot> &slot);
+    void leave(const std::shared_ptr<RouteeSlot> &slot);
+    void take_next(const std::shared_ptr<RouteeSlot> &slot);
+    Code give(Envelope *envelope, const std::shared_ptr<RouteeSlot> &slot, Ptr<Cell> routee);
 
     SpinLock lock_;
     Backlog queue_;  // changed under lock_, so that a message and an idle routee find each other
-    std::vector<std::shared_ptr<Place>> places_ MOTET_GUARDED_BY(lock_);  // all
-    std::vector<std::shared_ptr<Place>> free_ MOTET_GUARDED_BY(lock_);    // idle ones
+    std::vector<std::shared_ptr<RouteeSlot>> slots_ MOTET_GUARDED_BY(lock_);  // all
+    std::vector<std::shared_ptr<RouteeSlot>> free_ MOTET_GUARDED_BY(lock_);   // idle ones
 };
 
 }  // namespace motet

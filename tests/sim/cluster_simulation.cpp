@@ -376,7 +376,7 @@ std::string ClusterSimulation::picture() const {
     return text;
 }
 
-// brief: only the number of members that are up, have seen the state and accuse no member.
+// brief: only the number of members that are up, have seen the state and suspect no member.
 std::string ClusterSimulation::view_of(uint32_t slot, bool brief) const {
     const Membership &machine = *lives_[slot]->machine;
     if (machine.ended()) {
@@ -388,14 +388,14 @@ std::string ClusterSimulation::view_of(uint32_t slot, bool brief) const {
         const uint64_t uid = member->uid();
         const bool missing = machine.unreachable().count(uid) != 0;
         const bool unaware = !machine.state().has_seen(uid);
-        if (brief && member->status == MemberStatus::up && !missing && !unaware && member->accusations.empty()) {
+        if (brief && member->status == MemberStatus::up && !missing && !unaware && member->suspicions.empty()) {
             ++plain;
             continue;
         }
         text += " " + std::to_string(slot_of(member->node.address)) + "=" + status_name(member->status) +
                 (missing ? "!" : "") + (unaware ? "?" : "");
-        for (const Accusation &accusation : member->accusations) {
-            if (const Member *subject = machine.state().find(accusation.subject)) {
+        for (const SuspicionRecord &suspicion : member->suspicions) {
+            if (const Member *subject = machine.state().find(suspicion.subject)) {
                 text += ">" + std::to_string(slot_of(subject->node.address));
             }
         }

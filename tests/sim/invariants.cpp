@@ -60,10 +60,10 @@ void Invariants::before(const Life &life, bool timer) {
     const Membership &machine = *life.machine;
     fingerprint_before_ = machine.state().fingerprint();
     const Member *own = machine.state().own();
-    accused_before_.clear();
+    suspected_before_.clear();
     if (own) {
-        for (const Accusation &accusation : own->accusations) {
-            accused_before_.push_back(accusation.subject);
+        for (const SuspicionRecord &suspicion : own->suspicions) {
+            suspected_before_.push_back(suspicion.subject);
         }
     }
     was_member_ = own != nullptr;
@@ -196,15 +196,15 @@ void Invariants::check_move(const Life &life, const Member &member) {
     const bool founds = !was_member_ && life.machine->state().members().size() == 1;
     const bool leaders_alone =
         after == MemberStatus::up || after == MemberStatus::exiting || after == MemberStatus::removed;
-    // Just before it acted as leader, the node may have withdrawn an accusation of a member that stays, and so
+    // Just before it acted as leader, the node may have withdrawn a suspicion of a member that stays, and so
     // converged.
     const State &state = life.machine->state();
     const bool withdrew =
-        state.own() && std::any_of(accused_before_.begin(), accused_before_.end(), [&](uint64_t uid) {
-            const std::vector<Accusation> &now = state.own()->accusations;
+        state.own() && std::any_of(suspected_before_.begin(), suspected_before_.end(), [&](uint64_t uid) {
+            const std::vector<SuspicionRecord> &now = state.own()->suspicions;
             const Member *subject = state.find(uid);
             return subject && !subject->gone() &&
-                   std::none_of(now.begin(), now.end(), [uid](const Accusation &a) { return a.subject == uid; });
+                   std::none_of(now.begin(), now.end(), [uid](const SuspicionRecord &a) { return a.subject == uid; });
         });
     if (leaders_alone && !was_converged_ && !withdrew && !founds) {
         fail("a leader acts only with convergence", std::string("moved a member to ") + status_name(after));
@@ -263,29 +263,30 @@ void Invariants::check_packets(const Life &life, const std::vector<Effect> &effe
     }
 }
 
-// An unreachable member has two accusers, or it accuses two members that have denied this. Otherwise this node accuses
-// it, and no other node is left to confirm or deny that.
+// An unreachable member has two suspecters, or it suspects two members that have denied this. Otherwise this node
+// suspects it, and no other node is left to confirm or deny that.
 void Invariants::check_unreachable_is_corroborated(const Life &life) {
     const Membership &machine = *life.machine;
     const Knowledge &knowledge = observers_[machine.self().uid].knowledge;
     const Member *self = machine.state().own();
-    const auto accused = [self](uint64_t uid) {
-        return self && std::any_of(self->accusations.begin(), self->accusations.end(),
-                                   [uid](const Accusation &a) { return a.subject == uid; });
+    const auto suspected = [self](uint64_t uid) {
+        return self && std::any_of(self->suspicions.begin(), self->suspicions.end(),
+                                   [uid](const SuspicionRecord &a) { return a.subject == uid; });
     };
     for (const uint64_t subject : machine.unreachable()) {
         const Members &members = machine.state().members();
-        const Member *speaker = members.find(subject);
-        const bool is_deaf = speaker && 1 < std::count_if(speaker->accusations.begin(), speaker->accusations.end(),
-                                                          [&](const Accusation &a) { return !stands(a, members); });
-        if (is_deaf || knowledge.accusers_of(subject) >= limits.accusers) {
+        const Member *observer = members.find(subject);
+        const bool misses_refutations =
+            observer && 1 < std::count_if(observer->suspicions.begin(), observer->suspicions.end(),
+                                          [&](const SuspicionRecord &a) { return !stands(a, members); });
+        if (misses_refutations || knowledge.unrefuted_suspecters_of(subject) >= limits.suspecters) {
             continue;
         }
         const bool others_left = std::any_of(members.begin(), members.end(), [&](const MemberRef &member) {
             return member->uid() != machine.self().uid && member->uid() != subject &&
-                   member->status < MemberStatus::leaving && !accused(member->uid());
+                   member->status < MemberStatus::leaving && !suspected(member->uid());
         });
-        if (!accused(subject) || others_left) {
+        if (!suspected(subject) || others_left) {
             fail("unreachable members have enough suspicions", "uid " + std::to_string(subject));
         }
     }
@@ -296,7 +297,7 @@ void Invariants::check_no_verdict_after_a_pause(const Life &life) {
     const Member *own = machine.state().own();
     const bool just_back = life.resumed_at - life.paused_at > limits.stop &&
                            simulation_.scheduler.now().mono - life.resumed_at < 1 * kSecond;
-    if (just_back && own && own->accusations.size() > accused_before_.size()) {
+    if (just_back && own && own->suspicions.size() > suspected_before_.size()) {
         fail("a paused node suspects no other node", own->node.address.text());
     }
 }

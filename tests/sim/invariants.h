@@ -26,7 +26,7 @@ class Invariants final : public ClusterSimulation::Checker {
     // Limits of the rules. Mutants change them so that a violation must be found.
     struct Limits {
         size_t packet = kMaxPacket;
-        int accusers = 2;
+        int suspecters = 2;
         bool two_lives_until_converged = true;
         Nanos stop = 1200 * kMillisecond;  // the shortest pause that a node must notice at its next timer
         unsigned fingerprint_bits = 64;
@@ -114,7 +114,7 @@ class Invariants final : public ClusterSimulation::Checker {
     bool was_member_ = false;
     bool was_converged_ = false;
     Id128 fingerprint_before_;
-    std::vector<uint64_t> accused_before_;  // by the node itself
+    std::vector<uint64_t> suspected_before_;  // by the node itself
 };
 
 }  // namespace motet

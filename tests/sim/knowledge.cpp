@@ -23,9 +23,9 @@ uint64_t hash_of(const Member &member) {
         add(text(role));
     }
     add(member.observed);
-    for (const Accusation &accusation : member.accusations) {
-        add(accusation.subject);
-        add(accusation.incarnation);
+    for (const SuspicionRecord &suspicion : member.suspicions) {
+        add(suspicion.subject);
+        add(suspicion.incarnation);
     }
     return hash;
 }
@@ -62,14 +62,14 @@ void Knowledge::count(const Member &member, bool add) {
     if (member.up_number != 0) {
         ages_.count(member.up_number, add);
     }
-    for (const Accusation &accusation : member.accusations) {
-        accusers_[accusation.subject] += add ? 1 : -1;
+    for (const SuspicionRecord &suspicion : member.suspicions) {
+        suspecters_[suspicion.subject] += add ? 1 : -1;
     }
 }
 
-int Knowledge::accusers_of(uint64_t uid) const {
-    const auto found = accusers_.find(uid);
-    return found == accusers_.end() ? 0 : found->second;
+int Knowledge::unrefuted_suspecters_of(uint64_t uid) const {
+    const auto found = suspecters_.find(uid);
+    return found == suspecters_.end() ? 0 : found->second;
 }
 
 }  // namespace motet

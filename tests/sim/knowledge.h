@@ -32,7 +32,7 @@ class Knowledge {
     // Returns a port with two running instances. Each node has its own port.
     std::optional<uint32_t> port_of_two() const { return living_.repeated(); }
     std::optional<uint32_t> age_of_two() const { return ages_.repeated(); }
-    int accusers_of(uint64_t uid) const;
+    int unrefuted_suspecters_of(uint64_t uid) const;
 
   private:
     void count(const Member &member, bool add);
@@ -41,7 +41,7 @@ class Knowledge {
     uint64_t hash_ = 0;
     Numbers living_;
     Numbers ages_;
-    std::unordered_map<uint64_t, int> accusers_;  // the number of accusers of each member
+    std::unordered_map<uint64_t, int> suspecters_;  // the number of suspecters of each member
 };
 
 }  // namespace motet

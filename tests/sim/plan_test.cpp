@@ -190,7 +190,7 @@ TEST(PlanMutant, AFirstReturnThatIsNotToldIsNoticed) {
 
 TEST(PlanMutant, TooFewSuspicionsAreNoticed) {
     EXPECT_TRUE(notices("unreachable members have enough suspicions", with({kCrash}),
-                        with_limits([](Invariants::Limits &limits) { limits.accusers = 4; })));
+                        with_limits([](Invariants::Limits &limits) { limits.suspecters = 4; })));
 }
 
 TEST(PlanMutant, ASuspicionAfterAPauseIsNoticed) {

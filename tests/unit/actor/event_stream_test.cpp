@@ -104,7 +104,7 @@ TEST_F(EventStreamTest, OtherNamesThanEventsAreRefused) {
 
 TEST_F(EventStreamTest, InitialMessagePrecedesTheEvents) {
     Ptr<Cell> subscriber = listener("new");
-    stream().greet(types::cluster_state, [&](const Ref &who, TypeRange range) {
+    stream().set_subscribe_hook(types::cluster_state, [&](const Ref &who, TypeRange range) {
         who->deliver(Envelope::make(types::cluster_state, bytes("state"), nullptr, {}));
         stream().admit(range, *who);
     });
@@ -113,7 +113,7 @@ TEST_F(EventStreamTest, InitialMessagePrecedesTheEvents) {
     stream().subscribe(events("cluster"), *subscriber);
     EXPECT_EQ(stream().publish(types::member_left, bytes("left")), 1);
     EXPECT_EQ(journal.wait_for(3), (std::vector<std::string>{"new:up", "new:state", "new:left"}));
-    stream().greet(types::cluster_state, {});
+    stream().set_subscribe_hook(types::cluster_state, {});
 }
 
 TEST_F(EventStreamTest, ManyThreadsSubscribePublishAndEnd) {

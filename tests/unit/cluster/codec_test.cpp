@@ -13,7 +13,7 @@ namespace motet {
 namespace {
 
 Member full_member() {
-    Member member = accusing(make_member(7, MemberStatus::leaving), {1, 2, UINT64_MAX});
+    Member member = suspecting(make_member(7, MemberStatus::leaving), {1, 2, UINT64_MAX});
     member.incarnation = 3;
     member.up_number = 9;
     member.elders = 8;
@@ -149,7 +149,7 @@ TEST(Codec, TheLargestMemberFitsIntoAPacketOfAnyKind) {
     member.incarnation = member.up_number = member.observed = UINT32_MAX;
     member.roles.assign(kMaxRoles, std::string(kMaxRoleSize, 'r'));
     member.version = std::string(kMaxVersionSize, 'v');
-    member.accusations.assign(kMaxAccusations, {UINT64_MAX, UINT32_MAX, kMaxSilence});
+    member.suspicions.assign(kMaxSuspicions, {UINT64_MAX, UINT32_MAX, kMaxSilence});
     for (size_t i = 0; i < kMaxReservedKeys; ++i) {
         const std::string key = std::string(kReservedPrefix) + std::string(32, static_cast<char>('A' + i));
         member.data[key] = std::string(kMaxReservedSize / kMaxReservedKeys - key.size(), 'v');
@@ -169,13 +169,13 @@ TEST(CodecDeathTest, TheEncoderRefusesToExceedTheCap) {
 
 TEST(Codec, MemberFitsInItsReportedSize) {
     const size_t empty = encode({1, 2, Gossip{}}).size();
-    for (const size_t accusations : {0u, 1u, 20u, 256u}) {
+    for (const size_t suspicions : {0u, 1u, 20u, 256u}) {
         Member member = full_member();
         member.node.uid = UINT64_MAX;
-        member.accusations.assign(accusations, {UINT64_MAX, 0});
+        member.suspicions.assign(suspicions, {UINT64_MAX, 0});
         Gossip gossip;
         gossip.members = {pack(member)};
-        EXPECT_LE(encode({1, 2, gossip}).size() - empty, gossip.members[0].size()) << accusations;
+        EXPECT_LE(encode({1, 2, gossip}).size() - empty, gossip.members[0].size()) << suspicions;
     }
 }
 

@@ -385,28 +385,28 @@ TEST(LeaseMajority, IsNotRequestedWithoutAStayingUpMember) {
     }
 }
 
-void accuse(Members &members, uint64_t observer, std::initializer_list<uint64_t> subjects) {
-    change(members, observer, [&](Member &member) { member = accusing(member, subjects); });
+void suspect(Members &members, uint64_t observer, std::initializer_list<uint64_t> subjects) {
+    change(members, observer, [&](Member &member) { member = suspecting(member, subjects); });
 }
 
-// Returns members that accuse each other. links: the connections that do not work.
+// Returns members that suspect each other. links: the connections that do not work.
 Members with_bad_links(uint64_t count, std::initializer_list<std::pair<uint64_t, uint64_t>> links) {
     Members members = make_members(count);
     for (const auto &[one, other] : links) {
-        accuse(members, one, {other});
-        accuse(members, other, {one});
+        suspect(members, one, {other});
+        suspect(members, other, {one});
     }
     return members;
 }
 
 TEST(IndirectConnections, MemberThatSendsOrHasSeenStateIsConnected) {
     Members members = make_members(5);
-    accuse(members, 1, {4, 5});
+    suspect(members, 1, {4, 5});
     EXPECT_TRUE(indirectly_connected(members, {4, 5}, {}).empty());
     EXPECT_EQ(indirectly_connected(members, {4, 5}, {4}), (std::set<uint64_t>{4}));
-    accuse(members, 5, {1});
+    suspect(members, 5, {1});
     EXPECT_EQ(indirectly_connected(members, {4, 5}, {}), (std::set<uint64_t>{5}));
-    change(members, 5, [](Member &member) { member.accusations = {{4, 0}}; });  // of its own side, so it proves nothing
+    change(members, 5, [](Member &member) { member.suspicions = {{4, 0}}; });  // of its own side, so it proves nothing
     EXPECT_TRUE(indirectly_connected(members, {4, 5}, {}).empty());
 }
 
@@ -423,7 +423,7 @@ TEST(IndirectConnections, WithoutRemainingMajorityAllAreCutOff) {
     EXPECT_EQ(downed_by({}, with_bad_links(4, {{1, 3}, {2, 4}}), {3, 4}), (Uids{3, 4}));
     EXPECT_EQ(downed_by(with(DowningStrategy::static_quorum, 5), with_bad_links(5, {{1, 5}, {2, 5}}), {5}),
               (Uids{1, 2, 3, 4}));
-    // Member 1 accused 2 before it left. The accusation came to 2 late, and does not show that they are connected.
+    // Member 1 suspected 2 before it left. The suspicion came to 2 late, and does not show that they are connected.
     EXPECT_EQ(downed_by({}, with_bad_links(2, {{1, 2}}), {1}), (Uids{2}));
 }
 

@@ -10,7 +10,7 @@ namespace {
 
 TEST(EventLog, LineNamesTheObserversOfAnUnreachableMember) {
     EventLog log;
-    const State state = state_of(1, {make_member(1), accusing(make_member(2), {3}), make_member(3)});
+    const State state = state_of(1, {make_member(1), suspecting(make_member(2), {3}), make_member(3)});
     const std::optional<WriteLog> line =
         log.line_for({ClusterEvent::Kind::member_unreachable, make_member(3)}, state, 0);
     ASSERT_TRUE(line);

@@ -164,7 +164,7 @@ TEST(EventSource, ASnapshotHasAllSuspicionsWithTheirReasons) {
     Source source;
     Member observer = make_member(1);
     observer.observed = 1;
-    observer.accusations = {{2, 0, 4500}, {3, 0, 100}, {9, 0, 1}};
+    observer.suspicions = {{2, 0, 4500}, {3, 0, 100}, {9, 0, 1}};
     source.state.apply(observer, 0);
     Member refuted = make_member(3);
     refuted.incarnation = 1;
@@ -204,7 +204,7 @@ TEST(SnapshotJson, MatchesTheSnapshot) {
     Member odd = with_roles(make_member(1), {"a", "b"});
     odd.version = "1.0-\"x\\";
     odd.observed = 1;
-    odd.accusations = {{2, 0, 4500}};
+    odd.suspicions = {{2, 0, 4500}};
     snapshot.members = {odd, make_member(2, MemberStatus::joining)};
     snapshot.unreachable = {2};
     snapshot.leader = address_of(1);

@@ -27,7 +27,7 @@ class Fences : public testing::Test {
                 node.state.apply(make_member(other), 0);
             }
             node.state.mark_all_seen();
-            node.state.learn_epoch(7);
+            node.state.raise_epoch(7);
         }
     }
 

@@ -17,10 +17,10 @@ inline Member make_member(uint64_t number, MemberStatus status = MemberStatus::u
     return member;
 }
 
-inline Member accusing(Member observer, std::initializer_list<uint64_t> subjects) {
+inline Member suspecting(Member observer, std::initializer_list<uint64_t> subjects) {
     ++observer.observed;
     for (const uint64_t subject : subjects) {
-        observer.accusations.push_back({subject, 0});
+        observer.suspicions.push_back({subject, 0});
     }
     return observer;
 }

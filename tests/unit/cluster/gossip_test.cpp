@@ -57,7 +57,7 @@ TEST(Gossip, OutdatedChangeIsCorrected) {
     State other = state_of(2, {make_member(1), make_member(2), make_member(3)});
     other.apply(make_member(3, MemberStatus::removed), 0);
     for (const uint64_t uid : {1, 2}) {
-        other.mark_seen(uid);  // no longer news for the other state
+        other.mark_seen(uid);  // no longer a recent change for the other state
     }
     converse(one, other, compose_gossip(one, kCluster));
     EXPECT_TRUE(one.was_removed(3));
@@ -78,7 +78,7 @@ TEST(Gossip, AnUnexplainedDifferenceIsFoundByBuckets) {
                 other.apply(member, 0);
             }
         }
-        // Nothing in it is news, as if all nodes had known it for long.
+        // Nothing in it is recent, as if all nodes had known it for long.
         Gossip first{kCluster, one.fingerprint()};
         const int packets = converse(one, other, first);
         EXPECT_EQ(one.fingerprint(), other.fingerprint());
@@ -93,7 +93,7 @@ TEST(Gossip, OversizedDifferenceIsSentInParts) {
         other.apply(make_member(number, number % 2 == 0 ? MemberStatus::up : MemberStatus::joining), 0);
     }
     for (State *state : {&one, &other}) {
-        state->mark_all_seen();  // no longer news
+        state->mark_all_seen();  // no longer a recent change
     }
     int talks = 0;
     for (; talks < 10 && one.fingerprint() != other.fingerprint(); ++talks) {
@@ -113,7 +113,7 @@ TEST(Gossip, OversizedBucketIsSentInParts) {
         }
     }
     for (State *state : {&one, &other}) {
-        state->mark_all_seen();  // no longer news
+        state->mark_all_seen();  // no longer a recent change
     }
     int talks = 0;
     for (; talks < 100 && one.fingerprint() != other.fingerprint(); ++talks) {

@@ -41,18 +41,19 @@ TEST(LocalHealth, SeveralRefutationsExtendTheTimeout) {
     wire.cut = {};
     wire.run(10 * kSecond);
 
-    const auto accuses_5 = [](const Membership &machine) {
-        const std::vector<Accusation> &accusations = machine.state().own()->accusations;
-        return std::any_of(accusations.begin(), accusations.end(), [](const Accusation &a) { return a.subject == 5; });
+    const auto suspects_5 = [](const Membership &machine) {
+        const std::vector<SuspicionRecord> &suspicions = machine.state().own()->suspicions;
+        return std::any_of(suspicions.begin(), suspicions.end(),
+                           [](const SuspicionRecord &a) { return a.subject == 5; });
     };
     wire.crash(5);
     const Nanos begun = wire.now.mono;
-    while (!accuses_5(other) && wire.now.mono < begun + 20 * kSecond) {
+    while (!suspects_5(other) && wire.now.mono < begun + 20 * kSecond) {
         wire.run(50 * kMillisecond);
     }
     EXPECT_LT(wire.now.mono, begun + 5 * kSecond);
     EXPECT_GT(one.phi(5, wire.now), 0);  // it also monitors member 5
-    EXPECT_FALSE(accuses_5(one));
+    EXPECT_FALSE(suspects_5(one));
 }
 
 }  // namespace

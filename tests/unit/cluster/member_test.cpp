@@ -13,9 +13,9 @@ Member random_version(Random &random) {
     member.incarnation = static_cast<uint32_t>(random.below(3));
     member.up_number = static_cast<uint32_t>(random.below(3));
     member.observed = static_cast<uint32_t>(random.below(4));
-    // A number of observations always stands for the same accusations: only the node itself increases it.
+    // A number of observations always stands for the same suspicions: only the node itself increases it.
     for (uint32_t i = 0; i < member.observed && !member.gone(); ++i) {
-        member.accusations.push_back({10 + i, member.observed});
+        member.suspicions.push_back({10 + i, member.observed});
     }
     return member;
 }
@@ -40,7 +40,7 @@ TEST(Member, MergeKeepsTheLaterStatusAndTheEarlierAge) {
 }
 
 TEST(Member, ADownedMemberSuspectsNoOther) {
-    EXPECT_TRUE(merge(accusing(make_member(1), {2}), make_member(1, MemberStatus::down)).accusations.empty());
+    EXPECT_TRUE(merge(suspecting(make_member(1), {2}), make_member(1, MemberStatus::down)).suspicions.empty());
 }
 
 TEST(Member, StatusesHaveNames) {

@@ -155,10 +155,10 @@ TEST(MembershipMerge, SidesThatHaveRemovedEachOtherStayApart) {
     Membership &two = wire.add(2, seeded({1}));
     wire.run(3 * kSecond);
     for (const auto &[node, other] : {std::pair(&one, 2u), {&two, 1u}}) {
-        Gossip news{one.cluster(), {1, 1}};
-        news.answers = 1;
-        news.members = {pack(make_member(other, MemberStatus::removed))};
-        node->on_packet(wire.now, address_of(other), encode({other, node->self().uid, news}));
+        Gossip delta{one.cluster(), {1, 1}};
+        delta.answers = 1;
+        delta.members = {pack(make_member(other, MemberStatus::removed))};
+        node->on_packet(wire.now, address_of(other), encode({other, node->self().uid, delta}));
         (void)node->take_effects();  // these contain nothing for the other node
     }
     wire.run(120 * kSecond);

@@ -47,7 +47,7 @@ TEST(Monitor, SuspectsAlsoAMemberThatNeverAnswered) {
 TEST(Monitor, AnyReceivedFrameCounts) {
     Watched watched;
     watched.run(60 * kSecond);
-    watched.monitor.heard(2, 65 * kSecond);
+    watched.monitor.on_traffic(2, 65 * kSecond);
     EXPECT_TRUE(alive(watched.monitor, 2, 67 * kSecond));
     EXPECT_FALSE(alive(watched.monitor, 2, 69 * kSecond));
 }

@@ -20,7 +20,7 @@ std::vector<Member> variants() {
     variants[6].roles = {"frontend", "backend"};
     variants[7].version = "1.2.3";
     variants[8].observed = 1;
-    variants[9].accusations = {{2, 3, 4}, {UINT64_MAX, UINT32_MAX, kMaxSilence}};
+    variants[9].suspicions = {{2, 3, 4}, {UINT64_MAX, UINT32_MAX, kMaxSilence}};
     variants[10].data = {{"port", "8080"}};
     variants[11].data = {{"port", "8080"}, {"z", std::string("\0\xff", 2)}};
     return variants;
@@ -38,7 +38,7 @@ TEST(PackedMember, SurvivesRoundTripWithItsOwnDigest) {
 
 TEST(PackedMember, AMemberSuspectsAnotherOnlyOnce) {
     Member liar = make_member(1);
-    liar.accusations = {{2, 0}, {2, 1}};
+    liar.suspicions = {{2, 0}, {2, 1}};
     EXPECT_EQ(unpack(pack(liar)).status().code(), Code::MALFORMED);
 }
 

@@ -17,48 +17,48 @@ Uids unreachable_members(const State &state) {
 }
 
 TEST(Reachability, OneSuspicionIsNotEnough) {
-    State state = state_of(1, {make_member(1), accusing(make_member(2), {4}), make_member(3), make_member(4)});
+    State state = state_of(1, {make_member(1), suspecting(make_member(2), {4}), make_member(3), make_member(4)});
     EXPECT_EQ(unreachable_members(state), Uids{});
-    EXPECT_EQ(accusers_of(4, state), std::vector<uint64_t>{2});
+    EXPECT_EQ(unrefuted_suspecters_of(4, state), std::vector<uint64_t>{2});
 }
 
 TEST(Reachability, TwoSuspicionsAreEnough) {
     State state =
-        state_of(1, {make_member(1), accusing(make_member(2), {4}), accusing(make_member(3), {4}), make_member(4)});
+        state_of(1, {make_member(1), suspecting(make_member(2), {4}), suspecting(make_member(3), {4}), make_member(4)});
     EXPECT_EQ(unreachable_members(state), Uids{4});
 }
 
 TEST(Reachability, IsolatedReceiverDecidesAlone) {
-    State state = state_of(1, {accusing(make_member(1), {2, 3, 4}), make_member(2), make_member(3), make_member(4)});
+    State state = state_of(1, {suspecting(make_member(1), {2, 3, 4}), make_member(2), make_member(3), make_member(4)});
     EXPECT_EQ(unreachable_members(state), (Uids{2, 3, 4}));
     // No other member confirms it.
-    State other = state_of(2, {accusing(make_member(1), {2, 3, 4}), make_member(2), make_member(3), make_member(4)});
+    State other = state_of(2, {suspecting(make_member(1), {2, 3, 4}), make_member(2), make_member(3), make_member(4)});
     EXPECT_EQ(unreachable_members(other), Uids{});
 }
 
 TEST(Reachability, OfTwoMembersTheOneDecides) {
-    State state = state_of(1, {accusing(make_member(1), {2}), make_member(2)});
+    State state = state_of(1, {suspecting(make_member(1), {2}), make_member(2)});
     EXPECT_EQ(unreachable_members(state), Uids{2});
-    EXPECT_EQ(unreachable_members(state_of(2, {accusing(make_member(1), {2}), make_member(2)})), Uids{});
+    EXPECT_EQ(unreachable_members(state_of(2, {suspecting(make_member(1), {2}), make_member(2)})), Uids{});
 }
 
 TEST(Reachability, NoMemberIsUnreachableToItself) {
-    State state = state_of(1, {make_member(1), accusing(make_member(2), {1}), accusing(make_member(3), {1})});
+    State state = state_of(1, {make_member(1), suspecting(make_member(2), {1}), suspecting(make_member(3), {1})});
     EXPECT_EQ(unreachable_members(state), Uids{});
 }
 
 TEST(Reachability, LeavingAndSuspectedObserversDoNotCount) {
-    Member leaving = accusing(make_member(2, MemberStatus::leaving), {4});
-    State state = state_of(1, {make_member(1), leaving, accusing(make_member(3), {4}), make_member(4)});
+    Member leaving = suspecting(make_member(2, MemberStatus::leaving), {4});
+    State state = state_of(1, {make_member(1), leaving, suspecting(make_member(3), {4}), make_member(4)});
     EXPECT_EQ(unreachable_members(state), Uids{});
-    State other = state_of(1, {accusing(make_member(1), {2}), accusing(make_member(2), {4}),
-                               accusing(make_member(3), {4}), make_member(4), make_member(5)});
+    State other = state_of(1, {suspecting(make_member(1), {2}), suspecting(make_member(2), {4}),
+                               suspecting(make_member(3), {4}), make_member(4), make_member(5)});
     EXPECT_EQ(unreachable_members(other), Uids{});
 }
 
 TEST(Reachability, ARefutedSuspicionIsVoid) {
     State state =
-        state_of(1, {make_member(1), accusing(make_member(2), {4}), accusing(make_member(3), {4}), make_member(4)});
+        state_of(1, {make_member(1), suspecting(make_member(2), {4}), suspecting(make_member(3), {4}), make_member(4)});
     Member refuted = make_member(4);
     refuted.incarnation = 1;
     state.apply(refuted, 0);
@@ -71,7 +71,7 @@ TEST(Reachability, MissedRefutationsMarkMemberAsIsolated) {
         member.incarnation = 1;
         return member;
     };
-    State state = state_of(1, {make_member(1), denying(2), make_member(3), accusing(make_member(6), {2, 3, 4})});
+    State state = state_of(1, {make_member(1), denying(2), make_member(3), suspecting(make_member(6), {2, 3, 4})});
     Reachability reachability;
     reachability.update(state);
     EXPECT_EQ(reachability.unreachable(), Uids{}) << "the second has not answered yet";
@@ -99,10 +99,10 @@ TEST(Reachability, KeepsUpWithAnyChange) {
             member.incarnation += random.below(8) == 0 ? 1 : 0;
             if (random.below(2) == 0) {
                 ++member.observed;
-                member.accusations.clear();
+                member.suspicions.clear();
                 for (uint64_t subject = 1; subject <= nodes; ++subject) {
                     if (random.below(3) == 0) {
-                        member.accusations.push_back({subject, static_cast<uint32_t>(random.below(3))});
+                        member.suspicions.push_back({subject, static_cast<uint32_t>(random.below(3))});
                     }
                 }
             }

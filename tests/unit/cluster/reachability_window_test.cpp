@@ -12,7 +12,7 @@ TEST(ReachabilityWindow, MembersThatFailTogetherBecomeUnreachableTogether) {
     GossipScheduler gossip(node);
     const Suspicions suspicions(node, gossip);
     ReachabilityWindow window(node, suspicions);
-    enter(node, {make_member(1), accusing(make_member(2), {4}), accusing(make_member(3), {4}), make_member(4),
+    enter(node, {make_member(1), suspecting(make_member(2), {4}), suspecting(make_member(3), {4}), make_member(4),
                  make_member(5)});
     EXPECT_TRUE(window.update(at(kSecond)));
     window.publish(at(kSecond), {});
@@ -22,7 +22,7 @@ TEST(ReachabilityWindow, MembersThatFailTogetherBecomeUnreachableTogether) {
 
     for (const uint64_t observer : {2, 3}) {
         Member later = *node.state().find(observer);
-        node.state().apply(accusing(later, {5}), 0);
+        node.state().apply(suspecting(later, {5}), 0);
     }
     window.update(at(kSecond + 1));
     window.publish(at(kSecond + node.settings().gossip_interval), {});

@@ -33,9 +33,9 @@ class Resolving : public testing::Test {
         for (const uint64_t uid : state_.members().uids()) {
             if (uid != self_ && lost.count(uid) == 0) {
                 Member witness = *state_.find(uid);
-                witness.accusations.clear();
+                witness.suspicions.clear();
                 for (const uint64_t subject : lost) {
-                    witness.accusations.push_back({subject, 0});
+                    witness.suspicions.push_back({subject, 0});
                 }
                 ++witness.observed;
                 state_.apply(witness, 0);
@@ -119,14 +119,14 @@ TEST_F(Resolving, LeaderSendsStateBeforeMemberIsMissing) {
 }
 
 TEST_F(Resolving, ASmallRestNeedNotAgreeOnTheMissingMembers) {
-    state_.apply(accusing(*state_.find(1), {3}), 0);
+    state_.apply(suspecting(*state_.find(1), {3}), 0);
     state_.mark_seen(2);
     EXPECT_TRUE(run(69 * kSecond).down.empty());
     EXPECT_EQ(run(2 * kSecond).down, (Uids{1, 2}));
 }
 
 TEST_F(Resolving, LoneSuspicionDecidesNothingInMajority) {
-    state_.apply(accusing(*state_.find(1), {3}), 0);
+    state_.apply(suspecting(*state_.find(1), {3}), 0);
     for (const uint64_t uid : {2, 4}) {
         state_.mark_seen(uid);
     }
@@ -181,7 +181,7 @@ TEST_F(OfTheSecondMember, OnlyFirstMemberSendsToDoubtfulMembers) {
 }
 
 TEST_F(Resolving, AMemberWithABrokenLinkLeavesItToTheNext) {
-    state_.apply(accusing(*state_.find(1), {3}), 0);
+    state_.apply(suspecting(*state_.find(1), {3}), 0);
     lose({5});
     EXPECT_TRUE(run(20 * kSecond).down.empty());
     self_ = 2;
@@ -317,8 +317,8 @@ TEST_F(ByLease, TheOwnerDownsTheOthersAndGivesItBackLater) {
     EXPECT_FALSE(run(60 * kSecond).release);  // 4 and 5 are not removed yet
     remove({4, 5});
     EXPECT_FALSE(run(39 * kSecond).release);
-    resolver_.heard(now_.mono, 5);  // member 5 does not know yet, and could ask for the lease
-    resolver_.heard(now_.mono + 5 * kSecond, 3);
+    resolver_.on_packet_from(now_.mono, 5);  // member 5 does not know yet, and could ask for the lease
+    resolver_.on_packet_from(now_.mono + 5 * kSecond, 3);
     EXPECT_FALSE(run(39 * kSecond).release);
     EXPECT_TRUE(run(2 * kSecond).release);
     EXPECT_FALSE(run(60 * kSecond).release);
@@ -358,9 +358,9 @@ TEST_F(ByLease, ASideThatLeavesDoesNotAskForIt) {
 TEST_F(ByLease, PartlyConnectedMemberAsksOnlyForItself) {
     lose({5});
     EXPECT_TRUE(run(6 * kSecond).acquire);
-    state_.apply(accusing(*state_.find(1), {2, 3}), 0);
+    state_.apply(suspecting(*state_.find(1), {2, 3}), 0);
     for (const uint64_t uid : {2, 3}) {
-        state_.apply(accusing(*state_.find(uid), {1}), 0);
+        state_.apply(suspecting(*state_.find(uid), {1}), 0);
     }
     unreachable_ = {2, 3, 5};
     EXPECT_EQ(resolver_.lease_answered(now_, view(), false).down, Uids{1});
@@ -413,10 +413,10 @@ TEST_F(ByLease, PossiblyGrantedLeaseIsReleasedAfterHeal) {
 }
 
 TEST_F(ByLease, EarlierOwnerMayDecideTheNextSplit) {
-    state_.learn_epoch(1);
+    state_.raise_epoch(1);
     run(kSecond);
     remove({5});
-    state_.learn_epoch(2);
+    state_.raise_epoch(2);
     lose({4});
     for (int times = 1; times <= 4; ++times) {
         EXPECT_TRUE(run(8 * kSecond).acquire);

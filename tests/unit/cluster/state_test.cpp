@@ -34,9 +34,9 @@ TEST(State, RemovalIsGossipedForADayAndKeptLonger) {
     State state = state_of(1, {make_member(1), make_member(2)});
     state.apply(make_member(2, MemberStatus::removed), 0);
     const std::bitset<kBuckets> bucket(uint64_t{1} << bucket_of(2));
-    state.retire_tombstones(kRemovalIsNews);
+    state.retire_tombstones(kRemovalIsRecent);
     EXPECT_EQ(state.in_buckets(bucket).size(), 1u);
-    state.retire_tombstones(kRemovalIsNews + 1);
+    state.retire_tombstones(kRemovalIsRecent + 1);
     EXPECT_TRUE(state.in_buckets(bucket).empty());
     EXPECT_TRUE(state.was_removed(2));
     EXPECT_EQ(state.removed_places(), std::vector{make_member(2).node});
@@ -79,28 +79,28 @@ TEST(State, SeenTravelsAsBits) {
     EXPECT_TRUE(other.seen_bits().all());
 }
 
-std::vector<Member> news_of(const State &state) {
-    std::vector<Member> news;
-    state.changes().each_news([&news](const MemberRef &member) {
-        news.push_back(*member);
+std::vector<Member> recent_changes_of(const State &state) {
+    std::vector<Member> recent;
+    state.changes().each_recent([&recent](const MemberRef &member) {
+        recent.push_back(*member);
         return true;
     });
-    return news;
+    return recent;
 }
 
 TEST(State, ChangesAreNewestFirstUntilSeenByAll) {
     State state = state_of(1, {make_member(1), make_member(2)});
     state.mark_seen(2);
-    EXPECT_TRUE(news_of(state).empty());
+    EXPECT_TRUE(recent_changes_of(state).empty());
     state.apply(make_member(3, MemberStatus::joining), 0);
     state.apply(make_member(2, MemberStatus::removed), 0);
-    const std::vector<Member> news = news_of(state);
-    ASSERT_EQ(news.size(), 2u);
-    EXPECT_EQ(news[0].uid(), 2u);
-    EXPECT_TRUE(news[0].removed());
-    EXPECT_EQ(news[1].uid(), 3u);
+    const std::vector<Member> recent = recent_changes_of(state);
+    ASSERT_EQ(recent.size(), 2u);
+    EXPECT_EQ(recent[0].uid(), 2u);
+    EXPECT_TRUE(recent[0].removed());
+    EXPECT_EQ(recent[1].uid(), 3u);
     state.mark_seen(3);
-    EXPECT_TRUE(news_of(state).empty());
+    EXPECT_TRUE(recent_changes_of(state).empty());
 }
 
 TEST(State, ABucketHoldsTheRemovedToo) {

@@ -20,21 +20,21 @@ TEST(Suspicions, SilentMemberIsSuspectedAndNotifiedFirst) {
     observer.suspicions.choose_subjects(at(0), {});
     observer.suspicions.update_by(0);
     observer.suspicions.update(at(kSecond));
-    EXPECT_TRUE(observer.node.own()->accusations.empty());
+    EXPECT_TRUE(observer.node.own()->suspicions.empty());
     observer.suspicions.update(at(60 * kSecond));
-    ASSERT_EQ(observer.node.own()->accusations.size(), 1u);
-    EXPECT_EQ(observer.node.own()->accusations[0].subject, 2u);
-    EXPECT_EQ(observer.node.own()->accusations[0].silence_ms, 60'000u);
+    ASSERT_EQ(observer.node.own()->suspicions.size(), 1u);
+    EXPECT_EQ(observer.node.own()->suspicions[0].subject, 2u);
+    EXPECT_EQ(observer.node.own()->suspicions[0].silence_ms, 60'000u);
     const auto sent = take_sent<Gossip>(observer.node);
     ASSERT_EQ(sent.size(), 1u);
     EXPECT_EQ(sent[0].first, address_of(2));
 }
 
 TEST(Suspicions, OnlyASingleObserverIsRefuted) {
-    Observer alone({make_member(1), accusing(make_member(2), {1}), make_member(3)});
+    Observer alone({make_member(1), suspecting(make_member(2), {1}), make_member(3)});
     alone.suspicions.refute(at(0));
     EXPECT_EQ(alone.node.own()->incarnation, 1u);
-    Observer several({make_member(1), accusing(make_member(2), {1}), accusing(make_member(3), {1})});
+    Observer several({make_member(1), suspecting(make_member(2), {1}), suspecting(make_member(3), {1})});
     several.suspicions.refute(at(0));
     EXPECT_EQ(several.node.own()->incarnation, 0u);
 }

@@ -150,7 +150,7 @@ TEST_F(LogicTest, ConsistentHashingKeepsAKeyWithItsRoutee) {
         }
     }
     EXPECT_EQ(used.size(), 3u);
-    EXPECT_EQ(hashing->choose(*message_, {}, routees).who, Choice::Who::nobody) << "without a key";
+    EXPECT_EQ(hashing->choose(*message_, {}, routees).who, Choice::Who::none) << "without a key";
 }
 
 TEST_F(LogicTest, ConsistentHashingFindsTheKeyInTheMessage) {
@@ -165,8 +165,8 @@ TEST_F(LogicTest, ConsistentHashingFindsTheKeyInTheMessage) {
     Message *keyed = Message::make(word, with);
     Message *keyless = Message::make(word, without);
     EXPECT_EQ(hashing->choose(*keyed, {}, routees).index, choose(*hashing, routees, stable_hash("42")));
-    EXPECT_EQ(hashing->choose(*keyless, {}, routees).who, Choice::Who::nobody);
-    EXPECT_EQ(hashing->choose(*message_, {}, routees).who, Choice::Who::nobody) << "no map";
+    EXPECT_EQ(hashing->choose(*keyless, {}, routees).who, Choice::Who::none);
+    EXPECT_EQ(hashing->choose(*message_, {}, routees).who, Choice::Who::none) << "no map";
     const uint64_t given = stable_hash("another");
     EXPECT_EQ(hashing->choose(*keyed, given, routees).index, choose(*hashing, routees, given)) << "a given key wins";
     keyed->release();
