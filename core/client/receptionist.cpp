@@ -33,7 +33,7 @@ class Receptionist final : public Behavior {
         if (envelope.type() != types::check && !kClusterEvents.contains(envelope.type())) {
             return Code::UNHANDLED;
         }
-        if (envelope.type() != types::check) {
+        if (envelope.type() != types::check && envelope.type() != types::member_data_changed) {  // clients get no data
             stale_ = true;
             has_unsent_change_ = true;
         }

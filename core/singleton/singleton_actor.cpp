@@ -77,7 +77,10 @@ class SingletonActor final : public Behavior {
 Code SingletonActor::receive(Context &context, const Envelope &envelope) {
     switch (envelope.type()) {
     case types::pre_start:
-        for (const TypeRange events : {kClusterEvents, TypeRange{types::check, types::check}}) {
+        // Without member_data_changed: the data of the program move no partition, and would wake all of them.
+        for (const TypeRange events :
+             {TypeRange{kClusterEvents.first, types::member_data_changed - 1},
+              TypeRange{types::member_data_changed + 1, kClusterEvents.last}, TypeRange{types::check, types::check}}) {
             context.system().events().subscribe(events, context.self());
         }
         if (partition_->allocator->of_singleton()) {
