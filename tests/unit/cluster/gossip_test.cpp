@@ -141,7 +141,8 @@ TEST(Gossip, WelcomeContainsBothNodesAtAnyEntrySize) {
         Member member = make_member(number, status);
         member.data = {{"key", std::string(kMaxDataSize - 3, 'x')}};
         member.data["motet.a"] = std::string(kMaxReservedSize - 7, 'x');
-        member.roles = std::vector<std::string>(16, std::string(kMaxRoleSize, 'r'));
+        member.roles = std::vector<std::string>(kMaxRoles, std::string(kMaxRoleSize, 'r'));
+        member.version = std::string(kMaxVersionSize, 'v');
         return member;
     };
     const State contact = state_of(1, {make_large(1, MemberStatus::up), make_large(2, MemberStatus::joining)});
