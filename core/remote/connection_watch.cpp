@@ -29,7 +29,7 @@ void ConnectionWatch::on_frame(int file) {
 Nanos ConnectionWatch::pause() const {
     constexpr Nanos kShortest = 10 * kMillisecond;
     constexpr Nanos kOfOne = 100 * kMicrosecond;
-    return std::max(kShortest, static_cast<Nanos>(connections_.size()) * kOfOne);
+    return std::max(kShortest, static_cast<Nanos>(connections_.size()) * settings_.watches * kOfOne);
 }
 
 void ConnectionWatch::on_activity(Now now) {

@@ -22,6 +22,7 @@ class ConnectionWatch {
     struct Settings {
         Nanos hello_timeout;
         size_t max_frame;
+        int watches = 1;  // with as many connections, which share the time for the checks
     };
 
     // The most bytes without a whole frame on a connection that has not sent a HELLO. A HELLO has at most 4 KiB.

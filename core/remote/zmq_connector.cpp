@@ -99,8 +99,9 @@ void ZmqConnector::try_next_host(ConnectionId id, Connection &connection) {
 }
 
 void ZmqConnector::check_keys() {
-    for (const auto &[id, connection] : connections_) {
+    for (auto &[id, connection] : connections_) {
         if (connection.link != nullptr && connection.link->destination.key != expected_key(connection)) {
+            detach(id, connection);  // otherwise ZeroMQ connects again with the previous key
             fail(id, "its key was changed or removed in remote.curve.authorized-keys-file");
         }
     }

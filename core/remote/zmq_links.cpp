@@ -7,6 +7,7 @@
 #include <utility>
 #include <zmq.hpp>
 
+#include "core/message/wire.h"
 #include "core/remote/socket_info.h"
 
 namespace motet {
@@ -46,7 +47,7 @@ ZmqLinks::Loss loss_of(ZmqLinks::Link &link, ZmqLinks::Loss::Cause cause, const 
 ZmqLinks::ZmqLinks(zmq::context_t &context, wire::Lane lane, const ZmqTransportSettings &settings,
                    const ZmqCurve *curve)
     : router_(context, settings, "lane-" + std::to_string(static_cast<int>(lane)), kLinkEvents),
-      watch_({settings.hello_timeout, settings.max_frame}) {
+      watch_({settings.hello_timeout, settings.max_frame, wire::kLanes}) {
     if (!activity_.is_valid()) {
         throw zmq::error_t();
     }
