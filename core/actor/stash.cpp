@@ -41,7 +41,11 @@ void Stash::push_front(std::vector<Envelope *> &messages) {
 
 Envelope *Stash::pop() {
     Envelope *oldest = messages_.pop_front();
-    size_ -= oldest ? 1 : 0;
+    if (oldest) {
+        --size_;
+        owner_.inbox().unweigh(*oldest);
+        oldest->weighed = false;
+    }
     return oldest;
 }
 

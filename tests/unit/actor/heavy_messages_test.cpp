@@ -3,6 +3,7 @@
 
 #include "core/actor/mailbox_load.h"
 #include "core/actor/polled_dispatcher.h"
+#include "core/actor/stash.h"
 #include "core/base/block_pool.h"
 #include "tests/unit/actor/fixture.h"
 
@@ -55,6 +56,21 @@ class HeavyMessages : public ActorTest {
     Journal journal;
     HandClock clock;
 };
+
+TEST_F(HeavyMessages, MessageThatLeavesTheStashIsNotCounted) {
+    start();
+    const Ptr<Cell> actor = spawn([this](Context &context, const Envelope &envelope) {
+        if (envelope.type() == word) {
+            EXPECT_EQ(context.stash(), Code::OK);
+            journal.add(std::to_string(context.self().inbox().heavy_bytes()));
+            context.self().stash().pop()->destroy();
+            journal.add(std::to_string(context.self().inbox().heavy_bytes()));
+        }
+        return Code::OK;
+    });
+    ASSERT_EQ(tell(actor, std::string(kHeavy, 'x')), Code::OK);
+    EXPECT_EQ(journal.wait_for(2), (std::vector<std::string>{std::to_string(kHeavy), "0"}));
+}
 
 TEST_F(HeavyMessages, FillAMailboxByTheirBytes) {
     start();
