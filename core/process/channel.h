@@ -4,7 +4,7 @@
 //   to the worker  settings   the address of the parent, the stop timeout, and pairs of a key and a value
 //   to the parent  listening  the address of the worker
 //   to the worker  create     the type and the arguments of the actor
-//   to the parent  ready      the path of the actor
+//   to the parent  ready      the path of the actor, when it has started
 //   to the parent  stopped    the failure that has stopped the actor; empty: none
 //   to the parent  closing    the program closes its system
 //

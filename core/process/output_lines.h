@@ -2,6 +2,7 @@
 // Knows: lines, the limits. Must never know: pipes, the log.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -17,6 +18,9 @@ class OutputLines {
 
     // Returns the lines that these bytes complete. Lines above the rate are counted, and a later line has their number.
     std::vector<std::string> add(std::string_view bytes, Nanos now);
+
+    // Returns when add() must be called to report dropped lines, even without bytes.
+    std::optional<Nanos> report_at() const { return dropped_ > 0 ? std::optional(second_ends_) : std::nullopt; }
 
     // Returns the remaining lines at the end of the stream.
     std::vector<std::string> finish();

@@ -34,7 +34,12 @@ class ParentAgent final : public Behavior {
             look(context);
             return Code::OK;
         case types::terminated:
-            report_end(context.system());
+            report_end(context.system(), *Cell::from(hold(envelope.sender()).get()));
+            return Code::OK;
+        case types::actor_identity:
+            if (envelope.sender()) {
+                (void)channel_.send({"ready", envelope.sender()->full_path()});
+            }
             return Code::OK;
         default:
             return Code::UNHANDLED;
@@ -74,22 +79,19 @@ class ParentAgent final : public Behavior {
             (void)channel_.send({"stopped", made.status().message()});
             return;
         }
-        actor_ = made.value();
-        context.self().watch(*actor_);
-        (void)channel_.send({"ready", actor_->full_path()});
+        context.self().watch(*made.value());
+        (void)context.tell(*made.value(), types::identify, {});  // it answers when it has started
     }
 
-    void report_end(System &system) const {
-        (void)channel_.send(
-            system.guardians().closing()
-                ? Channel::Packet{"closing"}
-                : Channel::Packet{"stopped", std::string(actor_->end_reason().substr(0, kMaxEndReason))});
+    void report_end(System &system, const Cell &actor) const {
+        (void)channel_.send(system.guardians().closing()
+                                ? Channel::Packet{"closing"}
+                                : Channel::Packet{"stopped", std::string(actor.end_reason().substr(0, kMaxEndReason))});
     }
 
     const Ptr<ParentLink> owner_;  // of the channel
     const Channel &channel_;
     Channel::Packet request_;  // to create the actor, while its type is not registered
-    Ptr<Cell> actor_;
 };
 
 }  // namespace

@@ -36,6 +36,7 @@ void WorkerProcess::run(Cell &proxy) {
         patiently([&] { failure = "there was no memory to supervise the worker process, so it " + child_.finish(); });
     }
     channel_ = Channel();
+    publish({});  // first, so that a sender whose ask fails below can try again at once
     if (address_) {
         Remoting &remoting = *proxy.system().extensions().find<Remoting>();
         patiently([&] { (void)remoting.share_key(*address_, false); });
@@ -57,7 +58,8 @@ std::string WorkerProcess::supervise() {
             proxy_->system().log().warning(name_ + "the process has not exited in time, and is killed");
             break;
         }
-        wait_for_input(deadline);
+        wait_for_input(
+            std::min({deadline, outputs_[0].report_at().value_or(kNever), outputs_[1].report_at().value_or(kNever)}));
         read_reports();
         log_output(0);
         log_output(1);
@@ -126,12 +128,14 @@ void WorkerProcess::on_report(const Channel::Packet &packet) {
     }
     if (is_packet(packet, "listening", 1) && !address_) {
         Result<Address> address = Address::parse(packet[1]);
+        if (address.ok()) {
+            address_ = address.value();  // first, because the key is also shared after a timeout
+        }
         const Status shared = address.ok() ? system.extensions().find<Remoting>()->share_key(address.value(), true)
                                            : std::move(address.status());
         if (!shared.ok()) {
             return end_with(shared.message());
         }
-        address_ = std::move(address.value());
         (void)channel_.send({"create", settings_->type, settings_->arguments});
     } else if (is_packet(packet, "ready", 1)) {
         Result<Ref> actor = system.resolve(packet[1]);
@@ -152,10 +156,8 @@ void WorkerProcess::log_output(size_t stream) {
     Descriptor &pipe = child_.outputs()[stream];
     char bytes[64 * 1024];
     const ssize_t size = pipe.get() < 0 ? 0 : read(pipe.get(), bytes, sizeof bytes);
-    std::vector<std::string> lines;
-    if (size > 0) {
-        lines = outputs_[stream].add({bytes, static_cast<size_t>(size)}, clock_.mono());
-    }
+    std::vector<std::string> lines =
+        outputs_[stream].add({bytes, static_cast<size_t>(std::max<ssize_t>(size, 0))}, clock_.mono());
     if (size == 0 || child_.id() == 0) {
         pipe = Descriptor();
         for (std::string &line : outputs_[stream].finish()) {
@@ -171,7 +173,7 @@ void WorkerProcess::log_output(size_t stream) {
 Nanos WorkerProcess::enforce_deadlines() {
     if (clock_.mono() >= ready_by_) {
         end_with("it has not " +
-                 (address_ ? "registered the actor type \"" + settings_->type + "\"" : "started a system") +
+                 (address_ ? "registered and started the actor type \"" + settings_->type + "\"" : "started a system") +
                  " within process.start-timeout, " + std::to_string(settings_->start_timeout / kMillisecond) + " ms");
     }
     Nanos kill_at = kNever;

@@ -2,19 +2,27 @@
 
 #include "core/actor/actor_timers.h"
 #include "core/actor/context.h"
+#include "core/actor/open_asks.h"
 #include "core/actor/stash.h"
 #include "core/actor/system.h"
 #include "core/process/worker_processes.h"
+#include "core/remote/remote_ref.h"
 
 namespace motet {
 
 namespace {
 
+// What all instances of a proxy share.
+struct ProxyState {
+    Ptr<WorkerProcess> process;        // a new instance waits for the process of the one before
+    std::atomic<bool> is_full{false};  // the queue to the worker; messages then stay in the mailbox of the proxy
+};
+
 class WorkerProxy final : public Behavior {
   public:
-    // All instances of a proxy share process, so a new one can wait for the process of the one before.
-    WorkerProxy(std::shared_ptr<const WorkerSettings> settings, Ptr<WorkerProcess> &process)
-        : settings_(std::move(settings)), process_(process), phase_(process ? Phase::replacing : Phase::running) {}
+    WorkerProxy(std::shared_ptr<const WorkerSettings> settings, std::shared_ptr<ProxyState> shared)
+        : settings_(std::move(settings)), shared_(std::move(shared)), process_(shared_->process),
+          phase_(process_ ? Phase::replacing : Phase::running) {}
 
     Code receive(Context &context, const Envelope &envelope) override;
     bool takes_poison() const override { return true; }
@@ -31,12 +39,14 @@ class WorkerProxy final : public Behavior {
     static constexpr Nanos kPoisonAgain = 10 * kSecond;
 
     Code on_message(Context &context, const Envelope &envelope);
+    Code forward(Context &context, const Envelope &envelope);
     Code on_change(Context &context);
     Code on_end(Context &context, const std::string &failure);
     Code start_process(Context &context);
     Code poison(Context &context, Phase next);
 
     const std::shared_ptr<const WorkerSettings> settings_;
+    const std::shared_ptr<ProxyState> shared_;
     Ptr<WorkerProcess> &process_;  // nullptr: none runs
     Phase phase_;
     Ref actor_;  // while messages are forwarded
@@ -73,13 +83,33 @@ Code WorkerProxy::on_message(Context &context, const Envelope &envelope) {
         return actor_ ? poison(context, Phase::stopping) : stop_proxy(context);
     }
     if (actor_) {
-        (void)context.forward(*actor_);
-        return Code::OK;
+        return forward(context, envelope);
     }
     if (const Code kept = context.self().stash().push(envelope.copy()); kept != Code::OK) {  // also a PoisonPill
         context.drop(kept);
     }
     return process_ ? Code::OK : start_process(context);
+}
+
+// If the worker is slow, the mailbox of the proxy fills up, and its senders get MAILBOX_FULL.
+Code WorkerProxy::forward(Context &context, const Envelope &envelope) {
+    auto *remote = dynamic_cast<RemoteRef *>(actor_.get());
+    Envelope *again = remote && remote->is_full(envelope.payload().size()) ? envelope.copy() : nullptr;
+    if (!again) {
+        (void)context.forward(*actor_);
+        return Code::OK;
+    }
+    hold_ask(*again);
+    context.self().inbox().set_aside().push_front(again);
+    shared_->is_full.store(true);
+    patiently([&] {
+        remote->notify_writable(envelope.payload().size(),
+                                [shared = shared_, proxy = Ptr<Cell>(&context.self())](Code) {
+                                    shared->is_full.store(false);
+                                    proxy->nudge();
+                                });
+    });
+    return Code::OK;
 }
 
 Code WorkerProxy::on_change(Context &context) {
@@ -140,16 +170,24 @@ Code WorkerProxy::poison(Context &context, Phase next) {
 Ptr<const Props> worker_proxy_props(const Props &actor, WorkerSettings settings) {
     constexpr int64_t kMostWaitingForWorker = 100'000;  // messages
     const auto props = make_counted<Props>();
-    props->make_behavior =
-        [shared = std::make_shared<const WorkerSettings>(std::move(settings)),
-         process = std::make_shared<Ptr<WorkerProcess>>()](Context &) -> Result<std::unique_ptr<Behavior>> {
-        return std::unique_ptr<Behavior>(std::make_unique<WorkerProxy>(shared, *process));
+    const auto shared = std::make_shared<ProxyState>();
+    props->make_behavior = [fixed = std::make_shared<const WorkerSettings>(std::move(settings)),
+                            shared](Context &) -> Result<std::unique_ptr<Behavior>> {
+        return std::unique_ptr<Behavior>(std::make_unique<WorkerProxy>(fixed, shared));
     };
+    props->may_act = [shared] { return !shared->is_full.load(); };
     props->make_handler_observer = actor.make_handler_observer;
     props->mailbox = actor.mailbox;
     props->mailbox_capacity = actor.mailbox_capacity;
     props->stash_capacity = actor.stash_capacity > 0 ? actor.stash_capacity : kMostWaitingForWorker;
     props->supervision = actor.supervision;
+    const auto never_resume = [](Directive &directive) {  // only a restart has a pause before the next process
+        directive = directive == Directive::resume ? Directive::restart : directive;
+    };
+    never_resume(props->supervision.directive);
+    for (auto &entry : props->supervision.by_code) {
+        never_resume(entry.second);
+    }
     if (Backoff &backoff = props->supervision.backoff; backoff.least == 0) {
         backoff.least = 100 * kMillisecond;
         backoff.most = backoff.most > 0 ? backoff.most : 30 * kSecond;

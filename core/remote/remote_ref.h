@@ -25,6 +25,9 @@ class RemoteRef final : public ActorRef {
     // Returns the path on its own node, without the incarnation.
     const std::string &name() const { return path_; }
 
+    // Returns whether a message with this many bytes of payload would be refused with QUEUE_FULL now.
+    bool is_full(size_t bytes) const { return peer_->queue.writable({path_, bytes, {}, nullptr}) == Code::QUEUE_FULL; }
+
     // Calls callback once: with OK when a message with this many bytes of payload fits, or with the reason why it will
     // not. Reasons: TOO_LARGE, QUEUE_FULL (too many senders wait), GATED, QUARANTINED, CLOSED. The call is on the
     // thread of the transport, or on this one. token: identifies the request for withdraw(), which returns false if

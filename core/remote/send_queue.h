@@ -35,6 +35,7 @@ class SendQueue {
     // Notifies a sender once, when its message fits or cannot be sent. See RemoteRef::notify_writable().
     void notify_writable(const WritableWaiters::Waiter &waiter);
     bool withdraw(const void *token) { return waiters_.remove(token); }
+    Code writable(const WritableWaiters::Waiter &waiter) const;  // what the waiter would get now, or QUEUE_FULL
     bool has_waiters() const { return waiters_.any(); }
     void notify_waiters();
 
@@ -67,7 +68,6 @@ class SendQueue {
 
   private:
     Code admit(const OutboundMessage &message);
-    Code writable(const WritableWaiters::Waiter &waiter) const;
     void drop_message(const OutboundLane::Dropped &message, Code cause);
 
     Peer &peer_;

@@ -153,6 +153,24 @@ class Messages(Fixture):
             await asyncio.gather(*(ask(worker) for _ in range(3)))
         self.assertEqual(refused.exception.code, motet.Code.MAILBOX_FULL)
 
+    async def test_messages_wait_for_a_slow_worker(self):
+        system = self.start({"remote.queue-size": "1MiB"})
+        lost = []
+        system.subscribe(system.spawn(lambda context, letter: lost.append(letter)), motet.DeadLetter)
+        worker = system.spawn(in_process(command()))
+        pid = (await ask(worker)).pid
+        os.kill(pid, signal.SIGSTOP)
+        replies = [asyncio.create_task(ask(worker, "x" * 30_000)) for _ in range(1000)]
+        await asyncio.sleep(0)  # all tasks send
+        os.kill(pid, signal.SIGCONT)
+        self.assertEqual({reply.pid for reply in await asyncio.gather(*replies)}, {pid})
+        self.assertEqual(lost, [])
+
+    async def test_messages_wait_for_an_actor_that_starts(self):
+        worker = self.start().spawn(in_process(command(), {"process.environment.FAIL_ONCE": self.folder / "failed"}))
+        self.assertEqual(len({reply.pid for reply in await asyncio.gather(*(ask(worker) for _ in range(3)))}), 1)
+        await self.logged("is restarted .*no model file")
+
     async def test_a_configured_pool_has_a_process_for_each_routee(self):
         deployed = {"router": "round-robin-pool", "router.instances": 2, "process.command": command()}
         system = self.start({f'actor.deployment."/pool".{key}': value for key, value in deployed.items()})
@@ -203,6 +221,10 @@ class Failures(Fixture):
         self.assertEqual(len(starts), 4)
         for pause, (before, after) in zip((0.1, 0.2, 0.4), zip(starts, starts[1:])):
             self.assertGreater(after - before, pause - 0.02)  # a slow machine only makes it longer
+
+    async def test_resume_pauses_as_a_restart_does(self):
+        self.spawn("false", {"supervision.directive": "resume"})
+        await self.logged(r"is restarted in 200 ms: worker process \d+ \(false\) exited with code 1")
 
     async def test_a_process_must_register_the_type_in_time(self):
         self.spawn("sleep 3600", {"process.start-timeout": "50ms", "supervision.directive": "stop"})
@@ -288,6 +310,10 @@ class Surroundings(Fixture):
         self.spawn(shlex.join(["sh", "-c", script]), settings)
         for line in "INFO {}good day from /usr", "WARNING {}problem", "INFO {}unfinished":
             await self.logged("^" + line.format(r"motet: /user/parent/child \[\d+\]: ") + "$")
+
+    async def test_dropped_lines_are_reported_during_silence(self):
+        self.spawn("sh -c 'seq 3000; exec sleep 3600'", {"process.start-timeout": "0s"})
+        await self.logged("lines were dropped")
 
     async def test_endless_output_does_not_delay_the_end(self):
         self.spawn("yes", {"process.start-timeout": "200ms", "supervision.directive": "stop"})

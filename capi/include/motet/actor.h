@@ -163,8 +163,8 @@ motet_system_register_actor(motet_system_t *system, const char *type, const mote
  *                                process
  *   process.environment.<NAME>   a variable that the process gets in addition to those of this process. Accepted: any
  *                                text
- *   process.start-timeout (60s)  the time in which the process must start a system and register the type. Accepted: a
- *                                duration; 0s: no limit
+ *   process.start-timeout (60s)  the time in which the process must start a system, register the type, and start the
+ *                                actor. Accepted: a duration; 0s: no limit
  *   process.idle-timeout (0s)    the process ends after this time without a message. The next message starts it again.
  *                                Accepted: a duration; 0s: never
  *   process.stop-timeout (5s)    the time in which the process must exit when it is asked to. After that, it is killed.

@@ -27,6 +27,11 @@ class Worker(motet.Actor):
     def __init__(self, text: str = "") -> None:
         self.text = text or sys.argv[2]
 
+    def pre_start(self, context: motet.Context) -> None:
+        if (mark := os.environ.get("FAIL_ONCE")) and not os.path.exists(mark):
+            open(mark, "x").close()
+            raise RuntimeError("no model file")
+
     def post_stop(self, context: motet.Context) -> None:
         print("the actor has stopped")
 
