@@ -46,7 +46,7 @@ void apply_overflow(Cell &cell, const Envelope &envelope) {
     }
 }
 
-Code push_to_backlog(Cell &cell, Backlog &backlog, Envelope *envelope) {
+[[gnu::noinline]] Code push_to_backlog(Cell &cell, Backlog &backlog, Envelope *envelope) {
     Backlog::Pushed pushed =
         MailboxLoad(cell).is_crowded(*envelope) ? Backlog::Pushed{Code::MAILBOX_FULL} : backlog.push(envelope);
     if (pushed.code == Code::MAILBOX_FULL) {
@@ -70,7 +70,7 @@ Code push_to_backlog(Cell &cell, Backlog &backlog, Envelope *envelope) {
     return Code::OK;
 }
 
-inline Code accept(Cell &cell, Envelope *envelope) {
+[[gnu::always_inline]] inline Code accept(Cell &cell, Envelope *envelope) {
     Inbox &inbox = cell.inbox();
     hold_ask(*envelope);
     if (inbox.is_diverted()) [[unlikely]] {

@@ -37,8 +37,7 @@ inline Code run_in_trace(Cell &cell, const Envelope &message, const TraceContext
     return code;
 }
 
-template <typename Handler>
-[[gnu::noinline]] Code run_in_span(Cell &cell, const Envelope &message, const Handler &handler) {
+template <typename Handler> [[gnu::noinline]] Code run_in_span(Cell &cell, const Envelope &message, Handler handler) {
     System &system = cell.system();
     std::unique_ptr<Span> span = process_span(system, message, cell);
     const Code code = run_in_trace(cell, message, span->context, handler);
@@ -60,8 +59,9 @@ inline Code run_behavior(Cell &cell, const Envelope &message) {
     if (const ColdState *cold = state.cold_if_any(); cold && cold->handler_observer) [[unlikely]] {
         cold->handler_observer->begins(message);
     }
-    const Code code =
-        run_handler(cell, message, [&](Context &context) { return state.behavior()->receive(context, message); });
+    const Code code = run_handler(cell, message, [behavior = state.behavior()](Context &context) {
+        return behavior->receive(context, *context.envelope());
+    });
     if (const ColdState *cold = state.cold_if_any(); cold && cold->handler_observer) [[unlikely]] {
         cold->handler_observer->ended(message, code);
     }
@@ -105,7 +105,7 @@ void run_continuation(Cell &cell, Envelope *tick) {
     }
 }
 
-void handle_message(Cell &cell, Envelope *message) {
+[[gnu::noinline]] void handle_message(Cell &cell, Envelope *message) {
     if (message->type() == types::continuation) {
         run_continuation(cell, message);
     } else if (can_run_handler(cell)) {
