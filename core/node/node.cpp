@@ -58,7 +58,7 @@ Status Node::begin(std::unique_ptr<Transport> transport) {
     const Config &config = system_->config();
     if (config.boolean("remote.enabled")) {
         Result<Ptr<Remoting>> remoting =
-            Remoting::start(*system_, transport ? std::move(transport) : Remoting::zmq_transport(*system_));
+            Remoting::open(*system_, transport ? std::move(transport) : Remoting::zmq_transport(*system_));
         if (!remoting.ok()) {
             return std::move(remoting.status());
         }

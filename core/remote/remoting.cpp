@@ -25,7 +25,7 @@ std::unique_ptr<Transport> Remoting::zmq_transport(const System &system) {
     return std::make_unique<ZmqTransport>(settings, system.clock());
 }
 
-Result<Ptr<Remoting>> Remoting::start(System &system, std::unique_ptr<Transport> transport) {
+Result<Ptr<Remoting>> Remoting::open(System &system, std::unique_ptr<Transport> transport) {
     auto remoting = Ptr<Remoting>::adopt(new Remoting(system, std::move(transport)));
     if (Status bound = remoting->node_.listen(); !bound.ok()) {
         return bound;

@@ -37,7 +37,7 @@ class Remoting final : public RemoteProvider {
   public:
     // Binds, and plugs itself into the system, which keeps it until the system is destroyed. stop() ends its work.
     // Errors: BAD_VALUE, BAD_ADDRESS, ADDRESS_IN_USE, TRANSPORT, NO_THREAD.
-    static Result<Ptr<Remoting>> start(System &system, std::unique_ptr<Transport> transport);
+    static Result<Ptr<Remoting>> open(System &system, std::unique_ptr<Transport> transport);
 
     // Returns the transport of a real node, with the settings of the system.
     static std::unique_ptr<Transport> zmq_transport(const System &system);

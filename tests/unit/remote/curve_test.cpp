@@ -25,7 +25,7 @@ class Curve : public testing::Test {
             EXPECT_TRUE(config.set(key, value).ok()) << key;
         }
         const Ptr<System> system = System::start(config).value();
-        const Result<Ptr<Remoting>> started = Remoting::start(*system, Remoting::zmq_transport(*system));
+        const Result<Ptr<Remoting>> started = Remoting::open(*system, Remoting::zmq_transport(*system));
         EXPECT_FALSE(started.ok());
         EXPECT_TRUE(system->close(60 * kSecond).ok());
         return Status(started.status().code(), started.status().message());

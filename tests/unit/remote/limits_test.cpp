@@ -168,7 +168,7 @@ TEST(Limits, FailedStartNamesItsReason) {
     for (const int free : {0, 3, 5, 7, 20}) {
         const rlimit few{static_cast<rlim_t>(next + free), before.rlim_max};
         ASSERT_EQ(setrlimit(RLIMIT_NOFILE, &few), 0);
-        const Result<Ptr<Remoting>> started = Remoting::start(*system, Remoting::zmq_transport(*system));
+        const Result<Ptr<Remoting>> started = Remoting::open(*system, Remoting::zmq_transport(*system));
         ASSERT_EQ(setrlimit(RLIMIT_NOFILE, &before), 0);
         EXPECT_EQ(started.status().code(), Code::TRANSPORT) << free;
     }

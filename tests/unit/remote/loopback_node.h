@@ -30,7 +30,7 @@ struct LoopbackNode {
         system = System::start(config, {.modules = all_modules()}).value();
         std::unique_ptr<Transport> own_transport = Remoting::zmq_transport(*system);
         transport = own_transport.get();
-        Result<Ptr<Remoting>> started = Remoting::start(*system, std::move(own_transport));
+        Result<Ptr<Remoting>> started = Remoting::open(*system, std::move(own_transport));
         EXPECT_TRUE(started.ok()) << started.status().message();
         remoting = started.value();
         remoting->on_refused([this](const Address &peer, Code code, const std::string &reason) {

@@ -340,7 +340,7 @@ TEST(Remoting, InvalidSettingErrorNamesTheValue) {
     ASSERT_TRUE(config.set("log.level", "off").ok());
     ASSERT_TRUE(config.set("remote.host", "0.0.0.0").ok());
     const Ptr<System> system = System::start(config).value();
-    const Result<Ptr<Remoting>> started = Remoting::start(*system, Remoting::zmq_transport(*system));
+    const Result<Ptr<Remoting>> started = Remoting::open(*system, Remoting::zmq_transport(*system));
     ASSERT_FALSE(started.ok());
     EXPECT_EQ(started.status().code(), Code::BAD_VALUE);
     EXPECT_EQ(started.status().message().rfind("remote.host: \"0.0.0.0\" is not an address", 0), 0u);
