@@ -40,7 +40,7 @@ add_custom_command(OUTPUT ${jar}
 
 # The programs over it, each a script that becomes the JVM.
 set(programs_dir ${java_build}/programs)
-file(GLOB_RECURSE program_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/bench/*.java
+file(GLOB_RECURSE program_sources CONFIGURE_DEPENDS
     ${PROJECT_SOURCE_DIR}/examples/java/*.java ${PROJECT_SOURCE_DIR}/tests/polyglot/java/*.java)
 add_custom_command(OUTPUT ${programs_dir}/compiled
     COMMAND ${CMAKE_COMMAND} -E rm -rf ${programs_dir}
@@ -48,7 +48,7 @@ add_custom_command(OUTPUT ${programs_dir}/compiled
     COMMAND ${CMAKE_COMMAND} -E touch ${programs_dir}/compiled
     DEPENDS ${jar} ${program_sources} VERBATIM)
 add_custom_target(motet_java_programs ALL DEPENDS ${programs_dir}/compiled)
-foreach(program Backend Peer Worker Bench)
+foreach(program Backend Peer Worker)
     string(TOLOWER ${program} name)
     file(CONFIGURE OUTPUT ${java_build}/bin/${name} @ONLY NEWLINE_STYLE UNIX CONTENT
 "#!/bin/sh

@@ -37,8 +37,7 @@ class Bench(unittest.TestCase):
         figures = set(bench("?").stderr.strip().partition("there are: ")[2].split(", "))
         described = set(re.findall(r"^\| `([^`]+)` \|", PAGE.read_text(), re.MULTILINE))
         self.assertEqual(described - figures, set(), "described, but no figure")
-        engine = {figure for figure in figures if figure.startswith(("actor.", "savina.", "remote."))}
-        self.assertEqual(engine - described, set(), "not described")
+        self.assertEqual(figures - described, set(), "not described")
 
 
 if __name__ == "__main__":

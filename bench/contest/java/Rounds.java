@@ -1,0 +1,85 @@
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** The parts of a contest that are the same for Motet and Pekko. bench/contest/contests.py describes the protocol. */
+final class Rounds {
+    static final int BATCH = 1_000;
+    static final int BATCHES_IN_FLIGHT = 8;
+    private static final int IDLE_ACTORS = 100_000;
+
+    interface Scenarios {
+        double measure(String scenario, double seconds) throws Exception;
+    }
+
+    /** Counts the messages of one round. */
+    static final class Round {
+        final CompletableFuture<Double> rate = new CompletableFuture<>();
+        private final long began = System.nanoTime();
+        private final double seconds;
+        private long messages;
+
+        Round(double seconds) {
+            this.seconds = seconds;
+        }
+
+        /** Returns whether the round continues after these messages. */
+        boolean count(int handled) {
+            messages += handled;
+            return messages % BATCH != 0 || elapsed() < seconds;
+        }
+
+        void finish() {
+            rate.complete(messages / elapsed());
+        }
+
+        double elapsed() {
+            return (System.nanoTime() - began) / 1e9;
+        }
+    }
+
+    private Rounds() {}
+
+    static void answer(Scenarios scenarios) throws Exception {
+        BufferedReader input = new BufferedReader(new InputStreamReader(System.in));
+        for (String line = input.readLine(); line != null; line = input.readLine()) {
+            String[] words = line.split(" ");
+            System.out.println(scenarios.measure(words[0], Double.parseDouble(words[1])));
+        }
+    }
+
+    /** Starts rounds that run at the same time, and returns the sum of their rates. */
+    static double together(int count, Supplier<Round> start) {
+        return Stream.generate(start).limit(count).toList().stream().mapToDouble(round -> round.rate.join()).sum();
+    }
+
+    /** spawn creates an actor and sends it a message. The handler releases one permit. */
+    static double idleBytes(Semaphore handled, Runnable spawn) throws Exception {
+        double before = 0;
+        for (int spawned = -BATCH; spawned < IDLE_ACTORS; spawned += BATCH) {
+            if (spawned == 0) { // The first batch has loaded the classes.
+                before = residentBytes();
+            }
+            for (int i = 0; i < BATCH; i++) {
+                spawn.run();
+            }
+            handled.acquire(BATCH);
+        }
+        return (residentBytes() - before) / IDLE_ACTORS;
+    }
+
+    private static long residentBytes() throws IOException, InterruptedException {
+        for (int i = 0; i < 2; i++) { // Cleaners run after a collection, and the JVM returns memory in the background.
+            System.gc();
+            Thread.sleep(300);
+        }
+        String status = Files.readString(Path.of("/proc/self/status"));
+        return 1024 * Long.parseLong(status.split("VmRSS:\\s*")[1].split(" ")[0]);
+    }
+}

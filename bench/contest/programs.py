@@ -1,0 +1,136 @@
+"""Builds the programs of the contests. Each function returns the command that starts one.
+
+A program of Motet is always compiled from the sources in this folder, against the bindings of a Build. So it can measure a commit
+that did not have it. A yardstick is downloaded from its package registry on first use, and kept in build/yardsticks.
+"""
+
+import dataclasses
+import functools
+import os
+import pathlib
+import re
+import shutil
+import subprocess
+
+SOURCES = pathlib.Path(__file__).resolve().parent
+YARDSTICKS = SOURCES.parents[1] / "build/yardsticks"
+PYTHON = "/usr/bin/python3"
+
+# The versions of Pekko and ractor are in java/pom.xml and rust/Cargo.toml.
+PROTO_ACTOR = "github.com/asynkron/protoactor-go v0.0.0-20240822202345-3c0e61ca19c9"
+PYZMQ = "pyzmq==27.1.0"
+
+
+class Failure(Exception):
+    """A program could not be built or did not answer."""
+
+
+@dataclasses.dataclass(frozen=True)
+class Build:
+    """A checkout, and the folder in which CMake has built it."""
+
+    root: pathlib.Path
+    folder: pathlib.Path
+
+    def programs(self, language):
+        return created(self.folder / "contest" / language)
+
+
+def created(folder):
+    folder.mkdir(parents=True, exist_ok=True)
+    return folder
+
+
+def execute(*command, where=None):
+    try:
+        done = subprocess.run(command, cwd=where, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+    except FileNotFoundError:
+        raise Failure(f"{command[0]} was not found; install it") from None
+    if done.returncode:
+        raise Failure(f"{' '.join(map(str, command))} failed:\n{done.stdout}")
+    return done.stdout
+
+
+def outdated(product, *sources):
+    return not product.exists() or any(source.stat().st_mtime > product.stat().st_mtime for source in sources)
+
+
+@functools.cache
+def newest_go():
+    """Both programs in Go use this compiler. Proto.Actor needs 1.21, which is newer than that of some distributions."""
+    found = {shutil.which("go", path=folder) for folder in os.get_exec_path()} - {None} or {"go"}
+    return max(found, key=lambda go: [int(number) for number in re.findall(r"\d+", execute(go, "env", "GOVERSION"))])
+
+
+def build_go(folder, source, requirements, *environment):
+    for name in ("rounds.go", source):
+        shutil.copy(SOURCES / "go" / name, folder)
+    (folder / "go.mod").write_text(f"module contest\ngo 1.19\n{requirements}\n")
+    execute("env", *environment, newest_go(), "build", "-mod=mod", "-buildvcs=false", "-o", "program", where=folder)
+    return [folder / "program"]
+
+
+def build_java(folder, name, jars):
+    sources = [SOURCES / "java/Rounds.java", SOURCES / f"java/{name}.java"]
+    if outdated(folder / f"{name}.class", *sources, *jars.glob("*.jar")):
+        execute("javac", "-cp", f"{jars}/*", "-d", folder, *sources)
+    return ["java", "--enable-native-access=ALL-UNNAMED", "-cp", f"{jars}/*:{folder}", name]
+
+
+def python(script, packages):
+    return ["env", f"PYTHONPATH={packages}", PYTHON, "-B", SOURCES / "python" / script]
+
+
+def motet_cpp(build):
+    source, program = SOURCES / "cpp/with_motet.cpp", build.programs("cpp") / "program"
+    includes = [build.root / "capi/include", build.root / "bindings/cpp/include"]
+    if outdated(program, source, *(header for folder in includes for header in folder.glob("motet/*"))):
+        library = build.folder / "capi"
+        options = ["-std=c++20", "-O2", "-DMSGPACK_NO_BOOST", *(f"-I{folder}" for folder in includes)]
+        execute("c++", *options, source, "-o", program, f"-L{library}", f"-Wl,-rpath,{library}", "-lmotet")
+    return [program]
+
+
+def motet_java(build):
+    return build_java(build.programs("java"), "WithMotet", build.folder / "java/lib")
+
+
+def motet_go(build):
+    requirements = f"require motet.dev/motet v0.1.0\nreplace motet.dev/motet => {build.root}/bindings/go"
+    # Go's cache does not know the output of pkg-config. The path in CGO_LDFLAGS separates the builds.
+    environment = [f"PKG_CONFIG_PATH={build.folder}/pkgconfig", f"CGO_LDFLAGS=-g -O2 -Wl,-rpath,{build.folder}/capi"]
+    return build_go(build.programs("go"), "with_motet.go", requirements, *environment)
+
+
+def motet_python(build):
+    return python("with_motet.py", build.folder / "python")
+
+
+def pekko(_):
+    folder, pom = created(YARDSTICKS / "pekko"), SOURCES / "java/pom.xml"
+    if outdated(folder / "WithPekko.class", pom):
+        shutil.rmtree(folder / "lib", ignore_errors=True)
+        goal = "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy-dependencies"
+        execute("mvn", "--quiet", "--batch-mode", "--file", pom, goal, f"-DoutputDirectory={folder}/lib")
+    return build_java(folder, "WithPekko", folder / "lib")
+
+
+def proto_actor(_):
+    return build_go(created(YARDSTICKS / "protoactor"), "with_protoactor.go", f"require {PROTO_ACTOR}")
+
+
+def queues(build):
+    return python("with_queues.py", build.folder / "python")
+
+
+def pyzmq(_):
+    folder = YARDSTICKS / PYZMQ.replace("==", "-")
+    if not folder.exists():
+        execute(PYTHON, "-m", "pip", "install", "--quiet", "--target", folder, PYZMQ)
+    return python("with_pyzmq.py", folder)
+
+
+def ractor(_):
+    folder = shutil.copytree(SOURCES / "rust", YARDSTICKS / "ractor", dirs_exist_ok=True)
+    execute("cargo", "build", "--quiet", "--release", where=folder)
+    return [folder / "target/release/with_ractor"]

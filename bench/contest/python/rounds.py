@@ -1,0 +1,84 @@
+"""The parts of a contest that are the same for Motet and asyncio. bench/contest/contests.py describes the protocol."""
+
+import asyncio
+import gc
+import os
+import pathlib
+import sys
+import time
+
+import motet
+
+BATCH = 1_000
+BATCHES_IN_FLIGHT = 8
+IDLE_ACTORS = 100_000
+
+
+@motet.message("bench.Ball")
+class Ball:
+    number: int
+
+
+@motet.message("bench.Credit")
+class Credit:
+    pass
+
+
+class Round:
+    """Counts the messages of one round."""
+
+    def __init__(self, seconds):
+        self.rate = asyncio.get_running_loop().create_future()
+        self.began = time.perf_counter()
+        self.end = self.began + seconds
+        self.messages = 0
+
+    def count(self, handled):
+        """Returns whether the round continues after these messages."""
+        self.messages += handled
+        return self.messages % BATCH != 0 or time.perf_counter() < self.end
+
+    def finish(self):
+        self.rate.set_result(self.messages / (time.perf_counter() - self.began))
+
+
+def together(count, start):
+    """The scenario that starts rounds at the same time, and measures the sum of their rates."""
+
+    async def measure(seconds):
+        rounds = [Round(seconds) for _ in range(count)]
+        for each in rounds:
+            start(each)
+        return sum([await each.rate for each in rounds])
+
+    return measure
+
+
+def resident_bytes():
+    gc.collect()
+    return int(pathlib.Path("/proc/self/statm").read_text().split()[1]) * os.sysconf("SC_PAGESIZE")
+
+
+def idle_bytes(handled, spawn):
+    """The scenario for the memory of an idle actor. spawn creates one and sends it a message; the handler releases handled."""
+
+    async def spawn_batch():
+        for _ in range(BATCH):
+            spawn()
+        for _ in range(BATCH):
+            await handled.acquire()
+
+    async def measure(_):
+        await spawn_batch()
+        before = resident_bytes()
+        for _ in range(IDLE_ACTORS // BATCH):
+            await spawn_batch()
+        return (resident_bytes() - before) / IDLE_ACTORS
+
+    return measure
+
+
+async def answer(scenarios):
+    while line := await asyncio.to_thread(sys.stdin.readline):
+        name, seconds = line.split()
+        print(await scenarios[name](float(seconds)), flush=True)
