@@ -80,3 +80,34 @@ func TestSubscribersOfAMapAreTold(t *testing.T) {
 		t.Fatalf("told %#v then", next)
 	}
 }
+
+func TestDataThatMerges(t *testing.T) {
+	_, shop := openShop(t)
+	for _, change := range []any{
+		AddToCounter{Key: "cart", Amount: -3, Consistency: "majority"},
+		AddToSet{Key: "cart", Element: "tea"},
+		RemoveData{Key: "cart"},
+		AddToCounter{Key: "cart", Amount: -4},
+		AddToSet{Key: "cart", Element: "bread"},
+		AddToSet{Key: "cart", Element: "milk"},
+		RemoveFromSet{Key: "cart", Element: "bread"},
+		SetFlag{Key: "cart", On: true},
+		SetRegister{Key: "cart", Value: "ring twice"},
+	} {
+		if reply, err := Ask[DataUpdated](within(t), shop, change); err != nil || reply.Key != "cart" {
+			t.Fatalf("%#v is answered with %#v, %v", change, reply, err)
+		}
+	}
+	want := MergedData{
+		Key:       "cart",
+		Counters:  map[string]int64{"cart": -4},
+		Sets:      map[string][]string{"cart": {"milk"}},
+		Flags:     []string{"cart"},
+		Registers: map[string]string{"cart": "ring twice"},
+	}
+	for _, read := range []any{GetData{Key: "cart", Consistency: "all"}, SubscribeData{Key: "cart"}} {
+		if cart, err := Ask[MergedData](within(t), shop, read); err != nil || !reflect.DeepEqual(cart, want) {
+			t.Fatalf("%#v is answered with %#v, %v", read, cart, err)
+		}
+	}
+}

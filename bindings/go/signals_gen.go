@@ -365,6 +365,102 @@ type Entries struct {
 	Entries []Entry `msgpack:"entries"`
 }
 
+// AddToCounter adds to a counter of a replicated map. Concurrent additions all count. The reply is a DataUpdated.
+type AddToCounter struct {
+	// Key is the key: 1 to 1,024 bytes, without a slash at the end.
+	Key string `msgpack:"key"`
+	// Amount is the amount; a negative one subtracts.
+	Amount int64 `msgpack:"amount"`
+	// Consistency is the copies that have the change before the reply: "local" (also if empty), "majority" or "all".
+	Consistency string `msgpack:"consistency"`
+}
+
+// AddToSet adds an element to a set of a replicated map. The reply is a DataUpdated.
+type AddToSet struct {
+	// Key is the key: 1 to 1,024 bytes, without a slash at the end.
+	Key string `msgpack:"key"`
+	// Element is the element, up to 1,024 bytes.
+	Element string `msgpack:"element"`
+	// Consistency is the copies that have the change before the reply: "local" (also if empty), "majority" or "all".
+	Consistency string `msgpack:"consistency"`
+}
+
+// RemoveFromSet removes an element from a set of a replicated map. A concurrent addition of the element wins. The reply
+// is a DataUpdated.
+type RemoveFromSet struct {
+	// Key is the key: 1 to 1,024 bytes, without a slash at the end.
+	Key string `msgpack:"key"`
+	// Element is the element, up to 1,024 bytes.
+	Element string `msgpack:"element"`
+	// Consistency is the copies that have the change before the reply: "local" (also if empty), "majority" or "all".
+	Consistency string `msgpack:"consistency"`
+}
+
+// SetFlag switches a flag of a replicated map on or off. Of concurrent changes, on wins. The reply is a DataUpdated.
+type SetFlag struct {
+	// Key is the key: 1 to 1,024 bytes, without a slash at the end.
+	Key string `msgpack:"key"`
+	// On reports whether the flag is on.
+	On bool `msgpack:"on"`
+	// Consistency is the copies that have the change before the reply: "local" (also if empty), "majority" or "all".
+	Consistency string `msgpack:"consistency"`
+}
+
+// SetRegister stores a text in a register of a replicated map. The last writer wins. The reply is a DataUpdated.
+type SetRegister struct {
+	// Key is the key: 1 to 1,024 bytes, without a slash at the end.
+	Key string `msgpack:"key"`
+	// Value is the text, up to 1 MiB.
+	Value string `msgpack:"value"`
+	// Consistency is the copies that have the change before the reply: "local" (also if empty), "majority" or "all".
+	Consistency string `msgpack:"consistency"`
+}
+
+// RemoveData removes the counters, sets, flags and registers at a key of a replicated map and below it. The reply is a
+// DataUpdated.
+type RemoveData struct {
+	// Key is the key: 1 to 1,024 bytes, without a slash at the end.
+	Key string `msgpack:"key"`
+	// Consistency is the copies that have the change before the reply: "local" (also if empty), "majority" or "all".
+	Consistency string `msgpack:"consistency"`
+}
+
+// GetData requests the counters, sets, flags and registers at a key of a replicated map and below it. The reply is a
+// MergedData.
+type GetData struct {
+	// Key is the key; empty: all keys.
+	Key string `msgpack:"key"`
+	// Consistency is the copies that are merged before the reply: "local" (also if empty), "majority" or "all".
+	Consistency string `msgpack:"consistency"`
+}
+
+// SubscribeData subscribes the sender to the counters, sets, flags and registers at a key and below it. It receives a
+// MergedData at once, and after each change, until it stops. Changes within a short time may arrive as one.
+type SubscribeData struct {
+	// Key is the key; empty: all keys.
+	Key string `msgpack:"key"`
+}
+
+// DataUpdated reports that a change of a counter, set, flag or register has reached the requested copies.
+type DataUpdated struct {
+	// Key is the key of the request.
+	Key string `msgpack:"key"`
+}
+
+// MergedData reports that a replicated map has these counters, sets, flags and registers at a key and below it.
+type MergedData struct {
+	// Key is the key of the request.
+	Key string `msgpack:"key"`
+	// Counters are the values of the counters, by their keys.
+	Counters map[string]int64 `msgpack:"counters"`
+	// Sets are the sorted elements of the sets that are not empty, by their keys.
+	Sets map[string][]string `msgpack:"sets"`
+	// Flags are the sorted keys of the flags that are on.
+	Flags []string `msgpack:"flags"`
+	// Registers are the texts of the registers, by their keys.
+	Registers map[string]string `msgpack:"registers"`
+}
+
 // SetPartitionShare changes which partitions a node gets. The receiver is the actor that was spawned with the property
 // partitions on that node.
 type SetPartitionShare struct {
@@ -431,6 +527,8 @@ var received = map[int]reflect.Type{
 	raw.TYPE_ROUTEES:                       reflect.TypeOf(Routees{}),
 	raw.TYPE_ENTRY:                         reflect.TypeOf(Entry{}),
 	raw.TYPE_ENTRIES:                       reflect.TypeOf(Entries{}),
+	raw.TYPE_DATA_UPDATED:                  reflect.TypeOf(DataUpdated{}),
+	raw.TYPE_MERGED_DATA:                   reflect.TypeOf(MergedData{}),
 }
 
 // sent has the type numbers of messages that programs send.
@@ -449,5 +547,13 @@ var sent = map[reflect.Type]int{
 	reflect.TypeOf(GetEntry{}):                   raw.TYPE_GET_ENTRY,
 	reflect.TypeOf(GetEntries{}):                 raw.TYPE_GET_ENTRIES,
 	reflect.TypeOf(SubscribeEntries{}):           raw.TYPE_SUBSCRIBE_ENTRIES,
+	reflect.TypeOf(AddToCounter{}):               raw.TYPE_ADD_TO_COUNTER,
+	reflect.TypeOf(AddToSet{}):                   raw.TYPE_ADD_TO_SET,
+	reflect.TypeOf(RemoveFromSet{}):              raw.TYPE_REMOVE_FROM_SET,
+	reflect.TypeOf(SetFlag{}):                    raw.TYPE_SET_FLAG,
+	reflect.TypeOf(SetRegister{}):                raw.TYPE_SET_REGISTER,
+	reflect.TypeOf(RemoveData{}):                 raw.TYPE_REMOVE_DATA,
+	reflect.TypeOf(GetData{}):                    raw.TYPE_GET_DATA,
+	reflect.TypeOf(SubscribeData{}):              raw.TYPE_SUBSCRIBE_DATA,
 	reflect.TypeOf(SetPartitionShare{}):          raw.TYPE_SET_PARTITION_SHARE,
 }

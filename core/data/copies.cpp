@@ -29,7 +29,9 @@ static std::set<uint64_t> unreachable_in(Bytes cluster_state) {
 }
 
 Copies::Copies(Cell &self, bool is_client)
-    : self_(self), is_client_(is_client), secret_(self.system().secret_number()) {}
+    : self_(self), is_client_(is_client), is_alone_(!self.system().config().boolean("cluster.enabled") ||
+                                                    !self.system().config().boolean("remote.enabled")),
+      secret_(self.system().secret_number()) {}
 
 bool Copies::follow() {
     const uint64_t version = self_.system().available_nodes().version();
@@ -105,6 +107,18 @@ bool Copies::may_have_one(uint64_t node) const {
 
 bool Copies::all_known() const {
     return std::none_of(asked_.begin(), asked_.end(), [this](const auto &node) { return may_have_one(node.first); });
+}
+
+size_t Copies::count() const {
+    const auto unknown =
+        std::count_if(asked_.begin(), asked_.end(), [this](const auto &node) { return may_have_one(node.first); });
+    return 1 + refs_.size() + cut_off_.size() + static_cast<size_t>(unknown);
+}
+
+void Copies::tell(uint64_t node, TypeId type, Bytes payload) const {
+    if (const auto copy = refs_.find(node); copy != refs_.end()) {
+        (void)copy->second->tell(type, payload, &self_, {});
+    }
 }
 
 Ref Copies::handle_identity(const Envelope &identity) {

@@ -35,6 +35,14 @@ class Copies {
     void ended(uint64_t node) { refs_.erase(node); }       // its copy has ended
     void removed(uint64_t node) { cut_off_.erase(node); }  // it was removed from the cluster
 
+    // Sends a message to the copy of a node, if it can be reached.
+    void tell(uint64_t node, TypeId type, Bytes payload) const;
+
+    // Returns how many copies can exist on members, including this one and unreachable ones.
+    size_t count() const;
+
+    bool is_client() const { return is_client_; }
+    bool is_alone() const { return is_alone_; }                    // the settings of this node allow no cluster
     const std::map<uint64_t, Ref> &refs() const { return refs_; }  // the copies by the uids of their nodes
     bool joined() const { return joined_; }                        // this node is a member or a client of a cluster
     bool all_known() const;                                        // whether it is known for each node if it has a copy
@@ -46,6 +54,7 @@ class Copies {
 
     Cell &self_;
     const bool is_client_;
+    const bool is_alone_;
     const uint64_t secret_;  // known only to the asked nodes, so that no other node can answer for them
     bool begun_ = false;
     uint64_t version_ = 0;  // of the last list of nodes

@@ -1,14 +1,21 @@
 #include "core/data/entries.h"
 
+#include <span>
+
 #include "core/base/hash.h"
 
 namespace motet {
+
+static constexpr size_t kMaxMapSize = size_t{256} << 20;  // of keys and values
 
 static uint64_t sum_of(std::string_view key, const Version &version) {
     return Random::mix(stable_hash(key) ^ Random::mix(version.time ^ Random::mix(version.node)));
 }
 
-size_t Entries::bucket_of(std::string_view key) { return stable_hash(key) % kBuckets; }
+// The parts of one value share a bucket. So a comparison brings them together.
+size_t Entries::bucket_of(std::string_view key) {
+    return stable_hash(is_part(key) ? key.substr(0, key.find(kPartMark, 1)) : key) % kBuckets;
+}
 
 const Entry *Entries::find(std::string_view key) const {
     const Bucket &bucket = buckets_[bucket_of(key)];
@@ -19,13 +26,34 @@ const Entry *Entries::find(std::string_view key) const {
 Entries::Selection Entries::select(std::string_view prefix) const {
     Selection selection;
     for (const Bucket &bucket : buckets_) {
-        for (auto at = bucket.lower_bound(prefix); at != bucket.end() && at->first.starts_with(prefix); ++at) {
+        for (auto at = bucket.lower_bound(prefix);
+             at != bucket.end() && at->first.starts_with(prefix) && !is_part(at->first); ++at) {
             if (!at->second.removed()) {
                 selection.emplace(at->first, &at->second);
             }
         }
     }
     return selection;
+}
+
+Entries::Selection Entries::parts(std::string_view prefix) const {
+    const bool of_one_value = prefix.find(kPartMark, 1) != prefix.npos;
+    const size_t first = of_one_value ? bucket_of(prefix) : 0;
+    Selection selection;
+    for (const Bucket &bucket : std::span(buckets_).subspan(first, of_one_value ? 1 : kBuckets)) {
+        for (auto at = bucket.lower_bound(prefix); at != bucket.end() && at->first.starts_with(prefix); ++at) {
+            selection.emplace_hint(selection.end(), at->first, &at->second);
+        }
+    }
+    return selection;
+}
+
+Status Entries::check_room(size_t more) const {
+    if (size_ + more > kMaxMapSize) {
+        return Status(Code::TOO_LARGE,
+                      "the map is full: it has " + std::to_string(size_) + " bytes of " + std::to_string(kMaxMapSize));
+    }
+    return {};
 }
 
 void Entries::set(std::string_view key, Entry entry) {

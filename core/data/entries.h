@@ -14,9 +14,18 @@
 #include <string>
 #include <string_view>
 
+#include "core/base/status.h"
 #include "core/message/signals.h"
+#include "core/trace/context.h"
 
 namespace motet {
+
+constexpr size_t kMaxKey = 1024;
+constexpr size_t kMaxValue = size_t{1} << 20;
+
+// An entry whose key begins with this byte is a part of a counter, set, flag or register; see parts.h.
+constexpr char kPartMark = '\xff';
+inline bool is_part(std::string_view key) { return key.starts_with(kPartMark); }
 
 struct Version {
     uint64_t time = 0;  // nanoseconds since 1970, approximately
@@ -31,6 +40,7 @@ struct Entry {
     ByteVector payload;
     bool ephemeral = false;  // removed when its node is no longer a member
     Version version;
+    TraceContext trace = {};  // of its writer
 
     bool removed() const { return type.empty(); }
     bool has_value_of(const Entry &other) const { return type == other.type && payload == other.payload; }
@@ -48,7 +58,11 @@ class Entries {
 
     // The entries whose keys begin with a prefix, in the order of their keys. Valid until the next change.
     using Selection = std::map<std::string_view, const Entry *>;
-    Selection select(std::string_view prefix) const;
+    Selection select(std::string_view prefix) const;  // those of programs, with a value
+    Selection parts(std::string_view prefix) const;   // also removed ones
+
+    // Returns TOO_LARGE if the map cannot take more bytes.
+    Status check_room(size_t more) const;
 
     const Bucket &bucket(size_t number) const { return buckets_[number]; }
     static size_t bucket_of(std::string_view key);

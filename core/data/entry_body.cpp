@@ -2,6 +2,9 @@
 
 #include <msgpack.hpp>
 
+#include "core/data/crdts.h"
+#include "core/message/body.h"
+
 namespace motet {
 
 using Packer = msgpack::packer<msgpack::sbuffer>;
@@ -34,5 +37,12 @@ ByteVector encode_entries(const Entries::Selection &entries) {
     }
     return bytes_of(buffer);
 }
+
+ByteVector encode_merged_data(std::string_view key, const Entries &entries) {
+    const DataValues values = DataValues::read(entries, key);
+    return encode_body<keys::MergedData>(key, values.counters, values.sets, values.flags, values.registers);
+}
+
+ByteVector encode_data_updated(std::string_view key) { return encode_body<keys::DataUpdated>(key); }
 
 }  // namespace motet

@@ -12,4 +12,9 @@ ByteVector encode_entry(std::string_view key, const Entry *entry);
 // Encodes Entries: {entries}.
 ByteVector encode_entries(const Entries::Selection &entries);
 
+// Encodes a MergedData: the values at a key and below it.
+ByteVector encode_merged_data(std::string_view key, const Entries &entries);
+
+ByteVector encode_data_updated(std::string_view key);
+
 }  // namespace motet

@@ -2,6 +2,7 @@
 
 #include <msgpack.hpp>
 
+#include "core/data/parts.h"
 #include "core/message/fields.h"
 #include "core/message/type_table.h"
 
@@ -9,7 +10,7 @@ namespace motet {
 
 namespace {
 
-constexpr uint32_t kParts = 6;  // elements of an entry
+constexpr uint32_t kEntryElements = 6;  // without the trace
 
 // Appends MessagePack to existing bytes.
 struct Sink {
@@ -24,12 +25,20 @@ void pack_bytes(Packer &packer, Bytes bytes) {
 }
 
 std::pair<std::string, Entry> read_entry(const msgpack::object &object) {
-    const auto parts = object.as<std::vector<msgpack::object>>();
-    return {parts.at(0).as<std::string>(),
-            {.type = parts.at(1).as<std::string>(),
-             .payload = parts.at(2).as<ByteVector>(),
-             .ephemeral = parts.at(3).as<bool>(),
-             .version = {parts.at(4).as<uint64_t>(), parts.at(5).as<uint64_t>()}}};
+    const auto elements = object.as<std::vector<msgpack::object>>();
+    const ByteVector trace = elements.size() > kEntryElements ? elements.back().as<ByteVector>() : ByteVector();
+    return {elements.at(0).as<std::string>(),
+            {.type = elements.at(1).as<std::string>(),
+             .payload = elements.at(2).as<ByteVector>(),
+             .ephemeral = elements.at(3).as<bool>(),
+             .version = {elements.at(4).as<uint64_t>(), elements.at(5).as<uint64_t>()},
+             .trace = TraceContext::from_bytes(trace.data(), trace.size())}};
+}
+
+bool is_valid_entry(const std::string &key, const Entry &entry) {
+    return entry.version.time <= INT64_MAX &&
+           (is_part(key) ? Part::is_valid(key, entry)
+                         : !key.empty() && key.size() <= kMaxKey && entry.type.size() <= TypeTable::kMaxNameSize);
 }
 
 }  // namespace
@@ -52,7 +61,7 @@ std::optional<Exchange> decode_exchange(Bytes bytes) {
     }
     const auto &[kind, number, data] = *fields;
     if (kind.integer < static_cast<uint8_t>(Exchange::Kind::begin) ||
-        kind.integer > static_cast<uint8_t>(Exchange::Kind::ahead)) {
+        kind.integer > static_cast<uint8_t>(Exchange::Kind::done)) {
         return std::nullopt;
     }
     return Exchange{static_cast<Exchange::Kind>(kind.integer),
@@ -63,21 +72,26 @@ std::optional<Exchange> decode_exchange(Bytes bytes) {
 void append_entry(ByteVector &entries, std::string_view key, const Entry &entry) {
     Sink sink{entries};
     Packer packer(sink);
-    packer.pack_array(kParts).pack(key).pack(entry.type);
+    packer.pack_array(kEntryElements + (entry.trace.none() ? 0 : 1)).pack(key).pack(entry.type);
     pack_bytes(packer, entry.payload);
     packer.pack(entry.ephemeral).pack(entry.version.time).pack(entry.version.node);
+    if (!entry.trace.none()) {
+        std::array<uint8_t, TraceContext::kSize> trace;
+        entry.trace.to_bytes(trace.data());
+        pack_bytes(packer, trace);
+    }
 }
 
 std::optional<std::vector<std::pair<std::string, Entry>>> decode_entries(Bytes entries) {
     constexpr size_t kMaxDepth = 2;
-    const msgpack::unpack_limit limit(kParts, 0, std::max(kMaxKey, TypeTable::kMaxNameSize), kMaxValue, 0, kMaxDepth);
+    const msgpack::unpack_limit limit(kEntryElements + 1, 0, 2 * kMaxKey + Part::kMostAdded, kMaxValue, 0, kMaxDepth);
     std::vector<std::pair<std::string, Entry>> read;
     try {
         for (size_t at = 0; at < entries.size();) {
             const msgpack::object_handle handle = msgpack::unpack(reinterpret_cast<const char *>(entries.data()),
                                                                   entries.size(), at, nullptr, nullptr, limit);
             read.push_back(read_entry(*handle));
-            if (read.back().first.empty() || read.back().second.version.time > INT64_MAX) {
+            if (!is_valid_entry(read.back().first, read.back().second)) {
                 return std::nullopt;
             }
         }

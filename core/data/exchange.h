@@ -10,9 +10,7 @@
 
 namespace motet {
 
-constexpr size_t kMaxKey = 1024;
-constexpr size_t kMaxValue = size_t{1} << 20;
-constexpr size_t kMaxAround = 64;  // bytes of a message with one entry, without its key, type and payload
+constexpr size_t kMaxAround = 96;  // bytes of a message with one entry, without its key, type and payload
 
 struct Exchange {
     enum class Kind : uint8_t {
@@ -24,6 +22,12 @@ struct Exchange {
         so_far = 6,   // like differ, from an incomplete copy
         end = 7,      // the sender no longer has a copy
         ahead = 8,    // the receiver has sent entries that were refused, because their time is more than a day ahead
+
+        // Only in a motet.map.Quorum. number: of the question.
+        fetch = 9,   // data: the length of a prefix, and the name of the first part to send, which begins with it
+        store = 10,  // data: parts
+        more = 11,   // answers fetch. data: parts, and more follow
+        done = 12,   // answers fetch or store. data: the last parts, if any
     };
     Kind kind = Kind::end;
     uint64_t number = 0;

@@ -58,7 +58,6 @@ void Replica::take(const std::string &key, Entry entry) {
     entries_.set(key, std::move(entry));
 }
 
-// Returns the key of the last entry, if there is one.
 Result<std::string> Replica::take_all(Bytes entries, ByteVector &answer) {
     auto read = decode_entries(entries);
     if (!read) {
@@ -227,8 +226,7 @@ void Replica::send_to_peers() {
     }
 }
 
-// Adds an entry to a message if there is space. There is always space for the first one.
-bool Replica::append(ByteVector &entries, const std::string &key, const Entry &entry) const {
+bool Replica::append(ByteVector &entries, std::string_view key, const Entry &entry) const {
     const size_t before = entries.size();
     append_entry(entries, key, entry);
     const bool fits = before == 0 || entries.size() <= std::min(kManyBytes, max_exchange_ - kMaxAround);
@@ -373,9 +371,10 @@ Status Replica::receive(uint64_t from, Bytes bytes, ByteVector &answer) {
     case Exchange::Kind::end:
         progress_.erase(from);
         peers_.erase(from);
-        break;
+        return {};
+    default:
+        return malformed("it is not well formed");
     }
-    return {};
 }
 
 }  // namespace motet

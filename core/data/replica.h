@@ -28,6 +28,7 @@ class Replica {
           comparison_(node), answered_at_(wall_) {}
 
     const Entries &entries() const { return entries_; }
+    uint64_t clock() const { return clock_; }  // the highest known time of an entry
 
     // Writes an entry, and assigns its version. Returns its time for all_peers_have().
     uint64_t put(Nanos wall, const std::string &key, Entry entry);
@@ -50,6 +51,14 @@ class Replica {
 
     // Processes a message of a node; from: 0 if it is not a peer. answer is empty if there is none. Errors: MALFORMED.
     Status receive(uint64_t from, Bytes exchange, ByteVector &answer);
+
+    // Keeps those entries of a message that are newer. Returns the key of the last one, if there is one. Errors:
+    // MALFORMED, with an answer if their time is far ahead.
+    Result<std::string> take_all(Bytes entries, ByteVector &answer);
+
+    // Adds an entry to a message if there is space. There is always space for the first one.
+    bool append(ByteVector &entries, std::string_view key, const Entry &entry) const;
+    size_t max_exchange() const { return max_exchange_; }
 
     // No copies exist except those of the peers. So this copy is complete when it was compared with all of them.
     void peers_are_all() { comparison_.complete_if_all_compared(peers_); }
@@ -80,13 +89,11 @@ class Replica {
     };
 
     void take(const std::string &key, Entry entry);
-    Result<std::string> take_all(Bytes entries, ByteVector &answer);
     void put_again();
     void begin_again();
     void forget_put(const Version &version);
     bool may_forget(uint64_t time) const;
     void forget_removed();
-    bool append(ByteVector &entries, const std::string &key, const Entry &entry) const;
     void send_entries(uint64_t peer);
     void send_to_peers();
     void compare(uint64_t peer, const std::string &after);

@@ -1,10 +1,13 @@
 #include "core/data/replicated_map.h"
 
+#include <algorithm>
+
 #include "core/actor/actor_timers.h"
 #include "core/actor/context.h"
 #include "core/actor/property_values.h"
 #include "core/base/json.h"
 #include "core/data/copies.h"
+#include "core/data/data_requests.h"
 #include "core/data/entry_body.h"
 #include "core/data/replica.h"
 #include "core/data/subscribers.h"
@@ -15,7 +18,6 @@ namespace motet {
 namespace {
 
 constexpr int64_t kTick = 1;                        // a timer
-constexpr size_t kMaxSize = size_t{256} << 20;      // of keys and values
 constexpr size_t kMaxSelection = size_t{16} << 20;  // of the entries in one reply
 constexpr int64_t kMostWaiting = 100'000;  // messages until the map is complete, or writes until all nodes have them
 
@@ -30,7 +32,8 @@ class ReplicatedMap final : public Behavior {
     explicit ReplicatedMap(Cell &self)
         : self_(self), system_(self.system()), max_exchange_(system_.config().size("remote.max-message-size")),
           is_client_(!system_.config().list("cluster.client.initial-contacts").empty()), copies_(self, is_client_),
-          replica_(system_.uid(), system_.clock().now().wall, max_exchange_, is_client_), subscribers_(self) {}
+          replica_(system_.uid(), system_.clock().now().wall, max_exchange_, is_client_), subscribers_(self),
+          data_(self, copies_, replica_, subscribers_) {}
 
     Code receive(Context &context, const Envelope &envelope) override;
 
@@ -44,10 +47,11 @@ class ReplicatedMap final : public Behavior {
     Code begin();
     void end();
     void follow();
-    void node_removed(Bytes event);
+    void on_cluster_event(const Envelope &event);
     void update_peers();
     void exchange(Context &context, const Envelope &envelope);
     bool ready() const { return !copies_.joined() || replica_.complete(); }
+    bool can_serve(TypeId type) const { return DataRequests::handles(type) ? data_.ready() : ready(); }
 
     void serve(Context &context, const Envelope &envelope);
     Status handle_read(Context &context, const Envelope &envelope);
@@ -63,8 +67,9 @@ class ReplicatedMap final : public Behavior {
     Copies copies_;
     Replica replica_;
     Subscribers subscribers_;
+    DataRequests data_;
     std::multimap<uint64_t, Asker> askers_;  // by the time of the entry that all nodes must have
-    bool some_wait_ = false;                 // messages wait until the map is ready
+    std::set<TypeId> stashed_;               // the types of the requests that wait until the map can serve them
 };
 
 Code ReplicatedMap::receive(Context &context, const Envelope &envelope) {
@@ -83,6 +88,7 @@ Code ReplicatedMap::receive(Context &context, const Envelope &envelope) {
         copies_.ask_again();
         subscribers_.try_again();
         replica_.tick(system_.clock().now().wall, copies_.all_there());
+        data_.tick();
         break;
     case types::actor_identity:
         if (const Ref there = copies_.handle_identity(envelope)) {
@@ -90,6 +96,7 @@ Code ReplicatedMap::receive(Context &context, const Envelope &envelope) {
         }
         break;
     case types::map_exchange:
+    case types::map_quorum:
         if (envelope.sender()) {
             exchange(context, envelope);
         } else {
@@ -106,18 +113,18 @@ Code ReplicatedMap::receive(Context &context, const Envelope &envelope) {
         serve(context, envelope);
         break;
     default:
+        if (DataRequests::handles(envelope.type())) {
+            serve(context, envelope);
+            break;
+        }
         if (!kClusterEvents.contains(envelope.type())) {
             return Code::UNHANDLED;
         }
-        follow();
-        if (envelope.type() == types::cluster_state) {
-            copies_.begin(envelope.payload());
-        } else if (envelope.type() == types::member_removed) {
-            node_removed(envelope.payload());
-        }
+        on_cluster_event(envelope);
     }
     send_pending();
-    if (ready() && std::exchange(some_wait_, false)) {
+    if (std::any_of(stashed_.begin(), stashed_.end(), [this](TypeId type) { return can_serve(type); })) {
+        stashed_.clear();
         (void)context.unstash_all();
     }
     return Code::OK;
@@ -129,14 +136,13 @@ void ReplicatedMap::send_pending() {
         replica_.peers_are_all();
     }
     for (const Replica::Sending &sending : replica_.take_sendings()) {
-        if (const auto copy = copies_.refs().find(sending.to); copy != copies_.refs().end()) {
-            (void)copy->second->tell(types::map_exchange, *sending.exchange, &self_, {});
-        }
+        copies_.tell(sending.to, types::map_exchange, *sending.exchange);
     }
     if (ready()) {
-        subscribers_.changed(replica_.take_changed());
+        subscribers_.changed(replica_.take_changed(), replica_.entries());
         subscribers_.send_changes(replica_.entries());
     }
+    data_.send_pending();
     while (!askers_.empty() && copies_.all_known() && replica_.all_peers_have(askers_.begin()->first)) {
         replica_.stop_awaiting(askers_.begin()->first);
         const Asker asker = std::move(askers_.extract(askers_.begin()).mapped());
@@ -163,8 +169,15 @@ void ReplicatedMap::follow() {
     }
 }
 
-void ReplicatedMap::node_removed(Bytes event) {
-    if (const auto fields = find_fields(event, {"uid"})) {
+void ReplicatedMap::on_cluster_event(const Envelope &event) {
+    follow();
+    if (event.type() == types::cluster_state) {
+        copies_.begin(event.payload());
+    }
+    if (event.type() != types::member_removed) {
+        return;
+    }
+    if (const auto fields = find_fields(event.payload(), {"uid"})) {
         const uint64_t node = (*fields)[0].integer;
         copies_.removed(node);
         replica_.node_removed(node);
@@ -185,7 +198,9 @@ void ReplicatedMap::exchange(Context &context, const Envelope &envelope) {
         update_peers();
     }
     ByteVector answer;
-    if (const Status taken = replica_.receive(from, envelope.payload(), answer); !taken.ok()) {
+    const Status taken = envelope.type() == types::map_exchange ? replica_.receive(from, envelope.payload(), answer)
+                                                                : data_.receive(from, envelope.payload(), answer);
+    if (!taken.ok()) {
         if (const std::optional<std::string> more = system_.log().admit("refused entries", system_.clock().mono())) {
             system_.log().warning(self_.path() + " refuses what " + envelope.sender()->path() +
                                   " tells: " + taken.message() + *more);
@@ -193,7 +208,7 @@ void ReplicatedMap::exchange(Context &context, const Envelope &envelope) {
         context.drop(taken.code());
     }
     if (!answer.empty()) {
-        (void)context.reply(types::map_exchange, answer);
+        (void)context.reply(envelope.type(), answer);
     }
     if (!replica_.peers().contains(from)) {
         copies_.ended(from);
@@ -202,12 +217,14 @@ void ReplicatedMap::exchange(Context &context, const Envelope &envelope) {
 
 void ReplicatedMap::serve(Context &context, const Envelope &envelope) {
     follow();  // another node can send before this one receives the event that it is up
-    if (!ready()) {
+    if (!can_serve(envelope.type())) {
         context.stash_or_drop();
-        some_wait_ = true;
+        stashed_.insert(envelope.type());
         return;
     }
-    const Status done = envelope.type() == types::put_entry ? put(context, envelope) : handle_read(context, envelope);
+    const Status done = DataRequests::handles(envelope.type()) ? data_.serve(context, envelope)
+                        : envelope.type() == types::put_entry  ? put(context, envelope)
+                                                               : handle_read(context, envelope);
     if (!done.ok() && envelope.sender()) {
         (void)context.reply(types::failure, encode_failure(done.code(), done.message()));
     } else if (!done.ok()) {
@@ -227,7 +244,8 @@ Status ReplicatedMap::handle_read(Context &context, const Envelope &envelope) {
         return select(context, *text);
     }
     if (envelope.type() == types::get_entry) {
-        (void)context.reply(types::entry, encode_entry(*text, replica_.entries().find(*text)));
+        (void)context.reply(types::entry,
+                            encode_entry(*text, is_part(*text) ? nullptr : replica_.entries().find(*text)));
     } else {
         self_.watch(*hold(envelope.sender()));
         subscribers_.add(hold(envelope.sender()), *text, replica_.entries());
@@ -269,6 +287,7 @@ Status ReplicatedMap::put(Context &context, const Envelope &envelope) {
                                            std::to_string(size) + " bytes; remote.max-message-size is " +
                                            std::to_string(max_exchange_));
     }
+    entry.value().trace = context.trace();
     const uint64_t time = replica_.put(system_.clock().now().wall, *key, std::move(entry.value()));
     if (envelope.sender()) {
         replica_.await(time);
@@ -293,9 +312,8 @@ Result<Entry> ReplicatedMap::read_value(Bytes body) const {
         return Status(Code::TOO_LARGE, "a value of " + std::to_string(payload.bytes.size()) + " bytes; accepted are " +
                                            std::to_string(kMaxValue));
     }
-    if (replica_.entries().size() + payload.bytes.size() > kMaxSize) {
-        return Status(Code::TOO_LARGE, "the map is full: it has " + std::to_string(replica_.entries().size()) +
-                                           " bytes of " + std::to_string(kMaxSize));
+    if (Status room = replica_.entries().check_room(payload.bytes.size()); !room.ok()) {
+        return room;
     }
     if (askers_.size() >= kMostWaiting) {
         return Status(Code::QUEUE_FULL, std::to_string(askers_.size()) + " entries are being sent to other nodes");

@@ -2,45 +2,80 @@
 
 #include <algorithm>
 
+#include "core/base/hash.h"
 #include "core/data/entry_body.h"
+#include "core/data/parts.h"
 #include "core/message/type_table.h"
 
 namespace motet {
 
-void Subscribers::add(const Ref &subscriber, const std::string &prefix, const Entries &entries) {
-    auto known = std::find_if(all_.begin(), all_.end(), [&](const Subscriber &one) {
-        return ActorRef::same(*one.ref, *subscriber) && one.prefix == prefix;
+Subscribers::Subscriber &Subscribers::find_or_add(const Ref &subscriber, const std::string &prefix, bool wants_data) {
+    const auto known = std::find_if(all_.begin(), all_.end(), [&](const Subscriber &one) {
+        return ActorRef::same(*one.ref, *subscriber) && one.prefix == prefix && one.wants_data == wants_data;
     });
-    if (known == all_.end()) {
-        known = all_.insert(all_.end(), Subscriber{subscriber, prefix});
-    }
+    return known != all_.end() ? *known : all_.emplace_back(Subscriber{subscriber, prefix, wants_data});
+}
+
+void Subscribers::add(const Ref &subscriber, const std::string &prefix, const Entries &entries) {
+    Subscriber &known = find_or_add(subscriber, prefix, false);
     for (const auto &[key, entry] : entries.select(prefix)) {
-        known->changed_keys.emplace(key);
+        known.changed_keys.emplace(key, TraceContext());
     }
+}
+
+void Subscribers::add_to_data(const Ref &subscriber, const std::string &key) {
+    Subscriber &known = find_or_add(subscriber, Part::at_and_below(key), true);
+    known.data_key = key;
+    known.changed_keys.emplace(key, TraceContext());
+    known.last_sent.reset();
 }
 
 void Subscribers::remove(const ActorRef &subscriber) {
     std::erase_if(all_, [&](const Subscriber &one) { return ActorRef::same(*one.ref, subscriber); });
 }
 
-void Subscribers::changed(const std::set<std::string> &keys) {
+void Subscribers::changed(const std::set<std::string> &keys, const Entries &entries) {
     for (Subscriber &subscriber : all_) {
-        std::copy_if(keys.begin(), keys.end(), std::inserter(subscriber.changed_keys, subscriber.changed_keys.end()),
-                     [&](const std::string &key) { return key.starts_with(subscriber.prefix); });
+        for (const std::string &key : keys) {
+            if (!key.starts_with(subscriber.prefix) || is_part(key) != subscriber.wants_data) {
+                continue;
+            }
+            const Entry *entry = entries.find(key);
+            subscriber.changed_keys[subscriber.wants_data ? subscriber.data_key : key] =
+                entry ? entry->trace : TraceContext();
+        }
     }
 }
 
 void Subscribers::send_changes(const Entries &entries) {
     for (Subscriber &subscriber : all_) {
         while (!subscriber.full && !subscriber.changed_keys.empty()) {
-            const auto key = subscriber.changed_keys.begin();
-            const Code code = subscriber.ref->tell(types::entry, encode_entry(*key, entries.find(*key)), &self_, {});
+            const auto first = subscriber.changed_keys.begin();
+            const auto &[key, trace] = *first;
+            const Code code =
+                subscriber.wants_data
+                    ? send_data(subscriber, entries, trace)
+                    : subscriber.ref->tell(types::entry, encode_entry(key, entries.find(key)), &self_, trace);
             subscriber.full = code == Code::MAILBOX_FULL || code == Code::QUEUE_FULL;
             if (!subscriber.full) {
-                subscriber.changed_keys.erase(key);
+                subscriber.changed_keys.erase(first);
             }
         }
     }
+}
+
+// Parts can change while the values stay the same.
+Code Subscribers::send_data(Subscriber &subscriber, const Entries &entries, const TraceContext &trace) {
+    const ByteVector data = encode_merged_data(subscriber.data_key, entries);
+    const uint64_t hash = stable_hash({reinterpret_cast<const char *>(data.data()), data.size()});
+    if (subscriber.last_sent == hash) {
+        return Code::OK;
+    }
+    const Code code = subscriber.ref->tell(types::merged_data, data, &self_, trace);
+    if (code == Code::OK) {
+        subscriber.last_sent = hash;
+    }
+    return code;
 }
 
 void Subscribers::try_again() {

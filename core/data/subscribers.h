@@ -3,6 +3,7 @@
 // Knows: the subscriptions. Must never know: the source of entries.
 #pragma once
 
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -20,9 +21,12 @@ class Subscribers {
     // Subscribes an actor to the entries whose keys begin with a prefix. It first receives the present entries, also if
     // it was subscribed before.
     void add(const Ref &subscriber, const std::string &prefix, const Entries &entries);
+    // Subscribes an actor to the counters, sets, flags and registers at a key and below it, in the same way.
+    void add_to_data(const Ref &subscriber, const std::string &key);
     void remove(const ActorRef &subscriber);
 
-    void changed(const std::set<std::string> &keys);
+    // The notification of a change continues the trace of its writer.
+    void changed(const std::set<std::string> &keys, const Entries &entries);
 
     // Sends the changes. A subscriber with a full mailbox receives the rest after the next try_again().
     void send_changes(const Entries &entries);
@@ -32,9 +36,15 @@ class Subscribers {
     struct Subscriber {
         Ref ref;
         std::string prefix;
-        std::set<std::string> changed_keys;  // changed keys
+        bool wants_data = false;                 // if so, the prefix is that of parts
+        std::string data_key = {};               // the key that it has asked for
+        std::optional<uint64_t> last_sent = {};  // the hash of the last MergedData
+        std::map<std::string, TraceContext> changed_keys = {};
         bool full = false;
     };
+
+    Subscriber &find_or_add(const Ref &subscriber, const std::string &prefix, bool wants_data);
+    Code send_data(Subscriber &subscriber, const Entries &entries, const TraceContext &trace);
 
     const ActorRef &self_;
     std::vector<Subscriber> all_;

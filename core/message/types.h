@@ -78,6 +78,17 @@ constexpr TypeId cluster_packet = 65;                 // motet.cluster.Packet
 constexpr TypeId cluster_tick = 66;                   // motet.cluster.Tick
 constexpr TypeId entry = 67;                          // motet.Entry
 constexpr TypeId set_partition_share = 68;            // motet.SetPartitionShare
+constexpr TypeId add_to_counter = 110;                // motet.AddToCounter
+constexpr TypeId add_to_set = 111;                    // motet.AddToSet
+constexpr TypeId remove_from_set = 112;               // motet.RemoveFromSet
+constexpr TypeId set_flag = 113;                      // motet.SetFlag
+constexpr TypeId set_register = 114;                  // motet.SetRegister
+constexpr TypeId remove_data = 115;                   // motet.RemoveData
+constexpr TypeId get_data = 116;                      // motet.GetData
+constexpr TypeId subscribe_data = 117;                // motet.SubscribeData
+constexpr TypeId data_updated = 118;                  // motet.DataUpdated
+constexpr TypeId merged_data = 119;                   // motet.MergedData
+constexpr TypeId map_quorum = 120;                    // motet.map.Quorum
 
 constexpr TypeId first_user = 128;  // the types of programs
 }  // namespace types
@@ -151,6 +162,17 @@ constexpr EngineType kEngineTypes[] = {
     {types::cluster_tick, "motet.cluster.Tick", TypeGroup::protocol, Rights::self, Sender::any},
     {types::entry, "motet.Entry", TypeGroup::signal, Rights::member, Sender::any},
     {types::set_partition_share, "motet.SetPartitionShare", TypeGroup::request, Rights::member, Sender::any},
+    {types::add_to_counter, "motet.AddToCounter", TypeGroup::request, Rights::member, Sender::any},
+    {types::add_to_set, "motet.AddToSet", TypeGroup::request, Rights::member, Sender::any},
+    {types::remove_from_set, "motet.RemoveFromSet", TypeGroup::request, Rights::member, Sender::any},
+    {types::set_flag, "motet.SetFlag", TypeGroup::request, Rights::member, Sender::any},
+    {types::set_register, "motet.SetRegister", TypeGroup::request, Rights::member, Sender::any},
+    {types::remove_data, "motet.RemoveData", TypeGroup::request, Rights::member, Sender::any},
+    {types::get_data, "motet.GetData", TypeGroup::request, Rights::client, Sender::any},
+    {types::subscribe_data, "motet.SubscribeData", TypeGroup::request, Rights::client, Sender::any},
+    {types::data_updated, "motet.DataUpdated", TypeGroup::signal, Rights::member, Sender::any},
+    {types::merged_data, "motet.MergedData", TypeGroup::signal, Rights::member, Sender::any},
+    {types::map_quorum, "motet.map.Quorum", TypeGroup::signal, Rights::member, Sender::peer},
 };
 
 constexpr TypeRange kDeadLettersEvents{types::dead_letter, types::dead_letter};
@@ -245,6 +267,14 @@ struct Entry {
 
 struct Entries {
     static constexpr std::string_view names[] = {"entries"};
+};
+
+struct DataUpdated {
+    static constexpr std::string_view names[] = {"key"};
+};
+
+struct MergedData {
+    static constexpr std::string_view names[] = {"key", "counters", "sets", "flags", "registers"};
 };
 }  // namespace keys
 

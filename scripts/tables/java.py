@@ -19,6 +19,9 @@ TYPES = {
     "duration": "Duration",
     "text_list": "List<String>",
     "text_map": "Map<String, String>",
+    "integer_map": "Map<String, Long>",
+    "text_list_map": "Map<String, List<String>>",
+    "consistency": "String",
     "member_list": "List<Member>",
     "entry_list": "List<Entry>",
     "sender": "ActorRef",
@@ -81,13 +84,16 @@ def record(name, meaning, fields, interface, body=" {}", indent=""):
 
 
 def shorter_constructor(message):
-    """A constructor without the code of a failure, or without a last switch."""
+    """A constructor without the code of a failure, or without a last switch or consistency."""
     fields = message.own_fields
     if fields and fields[0].type == "failure_code":
         given, values, meaning = fields[1:], ["Code.FAILED", *(component(field.name) for field in fields[1:])], "A failure with the code FAILED."
     elif message.is_sent and len(fields) > 1 and fields[-1].type == "boolean":
         given, values = fields[:-1], [*(component(field.name) for field in fields[:-1]), "false"]
         meaning = f"The same with {component(fields[-1].name)} = false."
+    elif fields and fields[-1].type == "consistency":
+        given, values = fields[:-1], [*(component(field.name) for field in fields[:-1]), '"local"']
+        meaning = 'The same with consistency = "local".'
     else:
         return " {}"
     parameters = ", ".join(f"{TYPES[field.type]} {component(field.name)}" for field in given)

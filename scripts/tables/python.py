@@ -16,6 +16,9 @@ TYPES = {
     "bytes": ("bytes", 'b""'),
     "text_list": ("tuple[str, ...]", "()"),
     "text_map": ("dict[str, str]", "field(default_factory=dict)"),
+    "integer_map": ("dict[str, int]", "field(default_factory=dict)"),
+    "text_list_map": ("dict[str, tuple[str, ...]]", "field(default_factory=dict)"),
+    "consistency": ("str", '"local"'),
     "member_list": ("tuple[Member, ...]", "()"),
     "entry_list": ("tuple[Entry, ...]", "()"),
     "sender": ("ActorRef", ""),
@@ -28,7 +31,7 @@ TYPES = {
     "optional_message": ("Any", "None"),
 }
 
-#: A first field of these types has no default value.
+#: A first field of these types has no default value. Neither have the fields before a consistency.
 NEEDED = ("text", "integer", "code")
 
 BASES = {
@@ -52,16 +55,19 @@ def docstring(text):
     return wrap(f'"""{first}.', "    ") + "\n\n" + wrap(rest, "    ") + '\n    """' if rest else wrap(f'"""{text}', "    ") + '\n    """'
 
 
-def attribute(field, first):
+def attribute(field, needed):
     hint, default = TYPES[field.type]
     meaning = f"{field.meaning}, in seconds" if field.type == "duration" else field.meaning
-    needed = first and field.type in NEEDED
     value = f" = {default}" if default and not needed else ""
     return wrap(f"{upper_first(meaning)}.", "    #: ") + f"\n    {field.name}: {hint}{value}\n"
 
 
 def dataclass(name, base, meaning, fields):
-    attributes = "".join(attribute(field, field is fields[0]) for field in fields)
+    if fields and fields[-1].type == "consistency":
+        needed = fields[:-1]
+    else:
+        needed = [field for field in fields[:1] if field.type in NEEDED]
+    attributes = "".join(attribute(field, field in needed) for field in fields)
     attributes += HAS_ROLE if any(field.name == "roles" for field in fields) else ""
     heading = f"class {name}({base}):" if base else f"class {name}:"
     return f"@dataclass(frozen=True, slots=True)\n{heading}\n{docstring(meaning)}\n" + (f"\n{attributes}" if attributes else "")

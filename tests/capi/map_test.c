@@ -154,7 +154,31 @@ static void what_cannot_be_put_is_told(void) {
     probe_free(asker);
 }
 
+static void a_counter_sums_what_is_added(void) {
+    motet_system_t *system = start_system(NULL);
+    motet_ref_t *map = spawn_map(system);
+    probe_t *asker = probe_new(system);
+    static const char add[] = "\x82\xa3key\xa1n\xa6"
+                              "amount\x15";
+    for (int i = 0; i < 2; i++) {
+        CHECK_CODE(MOTET_OK, motet_ref_tell(map, asker->ref, MOTET_TYPE_ADD_TO_COUNTER, (const uint8_t *)add,
+                                            sizeof add - 1, NULL, 0));
+        CHECK_CODE(MOTET_TYPE_DATA_UPDATED, probe_expect(asker, i)->type);
+    }
+    tell_field(map, asker, MOTET_TYPE_GET_DATA, "key", "n");
+    const record_t *data = probe_expect(asker, 2);
+    CHECK_CODE(MOTET_TYPE_MERGED_DATA, data->type);
+    CHECK(strstr(data->data, "counters\x81\xa1n\x2a") != NULL);
+    tell_field(map, asker, MOTET_TYPE_ADD_TO_SET, "key", "s");
+    check_failure(probe_expect(asker, 3), MOTET_E_MALFORMED, "the field element, which is a text");
+
+    motet_ref_free(map);
+    end_system(system);
+    probe_free(asker);
+}
+
 int main(int argc, char **argv) {
-    static const test_t tests[] = {TEST(a_map_keeps_what_is_put), TEST(what_cannot_be_put_is_told)};
+    static const test_t tests[] = {TEST(a_map_keeps_what_is_put), TEST(what_cannot_be_put_is_told),
+                                   TEST(a_counter_sums_what_is_added)};
     return run_tests(tests, sizeof tests / sizeof *tests, argc, argv);
 }

@@ -42,4 +42,24 @@ TEST(CppMap, SubscribersAreTold) {
     system.close(patience);
 }
 
+TEST(CppMap, HasDataThatMerges) {
+    motet::System system(quiet());
+    const motet::Ref map = system.spawn(motet::replicated_map(), "map");
+    const motet::AddToCounter add{"cart/sum", -3, "majority"};
+    EXPECT_EQ(system.ask<motet::DataUpdated>(map, add, patience).get().key, "cart/sum");
+    system.tell(map, motet::AddToSet{"cart/items", "tea"});
+    system.tell(map, motet::AddToSet{"cart/items", "milk"});
+    system.tell(map, motet::RemoveFromSet{"cart/items", "tea"});
+    system.tell(map, motet::SetFlag{"cart/paid", true});
+    system.tell(map, motet::SetRegister{"cart/note", "ring twice"});
+    const auto cart = system.ask<motet::MergedData>(map, motet::GetData{"cart"}, patience).get();
+    EXPECT_EQ(cart.counters.at("cart/sum"), -3);
+    EXPECT_EQ(cart.sets.at("cart/items"), std::vector<std::string>{"milk"});
+    EXPECT_EQ(cart.flags, std::vector<std::string>{"cart/paid"});
+    EXPECT_EQ(cart.registers.at("cart/note"), "ring twice");
+    system.tell(map, motet::RemoveData{"cart"});
+    EXPECT_TRUE(system.ask<motet::MergedData>(map, motet::SubscribeData{"cart"}, patience).get().counters.empty());
+    system.close(patience);
+}
+
 }  // namespace

@@ -359,6 +359,14 @@ class Readme(unittest.TestCase):
         (self.folder / "prices.py").write_text(program.replace("motet.replicated_map()", "lambda context, message: None"))
         self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "prices.py"), output)
 
+    def test_merging_data(self):
+        output = self.take("python", "visits.py", "docs/merging-data.md")
+        self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "visits.py"), output)
+
+    def test_stateful_actors(self):
+        output = self.take("python", "bank.py", "docs/stateful-actors.md")
+        self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "bank.py"), output)
+
     def test_the_configurations_of_all_pages(self):
         """The engine knows every setting in them. The test of each page starts a system with its settings."""
         motet = ctypes.CDLL(f"{sys.build}/capi/libmotet.so")

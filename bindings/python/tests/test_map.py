@@ -43,3 +43,29 @@ def test_subscribers_are_told():
         assert (await shop.ask(motet.GetEntry("hours"))).value == motet.Message("test.Unknown", "9-17")
 
     run_local(main)
+
+
+def test_data_that_merges():
+    async def main(system):
+        shop = system.spawn(motet.replicated_map(), "shop")
+        reader = Probe(system)
+        reader.tell(shop, motet.SubscribeData("cart/sum"))
+        await reader.expect(motet.MergedData("cart/sum"))
+        for change in (
+            motet.AddToCounter("cart/sum", -3, "majority"),
+            motet.AddToSet("cart/items", "tea"),
+            motet.AddToSet("cart/items", "milk"),
+            motet.RemoveFromSet("cart/items", "tea"),
+            motet.SetFlag("cart/paid", True),
+            motet.SetRegister("cart/note", "ring twice"),
+        ):
+            assert await shop.ask(change) == motet.DataUpdated(change.key)
+        await reader.expect(motet.MergedData("cart/sum", {"cart/sum": -3}))
+        cart = motet.MergedData("cart", {"cart/sum": -3}, {"cart/items": ("milk",)}, ("cart/paid",), {"cart/note": "ring twice"})
+        assert await shop.ask(motet.GetData("cart", "all")) == cart
+        await shop.ask(motet.RemoveData("cart"))
+        await reader.expect(motet.MergedData("cart/sum"))
+        with pytest.raises(motet.Error, match="accepted are local, majority and all"):
+            await shop.ask(motet.GetData("cart", "most"))
+
+    run_local(main)

@@ -335,6 +335,86 @@
  */
 #define MOTET_TYPE_ENTRIES 35
 
+/* Adds to a counter of a replicated map. Concurrent additions all count. The reply is a DataUpdated.
+ *
+ *   key          text: the key: 1 to 1,024 bytes, without a slash at the end
+ *   amount       integer: the amount; a negative one subtracts
+ *   consistency  text: the copies that have the change before the reply: "local" (also if empty), "majority" or "all"
+ */
+#define MOTET_TYPE_ADD_TO_COUNTER 110
+
+/* Adds an element to a set of a replicated map. The reply is a DataUpdated.
+ *
+ *   key          text: the key: 1 to 1,024 bytes, without a slash at the end
+ *   element      text: the element, up to 1,024 bytes
+ *   consistency  text: the copies that have the change before the reply: "local" (also if empty), "majority" or "all"
+ */
+#define MOTET_TYPE_ADD_TO_SET 111
+
+/* Removes an element from a set of a replicated map. A concurrent addition of the element wins. The reply is a
+ * DataUpdated.
+ *
+ *   key          text: the key: 1 to 1,024 bytes, without a slash at the end
+ *   element      text: the element, up to 1,024 bytes
+ *   consistency  text: the copies that have the change before the reply: "local" (also if empty), "majority" or "all"
+ */
+#define MOTET_TYPE_REMOVE_FROM_SET 112
+
+/* Switches a flag of a replicated map on or off. Of concurrent changes, on wins. The reply is a DataUpdated.
+ *
+ *   key          text: the key: 1 to 1,024 bytes, without a slash at the end
+ *   on           boolean: whether the flag is on
+ *   consistency  text: the copies that have the change before the reply: "local" (also if empty), "majority" or "all"
+ */
+#define MOTET_TYPE_SET_FLAG 113
+
+/* Stores a text in a register of a replicated map. The last writer wins. The reply is a DataUpdated.
+ *
+ *   key          text: the key: 1 to 1,024 bytes, without a slash at the end
+ *   value        text: the text, up to 1 MiB
+ *   consistency  text: the copies that have the change before the reply: "local" (also if empty), "majority" or "all"
+ */
+#define MOTET_TYPE_SET_REGISTER 114
+
+/* Removes the counters, sets, flags and registers at a key of a replicated map and below it. The reply is a
+ * DataUpdated.
+ *
+ *   key          text: the key: 1 to 1,024 bytes, without a slash at the end
+ *   consistency  text: the copies that have the change before the reply: "local" (also if empty), "majority" or "all"
+ */
+#define MOTET_TYPE_REMOVE_DATA 115
+
+/* Requests the counters, sets, flags and registers at a key of a replicated map and below it. The reply is a
+ * MergedData.
+ *
+ *   key          text: the key; empty: all keys
+ *   consistency  text: the copies that are merged before the reply: "local" (also if empty), "majority" or "all"
+ */
+#define MOTET_TYPE_GET_DATA 116
+
+/* Subscribes the sender to the counters, sets, flags and registers at a key and below it. It receives a MergedData at
+ * once, and after each change, until it stops. Changes within a short time may arrive as one.
+ *
+ *   key  text: the key; empty: all keys
+ */
+#define MOTET_TYPE_SUBSCRIBE_DATA 117
+
+/* A change of a counter, set, flag or register has reached the requested copies.
+ *
+ *   key  text: the key of the request
+ */
+#define MOTET_TYPE_DATA_UPDATED 118
+
+/* A replicated map has these counters, sets, flags and registers at a key and below it.
+ *
+ *   key        text: the key of the request
+ *   counters   map of integers: the values of the counters, by their keys
+ *   sets       map of lists of texts: the sorted elements of the sets that are not empty, by their keys
+ *   flags      list of texts: the sorted keys of the flags that are on
+ *   registers  map of texts: the texts of the registers, by their keys
+ */
+#define MOTET_TYPE_MERGED_DATA 119
+
 /* Partitions. Programs send this message to partitions. */
 
 /* Changes which partitions a node gets. The receiver is the actor that was spawned with the property partitions on that

@@ -452,7 +452,8 @@ TEST(Replica, MalformedMessageIsRefused) {
         return replica.receive(2, encode_exchange(exchange), answer).ok();
     };
     EXPECT_FALSE(replica.receive(2, {}, answer).ok());
-    EXPECT_FALSE(accepts({static_cast<Exchange::Kind>(9), 0, {}}));
+    EXPECT_FALSE(accepts({static_cast<Exchange::Kind>(13), 0, {}}));
+    EXPECT_FALSE(accepts({Exchange::Kind::store, 0, {}})) << "belongs to a quorum";
     EXPECT_FALSE(accepts({Exchange::Kind::taken, UINT64_MAX, {}})) << "of what was never put";
     EXPECT_FALSE(accepts({Exchange::Kind::compare, 0, {}})) << "without sums";
     EXPECT_TRUE(accepts({Exchange::Kind::compare, 0, encode_sums({}, "a")}));

@@ -35,11 +35,11 @@ TEST_F(SubscribersTest, AnotherReferenceToASubscriberIsTheSame) {
     Subscribers subscribers(*self);
     subscribers.add(far(), "a/", entries);
     subscribers.add(far(), "a/", entries);
-    subscribers.changed({"a/1"});
+    subscribers.changed({"a/1"}, entries);
     subscribers.send_changes(entries);
     EXPECT_EQ(told, 1);
     subscribers.remove(*far());
-    subscribers.changed({"a/1"});
+    subscribers.changed({"a/1"}, entries);
     subscribers.send_changes(entries);
     EXPECT_EQ(told, 1);
     stop(self);
@@ -75,7 +75,7 @@ TEST_F(SubscribersTest, ASlowSubscriberGetsTheLastOfEachKey) {
     subscribers.send_changes(entries);
     for (int i = 0; i < 100; ++i) {
         set(i, "last");
-        subscribers.changed({"a/" + std::to_string(i), "b/" + std::to_string(i)});
+        subscribers.changed({"a/" + std::to_string(i), "b/" + std::to_string(i)}, entries);
     }
     open = true;
     EXPECT_TRUE(soon([&] {
@@ -87,7 +87,7 @@ TEST_F(SubscribersTest, ASlowSubscriberGetsTheLastOfEachKey) {
     EXPECT_LE(first, 20) << "about as many as there was room for";
 
     subscribers.remove(*subscriber);
-    subscribers.changed({"a/1"});
+    subscribers.changed({"a/1"}, entries);
     subscribers.send_changes(entries);
     stop(subscriber);
     wait_stopped(subscriber);

@@ -11,9 +11,9 @@ namespace motet {
 namespace {
 
 // Other nodes cannot send any other engine type.
-const std::set<TypeId> kOpenToClients{types::identify,        types::actor_identity,   types::failure,
-                                      types::client_question, types::client_answer,    types::get_entry,
-                                      types::get_entries,     types::subscribe_entries};
+const std::set<TypeId> kOpenToClients{
+    types::identify,  types::actor_identity, types::failure,           types::client_question, types::client_answer,
+    types::get_entry, types::get_entries,    types::subscribe_entries, types::get_data,        types::subscribe_data};
 const std::set<TypeId> kForMembers{types::poison_pill,
                                    types::kill,
                                    types::stopped,
@@ -29,6 +29,15 @@ const std::set<TypeId> kForMembers{types::poison_pill,
                                    types::entries,
                                    types::put_entry,
                                    types::map_exchange,
+                                   types::map_quorum,
+                                   types::add_to_counter,
+                                   types::add_to_set,
+                                   types::remove_from_set,
+                                   types::set_flag,
+                                   types::set_register,
+                                   types::remove_data,
+                                   types::data_updated,
+                                   types::merged_data,
                                    types::singleton_question,
                                    types::singleton_answer,
                                    types::handover_question,
@@ -53,7 +62,8 @@ TEST(TypeTable, EveryEngineTypeHasItsRequiredRights) {
 
 TEST(TypeTable, ProtocolTypesAreMarked) {
     for (TypeId type = 0; type <= types::first_user; ++type) {
-        const bool expected = type == types::map_exchange || type == types::cluster_packet ||
+        const bool expected = type == types::map_exchange || type == types::map_quorum ||
+                              type == types::cluster_packet ||
                               (type >= types::singleton_question && type <= types::client_answer);
         EXPECT_EQ(is_protocol(type), expected) << type;
     }

@@ -399,6 +399,122 @@ struct SubscribeEntries {
     MOTET_FIELDS(prefix)
 };
 
+// Adds to a counter of a replicated map. Concurrent additions all count. The reply is a DataUpdated.
+//
+//   key          the key: 1 to 1,024 bytes, without a slash at the end
+//   amount       the amount; a negative one subtracts
+//   consistency  the copies that have the change before the reply: "local" (also if empty), "majority" or "all"
+struct AddToCounter {
+    std::string key;
+    std::int64_t amount = 0;
+    std::string consistency = "local";
+    MOTET_FIELDS(key, amount, consistency)
+};
+
+// Adds an element to a set of a replicated map. The reply is a DataUpdated.
+//
+//   key          the key: 1 to 1,024 bytes, without a slash at the end
+//   element      the element, up to 1,024 bytes
+//   consistency  the copies that have the change before the reply: "local" (also if empty), "majority" or "all"
+struct AddToSet {
+    std::string key;
+    std::string element;
+    std::string consistency = "local";
+    MOTET_FIELDS(key, element, consistency)
+};
+
+// Removes an element from a set of a replicated map. A concurrent addition of the element wins. The reply is a
+// DataUpdated.
+//
+//   key          the key: 1 to 1,024 bytes, without a slash at the end
+//   element      the element, up to 1,024 bytes
+//   consistency  the copies that have the change before the reply: "local" (also if empty), "majority" or "all"
+struct RemoveFromSet {
+    std::string key;
+    std::string element;
+    std::string consistency = "local";
+    MOTET_FIELDS(key, element, consistency)
+};
+
+// Switches a flag of a replicated map on or off. Of concurrent changes, on wins. The reply is a DataUpdated.
+//
+//   key          the key: 1 to 1,024 bytes, without a slash at the end
+//   on           whether the flag is on
+//   consistency  the copies that have the change before the reply: "local" (also if empty), "majority" or "all"
+struct SetFlag {
+    std::string key;
+    bool on = false;
+    std::string consistency = "local";
+    MOTET_FIELDS(key, on, consistency)
+};
+
+// Stores a text in a register of a replicated map. The last writer wins. The reply is a DataUpdated.
+//
+//   key          the key: 1 to 1,024 bytes, without a slash at the end
+//   value        the text, up to 1 MiB
+//   consistency  the copies that have the change before the reply: "local" (also if empty), "majority" or "all"
+struct SetRegister {
+    std::string key;
+    std::string value;
+    std::string consistency = "local";
+    MOTET_FIELDS(key, value, consistency)
+};
+
+// Removes the counters, sets, flags and registers at a key of a replicated map and below it. The reply is a
+// DataUpdated.
+//
+//   key          the key: 1 to 1,024 bytes, without a slash at the end
+//   consistency  the copies that have the change before the reply: "local" (also if empty), "majority" or "all"
+struct RemoveData {
+    std::string key;
+    std::string consistency = "local";
+    MOTET_FIELDS(key, consistency)
+};
+
+// Requests the counters, sets, flags and registers at a key of a replicated map and below it. The reply is a
+// MergedData.
+//
+//   key          the key; empty: all keys
+//   consistency  the copies that are merged before the reply: "local" (also if empty), "majority" or "all"
+struct GetData {
+    std::string key;
+    std::string consistency = "local";
+    MOTET_FIELDS(key, consistency)
+};
+
+// Subscribes the sender to the counters, sets, flags and registers at a key and below it. It receives a MergedData at
+// once, and after each change, until it stops. Changes within a short time may arrive as one.
+//
+//   key  the key; empty: all keys
+struct SubscribeData {
+    std::string key;
+    MOTET_FIELDS(key)
+};
+
+// A change of a counter, set, flag or register has reached the requested copies.
+//
+//   key  the key of the request
+struct DataUpdated {
+    std::string key;
+    MOTET_FIELDS(key)
+};
+
+// A replicated map has these counters, sets, flags and registers at a key and below it.
+//
+//   key        the key of the request
+//   counters   the values of the counters, by their keys
+//   sets       the sorted elements of the sets that are not empty, by their keys
+//   flags      the sorted keys of the flags that are on
+//   registers  the texts of the registers, by their keys
+struct MergedData {
+    std::string key;
+    std::map<std::string, std::int64_t> counters;
+    std::map<std::string, std::vector<std::string>> sets;
+    std::vector<std::string> flags;
+    std::map<std::string, std::string> registers;
+    MOTET_FIELDS(key, counters, sets, flags, registers)
+};
+
 // Changes which partitions a node gets. The receiver is the actor that was spawned with the property partitions on that
 // node.
 //
@@ -464,6 +580,16 @@ MOTET_ENGINE_MESSAGE(motet::AdjustPoolSize, "motet.AdjustPoolSize", MOTET_TYPE_A
 MOTET_ENGINE_MESSAGE(motet::GetEntry, "motet.GetEntry", MOTET_TYPE_GET_ENTRY);
 MOTET_ENGINE_MESSAGE(motet::GetEntries, "motet.GetEntries", MOTET_TYPE_GET_ENTRIES);
 MOTET_ENGINE_MESSAGE(motet::SubscribeEntries, "motet.SubscribeEntries", MOTET_TYPE_SUBSCRIBE_ENTRIES);
+MOTET_ENGINE_MESSAGE(motet::AddToCounter, "motet.AddToCounter", MOTET_TYPE_ADD_TO_COUNTER);
+MOTET_ENGINE_MESSAGE(motet::AddToSet, "motet.AddToSet", MOTET_TYPE_ADD_TO_SET);
+MOTET_ENGINE_MESSAGE(motet::RemoveFromSet, "motet.RemoveFromSet", MOTET_TYPE_REMOVE_FROM_SET);
+MOTET_ENGINE_MESSAGE(motet::SetFlag, "motet.SetFlag", MOTET_TYPE_SET_FLAG);
+MOTET_ENGINE_MESSAGE(motet::SetRegister, "motet.SetRegister", MOTET_TYPE_SET_REGISTER);
+MOTET_ENGINE_MESSAGE(motet::RemoveData, "motet.RemoveData", MOTET_TYPE_REMOVE_DATA);
+MOTET_ENGINE_MESSAGE(motet::GetData, "motet.GetData", MOTET_TYPE_GET_DATA);
+MOTET_ENGINE_MESSAGE(motet::SubscribeData, "motet.SubscribeData", MOTET_TYPE_SUBSCRIBE_DATA);
+MOTET_ENGINE_MESSAGE(motet::DataUpdated, "motet.DataUpdated", MOTET_TYPE_DATA_UPDATED);
+MOTET_ENGINE_MESSAGE(motet::MergedData, "motet.MergedData", MOTET_TYPE_MERGED_DATA);
 MOTET_ENGINE_MESSAGE(motet::SetPartitionShare, "motet.SetPartitionShare", MOTET_TYPE_SET_PARTITION_SHARE);
 
 namespace motet {

@@ -15,6 +15,8 @@ from motet.refs import ActorRef
 __all__ = [
     "ActorIdentity",
     "AddRoutee",
+    "AddToCounter",
+    "AddToSet",
     "AdjustPoolSize",
     "Associated",
     "AssociationError",
@@ -24,11 +26,13 @@ __all__ = [
     "ClusterState",
     "ConsistentHashableEnvelope",
     "ConvergenceBlocked",
+    "DataUpdated",
     "DeadLetter",
     "Disassociated",
     "Entries",
     "Entry",
     "Failure",
+    "GetData",
     "GetEntries",
     "GetEntry",
     "GetRoutees",
@@ -52,6 +56,7 @@ __all__ = [
     "MemberUnreachable",
     "MemberUp",
     "MemberWeaklyUp",
+    "MergedData",
     "PoisonPill",
     "PostRestart",
     "PreRestart",
@@ -61,12 +66,17 @@ __all__ = [
     "RemotingError",
     "RemotingEvent",
     "RemotingShutDown",
+    "RemoveData",
+    "RemoveFromSet",
     "RemoveRoutee",
     "RoleLeaderChanged",
     "Routees",
+    "SetFlag",
     "SetPartitionShare",
+    "SetRegister",
     "Signal",
     "Stopped",
+    "SubscribeData",
     "SubscribeEntries",
     "Terminated",
     "ThisSystemQuarantined",
@@ -550,6 +560,131 @@ class Entry(Signal):
 
 
 @dataclass(frozen=True, slots=True)
+class AddToCounter(Signal):
+    """Adds to a counter of a replicated map. Concurrent additions all count. The reply is a DataUpdated."""
+
+    #: The key: 1 to 1,024 bytes, without a slash at the end.
+    key: str
+    #: The amount; a negative one subtracts.
+    amount: int
+    #: The copies that have the change before the reply: "local" (also if empty), "majority" or "all".
+    consistency: str = "local"
+
+
+@dataclass(frozen=True, slots=True)
+class AddToSet(Signal):
+    """Adds an element to a set of a replicated map. The reply is a DataUpdated."""
+
+    #: The key: 1 to 1,024 bytes, without a slash at the end.
+    key: str
+    #: The element, up to 1,024 bytes.
+    element: str
+    #: The copies that have the change before the reply: "local" (also if empty), "majority" or "all".
+    consistency: str = "local"
+
+
+@dataclass(frozen=True, slots=True)
+class RemoveFromSet(Signal):
+    """Removes an element from a set of a replicated map.
+
+    A concurrent addition of the element wins. The reply is a DataUpdated.
+    """
+
+    #: The key: 1 to 1,024 bytes, without a slash at the end.
+    key: str
+    #: The element, up to 1,024 bytes.
+    element: str
+    #: The copies that have the change before the reply: "local" (also if empty), "majority" or "all".
+    consistency: str = "local"
+
+
+@dataclass(frozen=True, slots=True)
+class SetFlag(Signal):
+    """Switches a flag of a replicated map on or off. Of concurrent changes, on wins. The reply is a DataUpdated."""
+
+    #: The key: 1 to 1,024 bytes, without a slash at the end.
+    key: str
+    #: Whether the flag is on.
+    on: bool
+    #: The copies that have the change before the reply: "local" (also if empty), "majority" or "all".
+    consistency: str = "local"
+
+
+@dataclass(frozen=True, slots=True)
+class SetRegister(Signal):
+    """Stores a text in a register of a replicated map. The last writer wins. The reply is a DataUpdated."""
+
+    #: The key: 1 to 1,024 bytes, without a slash at the end.
+    key: str
+    #: The text, up to 1 MiB.
+    value: str
+    #: The copies that have the change before the reply: "local" (also if empty), "majority" or "all".
+    consistency: str = "local"
+
+
+@dataclass(frozen=True, slots=True)
+class RemoveData(Signal):
+    """Removes the counters, sets, flags and registers at a key of a replicated map and below it.
+
+    The reply is a DataUpdated.
+    """
+
+    #: The key: 1 to 1,024 bytes, without a slash at the end.
+    key: str
+    #: The copies that have the change before the reply: "local" (also if empty), "majority" or "all".
+    consistency: str = "local"
+
+
+@dataclass(frozen=True, slots=True)
+class GetData(Signal):
+    """Requests the counters, sets, flags and registers at a key of a replicated map and below it.
+
+    The reply is a MergedData.
+    """
+
+    #: The key; empty: all keys.
+    key: str
+    #: The copies that are merged before the reply: "local" (also if empty), "majority" or "all".
+    consistency: str = "local"
+
+
+@dataclass(frozen=True, slots=True)
+class SubscribeData(Signal):
+    """Subscribes the sender to the counters, sets, flags and registers at a key and below it.
+
+    It receives a MergedData at once, and after each change, until it stops. Changes within a short time may arrive as
+    one.
+    """
+
+    #: The key; empty: all keys.
+    key: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class DataUpdated(Signal):
+    """A change of a counter, set, flag or register has reached the requested copies."""
+
+    #: The key of the request.
+    key: str
+
+
+@dataclass(frozen=True, slots=True)
+class MergedData(Signal):
+    """A replicated map has these counters, sets, flags and registers at a key and below it."""
+
+    #: The key of the request.
+    key: str
+    #: The values of the counters, by their keys.
+    counters: dict[str, int] = field(default_factory=dict)
+    #: The sorted elements of the sets that are not empty, by their keys.
+    sets: dict[str, tuple[str, ...]] = field(default_factory=dict)
+    #: The sorted keys of the flags that are on.
+    flags: tuple[str, ...] = ()
+    #: The texts of the registers, by their keys.
+    registers: dict[str, str] = field(default_factory=dict)
+
+
+@dataclass(frozen=True, slots=True)
 class SetPartitionShare(Signal):
     """Changes which partitions a node gets.
 
@@ -610,6 +745,8 @@ RECEIVED: dict[int, type[Signal]] = {
     _native.TYPE_REMOTING_ERROR: RemotingError,
     _native.TYPE_ROUTEES: Routees,
     _native.TYPE_ENTRY: Entry,
+    _native.TYPE_DATA_UPDATED: DataUpdated,
+    _native.TYPE_MERGED_DATA: MergedData,
     _native.TYPE_ENTRIES: Entries,
 }
 
@@ -630,6 +767,14 @@ SENT: dict[type, int] = {
     GetEntry: _native.TYPE_GET_ENTRY,
     GetEntries: _native.TYPE_GET_ENTRIES,
     SubscribeEntries: _native.TYPE_SUBSCRIBE_ENTRIES,
+    AddToCounter: _native.TYPE_ADD_TO_COUNTER,
+    AddToSet: _native.TYPE_ADD_TO_SET,
+    RemoveFromSet: _native.TYPE_REMOVE_FROM_SET,
+    SetFlag: _native.TYPE_SET_FLAG,
+    SetRegister: _native.TYPE_SET_REGISTER,
+    RemoveData: _native.TYPE_REMOVE_DATA,
+    GetData: _native.TYPE_GET_DATA,
+    SubscribeData: _native.TYPE_SUBSCRIBE_DATA,
     SetPartitionShare: _native.TYPE_SET_PARTITION_SHARE,
 }
 

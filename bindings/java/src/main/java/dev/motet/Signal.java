@@ -18,5 +18,7 @@ public sealed interface Signal
                 Routees,
                 Entry,
                 Entries,
+                DataUpdated,
+                MergedData,
                 ClusterEvent,
                 RemotingEvent {}

@@ -45,7 +45,9 @@ final class SignalTable {
             Map.entry(Motet.TYPE_REMOTING_ERROR, RemotingEvent.RemotingError.class),
             Map.entry(Motet.TYPE_ROUTEES, Routees.class),
             Map.entry(Motet.TYPE_ENTRY, Entry.class),
-            Map.entry(Motet.TYPE_ENTRIES, Entries.class));
+            Map.entry(Motet.TYPE_ENTRIES, Entries.class),
+            Map.entry(Motet.TYPE_DATA_UPDATED, DataUpdated.class),
+            Map.entry(Motet.TYPE_MERGED_DATA, MergedData.class));
 
     /** The numbers of messages that programs send. */
     static final Map<Class<?>, Integer> SENT = Map.ofEntries(
@@ -64,6 +66,14 @@ final class SignalTable {
             Map.entry(GetEntry.class, Motet.TYPE_GET_ENTRY),
             Map.entry(GetEntries.class, Motet.TYPE_GET_ENTRIES),
             Map.entry(SubscribeEntries.class, Motet.TYPE_SUBSCRIBE_ENTRIES),
+            Map.entry(AddToCounter.class, Motet.TYPE_ADD_TO_COUNTER),
+            Map.entry(AddToSet.class, Motet.TYPE_ADD_TO_SET),
+            Map.entry(RemoveFromSet.class, Motet.TYPE_REMOVE_FROM_SET),
+            Map.entry(SetFlag.class, Motet.TYPE_SET_FLAG),
+            Map.entry(SetRegister.class, Motet.TYPE_SET_REGISTER),
+            Map.entry(RemoveData.class, Motet.TYPE_REMOVE_DATA),
+            Map.entry(GetData.class, Motet.TYPE_GET_DATA),
+            Map.entry(SubscribeData.class, Motet.TYPE_SUBSCRIBE_DATA),
             Map.entry(SetPartitionShare.class, Motet.TYPE_SET_PARTITION_SHARE));
 
     private SignalTable() {}

@@ -55,6 +55,21 @@ class MapTest {
     }
 
     @Test
+    void dataThatMerges() throws Exception {
+        assertEquals(new DataUpdated("cart/sum"), ask(new AddToCounter("cart/sum", -3, "majority")));
+        shop.tell(new AddToSet("cart/items", "tea"));
+        shop.tell(new AddToSet("cart/items", "milk"));
+        shop.tell(new RemoveFromSet("cart/items", "tea"));
+        shop.tell(new SetFlag("cart/paid", true));
+        shop.tell(new SetRegister("cart/note", "ring twice"));
+        MergedData cart = new MergedData("cart", Map.of("cart/sum", -3L), Map.of("cart/items", List.of("milk")),
+                List.of("cart/paid"), Map.of("cart/note", "ring twice"));
+        assertEquals(cart, ask(new GetData("cart", "all")));
+        shop.tell(new RemoveData("cart"));
+        assertEquals(new MergedData("", Map.of(), Map.of(), List.of(), Map.of()), ask(new SubscribeData("")));
+    }
+
+    @Test
     void anEntryThatCannotBeReadIsNamed() throws Exception {
         shop.tell(new PutEntry("price/bread", new Price(3)));
         shop.tell(new PutEntry("price/apples", new Message("test.Price", Map.of("amount", "two"))));
