@@ -361,6 +361,7 @@ int32_t motet_log_line_level(const motet_log_line_t *line);
 int64_t motet_log_line_time(const motet_log_line_t *line);
 const char *motet_log_line_system(const motet_log_line_t *line);
 const char *motet_log_line_text(const motet_log_line_t *line);
+const char *motet_log_line_category(const motet_log_line_t *line);
 void motet_log_line_free(motet_log_line_t *line);
 void motet_log_close(motet_log_t *log);
 void motet_log_free(motet_log_t *log);

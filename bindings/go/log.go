@@ -26,6 +26,8 @@ type LogLine struct {
 	Time  time.Time
 	// System is the name of the system.
 	System string
+	// Category is the part of the engine that logged the line, such as "actor" or "cluster".
+	Category string
 	// Text can have several lines, such as the stack of a panic.
 	Text string
 }
@@ -60,10 +62,11 @@ func (r *logReader) read() {
 			return
 		}
 		taken := LogLine{
-			Level:  LogLevel(raw.Log_line_level(line)),
-			Time:   time.Unix(0, raw.Log_line_time(line)),
-			System: raw.Log_line_system(line),
-			Text:   raw.Log_line_text(line),
+			Level:    LogLevel(raw.Log_line_level(line)),
+			Time:     time.Unix(0, raw.Log_line_time(line)),
+			System:   raw.Log_line_system(line),
+			Category: raw.Log_line_category(line),
+			Text:     raw.Log_line_text(line),
 		}
 		raw.Log_line_free(line)
 		r.write(taken)

@@ -61,6 +61,10 @@ const char *motet_log_line_system(const motet_log_line_t *line) {
     return line == nullptr ? "" : line->line.system.c_str();
 }
 
+const char *motet_log_line_category(const motet_log_line_t *line) {
+    return line == nullptr ? "" : line->line.category.c_str();
+}
+
 const char *motet_log_line_text(const motet_log_line_t *line) { return line == nullptr ? "" : line->line.text.c_str(); }
 
 void motet_log_line_free(motet_log_line_t *line) { delete line; }

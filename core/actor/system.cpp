@@ -27,6 +27,31 @@ LogLevel log_level(const std::string &name) {
     return LogLevel::off;
 }
 
+LogLevels log_levels(const Config &config) {
+    LogLevels levels = log_level(config.text("log.level"));
+    for (const std::string &name : config.names("log.category")) {
+        const auto found = std::find(kLogCategories.begin(), kLogCategories.end(), name);
+        if (found != kLogCategories.end()) {
+            levels[static_cast<size_t>(found - kLogCategories.begin())] =
+                log_level(config.text("log.category.<name>", name));
+        }
+    }
+    return levels;
+}
+
+Status check_log_categories(const Config &config) {
+    for (const std::string &name : config.names("log.category")) {
+        if (std::find(kLogCategories.begin(), kLogCategories.end(), name) == kLogCategories.end()) {
+            std::string known;
+            for (const std::string_view category : kLogCategories) {
+                known.append(known.empty() ? "" : ", ").append(category);
+            }
+            return Status(Code::BAD_VALUE, "log.category." + name + ": unknown category; expected one of " + known);
+        }
+    }
+    return {};
+}
+
 size_t timer_shards(const Seams &seams) {
     return seams.driver ? 1 : std::clamp<size_t>(std::thread::hardware_concurrency(), 1, kMaxTimerShards);
 }
@@ -41,7 +66,7 @@ DeadLetters::Settings dead_letter_settings(const Config &config) {
 System::System(const Config &config, Seams seams)
     : config_(config), seams_(std::move(seams)), clock_(seams_.clock ? seams_.clock : &system_clock_),
       name_(config.text("system.name")), uid_(seams_.uid != 0 ? seams_.uid : random_number()),
-      log_(name_, log_level(config.text("log.level")), seams_.log), local_address_(Address::local(name_)),
+      log_(name_, log_levels(config), seams_.log), local_address_(Address::local(name_)),
       timers_(*clock_, timer_shards(seams_)), dead_letters_(*this, dead_letter_settings(config)),
       recorder_(config.text("trace.export") != "off", config.real("trace.sample-ratio"),
                 static_cast<size_t>(config.integer("trace.queue-size")), uid_),
@@ -51,6 +76,9 @@ System::System(const Config &config, Seams seams)
 System::~System() = default;
 
 Result<Ptr<System>> System::start(const Config &config, Seams seams) {
+    if (Status checked = check_log_categories(config); !checked.ok()) {
+        return checked;
+    }
     auto system = Ptr<System>::adopt(new System(config, std::move(seams)));
     Status started = Status(Code::NO_MEMORY);
     (void)if_memory_allows([&] { started = system->begin(); });

@@ -6,6 +6,7 @@
 #include <spdlog/sinks/ansicolor_sink.h>
 #include <spdlog/sinks/stdout_sinks.h>
 
+#include <algorithm>
 #include <map>
 #include <mutex>
 
@@ -41,25 +42,33 @@ static spdlog::level::level_enum spdlog_level(LogLevel level) {
     return spdlog::level::off;
 }
 
-Logger::Logger(std::string name, LogLevel level, std::shared_ptr<LogQueue> queue)
-    : level_(level), queue_(std::move(queue)) {
+Logger::Logger(std::string name, LogLevels levels, std::shared_ptr<LogQueue> queue)
+    : levels_(levels), lowest_(*std::min_element(levels.begin(), levels.end())), queue_(std::move(queue)) {
     // All loggers of the process that write to a console share this mutex.
     [[maybe_unused]] static const bool held = (hold_at_fork(spdlog::details::console_mutex::mutex()), true);
     auto sink = std::make_shared<spdlog::sinks::stderr_sink_mt>();
     sink_ = std::make_unique<Sink>(spdlog::logger(std::move(name), std::move(sink)));
-    sink_->logger.set_level(spdlog_level(level));
-    sink_->logger.set_pattern("%Y-%m-%dT%H:%M:%S.%e %l %n: %v");
+    sink_->logger.set_level(spdlog_level(lowest_));
+    sink_->logger.set_pattern("%Y-%m-%dT%H:%M:%S.%e %l %n %v");
 }
 
 Logger::~Logger() = default;
 
-void Logger::log(LogLevel level, std::string_view text) {
-    if (!enabled(level)) {
+size_t Logger::category_of(std::string_view file) {
+    const std::string_view path = file.substr(0, file.rfind('/'));
+    const std::string_view folder = path.substr(path.rfind('/') + 1);
+    return static_cast<size_t>(std::find(kLogCategories.begin(), kLogCategories.end() - 1, folder) -
+                               kLogCategories.begin());
+}
+
+void Logger::log(LogLevel level, std::string_view text, const char *file) {
+    if (!enabled(level, file)) {
         return;
     }
     const std::string line = printable(text);
-    if (!queue_ || !queue_->add(level, sink_->logger.name(), line)) {
-        sink_->logger.log(spdlog_level(level), line);
+    const std::string_view category = kLogCategories[category_of(file)];
+    if (!queue_ || !queue_->add(level, sink_->logger.name(), category, line)) {
+        sink_->logger.log(spdlog_level(level), std::string(category) + ": " + line);
     }
 }
 

@@ -1,7 +1,9 @@
 // Logger writes the log lines of one system.
-// Knows: a level, a destination. Must never know: registries of the whole process, loggers of other systems.
+// Knows: a level for each category, a destination. Must never know: registries of the whole process, loggers of other
+// systems.
 #pragma once
 
+#include <array>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -18,20 +20,33 @@ class LogQueue;
 
 enum class LogLevel { debug, info, warning, error, off };
 
+// The category of a line is the folder of the source file that logs it. The last one stands for all other folders.
+constexpr std::array<std::string_view, 9> kLogCategories = {"actor",  "client", "cluster",   "data",  "process",
+                                                            "remote", "route",  "singleton", "system"};
+
+// The lowest level that is written, for each of kLogCategories.
+struct LogLevels : std::array<LogLevel, kLogCategories.size()> {
+    LogLevels(LogLevel of_all) { fill(of_all); }
+};
+
 class Logger {
   public:
     // Line breaks in a text are escaped, so each text is one line. The lines go to the queue. Without a queue, or if it
     // is closed, they go to standard error with the name in front.
-    Logger(std::string name, LogLevel level, std::shared_ptr<LogQueue> queue = nullptr);
+    Logger(std::string name, LogLevels levels, std::shared_ptr<LogQueue> queue = nullptr);
     ~Logger();
 
-    bool enabled(LogLevel level) const { return level >= level_; }
-    void log(LogLevel level, std::string_view text) MOTET_OUTWARD;
+    // file: that of the caller, which determines the category.
+    bool enabled(LogLevel level, const char *file = __builtin_FILE()) const {
+        return level >= lowest_ && level >= levels_[category_of(file)];
+    }
+    void log(LogLevel level, std::string_view text, const char *file = __builtin_FILE()) MOTET_OUTWARD;
 
     // Writes the result of text(). If there is no memory for it, writes nothing.
-    template <typename Text> void write(LogLevel level, Text &&text) MOTET_OUTWARD {
-        if (enabled(level)) {
-            (void)if_memory_allows([&] { log(level, text()); });
+    template <typename Text>
+    void write(LogLevel level, Text &&text, const char *file = __builtin_FILE()) MOTET_OUTWARD {
+        if (enabled(level, file)) {
+            (void)if_memory_allows([&] { log(level, text(), file); });
         }
     }
 
@@ -39,14 +54,25 @@ class Logger {
     // Returns nothing if the line must be left out. Otherwise returns a text to append to the line.
     std::optional<std::string> admit(std::string_view kind, Nanos now, int64_t count = 10);
 
-    void debug(std::string_view text) MOTET_OUTWARD { log(LogLevel::debug, text); }
-    void info(std::string_view text) MOTET_OUTWARD { log(LogLevel::info, text); }
-    void warning(std::string_view text) MOTET_OUTWARD { log(LogLevel::warning, text); }
-    void error(std::string_view text) MOTET_OUTWARD { log(LogLevel::error, text); }
+    void debug(std::string_view text, const char *file = __builtin_FILE()) MOTET_OUTWARD {
+        log(LogLevel::debug, text, file);
+    }
+    void info(std::string_view text, const char *file = __builtin_FILE()) MOTET_OUTWARD {
+        log(LogLevel::info, text, file);
+    }
+    void warning(std::string_view text, const char *file = __builtin_FILE()) MOTET_OUTWARD {
+        log(LogLevel::warning, text, file);
+    }
+    void error(std::string_view text, const char *file = __builtin_FILE()) MOTET_OUTWARD {
+        log(LogLevel::error, text, file);
+    }
 
   private:
     struct Sink;
-    LogLevel level_;
+    static size_t category_of(std::string_view file);
+
+    LogLevels levels_;
+    LogLevel lowest_;
     std::shared_ptr<LogQueue> queue_;
     std::unique_ptr<Sink> sink_;
 };

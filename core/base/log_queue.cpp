@@ -10,18 +10,18 @@ static int64_t time_of_day() {
     return std::chrono::nanoseconds(std::chrono::system_clock::now().time_since_epoch()).count();
 }
 
-bool LogQueue::add(LogLevel level, std::string_view system, std::string_view text) {
+bool LogQueue::add(LogLevel level, std::string_view system, std::string_view category, std::string_view text) {
     const std::lock_guard lock(mutex_);
     if (closed_) {
         return false;
     }
     const bool added = if_memory_allows([&]() MOTET_REQUIRES(mutex_) {
         if (lines_.size() < kMost) {
-            lines_.push_back({level, time_of_day(), std::string(system), std::string(text)});
+            lines_.push_back({level, time_of_day(), std::string(system), std::string(category), std::string(text)});
             return;
         }
         if (lines_.back().lost == 0) {
-            lines_.push_back({LogLevel::warning, time_of_day(), std::string(system), {}});
+            lines_.push_back({LogLevel::warning, time_of_day(), std::string(system), "system", {}});
         }
         ++lines_.back().lost;
     });

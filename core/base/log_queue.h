@@ -22,6 +22,7 @@ struct LogLine {
     LogLevel level = LogLevel::info;
     int64_t time = 0;  // nanoseconds since 1970
     std::string system;
+    std::string category;
     std::string text;
     size_t lost = 0;  // above 0: the number of lines that were dropped here; this one has no text yet
 };
@@ -30,7 +31,7 @@ class LogQueue {
   public:
     // Returns false if the queue is closed or there is no memory for the line. The caller then writes the line
     // elsewhere.
-    bool add(LogLevel level, std::string_view system, std::string_view text);
+    bool add(LogLevel level, std::string_view system, std::string_view category, std::string_view text);
 
     // Returns the oldest line. Waits for at most timeout; negative: without limit. Errors: TIMEOUT; CLOSED if it is
     // closed and all lines were taken.

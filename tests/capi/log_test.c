@@ -46,6 +46,7 @@ static void what_a_system_says_reaches_the_program(void) {
     CHECK_OK(motet_log_take(log, PATIENCE_MS, &line));
     CHECK_CODE(MOTET_LOG_ERROR, motet_log_line_level(line));
     CHECK_TEXT("shop", motet_log_line_system(line));
+    CHECK_TEXT("actor", motet_log_line_category(line));
     CHECK(strstr(motet_log_line_text(line), "/user/clerk") != NULL);
     CHECK(strstr(motet_log_line_text(line), "the till\\nis empty") != NULL);
     const int64_t year_2026 = INT64_C(1767225600) * 1000000000;
@@ -92,6 +93,7 @@ static void null_is_refused(void) {
     CHECK_CODE(MOTET_E_INVALID, motet_log_line_level(NULL));
     CHECK_TEXT("", motet_log_line_text(NULL));
     CHECK_TEXT("", motet_log_line_system(NULL));
+    CHECK_TEXT("", motet_log_line_category(NULL));
     CHECK(motet_log_line_time(NULL) == 0);
     motet_log_line_free(NULL);
     motet_log_close(NULL);

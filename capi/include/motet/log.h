@@ -14,8 +14,8 @@
  *
  * To end: close the systems, call motet_log_close(), wait for that thread, then free the log.
  *
- * The setting log.level selects what is logged. The log holds up to 10,000 lines. If it is full, further lines are
- * dropped, and one line gives their number.
+ * The settings log.level and log.category.<name> select what is logged. The log holds up to 10,000 lines. If it is
+ * full, further lines are dropped, and one line gives their number.
  *
  * Threads: a log may be used from any thread. Use a line in one thread at a time.
  */
@@ -61,6 +61,10 @@ MOTET_API int64_t motet_log_line_time(const motet_log_line_t *line);
  * and control characters are escaped. Valid until the line is freed. Since 0.1. */
 MOTET_API MOTET_BORROWED const char *motet_log_line_system(const motet_log_line_t *line);
 MOTET_API MOTET_BORROWED const char *motet_log_line_text(const motet_log_line_t *line);
+
+/* Returns the part of the engine that logged the line: actor, client, cluster, data, process, remote, route, singleton,
+ * or system for all others. Valid until the line is freed. Since 0.1. */
+MOTET_API MOTET_BORROWED const char *motet_log_line_category(const motet_log_line_t *line);
 
 /* Frees a line. Since 0.1. */
 MOTET_API void motet_log_line_free(MOTET_TAKES MOTET_NULLABLE motet_log_line_t *line);

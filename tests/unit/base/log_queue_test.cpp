@@ -9,7 +9,7 @@ constexpr size_t kMost = 10'000;  // lines that can wait
 
 void add(LogQueue &queue, size_t count) {
     for (size_t i = 0; i < count; ++i) {
-        ASSERT_TRUE(queue.add(LogLevel::info, "shop", std::to_string(i)));
+        ASSERT_TRUE(queue.add(LogLevel::info, "shop", "actor", std::to_string(i)));
     }
 }
 
@@ -40,7 +40,7 @@ TEST(LogQueue, ReturnsQueuedLinesAfterClose) {
     LogQueue queue;
     add(queue, 1);
     queue.close();
-    EXPECT_FALSE(queue.add(LogLevel::info, "shop", "late"));
+    EXPECT_FALSE(queue.add(LogLevel::info, "shop", "actor", "late"));
     EXPECT_EQ("0", take(queue));
     EXPECT_EQ(Code::CLOSED, queue.take(-1).status().code());
 }

@@ -14,7 +14,21 @@ TEST(Log, WritesOneLineWhateverTheTextIs) {
     EXPECT_EQ(queue->take(0).value().text, "a peer says \"x\\n2026-01-01T00:00:00.000 error S: made up\"");
     testing::internal::CaptureStderr();
     Logger("S", LogLevel::info).warning("one\nline");
-    EXPECT_TRUE(testing::internal::GetCapturedStderr().ends_with("warning S: one\\nline\n"));
+    EXPECT_TRUE(testing::internal::GetCapturedStderr().ends_with("warning S system: one\\nline\n"));
+}
+
+TEST(Log, FolderOfTheCallerSelectsTheLevel) {
+    const auto queue = std::make_shared<LogQueue>();
+    LogLevels levels = LogLevel::warning;
+    levels.front() = LogLevel::debug;
+    Logger log("S", levels, queue);
+    log.info("left out", "core/cluster/cluster.cpp");
+    log.write(
+        LogLevel::debug, [] { return "written"; }, "/src/cluster/core/actor/turn.h");
+    log.error("written", "main.cpp");
+    EXPECT_EQ(queue->take(0).value().category, "actor");
+    EXPECT_EQ(queue->take(0).value().category, "system");
+    EXPECT_FALSE(queue->take(0).ok());
 }
 
 TEST(Log, AdmitsSomeLinesOfEachKindAndThenCounts) {

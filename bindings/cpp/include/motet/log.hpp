@@ -31,6 +31,7 @@ struct LogLine {
     std::chrono::system_clock::time_point time;
     std::string_view system;
     std::string_view text;
+    std::string_view category;  // such as "actor" or "cluster"
 };
 
 // Calls a function for each log line, in its own thread. Systems that still run after the end of the Log write to
@@ -66,7 +67,7 @@ class Log {
             write({static_cast<LogLevel>(motet_log_line_level(taken)),
                    std::chrono::system_clock::time_point(
                        std::chrono::duration_cast<std::chrono::system_clock::duration>(time)),
-                   motet_log_line_system(taken), motet_log_line_text(taken)});
+                   motet_log_line_system(taken), motet_log_line_text(taken), motet_log_line_category(taken)});
         }
         motet_error_free(ended);
     }

@@ -538,6 +538,19 @@ _gostring_ _wrap_log_line_text_raw(motet_log_line_t *_swig_go_0) {
 }
 
 
+_gostring_ _wrap_log_line_category_raw(motet_log_line_t *_swig_go_0) {
+  motet_log_line_t *arg1 = (motet_log_line_t *) 0 ;
+  char *result = 0 ;
+  _gostring_ _swig_go_result;
+  
+  arg1 = *(motet_log_line_t **)&_swig_go_0; 
+  
+  result = (char *)motet_log_line_category((struct motet_log_line const *)arg1);
+  _swig_go_result = Swig_AllocateString((char*)result, result ? strlen((char*)result) : 0); 
+  return _swig_go_result;
+}
+
+
 void _wrap_log_line_free_raw(motet_log_line_t *_swig_go_0) {
   motet_log_line_t *arg1 = (motet_log_line_t *) 0 ;
   

@@ -43,179 +43,180 @@ typedef long long swig_type_13;
 typedef long long swig_type_14;
 typedef _gostring_ swig_type_15;
 typedef _gostring_ swig_type_16;
-typedef long long swig_type_17;
+typedef _gostring_ swig_type_17;
 typedef long long swig_type_18;
 typedef long long swig_type_19;
-typedef _goslice_ swig_type_20;
-typedef long long swig_type_21;
-typedef _gostring_ swig_type_22;
+typedef long long swig_type_20;
+typedef _goslice_ swig_type_21;
+typedef long long swig_type_22;
 typedef _gostring_ swig_type_23;
 typedef _gostring_ swig_type_24;
-typedef long long swig_type_25;
-typedef _gostring_ swig_type_26;
-typedef long long swig_type_27;
-typedef _goslice_ swig_type_28;
-typedef _gostring_ swig_type_29;
+typedef _gostring_ swig_type_25;
+typedef long long swig_type_26;
+typedef _gostring_ swig_type_27;
+typedef long long swig_type_28;
+typedef _goslice_ swig_type_29;
 typedef _gostring_ swig_type_30;
 typedef _gostring_ swig_type_31;
 typedef _gostring_ swig_type_32;
-typedef long long swig_type_33;
-typedef _goslice_ swig_type_34;
+typedef _gostring_ swig_type_33;
+typedef long long swig_type_34;
 typedef _goslice_ swig_type_35;
-typedef long long swig_type_36;
-typedef _goslice_ swig_type_37;
-typedef long long swig_type_38;
-typedef _goslice_ swig_type_39;
-typedef long long swig_type_40;
-typedef _goslice_ swig_type_41;
+typedef _goslice_ swig_type_36;
+typedef long long swig_type_37;
+typedef _goslice_ swig_type_38;
+typedef long long swig_type_39;
+typedef _goslice_ swig_type_40;
+typedef long long swig_type_41;
 typedef _goslice_ swig_type_42;
 typedef _goslice_ swig_type_43;
 typedef _goslice_ swig_type_44;
-typedef long long swig_type_45;
+typedef _goslice_ swig_type_45;
 typedef long long swig_type_46;
 typedef long long swig_type_47;
-typedef _goslice_ swig_type_48;
-typedef long long swig_type_49;
-typedef _gostring_ swig_type_50;
+typedef long long swig_type_48;
+typedef _goslice_ swig_type_49;
+typedef long long swig_type_50;
 typedef _gostring_ swig_type_51;
-typedef _goslice_ swig_type_52;
+typedef _gostring_ swig_type_52;
 typedef _goslice_ swig_type_53;
-typedef long long swig_type_54;
-typedef _goslice_ swig_type_55;
-typedef long long swig_type_56;
-typedef _goslice_ swig_type_57;
-typedef _gostring_ swig_type_58;
-typedef _goslice_ swig_type_59;
-typedef _gostring_ swig_type_60;
+typedef _goslice_ swig_type_54;
+typedef long long swig_type_55;
+typedef _goslice_ swig_type_56;
+typedef long long swig_type_57;
+typedef _goslice_ swig_type_58;
+typedef _gostring_ swig_type_59;
+typedef _goslice_ swig_type_60;
 typedef _gostring_ swig_type_61;
 typedef _gostring_ swig_type_62;
 typedef _gostring_ swig_type_63;
-typedef _goslice_ swig_type_64;
-typedef _gostring_ swig_type_65;
-typedef long long swig_type_66;
-typedef _goslice_ swig_type_67;
-typedef long long swig_type_68;
+typedef _gostring_ swig_type_64;
+typedef _goslice_ swig_type_65;
+typedef _gostring_ swig_type_66;
+typedef long long swig_type_67;
+typedef _goslice_ swig_type_68;
 typedef long long swig_type_69;
 typedef long long swig_type_70;
 typedef long long swig_type_71;
 typedef long long swig_type_72;
-typedef _gostring_ swig_type_73;
-typedef long long swig_type_74;
-typedef _gostring_ swig_type_75;
-typedef _goslice_ swig_type_76;
-typedef long long swig_type_77;
-typedef _goslice_ swig_type_78;
+typedef long long swig_type_73;
+typedef _gostring_ swig_type_74;
+typedef long long swig_type_75;
+typedef _gostring_ swig_type_76;
+typedef _goslice_ swig_type_77;
+typedef long long swig_type_78;
 typedef _goslice_ swig_type_79;
-typedef long long swig_type_80;
+typedef _goslice_ swig_type_80;
 typedef long long swig_type_81;
 typedef long long swig_type_82;
 typedef long long swig_type_83;
 typedef long long swig_type_84;
 typedef long long swig_type_85;
-typedef _goslice_ swig_type_86;
+typedef long long swig_type_86;
 typedef _goslice_ swig_type_87;
-typedef long long swig_type_88;
+typedef _goslice_ swig_type_88;
 typedef long long swig_type_89;
 typedef long long swig_type_90;
 typedef long long swig_type_91;
-typedef _goslice_ swig_type_92;
-typedef long long swig_type_93;
+typedef long long swig_type_92;
+typedef _goslice_ swig_type_93;
 typedef long long swig_type_94;
 typedef long long swig_type_95;
 typedef long long swig_type_96;
 typedef long long swig_type_97;
-typedef _gostring_ swig_type_98;
-typedef long long swig_type_99;
-typedef _goslice_ swig_type_100;
-typedef long long swig_type_101;
-typedef _goslice_ swig_type_102;
-typedef long long swig_type_103;
-typedef _goslice_ swig_type_104;
-typedef long long swig_type_105;
-typedef _goslice_ swig_type_106;
-typedef long long swig_type_107;
+typedef long long swig_type_98;
+typedef _gostring_ swig_type_99;
+typedef long long swig_type_100;
+typedef _goslice_ swig_type_101;
+typedef long long swig_type_102;
+typedef _goslice_ swig_type_103;
+typedef long long swig_type_104;
+typedef _goslice_ swig_type_105;
+typedef long long swig_type_106;
+typedef _goslice_ swig_type_107;
 typedef long long swig_type_108;
 typedef long long swig_type_109;
 typedef long long swig_type_110;
 typedef long long swig_type_111;
-typedef _gostring_ swig_type_112;
+typedef long long swig_type_112;
 typedef _gostring_ swig_type_113;
-typedef long long swig_type_114;
-typedef _gostring_ swig_type_115;
-typedef long long swig_type_116;
-typedef _gostring_ swig_type_117;
-typedef long long swig_type_118;
-typedef _gostring_ swig_type_119;
+typedef _gostring_ swig_type_114;
+typedef long long swig_type_115;
+typedef _gostring_ swig_type_116;
+typedef long long swig_type_117;
+typedef _gostring_ swig_type_118;
+typedef long long swig_type_119;
 typedef _gostring_ swig_type_120;
 typedef _gostring_ swig_type_121;
 typedef _gostring_ swig_type_122;
-typedef long long swig_type_123;
-typedef _gostring_ swig_type_124;
-typedef _goslice_ swig_type_125;
-typedef _gostring_ swig_type_126;
-typedef long long swig_type_127;
-typedef _gostring_ swig_type_128;
-typedef long long swig_type_129;
-typedef _gostring_ swig_type_130;
-typedef long long swig_type_131;
-typedef _gostring_ swig_type_132;
-typedef long long swig_type_133;
+typedef _gostring_ swig_type_123;
+typedef long long swig_type_124;
+typedef _gostring_ swig_type_125;
+typedef _goslice_ swig_type_126;
+typedef _gostring_ swig_type_127;
+typedef long long swig_type_128;
+typedef _gostring_ swig_type_129;
+typedef long long swig_type_130;
+typedef _gostring_ swig_type_131;
+typedef long long swig_type_132;
+typedef _gostring_ swig_type_133;
 typedef long long swig_type_134;
 typedef long long swig_type_135;
 typedef long long swig_type_136;
-typedef _gostring_ swig_type_137;
-typedef long long swig_type_138;
+typedef long long swig_type_137;
+typedef _gostring_ swig_type_138;
 typedef long long swig_type_139;
 typedef long long swig_type_140;
 typedef long long swig_type_141;
-typedef _gostring_ swig_type_142;
-typedef long long swig_type_143;
+typedef long long swig_type_142;
+typedef _gostring_ swig_type_143;
 typedef long long swig_type_144;
 typedef long long swig_type_145;
-typedef _gostring_ swig_type_146;
+typedef long long swig_type_146;
 typedef _gostring_ swig_type_147;
-typedef long long swig_type_148;
-typedef _gostring_ swig_type_149;
-typedef long long swig_type_150;
-typedef _gostring_ swig_type_151;
-typedef long long swig_type_152;
-typedef _gostring_ swig_type_153;
-typedef long long swig_type_154;
-typedef _gostring_ swig_type_155;
+typedef _gostring_ swig_type_148;
+typedef long long swig_type_149;
+typedef _gostring_ swig_type_150;
+typedef long long swig_type_151;
+typedef _gostring_ swig_type_152;
+typedef long long swig_type_153;
+typedef _gostring_ swig_type_154;
+typedef long long swig_type_155;
 typedef _gostring_ swig_type_156;
 typedef _gostring_ swig_type_157;
 typedef _gostring_ swig_type_158;
-typedef long long swig_type_159;
+typedef _gostring_ swig_type_159;
 typedef long long swig_type_160;
 typedef long long swig_type_161;
 typedef long long swig_type_162;
-typedef _gostring_ swig_type_163;
-typedef long long swig_type_164;
-typedef _gostring_ swig_type_165;
-typedef long long swig_type_166;
+typedef long long swig_type_163;
+typedef _gostring_ swig_type_164;
+typedef long long swig_type_165;
+typedef _gostring_ swig_type_166;
 typedef long long swig_type_167;
 typedef long long swig_type_168;
 typedef long long swig_type_169;
 typedef long long swig_type_170;
 typedef long long swig_type_171;
-typedef _gostring_ swig_type_172;
+typedef long long swig_type_172;
 typedef _gostring_ swig_type_173;
-typedef _goslice_ swig_type_174;
-typedef _gostring_ swig_type_175;
+typedef _gostring_ swig_type_174;
+typedef _goslice_ swig_type_175;
 typedef _gostring_ swig_type_176;
 typedef _gostring_ swig_type_177;
-typedef long long swig_type_178;
-typedef _goslice_ swig_type_179;
+typedef _gostring_ swig_type_178;
+typedef long long swig_type_179;
 typedef _goslice_ swig_type_180;
-typedef long long swig_type_181;
-typedef _gostring_ swig_type_182;
-typedef _goslice_ swig_type_183;
-typedef long long swig_type_184;
+typedef _goslice_ swig_type_181;
+typedef long long swig_type_182;
+typedef _gostring_ swig_type_183;
+typedef _goslice_ swig_type_184;
 typedef long long swig_type_185;
 typedef long long swig_type_186;
 typedef long long swig_type_187;
 typedef long long swig_type_188;
-typedef _goslice_ swig_type_189;
+typedef long long swig_type_189;
+typedef _goslice_ swig_type_190;
 extern void _wrap_Swig_free_raw(uintptr_t arg1);
 extern uintptr_t _wrap_Swig_malloc_raw(swig_intgo arg1);
 extern swig_intgo _wrap_error_code_raw(uintptr_t arg1);
@@ -241,59 +242,60 @@ extern swig_intgo _wrap_log_line_level_raw(uintptr_t arg1);
 extern swig_type_14 _wrap_log_line_time_raw(uintptr_t arg1);
 extern swig_type_15 _wrap_log_line_system_raw(uintptr_t arg1);
 extern swig_type_16 _wrap_log_line_text_raw(uintptr_t arg1);
+extern swig_type_17 _wrap_log_line_category_raw(uintptr_t arg1);
 extern void _wrap_log_line_free_raw(uintptr_t arg1);
 extern void _wrap_log_close_raw(uintptr_t arg1);
 extern void _wrap_log_free_raw(uintptr_t arg1);
 extern uintptr_t _wrap_system_start_raw(uintptr_t arg1, swig_voidp arg2);
-extern uintptr_t _wrap_system_close_raw(uintptr_t arg1, swig_type_17 arg2);
+extern uintptr_t _wrap_system_close_raw(uintptr_t arg1, swig_type_18 arg2);
 extern void _wrap_system_free_raw(uintptr_t arg1);
-extern uintptr_t _wrap_system_wait_raw(uintptr_t arg1, swig_type_18 arg2);
-extern swig_type_19 _wrap_system_address_raw(uintptr_t arg1, swig_type_20 arg2);
-extern swig_type_21 _wrap_system_uid_raw(uintptr_t arg1);
-extern swig_intgo _wrap_system_type_raw(uintptr_t arg1, swig_type_22 arg2);
-extern swig_type_23 _wrap_system_type_name_raw(uintptr_t arg1, swig_intgo arg2);
-extern uintptr_t _wrap_system_ref_raw(uintptr_t arg1, swig_type_24 arg2, swig_voidp arg3);
-extern swig_type_25 _wrap_system_stall_time_raw(uintptr_t arg1, swig_type_26 arg2);
-extern swig_type_27 _wrap_system_metrics_raw(uintptr_t arg1, swig_type_28 arg2);
+extern uintptr_t _wrap_system_wait_raw(uintptr_t arg1, swig_type_19 arg2);
+extern swig_type_20 _wrap_system_address_raw(uintptr_t arg1, swig_type_21 arg2);
+extern swig_type_22 _wrap_system_uid_raw(uintptr_t arg1);
+extern swig_intgo _wrap_system_type_raw(uintptr_t arg1, swig_type_23 arg2);
+extern swig_type_24 _wrap_system_type_name_raw(uintptr_t arg1, swig_intgo arg2);
+extern uintptr_t _wrap_system_ref_raw(uintptr_t arg1, swig_type_25 arg2, swig_voidp arg3);
+extern swig_type_26 _wrap_system_stall_time_raw(uintptr_t arg1, swig_type_27 arg2);
+extern swig_type_28 _wrap_system_metrics_raw(uintptr_t arg1, swig_type_29 arg2);
 extern uintptr_t _wrap_system_check_alive_raw(uintptr_t arg1);
 extern uintptr_t _wrap_system_check_ready_raw(uintptr_t arg1);
-extern uintptr_t _wrap_system_report_health_raw(uintptr_t arg1, swig_type_29 arg2, swig_type_30 arg3);
-extern uintptr_t _wrap_system_subscribe_raw(uintptr_t arg1, uintptr_t arg2, swig_type_31 arg3);
-extern uintptr_t _wrap_system_unsubscribe_raw(uintptr_t arg1, uintptr_t arg2, swig_type_32 arg3);
-extern swig_type_33 _wrap_system_publish_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_34 arg4, swig_type_35 arg5);
+extern uintptr_t _wrap_system_report_health_raw(uintptr_t arg1, swig_type_30 arg2, swig_type_31 arg3);
+extern uintptr_t _wrap_system_subscribe_raw(uintptr_t arg1, uintptr_t arg2, swig_type_32 arg3);
+extern uintptr_t _wrap_system_unsubscribe_raw(uintptr_t arg1, uintptr_t arg2, swig_type_33 arg3);
+extern swig_type_34 _wrap_system_publish_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_35 arg4, swig_type_36 arg5);
 extern uintptr_t _wrap_ref_retain_raw(uintptr_t arg1);
 extern void _wrap_ref_free_raw(uintptr_t arg1);
-extern swig_type_36 _wrap_ref_path_raw(uintptr_t arg1, swig_type_37 arg2);
-extern swig_type_38 _wrap_ref_name_raw(uintptr_t arg1, swig_type_39 arg2);
+extern swig_type_37 _wrap_ref_path_raw(uintptr_t arg1, swig_type_38 arg2);
+extern swig_type_39 _wrap_ref_name_raw(uintptr_t arg1, swig_type_40 arg2);
 extern swig_intgo _wrap_ref_equal_raw(uintptr_t arg1, uintptr_t arg2);
-extern swig_type_40 _wrap_ref_hash_raw(uintptr_t arg1);
-extern swig_intgo _wrap_ref_tell_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_41 arg4, swig_type_42 arg5);
-extern swig_intgo _wrap_ref_reply_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_43 arg4, swig_type_44 arg5);
-extern swig_intgo _wrap_ref_wait_writable_raw(uintptr_t arg1, swig_type_45 arg2, swig_type_46 arg3);
-extern swig_intgo _wrap_ref_notify_writable_raw(uintptr_t arg1, swig_type_47 arg2, uintptr_t arg3);
-extern swig_intgo _wrap_ref_stop_in_trace_raw(uintptr_t arg1, swig_type_48 arg2);
+extern swig_type_41 _wrap_ref_hash_raw(uintptr_t arg1);
+extern swig_intgo _wrap_ref_tell_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_42 arg4, swig_type_43 arg5);
+extern swig_intgo _wrap_ref_reply_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_44 arg4, swig_type_45 arg5);
+extern swig_intgo _wrap_ref_wait_writable_raw(uintptr_t arg1, swig_type_46 arg2, swig_type_47 arg3);
+extern swig_intgo _wrap_ref_notify_writable_raw(uintptr_t arg1, swig_type_48 arg2, uintptr_t arg3);
+extern swig_intgo _wrap_ref_stop_in_trace_raw(uintptr_t arg1, swig_type_49 arg2);
 extern swig_intgo _wrap_message_type_raw(uintptr_t arg1);
 extern swig_voidp _wrap_message_data_raw(uintptr_t arg1);
-extern swig_type_49 _wrap_message_size_raw(uintptr_t arg1);
+extern swig_type_50 _wrap_message_size_raw(uintptr_t arg1);
 extern uintptr_t _wrap_message_sender_raw(uintptr_t arg1);
 extern swig_voidp _wrap_message_trace_raw(uintptr_t arg1);
-extern swig_type_50 _wrap_type_codec_raw(swig_type_51 arg1);
-extern uintptr_t _wrap_json_from_msgpack_raw(swig_type_52 arg1, swig_voidp arg2);
-extern uintptr_t _wrap_json_to_msgpack_raw(swig_type_53 arg1, swig_voidp arg2);
+extern swig_type_51 _wrap_type_codec_raw(swig_type_52 arg1);
+extern uintptr_t _wrap_json_from_msgpack_raw(swig_type_53 arg1, swig_voidp arg2);
+extern uintptr_t _wrap_json_to_msgpack_raw(swig_type_54 arg1, swig_voidp arg2);
 extern swig_voidp _wrap_bytes_data_raw(uintptr_t arg1);
-extern swig_type_54 _wrap_bytes_size_raw(uintptr_t arg1);
+extern swig_type_55 _wrap_bytes_size_raw(uintptr_t arg1);
 extern void _wrap_bytes_free_raw(uintptr_t arg1);
-extern uintptr_t _wrap_ref_ask_raw(uintptr_t arg1, swig_intgo arg2, swig_type_55 arg3, swig_type_56 arg4, swig_type_57 arg5, swig_voidp arg6);
+extern uintptr_t _wrap_ref_ask_raw(uintptr_t arg1, swig_intgo arg2, swig_type_56 arg3, swig_type_57 arg4, swig_type_58 arg5, swig_voidp arg6);
 extern uintptr_t _wrap_future_wait_raw(uintptr_t arg1);
 extern uintptr_t _wrap_future_reply_raw(uintptr_t arg1);
 extern void _wrap_future_free_raw(uintptr_t arg1);
-extern uintptr_t _wrap_props_of_type_raw(swig_type_58 arg1, swig_type_59 arg2);
-extern uintptr_t _wrap_system_register_actor_raw(uintptr_t arg1, swig_type_60 arg2, uintptr_t arg3);
-extern uintptr_t _wrap_props_set_raw(uintptr_t arg1, swig_type_61 arg2, swig_type_62 arg3);
+extern uintptr_t _wrap_props_of_type_raw(swig_type_59 arg1, swig_type_60 arg2);
+extern uintptr_t _wrap_system_register_actor_raw(uintptr_t arg1, swig_type_61 arg2, uintptr_t arg3);
+extern uintptr_t _wrap_props_set_raw(uintptr_t arg1, swig_type_62 arg2, swig_type_63 arg3);
 extern void _wrap_props_free_raw(uintptr_t arg1);
-extern uintptr_t _wrap_system_spawn_in_trace_raw(uintptr_t arg1, uintptr_t arg2, uintptr_t arg3, swig_type_63 arg4, swig_type_64 arg5, swig_voidp arg6);
-extern uintptr_t _wrap_ref_child_raw(uintptr_t arg1, swig_type_65 arg2, swig_voidp arg3);
-extern swig_type_66 _wrap_ref_children_raw(uintptr_t arg1, swig_type_67 arg2);
+extern uintptr_t _wrap_system_spawn_in_trace_raw(uintptr_t arg1, uintptr_t arg2, uintptr_t arg3, swig_type_64 arg4, swig_type_65 arg5, swig_voidp arg6);
+extern uintptr_t _wrap_ref_child_raw(uintptr_t arg1, swig_type_66 arg2, swig_voidp arg3);
+extern swig_type_67 _wrap_ref_children_raw(uintptr_t arg1, swig_type_68 arg2);
 extern swig_intgo _wrap_ref_watch_raw(uintptr_t arg1, uintptr_t arg2);
 extern swig_intgo _wrap_ref_unwatch_raw(uintptr_t arg1, uintptr_t arg2);
 extern uintptr_t _wrap_dispatcher_new_raw(uintptr_t arg1, swig_voidp arg2);
@@ -301,99 +303,99 @@ extern void _wrap_dispatcher_close_raw(uintptr_t arg1);
 extern void _wrap_dispatcher_free_raw(uintptr_t arg1);
 extern swig_intgo _wrap_dispatcher_fd_raw(uintptr_t arg1);
 extern void _wrap_dispatcher_wakeup_raw(uintptr_t arg1);
-extern swig_type_68 _wrap_dispatcher_poll_raw(uintptr_t arg1, uintptr_t arg2, swig_type_69 arg3, swig_type_70 arg4);
-extern swig_intgo _wrap_dispatcher_complete_raw(uintptr_t arg1, swig_type_71 arg2, swig_type_72 arg3, swig_intgo arg4, swig_type_73 arg5);
+extern swig_type_69 _wrap_dispatcher_poll_raw(uintptr_t arg1, uintptr_t arg2, swig_type_70 arg3, swig_type_71 arg4);
+extern swig_intgo _wrap_dispatcher_complete_raw(uintptr_t arg1, swig_type_72 arg2, swig_type_73 arg3, swig_intgo arg4, swig_type_74 arg5);
 extern swig_intgo _wrap_ref_interrupted_raw(uintptr_t arg1);
-extern swig_intgo _wrap_dispatcher_unhandled_raw(uintptr_t arg1, swig_type_74 arg2, swig_intgo arg3, swig_type_75 arg4);
-extern swig_intgo _wrap_dispatcher_late_reply_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_76 arg4);
-extern swig_intgo _wrap_dispatcher_stash_raw(uintptr_t arg1, swig_type_77 arg2, uintptr_t arg3, swig_intgo arg4, swig_type_78 arg5, swig_type_79 arg6);
-extern swig_type_80 _wrap_dispatcher_unstash_all_raw(uintptr_t arg1, swig_type_81 arg2);
-extern uintptr_t _wrap_dispatcher_timer_raw(uintptr_t arg1, swig_type_82 arg2, swig_type_83 arg3, swig_type_84 arg4, swig_type_85 arg5, swig_intgo arg6, swig_type_86 arg7, swig_type_87 arg8);
-extern uintptr_t _wrap_dispatcher_timer_fixed_rate_raw(uintptr_t arg1, swig_type_88 arg2, swig_type_89 arg3, swig_type_90 arg4, swig_type_91 arg5, swig_intgo arg6, swig_type_92 arg7);
-extern uintptr_t _wrap_dispatcher_timer_cancel_raw(uintptr_t arg1, swig_type_93 arg2, swig_type_94 arg3);
-extern uintptr_t _wrap_dispatcher_receive_timeout_raw(uintptr_t arg1, swig_type_95 arg2, swig_type_96 arg3);
-extern swig_intgo _wrap_dispatcher_answer_raw(uintptr_t arg1, swig_type_97 arg2, swig_intgo arg3, swig_type_98 arg4);
-extern swig_intgo _wrap_dispatcher_ask_raw(uintptr_t arg1, uintptr_t arg2, swig_type_99 arg3, swig_intgo arg4, swig_type_100 arg5, swig_type_101 arg6, swig_type_102 arg7);
-extern uintptr_t _wrap_dispatcher_graceful_stop_raw(uintptr_t arg1, uintptr_t arg2, swig_type_103 arg3, swig_intgo arg4, swig_type_104 arg5, swig_type_105 arg6, swig_type_106 arg7);
-extern uintptr_t _wrap_props_new_polled_raw(uintptr_t arg1, swig_type_107 arg2);
+extern swig_intgo _wrap_dispatcher_unhandled_raw(uintptr_t arg1, swig_type_75 arg2, swig_intgo arg3, swig_type_76 arg4);
+extern swig_intgo _wrap_dispatcher_late_reply_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_77 arg4);
+extern swig_intgo _wrap_dispatcher_stash_raw(uintptr_t arg1, swig_type_78 arg2, uintptr_t arg3, swig_intgo arg4, swig_type_79 arg5, swig_type_80 arg6);
+extern swig_type_81 _wrap_dispatcher_unstash_all_raw(uintptr_t arg1, swig_type_82 arg2);
+extern uintptr_t _wrap_dispatcher_timer_raw(uintptr_t arg1, swig_type_83 arg2, swig_type_84 arg3, swig_type_85 arg4, swig_type_86 arg5, swig_intgo arg6, swig_type_87 arg7, swig_type_88 arg8);
+extern uintptr_t _wrap_dispatcher_timer_fixed_rate_raw(uintptr_t arg1, swig_type_89 arg2, swig_type_90 arg3, swig_type_91 arg4, swig_type_92 arg5, swig_intgo arg6, swig_type_93 arg7);
+extern uintptr_t _wrap_dispatcher_timer_cancel_raw(uintptr_t arg1, swig_type_94 arg2, swig_type_95 arg3);
+extern uintptr_t _wrap_dispatcher_receive_timeout_raw(uintptr_t arg1, swig_type_96 arg2, swig_type_97 arg3);
+extern swig_intgo _wrap_dispatcher_answer_raw(uintptr_t arg1, swig_type_98 arg2, swig_intgo arg3, swig_type_99 arg4);
+extern swig_intgo _wrap_dispatcher_ask_raw(uintptr_t arg1, uintptr_t arg2, swig_type_100 arg3, swig_intgo arg4, swig_type_101 arg5, swig_type_102 arg6, swig_type_103 arg7);
+extern uintptr_t _wrap_dispatcher_graceful_stop_raw(uintptr_t arg1, uintptr_t arg2, swig_type_104 arg3, swig_intgo arg4, swig_type_105 arg5, swig_type_106 arg6, swig_type_107 arg7);
+extern uintptr_t _wrap_props_new_polled_raw(uintptr_t arg1, swig_type_108 arg2);
 extern uintptr_t _wrap_batch_new_raw(void);
 extern void _wrap_batch_free_raw(uintptr_t arg1);
-extern swig_type_108 _wrap_batch_count_raw(uintptr_t arg1);
-extern swig_type_109 _wrap_batch_stride_raw(uintptr_t arg1);
+extern swig_type_109 _wrap_batch_count_raw(uintptr_t arg1);
+extern swig_type_110 _wrap_batch_stride_raw(uintptr_t arg1);
 extern swig_voidp _wrap_batch_records_raw(uintptr_t arg1);
 extern swig_voidp _wrap_batch_arena_raw(uintptr_t arg1);
-extern swig_type_110 _wrap_batch_arena_size_raw(uintptr_t arg1);
-extern swig_type_111 _wrap_batch_complete_raw(uintptr_t arg1);
-extern uintptr_t _wrap_shutdown_add_polled_raw(uintptr_t arg1, swig_type_112 arg2, swig_type_113 arg3, swig_voidp arg4);
-extern swig_intgo _wrap_shutdown_cancel_raw(uintptr_t arg1, swig_type_114 arg2);
-extern uintptr_t _wrap_shutdown_run_raw(uintptr_t arg1, swig_intgo arg2, swig_type_115 arg3, swig_type_116 arg4);
-extern uintptr_t _wrap_shutdown_begin_raw(uintptr_t arg1, swig_intgo arg2, swig_type_117 arg3, swig_type_118 arg4);
+extern swig_type_111 _wrap_batch_arena_size_raw(uintptr_t arg1);
+extern swig_type_112 _wrap_batch_complete_raw(uintptr_t arg1);
+extern uintptr_t _wrap_shutdown_add_polled_raw(uintptr_t arg1, swig_type_113 arg2, swig_type_114 arg3, swig_voidp arg4);
+extern swig_intgo _wrap_shutdown_cancel_raw(uintptr_t arg1, swig_type_115 arg2);
+extern uintptr_t _wrap_shutdown_run_raw(uintptr_t arg1, swig_intgo arg2, swig_type_116 arg3, swig_type_117 arg4);
+extern uintptr_t _wrap_shutdown_begin_raw(uintptr_t arg1, swig_intgo arg2, swig_type_118 arg3, swig_type_119 arg4);
 extern swig_intgo _wrap_shutdown_reason_raw(uintptr_t arg1);
-extern uintptr_t _wrap_cluster_join_raw(uintptr_t arg1, swig_type_119 arg2);
-extern uintptr_t _wrap_cluster_join_seeds_raw(uintptr_t arg1, swig_type_120 arg2);
-extern uintptr_t _wrap_cluster_leave_raw(uintptr_t arg1, swig_type_121 arg2);
-extern uintptr_t _wrap_cluster_down_raw(uintptr_t arg1, swig_type_122 arg2);
+extern uintptr_t _wrap_cluster_join_raw(uintptr_t arg1, swig_type_120 arg2);
+extern uintptr_t _wrap_cluster_join_seeds_raw(uintptr_t arg1, swig_type_121 arg2);
+extern uintptr_t _wrap_cluster_leave_raw(uintptr_t arg1, swig_type_122 arg2);
+extern uintptr_t _wrap_cluster_down_raw(uintptr_t arg1, swig_type_123 arg2);
 extern uintptr_t _wrap_cluster_prepare_for_full_shutdown_raw(uintptr_t arg1);
 extern uintptr_t _wrap_cluster_subscribe_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3);
-extern uintptr_t _wrap_cluster_wait_up_raw(uintptr_t arg1, swig_type_123 arg2);
-extern uintptr_t _wrap_cluster_set_data_raw(uintptr_t arg1, swig_type_124 arg2, swig_type_125 arg3);
-extern uintptr_t _wrap_cluster_remove_data_raw(uintptr_t arg1, swig_type_126 arg2);
+extern uintptr_t _wrap_cluster_wait_up_raw(uintptr_t arg1, swig_type_124 arg2);
+extern uintptr_t _wrap_cluster_set_data_raw(uintptr_t arg1, swig_type_125 arg2, swig_type_126 arg3);
+extern uintptr_t _wrap_cluster_remove_data_raw(uintptr_t arg1, swig_type_127 arg2);
 extern uintptr_t _wrap_cluster_state_raw(uintptr_t arg1, swig_voidp arg2);
-extern swig_type_127 _wrap_cluster_state_size_raw(uintptr_t arg1);
-extern swig_type_128 _wrap_cluster_state_address_raw(uintptr_t arg1, swig_type_129 arg2);
-extern swig_type_130 _wrap_cluster_state_status_raw(uintptr_t arg1, swig_type_131 arg2);
-extern swig_type_132 _wrap_cluster_state_roles_raw(uintptr_t arg1, swig_type_133 arg2);
-extern swig_type_134 _wrap_cluster_state_uid_raw(uintptr_t arg1, swig_type_135 arg2);
-extern swig_intgo _wrap_cluster_state_reachable_raw(uintptr_t arg1, swig_type_136 arg2);
-extern swig_type_137 _wrap_cluster_state_version_raw(uintptr_t arg1, swig_type_138 arg2);
-extern swig_type_139 _wrap_cluster_state_up_number_raw(uintptr_t arg1, swig_type_140 arg2);
-extern swig_intgo _wrap_cluster_state_seen_raw(uintptr_t arg1, swig_type_141 arg2);
-extern swig_type_142 _wrap_cluster_state_data_key_raw(uintptr_t arg1, swig_type_143 arg2, swig_type_144 arg3);
-extern uintptr_t _wrap_cluster_state_data_raw(uintptr_t arg1, swig_type_145 arg2, swig_type_146 arg3, swig_voidp arg4);
-extern swig_type_147 _wrap_cluster_state_own_status_raw(uintptr_t arg1);
+extern swig_type_128 _wrap_cluster_state_size_raw(uintptr_t arg1);
+extern swig_type_129 _wrap_cluster_state_address_raw(uintptr_t arg1, swig_type_130 arg2);
+extern swig_type_131 _wrap_cluster_state_status_raw(uintptr_t arg1, swig_type_132 arg2);
+extern swig_type_133 _wrap_cluster_state_roles_raw(uintptr_t arg1, swig_type_134 arg2);
+extern swig_type_135 _wrap_cluster_state_uid_raw(uintptr_t arg1, swig_type_136 arg2);
+extern swig_intgo _wrap_cluster_state_reachable_raw(uintptr_t arg1, swig_type_137 arg2);
+extern swig_type_138 _wrap_cluster_state_version_raw(uintptr_t arg1, swig_type_139 arg2);
+extern swig_type_140 _wrap_cluster_state_up_number_raw(uintptr_t arg1, swig_type_141 arg2);
+extern swig_intgo _wrap_cluster_state_seen_raw(uintptr_t arg1, swig_type_142 arg2);
+extern swig_type_143 _wrap_cluster_state_data_key_raw(uintptr_t arg1, swig_type_144 arg2, swig_type_145 arg3);
+extern uintptr_t _wrap_cluster_state_data_raw(uintptr_t arg1, swig_type_146 arg2, swig_type_147 arg3, swig_voidp arg4);
+extern swig_type_148 _wrap_cluster_state_own_status_raw(uintptr_t arg1);
 extern swig_intgo _wrap_cluster_state_converged_raw(uintptr_t arg1);
-extern swig_type_148 _wrap_cluster_state_suspicions_raw(uintptr_t arg1);
-extern swig_type_149 _wrap_cluster_state_suspicion_monitor_raw(uintptr_t arg1, swig_type_150 arg2);
-extern swig_type_151 _wrap_cluster_state_suspicion_subject_raw(uintptr_t arg1, swig_type_152 arg2);
-extern swig_type_153 _wrap_cluster_state_suspicion_reason_raw(uintptr_t arg1, swig_type_154 arg2);
-extern swig_type_155 _wrap_cluster_state_role_leader_raw(uintptr_t arg1, swig_type_156 arg2);
-extern swig_type_157 _wrap_cluster_state_json_raw(uintptr_t arg1);
-extern swig_type_158 _wrap_cluster_state_leader_raw(uintptr_t arg1);
+extern swig_type_149 _wrap_cluster_state_suspicions_raw(uintptr_t arg1);
+extern swig_type_150 _wrap_cluster_state_suspicion_monitor_raw(uintptr_t arg1, swig_type_151 arg2);
+extern swig_type_152 _wrap_cluster_state_suspicion_subject_raw(uintptr_t arg1, swig_type_153 arg2);
+extern swig_type_154 _wrap_cluster_state_suspicion_reason_raw(uintptr_t arg1, swig_type_155 arg2);
+extern swig_type_156 _wrap_cluster_state_role_leader_raw(uintptr_t arg1, swig_type_157 arg2);
+extern swig_type_158 _wrap_cluster_state_json_raw(uintptr_t arg1);
+extern swig_type_159 _wrap_cluster_state_leader_raw(uintptr_t arg1);
 extern void _wrap_cluster_state_free_raw(uintptr_t arg1);
 extern uintptr_t _wrap_quorum_lease_open_raw(uintptr_t arg1, swig_voidp arg2);
-extern swig_type_159 _wrap_quorum_lease_epoch_raw(uintptr_t arg1);
-extern swig_type_160 _wrap_quorum_lease_takeover_wait_raw(uintptr_t arg1, swig_type_161 arg2);
+extern swig_type_160 _wrap_quorum_lease_epoch_raw(uintptr_t arg1);
+extern swig_type_161 _wrap_quorum_lease_takeover_wait_raw(uintptr_t arg1, swig_type_162 arg2);
 extern void _wrap_quorum_lease_free_raw(uintptr_t arg1);
 extern uintptr_t _wrap_lease_set_polled_raw(uintptr_t arg1);
 extern uintptr_t _wrap_discovery_set_polled_raw(uintptr_t arg1);
 extern uintptr_t _wrap_system_peers_raw(uintptr_t arg1, swig_voidp arg2);
-extern swig_type_162 _wrap_peers_count_raw(uintptr_t arg1);
-extern swig_type_163 _wrap_peers_address_raw(uintptr_t arg1, swig_type_164 arg2);
-extern swig_type_165 _wrap_peers_state_raw(uintptr_t arg1, swig_type_166 arg2);
-extern swig_type_167 _wrap_peers_uid_raw(uintptr_t arg1, swig_type_168 arg2);
-extern double _wrap_peers_phi_raw(uintptr_t arg1, swig_type_169 arg2);
-extern swig_type_170 _wrap_peers_queued_raw(uintptr_t arg1, swig_type_171 arg2);
+extern swig_type_163 _wrap_peers_count_raw(uintptr_t arg1);
+extern swig_type_164 _wrap_peers_address_raw(uintptr_t arg1, swig_type_165 arg2);
+extern swig_type_166 _wrap_peers_state_raw(uintptr_t arg1, swig_type_167 arg2);
+extern swig_type_168 _wrap_peers_uid_raw(uintptr_t arg1, swig_type_169 arg2);
+extern double _wrap_peers_phi_raw(uintptr_t arg1, swig_type_170 arg2);
+extern swig_type_171 _wrap_peers_queued_raw(uintptr_t arg1, swig_type_172 arg2);
 extern void _wrap_peers_free_raw(uintptr_t arg1);
-extern uintptr_t _wrap_keys_create_raw(swig_type_172 arg1);
+extern uintptr_t _wrap_keys_create_raw(swig_type_173 arg1);
 extern uintptr_t _wrap_system_reload_keys_raw(uintptr_t arg1);
-extern uintptr_t _wrap_span_start_raw(uintptr_t arg1, swig_type_173 arg2, swig_type_174 arg3, swig_voidp arg4);
+extern uintptr_t _wrap_span_start_raw(uintptr_t arg1, swig_type_174 arg2, swig_type_175 arg3, swig_voidp arg4);
 extern swig_voidp _wrap_span_trace_raw(uintptr_t arg1);
-extern void _wrap_span_set_raw(uintptr_t arg1, swig_type_175 arg2, swig_type_176 arg3);
-extern void _wrap_span_end_raw(uintptr_t arg1, swig_intgo arg2, swig_type_177 arg3);
-extern swig_type_178 _wrap_trace_format_raw(swig_type_179 arg1, swig_type_180 arg2);
-extern swig_type_181 _wrap_trace_parse_raw(swig_type_182 arg1, swig_type_183 arg2);
-extern uintptr_t _wrap_testkit_new_raw(swig_type_184 arg1);
+extern void _wrap_span_set_raw(uintptr_t arg1, swig_type_176 arg2, swig_type_177 arg3);
+extern void _wrap_span_end_raw(uintptr_t arg1, swig_intgo arg2, swig_type_178 arg3);
+extern swig_type_179 _wrap_trace_format_raw(swig_type_180 arg1, swig_type_181 arg2);
+extern swig_type_182 _wrap_trace_parse_raw(swig_type_183 arg1, swig_type_184 arg2);
+extern uintptr_t _wrap_testkit_new_raw(swig_type_185 arg1);
 extern void _wrap_testkit_free_raw(uintptr_t arg1);
 extern uintptr_t _wrap_testkit_start_raw(uintptr_t arg1, swig_intgo arg2, uintptr_t arg3, swig_voidp arg4);
 extern swig_intgo _wrap_testkit_step_raw(uintptr_t arg1);
-extern swig_type_185 _wrap_testkit_skip_raw(uintptr_t arg1, swig_type_186 arg2);
-extern swig_type_187 _wrap_testkit_now_raw(uintptr_t arg1);
+extern swig_type_186 _wrap_testkit_skip_raw(uintptr_t arg1, swig_type_187 arg2);
+extern swig_type_188 _wrap_testkit_now_raw(uintptr_t arg1);
 extern swig_intgo _wrap_testkit_crash_raw(uintptr_t arg1, swig_intgo arg2);
 extern swig_intgo _wrap_testkit_block_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
 extern swig_intgo _wrap_testkit_heal_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
 extern swig_intgo _wrap_testkit_drop_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3, double arg4);
-extern swig_intgo _wrap_testkit_delay_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3, swig_type_188 arg4);
-extern swig_intgo _wrap_testkit_partition_raw(uintptr_t arg1, swig_type_189 arg2);
+extern swig_intgo _wrap_testkit_delay_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3, swig_type_189 arg4);
+extern swig_intgo _wrap_testkit_partition_raw(uintptr_t arg1, swig_type_190 arg2);
 extern void _wrap_testkit_heal_all_raw(uintptr_t arg1);
 #undef intgo
 */
@@ -655,6 +657,16 @@ func Log_line_text(arg1 uintptr) (_swig_ret string) {
 	return swig_r_1
 }
 
+func Log_line_category(arg1 uintptr) (_swig_ret string) {
+	var swig_r string
+	_swig_i_0 := arg1
+	swig_r_p := C._wrap_log_line_category_raw(C.uintptr_t(_swig_i_0))
+	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
+	var swig_r_1 string
+ swig_r_1 = swigCopyString(swig_r) 
+	return swig_r_1
+}
+
 func Log_line_free(arg1 uintptr) {
 	_swig_i_0 := arg1
 	C._wrap_log_line_free_raw(C.uintptr_t(_swig_i_0))
@@ -682,7 +694,7 @@ func System_close(arg1 uintptr, arg2 int64) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_system_close_raw(C.uintptr_t(_swig_i_0), C.swig_type_17(_swig_i_1)))
+	swig_r = (uintptr)(C._wrap_system_close_raw(C.uintptr_t(_swig_i_0), C.swig_type_18(_swig_i_1)))
 	return swig_r
 }
 
@@ -695,7 +707,7 @@ func System_wait(arg1 uintptr, arg2 int64) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_system_wait_raw(C.uintptr_t(_swig_i_0), C.swig_type_18(_swig_i_1)))
+	swig_r = (uintptr)(C._wrap_system_wait_raw(C.uintptr_t(_swig_i_0), C.swig_type_19(_swig_i_1)))
 	return swig_r
 }
 
@@ -703,7 +715,7 @@ func System_address(arg1 uintptr, arg2 []byte) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_system_address_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_20)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int64)(C._wrap_system_address_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_21)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -721,7 +733,7 @@ func System_type(arg1 uintptr, arg2 string) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_system_type_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_22)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int)(C._wrap_system_type_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_23)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -744,7 +756,7 @@ func System_ref(arg1 uintptr, arg2 string, arg3 *uintptr) (_swig_ret uintptr) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_system_ref_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_24)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_system_ref_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_25)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -755,7 +767,7 @@ func System_stall_time(arg1 uintptr, arg2 string) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_system_stall_time_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_26)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int64)(C._wrap_system_stall_time_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_27)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -766,7 +778,7 @@ func System_metrics(arg1 uintptr, arg2 []byte) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_system_metrics_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_28)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int64)(C._wrap_system_metrics_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_29)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -792,7 +804,7 @@ func System_report_health(arg1 uintptr, arg2 string, arg3 string) (_swig_ret uin
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_system_report_health_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_29)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_30)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uintptr)(C._wrap_system_report_health_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_30)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_31)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -807,7 +819,7 @@ func System_subscribe(arg1 uintptr, arg2 uintptr, arg3 string) (_swig_ret uintpt
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_system_subscribe_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), *(*C.swig_type_31)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uintptr)(C._wrap_system_subscribe_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), *(*C.swig_type_32)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -819,7 +831,7 @@ func System_unsubscribe(arg1 uintptr, arg2 uintptr, arg3 string) (_swig_ret uint
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_system_unsubscribe_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), *(*C.swig_type_32)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uintptr)(C._wrap_system_unsubscribe_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), *(*C.swig_type_33)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -833,7 +845,7 @@ func System_publish(arg1 uintptr, arg2 uintptr, arg3 int, arg4 []byte, arg5 []by
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
-	swig_r = (int64)(C._wrap_system_publish_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_34)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_35)(unsafe.Pointer(&_swig_i_4))))
+	swig_r = (int64)(C._wrap_system_publish_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_35)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_36)(unsafe.Pointer(&_swig_i_4))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -859,7 +871,7 @@ func Ref_path(arg1 uintptr, arg2 []byte) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_ref_path_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_37)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int64)(C._wrap_ref_path_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_38)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -870,7 +882,7 @@ func Ref_name(arg1 uintptr, arg2 []byte) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_ref_name_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_39)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int64)(C._wrap_ref_name_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_40)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -899,7 +911,7 @@ func Ref_tell(arg1 uintptr, arg2 uintptr, arg3 int, arg4 []byte, arg5 []byte) (_
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
-	swig_r = (int)(C._wrap_ref_tell_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_41)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_42)(unsafe.Pointer(&_swig_i_4))))
+	swig_r = (int)(C._wrap_ref_tell_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_42)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_43)(unsafe.Pointer(&_swig_i_4))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -916,7 +928,7 @@ func Ref_reply(arg1 uintptr, arg2 uintptr, arg3 int, arg4 []byte, arg5 []byte) (
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
-	swig_r = (int)(C._wrap_ref_reply_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_43)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_44)(unsafe.Pointer(&_swig_i_4))))
+	swig_r = (int)(C._wrap_ref_reply_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_44)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_45)(unsafe.Pointer(&_swig_i_4))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -931,7 +943,7 @@ func Ref_wait_writable(arg1 uintptr, arg2 int64, arg3 int64) (_swig_ret int) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (int)(C._wrap_ref_wait_writable_raw(C.uintptr_t(_swig_i_0), C.swig_type_45(_swig_i_1), C.swig_type_46(_swig_i_2)))
+	swig_r = (int)(C._wrap_ref_wait_writable_raw(C.uintptr_t(_swig_i_0), C.swig_type_46(_swig_i_1), C.swig_type_47(_swig_i_2)))
 	return swig_r
 }
 
@@ -940,7 +952,7 @@ func Ref_notify_writable(arg1 uintptr, arg2 int64, arg3 uintptr) (_swig_ret int)
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (int)(C._wrap_ref_notify_writable_raw(C.uintptr_t(_swig_i_0), C.swig_type_47(_swig_i_1), C.uintptr_t(_swig_i_2)))
+	swig_r = (int)(C._wrap_ref_notify_writable_raw(C.uintptr_t(_swig_i_0), C.swig_type_48(_swig_i_1), C.uintptr_t(_swig_i_2)))
 	return swig_r
 }
 
@@ -948,7 +960,7 @@ func Ref_stop_in_trace(arg1 uintptr, arg2 []byte) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_ref_stop_in_trace_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_48)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int)(C._wrap_ref_stop_in_trace_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_49)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1060,7 +1072,7 @@ func Message_trace(arg1 uintptr) (_swig_ret *byte) {
 func Type_codec(arg1 string) (_swig_ret string) {
 	var swig_r string
 	_swig_i_0 := arg1
-	swig_r_p := C._wrap_type_codec_raw(*(*C.swig_type_51)(unsafe.Pointer(&_swig_i_0)))
+	swig_r_p := C._wrap_type_codec_raw(*(*C.swig_type_52)(unsafe.Pointer(&_swig_i_0)))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
@@ -1074,7 +1086,7 @@ func Json_from_msgpack(arg1 []byte, arg2 *uintptr) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_json_from_msgpack_raw(*(*C.swig_type_52)(unsafe.Pointer(&_swig_i_0)), C.swig_voidp(_swig_i_1)))
+	swig_r = (uintptr)(C._wrap_json_from_msgpack_raw(*(*C.swig_type_53)(unsafe.Pointer(&_swig_i_0)), C.swig_voidp(_swig_i_1)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -1085,7 +1097,7 @@ func Json_to_msgpack(arg1 []byte, arg2 *uintptr) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_json_to_msgpack_raw(*(*C.swig_type_53)(unsafe.Pointer(&_swig_i_0)), C.swig_voidp(_swig_i_1)))
+	swig_r = (uintptr)(C._wrap_json_to_msgpack_raw(*(*C.swig_type_54)(unsafe.Pointer(&_swig_i_0)), C.swig_voidp(_swig_i_1)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -1119,7 +1131,7 @@ func Ref_ask(arg1 uintptr, arg2 int, arg3 []byte, arg4 int64, arg5 []byte, arg6 
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
-	swig_r = (uintptr)(C._wrap_ref_ask_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_55)(unsafe.Pointer(&_swig_i_2)), C.swig_type_56(_swig_i_3), *(*C.swig_type_57)(unsafe.Pointer(&_swig_i_4)), C.swig_voidp(_swig_i_5)))
+	swig_r = (uintptr)(C._wrap_ref_ask_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_56)(unsafe.Pointer(&_swig_i_2)), C.swig_type_57(_swig_i_3), *(*C.swig_type_58)(unsafe.Pointer(&_swig_i_4)), C.swig_voidp(_swig_i_5)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1152,7 +1164,7 @@ func Props_of_type(arg1 string, arg2 []byte) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_props_of_type_raw(*(*C.swig_type_58)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_59)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_props_of_type_raw(*(*C.swig_type_59)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_60)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -1167,7 +1179,7 @@ func System_register_actor(arg1 uintptr, arg2 string, arg3 uintptr) (_swig_ret u
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_system_register_actor_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_60)(unsafe.Pointer(&_swig_i_1)), C.uintptr_t(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_system_register_actor_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_61)(unsafe.Pointer(&_swig_i_1)), C.uintptr_t(_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1179,7 +1191,7 @@ func Props_set(arg1 uintptr, arg2 string, arg3 string) (_swig_ret uintptr) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_props_set_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_61)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_62)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uintptr)(C._wrap_props_set_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_62)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_63)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1202,7 +1214,7 @@ func System_spawn_in_trace(arg1 uintptr, arg2 uintptr, arg3 uintptr, arg4 string
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
-	swig_r = (uintptr)(C._wrap_system_spawn_in_trace_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.uintptr_t(_swig_i_2), *(*C.swig_type_63)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_64)(unsafe.Pointer(&_swig_i_4)), C.swig_voidp(_swig_i_5)))
+	swig_r = (uintptr)(C._wrap_system_spawn_in_trace_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.uintptr_t(_swig_i_2), *(*C.swig_type_64)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_65)(unsafe.Pointer(&_swig_i_4)), C.swig_voidp(_swig_i_5)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -1217,7 +1229,7 @@ func Ref_child(arg1 uintptr, arg2 string, arg3 *uintptr) (_swig_ret uintptr) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_ref_child_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_65)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_ref_child_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_66)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1228,7 +1240,7 @@ func Ref_children(arg1 uintptr, arg2 []uintptr) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_ref_children_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_67)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int64)(C._wrap_ref_children_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_68)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1294,7 +1306,7 @@ func Dispatcher_poll(arg1 uintptr, arg2 uintptr, arg3 int64, arg4 int64) (_swig_
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int64)(C._wrap_dispatcher_poll_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_69(_swig_i_2), C.swig_type_70(_swig_i_3)))
+	swig_r = (int64)(C._wrap_dispatcher_poll_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_70(_swig_i_2), C.swig_type_71(_swig_i_3)))
 	return swig_r
 }
 
@@ -1305,7 +1317,7 @@ func Dispatcher_complete(arg1 uintptr, arg2 uint64, arg3 int64, arg4 int, arg5 s
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
-	swig_r = (int)(C._wrap_dispatcher_complete_raw(C.uintptr_t(_swig_i_0), C.swig_type_71(_swig_i_1), C.swig_type_72(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_73)(unsafe.Pointer(&_swig_i_4))))
+	swig_r = (int)(C._wrap_dispatcher_complete_raw(C.uintptr_t(_swig_i_0), C.swig_type_72(_swig_i_1), C.swig_type_73(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_74)(unsafe.Pointer(&_swig_i_4))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -1325,7 +1337,7 @@ func Dispatcher_unhandled(arg1 uintptr, arg2 uint64, arg3 int, arg4 string) (_sw
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int)(C._wrap_dispatcher_unhandled_raw(C.uintptr_t(_swig_i_0), C.swig_type_74(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_75)(unsafe.Pointer(&_swig_i_3))))
+	swig_r = (int)(C._wrap_dispatcher_unhandled_raw(C.uintptr_t(_swig_i_0), C.swig_type_75(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_76)(unsafe.Pointer(&_swig_i_3))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -1338,7 +1350,7 @@ func Dispatcher_late_reply(arg1 uintptr, arg2 uintptr, arg3 int, arg4 []byte) (_
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int)(C._wrap_dispatcher_late_reply_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_76)(unsafe.Pointer(&_swig_i_3))))
+	swig_r = (int)(C._wrap_dispatcher_late_reply_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_77)(unsafe.Pointer(&_swig_i_3))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -1353,7 +1365,7 @@ func Dispatcher_stash(arg1 uintptr, arg2 uint64, arg3 uintptr, arg4 int, arg5 []
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
-	swig_r = (int)(C._wrap_dispatcher_stash_raw(C.uintptr_t(_swig_i_0), C.swig_type_77(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_78)(unsafe.Pointer(&_swig_i_4)), *(*C.swig_type_79)(unsafe.Pointer(&_swig_i_5))))
+	swig_r = (int)(C._wrap_dispatcher_stash_raw(C.uintptr_t(_swig_i_0), C.swig_type_78(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_79)(unsafe.Pointer(&_swig_i_4)), *(*C.swig_type_80)(unsafe.Pointer(&_swig_i_5))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -1367,7 +1379,7 @@ func Dispatcher_unstash_all(arg1 uintptr, arg2 uint64) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_dispatcher_unstash_all_raw(C.uintptr_t(_swig_i_0), C.swig_type_81(_swig_i_1)))
+	swig_r = (int64)(C._wrap_dispatcher_unstash_all_raw(C.uintptr_t(_swig_i_0), C.swig_type_82(_swig_i_1)))
 	return swig_r
 }
 
@@ -1381,7 +1393,7 @@ func Dispatcher_timer(arg1 uintptr, arg2 uint64, arg3 int64, arg4 int64, arg5 in
 	_swig_i_5 := arg6
 	_swig_i_6 := arg7
 	_swig_i_7 := arg8
-	swig_r = (uintptr)(C._wrap_dispatcher_timer_raw(C.uintptr_t(_swig_i_0), C.swig_type_82(_swig_i_1), C.swig_type_83(_swig_i_2), C.swig_type_84(_swig_i_3), C.swig_type_85(_swig_i_4), C.swig_intgo(_swig_i_5), *(*C.swig_type_86)(unsafe.Pointer(&_swig_i_6)), *(*C.swig_type_87)(unsafe.Pointer(&_swig_i_7))))
+	swig_r = (uintptr)(C._wrap_dispatcher_timer_raw(C.uintptr_t(_swig_i_0), C.swig_type_83(_swig_i_1), C.swig_type_84(_swig_i_2), C.swig_type_85(_swig_i_3), C.swig_type_86(_swig_i_4), C.swig_intgo(_swig_i_5), *(*C.swig_type_87)(unsafe.Pointer(&_swig_i_6)), *(*C.swig_type_88)(unsafe.Pointer(&_swig_i_7))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg7
 	}
@@ -1400,7 +1412,7 @@ func Dispatcher_timer_fixed_rate(arg1 uintptr, arg2 uint64, arg3 int64, arg4 int
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
 	_swig_i_6 := arg7
-	swig_r = (uintptr)(C._wrap_dispatcher_timer_fixed_rate_raw(C.uintptr_t(_swig_i_0), C.swig_type_88(_swig_i_1), C.swig_type_89(_swig_i_2), C.swig_type_90(_swig_i_3), C.swig_type_91(_swig_i_4), C.swig_intgo(_swig_i_5), *(*C.swig_type_92)(unsafe.Pointer(&_swig_i_6))))
+	swig_r = (uintptr)(C._wrap_dispatcher_timer_fixed_rate_raw(C.uintptr_t(_swig_i_0), C.swig_type_89(_swig_i_1), C.swig_type_90(_swig_i_2), C.swig_type_91(_swig_i_3), C.swig_type_92(_swig_i_4), C.swig_intgo(_swig_i_5), *(*C.swig_type_93)(unsafe.Pointer(&_swig_i_6))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg7
 	}
@@ -1412,7 +1424,7 @@ func Dispatcher_timer_cancel(arg1 uintptr, arg2 uint64, arg3 int64) (_swig_ret u
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_dispatcher_timer_cancel_raw(C.uintptr_t(_swig_i_0), C.swig_type_93(_swig_i_1), C.swig_type_94(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_dispatcher_timer_cancel_raw(C.uintptr_t(_swig_i_0), C.swig_type_94(_swig_i_1), C.swig_type_95(_swig_i_2)))
 	return swig_r
 }
 
@@ -1421,7 +1433,7 @@ func Dispatcher_receive_timeout(arg1 uintptr, arg2 uint64, arg3 int64) (_swig_re
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_dispatcher_receive_timeout_raw(C.uintptr_t(_swig_i_0), C.swig_type_95(_swig_i_1), C.swig_type_96(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_dispatcher_receive_timeout_raw(C.uintptr_t(_swig_i_0), C.swig_type_96(_swig_i_1), C.swig_type_97(_swig_i_2)))
 	return swig_r
 }
 
@@ -1431,7 +1443,7 @@ func Dispatcher_answer(arg1 uintptr, arg2 uint64, arg3 int, arg4 string) (_swig_
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int)(C._wrap_dispatcher_answer_raw(C.uintptr_t(_swig_i_0), C.swig_type_97(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_98)(unsafe.Pointer(&_swig_i_3))))
+	swig_r = (int)(C._wrap_dispatcher_answer_raw(C.uintptr_t(_swig_i_0), C.swig_type_98(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_99)(unsafe.Pointer(&_swig_i_3))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -1447,7 +1459,7 @@ func Dispatcher_ask(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int, arg5 []by
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
 	_swig_i_6 := arg7
-	swig_r = (int)(C._wrap_dispatcher_ask_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_99(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_100)(unsafe.Pointer(&_swig_i_4)), C.swig_type_101(_swig_i_5), *(*C.swig_type_102)(unsafe.Pointer(&_swig_i_6))))
+	swig_r = (int)(C._wrap_dispatcher_ask_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_100(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_101)(unsafe.Pointer(&_swig_i_4)), C.swig_type_102(_swig_i_5), *(*C.swig_type_103)(unsafe.Pointer(&_swig_i_6))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -1466,7 +1478,7 @@ func Dispatcher_graceful_stop(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int,
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
 	_swig_i_6 := arg7
-	swig_r = (uintptr)(C._wrap_dispatcher_graceful_stop_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_103(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_104)(unsafe.Pointer(&_swig_i_4)), C.swig_type_105(_swig_i_5), *(*C.swig_type_106)(unsafe.Pointer(&_swig_i_6))))
+	swig_r = (uintptr)(C._wrap_dispatcher_graceful_stop_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_104(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_105)(unsafe.Pointer(&_swig_i_4)), C.swig_type_106(_swig_i_5), *(*C.swig_type_107)(unsafe.Pointer(&_swig_i_6))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -1480,7 +1492,7 @@ func Props_new_polled(arg1 uintptr, arg2 uint64) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_props_new_polled_raw(C.uintptr_t(_swig_i_0), C.swig_type_107(_swig_i_1)))
+	swig_r = (uintptr)(C._wrap_props_new_polled_raw(C.uintptr_t(_swig_i_0), C.swig_type_108(_swig_i_1)))
 	return swig_r
 }
 
@@ -1550,7 +1562,7 @@ func Shutdown_add_polled(arg1 uintptr, arg2 string, arg3 string, arg4 *uint64) (
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_shutdown_add_polled_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_112)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_113)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_shutdown_add_polled_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_113)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_114)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1564,7 +1576,7 @@ func Shutdown_cancel(arg1 uintptr, arg2 uint64) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_shutdown_cancel_raw(C.uintptr_t(_swig_i_0), C.swig_type_114(_swig_i_1)))
+	swig_r = (int)(C._wrap_shutdown_cancel_raw(C.uintptr_t(_swig_i_0), C.swig_type_115(_swig_i_1)))
 	return swig_r
 }
 
@@ -1574,7 +1586,7 @@ func Shutdown_run(arg1 uintptr, arg2 int, arg3 string, arg4 int64) (_swig_ret ui
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_shutdown_run_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_115)(unsafe.Pointer(&_swig_i_2)), C.swig_type_116(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_shutdown_run_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_116)(unsafe.Pointer(&_swig_i_2)), C.swig_type_117(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1587,7 +1599,7 @@ func Shutdown_begin(arg1 uintptr, arg2 int, arg3 string, arg4 int64) (_swig_ret 
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_shutdown_begin_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_117)(unsafe.Pointer(&_swig_i_2)), C.swig_type_118(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_shutdown_begin_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_118)(unsafe.Pointer(&_swig_i_2)), C.swig_type_119(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1605,7 +1617,7 @@ func Cluster_join(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_join_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_119)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_join_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_120)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1616,7 +1628,7 @@ func Cluster_join_seeds(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_join_seeds_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_120)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_join_seeds_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_121)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1627,7 +1639,7 @@ func Cluster_leave(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_leave_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_121)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_leave_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_122)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1638,7 +1650,7 @@ func Cluster_down(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_down_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_122)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_down_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_123)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1667,7 +1679,7 @@ func Cluster_wait_up(arg1 uintptr, arg2 int64) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_wait_up_raw(C.uintptr_t(_swig_i_0), C.swig_type_123(_swig_i_1)))
+	swig_r = (uintptr)(C._wrap_cluster_wait_up_raw(C.uintptr_t(_swig_i_0), C.swig_type_124(_swig_i_1)))
 	return swig_r
 }
 
@@ -1676,7 +1688,7 @@ func Cluster_set_data(arg1 uintptr, arg2 string, arg3 []byte) (_swig_ret uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_cluster_set_data_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_124)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_125)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uintptr)(C._wrap_cluster_set_data_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_125)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_126)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1690,7 +1702,7 @@ func Cluster_remove_data(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_remove_data_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_126)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_remove_data_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_127)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1716,7 +1728,7 @@ func Cluster_state_address(arg1 uintptr, arg2 int64) (_swig_ret string) {
 	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r_p := C._wrap_cluster_state_address_raw(C.uintptr_t(_swig_i_0), C.swig_type_129(_swig_i_1))
+	swig_r_p := C._wrap_cluster_state_address_raw(C.uintptr_t(_swig_i_0), C.swig_type_130(_swig_i_1))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
  swig_r_1 = swigCopyString(swig_r) 
@@ -1727,7 +1739,7 @@ func Cluster_state_status(arg1 uintptr, arg2 int64) (_swig_ret string) {
 	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r_p := C._wrap_cluster_state_status_raw(C.uintptr_t(_swig_i_0), C.swig_type_131(_swig_i_1))
+	swig_r_p := C._wrap_cluster_state_status_raw(C.uintptr_t(_swig_i_0), C.swig_type_132(_swig_i_1))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
  swig_r_1 = swigCopyString(swig_r) 
@@ -1738,7 +1750,7 @@ func Cluster_state_roles(arg1 uintptr, arg2 int64) (_swig_ret string) {
 	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r_p := C._wrap_cluster_state_roles_raw(C.uintptr_t(_swig_i_0), C.swig_type_133(_swig_i_1))
+	swig_r_p := C._wrap_cluster_state_roles_raw(C.uintptr_t(_swig_i_0), C.swig_type_134(_swig_i_1))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
  swig_r_1 = swigCopyString(swig_r) 
@@ -1749,7 +1761,7 @@ func Cluster_state_uid(arg1 uintptr, arg2 int64) (_swig_ret uint64) {
 	var swig_r uint64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uint64)(C._wrap_cluster_state_uid_raw(C.uintptr_t(_swig_i_0), C.swig_type_135(_swig_i_1)))
+	swig_r = (uint64)(C._wrap_cluster_state_uid_raw(C.uintptr_t(_swig_i_0), C.swig_type_136(_swig_i_1)))
 	return swig_r
 }
 
@@ -1757,7 +1769,7 @@ func Cluster_state_reachable(arg1 uintptr, arg2 int64) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_cluster_state_reachable_raw(C.uintptr_t(_swig_i_0), C.swig_type_136(_swig_i_1)))
+	swig_r = (int)(C._wrap_cluster_state_reachable_raw(C.uintptr_t(_swig_i_0), C.swig_type_137(_swig_i_1)))
 	return swig_r
 }
 
@@ -1765,7 +1777,7 @@ func Cluster_state_version(arg1 uintptr, arg2 int64) (_swig_ret string) {
 	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r_p := C._wrap_cluster_state_version_raw(C.uintptr_t(_swig_i_0), C.swig_type_138(_swig_i_1))
+	swig_r_p := C._wrap_cluster_state_version_raw(C.uintptr_t(_swig_i_0), C.swig_type_139(_swig_i_1))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
  swig_r_1 = swigCopyString(swig_r) 
@@ -1776,7 +1788,7 @@ func Cluster_state_up_number(arg1 uintptr, arg2 int64) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_cluster_state_up_number_raw(C.uintptr_t(_swig_i_0), C.swig_type_140(_swig_i_1)))
+	swig_r = (int64)(C._wrap_cluster_state_up_number_raw(C.uintptr_t(_swig_i_0), C.swig_type_141(_swig_i_1)))
 	return swig_r
 }
 
@@ -1784,7 +1796,7 @@ func Cluster_state_seen(arg1 uintptr, arg2 int64) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_cluster_state_seen_raw(C.uintptr_t(_swig_i_0), C.swig_type_141(_swig_i_1)))
+	swig_r = (int)(C._wrap_cluster_state_seen_raw(C.uintptr_t(_swig_i_0), C.swig_type_142(_swig_i_1)))
 	return swig_r
 }
 
@@ -1793,7 +1805,7 @@ func Cluster_state_data_key(arg1 uintptr, arg2 int64, arg3 int64) (_swig_ret str
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r_p := C._wrap_cluster_state_data_key_raw(C.uintptr_t(_swig_i_0), C.swig_type_143(_swig_i_1), C.swig_type_144(_swig_i_2))
+	swig_r_p := C._wrap_cluster_state_data_key_raw(C.uintptr_t(_swig_i_0), C.swig_type_144(_swig_i_1), C.swig_type_145(_swig_i_2))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
  swig_r_1 = swigCopyString(swig_r) 
@@ -1806,7 +1818,7 @@ func Cluster_state_data(arg1 uintptr, arg2 int64, arg3 string, arg4 *uintptr) (_
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_cluster_state_data_raw(C.uintptr_t(_swig_i_0), C.swig_type_145(_swig_i_1), *(*C.swig_type_146)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_cluster_state_data_raw(C.uintptr_t(_swig_i_0), C.swig_type_146(_swig_i_1), *(*C.swig_type_147)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1841,7 +1853,7 @@ func Cluster_state_suspicion_monitor(arg1 uintptr, arg2 int64) (_swig_ret string
 	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r_p := C._wrap_cluster_state_suspicion_monitor_raw(C.uintptr_t(_swig_i_0), C.swig_type_150(_swig_i_1))
+	swig_r_p := C._wrap_cluster_state_suspicion_monitor_raw(C.uintptr_t(_swig_i_0), C.swig_type_151(_swig_i_1))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
  swig_r_1 = swigCopyString(swig_r) 
@@ -1852,7 +1864,7 @@ func Cluster_state_suspicion_subject(arg1 uintptr, arg2 int64) (_swig_ret string
 	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r_p := C._wrap_cluster_state_suspicion_subject_raw(C.uintptr_t(_swig_i_0), C.swig_type_152(_swig_i_1))
+	swig_r_p := C._wrap_cluster_state_suspicion_subject_raw(C.uintptr_t(_swig_i_0), C.swig_type_153(_swig_i_1))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
  swig_r_1 = swigCopyString(swig_r) 
@@ -1863,7 +1875,7 @@ func Cluster_state_suspicion_reason(arg1 uintptr, arg2 int64) (_swig_ret string)
 	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r_p := C._wrap_cluster_state_suspicion_reason_raw(C.uintptr_t(_swig_i_0), C.swig_type_154(_swig_i_1))
+	swig_r_p := C._wrap_cluster_state_suspicion_reason_raw(C.uintptr_t(_swig_i_0), C.swig_type_155(_swig_i_1))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
  swig_r_1 = swigCopyString(swig_r) 
@@ -1874,7 +1886,7 @@ func Cluster_state_role_leader(arg1 uintptr, arg2 string) (_swig_ret string) {
 	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r_p := C._wrap_cluster_state_role_leader_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_156)(unsafe.Pointer(&_swig_i_1)))
+	swig_r_p := C._wrap_cluster_state_role_leader_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_157)(unsafe.Pointer(&_swig_i_1)))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
@@ -1928,7 +1940,7 @@ func Quorum_lease_takeover_wait(arg1 uintptr, arg2 uint64) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_quorum_lease_takeover_wait_raw(C.uintptr_t(_swig_i_0), C.swig_type_161(_swig_i_1)))
+	swig_r = (int64)(C._wrap_quorum_lease_takeover_wait_raw(C.uintptr_t(_swig_i_0), C.swig_type_162(_swig_i_1)))
 	return swig_r
 }
 
@@ -1973,7 +1985,7 @@ func Peers_address(arg1 uintptr, arg2 int64) (_swig_ret string) {
 	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r_p := C._wrap_peers_address_raw(C.uintptr_t(_swig_i_0), C.swig_type_164(_swig_i_1))
+	swig_r_p := C._wrap_peers_address_raw(C.uintptr_t(_swig_i_0), C.swig_type_165(_swig_i_1))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
  swig_r_1 = swigCopyString(swig_r) 
@@ -1984,7 +1996,7 @@ func Peers_state(arg1 uintptr, arg2 int64) (_swig_ret string) {
 	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r_p := C._wrap_peers_state_raw(C.uintptr_t(_swig_i_0), C.swig_type_166(_swig_i_1))
+	swig_r_p := C._wrap_peers_state_raw(C.uintptr_t(_swig_i_0), C.swig_type_167(_swig_i_1))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
  swig_r_1 = swigCopyString(swig_r) 
@@ -1995,7 +2007,7 @@ func Peers_uid(arg1 uintptr, arg2 int64) (_swig_ret uint64) {
 	var swig_r uint64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uint64)(C._wrap_peers_uid_raw(C.uintptr_t(_swig_i_0), C.swig_type_168(_swig_i_1)))
+	swig_r = (uint64)(C._wrap_peers_uid_raw(C.uintptr_t(_swig_i_0), C.swig_type_169(_swig_i_1)))
 	return swig_r
 }
 
@@ -2003,7 +2015,7 @@ func Peers_phi(arg1 uintptr, arg2 int64) (_swig_ret float64) {
 	var swig_r float64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (float64)(C._wrap_peers_phi_raw(C.uintptr_t(_swig_i_0), C.swig_type_169(_swig_i_1)))
+	swig_r = (float64)(C._wrap_peers_phi_raw(C.uintptr_t(_swig_i_0), C.swig_type_170(_swig_i_1)))
 	return swig_r
 }
 
@@ -2011,7 +2023,7 @@ func Peers_queued(arg1 uintptr, arg2 int64) (_swig_ret uint64) {
 	var swig_r uint64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uint64)(C._wrap_peers_queued_raw(C.uintptr_t(_swig_i_0), C.swig_type_171(_swig_i_1)))
+	swig_r = (uint64)(C._wrap_peers_queued_raw(C.uintptr_t(_swig_i_0), C.swig_type_172(_swig_i_1)))
 	return swig_r
 }
 
@@ -2023,7 +2035,7 @@ func Peers_free(arg1 uintptr) {
 func Keys_create(arg1 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
-	swig_r = (uintptr)(C._wrap_keys_create_raw(*(*C.swig_type_172)(unsafe.Pointer(&_swig_i_0))))
+	swig_r = (uintptr)(C._wrap_keys_create_raw(*(*C.swig_type_173)(unsafe.Pointer(&_swig_i_0))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -2045,7 +2057,7 @@ func Span_start(arg1 uintptr, arg2 string, arg3 []byte, arg4 *uintptr) (_swig_re
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_span_start_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_173)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_174)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_span_start_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_174)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_175)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2066,7 +2078,7 @@ func Span_set(arg1 uintptr, arg2 string, arg3 string) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	C._wrap_span_set_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_175)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_176)(unsafe.Pointer(&_swig_i_2)))
+	C._wrap_span_set_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_176)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_177)(unsafe.Pointer(&_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2079,7 +2091,7 @@ func Span_end(arg1 uintptr, arg2 int, arg3 string) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	C._wrap_span_end_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_177)(unsafe.Pointer(&_swig_i_2)))
+	C._wrap_span_end_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_178)(unsafe.Pointer(&_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -2089,7 +2101,7 @@ func Trace_format(arg1 []byte, arg2 []byte) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_trace_format_raw(*(*C.swig_type_179)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_180)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int64)(C._wrap_trace_format_raw(*(*C.swig_type_180)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_181)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -2103,7 +2115,7 @@ func Trace_parse(arg1 string, arg2 []byte) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_trace_parse_raw(*(*C.swig_type_182)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_183)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int64)(C._wrap_trace_parse_raw(*(*C.swig_type_183)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_184)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -2116,7 +2128,7 @@ func Trace_parse(arg1 string, arg2 []byte) (_swig_ret int64) {
 func Testkit_new(arg1 uint64) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
-	swig_r = (uintptr)(C._wrap_testkit_new_raw(C.swig_type_184(_swig_i_0)))
+	swig_r = (uintptr)(C._wrap_testkit_new_raw(C.swig_type_185(_swig_i_0)))
 	return swig_r
 }
 
@@ -2146,7 +2158,7 @@ func Testkit_skip(arg1 uintptr, arg2 int64) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_testkit_skip_raw(C.uintptr_t(_swig_i_0), C.swig_type_186(_swig_i_1)))
+	swig_r = (int64)(C._wrap_testkit_skip_raw(C.uintptr_t(_swig_i_0), C.swig_type_187(_swig_i_1)))
 	return swig_r
 }
 
@@ -2199,7 +2211,7 @@ func Testkit_delay(arg1 uintptr, arg2 int, arg3 int, arg4 int64) (_swig_ret int)
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int)(C._wrap_testkit_delay_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), C.swig_intgo(_swig_i_2), C.swig_type_188(_swig_i_3)))
+	swig_r = (int)(C._wrap_testkit_delay_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), C.swig_intgo(_swig_i_2), C.swig_type_189(_swig_i_3)))
 	return swig_r
 }
 
@@ -2207,7 +2219,7 @@ func Testkit_partition(arg1 uintptr, arg2 []int32) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_testkit_partition_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_189)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int)(C._wrap_testkit_partition_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_190)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}

@@ -58,4 +58,5 @@ class LogReader:
             except ClosedError:
                 return
             level = _LEVELS[_native.log_line_level(line)]
-            logger.log(level, "%s: %s", _native.log_line_system(line), _native.log_line_text(line))
+            extra = {"category": _native.log_line_category(line)}
+            logger.log(level, "%s: %s", _native.log_line_system(line), _native.log_line_text(line), extra=extra)
