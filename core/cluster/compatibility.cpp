@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <set>
 
+#include "core/cluster/accepted_values.h"
+
 namespace motet {
 
 namespace {
@@ -12,6 +14,42 @@ constexpr const char *kOwnKeys[] = {"cluster.downing.strategy",      "cluster.do
                                     "cluster.downing.quorum-size",   "cluster.downing.down-if-alone",
                                     "cluster.downing.lease-name",    "cluster.downing.merge",
                                     "cluster.quorum-lease.duration", "cluster.quorum-lease.margin"};
+
+// The rules of the second prefix travel like values, but are not compared.
+constexpr std::string_view kValuePrefix = "cluster.compatibility.value.";
+constexpr std::string_view kAcceptPrefix = "cluster.compatibility.accept.";
+
+// Whether one side has a rule that accepts the value of the other one.
+bool accepts_value_of(const Requirements &side, const Requirements &other, const std::string &key) {
+    if (!key.starts_with(kValuePrefix)) {
+        return false;
+    }
+    const auto rules = side.by_key.find(std::string(kAcceptPrefix) + key.substr(kValuePrefix.size()));
+    const auto theirs = other.by_key.find(key);
+    return rules != side.by_key.end() &&
+           is_accepted_value(rules->second.value, theirs == other.by_key.end() ? "" : theirs->second.value);
+}
+
+// Errors: BAD_VALUE.
+Status add_values_of_program(const Config &config, Requirements &requirements) {
+    for (const std::string &name : config.names("cluster.compatibility.value")) {
+        requirements.by_key[std::string(kValuePrefix) + name] = {
+            config.text("cluster.compatibility.value.<name>", name)};
+    }
+    for (const std::string &name : config.names("cluster.compatibility.accept")) {
+        const std::string key = std::string(kAcceptPrefix) + name;
+        const std::string value_key = std::string(kValuePrefix) + name;
+        const std::string rules = config.text("cluster.compatibility.accept.<name>", name);
+        if (!requirements.by_key.contains(value_key)) {
+            return Status(Code::BAD_VALUE, key + ": this node has no such value; expected " + value_key + " too");
+        }
+        if (Status checked = check_accepted_values(rules); !checked.ok()) {
+            return Status(Code::BAD_VALUE, key + ": " + checked.message());
+        }
+        requirements.by_key[key] = {rules};
+    }
+    return {};
+}
 
 // The settings whose values must never be sent to other nodes.
 bool is_secret(const std::string &key) {
@@ -64,9 +102,8 @@ Result<Requirements> Requirements::from(const Config &config) {
         }
         requirements.by_key[key] = {std::move(value.value())};
     }
-    for (const std::string &name : config.names("cluster.compatibility.value")) {
-        requirements.by_key["cluster.compatibility.value." + name] = {
-            config.text("cluster.compatibility.value.<name>", name)};
+    if (Status added = add_values_of_program(config, requirements); !added.ok()) {
+        return added;
     }
     for (const std::string &key : config.list("cluster.compatibility.log-only")) {
         const auto found = requirements.by_key.find(key);
@@ -93,7 +130,8 @@ Difference difference(const Requirements &joiner, const Requirements &member) {
     for (const std::string &key : keys) {
         const std::string theirs = told(joiner, key);
         const std::string ours = told(member, key);
-        if (theirs == ours) {
+        if (theirs == ours || key.starts_with(kAcceptPrefix) || accepts_value_of(joiner, member, key) ||
+            accepts_value_of(member, joiner, key)) {
             continue;
         }
         const auto enforces = [&](const Requirements &side) {

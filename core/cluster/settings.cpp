@@ -106,6 +106,9 @@ Result<ClusterSettings> ClusterSettings::from(const Config &config) {
         settings.up.min_members_by_role[role] =
             static_cast<size_t>(config.integer("cluster.role.<name>.min-members", role));
     }
+    if (!config.boolean("cluster.allow-weakly-up-members")) {
+        settings.weakly_up_after = -1;
+    }
     settings.join.seed_timeout = config.duration("cluster.seed-contact-timeout");
     settings.join.join_timeout = config.duration("cluster.join-retry");
     settings.join.give_up = config.duration("cluster.join-timeout");

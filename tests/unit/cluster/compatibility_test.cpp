@@ -61,6 +61,24 @@ TEST(Compatibility, IsReadFromTheConfiguration) {
     EXPECT_FALSE(of({{"cluster.compatibility.enforce", "off"}}).value().enforced);
 }
 
+TEST(Compatibility, EitherSideCanAcceptTheValueOfTheOther) {
+    const Requirements own = of({{"cluster.compatibility.value.schema", "4"},
+                                 {"cluster.compatibility.accept.schema", "2.9..3, 10.., legacy, test-*"}})
+                                 .value();
+    const auto fits = [&own](const std::string &value) {
+        const Requirements other = of({{"cluster.compatibility.value.schema", value}}).value();
+        EXPECT_EQ(difference(own, other).logged.empty(), difference(other, own).logged.empty()) << value;
+        return difference(own, other).fatal.empty();
+    };
+    for (const char *value : {"4", "3", "3.0", "2.9", "2.10", "10", "99.1", "legacy", "test-", "test-7"}) {
+        EXPECT_TRUE(fits(value)) << value;
+    }
+    for (const char *value : {"2", "2.8", "3.1", "5", "3.", "3x", "legacy2", "test", "-3", "99999999999999999999"}) {
+        EXPECT_FALSE(fits(value)) << value;
+    }
+    EXPECT_FALSE(difference(of({}).value(), own).fatal.empty());
+}
+
 TEST(Compatibility, IncomparableKeyIsRefused) {
     const std::vector<std::pair<std::vector<std::pair<std::string, std::string>>, std::string>> table = {
         {{{"cluster.compatibility.keys", "remote.cookie"}}, "secret"},
@@ -68,6 +86,9 @@ TEST(Compatibility, IncomparableKeyIsRefused) {
         {{{"cluster.compatibility.keys", "cluster.nonsense"}}, "cluster.nonsense"},
         {{{"cluster.compatibility.log-only", "cluster.monitors-per-member"}}, "not compared"},
         {{{"cluster.compatibility.value.long", std::string(300, 'x')}}, "at most 256"},
+        {{{"cluster.compatibility.accept.a", "3"}}, "expected cluster.compatibility.value.a"},
+        {{{"cluster.compatibility.value.a", "4"}, {"cluster.compatibility.accept.a", "5..3"}}, "range \"5..3\""},
+        {{{"cluster.compatibility.value.a", "4"}, {"cluster.compatibility.accept.a", "a..b"}}, "range \"a..b\""},
     };
     for (const auto &[values, named] : table) {
         const Result<Requirements> refused = of(values);

@@ -64,6 +64,25 @@ TEST(MembershipGossip, RemovedMemberIsNotifiedAfterAnyAbsence) {
     EXPECT_FALSE(one.ended());
 }
 
+TEST(MembershipGossip, WeaklyUpCanBeSwitchedOff) {
+    for (const bool allowed : {true, false}) {
+        Config config;
+        ASSERT_TRUE(config.set("cluster.allow-weakly-up-members", allowed ? "on" : "off").ok());
+        ClusterSettings settings = ClusterSettings::from(config).value();
+        settings.seeds = {address_of(1)};
+        settings.downing.strategy = DowningStrategy::manual;
+        Wire wire;
+        const Membership &one = wire.add(1, settings);
+        wire.add(2, settings);
+        wire.run(10 * kSecond);
+        wire.crash(2);
+        wire.run(10 * kSecond);
+        wire.add(3, settings);
+        wire.run(20 * kSecond);
+        EXPECT_EQ(status_at(one, 3), allowed ? MemberStatus::weakly_up : MemberStatus::joining);
+    }
+}
+
 TEST(MembershipGossip, SilentDownedMemberIsNotified) {
     Wire wire;
     ClusterSettings settings = seeded({1});
