@@ -17,13 +17,13 @@ void Readiness::on_effect(const Effect &effect) {
 
 // A member that is Up is ready for work when it may act. The others need a moment to allow that; they may be unable to.
 bool Readiness::update(Nanos now, bool may_act) {
-    constexpr Nanos kFirstWait = 2 * kSecond;
+    constexpr Nanos kQuorumLeaseWait = 2 * kSecond;
     const Member *own = machine_.state().own();
     if (ready_ || !own || own->up_number == 0) {
         return false;
     }
     up_at_ = up_at_.value_or(now);
-    ready_ = may_act || now >= *up_at_ + kFirstWait;
+    ready_ = may_act || now >= *up_at_ + kQuorumLeaseWait;
     return ready_;
 }
 
