@@ -22,11 +22,13 @@ static const char usage[] =
     "  members               all members: address, status, reachable or not, roles, version, age\n"
     "  leader                the leader\n"
     "  unreachable           the members that cannot be reached\n"
+    "  is-singleton          true if the node is the only member of its cluster, else false\n"
     "  alive, ready          the health of a node: whether it works, and can receive work\n"
     "  metrics               the metrics of a node, for Prometheus\n"
     "  join ADDRESS[,...]    the node joins through these seeds; its own address starts a cluster\n"
     "  leave [ADDRESS]       a member leaves, by default the node itself\n"
     "  down ADDRESS          declare a member down\n"
+    "  dead ADDRESS[#UID]    the process of a member has certainly ended: remove it at once\n"
     "  prepare-for-full-shutdown   prepare the end of the whole cluster\n"
     "    --socket PATH       the control socket of the node; default: the variable MOTET_CONTROL__SOCKET\n"
     "    --timeout SECONDS   how long to wait for it; default: 10\n"
@@ -249,9 +251,10 @@ static int wants_address(const char *command) {
     static const struct {
         const char *name;
         int wants;
-    } commands[] = {{"node", 0},        {"status", 0}, {"members", 0}, {"leader", 0},
-                    {"unreachable", 0}, {"alive", 0},  {"ready", 0},   {"metrics", 0},
-                    {"join", 2},        {"leave", 1},  {"down", 2},    {"prepare-for-full-shutdown", 0}};
+    } commands[] = {{"node", 0},        {"status", 0},      {"members", 0}, {"leader", 0},
+                    {"unreachable", 0}, {"alive", 0},       {"ready", 0},   {"metrics", 0},
+                    {"join", 2},        {"leave", 1},       {"down", 2},    {"prepare-for-full-shutdown", 0},
+                    {"dead", 2},        {"is-singleton", 0}};
     for (size_t i = 0; i < sizeof commands / sizeof *commands; i++) {
         if (strcmp(command, commands[i].name) == 0) {
             return commands[i].wants;

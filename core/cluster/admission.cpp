@@ -89,11 +89,9 @@ void Admission::add(Now now, const Member &joiner) {
     node_.state().apply(member, now.mono);
 }
 
-// The previous instance was on this side of a split if this node had a quorum so recently that no other side can have
-// decided anything since then.
+// The previous instance was on this side of a split if no other side can have decided anything yet.
 void Admission::replace_previous_instance(Now now, const UniqueAddress &node) {
-    const Nanos until = takeover_.fence().valid_until();
-    const bool was_here = until > 0 && now.mono < until - node_.settings().fence.duration + downing_.soonest_decision();
+    const bool was_here = takeover_.is_up_to_date(now);
     if (const Member *before = node_.state().living_at(node.address, node.uid)) {
         Member downed = *before;
         downed.status = MemberStatus::down;

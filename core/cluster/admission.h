@@ -2,15 +2,14 @@
 // Knows: the rules. Must never know: how this node itself has joined.
 #pragma once
 
-#include "core/cluster/downing_actions.h"
+#include "core/base/log_restraint.h"
 #include "core/cluster/takeover.h"
 
 namespace motet {
 
 class Admission {
   public:
-    Admission(LocalNode &node, const Takeover &takeover, const DowningActions &downing)
-        : node_(node), takeover_(takeover), downing_(downing) {}
+    Admission(LocalNode &node, const Takeover &takeover) : node_(node), takeover_(takeover) {}
 
     // Returns whether a node can belong to the same cluster at all. If not, sends it a refusal.
     bool check_hello(Now now, const Packet &packet, const Address &from, const Hello &hello);
@@ -32,7 +31,6 @@ class Admission {
 
     LocalNode &node_;
     const Takeover &takeover_;
-    const DowningActions &downing_;
     LogRestraint refusals_logged_{10, 60 * kSecond};
     LogRestraint differences_logged_{10, 60 * kSecond};
 };

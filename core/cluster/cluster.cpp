@@ -193,6 +193,11 @@ void Cluster::carry_out(Effect &effect) {
                    },
                    [this](const EndMembership &ended) { end(ended.downed); },
                    [this](const NotifyModules &) { system_->events().publish(types::check, {}); },
+                   [this](const ReportDeath &death) {
+                       if (hooks_.dead) {
+                           hooks_.dead(death.member);
+                       }
+                   },
                },
                effect);
 }
@@ -306,6 +311,10 @@ Status Cluster::leave(const Address &address) {
 
 Status Cluster::down(const Address &address) {
     return command([&](Membership &machine, Now now) { return machine.down(now, address); });
+}
+
+Status Cluster::confirm_dead(const UniqueAddress &instance) {
+    return command([&](Membership &machine, Now now) { return machine.confirm_dead(now, instance); });
 }
 
 Status Cluster::set_data(const std::string &key, std::optional<std::string> value) {

@@ -36,6 +36,7 @@ struct ClusterHooks {
     std::function<void(const UniqueAddress &, bool member)> member;  // a node became or ceased to be a member
     // A member was removed, and its actors are gone. left: it had asked to leave.
     std::function<void(const UniqueAddress &, bool left)> node_lost;
+    std::function<void(const UniqueAddress &)> dead;  // the process of a member has certainly ended
     // Asks when the transport last received anything from a member. The answer comes on any thread, or never.
     std::function<void(const UniqueAddress &, std::function<void(Nanos)> answer)> last_received;
     std::function<void()> exiting;                   // this node is Exiting: confirm_exit() must follow
@@ -57,6 +58,7 @@ class Cluster final : public RefCounted {
     Status join(const Address &address) { return join(std::vector<Address>{address}); }
     Status leave(const Address &address);
     Status down(const Address &address);
+    Status confirm_dead(const UniqueAddress &instance);  // see DeadMembers::confirm()
     Status prepare_for_shutdown();
     Status wait_up(Nanos timeout);
     ClusterSnapshot snapshot() const;
@@ -99,7 +101,7 @@ class Cluster final : public RefCounted {
     // Sets the discovery that cluster.discovery.method = custom asks from now on. Errors: CLOSED.
     Status set_discovery(Ptr<Discovery> discovery) { return lookup_->set(std::move(discovery)); }
 
-    // A node has permanently refused the connection of the transport.
+    // See Membership::on_refused().
     void refused(const Address &by, Code code, const std::string &reason);
 
     // Confirms that this node has finished its work as a member, and may be removed.

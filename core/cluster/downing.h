@@ -4,6 +4,7 @@
 // decision is carried out.
 #pragma once
 
+#include <algorithm>
 #include <set>
 #include <string>
 #include <vector>
@@ -27,6 +28,13 @@ struct DowningSettings {
     Nanos lease_delay = 2 * kSecond;    // of lease_majority: the smaller side asks this much later
     Nanos lease_timeout = 5 * kSecond;
     Nanos lease_release_after = 40 * kSecond;  // after the removal of the downed members
+
+    // silence: what the failure detector allows at least.
+    static Nanos shortest_window(Nanos silence) { return std::max(3 * kSecond, silence); }  // of the derived ones
+    // Returns the minimum time, on any side of a split, from the last packet of the other side to a decision.
+    Nanos soonest_decision(Nanos silence) const {
+        return silence + (stable_after > 0 ? stable_after : shortest_window(silence));
+    }
 
     Status check() const;
 };

@@ -32,8 +32,6 @@ class DowningActions {
 
     // The members that seem reachable, but have not confirmed the present state for long.
     const std::set<uint64_t> &silent() const { return resolver_.silent(); }
-    // Returns the minimum time that any side of a split waits before it decides.
-    Nanos soonest_decision() const { return resolver_.soonest(); }
 
   private:
     void carry_out(Now now, const SplitBrainResolver::Step &step);

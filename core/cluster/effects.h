@@ -44,7 +44,11 @@ struct EndMembership {
 };
 // The reserved data of a member have changed. The modules that read them must look again.
 struct NotifyModules {};
+// The process of a member has certainly ended, and its actors with it.
+struct ReportDeath {
+    UniqueAddress member;
+};
 using Effect = std::variant<SendPacket, EmitEvent, WriteLog, LookUp, AskForSigns, AcquireLease, ReleaseLease, BeginExit,
-                            GiveUpJoining, EndMembership, NotifyModules>;
+                            GiveUpJoining, EndMembership, NotifyModules, ReportDeath>;
 
 }  // namespace motet

@@ -37,7 +37,7 @@ std::vector<Fence::Sending> Fence::renew(Nanos now, const View &view) {
     const std::vector<uint64_t> grantors = motet::grantors(view);
     const bool is_grantor = std::find(grantors.begin(), grantors.end(), view.self) != grantors.end();
     if (is_grantor && now >= next_confirmation_) {
-        next_confirmation_ = now + settings_.duration / 12;
+        next_confirmation_ = now + max_age_ / 12;
         confirm(now, view);
         extend(confirmed_.at + settings_.duration, confirmed_.epoch);
     }
@@ -46,7 +46,8 @@ std::vector<Fence::Sending> Fence::renew(Nanos now, const View &view) {
         return {};
     }
     sent_epoch_ = epoch;
-    next_round_ = now + settings_.duration / (valid_until_ - now < settings_.duration / 2 || epoch_ < epoch ? 12 : 4);
+    const Nanos age = now - (valid_until_ - settings_.duration);
+    next_round_ = now + max_age_ / (age > max_age_ / 2 || epoch_ < epoch ? 12 : 4);
     const auto is_gone = [&](const auto &entry) { return !view.state.find(entry.first); };
     std::erase_if(stamps_, is_gone);
     std::erase_if(acknowledgements_, is_gone);

@@ -10,6 +10,7 @@
 // continues it.
 #pragma once
 
+#include <algorithm>
 #include <map>
 #include <vector>
 
@@ -30,7 +31,9 @@ struct FenceSettings {
 
 class Fence {
   public:
-    Fence(const FenceSettings &settings, const DowningSettings &downing) : settings_(settings), downing_(downing) {}
+    // max_age: the last confirmation by a quorum is kept younger than this, as it is kept younger than the duration.
+    Fence(const FenceSettings &settings, const DowningSettings &downing, Nanos max_age = INT64_MAX)
+        : settings_(settings), downing_(downing), max_age_(std::min(max_age, settings.duration)) {}
 
     // Returns the members to ask now. Call it often.
     struct Sending {
@@ -62,6 +65,7 @@ class Fence {
 
     FenceSettings settings_;
     DowningSettings downing_;
+    Nanos max_age_;
     Nanos valid_until_ = 0;
     uint64_t epoch_ = 0;
     Nanos next_round_ = 0;

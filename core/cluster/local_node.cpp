@@ -6,6 +6,14 @@ void LocalNode::forget_departed() {
     std::erase_if(departed_, [this](uint64_t uid) { return !state_.known(uid); });
 }
 
+Result<uint64_t> LocalNode::find_living(const Address &address) const {
+    if (ended() || !own()) {
+        return Status(Code::INVALID_STATE, "this node is not a member of a cluster");
+    }
+    const Member *member = state().living_at(address);
+    return member ? Result<uint64_t>(member->uid()) : Status(Code::NOT_FOUND, address.text() + " is not a member");
+}
+
 bool LocalNode::is_target(uint64_t uid) const {
     return uid != self_.uid && departed_.count(uid) == 0 && unreachable_.count(uid) == 0;
 }

@@ -43,6 +43,9 @@ class LocalNode {
         return {state_, self_.uid, unreachable, departed_};
     }
 
+    // Returns the uid of the member at an address. Errors: INVALID_STATE (this node is not a member), NOT_FOUND.
+    Result<uint64_t> find_living(const Address &address) const;
+
     // Whether the membership has ended. Then no part does anything.
     bool ended() const { return ended_; }
     void end() { ended_ = true; }

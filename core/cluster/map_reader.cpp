@@ -69,7 +69,7 @@ Status MapReader::read(std::string_view bytes, size_t depth, const char *name,
     return map.ok() ? Status() : malformed(" is malformed: " + map.error_);
 }
 
-const void *MapReader::find(uint32_t key, const char *name) {
+const void *MapReader::find(uint32_t key) const {
     const auto *fields = static_cast<const msgpack::object_kv *>(fields_);
     if (key < size_ && is_number(fields[key].key, key) && fields[key].key.via.u64 == key) {
         return &fields[key].val;  // where this version writes it
@@ -79,8 +79,15 @@ const void *MapReader::find(uint32_t key, const char *name) {
             return &fields[i].val;
         }
     }
-    fail(std::string(name) + " is missing");
     return nullptr;
+}
+
+const void *MapReader::find(uint32_t key, const char *name) {
+    const void *value = find(key);
+    if (!value) {
+        fail(std::string(name) + " is missing");
+    }
+    return value;
 }
 
 uint64_t MapReader::number(uint32_t key, uint64_t most, const char *name) {

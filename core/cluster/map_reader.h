@@ -41,6 +41,8 @@ class MapReader {
     static Status read(std::string_view bytes, size_t depth, const char *name,
                        const std::function<void(MapReader &)> &read);
 
+    bool has(uint32_t key) const { return find(key) != nullptr; }
+
     // Each fails if the key is missing, or if its value has another type or is above its limit.
     uint64_t number(uint32_t key, uint64_t most, const char *name);
     uint32_t number32(uint32_t key, const char *name) { return static_cast<uint32_t>(number(key, UINT32_MAX, name)); }
@@ -60,7 +62,8 @@ class MapReader {
 
   private:
     MapReader(const void *fields, size_t size) : fields_(fields), size_(size) {}
-    const void *find(uint32_t key, const char *name);
+    const void *find(uint32_t key) const;
+    const void *find(uint32_t key, const char *name);  // fails if the key is missing
 
     const void *fields_;  // of msgpack::object_kv
     size_t size_;

@@ -57,6 +57,7 @@ Member merge(const Member &left, const Member &right) {
         joined.elders = std::min(joined.elders, other.elders);
     }
     joined.vote = std::max(left.vote, right.vote);
+    joined.dead = left.dead || right.dead;
     if (joined.gone()) {  // its suspicions no longer count: there is nothing to agree on
         joined.suspicions.clear();
         joined.data.clear();

@@ -87,6 +87,7 @@ struct Member {
     std::vector<SuspicionRecord> suspicions;
     Vote vote = Vote::other_side;
     MemberData data;
+    bool dead = false;  // its process has certainly ended, see DeadMembers
 
     uint64_t uid() const { return node.uid; }
     bool has_role(std::string_view role) const;

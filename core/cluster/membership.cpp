@@ -13,9 +13,9 @@ Membership::Membership(UniqueAddress self, ClusterSettings settings, Random rand
                        std::shared_ptr<MemberVersions> versions)
     : node_(std::move(self), std::move(settings), random, std::move(versions)), gossip_(node_),
       suspicions_(node_, gossip_), reachability_(node_, suspicions_), events_(node_), own_entry_(node_),
-      takeover_(node_), downing_(node_, gossip_), leader_(node_), leaving_(node_, gossip_, own_entry_, takeover_),
-      seeds_(node_, takeover_), admission_(node_, takeover_, downing_), merge_(node_, takeover_, seeds_, downing_),
-      joining_(node_, own_entry_, takeover_, seeds_, admission_, merge_) {}
+      takeover_(node_), downing_(node_, gossip_), dead_(node_, gossip_, takeover_, downing_), leader_(node_),
+      leaving_(node_, gossip_, own_entry_, takeover_), seeds_(node_, takeover_), admission_(node_, takeover_),
+      merge_(node_, takeover_, seeds_, downing_), joining_(node_, own_entry_, takeover_, seeds_, admission_, merge_) {}
 
 void Membership::start(Now now) {
     started_ = true;
@@ -179,12 +179,15 @@ void Membership::run_parts(Now now) {
 
 // Works out the consequences of the state, until there are no more.
 void Membership::settle(Now now) {
+    if (!ended() && node_.own() && !node_.own()->gone() && !node_.own()->dead) {
+        dead_.update(now);  // it also depends on which members have seen the state
+    }
     const bool holds_back = reachability_.holds_back() || events_.holds_back();
     if (ended() || (settled_ == state().fingerprint() && !holds_back && !state().members().empty())) {
         return;
     }
     const Member *own = node_.own();
-    if (own ? own->gone() : state().was_removed(self().uid)) {
+    if (own ? own->gone() || own->dead : state().was_removed(self().uid)) {
         leaving_.end(true);
         return;
     }
@@ -219,6 +222,10 @@ void Membership::on_lease(Now now, bool granted) {
 }
 
 void Membership::on_refused(Now now, const Address &by, Code code, const std::string &reason) {
+    if (code == Code::UNREACHABLE) {
+        suspicions_.on_link_lost(now, by);
+        return;
+    }
     downing_.on_refused(by, code);
     joining_.on_refused(now, by, code, reason);
 }
@@ -235,7 +242,7 @@ Status Membership::leave(Now now, const Address &address) {
         leaving_.end(false);
         return {};
     }
-    Result<uint64_t> uid = find_living(address);
+    Result<uint64_t> uid = node_.find_living(address);
     if (!uid.ok()) {
         return std::move(uid.status());
     }
@@ -252,13 +259,19 @@ void Membership::confirm_exit(Now now) {
 }
 
 Status Membership::down(Now now, const Address &address) {
-    Result<uint64_t> uid = find_living(address);
+    Result<uint64_t> uid = node_.find_living(address);
     if (!uid.ok()) {
         return std::move(uid.status());
     }
     downing_.declare_down(now, {uid.value()}, "this node was told to do so");
     settle(now);
     return {};
+}
+
+Status Membership::confirm_dead(Now now, const UniqueAddress &instance) {
+    Status status = dead_.confirm(now, instance);
+    settle(now);
+    return status;
 }
 
 Status Membership::prepare_for_shutdown(Now now) {
@@ -278,14 +291,6 @@ Status Membership::prepare_for_shutdown(Now now) {
     gossip_.send_to_some(3);
     settle(now);
     return {};
-}
-
-Result<uint64_t> Membership::find_living(const Address &address) const {
-    if (ended() || !node_.own()) {
-        return Status(Code::INVALID_STATE, "this node is not a member of a cluster");
-    }
-    const Member *member = state().living_at(address);
-    return member ? Result<uint64_t>(member->uid()) : Status(Code::NOT_FOUND, address.text() + " is not a member");
 }
 
 ClusterSnapshot Membership::snapshot(Now now) const {

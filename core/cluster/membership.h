@@ -5,6 +5,7 @@
 
 #include <span>
 
+#include "core/cluster/dead_members.h"
 #include "core/cluster/event_reporter.h"
 #include "core/cluster/joining.h"
 #include "core/cluster/leader_actions.h"
@@ -35,7 +36,7 @@ class Membership {
     // Whether this node holds the lease now, after AcquireLease. Not called if that is unknown.
     void on_lease(Now now, bool granted);
     // A node has permanently refused the transport's connection: it has another system name or protocol version, or
-    // this instance is quarantined there.
+    // this instance is quarantined there. UNREACHABLE: the connection broke or was refused, perhaps by a firewall.
     void on_refused(Now now, const Address &by, Code code, const std::string &reason);
 
     // Begins to join through seeds, as start() does. Errors: INVALID_STATE (a member already, or has ended),
@@ -48,6 +49,8 @@ class Membership {
     // are here.
     Status leave(Now now, const Address &address);
     Status down(Now now, const Address &address);
+    // See DeadMembers::confirm().
+    Status confirm_dead(Now now, const UniqueAddress &instance);
     // All members that are Up prepare for the end of the whole cluster. Errors: INVALID_STATE.
     Status prepare_for_shutdown(Now now);
     // Ends the membership, because this node has finished its work as a member or has no more time for it. If it is not
@@ -99,7 +102,6 @@ class Membership {
     void on_gossip(Now now, const Packet &packet, const Address &from, const Gossip &gossip);
     void run_parts(Now now);
     void settle(Now now);
-    Result<uint64_t> find_living(const Address &address) const;
 
     // Each part uses only parts above it.
     LocalNode node_;
@@ -110,6 +112,7 @@ class Membership {
     OwnEntry own_entry_;
     Takeover takeover_;
     DowningActions downing_;
+    DeadMembers dead_;
     LeaderActions leader_;
     Leaving leaving_;
     Seeds seeds_;

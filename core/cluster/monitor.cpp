@@ -45,6 +45,12 @@ void Monitor::on_traffic(uint64_t uid, Nanos at) {
     }
 }
 
+void Monitor::on_link_lost(uint64_t uid) {
+    if (const auto found = subjects_.find(uid); found != subjects_.end()) {
+        found->second.link_lost = true;
+    }
+}
+
 bool Monitor::answered(uint64_t uid, uint32_t sequence, bool by_way_of_another, Nanos now) {
     const auto found = subjects_.find(uid);
     if (found == subjects_.end() || sequence > sequence_) {
@@ -58,6 +64,7 @@ bool Monitor::answered(uint64_t uid, uint32_t sequence, bool by_way_of_another, 
     }
     subject.last_answer = sequence;
     subject.last_reached = now;
+    subject.link_lost = false;
     subject.detector->heartbeat(now);
     return true;
 }
@@ -78,7 +85,7 @@ void Monitor::restart_all(Nanos now) {
 }
 
 bool Monitor::misses(const Subject &subject, Nanos now) const {
-    return now - subject.last_received > 2 * settings_.interval;
+    return subject.link_lost || now - subject.last_received > 2 * settings_.interval;
 }
 
 std::vector<uint64_t> Monitor::missing(Nanos now) const {
@@ -119,7 +126,9 @@ std::vector<Monitor::Opinion> Monitor::opinions(Nanos now) const {
     std::vector<Opinion> opinions;
     for (const auto &[uid, subject] : subjects_) {
         const Nanos patience = subject.last_received + settings_.phi.acceptable_pause;
-        opinions.push_back({uid, std::max(patience, subject.detector->available_until()), now - subject.last_received});
+        const Nanos alive_until =
+            subject.link_lost ? patience : std::max(patience, subject.detector->available_until());
+        opinions.push_back({uid, alive_until, now - subject.last_received});
     }
     return opinions;
 }

@@ -37,6 +37,10 @@ class Monitor {
     // whether the answer is new.
     bool answered(uint64_t uid, uint32_t sequence, bool by_way_of_another, Nanos now);
 
+    // The connection to a member broke, or was refused. Until it answers directly, others are asked to try, and it is
+    // suspected after the acceptable pause. Never earlier: the split brain resolver relies on that time.
+    void on_link_lost(uint64_t uid);
+
     // Discards the missed heartbeats, because the member has refuted a suspicion or this node was paused.
     void restart(uint64_t uid, Nanos now);
     void restart_all(Nanos now);
@@ -80,6 +84,7 @@ class Monitor {
         uint32_t last_answer = 0;  // the number of the newest heartbeat answered
         Nanos last_received = 0;
         Nanos last_reached = 0;  // when it last answered directly
+        bool link_lost = false;
     };
     Subject fresh(Nanos now) const;
     bool misses(const Subject &subject, Nanos now) const;

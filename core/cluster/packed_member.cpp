@@ -22,7 +22,8 @@ enum MemberKey : uint32_t {
     kObserved,
     kSuspicions,
     kVote,
-    kData
+    kData,
+    kDead  // only present if true
 };
 
 std::vector<SuspicionRecord> read_suspicions(MapReader &map) {
@@ -100,6 +101,7 @@ Member read_fields(MapReader &map) {
     member.suspicions = read_suspicions(map);
     member.vote = static_cast<Vote>(map.number(kVote, static_cast<uint64_t>(Vote::none), "vote"));
     member.data = read_data(map);
+    member.dead = map.has(kDead) && map.boolean(kDead, "dead");
     return member;
 }
 
@@ -109,7 +111,7 @@ PackedMember pack(const Member &member) {
     constexpr size_t kMostMembers = 128;  // most members are not longer
     msgpack::sbuffer buffer(kMostMembers);
     msgpack::packer<msgpack::sbuffer> packer(buffer);
-    packer.pack_map(11);
+    packer.pack_map(member.dead ? 12 : 11);
     packer.pack(uint32_t{kAddress}).pack(member.node.address.text());
     packer.pack(uint32_t{kStatus}).pack(static_cast<uint32_t>(member.status));
     packer.pack(uint32_t{kIncarnation}).pack(member.incarnation);
@@ -127,6 +129,9 @@ PackedMember pack(const Member &member) {
     for (const auto &[key, value] : member.data) {
         packer.pack(key).pack_bin(static_cast<uint32_t>(value.size()));
         packer.pack_bin_body(value.data(), static_cast<uint32_t>(value.size()));
+    }
+    if (member.dead) {
+        packer.pack(uint32_t{kDead}).pack(true);
     }
     return {member.node.uid, {buffer.data(), buffer.size()}};
 }

@@ -71,7 +71,8 @@ Nanos SplitBrainResolver::stable_after() const {
     if (settings_.stable_after > 0) {
         return settings_.stable_after;
     }
-    return std::clamp(2 * spread_.longest() + round_, shortest(), std::max(kLongest, shortest()));
+    const Nanos shortest = DowningSettings::shortest_window(silence_);
+    return std::clamp(2 * spread_.longest() + round_, shortest, std::max(kLongest, shortest));
 }
 
 // Members that fail together are found within about one round of the detection. If the window is configured, nothing

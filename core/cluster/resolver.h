@@ -98,9 +98,6 @@ class SplitBrainResolver {
     // The window that applies now, if all members of this side are known: as set, or derived.
     Nanos stable_after() const;
 
-    // Returns the minimum time, on any side of a split, from the last packet of the other side to a decision.
-    Nanos soonest() const { return silence_ + (settings_.stable_after > 0 ? settings_.stable_after : shortest()); }
-
   private:
     static constexpr Nanos kLongest = 30 * kSecond;  // the longest wait
     static constexpr int kRequests = 4;              // this many unanswered requests for the lease count as a refusal
@@ -118,7 +115,6 @@ class SplitBrainResolver {
     void release_when_over(Now now, const View &view, Step &step);
     static bool decides(const View &view);
     Nanos quiet() const;  // for how long nothing may have changed when the window ends
-    Nanos shortest() const { return std::max(3 * kSecond, silence_); }  // the shortest derived window
     std::set<uint64_t> find_missing(Now now, const View &view);
     bool most_are_silent(const State &state) const;
     static bool knows_its_side(const View &view);

@@ -34,6 +34,9 @@ struct ClusterSettings {
     Nanos weakly_up_after = 3 * kSecond;         // of not converging because of unreachable members; negative: never
     Nanos pause_guard = 1 * kSecond;             // a timer later than this means that this node was paused
 
+    // See DowningSettings.
+    Nanos soonest_decision() const { return downing.soonest_decision(monitor.phi.acceptable_pause); }
+
     // From the keys "cluster.*". Errors: BAD_ADDRESS.
     static Result<ClusterSettings> from(const Config &config);
 

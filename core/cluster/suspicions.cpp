@@ -114,6 +114,13 @@ void Suspicions::on_probe_request(const Packet &packet, const ProbeRequest &requ
     node_.send(request.subject, Heartbeat{request.sequence, packet.from});
 }
 
+void Suspicions::on_link_lost(Now now, const Address &address) {
+    if (const Member *member = node_.state().living_at(address)) {
+        monitor_.on_link_lost(member->uid());
+        update_by(now.mono + node_.settings().monitor.interval);
+    }
+}
+
 Nanos Suspicions::restart(Now now) {
     monitor_.restart_all(now.mono);
     return now.mono + monitor_.time_to_notice();

@@ -34,6 +34,9 @@ class Suspicions {
     // Records that any other data arrived from a member at that time.
     void on_traffic(uint64_t uid, Nanos at) { monitor_.on_traffic(uid, at); }
 
+    // The connection to an address broke, or was refused.
+    void on_link_lost(Now now, const Address &address);
+
     // This node was paused. Returns the earliest time at which it can detect a silent member again.
     Nanos restart(Now now);
 

@@ -23,6 +23,11 @@ bool Takeover::is_cut_off(Now now) const {
     return own && own->full() && fence_.valid_until() <= now.mono;
 }
 
+bool Takeover::is_up_to_date(Now now) const {
+    const Nanos quorum_at = fence_.valid_until() - node_.settings().fence.duration;
+    return fence_.valid_until() > 0 && now.mono < quorum_at + node_.settings().soonest_decision();
+}
+
 void Takeover::forget_inactive() {
     std::erase_if(inactive_, [this](uint64_t uid) { return !node_.state().known(uid); });
 }

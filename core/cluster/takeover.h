@@ -10,7 +10,8 @@ namespace motet {
 
 class Takeover {
   public:
-    explicit Takeover(LocalNode &node) : node_(node), fence_(node.settings().fence, node.settings().downing) {}
+    explicit Takeover(LocalNode &node)
+        : node_(node), fence_(node.settings().fence, node.settings().downing, node.settings().soonest_decision()) {}
 
     const Fence &fence() const { return fence_; }
     // Renews this node's quorum lease. Call it often.
@@ -21,6 +22,9 @@ class Takeover {
 
     // Whether this node reaches too few members for any of them to act. A node that joins does not know that.
     bool is_cut_off(Now now) const;
+
+    // Whether a quorum was with this node so recently that no other side of a split can have decided anything.
+    bool is_up_to_date(Now now) const;
 
     // The member had stopped acting before it was removed.
     void add_inactive(uint64_t uid) { inactive_.insert(uid); }

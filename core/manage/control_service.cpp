@@ -1,5 +1,6 @@
 #include "core/manage/control_service.h"
 
+#include <charconv>
 #include <vector>
 
 #include "core/base/json.h"
@@ -77,6 +78,23 @@ Result<std::vector<Address>> addresses_of(const std::string &argument) {
     return addresses;
 }
 
+// Parses ADDRESS or ADDRESS#UID.
+Result<UniqueAddress> instance_of(const std::string &argument) {
+    const size_t mark = std::min(argument.find('#'), argument.size());
+    Result<Address> address = Address::parse(std::string_view(argument).substr(0, mark));
+    if (!address.ok()) {
+        return std::move(address.status());
+    }
+    UniqueAddress instance{std::move(address.value())};
+    const char *const end = argument.data() + argument.size();
+    if (mark < argument.size() &&
+        (std::from_chars(argument.data() + mark + 1, end, instance.uid).ptr != end || instance.uid == 0)) {
+        return Status(Code::INVALID, "uid \"" + argument.substr(mark + 1, 64) +
+                                         "\": expected the decimal number that the command status prints");
+    }
+    return instance;
+}
+
 // Takes the next word, up to a space.
 std::string_view take_word(std::string_view &line) {
     line = trim(line);
@@ -112,7 +130,7 @@ ControlReply ControlService::answer(std::string_view line) const {
 
 Result<std::string> ControlService::carry_out(std::string_view command, const std::string &argument, bool json) const {
     const bool asks = command == "status" || command == "members" || command == "leader" || command == "unreachable";
-    if (asks && !argument.empty()) {
+    if ((asks || command == "is-singleton") && !argument.empty()) {
         return Status(Code::INVALID, std::string(command) + " takes no address");
     }
     if (asks) {
@@ -120,6 +138,11 @@ Result<std::string> ControlService::carry_out(std::string_view command, const st
         return command == "status"   ? (json ? to_json(snapshot) : status_text(snapshot))
                : command == "leader" ? leader_text(snapshot, json)
                                      : members_text(snapshot, command == "members", json);
+    }
+    if (command == "is-singleton") {
+        const ClusterSnapshot snapshot = cluster_->snapshot();
+        const std::string alone = snapshot.own() && snapshot.members.size() == 1 ? "true" : "false";
+        return json ? "{\"singleton\":" + alone + "}" : alone + "\n";
     }
     if (command == "metrics" && argument.empty()) {
         return json ? Status(Code::INVALID, "metrics have only the text format of Prometheus; leave out json")
@@ -132,6 +155,9 @@ Result<std::string> ControlService::carry_out(std::string_view command, const st
         status = cluster_->prepare_for_shutdown();
     } else if (command == "leave" && argument.empty()) {
         status = cluster_->leave(cluster_->self().address);
+    } else if (command == "dead") {
+        Result<UniqueAddress> instance = instance_of(argument);
+        status = instance.ok() ? cluster_->confirm_dead(instance.value()) : std::move(instance.status());
     } else if (command == "join" || command == "leave" || command == "down") {
         const Result<std::vector<Address>> addresses = addresses_of(argument);
         if (!addresses.ok()) {
@@ -144,8 +170,8 @@ Result<std::string> ControlService::carry_out(std::string_view command, const st
     } else {
         return Status(Code::INVALID,
                       "command \"" + std::string(command.substr(0, 64)) +
-                          "\": expected status, members, leader, unreachable, alive, ready, metrics, join, "
-                          "leave, down or prepare-for-full-shutdown");
+                          "\": expected status, members, leader, unreachable, is-singleton, alive, ready, metrics, "
+                          "join, leave, down, dead or prepare-for-full-shutdown");
     }
     if (!status.ok()) {
         return status;

@@ -27,10 +27,10 @@ class ControlService {
     ControlService(Ptr<Cluster> cluster, const Health &health, Metrics metrics)
         : cluster_(std::move(cluster)), health_(health), metrics_(std::move(metrics)) {}
 
-    // Executes "[json] COMMAND [ADDRESS]". COMMAND is status, members, leader, unreachable, alive, ready, metrics,
-    // join, leave, down or prepare-for-full-shutdown. With "json", the text is JSON, and {"error": {code, name,
-    // message}} after a failure. Errors: INVALID (no such command; metrics have no JSON), and those of Cluster and
-    // Health.
+    // Executes "[json] COMMAND [ADDRESS]". COMMAND is status, members, leader, unreachable, is-singleton, alive, ready,
+    // metrics, join, leave, down, dead or prepare-for-full-shutdown. With "json", the text is JSON, and {"error":
+    // {code, name, message}} after a failure. Errors: INVALID (no such command; metrics have no JSON), and those of
+    // Cluster and Health.
     ControlReply answer(std::string_view line) const;
 
   private:

@@ -7,6 +7,7 @@
 #include "core/client/cluster_client.h"
 #include "core/client/receptionist.h"
 #include "core/manage/metrics.h"
+#include "core/node/cluster_hooks.h"
 #include "core/node/modules.h"
 #include "core/trace/span_file.h"
 
@@ -139,32 +140,8 @@ Status Node::begin_as_client() {
                                });
 }
 
-// The cluster decides which nodes exist, and remoting applies this. A node that loses its membership shuts down.
 Status Node::begin_membership() {
-    ClusterHooks hooks;
-    hooks.member = [remoting = remoting_](const UniqueAddress &node, bool member) {
-        remoting->set_member(node, member);
-    };
-    // A node that has left in order can still send messages, and sends a shutdown notice itself.
-    hooks.node_lost = [remoting = remoting_](const UniqueAddress &node, bool left) {
-        if (!left) {
-            remoting->node_lost(node.address, node.uid, "it was removed from the cluster");
-        }
-    };
-    hooks.last_received = [remoting = remoting_](const UniqueAddress &node, std::function<void(Nanos)> answer) {
-        remoting->last_received(node, std::move(answer));
-    };
-    hooks.exiting = [shutdown = shutdown_] { (void)shutdown->run(ShutdownReason::cluster_leaving); };
-    hooks.gave_up = [shutdown = shutdown_](bool incompatible) {
-        (void)shutdown->run(incompatible ? ShutdownReason::incompatible_configuration_detected
-                                         : ShutdownReason::cluster_join_unsuccessful);
-    };
-    const bool when_downed = system_->config().boolean("shutdown.when-downed");
-    hooks.ended = [shutdown = shutdown_, when_downed](bool downed) {
-        if (when_downed || !downed) {
-            (void)shutdown->run(downed ? ShutdownReason::cluster_downing : ShutdownReason::cluster_leaving);
-        }
-    };
+    ClusterHooks hooks = make_cluster_hooks(remoting_, shutdown_, system_->config().boolean("shutdown.when-downed"));
     Result<Ptr<Cluster>> cluster = Cluster::create(system_, std::move(hooks));
     if (!cluster.ok()) {
         return std::move(cluster.status());
@@ -172,6 +149,9 @@ Status Node::begin_membership() {
     cluster_ = std::move(cluster.value());
     remoting_->on_refused([cluster = cluster_.get()](const Address &peer, Code code, const std::string &reason) {
         cluster->refused(peer, code, reason);
+    });
+    remoting_->on_process_ended([cluster = cluster_.get()](const UniqueAddress &peer) {
+        (void)cluster->confirm_dead(peer);  // it may not be a member
     });
     Result<Ptr<Singletons>> singletons = Singletons::create(system_, cluster_);
     if (!singletons.ok()) {

@@ -109,6 +109,10 @@ void Remoting::node_lost(const Address &node, uint64_t uid, const std::string &r
     });
 }
 
+void Remoting::process_ended(const UniqueAddress &node) {
+    node_.work.post([this, node](Now) { sink_.process_ended(node.address, node.uid); });
+}
+
 void Remoting::last_received(const UniqueAddress &node, std::function<void(Nanos)> answer) {
     node_.work.post([this, uid = node.uid, answer = std::move(answer)](Now) {
         if (const Peer *peer = node_.peers.with_uid(uid); peer != nullptr && peer->activity.last_received() > 0) {

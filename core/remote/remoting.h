@@ -71,12 +71,20 @@ class Remoting final : public RemoteProvider {
     // 0: the current one.
     void node_lost(const Address &node, uint64_t uid, const std::string &reason);
 
+    // The process of that instance has certainly ended. All watchers of its actors are notified.
+    void process_ended(const UniqueAddress &node);
+
+    // Called on the transport's thread when the process of a peer has ended without a shutdown notice. Must be set
+    // before actors are created.
+    void on_process_ended(RemotingSink::Ended ended) { sink_.on_process_ended(std::move(ended)); }
+
     // Calls answer on the transport's thread with the time of the last frame from that instance of a node; does not
     // call it if no frame has arrived.
     void last_received(const UniqueAddress &node, std::function<void(Nanos)> answer);
 
     // Called on the transport's thread when a peer refuses this node permanently: because of its name, version, cookie
-    // or key, or because this instance is quarantined there. Must be set before actors are created.
+    // or key, or because this instance is quarantined there. Also called with UNREACHABLE when a connection breaks or
+    // cannot be opened. Must be set before actors are created.
     void on_refused(RemotingSink::Refused refused) { sink_.on_refused(std::move(refused)); }
 
     // Returns what is known of every peer, by address. Not on the transport's thread. Errors: CLOSED, TIMEOUT.

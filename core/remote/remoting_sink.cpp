@@ -138,6 +138,23 @@ void RemotingSink::link_lost(ConnectionId connection, const std::string &reason)
         if (scheduler_.is_flushing()) {
             node_.transport->wake();
         }
+        if (refused_) {
+            refused_(peer->address, Code::UNREACHABLE, reason);
+        }
+    }
+}
+
+// The end of the process has the effects of a shutdown notice that acknowledges nothing.
+void RemotingSink::process_ended(const Address &peer, uint64_t uid) {
+    if (Peer *const known = node_.peers.with_uid(uid); known != nullptr && known->address == peer) {
+        if (known->association.is_over()) {
+            return;
+        }
+        known->on_shutdown(node_.system.clock().now(), {0, 0, "its process has ended"});
+        node_.transport->wake();  // a close may wait for this peer
+    }
+    if (ended_) {
+        ended_({peer, uid});
     }
 }
 

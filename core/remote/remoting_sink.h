@@ -25,9 +25,14 @@ class RemotingSink final : public TransportSink {
     using Refused = std::function<void(const Address &peer, Code code, const std::string &reason)>;
     void on_refused(Refused refused) { refused_ = std::move(refused); }
 
+    // See Remoting::on_process_ended().
+    using Ended = std::function<void(const UniqueAddress &peer)>;
+    void on_process_ended(Ended ended) { ended_ = std::move(ended); }
+
     void received(Bytes frame, InboundId inbound, ConnectionId connection) override;
     void link_lost(ConnectionId connection, const std::string &reason) override;
     void link_refused(ConnectionId connection, const std::string &reason) override;
+    void process_ended(const Address &peer, uint64_t uid) override;
     void inbound_refused(const std::string &description) override;
     bool has_hello(InboundId inbound) const override;
     void connections_refused(const std::string &reason) override;
@@ -45,6 +50,7 @@ class RemotingSink final : public TransportSink {
     RemotingNode &node_;
     PeerScheduler &scheduler_;
     Refused refused_;
+    Ended ended_;
     uint64_t new_callers_ = 0;  // instances that have sent a HELLO
 };
 

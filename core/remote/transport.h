@@ -43,6 +43,10 @@ class TransportSink {
     // The peer refuses this node, or has another key than expected. link_lost() follows.
     virtual void link_refused(ConnectionId /*connection*/, const std::string & /*reason*/) {}
 
+    // The kernel reports that the process of this instance of a peer has ended. A closed connection does not prove
+    // that. Frames that the peer has sent come before this call.
+    virtual void process_ended(const Address & /*peer*/, uint64_t /*uid*/) {}
+
     // A program without permission has tried to connect. description: its address, and why it was refused.
     virtual void inbound_refused(const std::string & /*description*/) {}
 

@@ -144,13 +144,16 @@ Result<Ptr<Node>> Simulation::start(uint8_t number, Config config, std::shared_p
 
 void Simulation::reset(uint8_t one, uint8_t other) { world_->internet.reset(one, other); }
 
-bool Simulation::crash(uint8_t number) {
+bool Simulation::crash(uint8_t number, const std::vector<uint8_t> &neighbors) {
     const auto found = instances_.find(number);
     if (found == instances_.end()) {
         return false;
     }
     const std::shared_ptr<NodeInstance> instance = std::move(found->second);
     instances_.erase(found);
+    for (const uint8_t neighbor : neighbors) {
+        internet.report_end({instance->node()->system().address(), instance->node()->system().uid()}, neighbor);
+    }
     instance->kill();
     return true;
 }

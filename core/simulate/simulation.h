@@ -5,6 +5,7 @@
 
 #include <map>
 #include <memory>
+#include <vector>
 
 #include "core/node/node.h"
 #include "core/simulate/dispatcher.h"
@@ -33,8 +34,8 @@ class Simulation {
     int free_number() const;
 
     // Ends an instance as if its process had been killed: its handlers do not run again. Returns false if there is
-    // none.
-    bool crash(uint8_t number);
+    // none. neighbors: the nodes on the same machine, to which the kernel reports the end.
+    bool crash(uint8_t number, const std::vector<uint8_t> &neighbors = {});
 
     // Breaks the connections between two nodes, like a router that forgets them. The nodes can connect again at once.
     void reset(uint8_t one, uint8_t other);

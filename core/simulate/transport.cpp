@@ -16,6 +16,16 @@ void SimulatedInternet::reset(SimulatedNetwork::Node one, SimulatedNetwork::Node
     }
 }
 
+void SimulatedInternet::report_end(const UniqueAddress &peer, SimulatedNetwork::Node to) {
+    scheduler.after(network.settings().most_delay + kMillisecond, [this, peer, to] {
+        for (const auto &[number, instance] : instances_) {
+            if (instance->node_ == to && instance->sink_ && !instance->silent_) {
+                return instance->sink_->process_ended(peer.address, peer.uid);
+            }
+        }
+    });
+}
+
 SimulatedTransport::SimulatedTransport(SimulatedInternet &internet, SimulatedNetwork::Node node)
     : internet_(internet), node_(node), instance_(++internet.last_instance_) {
     internet_.instances_[instance_] = this;

@@ -29,6 +29,9 @@ class SimulatedInternet {
     // are notified.
     void reset(SimulatedNetwork::Node one, SimulatedNetwork::Node other);
 
+    // Reports to a node that the process of a peer has ended, as the kernel of their common machine does.
+    void report_end(const UniqueAddress &peer, SimulatedNetwork::Node to);
+
     Scheduler &scheduler;
     SimulatedNetwork &network;
 

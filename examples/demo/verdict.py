@@ -38,7 +38,7 @@ def missing_shares(outcome):
 
 
 def missing_reactions(outcome):
-    """Checks that every member has detected the killed backend, and that its jobs were sent to others."""
+    """Checks that every member has removed the killed backend, and that its jobs were sent to others."""
     address = outcome.killed_address
     if not any(event["address"] == address for event in of_event(outcome, "terminated")):
         yield f"Terminated of {address} never reached the frontend"
@@ -47,9 +47,8 @@ def missing_reactions(outcome):
     for name, member in outcome.members.items():
         if member in (outcome.killed, outcome.replacement):
             continue
-        for step in ("unreachable", "removed"):
-            if not member.find(f"cluster {step} {address}"):
-                yield f"{name} never saw {address} {step}"
+        if not member.find(f"cluster removed {address}"):
+            yield f"{name} never saw {address} removed"
 
 
 def relay_spans(outcome):

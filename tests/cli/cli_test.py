@@ -8,6 +8,7 @@ import pathlib
 import signal
 import subprocess
 import sys
+import time
 import unittest
 
 from nodes import PATIENCE, Scratch, stop
@@ -122,14 +123,14 @@ class Nodes(Scratch):
         self.assertEqual(two.wait(PATIENCE), 5)
         self.wait_up("one", 1)
 
-    def test_a_killed_member_is_named_until_it_is_gone(self):
+    def test_a_silent_member_is_named_until_it_is_gone(self):
         manual = {"cluster.downing.strategy": "manual", "cluster.failure-detector.kind": "deadline"}
         _, first = self.start_node("one", **manual)
         self.ask("one", "join", first)
         self.wait_up("one", 1)
         two, second = self.start_node("two", **{"cluster.seed-nodes": first}, **manual)
         self.wait_up("one", 2)
-        two.kill()
+        stop(two)
         lost = self.wait_for("one", lambda answer: answer != [], "unreachable")
         self.assertEqual([member["address"] for member in lost], [second])
         state = self.ask("one", "status")
@@ -138,6 +139,49 @@ class Nodes(Scratch):
         self.assertIn(second, self.run_motet("unreachable", "--socket", "one").stdout)
         self.ask("one", "down", second)
         self.wait_up("one", 1)
+
+    def start_pair(self):
+        """Starts two members, whose resolver decides nothing during a test. Returns both, by address."""
+        patient = {"cluster.downing.stable-after": "5m"}
+        one, first = self.start_node("one", **patient)
+        self.ask("one", "join", first)
+        two, second = self.start_node("two", **{"cluster.seed-nodes": first}, **patient)
+        for name in ("one", "two"):
+            self.wait_up(name, 2)
+            self.wait_until_ready(name)
+        return sorted([(first, "one", one), (second, "two", two)])
+
+    def wait_until_ready(self, name):
+        deadline = time.monotonic() + PATIENCE
+        while self.run_motet("ready", "--socket", name).returncode != 0:
+            self.assertLess(time.monotonic(), deadline, f"{name} is not ready")
+
+    def test_a_supervisor_reports_a_dead_member(self):
+        (address, name, process), (_, survivor, _) = self.start_pair()
+        self.assertEqual(self.ask(survivor, "is-singleton"), {"singleton": False})
+        uid = int(self.ask(name, "status")["uid"])
+        stop(process)  # so that the kernel proves nothing
+        for wrong, named in ((f"{address}#{uid ^ 1}", "is not a member"), (f"{address}#x", "decimal number")):
+            done = self.run_motet("dead", wrong, "--socket", survivor)
+            self.assertEqual(done.returncode, 1)
+            self.assertIn(named, done.stderr)
+        self.assertEqual(self.ask(survivor, "dead", f"{address}#{uid}"), {"ok": True})
+        self.wait_up(survivor, 1)
+        self.wait_until_ready(survivor)
+        self.assertEqual(self.run_motet("is-singleton", "--socket", survivor).stdout, "true\n")
+
+    def test_each_category_of_the_log_has_its_level(self):
+        def log(*settings):
+            arguments = ["cluster.seed-nodes=motet.tcp://motet@127.0.0.1:1", "cluster.join-timeout=100ms", *settings]
+            return self.run_motet("node", *(word for setting in arguments for word in ("--set", setting))).stderr
+
+        quiet = log("log.category.cluster=off")
+        self.assertIn("info motet remote: listening", quiet)
+        self.assertNotIn("motet cluster:", quiet)
+        only = log("log.level=off", "log.category.cluster=debug")
+        self.assertIn("error motet cluster: no cluster has admitted", only)
+        self.assertNotIn("motet remote:", only)
+        self.assertIn("expected one of actor, client, cluster", log("log.category.gossip=off"))
 
     def test_a_node_that_does_not_answer_is_not_waited_for(self):
         node, _ = self.start_node("one")
@@ -190,7 +234,7 @@ class Nodes(Scratch):
     def test_the_document_names_every_command_and_code(self):
         text = DOCUMENT.read_text()
         usage = self.run_motet("--help").stdout
-        for word in ("status", "members", "leader", "unreachable", "metrics", "join", "leave", "down",
+        for word in ("status", "members", "leader", "unreachable", "metrics", "join", "leave", "down", "dead", "is-singleton",
                      "prepare-for-full-shutdown", "--json", "--socket", "--config", "--set", "--events", "--timeout"):
             self.assertIn(f"`{word}", text)
             self.assertIn(word, usage)

@@ -112,7 +112,7 @@ class Verdict(unittest.TestCase):
         self.without("resent")
         self.assert_fails("never reached the frontend", "no unfinished job")
         self.members["cpp"].find = lambda prefix: None
-        self.assert_fails("never reached", "no unfinished", "cpp never saw", "cpp never saw")
+        self.assert_fails("never reached", "no unfinished", "cpp never saw")
 
     def test_a_trace_that_is_broken_or_too_short(self):
         self.trace(("c", "", 0, 100), ("cpp", "c", 10, 40))

@@ -90,7 +90,7 @@ class LeaseInEtcd(Scratch):
         self.start_etcd()
         first, second, _ = self.start_pair(**{"cluster.etcd.request-timeout": "200ms"})
         self.etcd.kill()
-        second.kill()
+        stop(second)
         self.assertEqual(first.wait(PATIENCE), 5)
 
     def test_etcd_may_be_away_for_a_moment(self):
@@ -99,7 +99,7 @@ class LeaseInEtcd(Scratch):
         self.end_etcd()
         with socket.create_server(("127.0.0.1", int(self.endpoint.rpartition(":")[2]))) as silent:
             silent.settimeout(PATIENCE)
-            second.kill()
+            stop(second)
             silent.accept()[0].close()  # the node has asked for the lease
         self.start_etcd()
         self.wait_alone(address)
@@ -108,7 +108,7 @@ class LeaseInEtcd(Scratch):
     def test_the_lease_is_given_back(self):
         self.start_etcd()
         first, second, address = self.start_pair(**{"cluster.downing.lease-release-after": "1s"})
-        second.kill()
+        stop(second)
         self.wait_alone(address)
         self.wait("the lease has no owner", lambda: self.etcdctl("get", "--prefix", "/motet/lease/").stdout == "")
         self.assertIsNone(first.poll())
@@ -116,7 +116,7 @@ class LeaseInEtcd(Scratch):
     def test_a_node_that_ends_alone_returns_its_lease(self):
         self.start_etcd()
         first, second, address = self.start_pair()
-        second.kill()
+        stop(second)
         self.wait_alone(address)
         self.assertIn(address, self.etcdctl("get", "--prefix", "/motet/lease/", "--print-value-only").stdout)
         first.terminate()

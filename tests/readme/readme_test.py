@@ -325,8 +325,8 @@ class Readme(unittest.TestCase):
         self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "shop.py"), output)
 
     def test_membership(self):
-        for which in (0, 2):
-            output = self.take("python", "program.py", "docs/membership.md", which, of=3)
+        for which in (0, 1, 3):
+            output = self.take("python", "program.py", "docs/membership.md", which, of=4)
             self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "program.py"), output)
 
     def test_shutdown(self):

@@ -92,6 +92,23 @@ void ClusterSimulation::change_data(uint32_t slot, uint64_t uid) {
 
 void ClusterSimulation::crash(uint32_t slot) { lives_[slot] = nullptr; }
 
+void ClusterSimulation::kill(uint32_t slot, const std::vector<uint32_t> &witnesses, Nanos after) {
+    if (!alive(slot)) {
+        return;
+    }
+    const auto prove = [instance = lives_[slot]->machine->self()](Membership &machine, Now now) {
+        (void)machine.confirm_dead(now, instance);  // fails if it does not know that node
+    };
+    crash(slot);
+    scheduler.after(after, [this, witnesses, prove] {
+        for (uint32_t witness = 0; witness < size(); ++witness) {
+            if (active(witness) && (witnesses.empty() || std::count(witnesses.begin(), witnesses.end(), witness) > 0)) {
+                reach(witness, lives_[witness]->machine->self().uid, prove);
+            }
+        }
+    });
+}
+
 void ClusterSimulation::pause(uint32_t slot) {
     if (alive(slot) && !lives_[slot]->paused) {
         lives_[slot]->paused = true;
@@ -393,7 +410,7 @@ std::string ClusterSimulation::view_of(uint32_t slot, bool brief) const {
             continue;
         }
         text += " " + std::to_string(slot_of(member->node.address)) + "=" + status_name(member->status) +
-                (missing ? "!" : "") + (unaware ? "?" : "");
+                (member->dead ? "+" : "") + (missing ? "!" : "") + (unaware ? "?" : "");
         for (const SuspicionRecord &suspicion : member->suspicions) {
             if (const Member *subject = machine.state().find(suspicion.subject)) {
                 text += ">" + std::to_string(slot_of(subject->node.address));

@@ -78,6 +78,8 @@ class ClusterSimulation {
     // Starts a process if none is active at the slot. uid: 0 for a new one; mutants use the uid of an earlier process.
     void start(uint32_t slot, uint64_t uid = 0);
     void crash(uint32_t slot);
+    // The same, and after a time the witnesses get a proof of it. None: all nodes.
+    void kill(uint32_t slot, const std::vector<uint32_t> &witnesses = {}, Nanos after = 0);
     void pause(uint32_t slot);
     void resume(uint32_t slot);
     void leave(uint32_t slot);

@@ -159,8 +159,9 @@ void FaultPlayer::take_turns(const Fault &fault, const Disturbance &disturbance,
 
 void FaultPlayer::begin(const Fault &fault) {
     const Nanos end = fault.at + fault.duration;
+    const bool is_final = fault.verb == Verb::crash || fault.verb == Verb::kill || fault.verb == Verb::down;
     for (const uint32_t node : troubled(fault)) {
-        const Nanos after = fault.verb == Verb::crash || fault.verb == Verb::down ? INT64_MAX / 2 : end + fault.by;
+        const Nanos after = is_final ? INT64_MAX / 2 : end + fault.by;
         trouble_ends_[node] = std::max(trouble_ends_[node], after);
     }
     const std::vector<uint32_t> nodes = concerned(fault);
@@ -176,6 +177,10 @@ void FaultPlayer::begin(const Fault &fault) {
         break;
     case Verb::crash:
         std::for_each(nodes.begin(), nodes.end(), [&](uint32_t node) { simulation_.crash(node); });
+        break;
+    case Verb::kill:
+        std::for_each(nodes.begin(), nodes.end(),
+                      [&](uint32_t node) { simulation_.kill(node, fault.others, fault.by); });
         break;
     case Verb::restart:
         for (const uint32_t node : nodes) {

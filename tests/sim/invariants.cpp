@@ -153,6 +153,10 @@ void Invariants::check_member(const Life &life, const MemberRef &member) {
         fail("a member only moves forward",
              member->node.address.text() + " went back to " + status_name(member->status));
     }
+    const uint32_t slot = simulation_.slot_of(member->node.address);
+    if (member->dead && simulation_.alive(slot) && simulation_.life(slot).machine->self() == member->node) {
+        fail("only ended processes are marked as dead", member->node.address.text());
+    }
     const auto owner = observers_.find(member->uid());
     if (owner == observers_.end() || member->incarnation > owner->second.incarnation) {
         fail("only a member itself raises its incarnation", member->node.address.text());

@@ -118,6 +118,51 @@ TEST(NodeSim, AddressesWithoutANodeAreForgotten) {
     EXPECT_EQ(known(), 0u);
 }
 
+TEST(NodeSim, WatcherKnowsAtOnceOfAKilledProcess) {
+    for (const bool is_certain : {true, false}) {  // a refused connection proves nothing
+        Neighbours nodes;
+        int ended = 0;
+        auto count = props([&ended](Context &, const Envelope &envelope) {
+            ended += envelope.type() == types::terminated ? 1 : 0;
+            return Code::OK;
+        });
+        System &system = nodes.one->system();
+        const Ptr<Cell> watcher = system.spawn(*system.user_guardian(), count, "", false).value();
+        watcher->watch(*system.resolve(nodes.there->full_path()).value());
+        nodes.simulation.scheduler.run_for(5 * kSecond);
+        nodes.simulation.crash(2, is_certain ? std::vector<uint8_t>{1} : std::vector<uint8_t>());
+        nodes.simulation.scheduler.run_for(100 * kMillisecond);
+        EXPECT_EQ(ended, is_certain ? 1 : 0);
+        nodes.simulation.scheduler.run_for(60 * kSecond);
+        EXPECT_EQ(ended, 1);
+    }
+}
+
+// The watcher's node gets no proof of its own, and a missing member prevents the removal.
+TEST(NodeSim, WatcherKnowsOfADeathFromOtherMembers) {
+    Pair pair(1);
+    const Ptr<Node> three = pair.start(3);
+    const Ptr<Node> four = pair.start(4);
+    const Ptr<Cell> watched = pair.spawn(*three, "watched");
+    pair.simulation.scheduler.run_for(10 * kSecond);
+    pair.spawn(*pair.one, "watcher")->watch(*pair.one->system().resolve(watched->full_path()).value());
+    pair.simulation.scheduler.run_for(kSecond);
+    pair.simulation.crash(4);
+    pair.simulation.crash(3, {2});
+    EXPECT_TRUE(pair.run_until_noted("watcher was told of the end", 100 * kMillisecond));
+}
+
+TEST(NodeSim, RefusedConnectionOnlySpeedsUpTheSuspicion) {
+    Pair pair(1);
+    pair.simulation.scheduler.run_for(10 * kSecond);
+    pair.simulation.crash(2);
+    pair.simulation.scheduler.run_for(1900 * kMillisecond);
+    EXPECT_TRUE(pair.one->cluster()->snapshot().unreachable.empty());
+    pair.simulation.scheduler.run_for(1600 * kMillisecond);
+    EXPECT_EQ(pair.one->cluster()->snapshot().unreachable.size(), 1u);
+    EXPECT_EQ(pair.one->cluster()->snapshot().members.size(), 2u);
+}
+
 TEST(NodeSim, APeerThatIsQuietForAnHourIsForgottenAndMetAgain) {
     for (const char *idle_timeout : {"5m", "0s"}) {  // the second node also closes idle connections, or keeps them
         Neighbours nodes("20000", idle_timeout);

@@ -13,8 +13,8 @@ namespace motet {
 namespace {
 
 constexpr std::array<const char *, kVerbs> kVerbNames = {
-    "start", "crash", "restart", "leave", "down",  "pause", "slow",      "drift", "split", "mute",   "deafen",
-    "cut",   "block", "flap",    "loss",  "burst", "delay", "duplicate", "reset", "jump",  "prepare"};
+    "start", "crash", "restart", "leave", "down",  "pause", "slow",      "drift", "split", "mute",    "deafen",
+    "cut",   "block", "flap",    "loss",  "burst", "delay", "duplicate", "reset", "jump",  "prepare", "kill"};
 
 constexpr std::array<std::pair<const char *, DowningStrategy>, 5> kStrategies = {
     {{"keep-majority", DowningStrategy::keep_majority},

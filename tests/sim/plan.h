@@ -35,8 +35,9 @@ enum class Verb : uint8_t {
     reset,      // packets in flight between the nodes and the other named nodes are lost, as when connections break
     jump,       // the time of day of the nodes changes (by); backwards if share is below 0
     prepare,    // the first of the nodes is told to prepare the shutdown of the cluster
+    kill,       // crash; the other named nodes get a proof of it after a time (by); all if none is named
 };
-constexpr size_t kVerbs = 21;
+constexpr size_t kVerbs = 22;
 
 const char *verb_name(Verb verb);
 

@@ -127,6 +127,11 @@ TEST(PlanMutant, AStatusThatIsSkippedIsNoticed) {
                         })));
 }
 
+TEST(PlanMutant, AFalseProofOfDeathIsNoticed) {
+    EXPECT_TRUE(notices("only ended processes are marked as dead", with({}),
+                        tampering([](Member &member) { member.dead = member.status == MemberStatus::up; })));
+}
+
 TEST(PlanMutant, ARaisedIncarnationIsNoticed) {
     EXPECT_TRUE(notices("only a member itself raises its incarnation", with({}),
                         tampering([](Member &member) { member.incarnation += 1; })));

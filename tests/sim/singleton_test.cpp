@@ -290,6 +290,24 @@ TEST(Singleton, MovesWhenItsNodeCrashes) {
     }
 }
 
+// Three of four nodes end, so no vote could let the last one continue.
+TEST(Singleton, MovesSoonWhenTheEndIsCertain) {
+    for (uint64_t seed = 1; seed <= MOTET_SIM_SEEDS; ++seed) {
+        Shop shop(seed);
+        shop.sell(10 * kMillisecond);
+        shop.run_for(shop.some(2 * kSecond));
+        for (uint8_t number = 1; number < Shop::kNodes; ++number) {
+            shop.simulation.crash(number, {Shop::kNodes});
+            shop.tills.erase(number);
+        }
+        shop.run_for(3 * kSecond);
+        EXPECT_EQ(shop.instances, 2) << "seed " << seed;
+        shop.sells = false;
+        shop.run_for(10 * kMillisecond);
+        EXPECT_EQ(shop.heard[Shop::kNodes], shop.told[Shop::kNodes]) << "seed " << seed;
+    }
+}
+
 // At no time do two instances run. At the end, there is one that all nodes can reach.
 TEST(Singleton, IsNeverTwiceAtWork) {
     for (uint64_t seed = 1; seed <= MOTET_SIM_SEEDS; ++seed) {

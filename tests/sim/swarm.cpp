@@ -23,6 +23,9 @@ class Swarm {
         const uint32_t faults = between(1, settings_.most_faults);
         for (uint32_t i = 0; i < faults; ++i) {
             plan_.faults.push_back(fault());
+            if (plan_.faults.back().verb == Verb::kill) {
+                surround(plan_.faults.back());
+            }
         }
         std::stable_sort(plan_.faults.begin(), plan_.faults.end(),
                          [](const Fault &a, const Fault &b) { return a.at < b.at; });
@@ -121,6 +124,17 @@ class Swarm {
         return chance(0.5) && settings_.most_hit >= plan_.nodes ? std::vector<uint32_t>() : a_few();
     }
 
+    // A proof of a crash is most dangerous during a split, and if the killed nodes start again.
+    void surround(Fault kill) {
+        if (chance(0.5)) {
+            const Nanos at = std::max<Nanos>(kill.at + kSecond - time(0, 20 * kSecond), 0);
+            plan_.faults.push_back({.at = at, .verb = Verb::split, .nodes = a_side(), .duration = 40 * kSecond});
+        }
+        if (chance(0.5)) {
+            plan_.faults.push_back({.at = kill.at + time(kMillisecond, 10 * kSecond), .nodes = kill.nodes});
+        }
+    }
+
     Fault fault() {
         Fault fault;
         fault.verb = verb();
@@ -130,6 +144,11 @@ class Swarm {
         case Verb::crash:
         case Verb::leave:
             fault.nodes = a_few();
+            break;
+        case Verb::kill:  // often most nodes, and some sides know of it while others do not
+            fault.nodes = chance(0.5) ? a_side() : a_few();
+            fault.others = chance(0.5) ? a_side() : all_or_a_few();
+            fault.by = chance(0.5) ? 0 : time(0, 20 * kSecond);
             break;
         case Verb::restart:
             fault.nodes = a_few();

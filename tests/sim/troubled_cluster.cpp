@@ -36,7 +36,7 @@ void TroubledCluster::start(uint8_t number) {
 }
 
 void TroubledCluster::crash(uint8_t number) {
-    simulation.crash(number);
+    simulation.crash(number, random.below(2) == 0 ? std::vector{any()} : std::vector<uint8_t>());
     crashed(number);
 }
 

@@ -34,6 +34,8 @@ typedef struct motet_control_reply motet_control_reply_t;
  *   join ADDRESS[,ADDRESS...]             the node joins a cluster through these seed nodes
  *   leave [ADDRESS]                       a member leaves the cluster; without an address, this node
  *   down ADDRESS                          declares a member down
+ *   dead ADDRESS[#UID]                    the process of a member has certainly ended: removes it at once
+ *   is-singleton                          returns whether the node is the only member of its cluster
  *   prepare-for-full-shutdown             prepares the end of the whole cluster
  *
  * Put "json " in front of a command, except for metrics, to get the reply as JSON.

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "core/cluster/gossip.h"
 #include "tests/unit/cluster/local_node.h"
 
 namespace motet {
@@ -16,10 +17,8 @@ struct Host {
     }
 
     LocalNode node = make_node(1);
-    GossipScheduler gossip{node};
     Takeover takeover{node};
-    DowningActions downing{node, gossip};
-    Admission admission{node, takeover, downing};
+    Admission admission{node, takeover};
 };
 
 TEST(Admission, JoiningNodeIsAddedAndWelcomed) {

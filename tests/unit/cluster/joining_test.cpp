@@ -14,7 +14,7 @@ struct Joiner {
     Takeover takeover{node};
     DowningActions downing{node, gossip};
     Seeds seeds{node, takeover};
-    Admission admission{node, takeover, downing};
+    Admission admission{node, takeover};
     ClusterMerge merge{node, takeover, seeds, downing};
     Joining joining{node, own_entry, takeover, seeds, admission, merge};
 };

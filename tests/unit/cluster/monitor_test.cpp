@@ -38,6 +38,18 @@ TEST(Monitor, SuspectsAMemberThatFallsSilent) {
     EXPECT_FALSE(alive(watched.monitor, 2, 66 * kSecond));
 }
 
+TEST(Monitor, LostLinkLeavesOnlyTheAcceptablePause) {
+    Watched watched;
+    watched.run(60 * kSecond);
+    watched.monitor.on_link_lost(2);
+    EXPECT_EQ(watched.monitor.missing(60 * kSecond), std::vector<uint64_t>{2});
+    EXPECT_TRUE(alive(watched.monitor, 2, 63 * kSecond - 1));
+    EXPECT_FALSE(alive(watched.monitor, 2, 63 * kSecond));
+    watched.now += kSecond;
+    watched.run(61 * kSecond);
+    EXPECT_TRUE(alive(watched.monitor, 2, 64 * kSecond));
+}
+
 TEST(Monitor, SuspectsAlsoAMemberThatNeverAnswered) {
     Watched watched;
     EXPECT_TRUE(alive(watched.monitor, 2, 3 * kSecond));

@@ -10,7 +10,7 @@ namespace {
 
 // Returns members that each differ from make_member(1) in another field.
 std::vector<Member> variants() {
-    std::vector<Member> variants(12, make_member(1));
+    std::vector<Member> variants(13, make_member(1));
     variants[0].node.uid = 2;
     variants[1].node.address = address_of(2);
     variants[2].status = MemberStatus::leaving;
@@ -23,6 +23,7 @@ std::vector<Member> variants() {
     variants[9].suspicions = {{2, 3, 4}, {UINT64_MAX, UINT32_MAX, kMaxSilence}};
     variants[10].data = {{"port", "8080"}};
     variants[11].data = {{"port", "8080"}, {"z", std::string("\0\xff", 2)}};
+    variants[12].dead = true;
     return variants;
 }
 

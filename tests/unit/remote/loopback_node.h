@@ -34,7 +34,9 @@ struct LoopbackNode {
         EXPECT_TRUE(started.ok()) << started.status().message();
         remoting = started.value();
         remoting->on_refused([this](const Address &peer, Code code, const std::string &reason) {
-            refusals.add(peer.text() + " " + code_name(code) + " " + reason);
+            if (code != Code::UNREACHABLE) {
+                refusals.add(peer.text() + " " + code_name(code) + " " + reason);
+            }
         });
         word = system->types().intern("test.Word").value();
     }

@@ -1,0 +1,134 @@
+// Members whose end is certain: they are removed at once, and no proof lets two sides continue.
+#include <gtest/gtest.h>
+
+#include "tests/sim/invariants.h"
+
+namespace motet {
+namespace {
+
+// A cluster with the default settings, in which the first nodes have been up for a while. Two more can start later.
+struct ClusterWithDeaths {
+    ClusterWithDeaths(uint64_t seed, uint32_t nodes, ClusterSettings settings = ClusterSettings::from(Config()).value())
+        : simulation(seed, nodes + 2, std::move(settings), {}), invariants(simulation) {
+        simulation.add_checker(invariants);
+        for (uint32_t slot = 0; slot < nodes; ++slot) {
+            simulation.start(slot);
+        }
+        run_for(15 * kSecond + static_cast<Nanos>(seed) * 137 * kMillisecond);
+        EXPECT_TRUE(simulation.agreed()) << simulation.picture();
+    }
+    ~ClusterWithDeaths() {
+        for (const Violation &violation : invariants.violations()) {
+            ADD_FAILURE() << violation.text();
+        }
+    }
+
+    void run_for(Nanos time) { simulation.scheduler.run_for(time); }
+    const Membership &machine(uint32_t slot) const { return *simulation.life(slot).machine; }
+    uint64_t uid(uint32_t slot) const { return machine(slot).self().uid; }
+
+    // Whether a node may act, and may continue the work of a member.
+    bool may_take_over(uint32_t slot, uint64_t from) const {
+        const Now now{simulation.life(slot).clock.local(simulation.scheduler.now().mono), 0};
+        const Result<Nanos> wait = machine(slot).takeover_wait(now, from);
+        return wait.ok() && wait.value() == 0 && machine(slot).fence().valid_until() > now.mono;
+    }
+
+    ClusterSimulation simulation;
+    Invariants invariants;
+};
+
+// All others end, the one with the lowest address included. In the second round, the quorum lease is long.
+TEST(DeadMembers, LastMemberTakesOverWithoutAVote) {
+    ClusterSettings settings = ClusterSettings::from(Config()).value();
+    for (const Nanos lease : {settings.fence.duration, 60 * kSecond}) {
+        settings.fence.duration = lease;
+        for (uint64_t seed = 1; seed <= 12; ++seed) {
+            const auto last = static_cast<uint32_t>(1 + seed % 4);
+            ClusterWithDeaths cluster(seed, last + 1, settings);
+            const uint64_t first = cluster.uid(0);
+            for (uint32_t slot = 0; slot < last; ++slot) {
+                cluster.simulation.kill(slot);
+            }
+            cluster.run_for(2500 * kMillisecond);
+            EXPECT_TRUE(cluster.may_take_over(last, first)) << "seed " << seed << "\n" << cluster.simulation.picture();
+            cluster.run_for(100 * kSecond);
+            EXPECT_TRUE(cluster.simulation.agreed()) << "seed " << seed;
+        }
+    }
+}
+
+TEST(DeadMembers, OneWitnessIsEnoughForAll) {
+    for (uint64_t seed = 1; seed <= 5; ++seed) {
+        ClusterWithDeaths cluster(seed, 7);
+        const uint64_t first = cluster.uid(0);
+        cluster.simulation.kill(0, {6});
+        cluster.run_for(2500 * kMillisecond);
+        for (uint32_t slot = 1; slot < 7; ++slot) {
+            EXPECT_TRUE(cluster.may_take_over(slot, first)) << "seed " << seed << ", node " << slot;
+        }
+    }
+}
+
+TEST(DeadMembers, NextInstanceShortensTheTakeover) {
+    ClusterWithDeaths cluster(1, 3);
+    const uint64_t previous = cluster.uid(2);
+    cluster.simulation.crash(2);
+    cluster.simulation.start(2);
+    cluster.run_for(3 * kSecond);
+    EXPECT_TRUE(cluster.may_take_over(0, previous)) << cluster.simulation.picture();
+}
+
+// The dead have removed node 2 and admitted others, which it does not know.
+TEST(DeadMembers, LateProofDoesNotSaveTheLosingSide) {
+    ClusterWithDeaths cluster(1, 3);
+    cluster.simulation.network.split({2}, {0, 1, 3, 4});
+    cluster.run_for(15 * kSecond);
+    cluster.simulation.start(3);
+    cluster.simulation.start(4);
+    cluster.run_for(10 * kSecond);
+    cluster.simulation.kill(0);
+    cluster.simulation.kill(1);
+    cluster.run_for(100 * kSecond);
+    EXPECT_FALSE(cluster.simulation.active(2));
+    EXPECT_TRUE(cluster.simulation.agreed()) << cluster.simulation.picture();
+}
+
+// Two of the larger side die at any moment of a split, and only the smaller side gets the proof.
+TEST(DeadMembers, ProofsDuringASplitNeverLetBothWin) {
+    for (uint64_t seed = 1; seed <= 24; ++seed) {
+        ClusterWithDeaths cluster(seed, 5);
+        cluster.simulation.network.split({0, 1}, {2, 3, 4});
+        cluster.run_for(static_cast<Nanos>(seed) * 500 * kMillisecond);
+        cluster.simulation.kill(3, {0, 1});
+        cluster.simulation.kill(4, {0, 1});
+        cluster.run_for(100 * kSecond);
+        EXPECT_FALSE(cluster.simulation.active(0)) << "seed " << seed << "\n" << cluster.simulation.picture();
+    }
+}
+
+TEST(DeadMembers, RestartDuringASplitKeepsItsVote) {
+    ClusterWithDeaths cluster(1, 3);
+    cluster.simulation.network.split({0}, {1, 2});
+    cluster.simulation.kill(2);
+    cluster.run_for(500 * kMillisecond);
+    cluster.simulation.start(2);
+    cluster.run_for(100 * kSecond);
+    EXPECT_FALSE(cluster.simulation.active(0));
+    EXPECT_TRUE(cluster.simulation.active(1) && cluster.simulation.agreed()) << cluster.simulation.picture();
+}
+
+TEST(DeadMembers, ProofMustNameAnotherMember) {
+    ClusterWithDeaths cluster(1, 2);
+    Membership &machine = *cluster.simulation.life(0).machine;
+    const Address other = cluster.simulation.address(1);
+    const Now now{cluster.simulation.life(0).clock.local(cluster.simulation.scheduler.now().mono), 0};
+    EXPECT_EQ(machine.confirm_dead(now, machine.self()).code(), Code::INVALID);
+    EXPECT_EQ(machine.confirm_dead(now, {other, cluster.uid(1) + 1}).code(), Code::NOT_FOUND);
+    EXPECT_EQ(machine.confirm_dead(now, {other, cluster.uid(0)}).code(), Code::NOT_FOUND);
+    EXPECT_EQ(machine.confirm_dead(now, {cluster.simulation.address(2), 0}).code(), Code::NOT_FOUND);
+    EXPECT_FALSE(machine.state().find(cluster.uid(1))->dead);
+}
+
+}  // namespace
+}  // namespace motet
