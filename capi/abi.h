@@ -113,6 +113,14 @@ enum motet_constants {
     MOTET_DELIVERY_LEASE = 5,
     MOTET_DELIVERY_DISCOVERY = 6,
     MOTET_DELIVERY_CANCEL = 7,
+    MOTET_DELIVERY_TURN = 8,
+    MOTET_DELIVERY_RECALL = 9,
+    MOTET_DIRECT_OPEN = 1,
+    MOTET_DIRECT_MAIL = 2,
+    MOTET_DIRECT_INTERRUPTED = 4,
+    MOTET_DIRECT_FULL = 8,
+    MOTET_DIRECT_CHECKED = 16,
+    MOTET_DIRECT_SIZE = 1024,
     MOTET_LEASE_ACQUIRE = 1,
     MOTET_LEASE_CHECK = 2,
     MOTET_LEASE_RELEASE = 3,
@@ -305,7 +313,7 @@ typedef struct motet_delivery {
     uint64_t data_offset;
     uint64_t data_size;
     int32_t index;
-    int32_t reserved;
+    uint32_t arrival;
     uint8_t trace[26];
     uint8_t padding[6];
 } motet_delivery_t;
@@ -327,6 +335,7 @@ motet_error_t *motet_dispatcher_timer_cancel(motet_dispatcher_t *dispatcher, uin
 motet_error_t *motet_dispatcher_receive_timeout(motet_dispatcher_t *dispatcher, uint64_t actor, int64_t timeout_ns);
 int32_t motet_dispatcher_answer(motet_dispatcher_t *dispatcher, uint64_t request, int32_t code, const char *text);
 int32_t motet_dispatcher_ask(motet_dispatcher_t *dispatcher, const motet_ref_t *target, uint64_t correlation, motet_type_t type, const uint8_t *data, size_t size, int64_t timeout_ms, const uint8_t *trace, size_t trace_size);
+int64_t motet_dispatcher_await(motet_dispatcher_t *dispatcher, motet_batch_t *batch, uint64_t correlation, int64_t timeout_ms);
 motet_error_t *motet_dispatcher_graceful_stop(motet_dispatcher_t *dispatcher, const motet_ref_t *target, uint64_t correlation, motet_type_t type, const uint8_t *data, size_t size, int64_t timeout_ms, const uint8_t *trace, size_t trace_size);
 motet_props_t *motet_props_new_polled(motet_dispatcher_t *dispatcher, uint64_t actor);
 motet_batch_t *motet_batch_new(void);
@@ -337,6 +346,12 @@ const uint8_t *motet_batch_records(const motet_batch_t *batch);
 const uint8_t *motet_batch_arena(const motet_batch_t *batch);
 int64_t motet_batch_arena_size(const motet_batch_t *batch);
 int64_t motet_batch_complete(motet_batch_t *batch);
+uint64_t motet_direct_actor(motet_dispatcher_t *dispatcher, const motet_ref_t *actor);
+uint64_t motet_direct_state(const motet_ref_t *actor);
+int64_t motet_direct_open(const motet_ref_t *actor);
+int32_t motet_direct_dead_letter(const motet_ref_t *actor, int32_t cause, const char *reason, const motet_ref_t *sender, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
+void motet_direct_make_room(const motet_ref_t *actor);
+int32_t motet_direct_fail(motet_dispatcher_t *dispatcher, uint64_t actor, int64_t handled, int32_t code, const char *message, const motet_ref_t *sender, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
 typedef struct motet_discovery_request motet_discovery_request_t;
 typedef void (*motet_discovery_fn)(motet_discovery_request_t *request, void *argument);
 motet_error_t *motet_discovery_set(motet_system_t *system, motet_discovery_fn discovery, void *argument, motet_release_fn release);

@@ -77,6 +77,7 @@
 %include <motet/router.h>
 %include <motet/map.h>
 %include <motet/dispatcher.h>
+%include <motet/direct.h>
 %include <motet/shutdown.h>
 %include <motet/cluster.h>
 %include <motet/quorum_lease.h>

@@ -73,8 +73,9 @@ class PolledDiscovery final : public Discovery {
     explicit PolledDiscovery(Ptr<PolledDispatcher> dispatcher) : dispatcher_(std::move(dispatcher)) {}
 
     void look_up(Found found) override {
-        dispatcher_->request(motet::DeliveryKind::discovery, 0, {}, dispatcher_->next_number(),
-                             [found = std::move(found)](const Result<std::string> &answer) { tell(found, answer); });
+        dispatcher_->replies().request(
+            motet::DeliveryKind::discovery, 0, {}, dispatcher_->next_number(),
+            [found = std::move(found)](const Result<std::string> &answer) { tell(found, answer); });
     }
 
   private:

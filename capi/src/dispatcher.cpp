@@ -17,6 +17,7 @@ using namespace motet::capi;
 static_assert(sizeof(motet_delivery_t) == sizeof(Delivery) &&
               offsetof(motet_delivery_t, sender) == offsetof(Delivery, sender) &&
               offsetof(motet_delivery_t, index) == offsetof(Delivery, index) &&
+              offsetof(motet_delivery_t, arrival) == offsetof(Delivery, arrival) &&
               offsetof(motet_delivery_t, trace) == offsetof(Delivery, trace));
 
 struct motet_batch {
@@ -137,10 +138,22 @@ int64_t motet_dispatcher_poll(motet_dispatcher_t *dispatcher, motet_batch_t *bat
     });
 }
 
+int64_t motet_dispatcher_await(motet_dispatcher_t *dispatcher, motet_batch_t *batch, uint64_t correlation,
+                               int64_t timeout_ms) {
+    if (batch == nullptr || timeout_ms <= 0) {
+        return MOTET_E_INVALID;
+    }
+    return with(dispatcher, [&](PolledDispatcher &found) -> int64_t {
+        return found.await(batch->batch, correlation, from_milliseconds(timeout_ms));
+    });
+}
+
 int32_t motet_dispatcher_complete(motet_dispatcher_t *dispatcher, uint64_t actor, int64_t handled, int32_t code,
                                   const char *message) {
     return with(dispatcher, [&](PolledDispatcher &found) -> int32_t {
-        return to_number(found.complete(actor, handled, static_cast<Code>(code), message == nullptr ? "" : message));
+        const Result<bool> lent =
+            found.complete(actor, handled, static_cast<Code>(code), message == nullptr ? "" : message);
+        return lent.ok() ? int32_t{lent.value()} : to_number(lent.status().code());
     });
 }
 
@@ -160,7 +173,7 @@ int32_t motet_dispatcher_late_reply(motet_dispatcher_t *dispatcher, const motet_
     return with(dispatcher, [&](PolledDispatcher &found) -> int32_t {
         return type <= 0 || (data == nullptr && size > 0)
                    ? MOTET_E_INVALID
-                   : to_number(found.late_reply(to_ref(sender), type, to_bytes(data, size)));
+                   : to_number(found.replies().late_reply(to_ref(sender), type, to_bytes(data, size)));
     });
 }
 
@@ -214,7 +227,7 @@ int32_t motet_dispatcher_answer(motet_dispatcher_t *dispatcher, uint64_t request
         }
         const auto outcome = static_cast<Code>(code);
         const char *none = outcome == Code::OK ? "" : motet::code_text(outcome);
-        return to_number(found.answer(request, outcome, text != nullptr ? text : none));
+        return to_number(found.replies().answer(request, outcome, text != nullptr ? text : none));
     });
 }
 
@@ -229,8 +242,8 @@ int32_t motet_dispatcher_ask(motet_dispatcher_t *dispatcher, const motet_ref_t *
         if (size > motet::kMaxPayloadSize) {
             return MOTET_E_TOO_LARGE;
         }
-        return to_number(found.ask(*to_ref(target), correlation, type, to_bytes(data, size),
-                                   from_milliseconds(timeout_ms), to_trace(trace, trace_size)));
+        return to_number(found.replies().ask(*to_ref(target), correlation, type, to_bytes(data, size),
+                                             from_milliseconds(timeout_ms), to_trace(trace, trace_size)));
     });
 }
 
@@ -246,8 +259,8 @@ motet_error_t *motet_dispatcher_graceful_stop(motet_dispatcher_t *dispatcher, co
         if (!valid.ok() || !is_trace(trace, trace_size)) {
             return valid.ok() ? bad_trace(trace_size) : std::move(valid);
         }
-        return found.value()->graceful_stop(*to_ref(target), correlation, type, to_bytes(data, size),
-                                            from_milliseconds(timeout_ms), to_trace(trace, trace_size));
+        return found.value()->replies().graceful_stop(*to_ref(target), correlation, type, to_bytes(data, size),
+                                                      from_milliseconds(timeout_ms), to_trace(trace, trace_size));
     });
 }
 

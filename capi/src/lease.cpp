@@ -58,8 +58,9 @@ class PolledLease final : public Lease {
 
     void request(const Request &request, Done done) override {
         const motet::ByteVector body = motet::encode_lease_request(request.name, request.owner);
-        dispatcher_->request(DeliveryKind::lease, number_of(request.operation), body, dispatcher_->next_number(),
-                             [done = std::move(done)](const Result<std::string> &answer) { done(answer.status()); });
+        dispatcher_->replies().request(
+            DeliveryKind::lease, number_of(request.operation), body, dispatcher_->next_number(),
+            [done = std::move(done)](const Result<std::string> &answer) { done(answer.status()); });
     }
 
   private:

@@ -2,7 +2,6 @@
 
 #include "core/actor/actor_timers.h"
 #include "core/actor/continuations.h"
-#include "core/actor/polled_claim.h"
 #include "core/actor/stash.h"
 #include "core/actor/system.h"
 

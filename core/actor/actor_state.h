@@ -18,7 +18,6 @@
 namespace motet {
 
 class ActorTimers;
-class PolledClaim;
 class Continuations;
 class Stash;
 class System;
@@ -42,7 +41,6 @@ struct ColdState {
     std::vector<Ref> open_asks;  // that it has received and can still answer
 
     std::unique_ptr<Stash> stash;
-    std::unique_ptr<PolledClaim> claim;
     Ptr<const Hop> hop;  // the actor itself, once it has forwarded a message
 
     TraceContext cause;                  // of the last failure, restart or stop

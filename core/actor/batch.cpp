@@ -27,10 +27,36 @@ Delivery &Batch::add(DeliveryKind kind, TypeId type, Bytes payload) {
     return records_.emplace_back(delivery);
 }
 
+Delivery &Batch::add(DeliveryKind kind, const Envelope &envelope) {
+    Delivery &delivery = add(kind, envelope.type(), envelope.payload());
+    delivery.sender = envelope.sender();
+    envelope.trace().to_bytes(delivery.trace);
+    if (envelope.sender()) {
+        refs_.push_back(hold(envelope.sender()));
+    }
+    return delivery;
+}
+
+void Batch::add(PolledReply &reply) {
+    if (reply.router) {
+        Delivery &delivery = add(reply.kind, types::post_stop, {});
+        delivery.actor = reply.number;
+        delivery.self = reply.router.get();
+        refs_.push_back(std::move(reply.router));
+    } else if (reply.envelope) {
+        add(reply.kind, *reply.envelope).correlation = reply.number;
+        std::exchange(reply.envelope, nullptr)->destroy();
+    } else {
+        const std::string &text = reply.status.message();
+        const Bytes payload(reinterpret_cast<const uint8_t *>(text.data()), text.size());
+        add(reply.kind, static_cast<TypeId>(reply.status.code()), payload).correlation = reply.number;
+    }
+}
+
 int64_t Batch::complete() {
     int64_t completed = 0;
     for (uint64_t actor : actors_) {
-        if (dispatcher_->complete(actor, INT64_MAX, Code::OK, {}) == Code::OK) {
+        if (dispatcher_->complete(actor, INT64_MAX, Code::OK, {}).ok()) {
             ++completed;
         }
     }

@@ -4,6 +4,7 @@
 
 #include <vector>
 
+#include "core/base/status.h"
 #include "core/message/actor_ref.h"
 
 namespace motet {
@@ -15,7 +16,9 @@ enum class DeliveryKind : int32_t {
     task = 4,
     lease = 5,
     discovery = 6,
-    cancel = 7
+    cancel = 7,
+    turn = 8,
+    recall = 9,
 };
 
 // One delivery, with the layout of motet_delivery_t.
@@ -29,11 +32,20 @@ struct Delivery {
     uint64_t data_offset;
     uint64_t data_size;
     int32_t index;
-    int32_t reserved;
+    uint32_t arrival;
     uint8_t trace[TraceContext::kSize];
     uint8_t padding[6];
 };
 static_assert(sizeof(Delivery) == 96, "the layout of motet_delivery_t is frozen");
+
+// A delivery that passes no mailbox: the end of an ask or of a router, a request, a cancellation or a recall.
+struct PolledReply {
+    DeliveryKind kind;
+    uint64_t number;  // of the ask, the request, the router or the actor
+    Status status = {};
+    Envelope *envelope = nullptr;  // belongs to the holder of the reply
+    Ref router = {};
+};
 
 class PolledDispatcher;
 
@@ -54,6 +66,8 @@ class Batch {
 
     void clear();
     Delivery &add(DeliveryKind kind, TypeId type, Bytes payload);
+    Delivery &add(DeliveryKind kind, const Envelope &envelope);
+    void add(PolledReply &reply);
 
     std::vector<Delivery> records_;
     std::vector<uint8_t> arena_;

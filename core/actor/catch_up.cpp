@@ -22,7 +22,9 @@ static void add_busy(const Ptr<Cell> &cell, std::vector<Ptr<Cell>> &busy) {
     for (const Ptr<Cell> &child : cell->children().all()) {
         add_busy(child, busy);
     }
-    if (!MailboxLoad(*cell).is_idle() && !cell->stopped()) {  // an idle actor has handled all its messages
+    // An idle actor has handled all its messages, unless it may have got direct ones since the last round.
+    const bool was_open = cell->polled() && cell->polled()->direct().clear(DirectState::kOpen);
+    if ((was_open || !MailboxLoad(*cell).is_idle()) && !cell->stopped()) {
         busy.push_back(cell);
     }
 }

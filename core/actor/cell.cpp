@@ -7,7 +7,6 @@
 #include "core/actor/continuations.h"
 #include "core/actor/mailbox_load.h"
 #include "core/actor/open_asks.h"
-#include "core/actor/polled_claim.h"
 #include "core/actor/stash.h"
 #include "core/actor/system.h"
 #include "core/actor/turn.h"
@@ -19,9 +18,10 @@ namespace motet {
 namespace {
 
 // A backlog has its own limit, so the mailbox beside it has none.
-Inbox make_inbox(const MailboxSettings &settings, bool is_plain, bool is_router) {
+Inbox make_inbox(const MailboxSettings &settings, bool is_plain, const Props &props) {
     const bool is_bounded = is_plain && settings.capacity > 0 && settings.capacity < Mailbox::kNoBound;
-    return {is_bounded ? static_cast<uint32_t>(settings.capacity) : Mailbox::kNoBound, is_router || !is_plain};
+    return {is_bounded ? static_cast<uint32_t>(settings.capacity) : Mailbox::kNoBound, props.make_routing || !is_plain,
+            props.run_elsewhere()};
 }
 
 Code refuse(Cell &cell, Envelope *envelope, Code cause) {
@@ -84,7 +84,8 @@ void apply_overflow(Cell &cell, const Envelope &envelope) {
     if (envelope->heavy() && !inbox.weigh(*envelope, MailboxLoad(cell).byte_limit(*envelope))) [[unlikely]] {
         return refuse(cell, envelope, Code::MAILBOX_FULL);
     }
-    const Mailbox::Pushed pushed = inbox.push(*envelope);
+    const Mailbox::Pushed pushed =
+        inbox.is_polled() ? cell.polled()->push(inbox, envelope, true) : inbox.push(*envelope);
     if (pushed == Mailbox::Pushed::woken) {
         cell.dispatcher().schedule(&cell);
     } else if (pushed != Mailbox::Pushed::queued) [[unlikely]] {
@@ -105,8 +106,7 @@ template <typename Part> Part &create_once(std::unique_ptr<Part> &part, Cell &ow
 
 Cell::Cell(System &system, Cell *parent, ActorName name, const Props &props, Dispatcher &dispatcher,
            const MailboxSettings &mailbox)
-    : dispatcher_(dispatcher),
-      inbox_(make_inbox(mailbox, mailbox.plain(system.mailboxes().size()), props.make_routing != nullptr)),
+    : dispatcher_(dispatcher), inbox_(make_inbox(mailbox, mailbox.plain(system.mailboxes().size()), props)),
       system_(system), state_(props), tree_(parent, std::move(name)), incarnation_(system.secret_number()),
       props_(&props) {
     if (inbox_.is_diverted() || !parent) [[unlikely]] {
@@ -123,6 +123,7 @@ Cell::~Cell() {
     inbox_.clear();
     state_.set_behavior(nullptr);
     state_.set_cold(nullptr);
+    delete polled();
 }
 
 void Cell::start() {
@@ -145,7 +146,8 @@ void Cell::deliver_unbounded(Envelope *envelope) {
         nudge();
         return;
     }
-    const Mailbox::Pushed pushed = inbox_.push_unbounded(*envelope);
+    const Mailbox::Pushed pushed =
+        polled() ? polled()->push(inbox_, envelope, false) : inbox_.push_unbounded(*envelope);
     if (pushed == Mailbox::Pushed::woken) {
         dispatcher_.schedule(this);
     } else if (pushed == Mailbox::Pushed::closed) {
@@ -155,6 +157,9 @@ void Cell::deliver_unbounded(Envelope *envelope) {
 
 void Cell::deliver_system(SystemMessage *message) {
     if (inbox_.push_system(message)) {
+        if (polled()) {
+            polled()->direct().set(DirectState::kInterrupted | DirectState::kMail);
+        }
         nudge();
         return;
     }
@@ -217,7 +222,6 @@ bool Cell::run(int throughput) { return run_turn(*this, throughput); }
 ActorTimers &Cell::timers() { return create_once(state_.cold().timers, *this); }
 Continuations &Cell::continuations() { return create_once(state_.cold().continuations, *this); }
 Stash &Cell::stash() { return create_once(state_.cold().stash, *this); }
-PolledClaim &Cell::claim() { return create_once(state_.cold().claim, *this); }
 
 const Ptr<const Hop> &Cell::hop() {
     Ptr<const Hop> &hop = state_.cold().hop;

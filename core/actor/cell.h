@@ -17,6 +17,7 @@
 
 #include "core/actor/actor_state.h"
 #include "core/actor/inbox.h"
+#include "core/actor/polled_actor.h"
 #include "core/actor/props.h"
 #include "core/actor/tree_node.h"
 #include "core/actor/watches.h"
@@ -28,7 +29,8 @@ namespace motet {
 
 class Cell final : public ActorRef, public Runnable, public Pooled {
   public:
-    // The caller adds the cell to the family of its parent, and then calls start().
+    // The caller adds the cell to the family of its parent, and then calls start(). If another language runs the actor,
+    // dispatcher is its PolledActor, which the cell then owns.
     Cell(System &system, Cell *parent, ActorName name, const Props &props, Dispatcher &dispatcher,
          const MailboxSettings &mailbox);
     ~Cell() override;
@@ -77,6 +79,9 @@ class Cell final : public ActorRef, public Runnable, public Pooled {
     Dispatcher &dispatcher() const { return dispatcher_; }
     const Props &props() const { return *props_; }  // until it has terminated
 
+    // Returns nullptr unless another language runs its handlers.
+    PolledActor *polled() const { return inbox_.is_polled() ? static_cast<PolledActor *>(&dispatcher_) : nullptr; }
+
     // Where messages go instead of the mailbox; mostly nullptr.
     Routing *routing() const { return inbox_.is_diverted() ? state_.cold_if_any()->routing.get() : nullptr; }
     Backlog *backlog() const { return inbox_.is_diverted() ? state_.cold_if_any()->backlog.get() : nullptr; }
@@ -104,7 +109,6 @@ class Cell final : public ActorRef, public Runnable, public Pooled {
     ActorTimers &timers();
     Continuations &continuations();
     Stash &stash();
-    PolledClaim &claim();
     const Ptr<const Hop> &hop();  // the actor as a hop of the messages that it forwards
 
     // Props can hold refs to this cell, so a terminated actor must not keep them.

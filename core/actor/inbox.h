@@ -20,13 +20,14 @@ namespace motet {
 
 class Inbox {
   public:
-    // bound: see Mailbox. diverted: messages can go to a Routing or a Backlog instead.
-    Inbox(uint32_t bound, bool diverted) : diverted_(diverted), mailbox_(bound) {}
+    // bound: see Mailbox. diverted: messages can go to a Routing or a Backlog instead. polled: see PolledActor.
+    Inbox(uint32_t bound, bool diverted, bool polled) : diverted_(diverted), polled_(polled), mailbox_(bound) {}
     ~Inbox() { clear(); }
 
     // ---- From any thread
 
     bool is_diverted() const { return diverted_; }
+    bool is_polled() const { return polled_; }
     const Mailbox &mailbox() const { return mailbox_; }
 
     // Append to the mailbox. woken: the caller must schedule the actor. full, closed: the caller keeps the envelope.
@@ -107,6 +108,7 @@ class Inbox {
 
     // Senders use the fields up to the middle of the mailbox. Cell puts the border of a cache line there.
     const bool diverted_;
+    const bool polled_;
     std::atomic<bool> nudged_{false};  // the nudge is in the mailbox
     std::atomic<bool> returns_messages_{false};
     std::atomic<uint32_t> weight_{0};  // KiB of the heavy messages that wait

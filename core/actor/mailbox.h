@@ -68,6 +68,7 @@ class Mailbox {
     // Returns whether a message would be refused now, from any thread.
     bool full() const { return waiting() >= bound_; }
 
+    uint32_t bound() const { return bound_; }
     bool closed() const { return last_.load(std::memory_order_acquire) == kClosed; }
     bool is_idle() const { return last_.load(std::memory_order_relaxed) == kIdle; }
 
@@ -83,12 +84,17 @@ class Mailbox {
 
     // Becomes idle, unless something is queued. REQUIRES: there was no front.
     bool idle() {
-        QueueNode *running = kRunning;
-        if (last_.compare_exchange_strong(running, kIdle, std::memory_order_acq_rel, std::memory_order_relaxed)) {
+        if (try_idle()) {
             return true;
         }
         await(first_);
         return false;
+    }
+
+    // Does the same, but does not wait until what is queued has become the front.
+    bool try_idle() {
+        QueueNode *running = kRunning;
+        return last_.compare_exchange_strong(running, kIdle, std::memory_order_acq_rel, std::memory_order_relaxed);
     }
 
     // Gives the caller a turn of an idle actor. REQUIRES: no other thread schedules it.

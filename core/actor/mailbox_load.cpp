@@ -12,6 +12,9 @@ bool MailboxLoad::is_writable(size_t size) const {
     if (backlog_) {
         return backlog_->is_writable(size);
     }
+    if (cell_.polled() && cell_.polled()->direct().has(DirectState::kFull)) {
+        return false;
+    }
     return !cell_.inbox().mailbox().full() && (size < kHeavy || cell_.inbox().heavy_bytes() < limits.size());
 }
 

@@ -127,6 +127,22 @@ Envelope *receive_signal(Cell &cell, Envelope *signal) {
     return nullptr;
 }
 
+// Puts a signal back if the engine handles it itself, and earlier direct messages may still wait in the language. A
+// Terminated without a payload is the mark of a CatchUp.
+bool wait_for_direct_messages(Cell &cell, Envelope *signal) {
+    const TypeId type = signal->type();
+    PolledClaim *claim = cell.polled() && cell.polled()->has_direct() ? cell.polled()->claim() : nullptr;
+    const bool is_own = type == types::timer_tick || type == types::kill || type == types::poison_pill ||
+                        type == types::identify || (type == types::terminated && signal->payload().empty());
+    if (!claim || !is_own || signal->arrival() == 0) {
+        return false;
+    }
+    cell.inbox().count_returned(*signal);
+    cell.inbox().set_aside().push_front(signal);
+    claim->set_barrier(claim->messages().empty() ? signal : nullptr);
+    return true;
+}
+
 bool has_waiting_message(Cell &cell) {
     return cell.state().lifecycle().is_active() &&
            (!cell.inbox().set_aside().empty() || (cell.backlog() && cell.backlog()->waiting() > 0));
@@ -185,6 +201,9 @@ Envelope *take_next_message(Cell &cell) {
             continue;
         }
         if (is_signal(message->type())) {
+            if (wait_for_direct_messages(cell, message)) {
+                return nullptr;
+            }
             message = receive_signal(cell, message);
         }
         if (message || open_claim(cell)) {  // a claim must look at the next message before it takes it

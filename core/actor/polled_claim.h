@@ -9,9 +9,12 @@
 
 namespace motet {
 
-class PolledClaim {
+class PolledClaim final : public Pooled {
   public:
-    explicit PolledClaim(Cell &owner) : owner_(owner) {}
+    static constexpr size_t kMost = 64;  // messages
+
+    // limit: that of the last claim of the actor.
+    PolledClaim(Cell &owner, size_t limit) : owner_(owner), limit_(limit) {}
     ~PolledClaim();
 
     const std::vector<Envelope *> &messages() const { return messages_; }
@@ -19,6 +22,12 @@ class PolledClaim {
     // Returns nullptr if there is no message with this index.
     const Envelope *at(size_t index) const { return index < messages_.size() ? messages_[index] : nullptr; }
     Nanos begun_at() const { return begun_at_; }
+    size_t limit() const { return limit_; }
+
+    // A claim without messages gives the turn to the language, for its direct messages up to a barrier: the next
+    // message in the inbox, which the engine handles itself. nullptr: there is none.
+    Envelope *barrier() const { return barrier_; }
+    void set_barrier(Envelope *barrier) { barrier_ = barrier; }
 
     // Returns how many messages may be added: at most the given number, and about as many as are handled soon.
     size_t begin(size_t most, Nanos now);
@@ -40,13 +49,14 @@ class PolledClaim {
     std::vector<Envelope *> messages_;
     EnvelopeList unstashed_;
     Nanos begun_at_ = 0;
-    size_t limit_ = 16;
+    Envelope *barrier_ = nullptr;
+    size_t limit_;
 };
 
 // Returns the claim of an actor if it has messages, and nullptr otherwise.
 inline PolledClaim *open_claim(const Cell &cell) {
-    const ColdState *cold = cell.state().cold_if_any();
-    return cold && cold->claim && !cold->claim->messages().empty() ? cold->claim.get() : nullptr;
+    PolledClaim *claim = cell.polled() ? cell.polled()->claim() : nullptr;
+    return claim && !claim->messages().empty() ? claim : nullptr;
 }
 
 }  // namespace motet

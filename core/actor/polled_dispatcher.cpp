@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "core/actor/actor_timers.h"
-#include "core/actor/ask.h"
 #include "core/actor/cell.h"
 #include "core/actor/lifecycle_driver.h"
 #include "core/actor/polled_claim.h"
@@ -11,21 +10,19 @@
 #include "core/actor/process_span.h"
 #include "core/actor/stash.h"
 #include "core/actor/system.h"
+#include "core/actor/turn.h"
 
 namespace motet {
 
-static constexpr size_t kClaim = 64;  // messages of one actor in one batch
-static constexpr const char *kClosed = "its dispatcher is closed";
-
-PolledDispatcher::PolledDispatcher(System &system) : system_(&system), queue_(system.driver(), system.uid()) {}
-
-PolledDispatcher::~PolledDispatcher() {
-    for (Reply &reply : replies_) {
-        if (reply.envelope) {
-            reply.envelope->destroy();
-        }
-    }
+static uint64_t number_of(const Cell &cell) {
+    return cell.polled() ? cell.polled()->number() : cell.props().polled_number;
 }
+
+PolledDispatcher::PolledDispatcher(System &system)
+    : system_(&system), queue_(system.driver(), system.uid()), replies_(*this, system, queue_),
+      checks_direct_(system.config().boolean("actor.check-messages")) {}
+
+PolledDispatcher::~PolledDispatcher() = default;
 
 void PolledDispatcher::schedule(Runnable *runnable) {
     if (!queue_.offer(runnable)) {
@@ -41,31 +38,33 @@ bool PolledDispatcher::shut_down(Nanos) {
 void PolledDispatcher::close() {
     std::unordered_map<uint64_t, OpenTurn> turns;
     std::vector<Ptr<Cell>> cells;
-    std::unordered_map<uint64_t, Answered> requests;
+    std::vector<Ptr<const Props>> shared_props;
     {
         std::lock_guard lock(mutex_);
         closed_ = true;
         turns.swap(turns_);
-        requests.swap(requests_);
+        shared_props.swap(shared_props_);
         for (auto &[number, cell] : cells_) {
             cells.push_back(cell);
         }
     }
     queue_.shut_down();
     for (auto &[number, turn] : turns) {
-        complete_polled_turn(*turn.cell, INT64_MAX, Code::OK, {});
+        complete_polled_claim(*turn.cell, INT64_MAX, Code::OK, {});
+        end_turn(*turn.cell);
     }
     while (Runnable *left = queue_.take()) {
-        if (left != &replies_ready_) {
+        if (left != &replies_) {
             system_->dispatchers().internal().schedule(left);
         }
     }
     for (const Ptr<Cell> &cell : cells) {
         cell->deliver_system(new SystemMessage{SystemKind::stop, {}});
+        if (cell->polled()) {
+            end_loan(cell->polled()->number());
+        }
     }
-    for (const auto &[number, answered] : requests) {
-        answered(Status(Code::CLOSED, kClosed));
-    }
+    replies_.close();
 }
 
 std::vector<uint64_t> PolledDispatcher::occupations() const {
@@ -73,8 +72,9 @@ std::vector<uint64_t> PolledDispatcher::occupations() const {
     {
         const std::lock_guard lock(mutex_);
         for (const auto &[number, turn] : turns_) {
-            const PolledClaim &claim = turn.cell->claim();
-            claims.emplace_back(claim.begun_at(), occupation_of(*turn.cell, *claim.at(0)));
+            if (const PolledClaim *claim = open_claim(*turn.cell)) {
+                claims.emplace_back(claim->begun_at(), occupation_of(*turn.cell, *claim->at(0)));
+            }
         }
     }
     std::sort(claims.rbegin(), claims.rend());
@@ -85,20 +85,38 @@ std::vector<uint64_t> PolledDispatcher::occupations() const {
     return occupations;
 }
 
+std::unique_ptr<PolledActor> PolledDispatcher::make_actor(Ptr<const Props> &props, bool has_plain_mailbox) {
+    constexpr size_t kMostShared = 16;
+    const bool accepts_direct = has_plain_mailbox && !props->make_handler_observer && props->polled_props == 0;
+    auto actor = std::make_unique<PolledActor>(*this, props->polled_number != 0 ? props->polled_number : next_number(),
+                                               accepts_direct, checks_direct_);
+    const Ptr<const Props> own = props;  // freed after the lock is released
+    const std::lock_guard lock(mutex_);
+    const auto equal = std::find_if(shared_props_.begin(), shared_props_.end(),
+                                    [&own](const Ptr<const Props> &each) { return own->differ_only_in_number(*each); });
+    if (equal != shared_props_.end()) {
+        props = *equal;
+    } else if (!closed_ && own->differ_only_in_number(*own)) {
+        shared_props_.insert(shared_props_.begin(), own);
+        shared_props_.resize(std::min(shared_props_.size(), kMostShared));
+    }
+    return actor;
+}
+
 Status PolledDispatcher::add(Cell &cell) {
     std::lock_guard lock(mutex_);
     if (closed_) {
         return Status(Code::CLOSED, "the dispatcher of the actor is closed");
     }
-    if (!cells_.try_emplace(cell.props().polled_number, Ptr<Cell>(&cell)).second) {
-        return Status(Code::INVALID, "actor number " + std::to_string(cell.props().polled_number) +
+    if (!cells_.try_emplace(number_of(cell), Ptr<Cell>(&cell)).second) {
+        return Status(Code::INVALID, "actor number " + std::to_string(number_of(cell)) +
                                          " belongs to another living actor of the dispatcher");
     }
     return {};
 }
 
 void PolledDispatcher::remove(const Cell &cell) {
-    const uint64_t number = cell.props().polled_number;
+    const uint64_t number = number_of(cell);
     Ptr<Cell> removed;  // freed after the lock is released
     {
         std::lock_guard lock(mutex_);
@@ -108,8 +126,8 @@ void PolledDispatcher::remove(const Cell &cell) {
             cells_.erase(found);
         }
     }
-    if (removed && !cell.props().run_elsewhere()) {
-        patiently([&] { add_reply({DeliveryKind::message, number, {}, nullptr, removed}); });
+    if (removed && !cell.polled()) {
+        patiently([&] { replies_.add({.kind = DeliveryKind::message, .number = number, .router = hold(&cell)}); });
     }
 }
 
@@ -130,10 +148,11 @@ int64_t PolledDispatcher::poll(Batch &batch, int64_t max, Nanos timeout) {
             if (!ready) {
                 break;
             }
-            if (ready == &replies_ready_) {
+            if (ready == &replies_) {
                 add_replies(batch);
             } else {
-                add_turn(batch, static_cast<Cell &>(*ready), std::min(kClaim, most - batch.records_.size()));
+                add_turn(batch, static_cast<Cell &>(*ready),
+                         std::min(PolledClaim::kMost, most - batch.records_.size()));
             }
         }
         if (!batch.records_.empty()) {
@@ -146,26 +165,39 @@ int64_t PolledDispatcher::poll(Batch &batch, int64_t max, Nanos timeout) {
     }
 }
 
+int64_t PolledDispatcher::await(Batch &batch, uint64_t correlation, Nanos timeout) {
+    batch.clear();
+    std::optional<PolledReply> reply = system_->driver() ? std::nullopt : replies_.await(correlation, timeout);
+    if (reply) {
+        batch.add(*reply);
+    }
+    return reply ? 1 : queue_.closed() ? static_cast<int64_t>(Code::CLOSED) : 0;
+}
+
 void PolledDispatcher::add_turn(Batch &batch, Cell &cell, size_t most) {
     Ptr<Cell> held(&cell);
-    uint64_t number = cell.props().polled_number;
+    const uint64_t number = cell.polled()->number();
+    if (cell.polled()->has_direct() && recall(cell)) {
+        batch.add(DeliveryKind::recall, 0, {}).correlation = number;
+        return;
+    }
     const PolledClaim *claim = begin_polled_turn(cell, most);
     if (!claim) {
         return;
     }
     std::unique_ptr<Span> span;
-    for (size_t i = 0; i < claim->messages().size(); ++i) {
-        const Envelope &envelope = *claim->at(i);
-        Delivery &delivery = batch.add(DeliveryKind::message, envelope.type(), envelope.payload());
+    for (size_t i = 0; i < std::max<size_t>(claim->messages().size(), 1); ++i) {
+        const Envelope *message = claim->at(i);
+        Delivery &delivery =
+            message ? batch.add(DeliveryKind::message, *message) : batch.add(DeliveryKind::turn, 0, {});
         delivery.actor = number;
-        delivery.sender = envelope.sender();
         delivery.self = &cell;
         delivery.index = static_cast<int32_t>(i);
-        if (envelope.sender()) {
-            batch.refs_.push_back(hold(envelope.sender()));
+        delivery.arrival = message ? message->arrival() : claim->barrier() ? claim->barrier()->arrival() : 0;
+        span = message ? process_span(*system_, *message, cell) : nullptr;
+        if (span) {
+            span->context.to_bytes(delivery.trace);
         }
-        span = process_span(*system_, envelope, cell);
-        (span ? span->context : envelope.trace()).to_bytes(delivery.trace);
     }
     batch.refs_.push_back(held);
     batch.actors_.push_back(number);
@@ -173,29 +205,115 @@ void PolledDispatcher::add_turn(Batch &batch, Cell &cell, size_t most) {
     turns_[number] = {std::move(held), std::move(span)};
 }
 
-Code PolledDispatcher::complete(uint64_t actor, int64_t handled, Code code, std::string text) {
-    OpenTurn turn;
+Result<bool> PolledDispatcher::complete(uint64_t actor, int64_t handled, Code code, std::string text) {
+    decltype(turns_)::node_type found;
     {
         std::lock_guard lock(mutex_);
-        auto found = turns_.find(actor);
-        if (found == turns_.end()) {
-            return Code::NOT_FOUND;
-        }
-        turn = std::move(found->second);
-        turns_.erase(found);
+        found = turns_.extract(actor);
     }
+    if (!found) {
+        return end_loan(actor) ? Result<bool>(false) : Status(Code::NOT_FOUND);
+    }
+    OpenTurn &turn = found.mapped();
     const size_t count = handled < 0 ? 0 : static_cast<size_t>(handled);
-    const bool all = !turn.cell->claim().at(code == Code::OK ? count : count + 1);
-    if (turn.span && all) {
+    if (turn.span && !turn.cell->polled()->claim()->at(code == Code::OK ? count : count + 1)) {
         system_->recorder().finish(std::move(turn.span), system_->clock().now(), code, text);
     }
-    complete_polled_turn(*turn.cell, count, code, text);
-    return Code::OK;
+    complete_polled_claim(*turn.cell, count, code, text);
+    if (may_lend_turn(*turn.cell)) {
+        return lend(*turn.cell);
+    }
+    end_turn(*turn.cell);
+    return false;
+}
+
+// Ends the turn of the engine. Returns false if work has just arrived, so that the actor is scheduled instead.
+bool PolledDispatcher::lend(Cell &cell) {
+    {
+        const std::lock_guard lock(mutex_);
+        cell.polled()->direct().clear(DirectState::kMail);
+        if (!closed_ && cell.inbox().mailbox().try_idle()) {
+            cell.polled()->set_loan(PolledActor::Loan::lent);
+            return true;
+        }
+    }
+    schedule(&cell);
+    return false;
+}
+
+// Returns whether the turn of a scheduled actor is lent. It then begins when the language has returned it.
+bool PolledDispatcher::recall(Cell &cell) {
+    const std::lock_guard lock(mutex_);
+    if (cell.polled()->loan() == PolledActor::Loan::none) {
+        return false;
+    }
+    cell.polled()->set_loan(PolledActor::Loan::recalled);
+    cell.polled()->direct().set(DirectState::kMail);
+    return true;
+}
+
+bool PolledDispatcher::end_loan(uint64_t actor) {
+    std::unique_lock lock(mutex_);
+    const Ptr<Cell> cell(lent(actor));
+    if (!cell) {
+        return false;
+    }
+    const bool is_recalled = cell->polled()->loan() == PolledActor::Loan::recalled;
+    cell->polled()->set_loan(PolledActor::Loan::none);
+    lock.unlock();
+    if (is_recalled) {
+        schedule(cell.get());
+    } else if (cell->inbox().mailbox().is_idle()) {
+        cell->nudge();
+    }
+    return true;
+}
+
+Code PolledDispatcher::refuse_direct(Cell &cell, Envelope *message, Code cause, std::string_view why) {
+    if (cause == Code::MAILBOX_FULL && cell.polled()->direct().set(DirectState::kFull)) {
+        // The actor may have become idle meanwhile, and would then never clear the flag.
+        patiently([&] { replies_.add({DeliveryKind::recall, cell.polled()->number()}); });
+    }
+    return system_->dead_letters().take(message, cause, cell, 0, why);
+}
+
+Code PolledDispatcher::fail_direct(uint64_t actor, int64_t handled, Envelope *message, const Status &reason) {
+    const TraceContext trace = message->trace();
+    Ptr<Cell> cell;
+    {
+        const std::lock_guard lock(mutex_);
+        cell = Ptr<Cell>(running(actor));
+        if (cell) {
+            std::swap(cell->state().cold().failed_message, message);
+        }
+    }
+    if (message) {
+        message->destroy();
+    }
+    if (!cell) {
+        return Code::NOT_FOUND;
+    }
+    cell->deliver_system(patiently([&] {
+        return new SystemMessage{
+            .kind = SystemKind::fail, .subject = {}, .code = reason.code(), .text = reason.message(), .trace = trace};
+    }));
+    return complete(actor, handled, Code::OK, {}).status().code();
+}
+
+Cell *PolledDispatcher::lent(uint64_t actor) const {
+    const auto found = cells_.find(actor);
+    const PolledActor *polled = found == cells_.end() ? nullptr : found->second->polled();
+    return polled && polled->loan() != PolledActor::Loan::none ? found->second.get() : nullptr;
+}
+
+Cell *PolledDispatcher::running(uint64_t actor) const {
+    const auto turn = turns_.find(actor);
+    return closed_ ? nullptr : turn != turns_.end() ? turn->second.cell.get() : lent(actor);
 }
 
 ActorTimers *PolledDispatcher::timers_of(uint64_t actor) const {
-    const auto found = turns_.find(actor);
-    return found == turns_.end() ? nullptr : &found->second.cell->timers();
+    Cell *cell = running(actor);
+    return cell ? &cell->timers() : nullptr;
 }
 
 // Lifecycle hooks are not cancelled, because an actor that ends may still clean up.
@@ -204,7 +322,7 @@ void PolledDispatcher::cancel_unlawful() {
     {
         std::lock_guard lock(mutex_);
         for (auto &[number, turn] : turns_) {
-            const Envelope *first = turn.cell->claim().at(0);
+            const Envelope *first = turn.cell->polled()->claim()->at(0);
             if (!turn.cancelled && first && !is_lifecycle_signal(first->type()) && !turn.cell->may_act()) {
                 turn.cancelled = true;
                 actors.push_back(number);
@@ -212,7 +330,7 @@ void PolledDispatcher::cancel_unlawful() {
         }
     }
     for (const uint64_t number : actors) {
-        add_reply({DeliveryKind::cancel, number, {}, nullptr, nullptr});
+        replies_.add({DeliveryKind::cancel, number});
     }
 }
 
@@ -229,8 +347,9 @@ Code PolledDispatcher::unhandled(uint64_t actor, int32_t index, std::string_view
     {
         std::lock_guard lock(mutex_);
         auto found = turns_.find(actor);
-        const Envelope *envelope =
-            found == turns_.end() || index < 0 ? nullptr : found->second.cell->claim().at(static_cast<size_t>(index));
+        const Envelope *envelope = found == turns_.end() || index < 0
+                                       ? nullptr
+                                       : found->second.cell->polled()->claim()->at(static_cast<size_t>(index));
         if (!envelope) {
             return Code::NOT_FOUND;
         }
@@ -251,133 +370,30 @@ Code PolledDispatcher::unhandled(uint64_t actor, int32_t index, std::string_view
 Code PolledDispatcher::stash(uint64_t actor, const ActorRef *sender, TypeId type, Bytes payload,
                              const TraceContext &trace) {
     std::lock_guard lock(mutex_);
-    const auto found = turns_.find(actor);
-    if (found == turns_.end()) {
+    Cell *cell = running(actor);
+    if (!cell) {
         return Code::NOT_FOUND;
     }
-    Cell &cell = *found->second.cell;
     Envelope *message = Envelope::make(type, payload, sender, trace);
-    const Envelope *handled = cell.claim().at(1) ? nullptr : cell.claim().at(0);
+    const PolledClaim *claim = open_claim(*cell);
+    const Envelope *handled = claim && !claim->at(1) ? claim->at(0) : nullptr;
     if (message && handled && handled->type() == type) {  // mostly it is the same message
         message->set_hops(handled->hops());
     }
-    return cell.stash().push(message);
+    return cell->stash().push(message);
 }
 
 int64_t PolledDispatcher::unstash_all(uint64_t actor) {
     std::lock_guard lock(mutex_);
-    const auto found = turns_.find(actor);
-    return found == turns_.end() ? static_cast<int64_t>(Code::NOT_FOUND) : found->second.cell->stash().unstash_all();
-}
-
-std::function<void(Status, Envelope *)> PolledDispatcher::reply_to(uint64_t correlation) {
-    return [self = Ptr<PolledDispatcher>(this), correlation](Status status, Envelope *envelope) {
-        self->add_reply({envelope ? DeliveryKind::reply : DeliveryKind::failure, correlation, std::move(status),
-                         envelope, nullptr});
-    };
-}
-
-Code PolledDispatcher::ask(ActorRef &target, uint64_t correlation, TypeId type, Bytes payload, Nanos timeout,
-                           const TraceContext &trace) {
-    Result<Ptr<Ask>> sent = Ask::send(*system_, target, type, payload, timeout, trace, reply_to(correlation));
-    return sent.ok() ? Code::OK : sent.status().code();
-}
-
-Code PolledDispatcher::late_reply(const ActorRef *sender, TypeId type, Bytes payload) {
-    if (type == types::stopped) {
-        return Code::OK;  // a late notice of an end is not a lost message
-    }
-    Envelope *reply = Envelope::make(type, payload, sender, {});
-    if (!reply) {
-        return Code::NO_MEMORY;
-    }
-    system_->dead_letters().take(reply, Code::STOPPED, system_->address().text() + "/temp");
-    return Code::OK;
-}
-
-Status PolledDispatcher::graceful_stop(ActorRef &target, uint64_t correlation, TypeId type, Bytes payload,
-                                       Nanos timeout, const TraceContext &trace) {
-    Result<Ptr<Ask>> sent = Ask::stop(*system_, target, type, payload, timeout, trace, reply_to(correlation));
-    return sent.ok() ? Status() : std::move(sent.status());
-}
-
-void PolledDispatcher::request(DeliveryKind kind, TypeId type, Bytes payload, uint64_t number, Answered answered) {
-    {
-        std::lock_guard lock(mutex_);
-        requests_.emplace(number, std::move(answered));
-    }
-    Envelope *envelope = patiently([&] { return Envelope::certain(type, payload, nullptr, {}); });
-    if (!patiently([&] { return add_reply({kind, number, {}, envelope, nullptr}); })) {
-        answer(number, Code::CLOSED, kClosed);
-    }
-}
-
-Code PolledDispatcher::answer(uint64_t number, Code code, std::string text) {
-    decltype(requests_)::node_type request;
-    {
-        std::lock_guard lock(mutex_);
-        request = requests_.extract(number);
-    }
-    if (!request) {
-        return Code::NOT_FOUND;
-    }
-    request.mapped()(code == Code::OK ? Result<std::string>(std::move(text)) : Status(code, std::move(text)));
-    return Code::OK;
-}
-
-// Returns false if the dispatcher is closed.
-bool PolledDispatcher::add_reply(Reply reply) {
-    bool closed;
-    bool first = false;
-    {
-        std::lock_guard lock(mutex_);
-        closed = closed_;
-        if (!closed) {
-            first = replies_.empty();
-            replies_.push_back(std::move(reply));
-        }
-    }
-    if (closed && reply.envelope) {
-        reply.envelope->destroy();
-    }
-    if (first) {
-        queue_.offer(&replies_ready_);
-    }
-    return !closed;
+    Cell *cell = running(actor);
+    return cell ? cell->stash().unstash_all() : static_cast<int64_t>(Code::NOT_FOUND);
 }
 
 void PolledDispatcher::add_replies(Batch &batch) {
-    std::vector<Reply> replies;
-    {
-        std::lock_guard lock(mutex_);
-        replies.swap(replies_);
-    }
-    for (Reply &reply : replies) {
-        if (reply.kind == DeliveryKind::cancel) {
-            if (!is_cancelled(reply.number)) {
-                continue;
-            }
-            batch.add(reply.kind, 0, {});
-        } else if (reply.envelope) {
-            Delivery &delivery = batch.add(reply.kind, reply.envelope->type(), reply.envelope->payload());
-            delivery.sender = reply.envelope->sender();
-            reply.envelope->trace().to_bytes(delivery.trace);
-            if (reply.envelope->sender()) {
-                batch.refs_.push_back(hold(reply.envelope->sender()));
-            }
-            reply.envelope->destroy();
-        } else if (reply.router) {
-            Delivery &delivery = batch.add(DeliveryKind::message, types::post_stop, {});
-            delivery.actor = reply.number;
-            delivery.self = reply.router.get();
-            batch.refs_.push_back(std::move(reply.router));
-            continue;
-        } else {  // an ask has failed
-            const std::string &text = reply.status.message();
-            batch.add(reply.kind, static_cast<TypeId>(reply.status.code()),
-                      {reinterpret_cast<const uint8_t *>(text.data()), text.size()});
+    for (PolledReply &reply : replies_.take_all()) {
+        if (reply.kind != DeliveryKind::cancel || is_cancelled(reply.number)) {
+            batch.add(reply);
         }
-        batch.records_.back().correlation = reply.number;
     }
 }
 

@@ -1,9 +1,8 @@
 // PolledDispatcher gives the messages of its actors, in batches, to threads of the program.
-// Knows: claims, replies, requests. Must never know: the language on the other side.
+// Knows: claims, which side has the turn of an actor. Must never know: the language on the other side.
 #pragma once
 
 #include <atomic>
-#include <functional>
 #include <memory>
 #include <mutex>
 #include <string>
@@ -11,6 +10,7 @@
 #include <vector>
 
 #include "core/actor/batch.h"
+#include "core/actor/polled_replies.h"
 #include "core/base/lock_check.h"
 #include "core/dispatch/polled_queue.h"
 #include "core/message/actor_ref.h"
@@ -20,7 +20,9 @@ namespace motet {
 
 class ActorTimers;
 class Cell;
+class PolledActor;
 class System;
+struct Props;
 
 class PolledDispatcher final : public RefCounted, public Dispatcher {
   public:
@@ -42,6 +44,10 @@ class PolledDispatcher final : public RefCounted, public Dispatcher {
     // Returns a number for a request, or for an actor that the engine creates by its type or as a routee.
     uint64_t next_number() { return kMadeHere | made_here_.fetch_add(1, std::memory_order_relaxed); }
 
+    // Creates the part of a new cell that belongs to this dispatcher. Can replace props by those of another actor, to
+    // save memory. has_plain_mailbox: see MailboxSettings::plain().
+    std::unique_ptr<PolledActor> make_actor(Ptr<const Props> &props, bool has_plain_mailbox);
+
     // Add and remove an actor, or a router of its props. The language gets post-stop for a router too. Errors: INVALID
     // (the number is in use), CLOSED.
     Status add(Cell &cell);
@@ -49,7 +55,8 @@ class PolledDispatcher final : public RefCounted, public Dispatcher {
 
     // See motet/dispatcher.h.
     int64_t poll(Batch &batch, int64_t max, Nanos timeout);
-    Code complete(uint64_t actor, int64_t handled, Code code, std::string text);
+    int64_t await(Batch &batch, uint64_t correlation, Nanos timeout);
+    Result<bool> complete(uint64_t actor, int64_t handled, Code code, std::string text);  // true: the turn is lent
     Code unhandled(uint64_t actor, int32_t index, std::string_view why);
     Code stash(uint64_t actor, const ActorRef *sender, TypeId type, Bytes payload, const TraceContext &trace);
     int64_t unstash_all(uint64_t actor);
@@ -62,36 +69,20 @@ class PolledDispatcher final : public RefCounted, public Dispatcher {
                    ? change(*timers)
                    : Status(Code::NOT_FOUND, "timers are set and cancelled by a handler of their actor, while it runs");
     }
-    Code ask(ActorRef &target, uint64_t correlation, TypeId type, Bytes payload, Nanos timeout,
-             const TraceContext &trace);
-    // Makes an answer a dead letter, because the language no longer waits for it. Errors: NO_MEMORY.
-    Code late_reply(const ActorRef *sender, TypeId type, Bytes payload);
-    Status graceful_stop(ActorRef &target, uint64_t correlation, TypeId type, Bytes payload, Nanos timeout,
-                         const TraceContext &trace);
 
-    // Sends the program a request, which belongs to no actor. answered is called once, on any thread, with a text or an
-    // error. The error is CLOSED if the dispatcher is closed before the answer.
-    using Answered = std::function<void(const Result<std::string> &answer)>;
-    void request(DeliveryKind kind, TypeId type, Bytes payload, uint64_t number, Answered answered);
-    Code answer(uint64_t number, Code code, std::string text);  // NOT_FOUND: no such request is open
+    // See motet/direct.h. Both take the message.
+    Code refuse_direct(Cell &cell, Envelope *message, Code cause, std::string_view why);
+    Code fail_direct(uint64_t actor, int64_t handled, Envelope *message, const Status &reason);
 
     // Cancels the running handlers of actors that may no longer act; see Props::may_act.
     void cancel_unlawful();
 
+    PolledReplies &replies() { return replies_; }
     void wake() { queue_.wake(); }
     Result<int> descriptor() { return queue_.descriptor(); }
     System &system() const { return *system_; }
 
   private:
-    // A delivery that passes no mailbox: the end of an ask or of a router, a request, or the cancellation of a handler.
-    struct Reply {
-        DeliveryKind kind;
-        uint64_t number;  // of the ask, the request, the router or the actor
-        Status status;
-        Envelope *envelope;
-        Ptr<Cell> router;
-    };
-
     // An actor whose claimed messages are with the language.
     struct OpenTurn {
         Ptr<Cell> cell;
@@ -99,18 +90,17 @@ class PolledDispatcher final : public RefCounted, public Dispatcher {
         bool cancelled = false;
     };
 
-    // It is in the queue while replies wait.
-    struct Replies final : Runnable {
-        bool run(int) override { return false; }
-    };
+    // Return nullptr unless the language has the turn of the actor: as a loan, or in any way.
+    Cell *lent(uint64_t actor) const MOTET_REQUIRES(mutex_);
+    Cell *running(uint64_t actor) const MOTET_REQUIRES(mutex_);
+    ActorTimers *timers_of(uint64_t actor) const MOTET_REQUIRES(mutex_);
 
-    ActorTimers *timers_of(uint64_t actor) const MOTET_REQUIRES(mutex_);  // nullptr: no handler runs
+    bool lend(Cell &cell);
+    bool recall(Cell &cell);
+    bool end_loan(uint64_t actor);
     void add_turn(Batch &batch, Cell &cell, size_t most);
     void add_replies(Batch &batch);
     bool is_cancelled(uint64_t actor);
-    bool add_reply(Reply reply);
-    // Returns the callback of an ask.
-    std::function<void(Status, Envelope *)> reply_to(uint64_t correlation);
 
     static constexpr uint64_t kMadeHere = uint64_t{1} << 63;
 
@@ -118,12 +108,12 @@ class PolledDispatcher final : public RefCounted, public Dispatcher {
     std::atomic<uint64_t> made_here_{0};
     PolledQueue queue_;
     ProgressWatch watch_;
-    Replies replies_ready_;
+    PolledReplies replies_;
+    const bool checks_direct_;
     mutable std::mutex mutex_;
     std::unordered_map<uint64_t, OpenTurn> turns_ MOTET_GUARDED_BY(mutex_);
     std::unordered_map<uint64_t, Ptr<Cell>> cells_ MOTET_GUARDED_BY(mutex_);
-    std::vector<Reply> replies_ MOTET_GUARDED_BY(mutex_);
-    std::unordered_map<uint64_t, Answered> requests_ MOTET_GUARDED_BY(mutex_);  // not answered
+    std::vector<Ptr<const Props>> shared_props_ MOTET_GUARDED_BY(mutex_);  // of recent actors
     bool closed_ MOTET_GUARDED_BY(mutex_) = false;
 };
 

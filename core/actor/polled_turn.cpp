@@ -23,9 +23,9 @@ static bool next_comes_alone(const Cell &cell) {
 
 // What follows these depends on their outcome, or on what arrives meanwhile. A span needs the time of its own handler.
 static bool comes_last(const Cell &cell, const Envelope &message) {
-    const ActorTimers *timers = cell.state().cold_if_any()->timers.get();
+    const ColdState *cold = cell.state().cold_if_any();
     return is_lifecycle_signal(message.type()) || cell.system().recorder().records(message.trace()) ||
-           (timers && timers->ticked());
+           (cold && cold->timers && cold->timers->ticked());
 }
 
 // The watch ended when Terminated was claimed, but the actor has not seen it. Its subject ignores the system message.
@@ -36,15 +36,25 @@ static void watch_again(Cell &cell, const Envelope &terminated) {
     });
 }
 
+static HandlerObserver *handler_observer_of(const Cell &cell) {
+    const ColdState *cold = cell.state().cold_if_any();
+    return cold ? cold->handler_observer.get() : nullptr;
+}
+
+static bool may_run_direct_messages(const Cell &cell) {
+    const ActorLifecycle &lifecycle = cell.state().lifecycle();
+    return cell.polled()->has_direct() && lifecycle.is_running() && lifecycle.signal() == ActorLifecycle::Signal::none;
+}
+
 const PolledClaim *begin_polled_turn(Cell &cell, size_t most) {
     constexpr size_t kMostBytes = size_t{1024} * 1024;  // that are copied at a time, apart from the last message
-    PolledClaim &claim = cell.claim();
-    const ColdState &cold = cell.state().cold();
+    PolledClaim &claim = cell.polled()->begin_claim(cell);
+    cell.polled()->direct().clear(DirectState::kInterrupted);
     most = claim.begin(most, cell.system().clock().mono());
     for (size_t bytes = 0; Envelope *message = take_next_message(cell);) {
         claim.add(message);
-        if (cold.handler_observer) {
-            cold.handler_observer->begins(*message);
+        if (HandlerObserver *observer = handler_observer_of(cell)) {
+            observer->begins(*message);
         }
         bytes += message->payload().size();
         if (claim.messages().size() >= most || bytes >= kMostBytes || comes_last(cell, *message) ||
@@ -52,20 +62,30 @@ const PolledClaim *begin_polled_turn(Cell &cell, size_t most) {
             break;
         }
     }
-    if (claim.messages().empty()) {
+    if (claim.messages().empty() && !may_run_direct_messages(cell)) {
+        cell.polled()->end_claim();
         end_turn(cell);
         return nullptr;
     }
     return &claim;
 }
 
-void complete_polled_turn(Cell &cell, size_t handled, Code code, std::string_view text) {
-    PolledClaim &claim = cell.claim();
-    const ColdState &cold = cell.state().cold();
+void complete_polled_claim(Cell &cell, size_t handled, Code code, std::string_view text) {
+    PolledClaim &claim = *cell.polled()->claim();
     const std::vector<Envelope *> &claimed = claim.messages();
+    if (claimed.empty()) {
+        if (claim.barrier() && handled > 0) {
+            claim.barrier()->clear_arrival();  // no direct message is before it any more
+        }
+        cell.polled()->end_claim();
+        if (code != Code::OK) {
+            LifecycleDriver(cell).fail(code, text.empty() ? code_text(code) : text, FailedAt::work);
+        }
+        return;
+    }
     const size_t ended = std::min(handled + (code == Code::OK ? 0 : 1), claimed.size());
-    if (cold.timers) {
-        cold.timers->handled();
+    if (const ColdState *cold = cell.state().cold_if_any(); cold && cold->timers) {
+        cold->timers->handled();
     }
     for (size_t i = ended; i < claimed.size(); ++i) {
         if (claimed[i]->type() == types::terminated) {
@@ -75,17 +95,23 @@ void complete_polled_turn(Cell &cell, size_t handled, Code code, std::string_vie
     const bool returns_signal = ended < claimed.size() && is_lifecycle_signal(claimed.back()->type());
     Envelope *signal = returns_signal ? claim.take_last() : nullptr;
     const std::vector<Envelope *> messages = claim.end(ended, cell.system().clock().mono());
+    cell.polled()->end_claim();
     if (signal) {
         LifecycleDriver(cell).return_signal(signal);
     }
     for (size_t i = 0; i < messages.size(); ++i) {
         const Code outcome = i < handled ? Code::OK : code;
-        if (cold.handler_observer) {
-            cold.handler_observer->ended(*messages[i], outcome);
+        if (HandlerObserver *observer = handler_observer_of(cell)) {
+            observer->ended(*messages[i], outcome);
         }
         apply_outcome(cell, messages[i], outcome, i < handled ? std::string_view() : text);
     }
-    end_turn(cell);
+}
+
+bool may_lend_turn(Cell &cell) {
+    Inbox &inbox = cell.inbox();
+    return may_run_direct_messages(cell) && !inbox.has_system_messages() && inbox.set_aside().empty() &&
+           !inbox.mailbox().front();
 }
 
 }  // namespace motet

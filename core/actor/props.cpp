@@ -1,8 +1,25 @@
 #include "core/actor/props.h"
 
+#include <algorithm>
+#include <tuple>
+
 #include "core/actor/polled_dispatcher.h"
 
 namespace motet {
+
+// Functions and strategies cannot be compared.
+static bool has_only_values(const Props &props) {
+    const auto has_strategy = [&props](SpawnStage stage) { return props.strategies[stage] != nullptr; };
+    return !props.make_behavior && !props.make_handler_observer && !props.make_routing && !props.may_act &&
+           !props.supervision.elsewhere && std::none_of(std::begin(kSpawnStages), std::end(kSpawnStages), has_strategy);
+}
+
+static auto values_of(const Props &props) {
+    const Supervision &supervision = props.supervision;
+    return std::tie(props.dispatcher, props.mailbox, props.mailbox_capacity, props.stash_capacity, props.type,
+                    props.arguments, props.polled_props, supervision.directive, supervision.by_code,
+                    supervision.all_for_one, supervision.max_retries, supervision.within, supervision.backoff);
+}
 
 Props::Props() = default;
 Props::~Props() = default;
@@ -25,6 +42,11 @@ Ptr<Props> Props::copy() const {
     result->polled_number = polled_number;
     result->polled_props = polled_props;
     return result;
+}
+
+bool Props::differ_only_in_number(const Props &other) const {
+    return has_only_values(*this) && has_only_values(other) && polled.get() == other.polled.get() &&
+           values_of(*this) == values_of(other);
 }
 
 Ptr<Props> Props::for_maker() const {

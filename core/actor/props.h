@@ -70,6 +70,9 @@ struct Props final : RefCounted {
     // Actors keep their props, so later changes must go to a copy.
     Ptr<Props> copy() const;
 
+    // Returns whether an actor of a polled dispatcher can use the other props instead, because only the numbers differ.
+    bool differ_only_in_number(const Props &other) const;
+
     // for_maker() returns props for an actor that creates children from these, as a router does. for_made() returns the
     // props of the children. The maker takes over the polled number, and has the same limit of restarts.
     Ptr<Props> for_maker() const;
@@ -91,7 +94,7 @@ struct Props final : RefCounted {
     std::shared_ptr<const std::vector<uint8_t>> arguments;  // for its constructor, in MessagePack; optional
 
     Ptr<PolledDispatcher> polled;  // runs it instead of `dispatcher`; for a maker, runs its children
-    uint64_t polled_number = 0;    // identifies it in that dispatcher; 0: each actor gets a new one
+    uint64_t polled_number = 0;    // for PolledActor::number(); 0: each actor gets a new one
     uint64_t polled_props = 0;     // the polled number of its maker; 0: it is created by its type
 
     // Returns whether another language runs its handlers.

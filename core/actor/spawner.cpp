@@ -92,14 +92,9 @@ Result<Ptr<Cell>> Spawner::create(Cell &parent, Ptr<const Props> props, ActorNam
                                                : "no actor type \"" + props->type + "\" is registered here, at " +
                                                      system_.address().text()));
     }
-    if (props->made_elsewhere()) {
-        if (props->type.empty() && props->polled_props == 0) {
-            return Status(Code::INVALID, "actor \"" + name.text() +
-                                             "\": the number 0 is for actors that are made by the name of their type");
-        }
-        Ptr<Props> numbered = props->copy();
-        numbered->polled_number = props->polled->next_number();
-        props = std::move(numbered);
+    if (props->made_elsewhere() && props->type.empty() && props->polled_props == 0) {
+        return Status(Code::INVALID, "actor \"" + name.text() +
+                                         "\": the number 0 is for actors that are made by the name of their type");
     }
     Result<MailboxSettings> mailbox = system_.mailboxes().of(*props);
     if (!mailbox.ok()) {
@@ -107,8 +102,10 @@ Result<Ptr<Cell>> Spawner::create(Cell &parent, Ptr<const Props> props, ActorNam
     }
     Status added = Status(Code::NO_MEMORY);
     Dispatcher *runs = nullptr;
+    std::unique_ptr<PolledActor> polled;
     if (props->run_elsewhere()) {
-        runs = props->polled.get();
+        polled = props->polled->make_actor(props, mailbox.value().plain(system_.mailboxes().size()));
+        runs = polled.get();
     } else if (props->dispatcher == "default"sv) {
         runs = &system_.dispatchers().standard();
     } else {
@@ -121,6 +118,7 @@ Result<Ptr<Cell>> Spawner::create(Cell &parent, Ptr<const Props> props, ActorNam
     Ptr<Cell> cell;
     (void)if_memory_allows([&] {
         cell = make_counted<Cell>(system_, &parent, std::move(name), *props, *runs, mailbox.value());
+        (void)polled.release();
         Status joined = props->polled ? props->polled->add(*cell) : Status();
         added = joined.ok() ? parent.tree().family().add(*cell) : std::move(joined);
     });

@@ -25,6 +25,8 @@ struct Backoff {
 
     // failures: the number of earlier ones in a row. chance: from 0 to 1.
     Nanos delay(int failures, double chance) const;
+
+    bool operator==(const Backoff &) const = default;
 };
 
 // The settings for the failures of one actor. They belong to its own props, and its parent applies them.

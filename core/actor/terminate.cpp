@@ -22,13 +22,13 @@ void close_mailbox(Cell &cell) {
         if (cold->stash) {
             (void)cold->stash->unstash_all();
         }
-        if (PolledClaim *claim = open_claim(cell)) {
-            (void)claim->end(0, claim->begun_at());
-        }
-        if (cold->backlog) {
-            (void)inbox.set_aside_all();
-            cold->backlog->close(inbox.set_aside());
-        }
+    }
+    if (PolledClaim *claim = open_claim(cell)) {
+        (void)claim->end(0, claim->begun_at());
+    }
+    if (Backlog *backlog = cell.backlog()) {
+        (void)inbox.set_aside_all();
+        backlog->close(inbox.set_aside());
     }
     do {
         (void)inbox.set_aside_all();

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/base/block_pool.h"
+#include "core/base/patience.h"
 #include "core/base/ref_bank.h"
 #include "core/message/actor_ref.h"
 #include "core/message/inline_envelope.h"
@@ -16,6 +17,22 @@ namespace motet {
 static constexpr std::size_t kInEnvelope = sizeof(InlineEnvelope) - sizeof(Message);
 static constexpr std::size_t kInBlock = 4;
 static_assert((kInEnvelope + sizeof(Message)) % 8 == 0 && (kInBlock + sizeof(Message)) % 8 == 0);
+
+namespace {
+
+// An envelope in a block of its own. The number is where an InlineEnvelope has the start of its message.
+struct SharingEnvelope final : Envelope {
+    SharingEnvelope(Message &message, const ActorRef *sender, const TraceContext &trace)
+        : Envelope(message, sender, trace) {}
+
+    uint32_t number = 0;
+};
+
+}  // namespace
+
+bool Envelope::contains_message() const {
+    return reinterpret_cast<const char *>(message_) == reinterpret_cast<const char *>(this) + kInEnvelope;
+}
 
 Message *Message::make(TypeId type, Bytes payload) {
     void *block = allocate_block(kInBlock + sizeof(Message) + payload.size());
@@ -43,7 +60,7 @@ Envelope *Envelope::certain(TypeId type, Bytes payload, const ActorRef *sender, 
 }
 
 Envelope *Envelope::share(Message &message, const ActorRef *sender, const TraceContext &trace) {
-    void *block = allocate_block(sizeof(Envelope));
+    void *block = allocate_block(sizeof(SharingEnvelope));
     if (!block) {
         return nullptr;
     }
@@ -51,7 +68,7 @@ Envelope *Envelope::share(Message &message, const ActorRef *sender, const TraceC
     if (sender) {
         RefBank::retain(*sender);
     }
-    return new (block) Envelope(message, sender, trace);
+    return new (block) SharingEnvelope(message, sender, trace);
 }
 
 Envelope *Envelope::copy() const {
@@ -64,6 +81,31 @@ Envelope *Envelope::copy() const {
         same->passed_ = passed_;
     }
     return same;
+}
+
+uint32_t Envelope::arrival() const {
+    return contains_message() ? 0 : static_cast<const SharingEnvelope *>(this)->number;
+}
+
+Envelope *Envelope::numbered(uint32_t arrival) {
+    Envelope *sharing = this;
+    if (contains_message()) {
+        sharing = patiently([this] {
+            Envelope *same = copy();
+            return same ? same : throw std::bad_alloc();
+        });
+        sharing->question = question;
+        sharing->weighed = weighed;
+        destroy();
+    }
+    static_cast<SharingEnvelope *>(sharing)->number = arrival;
+    return sharing;
+}
+
+void Envelope::clear_arrival() {
+    if (!contains_message()) {
+        static_cast<SharingEnvelope *>(this)->number = 0;
+    }
 }
 
 void Envelope::pass(const Ptr<const Hop> &by) {
@@ -103,8 +145,8 @@ void Envelope::destroy() {
         RefBank::release(*hops_);
     }
     Message *message = message_;
-    if (reinterpret_cast<char *>(message) != reinterpret_cast<char *>(this) + kInEnvelope) [[unlikely]] {
-        free_block(this, sizeof(Envelope));
+    if (!contains_message()) [[unlikely]] {
+        free_block(this, sizeof(SharingEnvelope));
         message->release();
     } else if (message->let_go()) {
         free_block(this, sizeof(InlineEnvelope) + message->size());

@@ -110,6 +110,12 @@ class Envelope : public QueueNode {
         trace_.flags = trace.flags;
     }
 
+    // The number of the message at an actor with direct messages; 0: none. Only an envelope that does not contain its
+    // message has room for it. numbered() returns such an envelope in place of this one, and waits for memory.
+    uint32_t arrival() const;
+    [[nodiscard]] Envelope *numbered(uint32_t arrival);
+    void clear_arrival();
+
     // Adds a hop.
     void pass(const Ptr<const Hop> &by);
     void set_hops(const Hops &hops);
@@ -123,6 +129,8 @@ class Envelope : public QueueNode {
     ~Envelope() = default;
 
   private:
+    bool contains_message() const;
+
     Message *message_;
     const ActorRef *sender_;
     const Hop *hops_ = nullptr;  // the last one that is stored

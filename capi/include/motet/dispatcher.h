@@ -50,9 +50,13 @@ typedef struct motet_batch motet_batch_t;
  *   CANCEL     a singleton or partition may not act any longer (motet/quorum_lease.h), but its handler still runs.
  *              Cancel the handler if the language can do this, and complete the actor as usual. correlation is the
  *              number of the actor
+ *   TURN       no message, but handled and completed like one. It is the only delivery for its actor in a batch
+ *   RECALL     the state of an actor has changed, whose turn the program may have. correlation is its number
  *
- * Only MESSAGE belongs to an actor. Answer each TASK, LEASE and DISCOVERY once, with motet_dispatcher_answer().
- * correlation is the number of the request.
+ * TURN and RECALL come only for actors with direct messages (motet/direct.h).
+ *
+ * Only MESSAGE and TURN belong to an actor. Answer each TASK, LEASE and DISCOVERY once, with
+ * motet_dispatcher_answer(). correlation is the number of the request.
  */
 #define MOTET_DELIVERY_MESSAGE 1
 #define MOTET_DELIVERY_REPLY 2
@@ -61,6 +65,8 @@ typedef struct motet_batch motet_batch_t;
 #define MOTET_DELIVERY_LEASE 5
 #define MOTET_DELIVERY_DISCOVERY 6
 #define MOTET_DELIVERY_CANCEL 7
+#define MOTET_DELIVERY_TURN 8
+#define MOTET_DELIVERY_RECALL 9
 
 /* A delivery: 96 bytes, little-endian. The records of a batch are motet_batch_stride() bytes apart. Later versions can
  * add fields at the end, which makes this distance larger. The references belong to the batch; to keep one longer, use
@@ -75,7 +81,7 @@ typedef struct motet_delivery {
     uint64_t data_offset; /* 40  where the payload begins in the arena */
     uint64_t data_size;   /* 48  the size of the payload in bytes */
     int32_t index;        /* 56  counts the deliveries of the actor since it was last completed, from 0 */
-    int32_t reserved;     /* 60  zero */
+    uint32_t arrival;     /* 60  its place among direct messages, see motet_direct_state(); 0: before all */
     uint8_t trace[26];    /* 64  the trace context of the handler */
     uint8_t padding[6];   /* 90  zero */
 } motet_delivery_t;
@@ -118,7 +124,9 @@ MOTET_API int64_t motet_dispatcher_poll(motet_dispatcher_t *dispatcher, motet_ba
  *            after it go back to the mailbox, and the supervisor decides what happens
  *   message  a description of the failure, or NULL
  *
- * Returns MOTET_OK, or NOT_FOUND if the actor has nothing to complete. Since 0.1.
+ * Returns MOTET_OK, or NOT_FOUND if the actor has nothing to complete. For an actor with direct messages
+ * (motet/direct.h), it can also return 1: the program keeps the turn, and completes it again later, with `handled` 0.
+ * Since 0.1.
  */
 MOTET_API int32_t motet_dispatcher_complete(motet_dispatcher_t *dispatcher, uint64_t actor, int64_t handled,
                                             int32_t code, MOTET_NULLABLE const char *message);
@@ -204,6 +212,16 @@ MOTET_API int32_t motet_dispatcher_answer(motet_dispatcher_t *dispatcher, uint64
 MOTET_API int32_t motet_dispatcher_ask(motet_dispatcher_t *dispatcher, const motet_ref_t *target, uint64_t correlation,
                                        motet_type_t type, MOTET_NULLABLE const uint8_t *data, size_t size,
                                        int64_t timeout_ms, MOTET_NULLABLE const uint8_t *trace, size_t trace_size);
+
+/* Waits for the end of an ask of this dispatcher, and fills a batch with its delivery. The calling thread then needs
+ * no other thread to poll for it. One thread at a time may wait for an ask.
+ *
+ *   timeout_ms  above 0. A simulated system does not wait
+ *
+ * Returns 1; 0 if the delivery is left to motet_dispatcher_poll(), because it has taken it already or the time has
+ * passed; or CLOSED, or INVALID. Since 0.1. */
+MOTET_API int64_t motet_dispatcher_await(motet_dispatcher_t *dispatcher, motet_batch_t *batch, uint64_t correlation,
+                                         int64_t timeout_ms);
 
 /* Stops an actor as motet_ref_graceful_stop() does. The result is a delivery of this dispatcher with this correlation
  * number: a MOTET_TYPE_STOPPED, or a failure. Since 0.1. */

@@ -44,6 +44,7 @@
 #include <motet/config.h>
 #include <motet/control.h>
 #include <motet/dead_letters.h>
+#include <motet/direct.h>
 #include <motet/discovery.h>
 #include <motet/dispatcher.h>
 #include <motet/error.h>

@@ -131,8 +131,8 @@ TEST_F(StressTest, PolledPollersShareTheWork) {
                     run += !failed;
                 }
                 inside[actor].fetch_sub(1);
-                dispatcher->complete(actor, static_cast<int64_t>(run), failed ? Code::FAILED : Code::OK,
-                                     failed ? "told to" : "");
+                (void)dispatcher->complete(actor, static_cast<int64_t>(run), failed ? Code::FAILED : Code::OK,
+                                           failed ? "told to" : "");
             }
         }
     };

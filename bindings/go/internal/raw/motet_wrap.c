@@ -1870,6 +1870,25 @@ intgo _wrap_dispatcher_ask_raw(motet_dispatcher_t *_swig_go_0, motet_ref_t *_swi
 }
 
 
+long long _wrap_dispatcher_await_raw(motet_dispatcher_t *_swig_go_0, motet_batch_t *_swig_go_1, long long _swig_go_2, long long _swig_go_3) {
+  motet_dispatcher_t *arg1 = (motet_dispatcher_t *) 0 ;
+  motet_batch_t *arg2 = (motet_batch_t *) 0 ;
+  uint64_t arg3 ;
+  int64_t arg4 ;
+  int64_t result;
+  long long _swig_go_result;
+  
+  arg1 = *(motet_dispatcher_t **)&_swig_go_0; 
+  arg2 = *(motet_batch_t **)&_swig_go_1; 
+  arg3 = (uint64_t)_swig_go_2; 
+  arg4 = (int64_t)_swig_go_3; 
+  
+  result = (int64_t)motet_dispatcher_await(arg1,arg2,arg3,arg4);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
 motet_error_t *_wrap_dispatcher_graceful_stop_raw(motet_dispatcher_t *_swig_go_0, motet_ref_t *_swig_go_1, long long _swig_go_2, intgo _swig_go_3, _goslice_ _swig_go_4, long long _swig_go_5, _goslice_ _swig_go_6) {
   motet_dispatcher_t *arg1 = (motet_dispatcher_t *) 0 ;
   motet_ref_t *arg2 = (motet_ref_t *) 0 ;
@@ -2013,6 +2032,137 @@ long long _wrap_batch_complete_raw(motet_batch_t *_swig_go_0) {
   
   result = (int64_t)motet_batch_complete(arg1);
   _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+long long _wrap_direct_actor_raw(motet_dispatcher_t *_swig_go_0, motet_ref_t *_swig_go_1) {
+  motet_dispatcher_t *arg1 = (motet_dispatcher_t *) 0 ;
+  motet_ref_t *arg2 = (motet_ref_t *) 0 ;
+  uint64_t result;
+  long long _swig_go_result;
+  
+  arg1 = *(motet_dispatcher_t **)&_swig_go_0; 
+  arg2 = *(motet_ref_t **)&_swig_go_1; 
+  
+  result = (uint64_t)motet_direct_actor(arg1,(struct motet_ref const *)arg2);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+long long _wrap_direct_state_raw(motet_ref_t *_swig_go_0) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  uint64_t result;
+  long long _swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  
+  result = (uint64_t)motet_direct_state((struct motet_ref const *)arg1);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+long long _wrap_direct_open_raw(motet_ref_t *_swig_go_0) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  int64_t result;
+  long long _swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  
+  result = (int64_t)motet_direct_open((struct motet_ref const *)arg1);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+intgo _wrap_direct_dead_letter_raw(motet_ref_t *_swig_go_0, intgo _swig_go_1, _gostring_ _swig_go_2, motet_ref_t *_swig_go_3, intgo _swig_go_4, _goslice_ _swig_go_5, _goslice_ _swig_go_6) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  int32_t arg2 ;
+  char *arg3 = (char *) 0 ;
+  motet_ref_t *arg4 = (motet_ref_t *) 0 ;
+  motet_type_t arg5 ;
+  uint8_t *arg6 = (uint8_t *) 0 ;
+  size_t arg7 ;
+  uint8_t *arg8 = (uint8_t *) 0 ;
+  size_t arg9 ;
+  int32_t result;
+  intgo _swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = (int32_t)_swig_go_1; 
+  
+  arg3 = (char *)malloc(_swig_go_2.n + 1);
+  memcpy(arg3, _swig_go_2.p, _swig_go_2.n);
+  arg3[_swig_go_2.n] = '\0';
+  
+  arg4 = *(motet_ref_t **)&_swig_go_3; 
+  arg5 = (motet_type_t)_swig_go_4; 
+  
+  arg6 = (uint8_t *)_swig_go_5.array;
+  arg7 = (size_t)_swig_go_5.len;
+  
+  
+  arg8 = (uint8_t *)_swig_go_6.array;
+  arg9 = (size_t)_swig_go_6.len;
+  
+  
+  result = (int32_t)motet_direct_dead_letter((struct motet_ref const *)arg1,arg2,(char const *)arg3,(struct motet_ref const *)arg4,arg5,(unsigned char const *)arg6,arg7,(unsigned char const *)arg8,arg9);
+  _swig_go_result = result; 
+  free(arg3); 
+  return _swig_go_result;
+}
+
+
+void _wrap_direct_make_room_raw(motet_ref_t *_swig_go_0) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  
+  motet_direct_make_room((struct motet_ref const *)arg1);
+  
+}
+
+
+intgo _wrap_direct_fail_raw(motet_dispatcher_t *_swig_go_0, long long _swig_go_1, long long _swig_go_2, intgo _swig_go_3, _gostring_ _swig_go_4, motet_ref_t *_swig_go_5, intgo _swig_go_6, _goslice_ _swig_go_7, _goslice_ _swig_go_8) {
+  motet_dispatcher_t *arg1 = (motet_dispatcher_t *) 0 ;
+  uint64_t arg2 ;
+  int64_t arg3 ;
+  int32_t arg4 ;
+  char *arg5 = (char *) 0 ;
+  motet_ref_t *arg6 = (motet_ref_t *) 0 ;
+  motet_type_t arg7 ;
+  uint8_t *arg8 = (uint8_t *) 0 ;
+  size_t arg9 ;
+  uint8_t *arg10 = (uint8_t *) 0 ;
+  size_t arg11 ;
+  int32_t result;
+  intgo _swig_go_result;
+  
+  arg1 = *(motet_dispatcher_t **)&_swig_go_0; 
+  arg2 = (uint64_t)_swig_go_1; 
+  arg3 = (int64_t)_swig_go_2; 
+  arg4 = (int32_t)_swig_go_3; 
+  
+  arg5 = (char *)malloc(_swig_go_4.n + 1);
+  memcpy(arg5, _swig_go_4.p, _swig_go_4.n);
+  arg5[_swig_go_4.n] = '\0';
+  
+  arg6 = *(motet_ref_t **)&_swig_go_5; 
+  arg7 = (motet_type_t)_swig_go_6; 
+  
+  arg8 = (uint8_t *)_swig_go_7.array;
+  arg9 = (size_t)_swig_go_7.len;
+  
+  
+  arg10 = (uint8_t *)_swig_go_8.array;
+  arg11 = (size_t)_swig_go_8.len;
+  
+  
+  result = (int32_t)motet_direct_fail(arg1,arg2,arg3,arg4,(char const *)arg5,(struct motet_ref const *)arg6,arg7,(unsigned char const *)arg8,arg9,(unsigned char const *)arg10,arg11);
+  _swig_go_result = result; 
+  free(arg5); 
   return _swig_go_result;
 }
 

@@ -1,0 +1,84 @@
+/* Direct messages: a message between two actors of one polled dispatcher stays an object of their language. The
+ * bindings for Python, Java and Go are built on this. Programs in C and C++ do not need it.
+ *
+ * The language keeps these messages in a direct mailbox, and runs their handlers without a call of the engine. All
+ * other messages still arrive as deliveries (motet/dispatcher.h). docs/internals/direct-messages.md explains how the
+ * language merges both, so that messages stay in order.
+ *
+ * Threads: all functions may be called from any thread.
+ */
+#ifndef MOTET_DIRECT_H
+#define MOTET_DIRECT_H
+
+#include <motet/dispatcher.h>
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+/* The flags in the state of an actor: see motet_direct_state().
+ *
+ *   OPEN         a direct message may be sent. Otherwise, call motet_direct_open() first
+ *   MAIL         the engine has work for the actor. Complete it before the next direct message
+ *   INTERRUPTED  a system message waits, which also comes before the remaining deliveries
+ *   FULL         a direct message was refused. Call motet_direct_make_room() after some were handled
+ *   CHECKED      the setting actor.check-messages is on
+ */
+#define MOTET_DIRECT_OPEN 1
+#define MOTET_DIRECT_MAIL 2
+#define MOTET_DIRECT_INTERRUPTED 4
+#define MOTET_DIRECT_FULL 8
+#define MOTET_DIRECT_CHECKED 16
+
+/* A message stays an object only if it has fewer bytes than this. The limits in bytes count larger ones. */
+#define MOTET_DIRECT_SIZE 1024
+
+/* Returns the number of an actor of this dispatcher that accepts direct messages, and 0 for every other reference.
+ * Routees of a pool, singletons, partitions, and actors whose mailbox has priorities, a size, a high watermark or
+ * another overflow policy do not accept them. Since 0.1. */
+MOTET_API uint64_t motet_direct_actor(motet_dispatcher_t *dispatcher, const motet_ref_t *actor);
+
+/* Returns the address of the state of an actor; 0 if the actor does not accept direct messages. The state is an aligned
+ * uint32_t. Read it atomically, and never write it. It is valid as long as the reference is held.
+ *
+ * Its low bits are MOTET_DIRECT_*. The others count the messages that have arrived in the engine. A direct message
+ * comes before a delivery if the `arrival` of the delivery is not 0, and (int32_t)(arrival - state) > 0 for the state
+ * at the time when the direct message was sent. Since 0.1. */
+MOTET_API uint64_t motet_direct_state(const motet_ref_t *actor);
+
+/* Sets the flag OPEN. From the first call on, the language keeps the turn of the actor while the engine has no work
+ * for it: see motet_dispatcher_complete().
+ *
+ * Returns how many direct messages may wait behind the first one; INVALID if the actor does not accept any. Since 0.1.
+ */
+MOTET_API int64_t motet_direct_open(const motet_ref_t *actor);
+
+/* Makes a direct message a dead letter.
+ *
+ *   cause   STOPPED, UNHANDLED, or MAILBOX_FULL. MAILBOX_FULL sets the flag FULL. While it is set, the engine refuses
+ *           messages for the actor too, and the actor is not writable
+ *   reason  a description for the log; NULL: none
+ *
+ * Returns the cause; or INVALID, or NO_MEMORY. Since 0.1. */
+MOTET_API int32_t motet_direct_dead_letter(const motet_ref_t *actor, int32_t cause, MOTET_NULLABLE const char *reason,
+                                           MOTET_NULLABLE const motet_ref_t *sender, motet_type_t type,
+                                           MOTET_NULLABLE const uint8_t *data, size_t size,
+                                           MOTET_NULLABLE const uint8_t *trace, size_t trace_size);
+
+/* Clears the flag FULL. Since 0.1. */
+MOTET_API void motet_direct_make_room(const motet_ref_t *actor);
+
+/* Completes an actor whose handler has failed with a direct message. The first `handled` deliveries were handled, and
+ * the others go back to the mailbox. The supervisor decides what happens. code and message describe the failure, and
+ * the other parameters the direct message.
+ *
+ * Returns MOTET_OK, NOT_FOUND (the language does not have the turn of the actor), or INVALID. Since 0.1. */
+MOTET_API int32_t motet_direct_fail(motet_dispatcher_t *dispatcher, uint64_t actor, int64_t handled, int32_t code,
+                                    MOTET_NULLABLE const char *message, MOTET_NULLABLE const motet_ref_t *sender,
+                                    motet_type_t type, MOTET_NULLABLE const uint8_t *data, size_t size,
+                                    MOTET_NULLABLE const uint8_t *trace, size_t trace_size);
+
+#ifdef __cplusplus
+}
+#endif
+#endif

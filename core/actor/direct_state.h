@@ -1,0 +1,37 @@
+// DirectState is the word by which a language merges its direct messages for an actor with those of the engine. Any
+// thread can use it. See docs/internals/direct-messages.md.
+// Knows: the order of arrival, flags. Must never know: the direct messages, which stay in the language.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+
+namespace motet {
+
+class DirectState {
+  public:
+    // The values are those of motet/direct.h.
+    enum Flag : uint32_t { kOpen = 1, kMail = 2, kInterrupted = 4, kFull = 8, kChecked = 16 };
+
+    explicit DirectState(bool checked) : word_(checked ? uint32_t{kChecked} : 0) {}
+
+    const void *address() const { return &word_; }
+    bool has(Flag flag) const { return (word_.load() & flag) != 0; }
+
+    // Return whether the flags have changed.
+    bool set(uint32_t flags) { return (word_.fetch_or(flags) & flags) != flags; }
+    bool clear(uint32_t flags) { return (word_.load() & flags) != 0 && (word_.fetch_and(~flags) & flags) != 0; }
+
+    // Returns the number for a message that is about to be pushed.
+    uint32_t next_arrival() {
+        const uint32_t arrival = (word_.fetch_add(kStep) + kStep) & ~(kStep - 1);
+        return arrival != 0 ? arrival : (word_.fetch_add(kStep) + kStep) & ~(kStep - 1);
+    }
+
+  private:
+    static constexpr uint32_t kStep = 32;  // the bit above the flags
+
+    std::atomic<uint32_t> word_;
+};
+
+}  // namespace motet
