@@ -48,6 +48,8 @@ func (s *System) eventName(goType reflect.Type) string {
 	switch goType {
 	case reflect.TypeOf((*ClusterEvent)(nil)).Elem():
 		return "cluster"
+	case reflect.TypeOf((*MemberEvent)(nil)).Elem():
+		return "members"
 	case reflect.TypeOf((*RemotingEvent)(nil)).Elem():
 		return "remoting"
 	}

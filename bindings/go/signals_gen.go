@@ -42,6 +42,16 @@ func (m Member) HasRole(role string) bool {
 // change.
 type ClusterEvent interface{ clusterEvent() }
 
+// MemberEvent is a change of the status or reachability of one member. Subscribers of "members" receive these events.
+type MemberEvent interface {
+	ClusterEvent
+	// Details returns the member.
+	Details() Member
+}
+
+// Details returns the member of a MemberEvent.
+func (m Member) Details() Member { return m }
+
 // RemotingEvent is an event for subscribers of "remoting".
 type RemotingEvent interface {
 	// Details returns the fields of the event.

@@ -299,9 +299,9 @@ func (s *System) Peers() ([]Peer, error) {
 // CodeInvalidState, the system has no keys, or the key file has a new key, which needs a restart.
 func (s *System) ReloadKeys() error { return takeError(raw.System_reload_keys(s.handle)) }
 
-// Subscribe subscribes an actor to a topic of the engine: "cluster" (it receives values of ClusterEvent),
-// "dead-letters" (DeadLetter), "mailboxes" (MailboxHighWatermark) or "remoting" (RemotingEvent). The subscription ends
-// with the actor. For events of the program, use SubscribeTo.
+// Subscribe subscribes an actor to a topic of the engine: "cluster" (it receives values of ClusterEvent), "members"
+// (MemberEvent), "dead-letters" (DeadLetter), "mailboxes" (MailboxHighWatermark) or "remoting" (RemotingEvent). The
+// subscription ends with the actor. For events of the program, use SubscribeTo.
 func (s *System) Subscribe(subscriber *Ref, topic string) error {
 	return s.subscribe(subscriber, topic, raw.System_subscribe)
 }
@@ -321,7 +321,7 @@ func (s *System) subscribe(subscriber *Ref, topic string, call func(system, subs
 }
 
 // SubscribeTo subscribes an actor to events of one type. This is a registered type of the program, or an event of
-// the engine, such as DeadLetter or MemberUp. ClusterEvent and RemotingEvent stand for all events of their topics.
+// the engine, such as DeadLetter or MemberUp. ClusterEvent, MemberEvent and RemotingEvent stand for all their events.
 func SubscribeTo[Event any](subscriber *Ref) error {
 	return withEvents[Event](subscriber, (*System).Subscribe)
 }

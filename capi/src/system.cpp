@@ -41,14 +41,16 @@ motet_error_t *with_events(motet_system_t *system, const motet_ref_t *subscriber
             return local;
         }
         const motet::Cell *actor = to_cell(subscriber);
-        Result<motet::TypeRange> events = motet::EventStream::named(its_system.types(), event);
+        Result<std::vector<motet::TypeRange>> events = motet::EventStream::named(its_system.types(), event);
         if (!events.ok()) {
             return std::move(events.status());
         }
-        if (subscribe) {
-            its_system.events().subscribe(events.value(), *actor);
-        } else {
-            its_system.events().unsubscribe(events.value(), *actor);
+        for (const motet::TypeRange range : events.value()) {
+            if (subscribe) {
+                its_system.events().subscribe(range, *actor);
+            } else {
+                its_system.events().unsubscribe(range, *actor);
+            }
         }
         return {};
     });

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <utility>
 
 #include "core/actor/cell.h"
 
@@ -10,24 +11,31 @@ namespace motet {
 // "a, b and c"
 static std::string topic_names() {
     std::string names;
+    std::string_view previous;
     for (const Topic &topic : kTopics) {
-        names += (names.empty() ? "" : &topic == std::end(kTopics) - 1 ? " and " : ", ") + std::string(topic.name);
+        if (std::exchange(previous, topic.name) != topic.name) {
+            const bool is_last = topic.name == std::rbegin(kTopics)->name;
+            names += (names.empty() ? "" : is_last ? " and " : ", ") + std::string(topic.name);
+        }
     }
     return names;
 }
 
-Result<TypeRange> EventStream::named(const TypeTable &types, std::string_view name) {
+Result<std::vector<TypeRange>> EventStream::named(const TypeTable &types, std::string_view name) {
     const std::optional<TypeId> type = types.find(name);
-    if (type && *type >= types::first_user && !is_engines(name)) {
-        return TypeRange{*type, *type};
-    }
+    bool is_one_event = type && *type >= types::first_user && !is_engines(name);
+    std::vector<TypeRange> ranges;
     for (const auto &[topic, events] : kTopics) {
+        is_one_event = is_one_event || (type && events.contains(*type));
         if (topic == name) {
-            return events;
+            ranges.push_back(events);
         }
-        if (type && events.contains(*type)) {
-            return TypeRange{*type, *type};
-        }
+    }
+    if (is_one_event) {
+        return std::vector<TypeRange>{{*type, *type}};
+    }
+    if (!ranges.empty()) {
+        return ranges;
     }
     return Status(Code::INVALID,
                   "event \"" + std::string(name.substr(0, TypeTable::kMaxNameSize)) + "\": there are the topics " +

@@ -22,7 +22,7 @@ class EventStream {
   public:
     // Returns the events with a name: that of a topic in kTopics, of an event of the engine, or of a known type of the
     // program. Errors: INVALID.
-    static Result<TypeRange> named(const TypeTable &types, std::string_view name);
+    static Result<std::vector<TypeRange>> named(const TypeTable &types, std::string_view name);
 
     // A second subscription to the same type has no effect.
     void subscribe(TypeRange events, const ActorRef &subscriber);

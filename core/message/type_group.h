@@ -33,7 +33,7 @@ struct TypeRange {
     bool contains(TypeId type) const { return first <= type && type <= last; }
 };
 
-// A name under which an actor subscribes to several events.
+// A name under which an actor subscribes to several events. A name has one Topic for each range of its events.
 struct Topic {
     std::string_view name;
     TypeRange events;

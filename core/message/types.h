@@ -181,10 +181,12 @@ constexpr TypeRange kClusterEvents{types::cluster_state, types::cluster_shutting
 constexpr TypeRange kMailboxesEvents{types::mailbox_high_watermark, types::mailbox_high_watermark};
 
 constexpr Topic kTopics[] = {
-    {"dead-letters", kDeadLettersEvents},
-    {"remoting", kRemotingEvents},
-    {"cluster", kClusterEvents},
-    {"mailboxes", kMailboxesEvents},
+    {"dead-letters", {types::dead_letter, types::dead_letter}},
+    {"remoting", {types::remoting_error, types::remoting_shut_down}},
+    {"cluster", {types::cluster_state, types::cluster_shutting_down}},
+    {"mailboxes", {types::mailbox_high_watermark, types::mailbox_high_watermark}},
+    {"members", {types::member_joined, types::member_reachable}},
+    {"members", {types::member_preparing_for_shutdown, types::member_ready_for_shutdown}},
 };
 
 // The keys of a payload, in the order in which encode_body() takes their values.

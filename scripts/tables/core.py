@@ -18,9 +18,10 @@ def keys_of(name, keys):
 
 
 def topics():
-    ranges = {name: (f"k{name.title().replace('-', '')}Events", snake(first), snake(last)) for name, first, last in types.topics()}
-    constants = "".join(f"constexpr TypeRange {constant}{{types::{first}, types::{last}}};\n" for constant, first, last in ranges.values())
-    listed = "".join(f'    {{"{name}", {constant}}},\n' for name, (constant, _, _) in ranges.items())
+    rows = [(name, f"{{types::{snake(first)}, types::{snake(last)}}}") for name, first, last in types.topics()]
+    whole = [row for row in rows if [name for name, _ in rows].count(row[0]) == 1]
+    constants = "".join(f"constexpr TypeRange k{name.title().replace('-', '')}Events{events};\n" for name, events in whole)
+    listed = "".join(f'    {{"{name}", {events}}},\n' for name, events in rows)
     return f"{constants}\nconstexpr Topic kTopics[] = {{\n{listed}}};"
 
 

@@ -114,11 +114,18 @@ def cluster_event(events, names):
     nested = []
     for event in events:
         fields = event.own_fields or [types.Field("member", "member", "the member")]
-        nested.append(record(event.name, linked(event.meaning, names - {event.name}), fields, " implements ClusterEvent", indent="    "))
-    permitted = "".join(f",\n                ClusterEvent.{event.name}" for event in events)
+        interface = " implements MemberEvent" if event.struct else " implements ClusterEvent"
+        nested.append(record(event.name, linked(event.meaning, names - {event.name}), fields, interface, indent="    "))
+    permitted = "".join(f",\n                ClusterEvent.{name}" for name in ["MemberEvent", *(event.name for event in events if not event.struct)])
     return f"""{javadoc('An event for subscribers of "cluster". They first receive a {@link ClusterState}, then one event for each change.')}
 public sealed interface ClusterEvent extends Signal
         permits ClusterState{permitted} {{
+    /** A change of the status or reachability of one member. Subscribers of "members" receive these events. */
+    sealed interface MemberEvent extends ClusterEvent {{
+        /** Returns the member. */
+        Member member();
+    }}
+
 {chr(10).join(nested)}}}
 """
 

@@ -118,8 +118,7 @@ void Correspondence::start(uint8_t place) {
             told_event(life, event);
         }
     });
-    life.node->system().events().subscribe(EventStream::named(life.node->system().types(), "remoting").value(),
-                                           *life.listener);
+    life.node->system().events().subscribe(kRemotingEvents, *life.listener);
     present_[place] = &life;
     for (size_t i = 0; i < kWriters; ++i) {
         spawn(life, "writer-" + std::to_string(i));

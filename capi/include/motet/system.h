@@ -190,6 +190,7 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_report_health(m
  *   "dead-letters"            motet.DeadLetter, see motet/dead_letters.h
  *   "remoting"                all types motet.remote.*, see motet/types.h
  *   "cluster"                 all types motet.cluster.*, see motet/types.h
+ *   "members"                 those about the status or reachability of one member, such as motet.cluster.MemberUp
  *   "mailboxes"               motet.MailboxHighWatermark
  *
  * A subscriber of motet.cluster.State immediately receives the present state. A second subscription to the same event

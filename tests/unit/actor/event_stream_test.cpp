@@ -22,9 +22,9 @@ class EventStreamTest : public ActorTest {
     }
 
     TypeRange events(const std::string &name) {
-        Result<TypeRange> named = EventStream::named(system->types(), name);
+        Result<std::vector<TypeRange>> named = EventStream::named(system->types(), name);
         EXPECT_TRUE(named.ok()) << named.status().message();
-        return named.value();
+        return named.value().front();
     }
 
     EventStream &stream() { return system->events(); }
@@ -91,10 +91,25 @@ TEST_F(EventStreamTest, ATopicStandsForItsTypes) {
     EXPECT_FALSE(stream().has_subscribers(types::join_refused));
 }
 
+TEST_F(EventStreamTest, MembersAreExactlyTheChangesOfAMember) {
+    const Result<std::vector<TypeRange>> members = EventStream::named(system->types(), "members");
+    ASSERT_TRUE(members.ok());
+    for (const EngineType &known : kEngineTypes) {
+        const auto &[type, name, group, rights, sender] = known;
+        const bool expected =
+            std::string_view(name).starts_with("motet.cluster.Member") && type != types::member_data_changed;
+        bool found = false;
+        for (const TypeRange range : members.value()) {
+            found = found || range.contains(type);
+        }
+        EXPECT_EQ(found, expected) << name;
+    }
+}
+
 TEST_F(EventStreamTest, OtherNamesThanEventsAreRefused) {
     for (const char *name :
          {"motet.PoisonPill", "motet.PreStart", "motet.no.such", "", "two words", "gossip", "test.Unknown"}) {
-        Result<TypeRange> named = EventStream::named(system->types(), name);
+        Result<std::vector<TypeRange>> named = EventStream::named(system->types(), name);
         ASSERT_FALSE(named.ok()) << name;
         EXPECT_EQ(named.status().code(), Code::INVALID);
     }

@@ -23,7 +23,7 @@ void note_events(Node &node, const std::string &topic = "remoting") {
         }
         return Code::OK;
     });
-    node.system->events().subscribe(EventStream::named(node.system->types(), topic).value(), *actor);
+    node.system->events().subscribe(EventStream::named(node.system->types(), topic).value().front(), *actor);
 }
 
 TEST(RemotingEvents, ALaterSubscriberGetsTheListeningAddress) {

@@ -90,7 +90,7 @@ template <class Class, class... M> class Instance<Class, Messages<M...>> {
     static constexpr motet_type_t any_type = 0;
 
     template <class T> static motet_type_t number(motet_system_t *system) {
-        if constexpr (std::is_same_v<T, Message>) {
+        if constexpr (std::is_same_v<T, Message> || EventFamily<T>) {
             return any_type;
         } else {
             return check_number(type_of<T>(system), message_name<T>::value);
@@ -107,6 +107,14 @@ template <class Class, class... M> class Instance<Class, Messages<M...>> {
             static_assert(std::convertible_to<decltype(object_.receive(context, message)), bool>,
                           "the overload for motet::Message returns whether it handled it, and is not a coroutine");
             return object_.receive(context, message);
+        } else if constexpr (EventFamily<T>) {
+            if (!T::includes(type)) {
+                return false;
+            }
+            static_assert(std::is_void_v<decltype(object_.receive(context, T{message}))>,
+                          "the handler of a family of events is not a coroutine, and returns nothing");
+            object_.receive(context, T{message});
+            return true;
         } else {
             if (type != handled) {
                 return false;

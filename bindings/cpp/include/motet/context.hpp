@@ -147,16 +147,16 @@ class Context {
         return static_cast<Code>(motet_ref_unwatch(motet_context_self(context_), target.get()));
     }
 
-    // Subscribes this actor to events. event: the name of a message type; or a topic: "cluster", "remoting",
-    // "dead-letters" or "mailboxes".
+    // Subscribes this actor to events. event: the name of a message type; or a topic: "cluster", "members",
+    // "remoting", "dead-letters" or "mailboxes".
     void subscribe(const std::string &event) {
         detail::check(
             motet_system_subscribe(motet_context_system(context_), motet_context_self(context_), event.c_str()));
     }
 
-    // Subscribes this actor to events of one type: context.subscribe<OrderPlaced>().
-    template <Sendable Event> void subscribe() { system().template subscribe<Event>(self()); }
-    template <Sendable Event> void unsubscribe() { system().template unsubscribe<Event>(self()); }
+    // Subscribes this actor to events of one type or family: context.subscribe<OrderPlaced>().
+    template <class Event> void subscribe() { system().template subscribe<Event>(self()); }
+    template <class Event> void unsubscribe() { system().template unsubscribe<Event>(self()); }
 
     // Sends an event to every actor of this system that subscribes to its type, in the current trace. This actor is the
     // sender. Returns the number of actors that accepted it.

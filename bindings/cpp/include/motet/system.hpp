@@ -12,6 +12,7 @@
 #include <motet/config.hpp>
 #include <motet/dead_letters.hpp>
 #include <motet/duration.hpp>
+#include <motet/event_families.hpp>
 #include <motet/future.hpp>
 #include <motet/props.hpp>
 #include <motet/shutdown.hpp>
@@ -156,7 +157,7 @@ class SystemView {
     }
 
     // Subscribes an actor of this system to events. event: the name of a message type; or a topic: "cluster",
-    // "remoting", "dead-letters" or "mailboxes".
+    // "members", "remoting", "dead-letters" or "mailboxes".
     void subscribe(const Ref &subscriber, const std::string &event) const {
         detail::check(motet_system_subscribe(system_, subscriber.get(), event.c_str()));
     }
@@ -171,6 +172,12 @@ class SystemView {
     }
     template <Sendable Event> void unsubscribe(const Ref &subscriber) const {
         unsubscribe(subscriber, message_name<Event>::value);
+    }
+
+    // The same for all events of a family: system.subscribe<motet::AnyMemberEvent>(ref).
+    template <EventFamily Family> void subscribe(const Ref &subscriber) const { subscribe(subscriber, Family::topic); }
+    template <EventFamily Family> void unsubscribe(const Ref &subscriber) const {
+        unsubscribe(subscriber, Family::topic);
     }
 
     // Sends an event to every actor of this system that subscribes to its type. Returns the number of actors that

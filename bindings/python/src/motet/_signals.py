@@ -24,7 +24,7 @@ from motet.signals import (
 )
 
 #: Classes that stand for all events of a topic.
-TOPICS: dict[type, str] = {ClusterEvent: "cluster", RemotingEvent: "remoting"}
+TOPICS: dict[type, str] = {ClusterEvent: "cluster", MemberEvent: "members", RemotingEvent: "remoting"}
 
 #: The fields that are times. The payload has them in nanoseconds.
 _TIMES = {cls: [field.name for field in fields(cls) if "unit" in field.metadata] for cls in RECEIVED.values()}

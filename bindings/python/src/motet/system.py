@@ -223,8 +223,9 @@ class System:
     def subscribe(self, subscriber: ActorRef, events: str | type) -> None:
         """Subscribes an actor of this system to events.
 
-        events: a topic ("cluster", "dead-letters", "mailboxes" or "remoting"); or a class, which is a message of the
-        program or an event of the engine, such as motet.DeadLetter.
+        events: a topic ("cluster", "members", "dead-letters", "mailboxes" or "remoting"); or a class, which is a message
+        of the program or an event of the engine, such as motet.DeadLetter. motet.ClusterEvent, motet.MemberEvent and
+        motet.RemotingEvent stand for all their events.
         """
         for name in self._node.codec.events(events):
             _native.system_subscribe(self._node.handle, subscriber._handle, name)

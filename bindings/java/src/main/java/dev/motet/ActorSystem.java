@@ -190,8 +190,8 @@ public final class ActorSystem implements AutoCloseable {
     }
 
     /**
-     * Subscribes an actor to a topic: "dead-letters", "mailboxes", "remoting" or "cluster". The subscription ends with
-     * the actor.
+     * Subscribes an actor to a topic: "dead-letters", "mailboxes", "remoting", "cluster" or "members". The subscription
+     * ends with the actor.
      */
     public void subscribe(ActorRef subscriber, String topic) {
         Motet.system_subscribe(handle, subscriber.handle(), topic);
@@ -200,7 +200,8 @@ public final class ActorSystem implements AutoCloseable {
 
     /**
      * Subscribes an actor to events of one type: a record that this system publishes, or an event of the engine, such
-     * as {@link DeadLetter}. The subscription ends with the actor.
+     * as {@link DeadLetter}. {@link ClusterEvent}, {@link ClusterEvent.MemberEvent} and {@link RemotingEvent} stand for
+     * all their events. The subscription ends with the actor.
      */
     public void subscribe(ActorRef subscriber, Class<?> event) {
         subscribe(subscriber, eventName(event));

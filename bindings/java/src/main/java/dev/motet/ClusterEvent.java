@@ -9,99 +9,95 @@ import java.util.List;
  */
 public sealed interface ClusterEvent extends Signal
         permits ClusterState,
-                ClusterEvent.MemberJoined,
-                ClusterEvent.MemberWeaklyUp,
-                ClusterEvent.MemberUp,
-                ClusterEvent.MemberLeft,
-                ClusterEvent.MemberExited,
-                ClusterEvent.MemberDowned,
-                ClusterEvent.MemberRemoved,
-                ClusterEvent.MemberUnreachable,
-                ClusterEvent.MemberReachable,
-                ClusterEvent.MemberPreparingForShutdown,
-                ClusterEvent.MemberReadyForShutdown,
+                ClusterEvent.MemberEvent,
                 ClusterEvent.LeaderChanged,
                 ClusterEvent.RoleLeaderChanged,
                 ClusterEvent.ConvergenceBlocked,
                 ClusterEvent.JoinRefused,
                 ClusterEvent.MemberDataChanged,
                 ClusterEvent.ClusterShuttingDown {
+    /** A change of the status or reachability of one member. Subscribers of "members" receive these events. */
+    sealed interface MemberEvent extends ClusterEvent {
+        /** Returns the member. */
+        Member member();
+    }
+
     /**
      * The member has joined, and is not up yet.
      *
      * @param member the member
      */
-    record MemberJoined(Member member) implements ClusterEvent {}
+    record MemberJoined(Member member) implements MemberEvent {}
 
     /**
      * The member can work, but cannot become up while other members are unreachable.
      *
      * @param member the member
      */
-    record MemberWeaklyUp(Member member) implements ClusterEvent {}
+    record MemberWeaklyUp(Member member) implements MemberEvent {}
 
     /**
      * The member is up.
      *
      * @param member the member
      */
-    record MemberUp(Member member) implements ClusterEvent {}
+    record MemberUp(Member member) implements MemberEvent {}
 
     /**
      * The member begins to leave.
      *
      * @param member the member
      */
-    record MemberLeft(Member member) implements ClusterEvent {}
+    record MemberLeft(Member member) implements MemberEvent {}
 
     /**
      * The member is leaving, and its actors are being stopped.
      *
      * @param member the member
      */
-    record MemberExited(Member member) implements ClusterEvent {}
+    record MemberExited(Member member) implements MemberEvent {}
 
     /**
      * The member was declared down.
      *
      * @param member the member
      */
-    record MemberDowned(Member member) implements ClusterEvent {}
+    record MemberDowned(Member member) implements MemberEvent {}
 
     /**
      * The member is no longer part of the cluster.
      *
      * @param member the member
      */
-    record MemberRemoved(Member member) implements ClusterEvent {}
+    record MemberRemoved(Member member) implements MemberEvent {}
 
     /**
      * The member cannot be reached at present.
      *
      * @param member the member
      */
-    record MemberUnreachable(Member member) implements ClusterEvent {}
+    record MemberUnreachable(Member member) implements MemberEvent {}
 
     /**
      * The member can be reached again.
      *
      * @param member the member
      */
-    record MemberReachable(Member member) implements ClusterEvent {}
+    record MemberReachable(Member member) implements MemberEvent {}
 
     /**
      * The member prepares for the shutdown of the whole cluster.
      *
      * @param member the member
      */
-    record MemberPreparingForShutdown(Member member) implements ClusterEvent {}
+    record MemberPreparingForShutdown(Member member) implements MemberEvent {}
 
     /**
      * The member is ready for the shutdown of the whole cluster.
      *
      * @param member the member
      */
-    record MemberReadyForShutdown(Member member) implements ClusterEvent {}
+    record MemberReadyForShutdown(Member member) implements MemberEvent {}
 
     /**
      * The cluster has another leader, or none.

@@ -45,6 +45,9 @@ final class SignalTypes {
         if (event == ClusterEvent.class) {
             return "cluster";
         }
+        if (event == ClusterEvent.MemberEvent.class) {
+            return "members";
+        }
         if (event == RemotingEvent.class) {
             return "remoting";
         }
