@@ -50,7 +50,7 @@ target_compile_definitions(spdlog::spdlog INTERFACE SPDLOG_USE_STD_FORMAT)
 add_library(nlohmann_json::nlohmann_json INTERFACE IMPORTED)
 target_include_directories(nlohmann_json::nlohmann_json INTERFACE ${headers})
 
-# libsodium, for the encryption of libzmq. When it runs it chooses between the files for several processors.
+# libsodium, for the encryption of libzmq and for signatures. When it runs it chooses between the files for several processors.
 file(GLOB_RECURSE sources ${sodium_SOURCE_DIR}/src/libsodium/*.c ${sodium_SOURCE_DIR}/src/libsodium/*.S)
 set(VERSION 1.0.18)
 set(SODIUM_LIBRARY_VERSION_MAJOR 10)
@@ -88,6 +88,7 @@ target_compile_definitions(zmq PUBLIC ZMQ_STATIC PRIVATE _GNU_SOURCE ZMQ_HAVE_LI
 target_link_libraries(zmq PUBLIC sodium Threads::Threads)
 set_target_properties(zmq PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 24)
 add_library(PkgConfig::libzmq ALIAS zmq)
+add_library(PkgConfig::libsodium ALIAS sodium)
 
 # libmicrohttpd, without TLS and without what only programs need that take forms and passwords.
 set(sources daemon connection reason_phrase memorypool mhd_str mhd_send mhd_panic mhd_threads mhd_sockets mhd_itc mhd_compat mhd_mono_clock

@@ -3,7 +3,7 @@
 file(GLOB core_sources CONFIGURE_DEPENDS */*.cpp)
 add_library(motet_core STATIC ${core_sources})
 target_include_directories(motet_core PUBLIC ${PROJECT_SOURCE_DIR})
-target_link_libraries(motet_core PUBLIC Threads::Threads PRIVATE motet_warnings motet_msgpack PkgConfig::libzmq spdlog::spdlog nlohmann_json::nlohmann_json motet_toml resolv)
+target_link_libraries(motet_core PUBLIC Threads::Threads PRIVATE motet_warnings motet_msgpack PkgConfig::libzmq PkgConfig::libsodium spdlog::spdlog nlohmann_json::nlohmann_json motet_toml resolv)
 motet_unity(motet_core message/fields.cpp message/signals.cpp data/exchange.cpp remote/outbound_lane.cpp
     cluster/event_body.cpp cluster/events.cpp cluster/lease.cpp cluster/snapshot_json.cpp testkit/probe.cpp)
 

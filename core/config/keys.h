@@ -14,7 +14,8 @@ inline bool uses_keys(const Config &config) {
     return std::find(chosen.begin(), chosen.end(), "enabled") != chosen.end()
                ? config.boolean("remote.curve.enabled")
                : !config.text("remote.curve.key-file").empty() ||
-                     !config.text("remote.curve.authorized-keys-file").empty();
+                     !config.text("remote.curve.authorized-keys-file").empty() ||
+                     !config.text("remote.curve.authority-file").empty();
 }
 
 }  // namespace motet

@@ -24,7 +24,8 @@ std::vector<std::string> configuration_for_worker(const Config &parent) {
             values.emplace(setting.key, setting.standard);
         }
     }
-    for (const char *key : {"remote.curve.key-file", "remote.curve.authorized-keys-file", "remote.ipc.directory"}) {
+    for (const char *key : {"remote.curve.key-file", "remote.curve.authorized-keys-file", "remote.curve.authority-file",
+                            "remote.ipc.directory"}) {
         if (std::string &path = values[key]; !path.empty()) {
             std::error_code ignored;
             path = std::filesystem::absolute(path, ignored).string();  // the worker can have another directory

@@ -4,7 +4,6 @@
 #include <charconv>
 
 #include "core/base/host.h"
-#include "core/remote/guarded_file.h"
 
 namespace motet {
 
@@ -56,18 +55,6 @@ std::vector<std::string_view> words_of(std::string_view line) {
 }
 
 }  // namespace
-
-Result<PeerKeys> PeerKeys::read(const std::string &path) {
-    const Result<std::string> text = read_guarded_file(path, false);
-    if (!text.ok()) {
-        return Status(text.status().code(), text.status().message());
-    }
-    Result<PeerKeys> keys = parse(text.value());
-    if (!keys.ok()) {
-        return Status(keys.status().code(), "\"" + path + "\", " + keys.status().message());
-    }
-    return keys;
-}
 
 Result<PeerKeys> PeerKeys::parse(std::string_view text) {
     PeerKeys keys;

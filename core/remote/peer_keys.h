@@ -26,9 +26,6 @@ namespace motet {
 
 class PeerKeys {
   public:
-    // Errors: IO, BAD_VALUE (with the line and what is wrong with it, or because other users can write the file).
-    static Result<PeerKeys> read(const std::string &path);
-
     // Errors: BAD_VALUE, with the line.
     static Result<PeerKeys> parse(std::string_view text);
 

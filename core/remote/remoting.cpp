@@ -22,6 +22,8 @@ std::unique_ptr<Transport> Remoting::zmq_transport(const System &system) {
     settings.curve.enabled = uses_keys(system.config());
     settings.curve.key_file = system.config().text("remote.curve.key-file");
     settings.curve.authorized_keys_file = system.config().text("remote.curve.authorized-keys-file");
+    settings.curve.authority_file = system.config().text("remote.curve.authority-file");
+    settings.curve.system = system.config().text("system.name");
     return std::make_unique<ZmqTransport>(settings, system.clock());
 }
 

@@ -4,6 +4,8 @@
 #include <sys/stat.h>
 #include <zmq.hpp>
 
+#include "core/remote/guarded_file.h"
+
 namespace motet {
 
 namespace {
@@ -18,20 +20,22 @@ enum Part { version, id, domain, address, routing_id, mechanism, credentials, pa
 
 zmq::const_buffer bytes_of(const CurveKey &key) { return {key.data(), key.size()}; }
 
-Status about(const char *setting, const Status &status) {
-    return Status(status.code(), std::string(setting) + ": " + status.message());
+Status about(const std::string &setting, const Status &status) {
+    return Status(status.code(), setting + ": " + status.message());
 }
+
+int64_t seconds_since_1970() { return SystemClock().now().wall / kSecond; }
 
 }  // namespace
 
-ZmqCurve::ZmqCurve(const CurveSettings &settings, Stamps read, const CurveKeyPair &keys, PeerKeys peers)
-    : settings_(settings), read_(read), keys_(keys), peers_(std::move(peers)) {}
+ZmqCurve::ZmqCurve(const CurveSettings &settings, Stamps read, const CurveKeyPair &keys)
+    : settings_(settings), read_(read), keys_(keys) {}
 
 ZmqCurve::~ZmqCurve() = default;
 
 Result<std::unique_ptr<ZmqCurve>> ZmqCurve::open(const CurveSettings &settings) {
     for (const auto &[key, file] : {std::pair("remote.curve.key-file", settings.key_file),
-                                    std::pair("remote.curve.authorized-keys-file", settings.authorized_keys_file)}) {
+                                    std::pair(settings.list_setting.c_str(), settings.authorized_keys_file)}) {
         if (file.empty()) {
             return Status(Code::BAD_VALUE, std::string(key) + ": encryption needs this file; see docs/security.md");
         }
@@ -41,11 +45,11 @@ Result<std::unique_ptr<ZmqCurve>> ZmqCurve::open(const CurveSettings &settings) 
     if (!keys.ok()) {
         return std::move(keys.status());
     }
-    Result<PeerKeys> peers = read_peers(settings);
-    if (!peers.ok()) {
-        return std::move(peers.status());
+    std::unique_ptr<ZmqCurve> curve(new ZmqCurve(settings, before, keys.value()));
+    if (Status read = curve->read_peers(); !read.ok()) {
+        return read;
     }
-    return std::unique_ptr<ZmqCurve>(new ZmqCurve(settings, before, keys.value(), std::move(peers.value())));
+    return curve;
 }
 
 bool ZmqCurve::needs_reload(Nanos now) {
@@ -53,7 +57,7 @@ bool ZmqCurve::needs_reload(Nanos now) {
         return false;
     }
     next_check_ = now + kSecond;
-    return stamps(settings_) != read_;
+    return stamps(settings_) != read_ || seconds_since_1970() >= validity_.until;
 }
 
 Nanos ZmqCurve::watch(IoLoop &loop) {
@@ -64,11 +68,14 @@ Nanos ZmqCurve::watch(IoLoop &loop) {
 
 Status ZmqCurve::reload() {
     read_ = stamps(settings_);
-    Result<PeerKeys> peers = read_peers(settings_);
-    if (!peers.ok()) {
-        return std::move(peers.status());
+    if (Status read = read_peers(); !read.ok()) {
+        if (seconds_since_1970() < validity_.until) {
+            return read;
+        }
+        peers_ = {};
+        validity_.until = INT64_MAX;  // the serial number stays
+        return {read.code(), "the list in use has expired, so no node is authorized now; " + read.message()};
     }
-    peers_ = std::move(peers.value());
     Result<CurveKeyPair> keys = read_keys(settings_);
     if (!keys.ok()) {
         return std::move(keys.status());
@@ -87,9 +94,44 @@ Result<CurveKeyPair> ZmqCurve::read_keys(const CurveSettings &settings) {
     return keys.ok() ? std::move(keys) : about("remote.curve.key-file", keys.status());
 }
 
-Result<PeerKeys> ZmqCurve::read_peers(const CurveSettings &settings) {
-    Result<PeerKeys> peers = PeerKeys::read(settings.authorized_keys_file);
-    return peers.ok() ? std::move(peers) : about("remote.curve.authorized-keys-file", peers.status());
+Status ZmqCurve::read_peers() {
+    const Result<std::string> text = read_guarded_file(settings_.authorized_keys_file, false);
+    if (!text.ok()) {
+        return about(settings_.list_setting, text.status());
+    }
+    Result<ListValidity> validity = settings_.authority_file.empty() ? ListValidity() : check_signature(text.value());
+    if (!validity.ok()) {
+        return std::move(validity.status());
+    }
+    Result<PeerKeys> peers = PeerKeys::parse(text.value());
+    if (!peers.ok()) {
+        return {peers.status().code(),
+                settings_.list_setting + ": \"" + settings_.authorized_keys_file + "\", " + peers.status().message()};
+    }
+    peers_ = std::move(peers.value());
+    validity_ = validity.value();
+    return {};
+}
+
+Result<ListValidity> ZmqCurve::check_signature(std::string_view list) const {
+    const Result<std::string> text = read_guarded_file(settings_.authority_file, false);
+    if (!text.ok()) {
+        return about("remote.curve.authority-file", text.status());
+    }
+    const Result<KeyAuthority> authority = KeyAuthority::parse(text.value());
+    if (!authority.ok()) {
+        return about("remote.curve.authority-file: \"" + settings_.authority_file + "\"", authority.status());
+    }
+    Result<ListValidity> validity = authority.value().verify(list, settings_.system, seconds_since_1970());
+    if (validity.ok() && validity.value().serial < validity_.serial) {
+        validity = Status(Code::BAD_VALUE, "its serial number is " + std::to_string(validity.value().serial) +
+                                               "; expected at least " + std::to_string(validity_.serial) +
+                                               ", which this node has accepted before");
+    }
+    if (!validity.ok()) {
+        return about(settings_.list_setting + ": \"" + settings_.authorized_keys_file + "\"", validity.status());
+    }
+    return validity;
 }
 
 ZmqCurve::Stamps ZmqCurve::stamps(const CurveSettings &settings) {
@@ -100,7 +142,7 @@ ZmqCurve::Stamps ZmqCurve::stamps(const CurveSettings &settings) {
         }
         return {file.st_dev, file.st_ino, file.st_size, file.st_ctim.tv_sec * kSecond + file.st_ctim.tv_nsec};
     };
-    return {stamp(settings.key_file), stamp(settings.authorized_keys_file)};
+    return {stamp(settings.key_file), stamp(settings.authorized_keys_file), stamp(settings.authority_file)};
 }
 
 void ZmqCurve::bind(zmq::context_t &context) {
@@ -170,7 +212,7 @@ std::vector<std::string> ZmqCurve::authenticate() {
         const bool authorized = whole && (peers_.contains(key) || (key == keys_.open && !sharing_.empty()));
         if (!authorized) {
             refused.push_back("a connection from " + request[zap::address].to_string() + " with the public key " +
-                              key_text(key) + ", which is not in remote.curve.authorized-keys-file");
+                              key_text(key) + ", which is not in " + settings_.list_setting);
         }
         const std::string user = authorized ? key_text(key) : "";
         handler_->send(zmq::str_buffer("1.0"), zmq::send_flags::sndmore);

@@ -1,7 +1,8 @@
 // ZmqCurve encrypts the sockets of a ZmqTransport, and admits only peers with an authorized key. It has the keys of
 // this node, those of the peers, and the handler that ZeroMQ asks about each connection (ZAP, RFC 27).
 //
-// The files are reloaded if one of them has changed, or on request. An invalid list of keys changes nothing.
+// The files are reloaded if one of them has changed, or on request. An invalid list of keys changes nothing. When a
+// signed list expires, no key is authorized until there is a valid one.
 // Thread of the transport. Knows: keys, the options of ZeroMQ. Must never know: frames, connections.
 #pragma once
 
@@ -13,6 +14,7 @@
 
 #include "core/base/clock.h"
 #include "core/remote/io_loop.h"
+#include "core/remote/key_authority.h"
 #include "core/remote/peer_keys.h"
 #include "core/remote/zmq_settings.h"
 
@@ -42,7 +44,7 @@ class ZmqCurve {
     // Replies to the ZAP requests that wait. Returns a description of each connection that it refuses.
     std::vector<std::string> authenticate();
 
-    // Returns whether a file has changed since it was read. Checks the files at most once a second.
+    // Returns whether a file has changed since it was read, or the list has expired. Checks at most once a second.
     bool needs_reload(Nanos now);
 
     // Returns when to call needs_reload().
@@ -67,19 +69,23 @@ class ZmqCurve {
         int64_t changed = 0;
         bool operator==(const Stamp &) const = default;
     };
-    using Stamps = std::array<Stamp, 2>;
+    using Stamps = std::array<Stamp, 3>;
     static Stamps stamps(const CurveSettings &settings);
 
     static Result<CurveKeyPair> read_keys(const CurveSettings &settings);
-    static Result<PeerKeys> read_peers(const CurveSettings &settings);
 
-    ZmqCurve(const CurveSettings &settings, Stamps read, const CurveKeyPair &keys, PeerKeys peers);
+    // Replaces the list of authorized keys. An error changes nothing.
+    Status read_peers();
+    Result<ListValidity> check_signature(std::string_view list) const;
+
+    ZmqCurve(const CurveSettings &settings, Stamps read, const CurveKeyPair &keys);
 
     const CurveSettings settings_;
     Stamps read_;
     Nanos next_check_ = 0;  // of the files
     const CurveKeyPair keys_;
     PeerKeys peers_;
+    ListValidity validity_;      // of peers_
     std::set<Address> sharing_;  // the nodes that have the key of this one
     std::unique_ptr<zmq::socket_t> handler_;
     bool has_requests_ = true;

@@ -14,6 +14,9 @@ struct CurveSettings {
     bool enabled = false;
     std::string key_file;
     std::string authorized_keys_file;
+    std::string list_setting = "remote.curve.authorized-keys-file";  // the name of that file in errors
+    std::string authority_file;                                      // empty: the list needs no signature
+    std::string system;                                              // for which the list must be signed
 };
 
 struct ZmqTransportSettings {

@@ -1,6 +1,7 @@
 #include "core/remote/peer_keys.h"
 
 #include "core/base/random.h"
+#include "core/remote/zmq_curve.h"
 #include "tests/unit/remote/key_files.h"
 
 namespace motet {
@@ -80,17 +81,17 @@ TEST(PeerKeys, ErrorNamesTheInvalidLine) {
 
 TEST(PeerKeys, AreRefusedWhereOthersCanChangeThem) {
     const KeyFiles files;
+    files.make("own");
+    CurveSettings settings;
+    settings.key_file = files.path("own");
+    settings.authorized_keys_file = files.path("peers");
+    const std::string list = "remote.curve.authorized-keys-file: \"" + files.path("peers") + "\"";
     files.write("peers", digits('1') + " *\n", 0664);
-    const Result<PeerKeys> read = PeerKeys::read(files.path("peers"));
-    ASSERT_FALSE(read.ok());
-    EXPECT_EQ(read.status().message(), "\"" + files.path("peers") +
-                                           "\" can be changed by others than its owner (its mode is 0664); run: chmod "
-                                           "go-w " +
-                                           files.path("peers"));
+    EXPECT_EQ(ZmqCurve::open(settings).status().message(),
+              list + " can be changed by others than its owner (its mode is 0664); run: chmod go-w " +
+                  files.path("peers"));
     files.write("peers", digits('1') + " *\nx\n", 0644);
-    EXPECT_EQ(
-        PeerKeys::read(files.path("peers")).status().message().rfind("\"" + files.path("peers") + "\", line 2: ", 0),
-        0u);
+    EXPECT_TRUE(ZmqCurve::open(settings).status().message().starts_with(list + ", line 2: "));
 }
 
 TEST(PeerKeys, SurviveRandomInput) {
