@@ -292,6 +292,7 @@ const char *motet_cluster_state_leader(const motet_cluster_state_t *state);
 void motet_cluster_state_free(motet_cluster_state_t *state);
 typedef struct motet_control_reply motet_control_reply_t;
 motet_error_t *motet_control_call(const char *socket, const char *command, int64_t timeout_ms, motet_control_reply_t **out);
+motet_error_t *motet_control_call_remote(const char *address, const char *key_file, const char *node_key_file, const char *command, int64_t timeout_ms, motet_control_reply_t **out);
 int32_t motet_control_reply_code(const motet_control_reply_t *reply);
 const char *motet_control_reply_text(const motet_control_reply_t *reply);
 void motet_control_reply_free(motet_control_reply_t *reply);

@@ -31,6 +31,9 @@ static const char usage[] =
     "  dead ADDRESS[#UID]    the process of a member has certainly ended: remove it at once\n"
     "  prepare-for-full-shutdown   prepare the end of the whole cluster\n"
     "    --socket PATH       the control socket of the node; default: the variable MOTET_CONTROL__SOCKET\n"
+    "    --node HOST:PORT    instead, the control.port of a node on any machine; needs the next two options\n"
+    "    --key FILE          your secret key\n"
+    "    --node-key FILE     the public key of the node\n"
     "    --timeout SECONDS   how long to wait for it; default: 10\n"
     "\n"
     "  --json                JSON on standard output, errors included\n"
@@ -43,6 +46,9 @@ typedef struct options {
     const char *command;
     const char *address;
     const char *socket;
+    const char *node;
+    const char *key;
+    const char *node_key;
     const char *config;
     const char *settings[64];
     int setting_count;
@@ -92,7 +98,11 @@ static int call(const options_t *options) {
         return wrong_usage("the address is too long", NULL);
     }
     motet_control_reply_t *reply = NULL;
-    motet_error_t *error = motet_control_call(options->socket, command, options->timeout * 1000, &reply);
+    int64_t timeout_ms = options->timeout * 1000;
+    motet_error_t *error =
+        options->node != NULL
+            ? motet_control_call_remote(options->node, options->key, options->node_key, command, timeout_ms, &reply)
+            : motet_control_call(options->socket, command, timeout_ms, &reply);
     if (error != NULL) {
         int32_t code = motet_error_code(error);
         return report(options, error, code == MOTET_E_TIMEOUT ? TOO_LATE : NO_NODE);
@@ -224,6 +234,12 @@ static int take(options_t *options, const char *name, const char *value) {
     }
     if (strcmp(name, "--socket") == 0) {
         options->socket = value;
+    } else if (!node && strcmp(name, "--node") == 0) {
+        options->node = value;
+    } else if (!node && strcmp(name, "--key") == 0) {
+        options->key = value;
+    } else if (!node && strcmp(name, "--node-key") == 0) {
+        options->node_key = value;
     } else if (node && strcmp(name, "--config") == 0) {
         options->config = value;
     } else if (node && strcmp(name, "--set") == 0) {
@@ -317,7 +333,10 @@ int main(int argc, char **argv) {
     if (strcmp(options.command, "node") == 0) {
         return run_node(&options);
     }
-    if (options.socket == NULL || *options.socket == '\0') {
+    if ((options.node != NULL) != (options.key != NULL) || (options.node != NULL) != (options.node_key != NULL)) {
+        return wrong_usage("--node, --key and --node-key are needed together", NULL);
+    }
+    if (options.node == NULL && (options.socket == NULL || *options.socket == '\0')) {
         return wrong_usage("the socket of the node is missing: --socket PATH, or MOTET_CONTROL__SOCKET", NULL);
     }
     return call(&options);

@@ -1,7 +1,7 @@
 #include <motet/control.h>
 
 #include "capi/src/objects.h"
-#include "core/manage/control_socket.h"
+#include "core/manage/control.h"
 
 using motet::Code;
 using motet::ControlReply;
@@ -13,6 +13,13 @@ struct motet_control_reply {
     ControlReply reply;
 };
 
+static Status hand_out_reply(Result<ControlReply> reply, motet_control_reply_t **out) {
+    if (reply.ok()) {
+        *out = new motet_control_reply{std::move(reply.value())};
+    }
+    return std::move(reply.status());
+}
+
 motet_error_t *motet_control_call(const char *socket, const char *command, int64_t timeout_ms,
                                   motet_control_reply_t **out) {
     return guard([&]() -> Status {
@@ -20,13 +27,23 @@ motet_error_t *motet_control_call(const char *socket, const char *command, int64
             return null_argument(socket == nullptr ? "socket" : command == nullptr ? "command" : "out");
         }
         *out = nullptr;
-        Result<ControlReply> reply =
-            motet::control_call(socket, command, std::max<motet::Nanos>(from_milliseconds(timeout_ms), 0));
-        if (!reply.ok()) {
-            return std::move(reply.status());
+        return hand_out_reply(
+            motet::control_call(socket, command, std::max<motet::Nanos>(from_milliseconds(timeout_ms), 0)), out);
+    });
+}
+
+motet_error_t *motet_control_call_remote(const char *address, const char *key_file, const char *node_key_file,
+                                         const char *command, int64_t timeout_ms, motet_control_reply_t **out) {
+    return guard([&]() -> Status {
+        if (address == nullptr || command == nullptr || out == nullptr) {
+            return null_argument(address == nullptr ? "address" : command == nullptr ? "command" : "out");
         }
-        *out = new motet_control_reply{std::move(reply.value())};
-        return {};
+        *out = nullptr;
+        if (key_file == nullptr || node_key_file == nullptr) {
+            return null_argument(key_file == nullptr ? "key_file" : "node_key_file");
+        }
+        const motet::RemoteControl node{address, key_file, node_key_file};
+        return hand_out_reply(node.call(command, std::max<motet::Nanos>(from_milliseconds(timeout_ms), 0)), out);
     });
 }
 

@@ -1,5 +1,6 @@
 #include "core/manage/control_service.h"
 
+#include <algorithm>
 #include <charconv>
 #include <vector>
 
@@ -114,6 +115,13 @@ std::string error_json(const Status &status) {
 
 }  // namespace
 
+Status check_control_command(std::string_view command) {
+    if (command.size() >= kMaxControlCommand || command.find('\n') != std::string_view::npos) {
+        return {Code::BAD_VALUE, "a command is one line of less than " + std::to_string(kMaxControlCommand) + " bytes"};
+    }
+    return {};
+}
+
 ControlReply ControlService::answer(std::string_view line) const {
     std::string_view rest = line;
     std::string_view command = take_word(rest);
@@ -125,7 +133,18 @@ ControlReply ControlService::answer(std::string_view line) const {
     if (done.ok()) {
         return {Code::OK, std::move(done.value())};
     }
-    return {done.status().code(), json ? error_json(done.status()) : printable(done.status().message())};
+    return refusal(line, done.status());
+}
+
+bool ControlService::only_reads(std::string_view line) {
+    constexpr std::string_view kReading[] = {"status",       "members", "leader", "unreachable",
+                                             "is-singleton", "alive",   "ready",  "metrics"};
+    const std::string_view first = take_word(line);
+    return std::count(std::begin(kReading), std::end(kReading), first == "json" ? take_word(line) : first) > 0;
+}
+
+ControlReply ControlService::refusal(std::string_view line, const Status &reason) {
+    return {reason.code(), take_word(line) == "json" ? error_json(reason) : printable(reason.message())};
 }
 
 Result<std::string> ControlService::carry_out(std::string_view command, const std::string &argument, bool json) const {

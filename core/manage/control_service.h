@@ -15,6 +15,9 @@ namespace motet {
 // The longest command, with its line feed.
 constexpr size_t kMaxControlCommand = 4096;
 
+// Errors: BAD_VALUE (too long, or not one line).
+Status check_control_command(std::string_view command);
+
 struct ControlReply {
     Code code = Code::OK;
     std::string text;  // the result, or the reason for the refusal
@@ -32,6 +35,12 @@ class ControlService {
     // {code, name, message}} after a failure. Errors: INVALID (no such command; metrics have no JSON), and those of
     // Cluster and Health.
     ControlReply answer(std::string_view line) const;
+
+    // Returns whether a line is a command that changes nothing.
+    static bool only_reads(std::string_view line);
+
+    // Returns the reply to a line that has failed, in the format that the line asks for.
+    static ControlReply refusal(std::string_view line, const Status &reason);
 
   private:
     Result<std::string> carry_out(std::string_view command, const std::string &argument, bool json) const;

@@ -238,9 +238,8 @@ Result<ControlReply> control_call(const std::string &path, const std::string &co
     if (!place.ok()) {
         return Status(place.status().code(), place.status().message());
     }
-    if (command.size() >= kMaxControlCommand || command.find('\n') != std::string::npos) {
-        return Status(Code::BAD_VALUE,
-                      "a command is one line of less than " + std::to_string(kMaxControlCommand) + " bytes");
+    if (Status valid = check_control_command(command); !valid.ok()) {
+        return valid;
     }
     const Descriptor node(socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
     const Nanos patience = std::max<Nanos>(timeout, kMillisecond);

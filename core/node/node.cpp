@@ -93,7 +93,7 @@ Status Node::begin(std::unique_ptr<Transport> transport) {
                         std::string hindrance = cluster ? cluster->hindrance() : std::string();
                         return hindrance.empty() && singletons ? singletons->mismatch() : hindrance;
                     });
-    return config.text("control.socket").empty() ? Status() : open_control_socket();
+    return control_.open(config, system_->log(), cluster_, *health_, [this] { return metrics(); });
 }
 
 Status Node::export_spans(std::unique_ptr<SpanSink> sink) {
@@ -111,25 +111,6 @@ Status Node::export_spans(std::unique_ptr<SpanSink> sink) {
         return std::move(exporter.status());
     }
     exporter_ = std::move(exporter.value());
-    return {};
-}
-
-Status Node::open_control_socket() {
-    if (!cluster_) {
-        return Status(Code::BAD_VALUE,
-                      "control.socket: it is about membership, and this node can be no member, as cluster.enabled or "
-                      "remote.enabled is off or cluster.client.initial-contacts is set; expected nothing");
-    }
-    Result<std::unique_ptr<ControlSocket>> socket = ControlSocket::open(
-        system_->config().text("control.socket"),
-        [service = ControlService(cluster_, *health_, [this] { return metrics(); })](std::string_view line) {
-            return service.answer(line);
-        },
-        system_->log());
-    if (!socket.ok()) {
-        return std::move(socket.status());
-    }
-    control_ = std::move(socket.value());
     return {};
 }
 
@@ -339,7 +320,7 @@ Status Node::end(Nanos deadline) {
     constexpr Nanos kLeastExporting = 100 * kMillisecond;
     const auto left = [&] { return std::max<Nanos>(deadline - system_->clock().now().mono, 0); };
     termination_.stop();
-    control_.reset();
+    control_.close();
     std::vector<std::function<void()>> calls;
     {
         std::lock_guard lock(mutex_);

@@ -13,7 +13,7 @@
 #include "core/actor/system.h"
 #include "core/base/lock_check.h"
 #include "core/cluster/cluster.h"
-#include "core/manage/control_socket.h"
+#include "core/manage/control.h"
 #include "core/manage/health.h"
 #include "core/node/termination.h"
 #include "core/remote/remoting.h"
@@ -79,7 +79,6 @@ class Node final : public RefCounted {
     Status begin(std::unique_ptr<Transport> transport);
     Status begin_membership();
     Status begin_as_client();
-    Status open_control_socket();
     using Done = std::function<void()>;
     void add_cluster_tasks();
     void add_terminate_task();
@@ -95,7 +94,7 @@ class Node final : public RefCounted {
     Ptr<CoordinatedShutdown> shutdown_;
     std::unique_ptr<SpanExporter> exporter_;
     std::optional<Health> health_;
-    std::unique_ptr<ControlSocket> control_;
+    Control control_;
     Termination termination_;
 
     // open until all phases are done. Then one thread ends the rest.

@@ -16,6 +16,7 @@ std::vector<std::string> configuration_for_worker(const Config &parent) {
                                                  {"remote.creation.deny", "*"},
                                                  {"cluster.enabled", "off"},
                                                  {"control.socket", ""},
+                                                 {"control.operators-file", ""},
                                                  {"http.enabled", "off"}};
     for (const Setting &setting : kSettings) {
         if (setting.key.starts_with("remote.")) {

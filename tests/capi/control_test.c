@@ -71,6 +71,17 @@ static void a_node_that_hangs_is_waited_for_in_vain(void) {
     rmdir(folder);
 }
 
+/* tests/security has the calls that a node answers. */
+static void a_remote_call_checks_its_arguments(void) {
+    motet_control_reply_t *reply = NULL;
+    CHECK_ERROR(MOTET_E_IO, "no-such.key",
+                motet_control_call_remote("127.0.0.1:1", "no-such.key", "b", "status", 10, &reply));
+    CHECK_ERROR(MOTET_E_BAD_VALUE, "one line", motet_control_call_remote("127.0.0.1:1", "a", "b", "a\nb", 10, &reply));
+    CHECK_ERROR(MOTET_E_INVALID, "node_key_file",
+                motet_control_call_remote("127.0.0.1:1", "a", NULL, "status", 10, &reply));
+    CHECK(reply == NULL);
+}
+
 static void a_null_reply_is_empty(void) {
     CHECK_CODE(MOTET_E_INVALID, motet_control_reply_code(NULL));
     CHECK_TEXT("", motet_control_reply_text(NULL));
@@ -81,6 +92,7 @@ int main(int argc, char **argv) {
     static const test_t tests[] = {
         TEST(a_node_answers_at_its_socket),
         TEST(a_node_that_hangs_is_waited_for_in_vain),
+        TEST(a_remote_call_checks_its_arguments),
         TEST(a_null_reply_is_empty),
     };
     return run_tests(tests, sizeof tests / sizeof *tests, argc, argv);

@@ -2,6 +2,7 @@
 
   security_test.py MOTET_KEYGEN START MOTET
 """
+import base64
 import os
 import pathlib
 import re
@@ -9,6 +10,7 @@ import socket
 import stat
 import subprocess
 import sys
+import time
 import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
@@ -134,7 +136,7 @@ class Document(Scratch):
         free = free_port()
         for settings in blocks("toml"):
             # This machine stands for the machine of the document.
-            settings = settings.replace('host = "10.0.0.1"', 'host = "127.0.0.1"').replace("2552", free)
+            settings = settings.replace('host = "10.0.0.1"', 'host = "127.0.0.1"').replace("2552", free).replace("2553", "0")
             (self.folder / "motet.toml").write_text(settings)
             done = self.run_in(sys.start, "motet.toml")
             self.assertEqual(done.returncode, 0, f"{settings}\n{done.stderr}")
@@ -155,6 +157,130 @@ class Document(Scratch):
         cure = re.search(r"run: (chmod .*)", refused.stderr)[1]
         self.assertEqual(self.run_in("sh", "-c", cure).returncode, 0)
         self.assertEqual(self.run_in(sys.start, "motet.toml").returncode, 0)
+
+
+class Operators(Scratch):
+    """The command motet from another machine."""
+
+    def setUp(self):
+        super().setUp()
+        self.run_in(sys.keygen, "--authorized-keys", "peers", "node=*")
+        self.run_in(sys.keygen, "--authorized-keys", "operators", "alice=*", "bob=10.0.0.1", "--client", "viewer")
+        self.port = free_port()
+        self.keys = {"remote.curve.key-file": "node.key", "remote.curve.authorized-keys-file": "peers", "control.port": self.port}
+
+    def call(self, operator, *command, node_key="node.key.pub"):
+        return self.run_motet(*command, "--node", "127.0.0.1:" + self.port, "--key", operator + ".key", "--node-key", node_key)
+
+    def assert_refused(self, done, code, text):
+        self.assertEqual((done.returncode, done.stdout), (code, ""), done.stderr)
+        self.assertIn(text, done.stderr)
+
+    def test_a_node_does_not_listen_by_default(self):
+        self.start_node("one", **self.keys)
+        self.assert_refused(self.call("alice", "status"), 3, "no node listens there")
+
+    def test_a_node_without_a_key_does_not_start(self):
+        self.assert_refused(self.run_motet("node", "--set", "control.operators-file=operators"), 1, "remote.curve.key-file")
+
+    def test_only_listed_operators_read_and_change_a_node(self):
+        node, address = self.start_node("one", **self.keys, **{"control.operators-file": "operators"})
+        self.assert_refused(self.call("node", "status"), 3, "is not in control.operators-file")
+        self.assert_refused(self.call("bob", "status"), 1, "with the address *")
+        self.assert_refused(self.call("alice", "status", node_key="bob.key.pub"), 3, "the public key of this node")
+        self.assert_refused(self.call("viewer", "join", address), 1, "it may only read")
+        self.assertIn('"UNTRUSTED"', self.call("viewer", "leave", "--json").stdout)
+        self.assertEqual(self.call("viewer", "leader").stdout, "none\n")
+
+        self.assertEqual(self.call("alice", "join", address).returncode, 0)
+        self.wait_up("one", 1)
+        self.assertIn(address + "\tup\t", self.call("viewer", "members").stdout)
+        self.assert_refused(self.call("alice", "down", "nonsense"), 1, "nonsense")
+
+        (self.folder / "operators").write_text((self.folder / "alice.key.pub").read_text().strip() + " *\n")
+        deadline = time.monotonic() + nodes.PATIENCE
+        while self.call("viewer", "status").returncode != 3:
+            self.assertLess(time.monotonic(), deadline, "a removed key still works")
+        self.assertEqual(self.call("alice", "leave").returncode, 0)
+        self.assertEqual(node.wait(nodes.PATIENCE), 0)
+
+
+class Authority(Scratch):
+    """Lists of keys that OpenSSL has signed."""
+
+    SETTINGS = {"remote.curve.authorized-keys-file": "peers", "remote.curve.authority-file": "authority.pub"}
+
+    def setUp(self):
+        super().setUp()
+        self.ports = {name: free_port() for name in ("one", "two")}
+        made = self.run_in(sys.keygen, "--authorized-keys", "all", *(f"{name}=127.0.0.1:{port}" for name, port in self.ports.items()))
+        self.lines = made.stdout.splitlines(keepends=True)
+        for name in "former", "authority", "stranger":
+            self.run_in("openssl", "genpkey", "-algorithm", "ed25519", "-out", name)
+        public = (self.run_in("openssl", "pkey", "-in", name, "-pubout").stdout for name in ("former", "authority"))
+        (self.folder / "authority.pub").write_text("".join(public))
+
+    def signed(self, lines, serial=1, seconds=3600, system="motet", signer="authority"):
+        until = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + seconds))
+        text = "".join(lines) + f"# valid for {system} serial {serial} until {until}\n"
+        (self.folder / "body").write_text(text)
+        self.run_in("openssl", "pkeyutl", "-sign", "-rawin", "-inkey", signer, "-in", "body", "-out", "signature")
+        return text + f"# signature {base64.b64encode((self.folder / 'signature').read_bytes()).decode()}\n"
+
+    def publish(self, text):
+        (self.folder / "next").write_text(text)
+        (self.folder / "next").replace(self.folder / "peers")
+
+    def start_cluster(self):
+        """Returns the log of the first node."""
+        started = []
+        for name, port in self.ports.items():
+            settings = {**nodes.FAST, **self.SETTINGS, "remote.curve.key-file": name + ".key", "remote.port": port, "log.level": "info",
+                        "cluster.seed-nodes": "motet.tcp://motet@127.0.0.1:" + self.ports["one"], "cluster.downing.strategy": "manual"}
+            command = nodes.node_command(sys.motet, name, settings)
+            started.append(subprocess.Popen(command, cwd=self.folder, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True))
+            self.addCleanup(self.end, started[-1])
+            self.await_line(started[-1].stdout, "\\Amotet.tcp://")
+        self.wait_up("one", 2)
+        return started[0].stdout
+
+    def await_line(self, log, pattern):
+        self.assertTrue(any(re.search(pattern, line) for line in log), pattern)
+
+    def test_a_node_does_not_start_with_an_invalid_list(self):
+        settings = [word for key, value in self.SETTINGS.items() for word in ("--set", f"{key}={value}")]
+        for text, reason in (
+            ("".join(self.lines), "it is not signed"),
+            (self.signed(self.lines) + self.lines[0], "it is not signed"),
+            (self.lines[1] + self.signed(self.lines[:1]), "it was changed after it was signed"),
+            (self.signed(self.lines, signer="stranger"), "no key of remote.curve.authority-file"),
+            (self.signed(self.lines, system="staging"), 'signed for the system "staging"'),
+            (self.signed(self.lines, seconds=-1), "it has expired"),
+            (self.signed(self.lines, serial="x"), "the line before its signature"),
+        ):
+            self.publish(text)
+            done = self.run_motet("node", "--set", "remote.curve.key-file=one.key", *settings)
+            self.assertEqual(done.returncode, 1, reason)
+            self.assertIn(reason, done.stderr)
+
+    def test_a_revoked_key_does_not_return_with_an_older_list(self):
+        older = self.signed(self.lines, serial=1, signer="former")
+        self.publish(older)
+        log = self.start_cluster()
+        self.publish(self.signed(self.lines[:1], serial=2))
+        self.await_line(log, "the keys were read again")
+        self.publish(older)
+        self.await_line(log, "its serial number is 1; expected at least 2")
+        self.wait_for("one", lambda members: len(members) == 1, "unreachable")
+
+    def test_an_expired_list_authorizes_no_node_until_it_is_renewed(self):
+        self.publish(self.signed(self.lines))
+        log = self.start_cluster()
+        self.publish(self.signed(self.lines, serial=2, seconds=6))
+        self.await_line(log, "the list in use has expired")
+        self.wait_for("one", lambda members: len(members) == 1, "unreachable")
+        self.publish(self.signed(self.lines, serial=3))
+        self.wait_for("one", lambda members: not members, "unreachable")
 
 
 if __name__ == "__main__":

@@ -1,6 +1,7 @@
-/* Control: inspects and controls a running node from another process on the same machine.
+/* Control: inspects and controls a running node from another process.
  *
- * The node needs the setting control.socket, the path of a local socket. Only the user of the node and root can use it.
+ * For processes on the same machine, the node needs the setting control.socket, the path of a local socket. Only the
+ * user of the node and root can use it. For other machines, it needs control.operators-file and a key of its own.
  * The program motet (docs/command-line.md) is built on this interface.
  *
  *     motet_control_reply_t *reply = NULL;
@@ -49,6 +50,21 @@ typedef struct motet_control_reply motet_control_reply_t;
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_control_call(const char *socket, const char *command,
                                                                        int64_t timeout_ms,
                                                                        MOTET_OWNED motet_control_reply_t **out);
+
+/* Sends a command to a node on any machine, over an encrypted connection. Otherwise like motet_control_call(). Free the
+ * reply with motet_control_reply_free().
+ *
+ *   address        "host:port", with the control.port of the node
+ *   key_file       the secret key of the operator; its public key is in the node's control.operators-file
+ *   node_key_file  the public key of the node
+ *
+ * Errors: INVALID, BAD_VALUE, IO (a file of a key), BAD_ADDRESS, NOT_FOUND (no node listens there), UNTRUSTED (one of
+ * the keys is wrong), TIMEOUT, TRANSPORT. Since 0.1.
+ */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_control_call_remote(const char *address, const char *key_file,
+                                                                              const char *node_key_file,
+                                                                              const char *command, int64_t timeout_ms,
+                                                                              MOTET_OWNED motet_control_reply_t **out);
 
 /* Returns MOTET_OK, or the code with which the node refused the command. Since 0.1. */
 MOTET_API int32_t motet_control_reply_code(const motet_control_reply_t *reply);
