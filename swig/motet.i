@@ -16,6 +16,7 @@
  */
 %begin %{
 #include <motet/motet.h>
+#include <motet/process_kit.h>
 #include <motet/testkit.h>
 %}
 
@@ -48,6 +49,7 @@
 #ifndef SWIGPYTHON /* its decoder does not make all these checks */
 %ignore motet_msgpack_check;
 #endif
+%ignore motet_await_until;
 %ignore motet_testkit_run;
 %ignore motet_testkit_advance;
 %rename("$ignore", regextarget=1, %$isfunction) "^motet_(probe|dead_letter_watch)_";
@@ -87,3 +89,4 @@
 %include <motet/keys.h>
 %include <motet/trace.h>
 %include <motet/testkit.h>
+%include <motet/process_kit.h>

@@ -22,6 +22,7 @@
 %handle(motet_log_line_t)
 %handle(motet_message_t)
 %handle(motet_peers_t)
+%handle(motet_process_kit_t)
 %handle(motet_props_t)
 %handle(motet_ref_t)
 %handle(motet_span_t)

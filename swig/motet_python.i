@@ -122,6 +122,7 @@ static void TYPE##_destroy(PyObject *capsule) {
 %motet_handle(motet_quorum_lease_t, motet_quorum_lease_free(handle))
 %motet_handle(motet_peers_t, motet_peers_free(handle))
 %motet_handle(motet_testkit_t, motet_testkit_free(handle))
+%motet_handle(motet_process_kit_t, motet_process_kit_free(handle))
 /* Freeing a system that was not closed waits for its threads. */
 %motet_handle(motet_system_t, Py_BEGIN_ALLOW_THREADS motet_system_free(handle); Py_END_ALLOW_THREADS)
 
@@ -137,6 +138,7 @@ static void TYPE##_destroy(PyObject *capsule) {
 %ignore motet_quorum_lease_free;
 %ignore motet_peers_free;
 %ignore motet_testkit_free;
+%ignore motet_process_kit_free;
 %ignore motet_bytes_data;
 %ignore motet_bytes_size;
 %ignore motet_bytes_free;

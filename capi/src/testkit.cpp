@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <thread>
 
 #include "capi/src/config.h"
 #include "capi/src/objects.h"
@@ -162,6 +163,28 @@ int64_t motet_testkit_skip(motet_testkit_t *kit, int64_t most_ns) {
 
 int64_t motet_testkit_now(const motet_testkit_t *kit) {
     return kit == nullptr ? 0 : kit->simulation.scheduler.now().mono;
+}
+
+motet_error_t *motet_await_until(motet_testkit_t *kit, motet_condition_fn condition, void *state, int64_t within_ms) {
+    constexpr motet::Nanos kBetweenChecks = 10 * motet::kMillisecond;
+    return guard([&]() -> Status {
+        if (Status valid = condition != nullptr ? check_time(within_ms) : null_argument("condition"); !valid.ok()) {
+            return valid;
+        }
+        const auto now = [&] { return kit != nullptr ? motet_testkit_now(kit) : motet::SystemClock().mono(); };
+        for (const motet::Nanos began = now(); condition(state) == 0;) {
+            const motet::Nanos pause = std::min(kBetweenChecks, from_milliseconds(within_ms) - (now() - began));
+            if (pause <= 0) {
+                return {Code::ASSERTION_FAILED, "a condition did not hold within " + std::to_string(within_ms) + " ms"};
+            }
+            if (kit == nullptr) {
+                std::this_thread::sleep_for(std::chrono::nanoseconds(pause));
+            } else if (const int32_t code = motet_testkit_advance(kit, pause); code != MOTET_OK) {
+                return {static_cast<Code>(code), "the time of the kit cannot pass; see motet_testkit_advance()"};
+            }
+        }
+        return {};
+    });
 }
 
 int32_t motet_testkit_crash(motet_testkit_t *kit, int32_t node) {

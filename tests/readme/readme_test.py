@@ -177,8 +177,21 @@ class Readme(unittest.TestCase):
 
     def test_testkit_in_python(self):
         for which in range(2):
-            output = self.take("python", "bar.py", "docs/testkit.md", which, of=2)
+            output = self.take("python", "bar.py", "docs/testkit.md", which, of=3)
             self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "bar.py"), output)
+
+    def test_testkit_with_real_processes(self):
+        output = self.take("python", "processes.py", "docs/testkit.md", 2, of=3)
+        (self.folder / "examples").symlink_to(ROOT / "examples")
+        self.environment |= {"PATH": f"{sys.build}/cli:/usr/bin:{os.environ['PATH']}", "CLASSPATH": f"{sys.build}/java/lib/*"}
+        self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "processes.py"), output)
+
+    def test_a_child_on_another_node(self):
+        output = re.search(r"The second one prints\n\n```text\n(.*?)```", (ROOT / "docs/remoting.md").read_text(), re.DOTALL)[1]
+        example = ROOT / "examples/remote-child"
+        host = self.start("java", "-cp", f"{sys.build}/java/lib/*", example / "Host.java")
+        address = host.stdout.readline().strip()
+        self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", example / "parent.py", address), output)
 
     def test_testkit_in_java(self):
         output = self.take("java", "BarStory.java", "docs/testkit.md", 1, of=2)

@@ -78,11 +78,15 @@ func (k *Kit) Block(node, other int) {
 // Partition creates a network partition: it blocks the network between these nodes and all others.
 func (k *Kit) Partition(nodes ...int) {
 	k.t.Helper()
+	k.check(raw.Testkit_partition(k.world.Kit(), nodeNumbers(nodes)), "there are no nodes %v", nodes)
+}
+
+func nodeNumbers(nodes []int) []int32 {
 	numbers := make([]int32, len(nodes))
 	for i, node := range nodes {
 		numbers[i] = int32(node)
 	}
-	k.check(raw.Testkit_partition(k.world.Kit(), numbers), "there are no nodes %v", nodes)
+	return numbers
 }
 
 // Drop drops a share (0 to 1) of the data between two nodes. As with TCP, it is sent again later.

@@ -8,7 +8,7 @@ import pytest
 from conftest import LOCAL, run_local
 
 import motet
-from motet.testkit import Probe, TestKit
+from motet.testkit import Probe, ProcessKit, TestKit, await_until
 
 
 @motet.message("test.Order")
@@ -196,3 +196,46 @@ def test_what_does_not_end_does_not_hang(monkeypatch):
     monkeypatch.setattr("motet._simulated.MOST_AT_ONCE", 10_000)
     with pytest.raises(RuntimeError, match="without time passing"):
         TestKit().run(busy())
+
+
+def test_await_until_passes_the_time_of_a_kit():
+    kit = TestKit()
+
+    async def late():
+        assert kit.now >= 20, "too early"
+        return "done"
+
+    async def story():
+        with pytest.raises(AssertionError, match="within 10 s") as failure:
+            await await_until(late, within=10)
+        assert "too early" in str(failure.value.__cause__)
+        assert await await_until(late) == "done"
+        await await_until(lambda: kit.now >= 25)
+
+    kit.run(story())
+    assert 25 <= kit.now < 26
+
+
+def test_a_process_kit_kills_its_nodes_at_the_end():
+    with ProcessKit(2) as kit:
+        kit.start(1, "sleep 600")
+        with pytest.raises(motet.Error, match="node 1 runs"):
+            kit.start(1, "sleep 600")
+        assert kit.status(1, 2) == "no answer"
+        for wrong in (lambda: kit.address(3), lambda: kit.block(1, 3), lambda: kit.partition([0])):
+            with pytest.raises(motet.InvalidError):
+                wrong()
+    kit.start(1, "true")
+
+
+def test_member_events_are_one_subscription():
+    async def story():
+        async with motet.System({"log.level": "off"}) as system:
+            probe = Probe(system)
+            system.subscribe(probe.ref, motet.MemberEvent)
+            system.cluster.join(system.address)
+            while (await probe.expect(motet.MemberEvent)).member.status != "up":
+                pass
+            await probe.expect_none(60)
+
+    TestKit().run(story())

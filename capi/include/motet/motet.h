@@ -1,4 +1,5 @@
-/* Motet: actors that form a cluster. This header includes the whole C interface except for motet/testkit.h.
+/* Motet: actors that form a cluster. This header includes the whole C interface except for motet/testkit.h and
+ * motet/process_kit.h.
  *
  * A program starts a system, spawns actors, and sends them messages. Each actor has a function that handles its
  * messages, one at a time:

@@ -89,6 +89,18 @@ MOTET_API int64_t motet_testkit_skip(motet_testkit_t *kit, int64_t most_ns);
 /* Returns the time that has passed in a test kit, in nanoseconds. Since 0.1. */
 MOTET_API int64_t motet_testkit_now(const motet_testkit_t *kit);
 
+/* A condition of a test. Returns 0 while it does not hold. */
+typedef int32_t (*motet_condition_fn)(void *state);
+
+/* Waits until a condition holds, and checks it every 10 ms on the calling thread. within_ms: the longest time.
+ *
+ * With a kit, its time passes, and its systems run meanwhile. NULL: waits in real time. state is only used during the
+ * call. Errors: ASSERTION_FAILED, INVALID, and INVALID_STATE as in motet_testkit_advance(). Since 0.1.
+ */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_await_until(MOTET_NULLABLE motet_testkit_t *kit,
+                                                                      motet_condition_fn condition,
+                                                                      MOTET_NULLABLE void *state, int64_t within_ms);
+
 /* Ends a system as if its process was killed. Its handlers do not run again, and other nodes receive nothing more from
  * it. The handle is closed, and must still be freed. Returns MOTET_OK, or NOT_FOUND. Since 0.1. */
 MOTET_API int32_t motet_testkit_crash(motet_testkit_t *kit, int32_t node);

@@ -12,9 +12,11 @@
 #pragma once
 
 #include <motet/motet.hpp>
+#include <motet/process_kit.hpp>
 #include <motet/testkit.h>
 
 #include <array>
+#include <exception>
 #include <memory>
 #include <optional>
 #include <string>
@@ -24,6 +26,34 @@
 #include <vector>
 
 namespace motet {
+
+namespace detail {
+
+// An exception of the condition ends the wait, and must not pass through the C interface.
+template <class Condition> void await_until(motet_testkit_t *kit, Condition &condition, milliseconds within) {
+    std::exception_ptr thrown;
+    auto ends = [&]() noexcept {
+        try {
+            return static_cast<bool>(condition());
+        } catch (...) {
+            thrown = std::current_exception();
+            return true;
+        }
+    };
+    check(motet_await_until(
+        kit, [](void *state) -> std::int32_t { return (*static_cast<decltype(ends) *>(state))() ? 1 : 0; }, &ends,
+        within.count()));
+    if (thrown) {
+        std::rethrow_exception(thrown);
+    }
+}
+
+}  // namespace detail
+
+// Checks a condition every 10 ms of real time until it is true. Throws Code::assertion_failed after this time.
+template <class Condition> void await_until(Condition condition, milliseconds within = std::chrono::seconds(30)) {
+    detail::await_until(nullptr, condition, within);
+}
 
 // Runs whole systems in simulated time. Actors run on the thread of the test. The seed determines their order, so a
 // test with the same seed always runs in the same way. Time passes only in advance() and in calls that wait. See
@@ -61,6 +91,11 @@ class TestKit {
     // Passes time, and runs everything that happens meanwhile.
     void advance(std::chrono::nanoseconds duration) {
         detail::check_number(motet_testkit_advance(kit_.get(), duration.count()), "advance");
+    }
+
+    // Passes time until a condition is true. Throws Code::assertion_failed after this time.
+    template <class Condition> void await_until(Condition condition, milliseconds within = std::chrono::seconds(30)) {
+        detail::await_until(kit_.get(), condition, within);
     }
 
     // The time that has passed.

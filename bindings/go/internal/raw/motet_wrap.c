@@ -10,6 +10,7 @@
 
 
 #include <motet/motet.h>
+#include <motet/process_kit.h>
 #include <motet/testkit.h>
 
 
@@ -3331,6 +3332,146 @@ void _wrap_testkit_heal_all_raw(motet_testkit_t *_swig_go_0) {
   arg1 = *(motet_testkit_t **)&_swig_go_0; 
   
   motet_testkit_heal_all(arg1);
+  
+}
+
+
+motet_error_t *_wrap_process_kit_new_raw(intgo _swig_go_0, motet_process_kit_t **_swig_go_1) {
+  int32_t arg1 ;
+  motet_process_kit_t **arg2 = (motet_process_kit_t **) 0 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = (int32_t)_swig_go_0; 
+  arg2 = *(motet_process_kit_t ***)&_swig_go_1; 
+  
+  result = (motet_error_t *)motet_process_kit_new(arg1,arg2);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  return _swig_go_result;
+}
+
+
+void _wrap_process_kit_free_raw(motet_process_kit_t *_swig_go_0) {
+  motet_process_kit_t *arg1 = (motet_process_kit_t *) 0 ;
+  
+  arg1 = *(motet_process_kit_t **)&_swig_go_0; 
+  
+  motet_process_kit_free(arg1);
+  
+}
+
+
+motet_error_t *_wrap_process_kit_start_raw(motet_process_kit_t *_swig_go_0, intgo _swig_go_1, _gostring_ _swig_go_2) {
+  motet_process_kit_t *arg1 = (motet_process_kit_t *) 0 ;
+  int32_t arg2 ;
+  char *arg3 = (char *) 0 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_process_kit_t **)&_swig_go_0; 
+  arg2 = (int32_t)_swig_go_1; 
+  
+  arg3 = (char *)malloc(_swig_go_2.n + 1);
+  memcpy(arg3, _swig_go_2.p, _swig_go_2.n);
+  arg3[_swig_go_2.n] = '\0';
+  
+  
+  result = (motet_error_t *)motet_process_kit_start(arg1,arg2,(char const *)arg3);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  free(arg3); 
+  return _swig_go_result;
+}
+
+
+intgo _wrap_process_kit_kill_raw(motet_process_kit_t *_swig_go_0, intgo _swig_go_1) {
+  motet_process_kit_t *arg1 = (motet_process_kit_t *) 0 ;
+  int32_t arg2 ;
+  int32_t result;
+  intgo _swig_go_result;
+  
+  arg1 = *(motet_process_kit_t **)&_swig_go_0; 
+  arg2 = (int32_t)_swig_go_1; 
+  
+  result = (int32_t)motet_process_kit_kill(arg1,arg2);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+_gostring_ _wrap_process_kit_address_raw(motet_process_kit_t *_swig_go_0, intgo _swig_go_1) {
+  motet_process_kit_t *arg1 = (motet_process_kit_t *) 0 ;
+  int32_t arg2 ;
+  char *result = 0 ;
+  _gostring_ _swig_go_result;
+  
+  arg1 = *(motet_process_kit_t **)&_swig_go_0; 
+  arg2 = (int32_t)_swig_go_1; 
+  
+  result = (char *)motet_process_kit_address(arg1,arg2);
+  _swig_go_result = Swig_AllocateString((char*)result, result ? strlen((char*)result) : 0); 
+  return _swig_go_result;
+}
+
+
+_gostring_ _wrap_process_kit_status_raw(motet_process_kit_t *_swig_go_0, intgo _swig_go_1, intgo _swig_go_2) {
+  motet_process_kit_t *arg1 = (motet_process_kit_t *) 0 ;
+  int32_t arg2 ;
+  int32_t arg3 ;
+  char *result = 0 ;
+  _gostring_ _swig_go_result;
+  
+  arg1 = *(motet_process_kit_t **)&_swig_go_0; 
+  arg2 = (int32_t)_swig_go_1; 
+  arg3 = (int32_t)_swig_go_2; 
+  
+  result = (char *)motet_process_kit_status(arg1,arg2,arg3);
+  _swig_go_result = Swig_AllocateString((char*)result, result ? strlen((char*)result) : 0); 
+  return _swig_go_result;
+}
+
+
+intgo _wrap_process_kit_block_raw(motet_process_kit_t *_swig_go_0, intgo _swig_go_1, intgo _swig_go_2) {
+  motet_process_kit_t *arg1 = (motet_process_kit_t *) 0 ;
+  int32_t arg2 ;
+  int32_t arg3 ;
+  int32_t result;
+  intgo _swig_go_result;
+  
+  arg1 = *(motet_process_kit_t **)&_swig_go_0; 
+  arg2 = (int32_t)_swig_go_1; 
+  arg3 = (int32_t)_swig_go_2; 
+  
+  result = (int32_t)motet_process_kit_block(arg1,arg2,arg3);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+intgo _wrap_process_kit_partition_raw(motet_process_kit_t *_swig_go_0, _goslice_ _swig_go_1) {
+  motet_process_kit_t *arg1 = (motet_process_kit_t *) 0 ;
+  int32_t *arg2 = (int32_t *) 0 ;
+  size_t arg3 ;
+  int32_t result;
+  intgo _swig_go_result;
+  
+  arg1 = *(motet_process_kit_t **)&_swig_go_0; 
+  
+  arg2 = (int32_t *)_swig_go_1.array;
+  arg3 = (size_t)_swig_go_1.len;
+  
+  
+  result = (int32_t)motet_process_kit_partition(arg1,(int const *)arg2,arg3);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+void _wrap_process_kit_heal_all_raw(motet_process_kit_t *_swig_go_0) {
+  motet_process_kit_t *arg1 = (motet_process_kit_t *) 0 ;
+  
+  arg1 = *(motet_process_kit_t **)&_swig_go_0; 
+  
+  motet_process_kit_heal_all(arg1);
   
 }
 

@@ -231,6 +231,10 @@ typedef long long swig_type_201;
 typedef long long swig_type_202;
 typedef long long swig_type_203;
 typedef _goslice_ swig_type_204;
+typedef _gostring_ swig_type_205;
+typedef _gostring_ swig_type_206;
+typedef _gostring_ swig_type_207;
+typedef _goslice_ swig_type_208;
 extern void _wrap_Swig_free_raw(uintptr_t arg1);
 extern uintptr_t _wrap_Swig_malloc_raw(swig_intgo arg1);
 extern swig_intgo _wrap_error_code_raw(uintptr_t arg1);
@@ -418,6 +422,15 @@ extern swig_intgo _wrap_testkit_drop_raw(uintptr_t arg1, swig_intgo arg2, swig_i
 extern swig_intgo _wrap_testkit_delay_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3, swig_type_203 arg4);
 extern swig_intgo _wrap_testkit_partition_raw(uintptr_t arg1, swig_type_204 arg2);
 extern void _wrap_testkit_heal_all_raw(uintptr_t arg1);
+extern uintptr_t _wrap_process_kit_new_raw(swig_intgo arg1, swig_voidp arg2);
+extern void _wrap_process_kit_free_raw(uintptr_t arg1);
+extern uintptr_t _wrap_process_kit_start_raw(uintptr_t arg1, swig_intgo arg2, swig_type_205 arg3);
+extern swig_intgo _wrap_process_kit_kill_raw(uintptr_t arg1, swig_intgo arg2);
+extern swig_type_206 _wrap_process_kit_address_raw(uintptr_t arg1, swig_intgo arg2);
+extern swig_type_207 _wrap_process_kit_status_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
+extern swig_intgo _wrap_process_kit_block_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
+extern swig_intgo _wrap_process_kit_partition_raw(uintptr_t arg1, swig_type_208 arg2);
+extern void _wrap_process_kit_heal_all_raw(uintptr_t arg1);
 #undef intgo
 */
 import "C"
@@ -2341,6 +2354,87 @@ func Testkit_partition(arg1 uintptr, arg2 []int32) (_swig_ret int) {
 func Testkit_heal_all(arg1 uintptr) {
 	_swig_i_0 := arg1
 	C._wrap_testkit_heal_all_raw(C.uintptr_t(_swig_i_0))
+}
+
+func Process_kit_new(arg1 int, arg2 *uintptr) (_swig_ret uintptr) {
+	var swig_r uintptr
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	swig_r = (uintptr)(C._wrap_process_kit_new_raw(C.swig_intgo(_swig_i_0), C.swig_voidp(_swig_i_1)))
+	return swig_r
+}
+
+func Process_kit_free(arg1 uintptr) {
+	_swig_i_0 := arg1
+	C._wrap_process_kit_free_raw(C.uintptr_t(_swig_i_0))
+}
+
+func Process_kit_start(arg1 uintptr, arg2 int, arg3 string) (_swig_ret uintptr) {
+	var swig_r uintptr
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	_swig_i_2 := arg3
+	swig_r = (uintptr)(C._wrap_process_kit_start_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_205)(unsafe.Pointer(&_swig_i_2))))
+	if Swig_escape_always_false {
+		Swig_escape_val = arg3
+	}
+	return swig_r
+}
+
+func Process_kit_kill(arg1 uintptr, arg2 int) (_swig_ret int) {
+	var swig_r int
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	swig_r = (int)(C._wrap_process_kit_kill_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1)))
+	return swig_r
+}
+
+func Process_kit_address(arg1 uintptr, arg2 int) (_swig_ret string) {
+	var swig_r string
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	swig_r_p := C._wrap_process_kit_address_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1))
+	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
+	var swig_r_1 string
+ swig_r_1 = swigCopyString(swig_r) 
+	return swig_r_1
+}
+
+func Process_kit_status(arg1 uintptr, arg2 int, arg3 int) (_swig_ret string) {
+	var swig_r string
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	_swig_i_2 := arg3
+	swig_r_p := C._wrap_process_kit_status_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), C.swig_intgo(_swig_i_2))
+	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
+	var swig_r_1 string
+ swig_r_1 = swigCopyString(swig_r) 
+	return swig_r_1
+}
+
+func Process_kit_block(arg1 uintptr, arg2 int, arg3 int) (_swig_ret int) {
+	var swig_r int
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	_swig_i_2 := arg3
+	swig_r = (int)(C._wrap_process_kit_block_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), C.swig_intgo(_swig_i_2)))
+	return swig_r
+}
+
+func Process_kit_partition(arg1 uintptr, arg2 []int32) (_swig_ret int) {
+	var swig_r int
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	swig_r = (int)(C._wrap_process_kit_partition_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_208)(unsafe.Pointer(&_swig_i_1))))
+	if Swig_escape_always_false {
+		Swig_escape_val = arg2
+	}
+	return swig_r
+}
+
+func Process_kit_heal_all(arg1 uintptr) {
+	_swig_i_0 := arg1
+	C._wrap_process_kit_heal_all_raw(C.uintptr_t(_swig_i_0))
 }
 
 

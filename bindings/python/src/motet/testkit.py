@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Coroutine, Iterable
+import inspect
+from collections.abc import Callable, Coroutine, Iterable
 from typing import Any, TypeVar, overload
 
 from motet import _native
@@ -85,9 +86,95 @@ class TestKit:
             _check(_native.testkit_heal(self._kit, node, other))
 
 
+class ProcessKit:
+    """Runs the nodes of a cluster as real processes. They have the numbers from 1 to size.
+
+        with ProcessKit(2) as kit:
+            kit.start(1, "motet node")
+            kit.start(2, "python3 worker.py")
+            await await_until(lambda: kit.status(1, 2) == "up")
+
+    The programs can be of any language. They must read their settings from the environment, where the kit puts their
+    address, the seed nodes and a control socket. Node 1 starts the cluster. The connections between the nodes pass
+    through this process, so it can block them. Systems of the test itself are never blocked.
+
+    Use a kit in one thread at a time. The end of `with` kills all nodes.
+    """
+
+    def __init__(self, size: int) -> None:
+        self._kit = _native.process_kit_new(size)
+        self._size = size
+
+    def __enter__(self) -> ProcessKit:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        for node in range(1, self._size + 1):
+            self.kill(node)
+
+    def start(self, node: int, command: str) -> None:
+        """Starts the process of a node. The command is quoted as in a shell, but nothing is expanded."""
+        _native.process_kit_start(self._kit, node, command)
+
+    def kill(self, node: int) -> None:
+        """Ends the process of a node with SIGKILL. It can start again at the same address."""
+        _check(_native.process_kit_kill(self._kit, node))
+
+    def address(self, node: int) -> str:
+        """Returns the address of a node, also before its start."""
+        return _of_node(_native.process_kit_address(self._kit, node))
+
+    def status(self, observer: int, node: int) -> str:
+        """Returns what the observer knows about a node.
+
+        This is its status, such as "up"; "unreachable"; "none" if it is not a member; or "no answer" if the observer
+        does not run.
+        """
+        return _of_node(_native.process_kit_status(self._kit, observer, node))
+
+    def block(self, node: int, other: int) -> None:
+        """Blocks the network between two nodes. Data that they send waits until `heal`."""
+        _check(_native.process_kit_block(self._kit, node, other))
+
+    def partition(self, nodes: Iterable[int]) -> None:
+        """Creates a network partition: blocks the network between these nodes and all others."""
+        _check(_native.process_kit_partition(self._kit, nodes))
+
+    def heal(self) -> None:
+        """Repairs the network between all nodes."""
+        _native.process_kit_heal_all(self._kit)
+
+
+def _of_node(text: str) -> str:
+    if not text:
+        raise make_error(Code.INVALID, "the kit has no such node")
+    return text
+
+
 def _check(code: int) -> None:
     if code != 0:
         raise make_error(code)
+
+
+async def await_until(condition: Callable[[], Any], within: float = PATIENCE) -> Any:
+    """Calls a function every 10 ms until its result is true, and returns that result. In a TestKit, its time passes.
+
+    The function can be async. If it raises an AssertionError, the condition does not hold yet. Raises an AssertionError
+    after `within` seconds.
+    """
+    clock = asyncio.get_running_loop().time
+    deadline = clock() + within
+    while True:
+        cause = None
+        try:
+            result = condition()
+            if result := await result if inspect.isawaitable(result) else result:
+                return result
+        except AssertionError as failure:
+            cause = failure
+        if clock() >= deadline:
+            raise AssertionError(f"a condition did not hold within {within:g} s") from cause
+        await asyncio.sleep(0.01)
 
 
 class Probe:

@@ -1,0 +1,78 @@
+package dev.motet.testkit;
+
+import dev.motet.Code;
+import dev.motet.MotetException;
+import dev.motet.internal.ffi.Motet;
+
+/**
+ * Runs the nodes of a cluster as real processes, for a test.
+ *
+ * <p>The programs can be of any language. They must read their settings from the environment, where the kit puts their
+ * address, the seed nodes and a control socket. Node 1 starts the cluster. The connections between the nodes pass
+ * through this process, so it can block them. Systems of the test itself are never blocked.
+ */
+public final class ProcessKit implements AutoCloseable {
+    private long handle; // 0 after close()
+
+    /** Creates a kit for the nodes with the numbers from 1 to size. No node runs yet. */
+    public ProcessKit(int size) {
+        long[] out = new long[1];
+        Motet.process_kit_new(size, out);
+        handle = out[0];
+    }
+
+    /** Starts the process of a node. The command is quoted as in a shell, but nothing is expanded. */
+    public synchronized void start(int node, String command) {
+        Motet.process_kit_start(handle, node, command);
+    }
+
+    /** Ends the process of a node with SIGKILL. It can start again at the same address. */
+    public synchronized void kill(int node) {
+        check(Motet.process_kit_kill(handle, node) == Code.OK.number());
+    }
+
+    /** Returns the address of a node, also before its start. */
+    public synchronized String address(int node) {
+        String address = Motet.process_kit_address(handle, node);
+        check(!address.isEmpty());
+        return address;
+    }
+
+    /**
+     * Returns what the observer knows about a node: its status, such as "up"; "unreachable"; "none" if it is not a
+     * member; or "no answer" if the observer does not run.
+     */
+    public synchronized String status(int observer, int node) {
+        String status = Motet.process_kit_status(handle, observer, node);
+        check(!status.isEmpty());
+        return status;
+    }
+
+    /** Blocks the network between two nodes. Data that they send waits until {@link #heal}. */
+    public synchronized void block(int node, int other) {
+        check(Motet.process_kit_block(handle, node, other) == Code.OK.number());
+    }
+
+    /** Creates a network partition: blocks the network between these nodes and all others. */
+    public synchronized void partition(int... nodes) {
+        check(Motet.process_kit_partition(handle, nodes) == Code.OK.number());
+    }
+
+    /** Repairs the network between all nodes. */
+    public synchronized void heal() {
+        Motet.process_kit_heal_all(handle);
+    }
+
+    /** Kills all nodes. */
+    @Override
+    public synchronized void close() {
+        Motet.process_kit_free(handle);
+        handle = 0;
+    }
+
+    private static void check(boolean exists) {
+        if (!exists) {
+            throw MotetException.of(Code.INVALID, "the kit has no such node, or is closed");
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package dev.motet;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.fail;
+
+import dev.motet.testkit.Await;
+import dev.motet.testkit.Probe;
+import dev.motet.testkit.ProcessKit;
+import dev.motet.testkit.TestKit;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** Waiting for conditions, the process kit, and families of events. */
+class AwaitTest {
+    @Test
+    void untilPassesTheTimeOfAKit() throws Exception {
+        TestKit.run(1, kit -> {
+            Await.until(() -> kit.now().toSeconds() >= 20);
+            assertEquals(Duration.ofSeconds(20), kit.now());
+        });
+    }
+
+    @Test
+    void untilFailsWithTheLastAssertion() {
+        AssertionError failure =
+                assertThrows(AssertionError.class, () -> Await.until(() -> fail("too early"), Duration.ofMillis(15)));
+        assertEquals("a condition did not hold within 15 ms", failure.getMessage());
+        assertEquals("too early", failure.getCause().getMessage());
+    }
+
+    @Test
+    void processKitStartsAndKillsProcesses() {
+        ProcessKit kit = new ProcessKit(2);
+        try (kit) {
+            kit.start(1, "sleep 600");
+            assertThrows(MotetException.Invalid.class, () -> kit.start(1, "sleep 600"));
+            kit.kill(1);
+            kit.start(1, "sleep 600");
+            kit.partition(1);
+            kit.heal();
+            assertEquals("no answer", kit.status(1, 2));
+            assertNotEquals(kit.address(1), kit.address(2));
+            assertThrows(MotetException.Invalid.class, () -> kit.block(1, 3));
+        }
+        assertThrows(MotetException.Invalid.class, () -> kit.address(1));
+    }
+
+    @Test
+    void memberEventsAreOneSubscription() throws Exception {
+        TestKit.run(1, kit -> {
+            try (ActorSystem system = ActorSystem.start(new Config().set("log.level", "off"))) {
+                Probe probe = new Probe(system);
+                system.subscribe(probe.ref(), ClusterEvent.MemberEvent.class);
+                system.cluster().join(system.address());
+                ClusterEvent.MemberEvent event;
+                do {
+                    event = probe.expect(ClusterEvent.MemberEvent.class);
+                } while (!(event instanceof ClusterEvent.MemberUp));
+                assertEquals(system.address(), event.member().address());
+                probe.expectNone(Duration.ofMinutes(1));
+            }
+        });
+    }
+}

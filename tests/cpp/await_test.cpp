@@ -1,0 +1,57 @@
+// Waiting for conditions, the process kit, and families of events.
+#include <motet/testkit.hpp>
+
+#include "support.h"
+
+namespace {
+
+using std::chrono::minutes;
+
+TEST(CppAwait, EndsByConditionTimeOrException) {
+    motet::TestKit kit;
+    kit.await_until([&] { return kit.now() >= minutes(1); }, minutes(2));
+    EXPECT_EQ(kit.now(), minutes(1));
+    EXPECT_THROW(motet::await_until([] { return false; }, std::chrono::milliseconds(1)), motet::Error);
+    EXPECT_THROW(motet::await_until([]() -> bool { throw std::out_of_range("none"); }), std::out_of_range);
+}
+
+TEST(CppProcessKit, StartsAndKillsProcesses) {
+    motet::ProcessKit kit(2);
+    kit.start(1, "sleep 600");
+    EXPECT_THROW(kit.start(1, "sleep 600"), motet::Error);
+    kit.kill(1);
+    kit.start(1, "sleep 600");
+    kit.partition({1});
+    kit.heal_all();
+    EXPECT_EQ(kit.status(1, 2), "no answer");
+    EXPECT_NE(kit.address(1), kit.address(2));
+    EXPECT_THROW(kit.block(1, 3), motet::Error);
+    EXPECT_THROW((void)kit.address(3), motet::Error);
+}
+
+TEST(CppEventFamilies, OneHandlerGetsAllEventsOfAFamily) {
+    std::vector<std::string> seen;
+    motet::TestKit kit;
+    motet::System system = kit.start(motet::Config().set("log.level", "off"));
+    const motet::Ref observer = system.spawn(motet::actor(
+        [&](motet::Context &, const motet::AnyMemberEvent &event) {
+            if (event.is<motet::MemberUp>()) {
+                seen.push_back(event.member().status);
+            }
+        },
+        [&](motet::Context &, const motet::AnyClusterEvent &event) { seen.emplace_back(event.type_name()); },
+        [&](motet::Context &, const motet::AnyRemotingEvent &event) { seen.push_back(event.details().local); }));
+    system.subscribe<motet::AnyRemotingEvent>(observer);
+    system.subscribe<motet::AnyMemberEvent>(observer);
+    system.cluster().join(system.address());
+    kit.advance(minutes(1));
+    system.subscribe<motet::AnyClusterEvent>(observer);
+    kit.run();
+    EXPECT_EQ(seen, (std::vector<std::string>{system.address(), "up", "motet.cluster.State"}));
+    system.unsubscribe<motet::AnyClusterEvent>(observer);
+    system.unsubscribe<motet::AnyRemotingEvent>(observer);
+    system.close(patience);
+    EXPECT_EQ(seen.size(), 3u);
+}
+
+}  // namespace
