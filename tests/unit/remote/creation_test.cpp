@@ -188,7 +188,11 @@ TEST(Creation, RefusalNamesItsReason) {
     EXPECT_TRUE(c.journal.lines().empty());
     Node d("S", 0, {{"remote.creation.allow", ""}});
     register_worker(d);
-    EXPECT_TRUE(spawn(a, worker_at(d), "worker").ok());
+    const Result<Ptr<Cell>> forbidden = spawn(a, worker_at(d), "worker");
+    ASSERT_TRUE(forbidden.ok());
+    std::string answer;
+    const Status asked = a.ask(Ref(forbidden.value()), "x", &answer);
+    EXPECT_NE(asked.message().find("remote.creation.allow"), std::string::npos) << asked.message();
     EXPECT_TRUE(soon([&] { return a.system->user_guardian()->children().find("worker") == nullptr; }));
     EXPECT_TRUE(d.journal.lines().empty());
 }
