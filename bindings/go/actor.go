@@ -71,16 +71,17 @@ func Func(receive func(ctx *Context, message any) error) Props {
 // other goroutines and used there, also later. It is canceled when the actor restarts or stops, and when the system
 // closes. For a singleton or partition, it is also canceled when the node may no longer act (motet/quorum_lease.h).
 //
-// Its own methods are for the goroutine of the handler, until the handler returns.
+// Its own methods are for the goroutine of the handler, until the handler returns. Messages with the same sender and
+// trace can have the same Context.
 type Context struct {
 	context.Context
-	cell  *cell
-	trace Trace
-	// delivery is the message that is being handled; nil after the handler has returned.
-	delivery *delivery
-	data     []byte
-	// own is the message of a timer. It was never sent.
-	own any
+	// source has the actor and the trace.
+	source
+	// direct is true for a direct message. Only such a one can have a cell as its sender.
+	direct bool
+	sender *cell
+	// letter is the message that is being handled; nil after the handler has returned.
+	letter *letter
 }
 
 type actorKey struct{}
@@ -91,7 +92,7 @@ func (c *Context) Value(key any) any {
 	case actorKey:
 		return c.cell
 	case traceKey:
-		return &c.trace
+		return c.trace
 	}
 	return c.Context.Value(key)
 }
@@ -106,7 +107,7 @@ func actorOf(ctx context.Context) *cell {
 }
 
 // Self returns the actor itself.
-func (c *Context) Self() *Ref { return c.cell.self }
+func (c *Context) Self() *Ref { return &c.cell.self }
 
 // Parent returns the parent of the actor, which supervises it.
 func (c *Context) Parent() *Ref {
@@ -116,14 +117,25 @@ func (c *Context) Parent() *Ref {
 }
 
 // System returns the system of the actor.
-func (c *Context) System() *System { return c.cell.system }
+func (c *Context) System() *System { return c.cell.self.system }
 
 // Sender returns the sender of the message; nil if there is none. The Ref stays valid after the handler.
 func (c *Context) Sender() *Ref {
-	if c.delivery == nil || c.delivery.sender == 0 {
+	switch {
+	case c.letter == nil || c.senderHandle() == 0:
 		return nil
+	case c.sender != nil:
+		return &c.sender.self
 	}
-	return newRef(c.cell.system, raw.Ref_retain(uintptr(c.delivery.sender)))
+	return newRef(c.System(), raw.Ref_retain(c.senderHandle()))
+}
+
+// senderHandle returns the sender of the current message for the C interface; 0 if there is none.
+func (c *Context) senderHandle() uintptr {
+	if c.direct {
+		return c.sender.handle()
+	}
+	return uintptr(c.cell.deliveries.next().sender)
 }
 
 // Reply sends a message to the sender of the current message. An *Error as the reply makes the ask fail.
@@ -132,41 +144,51 @@ func (c *Context) Sender() *Ref {
 // result of Reply without a failure. This happens if the message had no sender, or if the sender no longer waits or
 // cannot be reached.
 func (c *Context) Reply(message any) error {
-	if c.delivery == nil {
+	if c.letter == nil {
 		return &Error{Code: CodeInvalidState, Message: "Reply after the handler has returned"}
+	}
+	sender := c.sender
+	if !c.direct && c.senderHandle() != 0 {
+		sender = c.System().cellAt(c.senderHandle())
+	}
+	if sender != nil && sender != noCell && sender.tell(c.cell, &c.source, message) != notDirect {
+		return nil
 	}
 	number, data, err := c.System().encode(message)
 	if err != nil {
 		return err
 	}
 	defer data.free()
-	code := raw.Ref_reply(c.cell.self.handle, uintptr(c.delivery.sender), number, data.Bytes(), data.trace(c))
+	code := raw.Ref_reply(c.cell.self.handle, c.senderHandle(), number, data.Bytes(), data.trace(c))
 	return codeError(code, func() string { return fmt.Sprintf("replying with %T", message) })
 }
 
 // Forward passes the current message to another actor. The sender stays the same, so replies go to the first
 // sender.
 func (c *Context) Forward(target *Ref) error {
-	if c.delivery == nil {
+	if c.letter == nil {
 		return &Error{Code: CodeInvalidState, Message: "Forward after the handler has returned"}
 	}
-	if c.own != nil {
-		return target.TellAs(c, c.Self(), c.own)
+	if c.direct {
+		return target.TellAs(c, c.Sender(), c.letter.message)
+	}
+	if c.letter.message != nil { // of a timer
+		return target.TellAs(c, c.Self(), c.letter.message)
 	}
 	handle, err := target.use()
 	if err != nil {
 		return err
 	}
 	defer target.release()
-	trace := c.trace
-	code := raw.Ref_tell(handle, uintptr(c.delivery.sender), int(c.delivery.number), c.data, trace[:])
+	taken := c.cell.deliveries
+	code := raw.Ref_tell(handle, c.senderHandle(), int(taken.next().number), taken.data(), c.trace.bytes())
 	return codeError(code, func() string { return "forwarding to " + target.String() })
 }
 
 // Spawn creates a child of this actor, which supervises it. name is unique among its siblings; "" stands for a
 // generated one.
 func (c *Context) Spawn(props Props, name string) (*Ref, error) {
-	return c.cell.system.spawn(c, props, name)
+	return c.System().spawn(c, props, name)
 }
 
 // Child returns the child with this name; nil if there is none.
@@ -175,7 +197,7 @@ func (c *Context) Child(name string) *Ref {
 	if checkText("the name of a child", name) != nil || takeError(raw.Ref_child(c.cell.self.handle, name, &handle)) != nil {
 		return nil
 	}
-	return newRef(c.cell.system, handle)
+	return newRef(c.System(), handle)
 }
 
 // Children returns the present children of this actor, including those that are stopping, in no particular order.
@@ -188,7 +210,7 @@ func (c *Context) Children() []*Ref {
 	}
 	var children []*Ref
 	for i := int64(0); i < count; i++ {
-		children = append(children, newRef(c.cell.system, handles[i]))
+		children = append(children, newRef(c.System(), handles[i]))
 	}
 	return children
 }
@@ -199,20 +221,22 @@ const maxBecome = 1000
 // Become replaces the message handler by a function, until Unbecome or a restart. Up to 1,000 functions can be
 // stacked; then it returns ErrInvalidState. Call it only inside a handler.
 func (c *Context) Become(receive func(ctx *Context, message any) error) error {
-	if len(c.cell.become) == maxBecome {
+	extras := c.cell.extra()
+	if len(extras.become) == maxBecome {
 		return &Error{Code: CodeInvalidState, Message: fmt.Sprintf("Become: %d functions are stacked: Unbecome first", maxBecome)}
 	}
-	c.cell.become = append(c.cell.become, receive)
+	extras.become = append(extras.become, receive)
 	return nil
 }
 
 // Unbecome returns to the handler before the last Become, or returns ErrInvalidState if there is none. Call it only
 // inside a handler.
 func (c *Context) Unbecome() error {
-	if len(c.cell.become) == 0 {
+	extras := c.cell.extra()
+	if len(extras.become) == 0 {
 		return &Error{Code: CodeInvalidState, Message: "Unbecome without a Become before"}
 	}
-	c.cell.become = c.cell.become[:len(c.cell.become)-1]
+	extras.become = extras.become[:len(extras.become)-1]
 	return nil
 }
 
@@ -224,7 +248,9 @@ func (c *Context) Watch(target *Ref) error {
 		return err
 	}
 	defer target.release()
-	delete(c.cell.unwatched, target.String())
+	if taken := c.cell.deliveries; taken != nil && len(taken.unwatched) > 0 {
+		delete(taken.unwatched, target.String())
+	}
 	return codeError(raw.Ref_watch(c.cell.self.handle, handle), func() string { return "watching " + target.String() })
 }
 
@@ -235,10 +261,12 @@ func (c *Context) Unwatch(target *Ref) error {
 		return err
 	}
 	defer target.release()
-	if c.cell.unwatched == nil {
-		c.cell.unwatched = map[string]bool{}
+	if taken := c.cell.deliveries; taken != nil { // The engine drops a Terminated that it has not delivered yet.
+		if taken.unwatched == nil {
+			taken.unwatched = map[string]bool{}
+		}
+		taken.unwatched[target.String()] = true
 	}
-	c.cell.unwatched[target.String()] = true
 	return codeError(raw.Ref_unwatch(c.cell.self.handle, handle), func() string { return "unwatching " + target.String() })
 }
 
@@ -263,5 +291,9 @@ func (c *Context) TimerAtFixedRate(key int64, delay, interval time.Duration, mes
 // SetReceiveTimeout sends this actor a ReceiveTimeout whenever it has handled no message for this time; 0 ends
 // this. Messages of its own timers do not count. Call it only inside a handler.
 func (c *Context) SetReceiveTimeout(timeout time.Duration) error {
-	return takeError(raw.Dispatcher_receive_timeout(c.cell.system.dispatcher, c.cell.number, int64(timeout)))
+	err := c.cell.setReceiveTimeout(timeout)
+	if err == nil {
+		c.cell.extra().receiveTimeout = timeout
+	}
+	return err
 }

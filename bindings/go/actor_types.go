@@ -59,16 +59,15 @@ func (s *System) made(first *delivery, arena []byte) *cell {
 		// Props is the number of the router that the actor is a routee of.
 		Props uint64 `msgpack:"props"`
 	}
-	data := arena[first.dataOffset : first.dataOffset+first.dataSize]
-	if err := s.decodePayload(data, reflect.ValueOf(&told)); err != nil {
+	if err := s.decodePayload(first.payload(arena), reflect.ValueOf(&told)); err != nil {
 		return nil
 	}
-	c := &cell{system: s, number: first.actor}
+	c := newCell(s, first.actor, nil)
 	if router := s.cell(told.Props); router != nil {
-		c.props = router.props
+		c.create = router.create
 	} else if factory, ok := s.actorTypes.Load(told.Type); ok {
 		arguments := Arguments{system: s, data: told.Arguments}
-		c.props.New = func() Actor {
+		c.create = func() Actor {
 			actor, err := factory.(func(Arguments) (Actor, error))(arguments)
 			if err != nil {
 				panic(err)

@@ -131,7 +131,8 @@ func (r *Ref) question(ctx context.Context, message any, send func(question) err
 	if err := ctx.Err(); err != nil {
 		return nil, r.gaveUp(err, message)
 	}
-	if actor := actorOf(ctx); actor != nil && actor.handling.Load() && r.Equal(actor.self) {
+	actor := actorOf(ctx)
+	if actor != nil && actor.executor.Load() != nil && r.Equal(&actor.self) {
 		return nil, &Error{Code: CodeInvalidState, Message: fmt.Sprintf(
 			"%s asks itself with %T while it handles a message: it takes the question only after that. "+
 				"Tell it, or call the function that answers", r, message)}
@@ -150,6 +151,10 @@ func (r *Ref) question(ctx context.Context, message any, send func(question) err
 	if err := send(question{handle, correlation, number, data.Bytes(), milliseconds(timeout), data.trace(ctx)}); err != nil {
 		s.asks.take(correlation)
 		return nil, err
+	}
+	actor.beforeBlocking()
+	if r.cell() == nil { // The reply of a Go actor needs the goroutine that polls anyway.
+		s.runner.await(correlation)
 	}
 	s.world.Wait(func() bool { return len(waiting) > 0 || ctx.Err() != nil }, simulation.Forever)
 	select {

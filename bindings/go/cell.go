@@ -3,89 +3,123 @@ package motet
 import (
 	"context"
 	"fmt"
-	"runtime/debug"
-	"sync"
 	"sync/atomic"
+	"time"
+	"unsafe"
 
 	"motet.dev/motet/internal/raw"
 )
 
 // cell is one actor in Go. The engine identifies it by a number.
+//
+// An idle actor needs little more than this. The fields that senders write are first, and those that the owner writes
+// are last, so that they are in different cache lines.
 type cell struct {
-	system *System
+	inbox inbox
+	// state is in the memory of the engine; nil if the actor does not accept direct messages.
+	state  *atomic.Uint32
 	number uint64
-	props  Props
-	// turn is locked while the actor runs. The engine never runs an actor twice at the same time. The mutex makes this
-	// known to Go's memory model.
-	turn     sync.Mutex
-	self     *Ref
+	// self has no finalizer: see retire.
+	self   Ref
+	create func() Actor
+
+	// The other fields belong to the owner (see inbox), unless they are atomic.
 	instance Actor
-	become   []func(ctx *Context, message any) error // The last of them handles messages in place of the instance.
-	timers   timers
-	handling atomic.Bool
-	ctx      context.Context
-	cancel   context.CancelFunc
-	// interrupt is cancel, for goroutines that do not have the turn.
-	interrupt atomic.Pointer[context.CancelFunc]
-	// Calls of handlers that affect deliveries of the present batch. After UnstashAll, the rest of the batch goes back.
-	// After Unwatch, a Terminated is dropped.
-	over      bool
-	unwatched map[string]bool
+	extras   *extras
+	life     atomic.Pointer[lifetime]
+	// executor is set while handlers run.
+	executor   atomic.Pointer[executor]
+	deliveries *deliveries
+	// waiting are the direct messages that were taken from the inbox. handled counts those that were removed from it.
+	waiting backlog
+	handled atomic.Uint32
+	// hasTurn may be read under the mutex of the inbox while the actor is idle.
+	hasTurn bool
+	// unstashed is true after UnstashAll. The stashed messages then come before all others.
+	unstashed bool
+	// unreported is true if direct messages were handled since the receive timeout was set.
+	unreported bool
+	// eager counts down from eagerStarts.
+	eager uint8
 }
 
-// run handles the deliveries of one actor in one batch, and reports their result to the engine.
-func (c *cell) run(deliveries []*delivery, arena []byte) {
-	c.turn.Lock()
-	if c.self == nil {
-		c.self = newRef(c.system, raw.Ref_retain(uintptr(deliveries[0].self)))
-		c.self.own = true
+// extras is the state that few actors have.
+type extras struct {
+	become         []func(ctx *Context, message any) error // The last of them handles messages in place of the instance.
+	timers         timers
+	receiveTimeout time.Duration
+	// holder frees the handle of an actor that has ended, when nothing refers to its cell.
+	holder *Ref
+}
+
+func newCell(system *System, number uint64, create func() Actor) *cell {
+	c := &cell{number: number, self: Ref{system: system, own: true}, create: create}
+	c.self.link.Store(c)
+	return c
+}
+
+// attach gives the cell the reference to its actor. A sender can find the cell before the first delivery does. It
+// returns false if the actor has ended.
+func (c *cell) attach(handle uintptr) bool {
+	c.inbox.Lock()
+	defer c.inbox.Unlock()
+	if c.self.handle == 0 && !c.inbox.closed {
+		c.self.handle = raw.Ref_retain(handle)
+		c.state = (*atomic.Uint32)(unsafe.Pointer(uintptr(raw.Direct_state(handle))))
 	}
-	handled, code, text := int64(0), CodeOk, ""
-	// This also runs if a handler ends its goroutine, as t.Fatal does.
-	defer func() {
-		c.over, c.unwatched = false, nil
-		c.turn.Unlock()
-		raw.Dispatcher_complete(c.system.dispatcher, c.number, handled, int(code), text)
-	}()
-	for _, d := range deliveries {
-		if c.over || raw.Ref_interrupted(c.self.handle) != 0 {
-			break
-		}
-		code, text = CodeFailed, "its handler has ended the goroutine: runtime.Goexit, or FailNow of a test"
-		if code, text = c.handle(d, arena[d.dataOffset:d.dataOffset+d.dataSize]); code != CodeOk {
-			break
-		}
-		handled++
+	return !c.inbox.closed
+}
+
+// handle returns the reference of the C interface; 0 if c is nil.
+func (c *cell) handle() uintptr {
+	if c == nil {
+		return 0
+	}
+	return c.self.handle
+}
+
+// extra returns the extras, and creates them if necessary.
+func (c *cell) extra() *extras {
+	if c.extras == nil {
+		c.extras = &extras{}
+	}
+	return c.extras
+}
+
+// lifetime returns the context for the next handler.
+func (c *cell) lifetime() *lifetime {
+	life := c.life.Load()
+	if life == nil {
+		life = new(lifetime)
+		life.present.Store(&c.self.system.ctx)
+		c.life.Store(life)
+	}
+	return life
+}
+
+// cancel cancels the contexts of all handlers so far.
+func (c *cell) cancel() {
+	if life := c.life.Swap(nil); life != nil {
+		life.own().cancel()
 	}
 }
 
-// cancelHandler cancels the context of the handler that runs.
-func (c *cell) cancelHandler() {
-	if cancel := c.interrupt.Load(); cancel != nil {
-		(*cancel)()
-	}
+func (c *cell) setReceiveTimeout(timeout time.Duration) error {
+	return takeError(raw.Dispatcher_receive_timeout(c.self.system.dispatcher, c.number, int64(timeout)))
 }
 
-// handle runs the handler of one delivery. A code other than CodeOk means that the actor failed.
-func (c *cell) handle(d *delivery, data []byte) (code Code, text string) {
-	if c.ctx == nil || c.ctx.Err() != nil { // It may have been cancelled for one handler.
-		c.ctx, c.cancel = context.WithCancel(c.system.ctx)
-		cancel := c.cancel
-		c.interrupt.Store(&cancel)
+// handleDelivery runs the handler of the next delivery. A code other than CodeOk means that the actor failed.
+func (c *cell) handleDelivery(e *executor) (Code, string) {
+	d := c.deliveries.next()
+	c.deliveries.letter = letter{}
+	ctx := e.begin(&Context{Context: c.lifetime(), source: source{cell: c}}, &c.deliveries.letter)
+	if d.kind == int32(raw.DELIVERY_TURN) {
+		return CodeOk, ""
 	}
-	ctx := &Context{Context: c.ctx, cell: c, trace: d.trace, delivery: d, data: data}
-	c.handling.Store(true)
-	defer func() {
-		c.handling.Store(false)
-		ctx.delivery, ctx.data = nil, nil
-		if reason := recover(); reason != nil {
-			c.system.log(LogError, "panic in %s: %v\n%s", c.self, reason, debug.Stack())
-			code, text = CodeFailed, fmt.Sprintf("panic: %v", reason)
-			if err, ok := reason.(error); ok {
-				code, text = failureOf(err)
-			}
-		}
-	}()
+	if d.trace != (Trace{}) {
+		trace := d.trace
+		ctx.trace = &trace
+	}
 	switch int(d.number) {
 	case raw.TYPE_PRE_START:
 		return failureOf(c.start(ctx))
@@ -94,18 +128,17 @@ func (c *cell) handle(d *delivery, data []byte) (code Code, text string) {
 	case raw.TYPE_POST_RESTART:
 		return failureOf(c.restart(ctx))
 	case raw.TYPE_POST_STOP:
-		c.system.forget(c)
 		return failureOf(c.stop(ctx))
 	}
-	return c.receive(ctx, d)
+	return c.decodeAndReceive(ctx, d)
 }
 
-// receive calls the handler of the actor with a message.
-func (c *cell) receive(ctx *Context, d *delivery) (Code, string) {
-	message, err := c.system.decode(int(d.number), ctx, ctx.data)
+func (c *cell) decodeAndReceive(ctx *Context, d *delivery) (Code, string) {
+	s := c.self.system
+	message, err := s.decode(int(d.number), ctx, c.deliveries.data())
 	if err != nil {
 		// The actor did not fail: a payload that does not fit its type is an unhandled message.
-		raw.Dispatcher_unhandled(c.system.dispatcher, c.number, int(d.index), err.Error())
+		raw.Dispatcher_unhandled(s.dispatcher, c.number, int(d.index), err.Error())
 		return CodeOk, ""
 	}
 	switch signal := message.(type) {
@@ -113,33 +146,36 @@ func (c *cell) receive(ctx *Context, d *delivery) (Code, string) {
 		if d.sender != d.self { // Every actor can send this type.
 			return CodeOk, ""
 		}
-		tick, ok := c.timers.take(signal.Key)
+		tick, ok := c.extra().timers.take(signal.Key)
 		if !ok {
 			return CodeOk, ""
 		}
-		message, ctx.own = tick, tick
+		message, ctx.letter.message = tick, tick
 	case Terminated:
-		if len(c.unwatched) > 0 && c.unwatched[signal.Ref.String()] {
+		if unwatched := c.deliveries.unwatched; len(unwatched) > 0 && unwatched[signal.Ref.String()] {
 			return CodeOk, ""
 		}
 	}
-	receive := c.instance.Receive
-	if last := len(c.become) - 1; last >= 0 {
-		receive = c.become[last]
-	}
-	err = receive(ctx, message)
-	if err != ErrUnhandled {
+	if err = c.receive(ctx, message); err != ErrUnhandled {
 		return failureOf(err)
 	}
 	if int(d.number) == raw.TYPE_TERMINATED {
-		return CodeUnhandled, fmt.Sprintf("%s does not handle the end of %s, which it watches", c.self, message.(Terminated).Ref)
+		return CodeUnhandled, fmt.Sprintf("%s does not handle the end of %s, which it watches", &c.self, message.(Terminated).Ref)
 	}
-	raw.Dispatcher_unhandled(c.system.dispatcher, c.number, int(d.index), "") // ignores signals
+	raw.Dispatcher_unhandled(s.dispatcher, c.number, int(d.index), "") // ignores signals
 	return CodeOk, ""
 }
 
+// receive calls the handler of the actor with a message.
+func (c *cell) receive(ctx *Context, message any) error {
+	if c.extras != nil && len(c.extras.become) > 0 {
+		return c.extras.become[len(c.extras.become)-1](ctx, message)
+	}
+	return c.instance.Receive(ctx, message)
+}
+
 func (c *cell) start(ctx *Context) error {
-	c.instance, c.timers = c.props.New(), timers{}
+	c.instance = c.create()
 	return c.preStart(ctx)
 }
 
@@ -160,7 +196,7 @@ func (c *cell) endInstance(ctx *Context) error {
 }
 
 func (c *cell) restart(ctx *Context) error {
-	c.instance, c.timers = c.props.New(), timers{}
+	c.instance = c.create()
 	if hook, ok := c.instance.(PostRestarter); ok {
 		return hook.PostRestart(ctx, c.reason(ctx))
 	}
@@ -168,7 +204,7 @@ func (c *cell) restart(ctx *Context) error {
 }
 
 func (c *cell) stop(ctx *Context) error {
-	defer c.end()
+	defer c.retire()
 	return c.postStop(ctx)
 }
 
@@ -183,12 +219,33 @@ func (c *cell) postStop(ctx *Context) error {
 // end ends everything that belongs to an instance.
 func (c *cell) end() {
 	c.cancel()
-	c.instance, c.become, c.ctx, c.cancel, c.timers = nil, nil, nil, nil, nil
+	c.instance, c.extras = nil, nil
+}
+
+// retire ends the actor, once. Its direct messages become dead letters.
+//
+// Refs can still lead to the cell. It then points to nothing of the program, because Go does not free a Ref that is
+// part of a cycle.
+func (c *cell) retire() {
+	c.inbox.Lock()
+	again := c.inbox.closed
+	c.inbox.closed = true
+	c.waiting.take(&c.inbox.arrived)
+	c.inbox.Unlock()
+	if again {
+		return
+	}
+	c.self.system.forget(c)
+	c.end()
+	c.create, c.extras = nil, &extras{holder: newRef(c.self.system, c.self.handle)}
+	for ; c.waiting.first != nil; c.waiting.pop() {
+		c.deadLetter(c.waiting.front(), CodeStopped)
+	}
 }
 
 // reason returns why an actor was restarted.
 func (c *cell) reason(ctx *Context) *Error {
-	message, err := c.system.decode(raw.TYPE_FAILURE, ctx, ctx.data)
+	message, err := c.self.system.decode(raw.TYPE_FAILURE, ctx, c.deliveries.data())
 	if err != nil {
 		return &Error{Code: CodeFailed, Message: err.Error()}
 	}

@@ -187,13 +187,7 @@ func TestAnUnhandledMessageIsADeadLetter(t *testing.T) {
 	if err := gone.Stop(); err != nil {
 		t.Fatal(err)
 	}
-	for {
-		err := gone.Tell(ctx, text{})
-		if err != nil {
-			wantCode(t, err, ErrStopped)
-			break
-		}
-	}
+	eventually(t, "a tell fails", func() bool { return errors.Is(gone.Tell(ctx, text{}), ErrStopped) })
 	for letter = expect[DeadLetter](t, letters); letter.Cause != CodeStopped; {
 		letter = expect[DeadLetter](t, letters)
 	}

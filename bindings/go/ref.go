@@ -19,11 +19,13 @@ type Ref struct {
 	system *System
 	handle uintptr
 	path   atomic.Pointer[string]
+	// link is the cell of the actor, or noCell; nil until a message was sent.
+	link atomic.Pointer[cell]
 	// own is true for the reference that an actor has to itself. Close does not free it.
 	own bool
 	// users is twice the number of calls that use the handle now, plus one if the Ref is closed. The call that
 	// finds a closed Ref without users frees the handle.
-	users atomic.Int64
+	users atomic.Int32
 }
 
 // newRef takes the ownership of a reference of the C interface.
@@ -54,7 +56,7 @@ func (r *Ref) release() {
 }
 
 // Close frees the reference. It does not stop the actor. Afterwards the Ref returns ErrClosed. Close has no effect
-// on the result of Context.Self.
+// on the result of Context.Self, and may have none on that of Context.Sender.
 func (r *Ref) Close() {
 	for !r.own {
 		users := r.users.Load()
@@ -121,15 +123,39 @@ func (r *Ref) Equal(other *Ref) bool {
 //
 // A nil error means that the message was accepted. It can still be lost: delivery is at most once. Messages from
 // one sender to one target stay in order.
+//
+// Do not change the slices, maps and pointers of a message afterwards: a receiver in this process can share them.
 func (r *Ref) Tell(ctx context.Context, message any) error {
+	handling, inHandler := ctx.(*Context)
+	if target := r.linked(); inHandler && target != nil { // the usual case, with fewer steps
+		if code := target.tell(handling.cell, &handling.source, message); code != CodeOk {
+			return r.finishTell(ctx, code, handling.Self(), message)
+		}
+		return nil
+	}
 	if self := actorOf(ctx); self != nil {
-		return r.TellAs(ctx, self.self, message)
+		return r.TellAs(ctx, &self.self, message)
 	}
 	return r.TellAs(ctx, nil, message)
 }
 
 // TellAs sends a message with another sender, which receives the replies; nil for none.
 func (r *Ref) TellAs(ctx context.Context, sender *Ref, message any) error {
+	code := notDirect
+	if target := r.cell(); target != nil {
+		if from := sender.cell(); from != nil || sender == nil {
+			code = target.tell(actorOf(ctx), sourceOf(from, traceOf(ctx)), message)
+		}
+	}
+	return r.finishTell(ctx, code, sender, message)
+}
+
+// finishTell returns the result of a direct message, or gives the message to the engine if it was not direct.
+func (r *Ref) finishTell(ctx context.Context, code Code, sender *Ref, message any) error {
+	doing := func() string { return fmt.Sprintf("telling %T to %s", message, r) }
+	if code != notDirect {
+		return codeError(int(code), doing)
+	}
 	handle, err := r.use()
 	if err != nil {
 		return err
@@ -147,8 +173,7 @@ func (r *Ref) TellAs(ctx context.Context, sender *Ref, message any) error {
 		return err
 	}
 	defer data.free()
-	code := raw.Ref_tell(handle, from, number, data.Bytes(), data.trace(ctx))
-	return codeError(code, func() string { return fmt.Sprintf("telling %T to %s", message, r) })
+	return codeError(raw.Ref_tell(handle, from, number, data.Bytes(), data.trace(ctx)), doing)
 }
 
 // sizeOf returns the size of a message's payload.
@@ -208,15 +233,15 @@ func (r *Ref) NotifyWritable(message any, actor *Ref) error {
 }
 
 // Stop stops an actor of this node after its current message: first its children, then the actor itself.
-func (r *Ref) Stop() error { return r.stop(Trace{}) }
+func (r *Ref) Stop() error { return r.stop(nil) }
 
-func (r *Ref) stop(trace Trace) error {
+func (r *Ref) stop(trace *Trace) error {
 	handle, err := r.use()
 	if err != nil {
 		return err
 	}
 	defer r.release()
-	return codeError(raw.Ref_stop_in_trace(handle, trace[:]), func() string { return fmt.Sprintf("stopping %s", r) })
+	return codeError(raw.Ref_stop_in_trace(handle, trace.bytes()), func() string { return fmt.Sprintf("stopping %s", r) })
 }
 
 // readText returns a text of any length that a function of the C interface writes to a buffer.

@@ -73,7 +73,7 @@ func (r *requests) begin(s *System, d *delivery, arena []byte) {
 		task := r.takeTask(d.correlation)
 		answer = func() (string, error) { return "", task(r.ctx) }
 	case int32(raw.DELIVERY_LEASE):
-		asked := append([]byte(nil), arena[d.dataOffset:d.dataOffset+d.dataSize]...)
+		asked := append([]byte(nil), d.payload(arena)...)
 		operation := int(d.number)
 		answer = func() (string, error) { return "", r.askLease(operation, asked) }
 	}

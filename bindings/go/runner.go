@@ -3,6 +3,8 @@ package motet
 import (
 	"context"
 	"os"
+	"runtime"
+	"sort"
 	"sync/atomic"
 	"syscall"
 	"unsafe"
@@ -16,6 +18,12 @@ const maxBatch = 1024
 // spareBatches is the number of batches that are kept for reuse.
 const spareBatches = 4
 
+// awaitMilliseconds is how long a goroutine waits for a reply in the engine. It cannot see the end of its context there.
+const awaitMilliseconds = 2
+
+// maxAwaiting limits the goroutines that do this at the same time, because each blocks a thread.
+const maxAwaiting = 4
+
 // delivery is one record of a batch, motet_delivery_t of motet/dispatcher.h, in the memory of the batch.
 type delivery struct {
 	kind        int32
@@ -27,7 +35,7 @@ type delivery struct {
 	dataOffset  uint64
 	dataSize    uint64
 	index       int32
-	_           int32
+	arrival     uint32
 	trace       Trace
 	_           [6]byte
 }
@@ -35,11 +43,15 @@ type delivery struct {
 // The layout is a part of the C interface.
 var _ = [1]struct{}{}[unsafe.Sizeof(delivery{})-96]
 
+func (d *delivery) payload(arena []byte) []byte { return arena[d.dataOffset : d.dataOffset+d.dataSize] }
+
 // batch is a batch of the C interface with the number of its users. Handlers use its payloads and refs. So it is filled
 // again only when the last of these handlers has ended.
 type batch struct {
 	handle uintptr
 	users  atomic.Int32
+	arena  []byte
+	spare  chan *batch
 }
 
 // actorRunner takes ready work from the engine and runs it. It is one goroutine per system, which waits for the descriptor of
@@ -47,6 +59,8 @@ type batch struct {
 type actorRunner struct {
 	system *System
 	spare  chan *batch
+	// awaiting has an item for each goroutine that waits for a reply in the engine.
+	awaiting chan struct{}
 }
 
 // poll creates the dispatcher of a system, and starts its actorRunner.
@@ -64,6 +78,7 @@ func (s *System) poll() error {
 		return err
 	}
 	p := &actorRunner{system: s, spare: make(chan *batch, spareBatches)}
+	s.runner = p
 	if s.world != nil {
 		s.world.Add(p.turn, p.finish)
 		return nil
@@ -73,6 +88,11 @@ func (s *System) poll() error {
 		raw.Dispatcher_free(s.dispatcher)
 		return err
 	}
+	awaiting := runtime.GOMAXPROCS(0) - 1 // A goroutine in C keeps its processor for a while.
+	if awaiting > maxAwaiting {
+		awaiting = maxAwaiting
+	}
+	p.awaiting = make(chan struct{}, awaiting)
 	go p.loop(file)
 	return nil
 }
@@ -104,7 +124,7 @@ func (p *actorRunner) loop(file *os.File) {
 // turn runs the ready work. It returns the number of deliveries, or a negative number if the dispatcher is closed.
 func (p *actorRunner) turn() int64 {
 	filled := p.take()
-	defer p.release(filled)
+	defer filled.release()
 	count := raw.Dispatcher_poll(p.system.dispatcher, filled.handle, maxBatch, 0)
 	if count > 0 {
 		p.dispatch(filled, int(count))
@@ -112,15 +132,38 @@ func (p *actorRunner) turn() int64 {
 	return count
 }
 
+// await waits a short time for the reply to an ask, and passes it on. The engine then wakes this thread itself, without
+// the goroutine that polls. It returns at once in a test kit, or if too many goroutines wait.
+func (p *actorRunner) await(correlation uint64) {
+	select {
+	case p.awaiting <- struct{}{}:
+	default:
+		return
+	}
+	filled := p.take()
+	if raw.Dispatcher_await(p.system.dispatcher, filled.handle, correlation, awaitMilliseconds) == 1 {
+		p.dispatch(filled, 1)
+	}
+	filled.release()
+	<-p.awaiting
+}
+
 // finish runs when the dispatcher is closed, because the system is closing or has closed.
 func (p *actorRunner) finish() {
 	s := p.system
+	s.closed.Store(true)
 	s.cancel()
 	s.asks.close()
-	s.handlers.Wait(s.world)
+	for _, c := range s.allCells() {
+		c.recall()
+	}
+	s.executors.group.Wait(s.world)
 	s.awaitClosed()
 	s.failure = takeError(raw.System_wait(s.handle, -1))
 	s.requests.end(s)
+	for i := 0; i < cap(p.awaiting); i++ { // From now on, no ask takes a batch.
+		p.awaiting <- struct{}{}
+	}
 	for len(p.spare) > 0 {
 		raw.Batch_free((<-p.spare).handle)
 	}
@@ -131,11 +174,24 @@ func (p *actorRunner) finish() {
 	close(s.done)
 }
 
-// dispatch starts a goroutine for each actor that has deliveries in a batch, and passes replies to their asks.
+// allCells returns the cells in the order of their numbers, so that a test kit repeats its run.
+func (s *System) allCells() []*cell {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	all := make([]*cell, 0, len(s.cells))
+	for _, c := range s.cells {
+		all = append(all, c)
+	}
+	sort.Slice(all, func(i, j int) bool { return all[i].number < all[j].number })
+	return all
+}
+
+// dispatch passes the deliveries of a batch to their actors, and replies to their asks.
 func (p *actorRunner) dispatch(filled *batch, count int) {
 	stride := uintptr(raw.Batch_stride(filled.handle))
 	records := unsafe.Pointer(raw.Batch_records(filled.handle))
 	arena := unsafe.Slice(raw.Batch_arena(filled.handle), raw.Batch_arena_size(filled.handle))
+	filled.arena = arena
 	all := make([]*delivery, count)
 	for i := range all {
 		all[i] = (*delivery)(unsafe.Add(records, uintptr(i)*stride))
@@ -143,16 +199,20 @@ func (p *actorRunner) dispatch(filled *batch, count int) {
 	for start := 0; start < count; {
 		first, end := all[start], start+1
 		switch first.kind {
-		case int32(raw.DELIVERY_MESSAGE):
+		case int32(raw.DELIVERY_MESSAGE), int32(raw.DELIVERY_TURN):
 			for end < count && all[end].kind == first.kind && all[end].actor == first.actor {
 				end++
 			}
-			p.start(filled, all[start:end], arena)
+			p.give(filled, all[start:end])
 		case int32(raw.DELIVERY_REPLY), int32(raw.DELIVERY_FAILURE):
 			p.answer(first, arena)
 		case int32(raw.DELIVERY_CANCEL):
 			if c := p.system.cell(first.correlation); c != nil {
-				c.cancelHandler()
+				c.cancel()
+			}
+		case int32(raw.DELIVERY_RECALL):
+			if c := p.system.cell(first.correlation); c != nil {
+				c.recall()
 			}
 		case int32(raw.DELIVERY_TASK), int32(raw.DELIVERY_LEASE), int32(raw.DELIVERY_DISCOVERY):
 			p.system.requests.begin(p.system, first, arena)
@@ -165,7 +225,7 @@ func (p *actorRunner) dispatch(filled *batch, count int) {
 func (p *actorRunner) answer(d *delivery, arena []byte) {
 	waiting := p.system.asks.take(d.correlation)
 	a := answer{kind: d.kind, number: int(d.number)}
-	a.data = append(a.data, arena[d.dataOffset:d.dataOffset+d.dataSize]...)
+	a.data = append(a.data, d.payload(arena)...)
 	if waiting == nil {
 		p.system.late(a)
 		return
@@ -176,22 +236,20 @@ func (p *actorRunner) answer(d *delivery, arena []byte) {
 	waiting <- a
 }
 
-// start runs one actor in its own goroutine. With a fixed number of goroutines, a handler that waits for the reply of
-// another actor could prevent that actor from running.
-func (p *actorRunner) start(filled *batch, deliveries []*delivery, arena []byte) {
-	c := p.system.cell(deliveries[0].actor)
+// give passes the deliveries of one actor to its cell.
+func (p *actorRunner) give(filled *batch, records []*delivery) {
+	first := records[0]
+	c := p.system.cell(first.actor)
 	if c == nil {
-		c = p.system.made(deliveries[0], arena)
+		c = p.system.made(first, filled.arena)
 	}
 	if c == nil {
-		raw.Dispatcher_complete(p.system.dispatcher, deliveries[0].actor, int64(len(deliveries)), int(CodeOk), "")
+		raw.Dispatcher_complete(p.system.dispatcher, first.actor, int64(len(records)), int(CodeOk), "")
 		return
 	}
+	c.attach(uintptr(first.self))
 	filled.users.Add(1)
-	p.system.handlers.Go(p.system.world, func() {
-		defer p.release(filled)
-		c.run(deliveries, arena)
-	})
+	c.give(&deliveries{batch: filled, records: records})
 }
 
 // take returns an unused batch.
@@ -200,20 +258,20 @@ func (p *actorRunner) take() *batch {
 	select {
 	case taken = <-p.spare:
 	default:
-		taken = &batch{handle: raw.Batch_new()}
+		taken = &batch{handle: raw.Batch_new(), spare: p.spare}
 	}
 	taken.users.Store(1)
 	return taken
 }
 
 // release ends one use of a batch. The last one keeps the batch for the next poll.
-func (p *actorRunner) release(filled *batch) {
-	if filled.users.Add(-1) > 0 {
+func (b *batch) release() {
+	if b.users.Add(-1) > 0 {
 		return
 	}
 	select {
-	case p.spare <- filled:
+	case b.spare <- b:
 	default:
-		raw.Batch_free(filled.handle)
+		raw.Batch_free(b.handle)
 	}
 }

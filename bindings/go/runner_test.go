@@ -41,7 +41,11 @@ func (n *noting) PostStop(*Context) error            { n.notes.add("stop"); retu
 func (n *noting) Receive(ctx *Context, message any) error { return n.receive(ctx, message, "") }
 
 func (n *noting) receive(ctx *Context, message any, prefix string) error {
-	word := message.(Message).Value.(string)
+	direct, ok := message.(text)
+	word := direct.Value
+	if !ok {
+		word = message.(Message).Value.(string)
+	}
 	if word == "unknown" {
 		return ErrUnhandled
 	}
@@ -66,6 +70,21 @@ func (n *noting) receive(ctx *Context, message any, prefix string) error {
 }
 
 func TestActorRunnerScenarios(t *testing.T) {
+	encoded := func(_ int, word string) any { return Message{Type: "test.Word", Value: word} }
+	direct := func(_ int, word string) any { return text{word} }
+	t.Run("encoded", func(t *testing.T) { runScenarios(t, encoded) })
+	t.Run("direct", func(t *testing.T) { runScenarios(t, direct) })
+	t.Run("mixed", func(t *testing.T) {
+		runScenarios(t, func(i int, word string) any {
+			if i%2 == 0 {
+				return direct(i, word)
+			}
+			return encoded(i, word)
+		})
+	})
+}
+
+func runScenarios(t *testing.T, message func(index int, word string) any) {
 	file, err := os.ReadFile("../../tests/vectors/actor-runner.tsv")
 	if err != nil {
 		t.Fatal(err)
@@ -82,8 +101,8 @@ func TestActorRunnerScenarios(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			for _, word := range strings.Fields(columns[1]) {
-				_ = actor.Tell(context.Background(), Message{Type: "test.Word", Value: word}) // it may have ended
+			for i, word := range strings.Fields(columns[1]) {
+				_ = actor.Tell(context.Background(), message(i, word)) // it may have ended
 			}
 			_ = actor.Tell(context.Background(), PoisonPill{})
 			eventually(t, "the actor has stopped", func() bool { return strings.HasSuffix(found.String(), "stop") })

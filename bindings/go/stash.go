@@ -9,20 +9,22 @@ import (
 // Stash keeps the current message for later. It returns ErrMailboxFull if the stash is full. Stashed messages
 // survive a restart, and become dead letters when the actor stops. Call it only inside a handler.
 func (c *Context) Stash() error {
-	if c.delivery == nil {
+	if c.letter == nil {
 		return &Error{Code: CodeInvalidState, Message: "Stash after the handler has returned"}
 	}
-	number, bytes := int(c.delivery.number), c.data
-	if c.own != nil {
-		own, data, err := c.System().encode(c.own)
+	var number int
+	var bytes []byte
+	if c.letter.message == nil {
+		number, bytes = int(c.cell.deliveries.next().number), c.cell.deliveries.data()
+	} else {
+		own, data, err := c.System().encode(c.letter.message)
 		if err != nil {
 			return err
 		}
 		defer data.free()
 		number, bytes = own, data.Bytes()
 	}
-	trace := c.trace
-	code := raw.Dispatcher_stash(c.System().dispatcher, c.cell.number, uintptr(c.delivery.sender), number, bytes, trace[:])
+	code := raw.Dispatcher_stash(c.System().dispatcher, c.cell.number, c.senderHandle(), number, bytes, c.trace.bytes())
 	return codeError(code, func() string { return fmt.Sprintf("stashing a %s", c.System().typeName(number)) })
 }
 
@@ -33,6 +35,6 @@ func (c *Context) UnstashAll() int {
 	if count <= 0 {
 		return 0
 	}
-	c.cell.over = true
+	c.cell.unstashed = true
 	return int(count)
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"reflect"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"motet.dev/motet/internal/raw"
@@ -19,19 +20,22 @@ type System struct {
 	logs       *logReader
 	address    string
 	// ctx is the parent of every actor's context. It is canceled before the system stops its actors.
-	ctx    context.Context
+	ctx    cancelable
 	cancel context.CancelFunc
 	// done is closed when the system has closed and no handler runs.
 	done chan struct{}
-	// handlers are the goroutines that run actors.
-	handlers simulation.Group
+	// closed is true when the dispatcher is closed. No handler begins afterwards.
+	closed    atomic.Bool
+	runner    *actorRunner
+	executors executors
 	// failure is the result of Err after done was closed.
 	failure error
 	// endSigterm ends the effect of takeSigterm.
 	endSigterm func()
 	// world is the test kit in which the system was started; nil if there is none.
-	world *simulation.World
-	types types
+	world       *simulation.World
+	types       types
+	directTypes directTypes
 	// actorTypes are the functions that create actors by the name of their type.
 	actorTypes sync.Map
 	asks       asks
@@ -73,8 +77,9 @@ func Start(ctx context.Context, config Config) (*System, error) {
 	}
 	s := &System{handle: handle, logs: logs, done: make(chan struct{}), endSigterm: endSigterm, world: world, cells: map[uint64]*cell{}}
 	s.asks.waiting = map[uint64]chan answer{}
+	s.executors.world = world
 	s.requests.init()
-	s.ctx, s.cancel = context.WithCancel(ctx)
+	s.ctx.Context, s.cancel = context.WithCancel(ctx)
 	s.address = readText(func(buffer []byte) int64 { return raw.System_address(s.handle, buffer) })
 	if err := s.poll(); err != nil {
 		s.cancel()
@@ -104,6 +109,7 @@ const (
 // pollUntil waits until a condition is true or ctx has ended. A call that waits in C would block a thread for each
 // goroutine.
 func (s *System) pollUntil(ctx context.Context, holds func() bool) {
+	actorOf(ctx).beforeBlocking()
 	s.world.Wait(holds, s.world.Left(ctx, simulation.Forever))
 	for pause := shortestPause; s.world == nil && !holds(); pause += pause / 4 {
 		if pause > longestPause {
@@ -199,7 +205,7 @@ func (s *System) create(parent *Context, described uintptr, props Props, name st
 	var handle, parentHandle uintptr
 	var trace []byte
 	if parent != nil {
-		parentHandle, trace = parent.cell.self.handle, append(trace, parent.trace[:]...)
+		parentHandle, trace = parent.cell.self.handle, parent.trace.bytes()
 	}
 	if err := takeError(raw.System_spawn_in_trace(s.handle, parentHandle, described, name, trace, &handle)); err != nil {
 		return nil, err
@@ -211,7 +217,7 @@ func (s *System) remember(props Props) *cell {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	s.lastActor++
-	c := &cell{system: s, number: s.lastActor, props: props}
+	c := newCell(s, s.lastActor, props.New)
 	s.cells[c.number] = c
 	return c
 }

@@ -27,7 +27,7 @@ func (c *Context) startTimer(key int64, delay, interval time.Duration, fixedRate
 	if message == nil {
 		return &Error{Code: CodeInvalid, Message: "nil is not a message for a timer"}
 	}
-	s, actor := c.cell.system, c.cell.number
+	s, actor := c.System(), c.cell.number
 	number, data, err := s.encode(tick{key})
 	if err != nil {
 		return err
@@ -38,17 +38,23 @@ func (c *Context) startTimer(key int64, delay, interval time.Duration, fixedRate
 	} else {
 		err = takeError(raw.Dispatcher_timer(s.dispatcher, actor, key, int64(delay), int64(interval), number, data.Bytes(), data.trace(c)))
 	}
-	if err == nil {
-		c.cell.timers[key] = timer{asReceived(message), interval == 0}
+	if err != nil {
+		return err
 	}
-	return err
+	extras := c.cell.extra()
+	if extras.timers == nil {
+		extras.timers = timers{}
+	}
+	extras.timers[key] = timer{asReceived(message), interval == 0}
+	return nil
 }
 
 // CancelTimer cancels a timer. The actor receives no message of it, even if one was already due.
 func (c *Context) CancelTimer(key int64) {
-	if _, ok := c.cell.timers[key]; ok {
-		delete(c.cell.timers, key)
-		_ = takeError(raw.Dispatcher_timer_cancel(c.cell.system.dispatcher, c.cell.number, key))
+	timers := c.cell.extra().timers
+	if _, ok := timers[key]; ok {
+		delete(timers, key)
+		_ = takeError(raw.Dispatcher_timer_cancel(c.System().dispatcher, c.cell.number, key))
 	}
 }
 

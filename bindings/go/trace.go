@@ -33,11 +33,22 @@ func TraceFrom(ctx context.Context) Trace {
 // traceOf returns the trace in a context; nil if there is none.
 func traceOf(ctx context.Context) *Trace {
 	if handling, ok := ctx.(*Context); ok {
-		return &handling.trace
+		return handling.trace
 	}
 	trace, _ := ctx.Value(traceKey{}).(*Trace)
 	return trace
 }
+
+// bytes returns a trace for the C interface. t may be nil.
+func (t *Trace) bytes() []byte {
+	if t == nil {
+		return nil
+	}
+	return t[:]
+}
+
+// sampled returns whether the engine may record spans of a trace. t may be nil.
+func (t *Trace) sampled() bool { return t != nil && t[len(t)-1]&1 != 0 }
 
 // String returns the value for a traceparent header; "" if there is no trace.
 func (t Trace) String() string {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"math/rand"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -29,6 +30,8 @@ type World struct {
 	kit     uintptr
 	waiting []*waiter // in the order in which they began to wait
 	engines []*engine
+	ready   []func()   // goroutines of groups that have not begun
+	random  *rand.Rand // chooses among them
 }
 
 // waiter is a goroutine that has not the turn.
@@ -45,7 +48,9 @@ type engine struct {
 }
 
 // New makes a world; the calling goroutine has the turn.
-func New(seed uint64) *World { return &World{kit: raw.Testkit_new(seed)} }
+func New(seed uint64) *World {
+	return &World{kit: raw.Testkit_new(seed), random: rand.New(rand.NewSource(int64(seed)))}
+}
 
 type worldKey struct{}
 
@@ -131,7 +136,7 @@ func (w *World) Close() {
 	for node := 1; node <= nodes; node++ {
 		raw.Testkit_crash(w.kit, node)
 	}
-	w.Wait(func() bool { return len(w.engines) == 0 && len(w.waiting) == 1 }, time.Hour)
+	w.Wait(func() bool { return len(w.engines) == 0 && len(w.ready) == 0 && len(w.waiting) == 1 }, time.Hour)
 	raw.Testkit_free(w.kit)
 }
 
@@ -162,7 +167,7 @@ func (w *World) next() *waiter {
 	return nil
 }
 
-// work has the engine and every system do a bit; false when there was nothing to do.
+// work has the engine and every system do a bit, and starts one ready goroutine; false when there was nothing to do.
 func (w *World) work() bool {
 	any := raw.Testkit_step(w.kit) == 1
 	var left []*engine
@@ -176,6 +181,12 @@ func (w *World) work() bool {
 		}
 	}
 	w.engines = left
+	if last := len(w.ready) - 1; last >= 0 {
+		chosen := w.random.Intn(last + 1)
+		w.Go(w.ready[chosen])
+		w.ready[chosen], w.ready = w.ready[last], w.ready[:last]
+		return true
+	}
 	return any
 }
 
@@ -190,28 +201,51 @@ func (w *World) skip() bool {
 	return raw.Testkit_skip(w.kit, int64(most-w.Now())) > 0
 }
 
-// Group is a number of goroutines that another one waits for.
+// Group is a number of goroutines that another one waits for. Unlike with a sync.WaitGroup, one may start at any time.
 type Group struct {
-	group sync.WaitGroup
 	count atomic.Int64
+	mutex sync.Mutex
+	empty chan struct{} // closed when the last one ends; nil unless Wait waits
 }
 
-// Go starts one more.
+// Go starts one more. In a world, the seed chooses when it begins.
 func (g *Group) Go(w *World, f func()) {
-	g.group.Add(1)
 	g.count.Add(1)
-	w.Go(func() {
-		defer g.group.Done()
-		defer g.count.Add(-1)
-		f()
-	})
+	if w == nil {
+		go g.run(f)
+	} else {
+		w.ready = append(w.ready, func() { g.run(f) })
+	}
+}
+
+func (g *Group) run(f func()) {
+	defer g.leave()
+	f()
+}
+
+func (g *Group) leave() {
+	if g.count.Add(-1) > 0 {
+		return
+	}
+	g.mutex.Lock()
+	defer g.mutex.Unlock()
+	if g.empty != nil && g.count.Load() == 0 {
+		close(g.empty)
+		g.empty = nil
+	}
 }
 
 // Count is how many have not ended.
 func (g *Group) Count() int64 { return g.count.Load() }
 
-// Wait waits until all have ended.
+// Wait waits until all have ended. One goroutine at a time may call it.
 func (g *Group) Wait(w *World) {
 	w.Wait(func() bool { return g.count.Load() == 0 }, Forever)
-	g.group.Wait()
+	empty := make(chan struct{})
+	g.count.Add(1) // so that leave runs at least once from now on
+	g.mutex.Lock()
+	g.empty = empty
+	g.mutex.Unlock()
+	g.leave()
+	<-empty
 }

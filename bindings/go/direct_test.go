@@ -1,0 +1,411 @@
+package motet
+
+import (
+	"context"
+	"errors"
+	"runtime"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+)
+
+// parcel is a message that shows its way: only a direct one arrives with the memory of the sender.
+type parcel struct {
+	Data []byte `msgpack:"data"`
+	To   *Ref   `msgpack:"to"`
+}
+
+type jsonParcel parcel
+
+func init() {
+	Register[parcel]("test.Parcel")
+	Register[jsonParcel]("test.Parcel+json")
+}
+
+func newParcel() parcel { return parcel{Data: []byte{1}} }
+
+func wantWay(t *testing.T, what string, sent, received parcel, direct bool) {
+	t.Helper()
+	if shared := &sent.Data[0] == &received.Data[0]; shared != direct {
+		t.Errorf("%s: direct is %v, wanted %v", what, shared, direct)
+	}
+}
+
+func spawnWith(t *testing.T, system *System, settings map[string]string, receive ActorFunc) *Ref {
+	t.Helper()
+	props := Func(receive)
+	props.Settings = settings
+	ref, err := system.Spawn(props, "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return ref
+}
+
+func mustRef(t *testing.T, system *System, path string) *Ref {
+	t.Helper()
+	ref, err := system.Ref(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return ref
+}
+
+func mustTrace(t *testing.T, flags string) Trace {
+	t.Helper()
+	trace, err := ParseTrace("00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-" + flags)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return trace
+}
+
+// held spawns an actor that is inside the handler of a direct message until release is called.
+func held(t *testing.T, system *System, settings map[string]string, receive ActorFunc) (ref *Ref, release func()) {
+	t.Helper()
+	begun, gate := make(chan any), make(chan struct{})
+	ref = spawnWith(t, system, settings, func(ctx *Context, message any) error {
+		if message != (text{"hold"}) {
+			return receive(ctx, message)
+		}
+		close(begun)
+		<-gate
+		return nil
+	})
+	var once sync.Once
+	release = func() { once.Do(func() { close(gate) }) }
+	t.Cleanup(release)
+	tell(t, context.Background(), ref, text{"hold"})
+	next(t, begun)
+	return ref, release
+}
+
+func into(received chan any) ActorFunc {
+	return func(_ *Context, message any) error { received <- message; return nil }
+}
+
+func wantNext(t *testing.T, received chan any, messages ...any) {
+	t.Helper()
+	for _, wanted := range messages {
+		if got := next(t, received); got != wanted {
+			t.Fatalf("%#v, wanted %#v", got, wanted)
+		}
+	}
+}
+
+func deadLetters(t *testing.T, system *System) chan any {
+	t.Helper()
+	listener, letters := probe(t, system)
+	if err := SubscribeTo[DeadLetter](listener); err != nil {
+		t.Fatal(err)
+	}
+	return letters
+}
+
+func TestWhichMessagesAreDirect(t *testing.T) {
+	system, ctx := start(t, map[string]string{"remote.enabled": "off", "actor.mailbox.small.size": "1MiB"}), within(t)
+	received := make(chan any, 1)
+	plain := spawnWith(t, system, nil, into(received))
+	stranger, _ := probe(t, local(t))
+	pool := spawnRouter(t, system, Props{New: Func(into(received)).New, Settings: map[string]string{"router": "round-robin-pool", "router.instances": "1"}}, "")
+	for _, row := range []struct {
+		what           string
+		ctx            context.Context
+		target, sender *Ref
+		message        parcel
+		direct         bool
+	}{
+		{"no sender", ctx, plain, nil, newParcel(), true},
+		{"a Go sender", ctx, plain, plain, newParcel(), true},
+		{"another sender", ctx, plain, pool, newParcel(), false},
+		{"a sender of another system", ctx, plain, stranger, newParcel(), false},
+		{"a pool", ctx, pool, nil, newParcel(), false},
+		{"a mailbox with a size", ctx, spawnWith(t, system, map[string]string{"mailbox": "small"}, into(received)), nil, newParcel(), false},
+		{"a trace", WithTrace(ctx, mustTrace(t, "00")), plain, nil, newParcel(), true},
+		{"a sampled trace", WithTrace(ctx, mustTrace(t, "01")), plain, nil, newParcel(), false},
+		{"900 bytes", ctx, plain, nil, parcel{Data: make([]byte, 900)}, true},
+		{"1 KiB", ctx, plain, nil, parcel{Data: make([]byte, 1024)}, false},
+		{"a ref that can be closed", ctx, plain, nil, parcel{Data: []byte{1}, To: plain}, false},
+	} {
+		if err := row.target.TellAs(row.ctx, row.sender, row.message); err != nil {
+			t.Fatalf("%s: %v", row.what, err)
+		}
+		wantWay(t, row.what, row.message, next(t, received).(parcel), row.direct)
+	}
+}
+
+func TestDirectTellChecksAndCopiesAsEncodedTell(t *testing.T) {
+	system, ctx := local(t), within(t)
+	received := make(chan any, 4)
+	target, release := held(t, system, nil, into(received))
+	wantCode(t, target.Tell(ctx, text{"\xff"}), ErrInvalid)
+	wantCode(t, target.Tell(ctx, struct{ Unregistered int }{}), ErrInvalid)
+	wantCode(t, target.Tell(ctx, nil), ErrInvalid)
+	wantCode(t, target.Tell(ctx, jsonParcel{Data: []byte{1}}), ErrInvalid) // JSON has no bytes
+	pointer := &number{1}
+	tell(t, ctx, target, pointer)
+	pointer.Value = 2
+	tell(t, ctx, target, (*number)(nil))
+	release()
+	wantNext(t, received, number{1}, number{})
+}
+
+func TestReplyAndForwardAreDirect(t *testing.T) {
+	system := local(t)
+	received, sent := make(chan any, 2), newParcel()
+	echo := mustSpawn(t, system, "", func(ctx *Context, message any) error {
+		if _, large := message.(text); large {
+			message = sent
+		}
+		return ctx.Reply(message)
+	})
+	middle := mustSpawn(t, system, "", func(ctx *Context, _ any) error { return ctx.Forward(echo) })
+	first := mustSpawn(t, system, "", func(ctx *Context, message any) error {
+		switch message := message.(type) {
+		case number:
+			return middle.Tell(ctx, parcel{Data: sent.Data, To: ctx.Self()})
+		case text:
+			return middle.Tell(ctx, message)
+		}
+		received <- message
+		received <- ctx.Sender().Equal(echo)
+		return nil
+	})
+	for _, message := range []any{number{}, text{strings.Repeat("x", 2000)}} {
+		tell(t, within(t), first, message)
+		wantWay(t, "the reply", sent, next(t, received).(parcel), true)
+		wantNext(t, received, true)
+	}
+}
+
+func TestContextKeepsTheTraceOfItsMessage(t *testing.T) {
+	system, contexts := local(t), make(chan any, 2)
+	last := mustSpawn(t, system, "", func(ctx *Context, _ any) error { contexts <- ctx; return nil })
+	first := mustSpawn(t, system, "", func(ctx *Context, message any) error { return last.Tell(ctx, message) })
+	tell(t, WithTrace(within(t), mustTrace(t, "00")), first, number{1})
+	tell(t, within(t), first, number{2})
+	traced, untraced := next(t, contexts).(*Context), next(t, contexts).(*Context)
+	if TraceFrom(traced) != mustTrace(t, "00") || TraceFrom(untraced) != (Trace{}) {
+		t.Errorf("the traces are %q and %q", TraceFrom(traced), TraceFrom(untraced))
+	}
+	wantCode(t, traced.Reply(text{}), ErrInvalidState)
+	derived, cancel := context.WithCancel(traced)
+	defer cancel()
+	if traced.Err() != nil {
+		t.Error("the context of a running actor is canceled")
+	}
+	if err := last.GracefulStop(within(t), PoisonPill{}); err != nil {
+		t.Fatal(err)
+	}
+	if traced.Err() == nil || derived.Err() == nil {
+		t.Error("the context of a stopped actor is not canceled")
+	}
+}
+
+func TestDirectFailureKeepsTheMailbox(t *testing.T) {
+	system, ctx := local(t), within(t)
+	received := make(chan any, 16)
+	target, release := held(t, system, nil, func(ctx *Context, message any) error {
+		received <- message
+		switch message {
+		case text{"error"}:
+			return errors.New("as told")
+		case text{"panic"}:
+			panic("as told")
+		case text{"exit"}:
+			runtime.Goexit()
+		case text{"become"}:
+			return ctx.Become(func(*Context, any) error { return errors.New("only a restart ends this") })
+		}
+		return nil
+	})
+	large := text{strings.Repeat("x", 2000)}
+	messages := []any{number{1}, text{"error"}, large, text{"panic"}, large, number{2}, text{"exit"}, text{"become"}}
+	for _, message := range append(messages, number{3}, number{4}) {
+		tell(t, ctx, target, message)
+	}
+	release()
+	wantNext(t, received, append(messages, number{4})...)
+}
+
+func TestDirectDeadLettersHaveTheirCauses(t *testing.T) {
+	system, ctx := local(t), WithTrace(within(t), mustTrace(t, "00"))
+	letters := deadLetters(t, system)
+	sender, _ := probe(t, system)
+	target, release := held(t, system, nil, func(ctx *Context, message any) error {
+		if message == (text{"stop"}) {
+			return ctx.Stop()
+		}
+		return ErrUnhandled
+	})
+	for _, message := range []any{number{1}, text{"stop"}, number{2}, number{3}} {
+		if err := target.TellAs(ctx, sender, message); err != nil {
+			t.Fatal(err)
+		}
+	}
+	release()
+	for _, cause := range []Code{CodeUnhandled, CodeStopped, CodeStopped} {
+		got := expect[DeadLetter](t, letters)
+		if got.Cause != cause || got.Type != "test.Number" || got.Size == 0 || !strings.HasPrefix(sender.String(), got.Sender+"#") ||
+			!strings.HasPrefix(target.String(), got.Target+"#") || got.Trace != TraceFrom(ctx).String() {
+			t.Errorf("%+v, wanted %s", got, cause)
+		}
+	}
+	eventually(t, "a tell fails", func() bool { return errors.Is(target.Tell(ctx, number{4}), ErrStopped) })
+}
+
+func TestFullDirectMailboxRefusesUntilWritable(t *testing.T) {
+	system, ctx := start(t, map[string]string{"remote.enabled": "off", "actor.mailbox-capacity": "3"}), within(t)
+	letters, received := deadLetters(t, system), make(chan any, 8)
+	notified, notices := probe(t, system)
+	target, release := held(t, system, nil, into(received))
+	for i := int64(1); i <= 3; i++ {
+		tell(t, ctx, target, number{i})
+	}
+	wantCode(t, target.Tell(ctx, number{4}), ErrMailboxFull)
+	if got := expect[DeadLetter](t, letters); got.Cause != CodeMailboxFull || got.Type != "test.Number" {
+		t.Errorf("%+v", got)
+	}
+	wantCode(t, target.Tell(ctx, Message{Type: "test.Encoded"}), ErrMailboxFull)
+	ended, cancel := context.WithCancel(ctx)
+	cancel()
+	if err := target.WaitWritable(ended, number{4}); !errors.Is(err, context.Canceled) {
+		t.Errorf("a full actor is writable: %v", err)
+	}
+	if err := target.NotifyWritable(number{4}, notified); err != nil {
+		t.Fatal(err)
+	}
+	release()
+	if got := expect[Writable](t, notices); got.Code != CodeOk {
+		t.Errorf("%+v", got)
+	}
+	tell(t, ctx, target, number{4})
+	wantNext(t, received, number{1}, number{2}, number{3}, number{4})
+}
+
+func TestStashedDirectMessageComesBackFirst(t *testing.T) {
+	system, ctx := local(t), within(t)
+	sender, replies := probe(t, system)
+	open := false
+	target, release := held(t, system, nil, func(ctx *Context, message any) error {
+		if message == (text{"open"}) {
+			open = true
+			ctx.UnstashAll()
+		} else if !open {
+			return ctx.Stash()
+		}
+		return ctx.Reply(message)
+	})
+	for _, message := range []any{number{1}, number{2}, text{"open"}, number{3}} {
+		if err := target.TellAs(ctx, sender, message); err != nil {
+			t.Fatal(err)
+		}
+	}
+	release()
+	wantNext(t, replies, text{"open"}, number{1}, number{2}, number{3})
+}
+
+func TestCheckMessagesFindsChanges(t *testing.T) {
+	type counts struct {
+		Of map[int]string `msgpack:"of"`
+	}
+	Register[counts]("test.Counts")
+	system, ctx := start(t, map[string]string{"remote.enabled": "off", "actor.check-messages": "on"}), within(t)
+	events, gate := make(chan any, 8), make(chan struct{})
+	target, err := system.Spawn(Props{New: func() Actor {
+		return reportsRestarts{events, func(_ *Context, message any) error {
+			if message == (text{"hold"}) {
+				<-gate
+			} else if changed, ok := message.(parcel); ok {
+				changed.Data[0]++
+			}
+			events <- "handled"
+			return nil
+		}}
+	}}, "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	early := newParcel()
+	for _, message := range []any{text{"hold"}, counts{map[int]string{1: "a", 2: "b", 3: "c", 4: "d"}}, early, newParcel(), number{}} {
+		tell(t, ctx, target, message)
+	}
+	early.Data[0]++
+	close(gate)
+	wantNext(t, events, "handled", "handled", CodeInvalid, "handled", CodeInvalid, "handled")
+}
+
+type reportsRestarts struct {
+	events chan any
+	ActorFunc
+}
+
+func (r reportsRestarts) PostRestart(_ *Context, reason *Error) error {
+	r.events <- reason.Code
+	return nil
+}
+
+func TestCloseWaitsForDirectMessages(t *testing.T) {
+	const hops = 5
+	system, received := local(t), make(chan any, 1000)
+	target := spawnWith(t, system, nil, into(received))
+	for i := 0; i < hops; i++ {
+		onward := target
+		target = mustSpawn(t, system, "", func(ctx *Context, _ any) error { return ctx.Forward(onward) })
+	}
+	first, release := held(t, system, nil, func(ctx *Context, _ any) error { return ctx.Forward(target) })
+	for i := 0; i < cap(received); i++ {
+		tell(t, within(t), first, number{})
+	}
+	addTask(t, system, "before-actor-system-terminate", func(context.Context) error { release(); return nil })
+	if err := system.Close(within(t)); err != nil || len(received) != cap(received) {
+		t.Errorf("%d of %d were handled: %v", len(received), cap(received), err)
+	}
+	if err := first.Tell(context.Background(), number{}); err == nil || cells(system) != 0 {
+		t.Errorf("a closed system has %d actors, and a tell returns %v", cells(system), err)
+	}
+}
+
+func TestToldActorDoesNotWaitForItsTeller(t *testing.T) {
+	system, done := local(t), make(chan any, 1)
+	arrived := make(chan any)
+	told := spawnWith(t, system, nil, into(arrived))
+	teller := mustSpawn(t, system, "", func(ctx *Context, message any) error {
+		for i := 0; i < 2*eagerStarts; i++ {
+			if err := told.Tell(ctx, message); err != nil {
+				return err
+			}
+			<-arrived
+		}
+		done <- true
+		return nil
+	})
+	tell(t, within(t), teller, number{})
+	wantNext(t, done, true)
+}
+
+func TestRefsOfAStoppedActorAreFreed(t *testing.T) {
+	system, freed := local(t), make(chan any, 1)
+	func() {
+		state := &struct{ own *Ref }{}
+		marker := new([64]byte)
+		runtime.SetFinalizer(marker, func(*[64]byte) { freed <- true })
+		state.own = mustSpawn(t, system, "", func(*Context, any) error { marker[0]++; runtime.KeepAlive(state); return nil })
+		tell(t, within(t), state.own, number{})
+		if err := state.own.GracefulStop(within(t), PoisonPill{}); err != nil {
+			t.Fatal(err)
+		}
+	}()
+	eventually(t, "the actor is freed", func() bool { runtime.GC(); return len(freed) > 0 })
+}
+
+func TestCanceledAskEndsWhileItWaitsInTheEngine(t *testing.T) {
+	system := local(t)
+	ctx, cancel := context.WithTimeout(context.Background(), time.Hour)
+	defer cancel()
+	mustSpawn(t, system, "silent", func(*Context, any) error { cancel(); return nil })
+	if _, err := Ask[text](ctx, mustRef(t, system, "/user/sil*"), text{}); !errors.Is(err, context.Canceled) {
+		t.Error(err)
+	}
+}

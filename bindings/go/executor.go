@@ -1,0 +1,172 @@
+package motet
+
+import (
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"motet.dev/motet/internal/simulation"
+)
+
+const (
+	// handlersInRow is the number of handlers after which an executor looks whether another actor waits for it.
+	handlersInRow = 256
+	// checkInterval is the time between two checks whether an actor waits behind a handler that blocks or computes.
+	checkInterval = time.Millisecond
+	// eagerStarts is how often an actor gets a goroutine of its own after it has waited behind such a handler.
+	eagerStarts = 255
+)
+
+// executors are the goroutines that run the actors of a system. Their number has no limit. Otherwise, a handler that waits
+// for the reply of another actor could prevent that actor from running.
+type executors struct {
+	world *simulation.World
+	group simulation.Group
+	spare sync.Pool
+}
+
+// start runs an actor, which the caller owns, in a new goroutine.
+func (all *executors) start(c *cell) {
+	all.group.Go(all.world, func() {
+		e, _ := all.spare.Get().(*executor)
+		if e == nil {
+			e = &executor{executors: all}
+		}
+		e.run(c)
+	})
+}
+
+// startAfter runs an actor to which a handler of teller has sent a message. If possible, the goroutine of that handler
+// runs it next, so that no thread is woken. teller may be nil.
+func (all *executors) startAfter(teller, c *cell) {
+	if c.eager > 0 {
+		c.eager--
+	} else if teller != nil && all.world == nil {
+		if e := teller.executor.Load(); e != nil && e.executors == all && e.next.CompareAndSwap(nil, c) {
+			e.watch()
+			return
+		}
+	}
+	all.start(c)
+}
+
+// executor is a goroutine that runs actors, one after the other.
+type executor struct {
+	executors *executors
+	// handling is the context of the handler that runs.
+	handling *Context
+	// recent are contexts of direct messages, by receiver and sender.
+	recent [16]*Context
+	// next is the actor that runs after the present one; noCell if the goroutine has ended.
+	next atomic.Pointer[cell]
+	// watched is true while a check is due. stuck is set by a check, and cleared when the executor takes the next actor.
+	watched, stuck atomic.Bool
+}
+
+func (e *executor) run(c *cell) {
+	all, most := e.executors, handlersInRow
+	if all.world != nil {
+		most = 1 // so that the seed chooses what comes next
+	}
+	e.next.Store(nil)
+	defer func() {
+		if c != nil { // A handler has ended the goroutine.
+			all.start(c)
+		}
+		if next := e.next.Swap(noCell); next != nil {
+			all.start(next)
+		}
+		all.spare.Put(e)
+	}()
+	for c != nil {
+		more := c.run(e, most)
+		if e.stuck.Load() {
+			e.stuck.Store(false)
+		}
+		if next := e.takeNext(); !more {
+			c = next
+		} else if next != nil || all.world != nil {
+			all.start(c) // Another core can take it.
+			c = next
+		}
+	}
+}
+
+// takeNext makes the caller the owner of the actor that would run next; nil if there is none.
+func (e *executor) takeNext() *cell {
+	if next := e.next.Load(); next != nil && next != noCell && e.next.CompareAndSwap(next, nil) {
+		return next
+	}
+	return nil
+}
+
+// watch makes sure that a check is due.
+func (e *executor) watch() {
+	if !e.watched.Load() && !e.watched.Swap(true) {
+		time.AfterFunc(checkInterval, e.check)
+	}
+}
+
+// check starts the next actor in another goroutine if the executor has made no progress since the previous check.
+func (e *executor) check() {
+	e.watched.Store(false)
+	if !e.stuck.Swap(true) {
+		if next := e.next.Load(); next != nil && next != noCell {
+			e.watch()
+		}
+	} else if next := e.takeNext(); next != nil {
+		next.eager = eagerStarts
+		e.executors.start(next)
+	}
+}
+
+// beforeBlocking starts the actor that would wait for the running handler of this one. c may be nil.
+func (c *cell) beforeBlocking() {
+	if c == nil {
+		return
+	}
+	if e := c.executor.Load(); e != nil {
+		if next := e.takeNext(); next != nil {
+			e.executors.start(next)
+		}
+	}
+}
+
+// begin begins the handler of a message.
+func (e *executor) begin(ctx *Context, l *letter) *Context {
+	if ctx.cell.executor.Load() != e {
+		ctx.cell.executor.Store(e)
+	}
+	ctx.letter, e.handling = l, ctx
+	return ctx
+}
+
+// contextFor returns a context for a direct message. An allocation for each message would double its cost. But the program
+// may keep a context, so only messages with the same receiver, sender and trace share one.
+func (e *executor) contextFor(c *cell, from *source) *Context {
+	key := c.number
+	if from.cell != nil {
+		key += 2 * from.cell.number
+	}
+	recent := &e.recent[key%uint64(len(e.recent))]
+	if ctx := *recent; ctx == nil || ctx.cell != c || ctx.sender != from.cell || ctx.trace != from.trace || !ctx.isUnchanged() {
+		*recent = &Context{Context: c.lifetime(), source: source{cell: c, trace: from.trace}, direct: true, sender: from.cell}
+	}
+	return *recent
+}
+
+// isUnchanged returns false if the actor has another lifetime by now, or a handler has replaced the embedded context.
+func (c *Context) isUnchanged() bool {
+	life, _ := c.Context.(*lifetime)
+	return life != nil && life == c.cell.life.Load()
+}
+
+// end ends the handler that runs. It returns its message if that is a direct one, and nil otherwise.
+func (e *executor) end() (direct *letter) {
+	ctx := e.handling
+	if ctx.direct {
+		direct = ctx.letter
+	}
+	ctx.letter, e.handling = nil, nil
+	return direct
+}

@@ -1,0 +1,124 @@
+package motet
+
+import (
+	"sync"
+	"sync/atomic"
+)
+
+// letter is a message for a handler.
+type letter struct {
+	// message is the object of a direct message or of a timer; nil if the message is only encoded.
+	message any
+	// from and state are set for a direct message. state is that of the receiver at the time of sending.
+	from  *source
+	state uint32
+}
+
+// source is where a direct message comes from. It is never changed, so all messages of a handler can share it.
+type source struct {
+	// cell is the sender, and trace the trace; nil if there is none.
+	cell  *cell
+	trace *Trace
+	// sent describes one message at the time of sending, if actor.check-messages is on.
+	sent *string
+}
+
+// chunkSize makes a chunk fill a size class of the allocator.
+const chunkSize = 63
+
+// chunk is a part of a direct mailbox. It holds its letters by value and is reused, because allocations are the largest
+// cost of a message. An idle actor has no chunk.
+type chunk struct {
+	next          *chunk
+	read, written int32
+	letters       [chunkSize]letter
+}
+
+var chunks = sync.Pool{New: func() any { return new(chunk) }}
+
+// arrivals are the direct messages that senders have added.
+type arrivals struct{ first, last *chunk }
+
+// add returns a new, empty letter at the end.
+func (a *arrivals) add() *letter {
+	if a.last == nil || a.last.written == chunkSize {
+		a.grow()
+	}
+	a.last.written++
+	return &a.last.letters[a.last.written-1]
+}
+
+func (a *arrivals) grow() {
+	more := chunks.Get().(*chunk)
+	if a.last == nil {
+		a.first = more
+	} else {
+		a.last.next = more
+	}
+	a.last = more
+}
+
+// backlog are the direct messages that the owner of an actor has taken.
+type backlog struct{ first *chunk }
+
+// take moves all arrivals to the end. A backlog is mostly empty then.
+func (b *backlog) take(arrived *arrivals) {
+	if arrived.first == nil {
+		return
+	}
+	end := &b.first
+	for *end != nil {
+		end = &(*end).next
+	}
+	*end, *arrived = arrived.first, arrivals{}
+}
+
+// front returns the first letter; nil if there is none.
+func (b *backlog) front() *letter {
+	if b.first == nil {
+		return nil
+	}
+	return &b.first.letters[b.first.read]
+}
+
+// pop removes the first letter.
+func (b *backlog) pop() {
+	if b.first.read++; b.first.read == b.first.written {
+		b.shrink()
+	}
+}
+
+func (b *backlog) shrink() {
+	first := b.first
+	used := first.letters[:first.written]
+	for i := range used { // so that the messages can be freed
+		used[i] = letter{}
+	}
+	b.first, first.next, first.read, first.written = first.next, nil, 0, 0
+	chunks.Put(first)
+}
+
+// inbox is the part of an actor that other goroutines write. Its mutex guards all fields.
+//
+// The goroutine that sets busy owns the actor, and must run it or pass it on. The owner moves all arrived letters to its
+// backlog at once, so it rarely needs the mutex.
+type inbox struct {
+	sync.Mutex
+	arrived arrivals
+	// given are deliveries that the owner has not seen yet.
+	given *deliveries
+	// accepted counts all direct messages, and removed those that are known to be handled.
+	accepted, removed uint32
+	// capacity is the number of direct messages that may wait behind the first one.
+	capacity     uint32
+	busy, closed bool
+}
+
+// hasRoom returns whether one more direct message fits. handled is the count of the owner. It is read only if necessary,
+// because the owner writes it for each message.
+func (in *inbox) hasRoom(handled *atomic.Uint32) bool {
+	if in.accepted-in.removed > in.capacity {
+		in.removed = handled.Load()
+	}
+	return in.accepted-in.removed <= in.capacity
+}

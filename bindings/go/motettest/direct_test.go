@@ -1,0 +1,109 @@
+package motettest
+
+import (
+	"context"
+	"fmt"
+	"testing"
+	"time"
+
+	"motet.dev/motet"
+)
+
+var alone = map[string]string{"remote.enabled": "off"}
+
+func TestSeedChoosesAmongDirectMessages(t *testing.T) {
+	run := func(seed uint64) (story string) {
+		Run(t, seed, func(ctx context.Context, kit *Kit) {
+			system := node(t, ctx, alone)
+			var actors []*motet.Ref
+			for _, name := range []string{"a", "b", "c"} {
+				actors = append(actors, spawn(t, system, name, func(ctx *motet.Context, _ any) error {
+					story += ctx.Self().Name()
+					return nil
+				}))
+			}
+			for round := 0; round < 2; round++ { // After the first, Go has the turns.
+				story = ""
+				for i := 0; i < 9; i++ {
+					if err := actors[i%3].Tell(ctx, order{}); err != nil {
+						t.Fatal(err)
+					}
+				}
+				kit.Advance(time.Second)
+			}
+		})
+		return story
+	}
+	stories := map[string]bool{}
+	for seed := uint64(1); seed <= 5; seed++ {
+		story := run(seed)
+		if again := run(seed); again != story || len(story) != 9 {
+			t.Errorf("seed %d: %q, then %q", seed, story, again)
+		}
+		stories[story] = true
+	}
+	if len(stories) < 3 {
+		t.Errorf("5 seeds have only these orders: %v", stories)
+	}
+}
+
+func TestDirectMessageRestartsReceiveTimeout(t *testing.T) {
+	Run(t, 1, func(ctx context.Context, kit *Kit) {
+		system := node(t, ctx, alone)
+		probe := NewProbe(t, system, "")
+		actor := spawn(t, system, "", func(ctx *motet.Context, message any) error {
+			switch message {
+			case order{"begin"}:
+				return ctx.SetReceiveTimeout(10 * time.Second)
+			case motet.ReceiveTimeout{Timeout: 10 * time.Second}:
+				return probe.Ref().Tell(ctx, served{fmt.Sprint(kit.Now())})
+			}
+			return nil
+		})
+		probe.Tell(actor, order{"begin"})
+		for i := 0; i < 3; i++ {
+			kit.Advance(7 * time.Second)
+			probe.Tell(actor, order{})
+		}
+		probe.ExpectMessage(served{"31s"})
+	})
+}
+
+func TestDirectMessageCancelsADueTimer(t *testing.T) {
+	Run(t, 1, func(ctx context.Context, kit *Kit) {
+		system := node(t, ctx, alone)
+		probe := NewProbe(t, system, "")
+		actor := spawn(t, system, "", func(ctx *motet.Context, message any) error {
+			if message == (order{"begin"}) {
+				err := ctx.Timer(1, time.Second, 0, served{"tick"})
+				kit.Advance(2 * time.Second)
+				return err
+			}
+			ctx.CancelTimer(1)
+			return probe.Ref().Tell(ctx, message)
+		})
+		probe.Tell(actor, order{"begin"})
+		probe.Tell(actor, order{"cancel"})
+		probe.ExpectMessage(order{"cancel"})
+		probe.ExpectNone(time.Minute)
+	})
+}
+
+func TestCrashEndsDirectMessages(t *testing.T) {
+	Run(t, 1, func(ctx context.Context, kit *Kit) {
+		system, handled := node(t, ctx, alone), 0
+		actor := spawn(t, system, "", func(ctx *motet.Context, message any) error {
+			handled++
+			return ctx.Self().Tell(ctx, message)
+		})
+		if err := actor.Tell(ctx, order{}); err != nil {
+			t.Fatal(err)
+		}
+		kit.Await(func() bool { return handled == 10 }, time.Second)
+		kit.Crash(1)
+		kit.Advance(time.Second)
+		if handled != 10 {
+			t.Errorf("%d messages were handled, wanted 10", handled)
+		}
+	})
+}

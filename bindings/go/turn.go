@@ -1,0 +1,274 @@
+package motet
+
+import (
+	"fmt"
+	"runtime/debug"
+
+	"motet.dev/motet/internal/raw"
+	"motet.dev/motet/internal/value"
+)
+
+// This file merges the deliveries and the direct messages of an actor: see docs/internals/direct-messages.md.
+
+// deliveries are those of one actor in one batch.
+type deliveries struct {
+	batch   *batch
+	records []*delivery
+	handled int
+	// letter is that of the delivery which is being handled.
+	letter letter
+	// unwatched are the paths of the actors whose Terminated is dropped, if it is among the records.
+	unwatched map[string]bool
+}
+
+// next returns the delivery that is being handled, or comes next.
+func (d *deliveries) next() *delivery { return d.records[d.handled] }
+
+// data returns the payload of the next delivery.
+func (d *deliveries) data() []byte { return d.next().payload(d.batch.arena) }
+
+// give passes deliveries to the actor, and with them the turn.
+func (c *cell) give(given *deliveries) {
+	c.inbox.Lock()
+	wake := !c.inbox.busy
+	c.inbox.given, c.inbox.busy = given, true
+	c.inbox.Unlock()
+	if wake {
+		c.self.system.executors.start(c)
+	}
+}
+
+// claim makes the caller the owner of an idle actor. It returns false if the actor is busy.
+func (c *cell) claim() bool {
+	c.inbox.Lock()
+	defer c.inbox.Unlock()
+	idle := !c.inbox.busy
+	c.inbox.busy = true
+	return idle
+}
+
+// recall makes an idle actor read its state. The calling goroutine does this itself, because it needs no handler. A busy
+// actor reads its state before it becomes idle.
+func (c *cell) recall() {
+	if c.claim() && c.run(nil, 0) {
+		c.self.system.executors.start(c)
+	}
+}
+
+// run runs at most this number of handlers of an actor that the caller owns. It returns true if the caller still owns
+// the actor, and false if the actor has become idle.
+func (c *cell) run(e *executor, most int) (more bool) {
+	defer func() {
+		if e != nil && e.handling != nil {
+			code, text := c.interruption(recover())
+			c.ended(e, code, text)
+			more = true
+		}
+	}()
+	for s := c.self.system; !s.closed.Load(); {
+		direct := c.waiting.front()
+		state := c.readState() // after the message: it then shows all that was sent before that one
+		if state&stateFull != 0 {
+			c.makeRoom()
+		}
+		switch {
+		case c.deliveries != nil:
+			if c.unstashed || state&stateInterrupted != 0 || c.state == nil && raw.Ref_interrupted(c.self.handle) != 0 {
+				c.complete(CodeOk, "")
+				continue
+			}
+			if arrival := c.deliveries.next().arrival; direct != nil && (arrival == 0 || int32(arrival-direct.state) <= 0) {
+				direct = nil
+			}
+		case c.hasTurn && (c.unstashed || state&stateMail != 0):
+			c.complete(CodeOk, "")
+			continue
+		case !c.hasTurn || direct == nil:
+			if !c.refill(state) {
+				return false
+			}
+			continue
+		}
+		if most == 0 {
+			c.executor.Store(nil)
+			return true
+		}
+		if direct != nil {
+			most -= c.runDirect(e, most, state)
+		} else {
+			most--
+			code, text := c.handleDelivery(e)
+			c.ended(e, code, text)
+		}
+	}
+	c.abandon()
+	return false
+}
+
+func (c *cell) readState() uint32 {
+	if c.state == nil {
+		return 0
+	}
+	return c.state.Load()
+}
+
+// makeRoom clears the flag FULL, unless the direct mailbox is still full.
+func (c *cell) makeRoom() {
+	c.inbox.Lock()
+	room := c.inbox.hasRoom(&c.handled)
+	c.inbox.Unlock()
+	if room {
+		raw.Direct_make_room(c.self.handle)
+	}
+}
+
+// refill takes what has arrived. If there is nothing to do, it makes the actor idle, and returns false. seen is the state
+// on which the caller has acted.
+func (c *cell) refill(seen uint32) bool {
+	c.pause()
+	in := &c.inbox
+	in.Lock()
+	if in.given != nil {
+		c.deliveries, c.hasTurn, in.given = in.given, true, nil
+	}
+	if c.hasTurn {
+		c.waiting.take(&in.arrived)
+	}
+	// A recall, or the end of the system, has no effect while the actor is busy. So this looks at both once more.
+	busy := c.self.system.closed.Load() || c.deliveries != nil ||
+		c.hasTurn && (c.waiting.first != nil || c.readState() != seen || seen&stateFull != 0)
+	in.busy = busy
+	in.Unlock()
+	return busy
+}
+
+// pause ends a series of handlers.
+func (c *cell) pause() {
+	if c.executor.Load() != nil {
+		c.executor.Store(nil)
+	}
+	if c.unreported && c.extras != nil && c.extras.receiveTimeout > 0 {
+		_ = c.setReceiveTimeout(c.extras.receiveTimeout)
+	}
+	c.unreported = false
+}
+
+// complete offers the turn to the engine, with the result of the last delivery.
+func (c *cell) complete(code Code, text string) {
+	handled := c.endTurn()
+	c.hasTurn = raw.Dispatcher_complete(c.self.system.dispatcher, c.number, handled, int(code), text) == 1
+}
+
+// endTurn returns the number of deliveries that were handled, and drops all of them.
+func (c *cell) endTurn() (handled int64) {
+	c.pause()
+	if c.deliveries != nil {
+		handled = int64(c.deliveries.handled)
+		c.deliveries.batch.release()
+	}
+	c.deliveries, c.hasTurn, c.unstashed = nil, false, false
+	return handled
+}
+
+// abandon ends an actor whose dispatcher is closed. The actor stays busy, so nothing runs it again.
+func (c *cell) abandon() {
+	c.endTurn()
+	c.inbox.Lock()
+	c.deliveries, c.inbox.given = c.inbox.given, nil
+	c.inbox.Unlock()
+	c.endTurn()
+	c.retire()
+}
+
+// runDirect handles the first direct message. It continues with those of the same source, up to most in all, while nothing
+// else needs attention. state is that on which the caller has acted. It returns the number of messages.
+func (c *cell) runDirect(e *executor, most int, state uint32) int {
+	l := c.waiting.front()
+	from, ctx := l.from, e.begin(e.contextFor(c, l.from), l)
+	c.unreported = true
+	if l.changed() {
+		c.ended(e, CodeInvalid, fmt.Sprintf("a %T was changed after it was sent to %s; send a copy", l.message, &c.self))
+		return 1
+	}
+	checked, live, closed := from.sent != nil, c.state, &c.self.system.closed // Senders write near these fields.
+	if c.deliveries != nil || state&stateFull != 0 {
+		most = 1
+	}
+	for count := 1; ; count++ {
+		if err := c.receive(ctx, l.message); err != nil || checked {
+			code, text := c.outcome(l, err)
+			c.ended(e, code, text)
+			return count
+		}
+		c.remove()
+		l = c.waiting.front()
+		if l == nil || l.from != from || count == most || c.unstashed || !ctx.isUnchanged() ||
+			live.Load() != state || closed.Load() {
+			e.end()
+			return count
+		}
+		ctx.letter = l
+	}
+}
+
+// outcome returns the result of the handler of a direct message. A code other than CodeOk means that the actor failed.
+func (c *cell) outcome(l *letter, err error) (Code, string) {
+	if err == ErrUnhandled {
+		c.deadLetter(l, CodeUnhandled)
+	} else if err != nil {
+		return failureOf(err)
+	}
+	if l.changed() {
+		return CodeInvalid, fmt.Sprintf("a %T was changed while %s handled it; change a copy", l.message, &c.self)
+	}
+	return CodeOk, ""
+}
+
+// remove removes the first direct message, which makes room for another.
+func (c *cell) remove() {
+	c.waiting.pop()
+	c.handled.Add(1)
+}
+
+// changed returns whether actor.check-messages is on, and the message differs from the one that was sent.
+func (l *letter) changed() bool {
+	return l.from.sent != nil && *l.from.sent != value.Describe(l.message)
+}
+
+// interruption returns the failure of a handler that has not returned. reason is the result of recover.
+func (c *cell) interruption(reason any) (Code, string) {
+	if reason == nil {
+		return CodeFailed, "its handler has ended the goroutine: runtime.Goexit, or FailNow of a test"
+	}
+	c.self.system.log(LogError, "panic in %s: %v\n%s", &c.self, reason, debug.Stack())
+	if err, ok := reason.(error); ok {
+		return failureOf(err)
+	}
+	return CodeFailed, fmt.Sprintf("panic: %v", reason)
+}
+
+// ended applies the result of the handler that an executor has run.
+func (c *cell) ended(e *executor, code Code, text string) {
+	l := e.end()
+	if l == nil {
+		if code == CodeOk {
+			c.deliveries.handled++
+		}
+		if code != CodeOk || c.deliveries.handled == len(c.deliveries.records) {
+			c.complete(code, text)
+		}
+		return
+	}
+	if code != CodeOk {
+		c.fail(l, code, text)
+	}
+	c.remove()
+}
+
+// fail returns the turn to the engine after the handler of a direct message has failed.
+func (c *cell) fail(l *letter, code Code, text string) {
+	handled := c.endTurn()
+	c.encoded(l, func(sender uintptr, number int, data []byte) {
+		raw.Direct_fail(c.self.system.dispatcher, c.number, handled, int(code), text, sender, number, data, l.from.trace.bytes())
+	})
+}
