@@ -193,6 +193,7 @@ MOTET_BYTES(uint8_t, buffer, capacity, ArrayRoom)
 %typemap(javaout) const uint8_t *FUNCTION { return $jnicall; }
 %typemap(out) const uint8_t *FUNCTION { $result = buffer_to_java(jenv, $1, SIZE); }
 %enddef
+MOTET_BLOCK(motet_view_memory, arg2)
 MOTET_BLOCK(motet_batch_records, motet_batch_count(arg1) * motet_batch_stride(arg1))
 MOTET_BLOCK(motet_batch_arena, motet_batch_arena_size(arg1))
 MOTET_BLOCK(motet_span_trace, MOTET_TRACE_SIZE)
@@ -210,3 +211,8 @@ MOTET_BLOCK(motet_bytes_data, static_cast<int64_t>(motet_bytes_size(arg1)))
 %ignore motet_message_trace;
 
 %include "motet.i"
+
+/* Lets Java read the memory at an address, such as that of motet_direct_state(). */
+%inline %{
+static const uint8_t *motet_view_memory(uint64_t address, int64_t) { return reinterpret_cast<const uint8_t *>(address); }
+%}

@@ -75,7 +75,7 @@ void complete_polled_claim(Cell &cell, size_t handled, Code code, std::string_vi
     const std::vector<Envelope *> &claimed = claim.messages();
     if (claimed.empty()) {
         if (claim.barrier() && handled > 0) {
-            claim.barrier()->clear_arrival();  // no direct message is before it any more
+            claim.barrier()->clear_arrival();  // all earlier direct messages are handled
         }
         cell.polled()->end_claim();
         if (code != Code::OK) {

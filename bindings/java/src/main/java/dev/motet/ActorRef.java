@@ -11,41 +11,53 @@ import java.util.concurrent.CompletableFuture;
  * become dead letters.
  */
 public final class ActorRef {
+    private static final Object ELSEWHERE = new Object();
+
     private final ActorSystem system;
     private final long handle;
     private volatile String path;
+    private volatile Object target; // The Cell of a Java actor of this system, or ELSEWHERE; null: not known yet.
 
     /** Takes the ownership of a handle, and frees it when this object is collected. */
     ActorRef(ActorSystem system, long handle) {
+        this(system, handle, null);
+        freeWhenCollected();
+    }
+
+    /** The reference of a cell to itself. To save memory, the cell calls {@link #freeWhenCollected} only at its end. */
+    ActorRef(ActorSystem system, long handle, Cell cell) {
         this.system = system;
         this.handle = handle;
+        this.target = cell;
+    }
+
+    void freeWhenCollected() {
         Handles.freeWith(this, handle, Motet::ref_free);
     }
 
     /**
      * Sends a message. Does not wait. In a handler, the actor is the sender, and the message belongs to the current
-     * trace.
+     * trace. Do not change the message afterwards: a Java actor of this system can receive the same object.
      *
      * <p>Returns OK if the message was accepted. It can still be lost: delivery is at most once. Messages from one
      * sender to one target stay in order. Any other code is the cause for which the message became a dead letter.
      */
     public Code tell(Object message) {
         Scope scope = Scope.current();
-        return tell(message, scope == null ? null : scope.self());
+        return scope == null ? tell(message, null, null) : tell(message, scope.self(), scope.trace());
     }
 
     /** Sends a message with another sender, which receives the replies; null for none. */
     public Code tell(Object message, ActorRef sender) {
-        Types.Outgoing outgoing = system.types().outgoing(message);
-        return send(outgoing.type(), outgoing.payload(), sender, system.trace());
+        return tell(message, sender, system.trace());
     }
 
     /**
-     * Sends a message, and returns a future of the reply. The future completes on the executor of the system. It fails
-     * with a {@link MotetException.Timeout}, or with the failure in the reply.
+     * Sends a message, and returns a future of the reply. The future completes on the executor of the system, or on a
+     * thread that waits for it. It fails with a {@link MotetException.Timeout}, or with the failure in the reply.
      */
     public CompletableFuture<Object> ask(Object message, Duration timeout) {
-        return system.runner().ask(this, message, timeout);
+        return system.runner().asks().ask(this, message, timeout);
     }
 
     /**
@@ -108,7 +120,7 @@ public final class ActorRef {
 
     /** Does the same with another message that makes the actor stop. */
     public CompletableFuture<Void> gracefulStop(Duration timeout, Object message) {
-        return system.runner().gracefulStop(this, message, timeout).thenApply(stopped -> null);
+        return system.runner().asks().gracefulStop(this, message, timeout).thenApply(stopped -> null);
     }
 
     /**
@@ -155,8 +167,38 @@ public final class ActorRef {
         return path();
     }
 
-    Code send(int type, byte[] payload, ActorRef sender, byte[] trace) {
-        int code = Motet.ref_tell(handle, sender == null ? 0 : sender.handle, type, payload, trace);
+    Code tell(Object message, ActorRef sender, byte[] trace) {
+        Code code = tellDirectly(message, sender, trace);
+        return code != null ? code : send(system.types().outgoing(message), sender, trace);
+    }
+
+    /** Returns null if the message must take the way of the engine. */
+    private Code tellDirectly(Object message, ActorRef sender, byte[] trace) {
+        Cell cell = cell();
+        boolean stays = cell != null && (sender == null || sender.system == system && sender.isJavaActor());
+        return stays ? cell.tell(handle, message, sender, trace) : null;
+    }
+
+    boolean isJavaActor() {
+        return cell() != null;
+    }
+
+    private Cell cell() {
+        if (target == null) {
+            long number = system.runner().directNumber(handle);
+            Cell found = number == 0 ? null : system.runner().cell(number); // Null before its start and after its end.
+            if (found != null) {
+                found.self(handle);
+            }
+            target = number == 0 ? ELSEWHERE : found;
+            Reference.reachabilityFence(this);
+        }
+        return target instanceof Cell cell ? cell : null;
+    }
+
+    /** Sends a message through the engine. */
+    Code send(Types.Outgoing message, ActorRef sender, byte[] trace) {
+        int code = Motet.ref_tell(handle, sender == null ? 0 : sender.handle, message.type(), message.payload(), trace);
         Reference.reachabilityFence(this);
         Reference.reachabilityFence(sender);
         return code == 0 ? Code.OK : Code.of(code);
@@ -164,9 +206,13 @@ public final class ActorRef {
 
     /** Replies to a message; asker is null if it had no sender. */
     Code answer(ActorRef asker, Object message) {
+        byte[] trace = system.trace();
+        if (asker != null && asker.tellDirectly(message, this, trace) != null) {
+            return Code.OK;
+        }
         Types.Outgoing outgoing = system.types().outgoing(message);
         long to = asker == null ? 0 : asker.handle;
-        int code = Motet.ref_reply(handle, to, outgoing.type(), outgoing.payload(), system.trace());
+        int code = Motet.ref_reply(handle, to, outgoing.type(), outgoing.payload(), trace);
         Reference.reachabilityFence(this);
         Reference.reachabilityFence(asker);
         return Code.of(code);

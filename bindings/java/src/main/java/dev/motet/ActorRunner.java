@@ -3,22 +3,20 @@ package dev.motet;
 import dev.motet.internal.Simulation;
 import dev.motet.internal.ffi.Motet;
 import java.lang.ref.Reference;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Runs the actors of one system that are written in Java. One thread polls batches of deliveries. It passes the
- * deliveries of each actor to the executor as one task. The engine returns no further ones for an actor until its task
- * has completed it. So an actor never runs on two threads, and its messages stay in order.
+ * Runs the actors of one system that are written in Java. One thread polls batches of deliveries, and passes those of each
+ * actor to its {@link Cell}, which runs on the executor. The cells call the engine through this class.
  */
 final class ActorRunner {
     private static final int BATCH_MAX = 1024;
@@ -31,15 +29,12 @@ final class ActorRunner {
     private final Batch batch;
     private final Map<Long, Cell> cells = new ConcurrentHashMap<>();
     private final Map<String, Function<byte[], ? extends Actor>> types = new ConcurrentHashMap<>();
-    private final Map<Long, Ask> asks = new ConcurrentHashMap<>();
+    private final Asks asks;
     private final Set<Runnable> endings = ConcurrentHashMap.newKeySet();
     private volatile boolean ended;
     private final AtomicLong numbers = new AtomicLong();
     private final Requests requests;
     private final int tickType;
-
-    /** An open ask, and the trace of its sender. */
-    private record Ask(CompletableFuture<Object> future, byte[] trace) {}
 
     ActorRunner(ActorSystem system, String name, Executor executor, Executor answers) {
         this.system = system;
@@ -49,6 +44,7 @@ final class ActorRunner {
         Motet.dispatcher_new(system.handle(), out);
         dispatcher = out[0];
         requests = new Requests(system, dispatcher);
+        asks = new Asks(system, dispatcher, this::call);
         tickType = system.types().number("java.Tick");
         batch = new Batch(new RefCache(system));
         Simulation simulation = Simulation.current();
@@ -106,9 +102,11 @@ final class ActorRunner {
                 ? Motet.props_of_type(props.type, props.arguments == null ? null : Encoder.encode(props.arguments))
                 : Motet.props_new_polled(dispatcher, number);
         long[] out = new long[1];
+        Cell cell = null;
         try {
             if (props.factory != null) {
-                cells.put(number, new Cell(system, this, number, props));
+                cell = new Cell(this, number, props);
+                cells.put(number, cell);
             }
             props.settings.forEach((key, value) -> Motet.props_set(description, key, value));
             long parentHandle = parent == null ? 0 : parent.handle();
@@ -120,7 +118,12 @@ final class ActorRunner {
         } finally {
             Motet.props_free(description);
         }
-        return new ActorRef(system, out[0]);
+        if (directNumber(out[0]) != number) {
+            return new ActorRef(system, out[0]);
+        }
+        ActorRef self = cell.self(out[0]);
+        Motet.ref_free(out[0]);
+        return self;
     }
 
     /** Registers a type of actors, which this node and others can create. */
@@ -149,7 +152,7 @@ final class ActorRunner {
         if (props == null) {
             return null;
         }
-        Cell cell = new Cell(system, this, first.actor(), props);
+        Cell cell = new Cell(this, first.actor(), props);
         cells.put(first.actor(), cell);
         return cell;
     }
@@ -163,48 +166,6 @@ final class ActorRunner {
         Function<byte[], ? extends Actor> factory = types.get(told.get("type"));
         byte[] arguments = (byte[]) told.get("arguments");
         return Props.of(() -> factory.apply(arguments));
-    }
-
-    CompletableFuture<Object> ask(ActorRef target, Object message, Duration timeout) {
-        Types.Outgoing outgoing = system.types().outgoing(message);
-        long number = numbers.incrementAndGet();
-        byte[] trace = system.trace();
-        CompletableFuture<Object> future = expect(number, trace, target);
-        int code = Motet.dispatcher_ask(
-                dispatcher, target.handle(), number, outgoing.type(), outgoing.payload(), timeout.toMillis(), trace);
-        Reference.reachabilityFence(target);
-        if (code < 0) {
-            String why = code == Code.INVALID.number()
-                    ? "the timeout must be 1 ms or more, it is " + timeout
-                    : Motet.code_text(code);
-            String what = "ask of " + target + " with " + system.types().name(outgoing.type()) + ": ";
-            future.completeExceptionally(MotetException.of(Code.of(code), what + why));
-        }
-        return future;
-    }
-
-    /** Stops an actor. Its end is reported like the reply to an ask. */
-    CompletableFuture<Object> gracefulStop(ActorRef target, Object message, Duration timeout) {
-        Types.Outgoing outgoing = system.types().outgoing(message);
-        long number = numbers.incrementAndGet();
-        byte[] trace = system.trace();
-        CompletableFuture<Object> future = expect(number, trace, target);
-        try {
-            Motet.dispatcher_graceful_stop(
-                    dispatcher, target.handle(), number, outgoing.type(), outgoing.payload(), timeout.toMillis(), trace);
-        } catch (MotetException refused) {
-            future.completeExceptionally(refused);
-        }
-        Reference.reachabilityFence(target);
-        return future;
-    }
-
-    /** Creates the future for the reply with this number. */
-    private CompletableFuture<Object> expect(long number, byte[] trace, ActorRef asked) {
-        CompletableFuture<Object> future = new Answer<>(asked);
-        asks.put(number, new Ask(future, trace));
-        future.whenComplete((value, error) -> asks.remove(number));
-        return future;
     }
 
     /** Calls a function once, when the system has ended. Returns a function that calls it earlier. */
@@ -228,9 +189,68 @@ final class ActorRunner {
         return requests;
     }
 
-    /** Reports how many deliveries of an actor were handled, and the failure of the next one, if any. */
-    void complete(long actor, int handled, Code code, String message) {
-        Motet.dispatcher_complete(dispatcher, actor, handled, code.number(), message);
+    Asks asks() {
+        return asks;
+    }
+
+    ActorSystem system() {
+        return system;
+    }
+
+    Types types() {
+        return system.types();
+    }
+
+    boolean isSimulated() {
+        return thread == null;
+    }
+
+    /** Returns the number of an actor that accepts direct messages; 0 for every other reference. */
+    long directNumber(long ref) {
+        return Motet.direct_actor(dispatcher, ref);
+    }
+
+    Cell cell(long number) {
+        return cells.get(number);
+    }
+
+    /**
+     * Returns the turn of an actor, and reports how many deliveries were handled. failed: null if no handler has failed.
+     * The result is 1 if the actor keeps the turn, else 0, and negative if the dispatcher is closed.
+     */
+    int complete(long actor, int handled, Handler.Failed failed) {
+        if (failed == null) {
+            return Motet.dispatcher_complete(dispatcher, actor, handled, Code.OK.number(), null);
+        }
+        if (!(failed.message() instanceof DirectMessage direct)) {
+            return Motet.dispatcher_complete(dispatcher, actor, handled, failed.code().number(), failed.text());
+        }
+        Types.Outgoing message = encodeLost(direct);
+        int result = Motet.direct_fail(dispatcher, actor, handled, failed.code().number(), failed.text(), senderOf(direct),
+                message.type(), message.payload(), direct.trace());
+        Reference.reachabilityFence(direct);
+        return result;
+    }
+
+    void deadLetter(ActorRef target, DirectMessage direct, Code cause) {
+        Types.Outgoing message = encodeLost(direct);
+        Motet.direct_dead_letter(
+                target.handle(), cause.number(), null, senderOf(direct), message.type(), message.payload(), direct.trace());
+        Reference.reachabilityFence(target);
+        Reference.reachabilityFence(direct);
+    }
+
+    /** A message that was changed after it was sent may no longer be valid. Its loss must still be reported. */
+    private Types.Outgoing encodeLost(DirectMessage direct) {
+        try {
+            return direct.encode(types());
+        } catch (Throwable invalid) {
+            return types().withoutPayload(direct.message);
+        }
+    }
+
+    private static long senderOf(Incoming message) {
+        return message.sender() == null ? 0 : message.sender().handle();
     }
 
     /** reason: an addition for the log, such as why the message cannot be decoded; null: none. */
@@ -238,12 +258,10 @@ final class ActorRunner {
         Motet.dispatcher_unhandled(dispatcher, delivery.actor(), delivery.index(), reason);
     }
 
-    /** Keeps a message of the sender of a delivery for the actor that the delivery is for. */
-    void stash(Delivery delivery, Types.Outgoing message) {
-        ActorRef sender = delivery.sender();
-        int code = Motet.dispatcher_stash(dispatcher, delivery.actor(), sender == null ? 0 : sender.handle(),
-                message.type(), message.payload(), delivery.trace());
-        Reference.reachabilityFence(sender);
+    /** Keeps a message for an actor, with the sender and the trace of the one that it handles. */
+    void stash(long actor, Incoming handled, Types.Outgoing message) {
+        int code = Motet.dispatcher_stash(dispatcher, actor, senderOf(handled), message.type(), message.payload(), handled.trace());
+        Reference.reachabilityFence(handled);
         if (code < 0) {
             String what = "stashing " + system.types().name(message.type()) + ": ";
             throw MotetException.of(Code.of(code), what + Motet.code_text(code));
@@ -343,11 +361,10 @@ final class ActorRunner {
     }
 
     private void end() {
-        batch.close();
         ended = true;
         endings.forEach(this::call);
-        asks.values().forEach(ask -> call(() -> ask.future().completeExceptionally(
-                MotetException.of(Code.CLOSED, "the system was closed before the answer came"))));
+        asks.close();
+        cells.values().forEach(Cell::close);
     }
 
     /**
@@ -356,37 +373,39 @@ final class ActorRunner {
      */
     private void handOut(int first, int end) {
         try {
-            if (batch.kind(first) == Motet.DELIVERY_MESSAGE) {
-                run(first, end);
-            } else if (batch.kind(first) == Motet.DELIVERY_CANCEL) {
-                Cell cell = cells.get(batch.correlation(first));
-                if (cell != null) {
-                    cell.cancel();
-                }
-            } else {
-                Delivery delivery = batch.get(first);
-                if (!requests.take(delivery)) {
-                    answer(delivery);
-                }
+            switch (batch.kind(first)) {
+                case Motet.DELIVERY_MESSAGE, Motet.DELIVERY_TURN -> run(first, end);
+                case Motet.DELIVERY_CANCEL -> withCell(batch.correlation(first), Cell::cancel);
+                case Motet.DELIVERY_RECALL -> withCell(batch.correlation(first), Cell::recall);
+                case Motet.DELIVERY_REPLY, Motet.DELIVERY_FAILURE -> asks.answer(batch.get(first));
+                default -> requests.take(batch.get(first));
             }
         } catch (Throwable failure) {
             refuse(first, failure);
         }
     }
 
+    private void withCell(long number, Consumer<Cell> action) {
+        Cell cell = cells.get(number);
+        if (cell != null) {
+            action.accept(cell);
+        }
+    }
+
     private void run(int first, int end) {
         long actor = batch.actor(first);
         if (!batch.reaches(first)) {
-            complete(actor, 0, Code.OK, null); // The engine will deliver it again.
+            complete(actor, 0, null); // The engine will deliver it again.
             return;
         }
         List<Delivery> deliveries = batch.copy(first, end);
         Cell known = cells.get(actor);
         Cell cell = known != null ? known : made(deliveries.get(0));
         if (cell == null) {
-            complete(actor, deliveries.size(), Code.OK, null); // The actor has stopped, so these have no receiver.
+            complete(actor, deliveries.size(), null); // The actor has stopped, so these have no receiver.
         } else {
-            cell.start(deliveries);
+            cell.self(batch.self(first));
+            cell.deliver(deliveries);
         }
     }
 
@@ -396,53 +415,11 @@ final class ActorRunner {
             if (batch.type(number) == Motet.TYPE_POST_STOP) {
                 stopped(batch.actor(number));
             }
-            complete(batch.actor(number), 0, Code.FAILED, Cell.describe(failure));
+            complete(batch.actor(number), 0, new Handler.Failed(null, Code.FAILED, Handler.describe(failure)));
         } else if (kind == Motet.DELIVERY_REPLY || kind == Motet.DELIVERY_FAILURE) {
-            Ask ask = asks.get(batch.correlation(number));
-            if (ask != null) {
-                call(() -> ask.future().completeExceptionally(failure));
-            }
+            asks.fail(batch.correlation(number), failure);
         } else {
             requests.answer(batch.correlation(number), null, failure);
-        }
-    }
-
-    private void answer(Delivery delivery) {
-        Ask ask = asks.get(delivery.correlation());
-        if (ask == null) {
-            late(delivery);
-            return;
-        }
-        CompletableFuture<Object> future = ask.future();
-        byte[] trace = delivery.trace() == null ? ask.trace() : delivery.trace();
-        call(() -> {
-            Scope outer = new Scope(system, null, trace).enter();
-            try {
-                finish(future, delivery);
-            } catch (Throwable unreadable) {
-                future.completeExceptionally(unreadable);
-            } finally {
-                Scope.restore(outer);
-            }
-        });
-    }
-
-    private void finish(CompletableFuture<Object> future, Delivery delivery) {
-        if (delivery.kind() == Motet.DELIVERY_FAILURE) {
-            String text = new String(delivery.payload(), StandardCharsets.UTF_8);
-            future.completeExceptionally(MotetException.of(Code.of(delivery.type()), text));
-        } else if (!future.complete(system.types().incoming(delivery.type(), delivery.payload(), delivery.sender()))) {
-            late(delivery);
-        }
-    }
-
-    /** The owner of the future has canceled the ask. A later reply is a dead letter. */
-    private void late(Delivery delivery) {
-        if (delivery.kind() == Motet.DELIVERY_REPLY) {
-            ActorRef sender = delivery.sender();
-            Motet.dispatcher_late_reply(
-                    dispatcher, sender == null ? 0 : sender.handle(), delivery.type(), delivery.payload());
-            Reference.reachabilityFence(sender);
         }
     }
 

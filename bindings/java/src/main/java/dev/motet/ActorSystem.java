@@ -42,8 +42,9 @@ public final class ActorSystem implements AutoCloseable {
         String name = address.replaceAll("^.*://|@.*$", "");
         types = new Types(handle, this::ref);
         threads = executor == null && simulation == null ? new Threads(name) : null;
-        Executor own = simulation != null ? Runnable::run : executor;
-        runner = new ActorRunner(this, name, threads == null ? own : threads.handlers, threads == null ? own : threads.answers);
+        Executor handlers = simulation != null ? simulation : threads != null ? threads.handlers : executor;
+        Executor answers = simulation != null ? Runnable::run : threads != null ? threads.answers : executor;
+        runner = new ActorRunner(this, name, handlers, answers);
         if (simulation == null) {
             Runtime.getRuntime().addShutdownHook(atExit);
         }

@@ -10,14 +10,18 @@ import java.util.concurrent.TimeoutException;
 /** What an ask returns. In a test kit, waiting for it runs all other actors meanwhile. */
 final class Answer<T> extends CompletableFuture<T> {
     private final ActorRef asked;
+    private final Asks asks;
+    private final long number;
 
-    Answer(ActorRef asked) {
+    Answer(ActorRef asked, Asks asks, long number) {
         this.asked = asked;
+        this.asks = asks;
+        this.number = number;
     }
 
     @Override
     public <U> CompletableFuture<U> newIncompleteFuture() {
-        return new Answer<>(asked);
+        return new Answer<>(asked, asks, number);
     }
 
     @Override
@@ -35,14 +39,25 @@ final class Answer<T> extends CompletableFuture<T> {
     @Override
     public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
         refuseOwn();
+        if (unit.toMillis(timeout) > 1) {
+            awaitInEngine();
+        }
         boolean simulated = Simulation.runUntil(this::isDone, Duration.ofNanos(unit.toNanos(timeout)));
         return super.get(simulated ? 0 : timeout, unit);
     }
 
     private void await() {
         refuseOwn();
+        awaitInEngine();
         if (Simulation.runUntil(this::isDone, Simulation.LONGEST) && !isDone()) {
             throw new IllegalStateException("the test kit has not completed a future within " + Simulation.LONGEST);
+        }
+    }
+
+    private void awaitInEngine() {
+        if (!isDone()) {
+            Pool.beforeWait();
+            asks.await(number);
         }
     }
 

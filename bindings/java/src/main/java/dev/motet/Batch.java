@@ -6,8 +6,8 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A batch of deliveries: records with a fixed layout (motet_delivery_t), and their payloads. For the poll thread. */
-final class Batch implements AutoCloseable {
+/** A batch of deliveries: records with a fixed layout (motet_delivery_t), and their payloads. For one thread at a time. */
+final class Batch {
     private static final int KIND = 0;
     private static final int TYPE = 4;
     private static final int ACTOR = 8;
@@ -17,6 +17,7 @@ final class Batch implements AutoCloseable {
     private static final int DATA_OFFSET = 40;
     private static final int DATA_SIZE = 48;
     private static final int INDEX = 56;
+    private static final int ARRIVAL = 60;
     private static final int TRACE = 64;
 
     /** The largest number of bytes that are copied at once for one actor, unless a single message is larger. */
@@ -32,11 +33,20 @@ final class Batch implements AutoCloseable {
 
     Batch(RefCache refs) {
         this.refs = refs;
+        Handles.freeWith(this, handle, Motet::batch_free);
     }
 
     /** Waits for deliveries; a negative time: without limit. Returns their number, or a negative code. */
     int poll(long dispatcher, int max, long timeoutMillis) {
-        long count = Motet.dispatcher_poll(dispatcher, handle, max, timeoutMillis);
+        return filled(Motet.dispatcher_poll(dispatcher, handle, max, timeoutMillis));
+    }
+
+    /** Waits for the end of an ask. Returns whether the batch has its delivery. */
+    boolean await(long dispatcher, long ask, long timeoutMillis) {
+        return filled(Motet.dispatcher_await(dispatcher, handle, ask, timeoutMillis)) > 0;
+    }
+
+    private int filled(long count) {
         if (count > 0) {
             records = Motet.batch_records(handle).order(ByteOrder.LITTLE_ENDIAN);
             arena = Motet.batch_arena(handle);
@@ -55,6 +65,11 @@ final class Batch implements AutoCloseable {
 
     long actor(int number) {
         return records.getLong(number * stride + ACTOR);
+    }
+
+    /** Returns the handle of the actor, which the batch lends. */
+    long self(int number) {
+        return records.getLong(number * stride + SELF);
     }
 
     long correlation(int number) {
@@ -85,22 +100,16 @@ final class Batch implements AutoCloseable {
     /** Copies a delivery. */
     Delivery get(int number) {
         int at = number * stride;
-        int type = records.getInt(at + TYPE);
         return new Delivery(
                 records.getInt(at + KIND),
-                type,
+                records.getInt(at + TYPE),
                 records.getLong(at + ACTOR),
                 records.getLong(at + CORRELATION),
                 refs.of(records.getLong(at + SENDER)),
-                type == Motet.TYPE_PRE_START || type == Motet.TYPE_POST_RESTART ? refs.of(records.getLong(at + SELF)) : null,
                 payload(records.getLong(at + DATA_OFFSET), records.getLong(at + DATA_SIZE)),
                 records.getInt(at + INDEX),
+                records.getInt(at + ARRIVAL),
                 trace(at + TRACE));
-    }
-
-    @Override
-    public void close() {
-        Motet.batch_free(handle);
     }
 
     private byte[] payload(long offset, long size) {

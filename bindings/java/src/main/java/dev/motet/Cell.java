@@ -1,33 +1,60 @@
 package dev.motet;
 
 import dev.motet.internal.ffi.Motet;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.lang.ref.Reference;
 import java.util.List;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 
-/** One actor: its present instance, and the code that calls it for each delivery. One thread at a time runs it. */
-final class Cell {
-    private static final System.Logger LOG = System.getLogger("dev.motet");
+/**
+ * One actor, and the loop that runs it. The loop merges the deliveries of the engine with direct messages, as
+ * docs/internals/direct-messages.md describes.
+ *
+ * <p>One thread at a time owns the cell. It gives the cell up in one of three ways: it schedules it, the actor becomes idle
+ * until a direct message or a recall comes, or it waits for the next deliveries.
+ */
+final class Cell implements Runnable {
+    private enum Next { CONTINUE, SCHEDULE, COMPLETE, IDLE, IDLE_AFTER_FIRST }
 
-    private final ActorSystem system;
+    // The values of arrived besides deliveries.
+    private static final Object WAITING = new Object();
+    private static final Object CLOSED = new Object();
+    private static final VarHandle ARRIVED = Fields.of(MethodHandles.lookup(), Cell.class, "arrived", Object.class);
+
+    private static final int SLICE_MESSAGES = 256;
+    private static final long SLICE_NANOS = 2_000_000;
+    private static final int WANTS_TURN = Motet.DIRECT_MAIL | Motet.DIRECT_INTERRUPTED;
+
     private final ActorRunner runner;
     private final long number;
     private final Props props;
-    private final Context context;
     private final Executor executor;
-    private final Object turn = new Object();
-    private Thread thread; // Under turn: the thread that runs the actor now.
-    private boolean cancelled; // Under turn.
-    private Actor instance;
+    private final Context context;
+    private DirectMailbox mailbox; // Null if the actor accepts no direct messages. Set before the context has a self.
+    private volatile Object arrived = WAITING;
+    private boolean ended; // Under this.
 
-    Cell(ActorSystem system, ActorRunner runner, long number, Props props) {
-        this.system = system;
+    // For the owner.
+    private List<Delivery> deliveries; // Null while the actor has the turn only for direct messages.
+    private short handled;
+    private boolean hasStopped;
+    private Handler.Failed failed; // Until the turn is returned.
+
+    Cell(ActorRunner runner, long number, Props props) {
         this.runner = runner;
         this.number = number;
         this.props = props;
-        this.context = new Context(system, new Timers(runner, number));
         this.executor = runner.executorOf(props);
+        this.context = new Context(this);
+    }
+
+    ActorRunner runner() {
+        return runner;
+    }
+
+    long number() {
+        return number;
     }
 
     /** The props of the actor; for a router, those of its routees. */
@@ -35,169 +62,266 @@ final class Cell {
         return props;
     }
 
-    /** Runs deliveries on the executor of this actor. */
-    void start(List<Delivery> deliveries) {
-        executor.execute(() -> run(deliveries));
+    /** Returns the reference of the actor. The first call creates it from a borrowed handle. */
+    synchronized ActorRef self(long handle) {
+        if (context.self() == null) {
+            long state = Motet.direct_state(handle);
+            mailbox = state == 0 ? null : new DirectMailbox(state);
+            context.setSelf(new ActorRef(runner.system(), Motet.ref_retain(handle), this));
+            if (ended) {
+                context.self().freeWhenCollected();
+            }
+        }
+        return context.self();
+    }
+
+    /** Sends a direct message to this actor, which has the handle. Returns null if the message must take the way of the engine. */
+    Code tell(long handle, Object message, ActorRef sender, byte[] trace) {
+        DirectMailbox target = mailbox;
+        Types types = runner.types();
+        if (target == null || trace != null && Span.isSampled(trace) || !types.isDirect(message)) {
+            return null;
+        }
+        DirectMessage direct = DirectMessage.of(message, sender, trace, target.open(handle), types);
+        DirectMailbox.Pushed pushed = target.push(direct);
+        target.open(handle); // Again, or a system that has just begun to close would not wait for this message.
+        Reference.reachabilityFence(this); // Its reference keeps the state valid.
+        if (pushed == DirectMailbox.Pushed.WOKEN) {
+            schedule();
+        } else if (pushed == DirectMailbox.Pushed.FULL) {
+            runner.deadLetter(context.self(), direct, Code.MAILBOX_FULL);
+            return Code.MAILBOX_FULL;
+        }
+        return pushed == DirectMailbox.Pushed.CLOSED ? null : Code.OK;
+    }
+
+    /** Gives the actor the turn. */
+    void deliver(List<Delivery> next) {
+        if (ARRIVED.getAndSet(this, next) == WAITING) {
+            schedule();
+        }
+    }
+
+    /** Lets an idle actor look at its state. It returns the turn on this thread, which saves waking another one. */
+    void recall() {
+        if (mailbox != null && mailbox.wake()) {
+            handOver((mailbox.state() & WANTS_TURN) != 0 ? Next.COMPLETE : Next.SCHEDULE);
+        }
+    }
+
+    /** Ends the actor, because the dispatcher is closed. If it runs, it ends when it has returned the turn. */
+    void close() {
+        if (ARRIVED.getAndSet(this, CLOSED) == WAITING || mailbox != null && mailbox.wake()) {
+            end();
+        }
     }
 
     /** Interrupts the running handler, because another node may have taken over the work of this actor. */
-    void cancel() {
-        synchronized (turn) {
-            if (thread != null) {
-                cancelled = true;
-                thread.interrupt();
-            }
-        }
-    }
-
-    private void enter() {
-        synchronized (turn) {
-            thread = Thread.currentThread();
-        }
-    }
-
-    /** An interrupt must not reach the next user of the thread. */
-    private void leave() {
-        synchronized (turn) {
-            thread = null;
-            if (cancelled) {
-                cancelled = false;
-                Thread.interrupted();
-            }
-        }
-    }
-
-    /** Runs deliveries in order, up to the first failure. Reports the result. */
-    private void run(List<Delivery> deliveries) {
-        int handled = 0;
-        Throwable failure = null;
-        enter();
-        for (Delivery delivery : deliveries) {
-            if (context.endsTurn()) {
-                break; // The rest goes back.
-            }
-            context.begin(delivery);
-            Scope outer = new Scope(system, context, delivery.trace()).enter();
-            try {
-                handle(delivery);
-                handled++;
-            } catch (Throwable thrown) {
-                failure = thrown;
-                break;
-            } finally {
-                Scope.restore(outer);
-                context.end();
-            }
-        }
-        leave();
-        context.endTurn();
-        if (failure == null) {
-            runner.complete(number, handled, Code.OK, null);
-        } else {
-            fail(handled, failure);
+    synchronized void cancel() {
+        Slice slice = context.slice();
+        if (slice != null) {
+            slice.cancelled = true;
+            slice.thread.interrupt();
         }
     }
 
     /** Ends the turn of a handler that waits in {@code System.exit}: it never returns, and the JVM waits for the system. */
     void endIfExiting() {
-        Delivery delivery = context.exiting();
-        if (delivery != null) {
-            runner.complete(number, delivery.index() + 1, Code.OK, null);
+        Slice slice = context.exiting();
+        if (slice == null) {
+            return;
         }
-    }
-
-    private void fail(int handled, Throwable failure) {
-        String text = describe(failure);
-        try {
-            LOG.log(System.Logger.Level.WARNING, () -> context.self() + " failed: " + text, failure);
-        } finally { // Whatever the logger makes of it.
-            runner.complete(number, handled, codeOf(failure), text);
-        }
-    }
-
-    /** Returns the code for an exception. Exceptions of Motet keep their code, also inside a CompletionException. */
-    private static Code codeOf(Throwable failure) {
-        if (failure instanceof UnhandledTermination) {
-            return Code.UNHANDLED;
-        }
-        Throwable origin = failure instanceof CompletionException || failure instanceof ExecutionException
-                ? failure.getCause() : failure;
-        return origin instanceof MotetException ours && ours.code().number() < 0 && ours.code() != Code.UNHANDLED
-                ? ours.code() : Code.FAILED;
-    }
-
-    /** A termination that the watcher does not handle. */
-    private static final class UnhandledTermination extends RuntimeException {
-        private static final long serialVersionUID = 1;
-
-        UnhandledTermination(ActorRef ref) {
-            super(ref + " terminated, which its watcher does not handle");
-        }
-    }
-
-    /** Returns the text for an exception. Its getMessage() can be code of the program, and can fail. */
-    static String describe(Throwable failure) {
-        String name = failure.getClass().getSimpleName();
-        try {
-            return name + ": " + (failure.getMessage() == null ? "" : failure.getMessage().replace('\0', ' '));
-        } catch (Throwable worse) {
-            return name + ", whose message cannot be had: " + worse.getClass().getSimpleName();
-        }
-    }
-
-    private void handle(Delivery delivery) throws Exception {
-        int type = delivery.type();
-        if (type == Motet.TYPE_PRE_START) {
-            instance = props.factory.get();
-            instance.preStart(context);
-        } else if (type == Motet.TYPE_PRE_RESTART) {
-            context.clear();
-            if (instance != null) {
-                instance.preRestart(context, reason(delivery));
-            }
-        } else if (type == Motet.TYPE_POST_RESTART) {
-            instance = props.factory.get();
-            instance.postRestart(context, reason(delivery));
-        } else if (type == Motet.TYPE_POST_STOP) {
-            context.clear();
-            runner.stopped(number);
-            if (instance != null) {
-                instance.postStop(context);
-            }
+        if (slice.current instanceof DirectMessage) {
+            slice.direct.removeFirst();
         } else {
-            receive(delivery);
+            handled++;
         }
+        leave(slice, Next.COMPLETE);
+        handOver(Next.COMPLETE);
     }
 
-    private void receive(Delivery delivery) throws Exception {
-        Object message = read(delivery);
-        if (message == null || message instanceof Terminated terminated && context.hasUnwatched(terminated.ref())) {
-            return;
-        }
-        context.behavior(instance).receive(context, message);
-        if (context.wasHandled()) {
-            return;
-        }
-        if (message instanceof Terminated terminated) {
-            throw new UnhandledTermination(terminated.ref());
-        }
-        runner.unhandled(delivery, null); // The engine ignores signals.
+    @Override
+    public void run() {
+        run(null);
     }
 
-    /** Returns the message of a delivery; null if it must not be handled: a forged timer message, or malformed bytes. */
-    private Object read(Delivery delivery) {
-        if (delivery.type() == runner.tickType()) {
-            return context.self().equals(delivery.sender()) ? context.takeTick() : null;
-        }
+    private void schedule() {
         try {
-            return system.types().incoming(delivery.type(), delivery.payload(), delivery.sender());
-        } catch (MotetException malformed) {
-            runner.unhandled(delivery, malformed.getMessage());
-            return null;
+            executor.execute(this);
+        } catch (Throwable rejection) {
+            run(rejection);
         }
     }
 
-    private Failure reason(Delivery delivery) {
-        return (Failure) Decoder.decode(delivery.payload(), Failure.class, system::ref);
+    private void handOver(Next next) {
+        if (!pause(next, null)) {
+            schedule();
+        }
+    }
+
+    /** rejection: if it is not null, the next message fails with it. */
+    private void run(Throwable rejection) {
+        Next next;
+        Slice slice;
+        do {
+            if (arrived != null && !takeDeliveries()) {
+                return;
+            }
+            Scope outer = Scope.current();
+            slice = new Slice(mailbox);
+            enter(slice);
+            next = runSlice(slice, rejection);
+            leave(slice, next);
+            Scope.restore(outer);
+        } while (!pause(next, slice));
+    }
+
+    /** Returns false if the actor has ended instead. */
+    @SuppressWarnings("unchecked")
+    private boolean takeDeliveries() {
+        Object taken = arrived;
+        if (taken == CLOSED || !ARRIVED.compareAndSet(this, taken, null)) {
+            end();
+            return false;
+        }
+        deliveries = (List<Delivery>) taken;
+        return true;
+    }
+
+    // Only an actor without direct messages can be cancelled. An interrupt must not reach the next user of the thread.
+    private void enter(Slice slice) {
+        if (mailbox != null) {
+            context.enter(slice);
+            return;
+        }
+        synchronized (this) {
+            context.enter(slice);
+        }
+    }
+
+    private void leave(Slice slice, Next next) {
+        boolean hasDeliveries = deliveries != null && next != Next.COMPLETE;
+        if (mailbox != null) {
+            context.leave(hasDeliveries);
+            if (next != Next.IDLE_AFTER_FIRST) {
+                slice.direct.end();
+            }
+            return;
+        }
+        synchronized (this) {
+            context.leave(hasDeliveries);
+            if (slice.cancelled) {
+                Thread.interrupted();
+            }
+        }
+    }
+
+    /** Handles messages in the order in which they were sent, until others should run or the engine needs the turn. */
+    private Next runSlice(Slice slice, Throwable rejection) {
+        int most = runner.isSimulated() ? 1 : SLICE_MESSAGES;
+        long began = 0;
+        Next next = Next.CONTINUE;
+        for (int count = 0; next == Next.CONTINUE; count++) {
+            began = count == 1 ? System.nanoTime() : began;
+            if (count == most || count > 1 && Integer.bitCount(count) == 1 && System.nanoTime() - began > SLICE_NANOS) {
+                return Next.SCHEDULE;
+            }
+            next = handleNext(slice, rejection);
+        }
+        return next;
+    }
+
+    private Next handleNext(Slice slice, Throwable rejection) {
+        DirectMessage direct = slice.direct == null ? null : slice.direct.first();
+        if (deliveries == null) {
+            return (slice.direct.state() & WANTS_TURN) != 0 ? Next.COMPLETE
+                    : direct == null ? Next.IDLE : handle(slice, direct, rejection);
+        }
+        if (Motet.ref_interrupted(context.self().handle()) != 0) {
+            return Next.COMPLETE; // The other deliveries go back.
+        }
+        Delivery delivery = deliveries.get(handled);
+        return direct != null && direct.comesBefore(delivery) ? handle(slice, direct, rejection) : handle(slice, delivery, rejection);
+    }
+
+    private Next handle(Slice slice, DirectMessage direct, Throwable rejection) {
+        slice.hadDirectMessage = true;
+        boolean continues = call(slice, direct, rejection);
+        if (continues && deliveries == null && slice.direct.isAtLast()) {
+            return Next.IDLE_AFTER_FIRST;
+        }
+        slice.direct.removeFirst();
+        return continues ? Next.CONTINUE : Next.COMPLETE;
+    }
+
+    private Next handle(Slice slice, Delivery delivery, Throwable rejection) {
+        boolean continues = call(slice, delivery, rejection);
+        if (failed == null) {
+            handled++;
+        }
+        hasStopped = delivery.type() == Motet.TYPE_POST_STOP;
+        return continues && handled < deliveries.size() ? Next.CONTINUE : Next.COMPLETE;
+    }
+
+    /** Returns false if the engine needs the turn now: the handler has failed, or has unstashed messages. */
+    private boolean call(Slice slice, Incoming message, Throwable rejection) {
+        Handler.Failed failure = Handler.call(context, slice, message, rejection);
+        if (failure != null) {
+            failed = failure;
+        }
+        return failure == null && !slice.unstashed;
+    }
+
+    /** Gives up the cell. Returns false if the caller still owns it, because there is more to do. */
+    private boolean pause(Next next, Slice ended) {
+        if (mailbox != null && (mailbox.state() & Motet.DIRECT_FULL) != 0) {
+            Motet.direct_make_room(context.self().handle());
+        }
+        if (next == Next.SCHEDULE) {
+            schedule();
+            return true;
+        }
+        if (next == Next.COMPLETE) {
+            return complete();
+        }
+        boolean idle = next == Next.IDLE ? mailbox.idle() : ended.direct.removeFirstAndIdle();
+        // A recall that came just before has found the actor busy.
+        return idle && !((mailbox.state() & (WANTS_TURN | Motet.DIRECT_FULL)) != 0 && mailbox.wake());
+    }
+
+    /** Returns the turn to the engine. The result is that of {@link #pause}. */
+    private boolean complete() {
+        if (hasStopped) {
+            end();
+        }
+        int count = handled;
+        Handler.Failed failure = failed;
+        deliveries = null;
+        handled = 0;
+        failed = null;
+        int kept = runner.complete(number, count, failure);
+        if (kept < 0) {
+            end();
+        } else if (kept == 0 && !ARRIVED.compareAndSet(this, null, WAITING)) {
+            schedule(); // The next deliveries are there, but other actors come first.
+        }
+        return kept <= 0;
+    }
+
+    /** Makes the remaining direct messages dead letters. The runner no longer keeps the actor. */
+    private void end() {
+        synchronized (this) {
+            if (ended) {
+                return;
+            }
+            ended = true;
+            if (context.self() != null) {
+                context.self().freeWhenCollected();
+            }
+        }
+        runner.stopped(number);
+        if (mailbox != null) {
+            mailbox.close(left -> runner.deadLetter(context.self(), left, Code.STOPPED));
+        }
     }
 }

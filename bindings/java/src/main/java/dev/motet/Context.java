@@ -14,20 +14,17 @@ import java.util.Set;
 public final class Context {
     private static final int MAX_HANDLERS = 1000;
 
-    private final ActorSystem system;
-    private final Timers timers;
-    private final Set<ActorRef> unwatched = new HashSet<>();
-    private final Deque<Actor> behaviors = new ArrayDeque<>(); // The first handles messages in place of the instance.
+    // What few actors need is created at its first use, because a system can have millions of them.
+    private final Cell cell;
+    private Timers timers;
+    private Set<ActorRef> unwatched; // Their Terminated can be among the deliveries that the actor already has.
+    private Deque<Actor> behaviors; // The first handles messages in place of the instance.
     private ActorRef self;
-    private Thread thread; // Which runs the handler; none between two.
-    private Delivery current;
-    private Object tick; // The message being handled, if it is that of a timer.
-    private boolean handled;
-    private boolean endsTurn;
+    private Actor instance;
+    private Slice slice; // Null while no thread runs the actor.
 
-    Context(ActorSystem system, Timers timers) {
-        this.system = system;
-        this.timers = timers;
+    Context(Cell cell) {
+        this.cell = cell;
     }
 
     /** Returns the actor itself. */
@@ -38,12 +35,12 @@ public final class Context {
     /** Returns the parent of the actor, which supervises it. */
     public ActorRef parent() {
         String path = self.path();
-        return system.ref(path.substring(0, path.lastIndexOf('/')));
+        return system().ref(path.substring(0, path.lastIndexOf('/')));
     }
 
     /** Returns the system of the actor. */
     public ActorSystem system() {
-        return system;
+        return cell.runner().system();
     }
 
     /** Returns the sender of the current message; null if there is none. */
@@ -74,9 +71,12 @@ public final class Context {
      * sender of a timer's message is this actor.
      */
     public Code forward(ActorRef target) {
-        Delivery delivery = current();
-        return tick != null ? tell(target, tick)
-                : target.send(delivery.type(), delivery.payload(), delivery.sender(), delivery.trace());
+        Incoming message = current();
+        if (message instanceof DirectMessage direct) {
+            return target.tell(direct.message, direct.sender(), direct.trace());
+        }
+        return slice.tick != null ? tell(target, slice.tick)
+                : target.send(message.encode(cell.runner().types()), message.sender(), message.trace());
     }
 
     /**
@@ -84,7 +84,7 @@ public final class Context {
      */
     public void unhandled() {
         current();
-        handled = false;
+        slice.handled = false;
     }
 
     /**
@@ -92,37 +92,39 @@ public final class Context {
      * survive a restart, and become dead letters when the actor stops.
      */
     public void stash() {
-        Delivery delivery = current();
-        Types.Outgoing message = tick == null
-                ? new Types.Outgoing(delivery.type(), delivery.payload())
-                : system.types().outgoing(tick);
-        system.runner().stash(delivery, message);
+        Incoming message = current();
+        Types types = cell.runner().types();
+        cell.runner().stash(cell.number(), message, slice.tick == null ? message.encode(types) : types.outgoing(slice.tick));
     }
 
     /** Puts all stashed messages back in front of the waiting ones, in their order. Returns their number. */
     public int unstashAll() {
-        int count = system.runner().unstashAll(current().actor());
-        endsTurn |= count > 0;
+        current();
+        int count = cell.runner().unstashAll(cell.number());
+        slice.unstashed |= count > 0;
         return count;
     }
 
     /** Watches an actor on any node: when it stops or its node is lost, this actor receives a {@link Terminated}. */
     public void watch(ActorRef target) {
         current();
-        unwatched.remove(target);
+        if (unwatched != null) {
+            unwatched.remove(target);
+        }
         self.watch(target);
     }
 
     /** Ends a watch. The actor receives no {@link Terminated} afterwards, even if one was already in its mailbox. */
     public void unwatch(ActorRef target) {
         current();
+        unwatched = unwatched == null ? new HashSet<>() : unwatched;
         unwatched.add(target);
         self.unwatch(target);
     }
 
     /** Creates a child of this actor, which supervises it. */
     public ActorRef spawn(Props props, String name) {
-        return system.runner().spawn(props, name, self);
+        return cell.runner().spawn(props, name, self);
     }
 
     /** Creates a child of this actor with a generated name. */
@@ -135,7 +137,7 @@ public final class Context {
         long[] out = new long[1];
         try {
             Motet.ref_child(self.handle(), name, out);
-            return new ActorRef(system, out[0]);
+            return new ActorRef(system(), out[0]);
         } catch (MotetException.Invalid none) {
             return null;
         }
@@ -149,7 +151,7 @@ public final class Context {
             handles = new long[(int) count];
             count = Motet.ref_children(self.handle(), handles);
         }
-        return Arrays.stream(handles).limit(count).mapToObj(handle -> new ActorRef(system, handle)).toList();
+        return Arrays.stream(handles).limit(count).mapToObj(handle -> new ActorRef(system(), handle)).toList();
     }
 
     /**
@@ -158,6 +160,7 @@ public final class Context {
      */
     public void become(Actor behavior) {
         current();
+        behaviors = behaviors == null ? new ArrayDeque<>() : behaviors;
         if (behaviors.size() == MAX_HANDLERS) {
             throw MotetException.of(Code.INVALID_STATE, "become: " + MAX_HANDLERS
                     + " are stacked: unbecome first");
@@ -168,7 +171,7 @@ public final class Context {
     /** Returns to the handler before the last {@link #become}. Fails with INVALID_STATE if there is none. */
     public void unbecome() {
         current();
-        if (behaviors.isEmpty()) {
+        if (behaviors == null || behaviors.isEmpty()) {
             throw MotetException.of(Code.INVALID_STATE, "unbecome without a become before");
         }
         behaviors.pop();
@@ -208,85 +211,107 @@ public final class Context {
      */
     public void setReceiveTimeout(Duration timeout) {
         current();
-        timers.setReceiveTimeout(timeout);
+        timers().setReceiveTimeout(timeout);
     }
 
     /** Cancels a timer. The actor receives no message of it, even if one was already due. */
     public void cancelTimer(Object key) {
         current();
-        timers.cancel(key);
+        timers().cancel(key);
     }
 
-    void begin(Delivery delivery) {
-        thread = Thread.currentThread();
-        current = delivery;
-        tick = null;
-        handled = true;
-        if (delivery.self() != null) {
-            self = delivery.self();
+    // The following methods are for the cell of the actor.
+
+    Cell cell() {
+        return cell;
+    }
+
+    void setSelf(ActorRef ref) {
+        self = ref;
+    }
+
+    void enter(Slice begun) {
+        slice = begun;
+    }
+
+    /** hasDeliveries: the actor keeps some that it has not seen yet. */
+    void leave(boolean hasDeliveries) {
+        if (timers != null && slice.hadDirectMessage) {
+            timers.restartReceiveTimeout();
         }
+        if (!hasDeliveries) {
+            unwatched = null;
+        }
+        slice = null;
     }
 
-    void end() {
-        thread = null;
-        current = null;
+    /** Returns null while no thread runs the actor. */
+    Slice slice() {
+        return slice;
     }
 
-    /** The message that is being handled if its handler has called {@code System.exit}; else null. */
-    Delivery exiting() {
-        Thread handling = thread;
-        boolean exits = handling != null && Arrays.stream(handling.getStackTrace())
+    /** Returns the present slice if its handler has called {@code System.exit}; else null. */
+    Slice exiting() {
+        Slice running = slice;
+        boolean exits = running != null && Arrays.stream(running.thread.getStackTrace())
                 .anyMatch(frame -> frame.getClassName().equals("java.lang.Shutdown"));
-        return exits ? current : null;
+        return exits && running == slice ? running : null;
     }
 
     /** The message of the timer that is due; null if the timer no longer exists. */
-    Object takeTick() {
-        tick = timers.take(current.payload());
-        return tick;
-    }
-
-    /** Clears what is only needed for deliveries of the same batch. */
-    void endTurn() {
-        endsTurn = false;
-        unwatched.clear();
-    }
-
-    /**
-     * Whether the remaining deliveries of this batch must wait, because the actor stops or another message comes first.
-     */
-    boolean endsTurn() {
-        return endsTurn || self != null && Motet.ref_interrupted(self.handle()) != 0;
+    Object takeTick(Delivery due) {
+        slice.tick = timers().take(due.payload());
+        return slice.tick;
     }
 
     boolean hasUnwatched(ActorRef target) {
-        return unwatched.contains(target);
+        return unwatched != null && unwatched.contains(target);
     }
 
-    boolean wasHandled() {
-        return handled;
+    /** Returns null if the actor has not started. */
+    Actor instance() {
+        return instance;
+    }
+
+    Actor createInstance() {
+        instance = cell.props().factory.get();
+        return instance;
+    }
+
+    /** A reference to a stopped actor must not keep its data. */
+    void dropInstance() {
+        instance = null;
     }
 
     /** The actor that handles messages: the instance, or the one of the last {@link #become}. */
-    Actor behavior(Actor instance) {
-        return behaviors.isEmpty() ? instance : behaviors.peek();
+    Actor behavior() {
+        return behaviors == null || behaviors.isEmpty() ? instance : behaviors.peek();
     }
 
     /** Removes what belongs to an instance. */
     void clear() {
-        behaviors.clear();
-        timers.clear();
+        behaviors = null;
+        if (timers != null) {
+            timers.clear();
+        }
+    }
+
+    private Timers timers() {
+        timers = timers == null ? new Timers(cell.runner(), cell.number()) : timers;
+        return timers;
     }
 
     private void startTimer(Object key, Object message, Duration delay, Duration interval, boolean fixedRate) {
-        timers.start(key, message, delay, interval, fixedRate, current().trace());
+        byte[] trace = current().trace();
+        timers().start(key, message, delay, interval, fixedRate, trace);
     }
 
-    private Delivery current() {
-        if (thread != Thread.currentThread()) { // What another one reads may be of another message.
+    private Incoming current() {
+        Slice running = slice;
+        if (running == null || running.thread != Thread.currentThread()) { // What another one reads may be of another message.
             throw new IllegalStateException(
                     "a context can be used only inside the handler that was given it, on its thread");
         }
-        return current;
+        return running.current;
     }
 }

@@ -8,11 +8,16 @@ package dev.motet;
  * @param actor the number of the actor
  * @param correlation the number of the ask that is answered
  * @param sender the sender, null for none
- * @param self the actor's own reference, only when an instance begins
  * @param payload the bytes
  * @param index which of the actor's deliveries since it was last completed
+ * @param arrival its place among the direct messages of the actor; 0: before all
  * @param trace the trace context of this handling, null for none
  */
 record Delivery(
-        int kind, int type, long actor, long correlation, ActorRef sender, ActorRef self, byte[] payload, int index,
-        byte[] trace) {}
+        int kind, int type, long actor, long correlation, ActorRef sender, byte[] payload, int index, int arrival,
+        byte[] trace) implements Incoming {
+    @Override
+    public Types.Outgoing encode(Types types) {
+        return new Types.Outgoing(type, payload);
+    }
+}

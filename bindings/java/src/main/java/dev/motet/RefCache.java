@@ -6,7 +6,7 @@ import java.util.Map;
 
 /**
  * The references that batches lately lent, by handle, so that a chatty sender is one object. What is here is held, so its
- * handle cannot come to mean another. Used by the poll thread only.
+ * handle cannot come to mean another. Each batch has its own.
  */
 final class RefCache {
     private static final int ENTRIES_MAX = 1024;

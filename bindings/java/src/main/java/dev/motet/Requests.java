@@ -67,8 +67,8 @@ final class Requests {
         Motet.discovery_set_polled(dispatcher);
     }
 
-    /** Returns whether a delivery is a request, which is then answered now or later. */
-    boolean take(Delivery delivery) {
+    /** Answers a request, now or later. Ignores other deliveries. */
+    void take(Delivery delivery) {
         int kind = delivery.kind();
         if (kind == Motet.DELIVERY_TASK) {
             Shutdown.AsyncTask task = takeTask(delivery.correlation());
@@ -78,10 +78,7 @@ final class Requests {
         } else if (kind == Motet.DELIVERY_DISCOVERY) {
             begin(delivery, () -> CompletableFuture.completedFuture(String.join(",",
                     Objects.requireNonNull(discovery.lookup(), "lookup() of the discovery gave null"))));
-        } else {
-            return false;
         }
-        return true;
     }
 
     private CompletionStage<String> askLease(Delivery delivery) throws Exception {
@@ -123,7 +120,7 @@ final class Requests {
         } else if (cause instanceof MotetException known && known.code() != Code.OK) {
             Motet.dispatcher_answer(dispatcher, number, known.code().number(), known.getMessage());
         } else {
-            String why = Cell.describe(cause);
+            String why = Handler.describe(cause);
             Motet.dispatcher_answer(dispatcher, number, Code.FAILED.number(), why);
             LOG.log(System.Logger.Level.WARNING, () -> "a request of the engine failed: " + why, cause);
         }

@@ -11,7 +11,7 @@ record Scope(ActorSystem system, Context context, byte[] trace) {
     private static final ThreadLocal<Scope> CURRENT = new ThreadLocal<>();
 
     static Scope current() {
-        return CURRENT.get();
+        return Thread.currentThread() instanceof Pool.Worker worker ? worker.scope : CURRENT.get();
     }
 
     /** Returns the actor; null if none runs. */
@@ -21,15 +21,15 @@ record Scope(ActorSystem system, Context context, byte[] trace) {
 
     /** Sets this scope for the thread. Returns the previous one, to restore later. */
     Scope enter() {
-        Scope outer = CURRENT.get();
-        CURRENT.set(this);
+        Scope outer = current();
+        restore(this);
         return outer;
     }
 
     /** Restores the previous scope of the thread; null: none. */
     static void restore(Scope outer) {
-        if (outer == null) {
-            CURRENT.remove();
+        if (Thread.currentThread() instanceof Pool.Worker worker) {
+            worker.scope = outer;
         } else {
             CURRENT.set(outer);
         }

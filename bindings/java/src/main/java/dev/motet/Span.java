@@ -47,6 +47,10 @@ public final class Span implements AutoCloseable {
         }
     }
 
+    static boolean isSampled(byte[] trace) {
+        return (trace[Motet.TRACE_SIZE - 1] & 1) != 0;
+    }
+
     static String format(byte[] trace) {
         return trace == null ? null : Buffers.text(buffer -> Motet.trace_format(trace, buffer));
     }

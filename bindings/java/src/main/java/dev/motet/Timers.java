@@ -17,6 +17,7 @@ final class Timers {
     private final Map<Object, Long> numbers = new HashMap<>();
     private final Map<Long, Timer> timers = new HashMap<>();
     private long last;
+    private Duration receiveTimeout = Duration.ZERO;
 
     Timers(ActorRunner runner, long actor) {
         this.runner = runner;
@@ -46,12 +47,25 @@ final class Timers {
 
     void setReceiveTimeout(Duration timeout) {
         runner.setReceiveTimeout(actor, timeout);
+        receiveTimeout = timeout;
     }
 
     /** The instance has ended, and for the engine its timers with it. */
     void clear() {
         numbers.clear();
         timers.clear();
+        receiveTimeout = Duration.ZERO;
+    }
+
+    /** The engine does not see direct messages, so it is told that the actor was not idle. */
+    void restartReceiveTimeout() {
+        if (!receiveTimeout.isZero()) {
+            try {
+                runner.setReceiveTimeout(actor, receiveTimeout);
+            } catch (MotetException closed) {
+                // The system has closed while the handler ran.
+            }
+        }
     }
 
     /** The message of a tick; null when it is of no timer. */

@@ -19,6 +19,7 @@ final class Types {
     private final Map<Integer, String> names = new ConcurrentHashMap<>();
     private final Map<Integer, Class<?>> records = new ConcurrentHashMap<>();
     private final Map<Class<?>, Integer> numbersOfRecords = new ConcurrentHashMap<>();
+    private final Map<Class<?>, Measure> measures = new ConcurrentHashMap<>(); // Of records that can be direct messages.
 
     Types(long system, Function<String, ActorRef> refs) {
         this.system = system;
@@ -45,6 +46,11 @@ final class Types {
                     + " already, it cannot be " + record.getName() + " too");
         }
         numbersOfRecords.put(record, number);
+        if (Motet.type_codec(name).equals("msgpack")) {
+            measures.put(record, Measure.ofRecord(record));
+        } else {
+            measures.remove(record);
+        }
     }
 
     /** The same under the name that the record's own annotation gives it. */
@@ -56,6 +62,12 @@ final class Types {
         }
         register(annotation.value(), record);
         return numbersOfRecords.get(record);
+    }
+
+    /** Returns whether an actor of this system can get this object instead of a decoded copy. */
+    boolean isDirect(Object message) {
+        Measure measure = message == null ? null : measures.get(message.getClass());
+        return measure != null && measure.fits(message);
     }
 
     Outgoing outgoing(Object message) {
@@ -76,6 +88,11 @@ final class Types {
             return new Outgoing(registered, Codecs.encode(codec(registered), message));
         }
         return new Outgoing(reserved, reservedPayload(message));
+    }
+
+    /** Returns only the type of a registered record. */
+    Outgoing withoutPayload(Object record) {
+        return new Outgoing(numbersOfRecords.get(record.getClass()), NOTHING);
     }
 
     private byte[] reservedPayload(Object message) {

@@ -2,15 +2,19 @@ package dev.motet.internal;
 
 import dev.motet.internal.ffi.Motet;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /**
  * Runs the systems of a test kit, which have no threads. While the thread of the kit waits for something, it runs all
  * actors, one after the other. If there is nothing left to do, the clock of the kit jumps to the next event.
  */
-public final class Simulation implements AutoCloseable {
+public final class Simulation implements AutoCloseable, Executor {
     /** The longest time of a wait without a limit. */
     public static final Duration LONGEST = Duration.ofHours(1);
 
@@ -20,10 +24,13 @@ public final class Simulation implements AutoCloseable {
     private final long kit;
     private final Simulation outer = CURRENT.get();
     private final List<BooleanSupplier> runners = new CopyOnWriteArrayList<>();
+    private final List<Runnable> ready = new ArrayList<>(); // Under itself.
+    private final SplittableRandom order;
 
     /** Creates a kit for the present thread, until it is closed. */
     public Simulation(long seed) {
         kit = Motet.testkit_new(seed);
+        order = new SplittableRandom(seed);
         CURRENT.set(this);
     }
 
@@ -45,6 +52,14 @@ public final class Simulation implements AutoCloseable {
     /** Adds a function that runs a part of the work of a system in Java, and returns whether there was any. */
     public void add(BooleanSupplier runner) {
         runners.add(runner);
+    }
+
+    /** Adds an actor that is ready. Each step runs one of them, which the seed chooses. */
+    @Override
+    public void execute(Runnable actor) {
+        synchronized (ready) {
+            ready.add(actor);
+        }
     }
 
     /**
@@ -84,6 +99,20 @@ public final class Simulation implements AutoCloseable {
         for (BooleanSupplier runner : runners) {
             any |= runner.getAsBoolean();
         }
-        return any;
+        Runnable actor = takeReady();
+        if (actor != null) {
+            actor.run();
+        }
+        return any || actor != null;
+    }
+
+    private Runnable takeReady() {
+        synchronized (ready) {
+            if (ready.isEmpty()) {
+                return null;
+            }
+            Collections.swap(ready, order.nextInt(ready.size()), ready.size() - 1);
+            return ready.remove(ready.size() - 1);
+        }
     }
 }

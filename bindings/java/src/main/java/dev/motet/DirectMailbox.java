@@ -1,0 +1,204 @@
+package dev.motet;
+
+import dev.motet.internal.ffi.Motet;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/**
+ * The direct messages that wait for one actor, and its state in the engine. It also decides which thread must schedule the
+ * actor, as the engine's Mailbox does.
+ *
+ * <p>Many threads push. Only the thread that runs the actor takes messages. A message stays first while it is handled, so that
+ * one atomic step removes it and makes the actor idle.
+ */
+final class DirectMailbox {
+    enum Pushed { QUEUED, WOKEN, FULL, CLOSED }
+
+    // The values of last while no message is queued.
+    private static final DirectMessage IDLE = new DirectMessage(null, null, null, 0); // It has the turn, and no work.
+    private static final DirectMessage BUSY = new DirectMessage(null, null, null, 0); // It runs, or waits for the turn.
+    private static final DirectMessage CLOSED = new DirectMessage(null, null, null, 0);
+
+    private static final VarHandle LAST = Fields.of(MethodHandles.lookup(), DirectMailbox.class, "last", DirectMessage.class);
+    private static final VarHandle FIRST = Fields.of(MethodHandles.lookup(), DirectMailbox.class, "first", DirectMessage.class);
+    private static final VarHandle NEXT = Fields.of(MethodHandles.lookup(), DirectMessage.class, "next", DirectMessage.class);
+    private static final VarHandle STATE = MethodHandles.byteBufferViewVarHandle(int[].class, ByteOrder.nativeOrder());
+    private static final int SPINS = 100;
+    private static final int LARGE = 1 << 15; // From this capacity on, senders see only after a slice how far the actor is.
+
+    /** Java reads native memory only through buffers. One for each actor would double its size, so they share large ones. */
+    private static final Map<Long, ByteBuffer> WINDOWS = new ConcurrentHashMap<>();
+    private static final int WINDOW_SIZE = 1 << 30;
+
+    private final ByteBuffer window;
+    private final int offset;
+    private int capacity; // 0 until a sender has opened the mailbox.
+    private volatile DirectMessage last = BUSY;
+    private DirectMessage first;
+
+    /** address: that of motet_direct_state(). The caller keeps a reference to the actor. */
+    DirectMailbox(long address) {
+        offset = (int) (address & (WINDOW_SIZE - 1));
+        window = WINDOWS.computeIfAbsent(address - offset, start -> Motet.view_memory(start, WINDOW_SIZE));
+    }
+
+    int state() {
+        return (int) STATE.getVolatile(window, offset);
+    }
+
+    /** Returns the state for a message that is about to be sent to this actor. */
+    int open(long actor) {
+        int state = state();
+        if ((state & Motet.DIRECT_OPEN) != 0 && capacity != 0) {
+            return state;
+        }
+        capacity = (int) Motet.direct_open(actor);
+        return state();
+    }
+
+    /**
+     * Appends a message. Its number is that of the message before it plus one, so senders share no counter. Up to its limit,
+     * they need not look how far the actor is.
+     */
+    Pushed push(DirectMessage message) {
+        while (true) {
+            DirectMessage before = last;
+            if (before == CLOSED) {
+                return Pushed.CLOSED;
+            }
+            boolean empty = before == IDLE || before == BUSY;
+            message.number = empty ? 0 : before.number + 1;
+            message.limit = empty ? capacity : before.limit;
+            if (message.number - message.limit > 0) {
+                DirectMessage oldest = (DirectMessage) FIRST.getAcquire(this);
+                if (oldest == null || last != before) {
+                    Thread.yield();
+                    continue;
+                }
+                message.limit = oldest.number + capacity;
+                if (message.number - message.limit > 0) {
+                    return Pushed.FULL;
+                }
+            }
+            if (LAST.compareAndSet(this, before, message)) {
+                if (empty) {
+                    FIRST.setRelease(this, message);
+                } else {
+                    NEXT.setRelease(before, message);
+                }
+                return before == IDLE ? Pushed.WOKEN : Pushed.QUEUED;
+            }
+        }
+    }
+
+    /** Returns whether the actor was idle. The caller must then run or schedule it. */
+    boolean wake() {
+        return LAST.compareAndSet(this, IDLE, BUSY);
+    }
+
+    // The rest is for the thread that runs the actor.
+
+    /** Returns whether the actor has become idle, because no message is queued. */
+    boolean idle() {
+        return LAST.compareAndSet(this, BUSY, IDLE);
+    }
+
+    /** Refuses further messages, and passes the remaining ones to a function. */
+    void close(Consumer<DirectMessage> left) {
+        Reader reader = new Reader(this);
+        while (last != CLOSED && !LAST.compareAndSet(this, BUSY, CLOSED)) {
+            DirectMessage message = reader.first();
+            reader.removeFirst();
+            left.accept(message);
+        }
+    }
+
+    /** Takes the messages of one slice. In a stream, it avoids the fields of the mailbox, which the senders write. */
+    static final class Reader {
+        private final DirectMailbox mailbox;
+        private final ByteBuffer window;
+        private final int offset;
+        private final boolean isLarge;
+        private DirectMessage first; // Null: the mailbox has it.
+
+        Reader(DirectMailbox mailbox) {
+            this.mailbox = mailbox;
+            window = mailbox.window;
+            offset = mailbox.offset;
+            isLarge = mailbox.capacity >= LARGE;
+        }
+
+        int state() {
+            return (int) STATE.getVolatile(window, offset);
+        }
+
+        /** Returns the oldest message; null if there is none. */
+        DirectMessage first() {
+            for (int spins = 0; first == null; spins++) {
+                first = (DirectMessage) FIRST.getAcquire(mailbox);
+                if (first != null || mailbox.last == BUSY || mailbox.last == CLOSED) {
+                    break;
+                }
+                pause(spins);
+            }
+            return first;
+        }
+
+        /** Returns whether no message seems to follow the first one. */
+        boolean isAtLast() {
+            return NEXT.getAcquire(first) == null;
+        }
+
+        void removeFirst() {
+            if (!removeFirst(BUSY) && !isLarge) {
+                end();
+            }
+        }
+
+        /** Ends the slice, and removes the first message. Returns whether the actor has become idle, as it was the last. */
+        boolean removeFirstAndIdle() {
+            boolean idle = removeFirst(IDLE);
+            end();
+            return idle;
+        }
+
+        /** Tells the mailbox how far the actor is. */
+        void end() {
+            if (first != null) {
+                FIRST.setRelease(mailbox, first);
+            }
+        }
+
+        /** Returns whether the mailbox is empty now, and has this mark. */
+        private boolean removeFirst(DirectMessage mark) {
+            DirectMessage oldest = first;
+            first = (DirectMessage) NEXT.getAcquire(oldest);
+            if (first == null) {
+                mailbox.first = null;
+                if (LAST.compareAndSet(mailbox, oldest, mark)) {
+                    return true;
+                }
+                for (int spins = 0; (first = (DirectMessage) NEXT.getAcquire(oldest)) == null; spins++) {
+                    pause(spins);
+                }
+                end();
+            }
+            oldest.next = null; // A message in the old generation must not keep young ones alive.
+            return false;
+        }
+    }
+
+    /** Waits for a sender that is between the two steps of a push. */
+    private static void pause(int spins) {
+        if (spins < SPINS) {
+            Thread.onSpinWait();
+        } else {
+            Thread.yield();
+        }
+    }
+}

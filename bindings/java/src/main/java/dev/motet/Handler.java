@@ -1,0 +1,158 @@
+package dev.motet;
+
+import dev.motet.internal.ffi.Motet;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+
+/** Calls the code of an actor for one message: a lifecycle hook or its handler. Turns an exception into a failure. */
+final class Handler {
+    private static final System.Logger LOG = System.getLogger("dev.motet");
+
+    /** Why the handler of a message has failed. */
+    record Failed(Incoming message, Code code, String text) {}
+
+    /** A termination that the watcher does not handle. */
+    private static final class UnhandledTermination extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        UnhandledTermination(ActorRef ref) {
+            super(ref + " terminated, which its watcher does not handle");
+        }
+    }
+
+    private Handler() {}
+
+    /**
+     * Returns null if the handler has not failed.
+     *
+     * @param rejection if it is not null, the message fails with it, and no code of the actor runs
+     */
+    static Failed call(Context context, Slice slice, Incoming message, Throwable rejection) {
+        try {
+            begin(context, slice, message);
+            if (rejection != null) {
+                throw rejection;
+            } else if (message instanceof DirectMessage direct) {
+                receive(context, slice, direct);
+            } else {
+                handle(context, slice, (Delivery) message);
+            }
+            return null;
+        } catch (Throwable thrown) {
+            return failed(context, message, thrown);
+        } finally {
+            slice.current = null;
+        }
+    }
+
+    /** Returns the text for an exception. Its getMessage() can be code of the program, and can fail. */
+    static String describe(Throwable failure) {
+        String name = failure.getClass().getSimpleName();
+        try {
+            return name + ": " + (failure.getMessage() == null ? "" : failure.getMessage().replace('\0', ' '));
+        } catch (Throwable worse) {
+            return name + ", whose message cannot be had: " + worse.getClass().getSimpleName();
+        }
+    }
+
+    /** The scope of the actor stays set afterwards, so that the next message can keep it. */
+    private static void begin(Context context, Slice slice, Incoming message) {
+        slice.current = message;
+        slice.tick = null;
+        slice.handled = true;
+        Scope scope = Scope.current();
+        if (scope == null || scope.context() != context || scope.trace() != message.trace()) {
+            new Scope(context.system(), context, message.trace()).enter();
+        }
+    }
+
+    private static Failed failed(Context context, Incoming message, Throwable thrown) {
+        String text = describe(thrown);
+        try {
+            LOG.log(System.Logger.Level.WARNING, () -> context.self() + " failed: " + text, thrown);
+        } catch (Throwable ofLogger) {
+            // The supervisor must still decide.
+        }
+        return new Failed(message, codeOf(thrown), text);
+    }
+
+    /** Returns the code for an exception. Exceptions of Motet keep their code, also inside a CompletionException. */
+    private static Code codeOf(Throwable failure) {
+        if (failure instanceof UnhandledTermination) {
+            return Code.UNHANDLED;
+        }
+        Throwable origin = failure instanceof CompletionException || failure instanceof ExecutionException
+                ? failure.getCause() : failure;
+        return origin instanceof MotetException ours && ours.code().number() < 0 && ours.code() != Code.UNHANDLED
+                ? ours.code() : Code.FAILED;
+    }
+
+    private static void receive(Context context, Slice slice, DirectMessage direct) throws Exception {
+        ActorRunner runner = context.cell().runner();
+        direct.check(runner.types());
+        context.behavior().receive(context, direct.message);
+        direct.check(runner.types());
+        if (!slice.handled) {
+            runner.deadLetter(context.self(), direct, Code.UNHANDLED);
+        }
+    }
+
+    private static void handle(Context context, Slice slice, Delivery delivery) throws Exception {
+        if (delivery.kind() == Motet.DELIVERY_TURN) {
+            return;
+        }
+        Actor instance = context.instance();
+        switch (delivery.type()) {
+            case Motet.TYPE_PRE_START -> context.createInstance().preStart(context);
+            case Motet.TYPE_POST_RESTART -> context.createInstance().postRestart(context, reason(context, delivery));
+            case Motet.TYPE_PRE_RESTART -> {
+                context.clear();
+                if (instance != null) {
+                    instance.preRestart(context, reason(context, delivery));
+                }
+            }
+            case Motet.TYPE_POST_STOP -> {
+                context.clear();
+                context.dropInstance();
+                context.cell().runner().stopped(context.cell().number());
+                if (instance != null) {
+                    instance.postStop(context);
+                }
+            }
+            default -> receive(context, slice, delivery);
+        }
+    }
+
+    private static void receive(Context context, Slice slice, Delivery delivery) throws Exception {
+        Object message = read(context, delivery);
+        if (message == null || message instanceof Terminated terminated && context.hasUnwatched(terminated.ref())) {
+            return;
+        }
+        context.behavior().receive(context, message);
+        if (slice.handled) {
+            return;
+        }
+        if (message instanceof Terminated terminated) {
+            throw new UnhandledTermination(terminated.ref());
+        }
+        context.cell().runner().unhandled(delivery, null); // The engine ignores signals.
+    }
+
+    /** Returns the message of a delivery; null if it must not be handled: a forged timer message, or malformed bytes. */
+    private static Object read(Context context, Delivery delivery) {
+        ActorRunner runner = context.cell().runner();
+        if (delivery.type() == runner.tickType()) {
+            return context.self().equals(delivery.sender()) ? context.takeTick(delivery) : null;
+        }
+        try {
+            return runner.types().incoming(delivery.type(), delivery.payload(), delivery.sender());
+        } catch (MotetException malformed) {
+            runner.unhandled(delivery, malformed.getMessage());
+            return null;
+        }
+    }
+
+    private static Failure reason(Context context, Delivery delivery) {
+        return (Failure) Decoder.decode(delivery.payload(), Failure.class, context.system()::ref);
+    }
+}

@@ -1,0 +1,13 @@
+package dev.motet;
+
+/** A message that an actor handles: a delivery of the engine, or a direct message. */
+sealed interface Incoming permits Delivery, DirectMessage {
+    /** Returns the sender; null if there is none. */
+    ActorRef sender();
+
+    /** Returns the trace context of the handler; null if there is none. */
+    byte[] trace();
+
+    /** Returns the message as the engine takes it. */
+    Types.Outgoing encode(Types types);
+}

@@ -1,0 +1,372 @@
+package dev.motet;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.motet.testkit.Probe;
+import dev.motet.testkit.TestKit;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Messages between Java actors of one system, which stay objects. */
+class DirectTest {
+    private static final Duration LONG = Duration.ofSeconds(60);
+    private static final byte[] SMALL = {};
+    private static final byte[] LARGE = new byte[2000];
+
+    @MessageType("direct.Item")
+    record Item(int sender, int number, byte[] data) {
+        Item(int number) {
+            this(0, number, SMALL);
+        }
+    }
+
+    @MessageType("direct.Values")
+    record Values(List<String> texts, Map<String, Item> items, Optional<Duration> time, Object any, ActorRef ref) {}
+
+    private final ActorSystem system = start(new Config());
+    private final BlockingQueue<Object> seen = new LinkedBlockingQueue<>();
+    private final CountDownLatch gate = new CountDownLatch(1);
+
+    private static ActorSystem start(Config config) {
+        return ActorSystem.start(config.set("log.level", "off").set("remote.enabled", "off")).register(Item.class, Values.class);
+    }
+
+    @AfterEach
+    void close() {
+        gate.countDown();
+        system.close();
+    }
+
+    private Object next() throws InterruptedException {
+        return seen.poll(60, TimeUnit.SECONDS);
+    }
+
+    private ActorRef recorder() {
+        return system.spawn(Props.of(() -> (context, message) -> seen.add(message)));
+    }
+
+    /** Returns an actor that waits for the gate in the handler of a direct message. The behavior gets the later ones. */
+    private ActorRef blocked(ActorSystem in, Actor behavior) throws InterruptedException {
+        ActorRef actor = in.spawn(Props.of(() -> (context, message) -> {
+            if (message instanceof Item item && item.number() < 0) {
+                seen.add("blocked");
+                gate.await();
+            } else {
+                behavior.receive(context, message);
+            }
+        }));
+        actor.tell(new Item(-1));
+        assertEquals("blocked", next());
+        return actor;
+    }
+
+    private void expectNumbers(int... numbers) throws InterruptedException {
+        for (int number : numbers) {
+            assertEquals(number, assertInstanceOf(Item.class, next()).number());
+        }
+    }
+
+    @Test
+    void aSmallMessageStaysTheSameObject() throws Exception {
+        ActorRef actor = recorder();
+        ActorRef resolved = system.resolve(actor.path(), LONG).join();
+        Values values = new Values(List.of("ä😀"), Map.of("a", new Item(1)), Optional.of(LONG), 1L, actor);
+        for (ActorRef target : List.of(actor, resolved)) {
+            target.tell(values);
+            assertSame(values, next());
+        }
+        ActorRef forwards = system.spawn(Props.of(() -> (context, message) -> context.forward(actor)));
+        ActorRef echo = system.spawn(Props.of(() -> (context, message) -> context.reply(message)));
+        forwards.tell(values);
+        assertSame(values, next());
+        echo.tell(values, actor);
+        assertSame(values, next());
+    }
+
+    @Test
+    void whatIsLargeOrWouldBeConvertedIsEncoded() throws Exception {
+        ActorRef actor = recorder();
+        for (Object message : List.of(new Item(0, 0, LARGE), new Values(List.of("x".repeat(1024)), null, Optional.empty(), null, null),
+                new Values(null, null, null, null, null), new Values(null, null, Optional.empty(), 1, null))) {
+            actor.tell(message);
+            assertNotSame(message, assertInstanceOf(message.getClass(), next()));
+        }
+        for (Values invalid : List.of(new Values(List.of("\ud83d"), null, Optional.empty(), null, null),
+                new Values(null, null, Optional.empty(), new Object(), null))) {
+            assertEquals(Code.INVALID, assertThrows(MotetException.class, () -> actor.tell(invalid)).code());
+        }
+    }
+
+    @Test
+    void eachSenderKeepsItsOrderOnAllWays() throws Exception {
+        int senders = 4;
+        int each = 20_000;
+        int[] expected = new int[senders];
+        AtomicInteger inside = new AtomicInteger();
+        ActorRef actor = system.spawn(Props.of(() -> (context, message) -> {
+            Item item = (Item) message;
+            if (inside.getAndIncrement() != 0 || item.number() != expected[item.sender()]++) {
+                seen.add("out of order: " + item);
+            }
+            inside.decrementAndGet();
+            if (item.number() % 5000 == 4999) {
+                throw new IllegalStateException("a restart keeps both mailboxes");
+            }
+        }), "ordered");
+        ActorRef selection = system.ref("/user/order*");
+        ActorRef watcher = system.spawn(Props.of(() -> (context, message) -> {
+            if (((Item) message).number() % 2 == 0) {
+                context.watch(actor);
+            } else {
+                context.unwatch(actor);
+            }
+        }));
+        IntStream.range(0, senders).mapToObj(sender -> CompletableFuture.runAsync(() -> {
+            Random random = new Random(sender);
+            for (int number = 0; number < each; number++) {
+                switch (random.nextInt(number / 1000 % 2 == 0 ? 6 : 600)) {
+                    case 0 -> actor.tell(new Item(sender, number, LARGE));
+                    case 1 -> selection.tell(new Item(sender, number, SMALL));
+                    case 2 -> actor.ask(new Item(sender, number, SMALL), LONG).cancel(false);
+                    default -> actor.tell(new Item(sender, number, SMALL));
+                }
+                if (number % 100 == 0) {
+                    watcher.tell(new Item(number / 100));
+                }
+            }
+        }, task -> new Thread(task).start())).toList().forEach(CompletableFuture::join);
+        actor.gracefulStop(LONG).join();
+        assertNull(seen.poll());
+        assertTrue(IntStream.of(expected).allMatch(count -> count == each));
+    }
+
+    @Test
+    void terminatedComesAfterTheLastMessagesOfItsSubject() throws Exception {
+        for (int round = 0; round < 100; round++) {
+            ActorRef subject = system.spawn(Props.of(() -> (context, message) -> {
+                IntStream.range(0, 3).forEach(number -> context.reply(new Item(number)));
+                context.stop();
+            }));
+            system.spawn(Props.of(() -> (context, message) -> {
+                if (context.sender() == null) {
+                    context.watch(subject);
+                    context.tell(subject, message);
+                } else {
+                    seen.add(message);
+                }
+            })).tell(new Item(0));
+            expectNumbers(0, 1, 2);
+            assertInstanceOf(Terminated.class, next());
+        }
+    }
+
+    @Test
+    void lostMessagesAreDeadLettersWithTheirCauses() throws Exception {
+        Probe letters = new Probe(system);
+        system.subscribe(letters.ref(), "dead-letters");
+        ActorRef actor = blocked(system, (context, message) -> {
+            context.unhandled();
+            context.stop();
+        });
+        actor.tell(new Item(1), letters.ref());
+        actor.tell(new Item(2));
+        gate.countDown();
+        DeadLetter unhandled = letters.expect(DeadLetter.class);
+        assertEquals(List.of(Code.UNHANDLED, "direct.Item"), List.of(unhandled.cause(), unhandled.type()));
+        assertTrue(letters.ref().path().startsWith(unhandled.sender()));
+        assertEquals(Code.STOPPED, letters.expect(DeadLetter.class).cause());
+        actor.gracefulStop(LONG).join();
+        assertEquals(Code.STOPPED, actor.tell(new Item(3)));
+    }
+
+    @Test
+    void aFullMailboxRefusesAllMessagesUntilThereIsRoom() throws Exception {
+        try (ActorSystem small = start(new Config().set("actor.mailbox-capacity", "3"))) {
+            ActorRef actor = blocked(small, (context, message) -> seen.add(message));
+            IntStream.range(0, 3).forEach(number -> assertEquals(Code.OK, actor.tell(new Item(number))));
+            assertEquals(Code.MAILBOX_FULL, actor.tell(new Item(9)));
+            assertEquals(Code.MAILBOX_FULL, actor.tell(new Item(0, 9, LARGE)));
+            assertEquals(Code.TIMEOUT, actor.awaitWritable(new Item(3), Duration.ZERO));
+            gate.countDown();
+            assertEquals(Code.OK, actor.awaitWritable(new Item(3), LONG));
+            expectNumbers(0, 1, 2);
+            assertEquals(Code.OK, actor.tell(new Item(0, 3, LARGE)));
+            expectNumbers(3);
+        }
+    }
+
+    @Test
+    void unstashedMessagesComeBeforeDirectOnes() throws Exception {
+        AtomicBoolean stashes = new AtomicBoolean(true);
+        ActorRef actor = blocked(system, (context, message) -> {
+            if (((Item) message).number() == 2) {
+                stashes.set(false);
+                context.unstashAll();
+            } else if (stashes.get()) {
+                context.stash();
+            } else {
+                seen.add(message);
+            }
+        });
+        IntStream.range(0, 5).forEach(number -> actor.tell(new Item(number)));
+        gate.countDown();
+        expectNumbers(0, 1, 3, 4);
+    }
+
+    @Test
+    void aMessageKeepsItsTrace() throws Exception {
+        Probe probe = new Probe(system);
+        for (String flags : List.of("-00", "-01")) {
+            Item item = new Item(1);
+            try (Span span = system.span("test", "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331" + flags)) {
+                probe.ref().tell(item);
+                Probe.Received received = probe.next();
+                assertEquals(span.traceparent(), received.traceparent());
+                assertEquals(flags.equals("-00"), received.message() == item);
+            }
+        }
+        probe.ref().tell(new Item(2));
+        assertNull(probe.next().traceparent());
+    }
+
+    @Test
+    void aSettingFindsMessagesThatAreChanged() throws Exception {
+        try (ActorSystem checked = start(new Config().set("actor.check-messages", "on"))) {
+            ActorRef actor = checked.spawn(Props.of(() -> new Actor() {
+                @Override
+                public void receive(Context context, Object message) throws InterruptedException {
+                    gate.await();
+                    ((Item) message).data()[0] += ((Item) message).number();
+                }
+
+                @Override
+                public void preRestart(Context context, Failure reason) {
+                    seen.add(reason.code());
+                }
+            }));
+            byte[] bySender = {0};
+            actor.tell(new Item(0, 0, new byte[1]));
+            actor.tell(new Item(0, 0, bySender));
+            actor.tell(new Item(0, 1, new byte[1]));
+            bySender[0]++;
+            gate.countDown();
+            actor.gracefulStop(LONG).join();
+            assertEquals(List.of(Code.INVALID, Code.INVALID), List.copyOf(seen));
+        }
+    }
+
+    @Test
+    void closingWaitsForDirectMessagesAndWhatTheyCause() throws Exception {
+        ActorRef last = recorder();
+        ActorRef actor = blocked(system, (context, message) -> context.forward(last));
+        IntStream.range(0, 1000).forEach(number -> actor.tell(new Item(number)));
+        Thread closing = new Thread(system::close);
+        closing.start();
+        Soon.await(() -> closing.getState() == Thread.State.WAITING, "the close");
+        gate.countDown();
+        closing.join();
+        assertEquals(1000, seen.size());
+        assertNotEquals(Code.OK, actor.tell(new Item(0)));
+    }
+
+    @Test
+    void anActorDoesNotWaitBehindTheHandlerThatHasToldIt() throws Exception {
+        ActorRef opens = system.spawn(Props.of(() -> (context, message) -> {
+            if (((Item) message).number() == 1) {
+                gate.countDown();
+            }
+            seen.add(message);
+        }));
+        opens.tell(new Item(0));
+        expectNumbers(0);
+        system.spawn(Props.of(() -> (context, message) -> {
+            context.tell(opens, message);
+            while (gate.getCount() > 0) {
+                Thread.onSpinWait();
+            }
+        })).tell(new Item(1));
+        expectNumbers(1);
+    }
+
+    @Test
+    void anActorFailsIfItsExecutorRejectsIt() throws Exception {
+        AtomicBoolean rejects = new AtomicBoolean();
+        Config config = new Config().set("log.level", "off").set("remote.enabled", "off");
+        try (ActorSystem own = ActorSystem.start(config, task -> {
+            if (rejects.get()) {
+                throw new RejectedExecutionException("full");
+            }
+            new Thread(task).start();
+        }).register(Item.class)) {
+            ActorRef actor = own.spawn(Props.of(() -> (context, message) -> seen.add(message)).with("supervision.directive", "stop"));
+            actor.tell(new Item(0));
+            expectNumbers(0);
+            rejects.set(true);
+            Soon.await(() -> actor.tell(new Item(1)) == Code.STOPPED, "the end of the actor");
+        }
+    }
+
+    @Test
+    void directMessagesPutOffAReceiveTimeout() throws Exception {
+        TestKit.run(1, kit -> {
+            ActorSystem simulated = start(new Config());
+            Probe probe = new Probe(simulated);
+            ActorRef actor = simulated.spawn(Props.of(() -> (context, message) -> {
+                if (message instanceof ReceiveTimeout) {
+                    context.tell(probe.ref(), new Item(0));
+                } else if (((Item) message).number() == 0) {
+                    context.setReceiveTimeout(Duration.ofSeconds(3));
+                }
+            }));
+            for (int number = 0; number < 5; number++) {
+                actor.tell(new Item(number));
+                probe.expectNone(Duration.ofSeconds(2));
+            }
+            probe.expect(Item.class, Duration.ofMillis(1001));
+        });
+    }
+
+    private static List<Integer> orderWithSeed(long seed) throws Exception {
+        List<Integer> order = new ArrayList<>();
+        TestKit.run(seed, kit -> {
+            ActorSystem simulated = start(new Config());
+            List<ActorRef> actors = IntStream.range(0, 8)
+                    .mapToObj(index -> simulated.spawn(Props.of(() -> (context, message) -> order.add(index)))).toList();
+            for (int round = 0; round < 2; round++) {
+                order.clear();
+                actors.forEach(actor -> actor.tell(new Item(0)));
+                kit.advance(Duration.ofSeconds(1));
+            }
+        });
+        return order;
+    }
+
+    @Test
+    void theSeedOfATestKitChoosesWhichActorRuns() throws Exception {
+        assertEquals(8, orderWithSeed(1).size());
+        assertEquals(orderWithSeed(1), orderWithSeed(1));
+        assertNotEquals(orderWithSeed(1), orderWithSeed(2));
+    }
+}
