@@ -230,7 +230,7 @@ func (p *actorRunner) answer(d *delivery, arena []byte) {
 		p.system.late(a)
 		return
 	}
-	if d.number == int32(raw.TYPE_ACTOR_IDENTITY) && d.sender != 0 {
+	if d.sender != 0 && namesSender(int(d.number)) {
 		a.sender = newRef(p.system, raw.Ref_retain(uintptr(d.sender)))
 	}
 	waiting <- a

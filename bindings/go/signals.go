@@ -43,6 +43,15 @@ func (s *System) decodeSignal(number int, from origin, data []byte) (message any
 	return value.Elem().Interface(), true, err
 }
 
+// namesSender returns whether a message of the engine has its sender in the field Ref.
+func namesSender(number int) bool {
+	if number >= raw.TYPE_FIRST_USER || received[number] == nil {
+		return false
+	}
+	_, has := received[number].FieldByName("Ref")
+	return has
+}
+
 // eventName returns the engine's name for its events of a type; "" if the type is not an event of the engine.
 func (s *System) eventName(goType reflect.Type) string {
 	switch goType {
