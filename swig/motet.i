@@ -78,6 +78,8 @@
 %include <motet/actor.h>
 %include <motet/router.h>
 %include <motet/map.h>
+%include <motet/topic.h>
+%include <motet/load.h>
 %include <motet/dispatcher.h>
 %include <motet/direct.h>
 %include <motet/shutdown.h>

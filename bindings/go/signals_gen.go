@@ -471,6 +471,83 @@ type MergedData struct {
 	Registers map[string]string `msgpack:"registers"`
 }
 
+// Subscribe subscribes an actor to a topic, or registers it for a service, until it stops. The reply is a Subscribed. A
+// second Subscribe of the same actor replaces its group.
+type Subscribe struct {
+	// Subscriber is an actor on the node that receives this request.
+	Subscriber *Ref `msgpack:"subscriber"`
+	// Group is the group of the subscriber, up to 255 bytes. One subscriber of each group receives a message; "": it
+	// receives every message. Not for services.
+	Group string `msgpack:"group,nullable"`
+}
+
+// Unsubscribe removes an actor from a topic or a service. The reply is an Unsubscribed.
+type Unsubscribe struct {
+	// Subscriber is an actor on the node that receives this request.
+	Subscriber *Ref `msgpack:"subscriber"`
+}
+
+// Subscribed reports that all members that can be reached have stored a subscription.
+type Subscribed struct {
+	// Ref is the topic or the service.
+	Ref *Ref `msgpack:"-"`
+}
+
+// Unsubscribed reports that all members that can be reached have removed a subscription.
+type Unsubscribed struct {
+	// Ref is the topic or the service.
+	Ref *Ref `msgpack:"-"`
+}
+
+// GetListing requests the subscribers of a topic, or the actors of a service. The reply is a Listing.
+type GetListing struct{}
+
+// WatchListing makes a topic or a service send its Listing to an actor: now and after each change, until the actor
+// stops. The request has no reply.
+type WatchListing struct {
+	// Watcher is an actor on the node that receives this request.
+	Watcher *Ref `msgpack:"watcher"`
+}
+
+// Listing is the reply to GetListing, and the message for the watchers of a topic or a service.
+type Listing struct {
+	// Path is the topic or the service, such as /services/tills.
+	Path string `msgpack:"path"`
+	// Actors are its actors on all nodes that can be reached, in the order of their paths.
+	Actors []*Ref `msgpack:"actors"`
+}
+
+// GetLoads requests one figure of the load of all members. The reply is a Loads.
+type GetLoads struct {
+	// Figure is the name of the figure: cpu, memory, waiting, or one of the program.
+	Figure string `msgpack:"figure"`
+}
+
+// WatchLoads makes /system/load send the Loads of a figure to an actor: now and after each interval with a change,
+// until the actor stops. The request has no reply.
+type WatchLoads struct {
+	// Figure is the name of the figure.
+	Figure string `msgpack:"figure"`
+	// Watcher is an actor on the node that receives this request.
+	Watcher *Ref `msgpack:"watcher"`
+}
+
+// SetLoad sets a figure of the program for this node. The request has no reply.
+type SetLoad struct {
+	// Figure is the name of the figure: 1 to 32 letters, digits and -_..
+	Figure string `msgpack:"figure"`
+	// Value is 0 or more. A larger value stands for more load.
+	Value int64 `msgpack:"value"`
+}
+
+// Loads is the reply to GetLoads, and the message for the watchers of a figure.
+type Loads struct {
+	// Figure is the name of the figure.
+	Figure string `msgpack:"figure"`
+	// Values are its values, by the addresses of the members that are reachable and have one.
+	Values map[string]int64 `msgpack:"values"`
+}
+
 // SetPartitionShare changes which partitions a node gets. The receiver is the actor that was spawned with the property
 // partitions on that node.
 type SetPartitionShare struct {
@@ -539,6 +616,10 @@ var received = map[int]reflect.Type{
 	raw.TYPE_ENTRIES:                       reflect.TypeOf(Entries{}),
 	raw.TYPE_DATA_UPDATED:                  reflect.TypeOf(DataUpdated{}),
 	raw.TYPE_MERGED_DATA:                   reflect.TypeOf(MergedData{}),
+	raw.TYPE_SUBSCRIBED:                    reflect.TypeOf(Subscribed{}),
+	raw.TYPE_UNSUBSCRIBED:                  reflect.TypeOf(Unsubscribed{}),
+	raw.TYPE_LISTING:                       reflect.TypeOf(Listing{}),
+	raw.TYPE_LOADS:                         reflect.TypeOf(Loads{}),
 }
 
 // sent has the type numbers of messages that programs send.
@@ -565,5 +646,14 @@ var sent = map[reflect.Type]int{
 	reflect.TypeOf(RemoveData{}):                 raw.TYPE_REMOVE_DATA,
 	reflect.TypeOf(GetData{}):                    raw.TYPE_GET_DATA,
 	reflect.TypeOf(SubscribeData{}):              raw.TYPE_SUBSCRIBE_DATA,
+	reflect.TypeOf(Subscribe{}):                  raw.TYPE_SUBSCRIBE,
+	reflect.TypeOf(Unsubscribe{}):                raw.TYPE_UNSUBSCRIBE,
+	reflect.TypeOf(GetListing{}):                 raw.TYPE_GET_LISTING,
+	reflect.TypeOf(WatchListing{}):               raw.TYPE_WATCH_LISTING,
+	reflect.TypeOf(Listing{}):                    raw.TYPE_LISTING,
+	reflect.TypeOf(GetLoads{}):                   raw.TYPE_GET_LOADS,
+	reflect.TypeOf(WatchLoads{}):                 raw.TYPE_WATCH_LOADS,
+	reflect.TypeOf(SetLoad{}):                    raw.TYPE_SET_LOAD,
+	reflect.TypeOf(Loads{}):                      raw.TYPE_LOADS,
 	reflect.TypeOf(SetPartitionShare{}):          raw.TYPE_SET_PARTITION_SHARE,
 }

@@ -4,7 +4,7 @@ namespace motet {
 
 Status set_property(Modules modules, Props &props, const std::string &key, const std::string &value) {
     for (const Module *module : modules) {
-        if (std::optional<Status> set = module->set(props, key, value)) {
+        if (std::optional<Status> set = module->set ? module->set(props, key, value) : std::nullopt) {
             return std::move(*set);
         }
     }

@@ -20,18 +20,20 @@ using Properties = std::map<std::string, std::string>;
 
 struct Module {
     // The keys in its properties.def.
-    std::span<const std::string_view> keys;
+    std::span<const std::string_view> keys = {};
 
-    // Sets a property, usually in a SpawnStrategy. Returns nothing for a key that the module does not have. Errors:
-    // UNKNOWN_KEY, BAD_VALUE. An error changes nothing.
+    // Optional without keys. Sets a property, usually in a SpawnStrategy. Returns nothing for a key that the module
+    // does not have. Errors: UNKNOWN_KEY, BAD_VALUE. An error changes nothing.
     std::optional<Status> (*set)(Props &props, const std::string &key, const std::string &value) = nullptr;
 
     // Optional, for properties that a deployment sets as a whole. Sets them, and removes them from properties.
     Status (*deploy)(Props &props, Properties &properties) = nullptr;
 
-    // Optional. Returns the extension for a node that is about to start, and may change its settings. Is not called for
-    // a simulated node.
+    // Optional. Returns the extension for a node that is about to start, and may change its settings.
     Result<Ptr<Extension>> (*extend)(Config &config) = nullptr;
+
+    // Whether extend is also called for a simulated node.
+    bool extends_simulated = false;
 };
 
 using Modules = std::span<const Module *const>;

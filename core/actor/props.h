@@ -59,6 +59,9 @@ class Routing {
     // Takes the envelope.
     virtual Code route(Envelope *envelope, Cell &router) = 0;
 
+    // Returns about how many messages it holds that no routee has taken yet.
+    virtual int64_t waiting() const = 0;
+
     // The actor has stopped: releases the routees.
     virtual void close(Cell &router) = 0;
 };

@@ -4,6 +4,7 @@
 #include <thread>
 
 #include "core/actor/cell.h"
+#include "core/actor/path_provider.h"
 #include "core/actor/selection.h"
 #include "core/base/random.h"
 #include "core/base/thread.h"
@@ -139,6 +140,11 @@ Result<Ref> System::resolve(const ActorPath &path) {
         std::vector<Ref> found = Selection::lookup(*this, path.elements);
         if (!found.empty() && (path.incarnation == 0 || found[0]->incarnation() == path.incarnation)) {
             return std::move(found[0]);
+        }
+        if (PathProvider *provider = extensions_.find<PathProvider>()) {
+            if (Ref provided = provider->find(*this, path)) {
+                return provided;
+            }
         }
     }
     return Ref(make_counted<Selection>(*this, path.elements, path.incarnation));

@@ -78,6 +78,19 @@ constexpr TypeId cluster_packet = 65;                 // motet.cluster.Packet
 constexpr TypeId cluster_tick = 66;                   // motet.cluster.Tick
 constexpr TypeId entry = 67;                          // motet.Entry
 constexpr TypeId set_partition_share = 68;            // motet.SetPartitionShare
+constexpr TypeId subscribe = 95;                      // motet.Subscribe
+constexpr TypeId unsubscribe = 96;                    // motet.Unsubscribe
+constexpr TypeId subscribed = 97;                     // motet.Subscribed
+constexpr TypeId unsubscribed = 98;                   // motet.Unsubscribed
+constexpr TypeId get_listing = 99;                    // motet.GetListing
+constexpr TypeId watch_listing = 100;                 // motet.WatchListing
+constexpr TypeId listing = 101;                       // motet.Listing
+constexpr TypeId topic_update = 102;                  // motet.topic.Update
+constexpr TypeId get_loads = 103;                     // motet.GetLoads
+constexpr TypeId watch_loads = 104;                   // motet.WatchLoads
+constexpr TypeId set_load = 105;                      // motet.SetLoad
+constexpr TypeId loads = 106;                         // motet.Loads
+constexpr TypeId load_gossip = 107;                   // motet.load.Gossip
 constexpr TypeId add_to_counter = 110;                // motet.AddToCounter
 constexpr TypeId add_to_set = 111;                    // motet.AddToSet
 constexpr TypeId remove_from_set = 112;               // motet.RemoveFromSet
@@ -162,6 +175,19 @@ constexpr EngineType kEngineTypes[] = {
     {types::cluster_tick, "motet.cluster.Tick", TypeGroup::protocol, Rights::self, Sender::any},
     {types::entry, "motet.Entry", TypeGroup::signal, Rights::member, Sender::any},
     {types::set_partition_share, "motet.SetPartitionShare", TypeGroup::request, Rights::member, Sender::any},
+    {types::subscribe, "motet.Subscribe", TypeGroup::request, Rights::member, Sender::any},
+    {types::unsubscribe, "motet.Unsubscribe", TypeGroup::request, Rights::member, Sender::any},
+    {types::subscribed, "motet.Subscribed", TypeGroup::signal, Rights::member, Sender::any},
+    {types::unsubscribed, "motet.Unsubscribed", TypeGroup::signal, Rights::member, Sender::any},
+    {types::get_listing, "motet.GetListing", TypeGroup::request, Rights::client, Sender::any},
+    {types::watch_listing, "motet.WatchListing", TypeGroup::request, Rights::member, Sender::any},
+    {types::listing, "motet.Listing", TypeGroup::reply, Rights::member, Sender::any},
+    {types::topic_update, "motet.topic.Update", TypeGroup::protocol, Rights::member, Sender::peer},
+    {types::get_loads, "motet.GetLoads", TypeGroup::request, Rights::client, Sender::any},
+    {types::watch_loads, "motet.WatchLoads", TypeGroup::request, Rights::member, Sender::any},
+    {types::set_load, "motet.SetLoad", TypeGroup::request, Rights::member, Sender::any},
+    {types::loads, "motet.Loads", TypeGroup::reply, Rights::member, Sender::any},
+    {types::load_gossip, "motet.load.Gossip", TypeGroup::protocol, Rights::member, Sender::peer},
     {types::add_to_counter, "motet.AddToCounter", TypeGroup::request, Rights::member, Sender::any},
     {types::add_to_set, "motet.AddToSet", TypeGroup::request, Rights::member, Sender::any},
     {types::remove_from_set, "motet.RemoveFromSet", TypeGroup::request, Rights::member, Sender::any},

@@ -2,10 +2,12 @@
 
 #include "core/actor/properties.h"
 #include "core/data/replicated_map.h"
+#include "core/load/load_actor.h"
 #include "core/process/properties.h"
 #include "core/remote/placement.h"
 #include "core/route/properties.h"
 #include "core/singleton/properties.h"
+#include "core/topic/topics.h"
 
 namespace motet {
 
@@ -17,6 +19,8 @@ Modules all_modules() {
         &kMapModule,        //
         &kRouterModule,     //
         &kProcessModule,    //
+        &kTopicModule,      //
+        &kLoadModule,       //
     };
     return kAll;
 }

@@ -22,7 +22,7 @@ Result<Ptr<Node>> Node::start(const Config &config, Seams seams, std::unique_ptr
     Config extended = config;
     std::vector<Ptr<Extension>> extensions;
     for (const Module *module : seams.modules) {
-        if (module->extend && !seams.driver) {
+        if (module->extend && (module->extends_simulated || !seams.driver)) {
             Result<Ptr<Extension>> extension = module->extend(extended);
             if (!extension.ok()) {
                 return std::move(extension.status());

@@ -74,6 +74,7 @@ std::vector<Routee> ClusterRoutees::make_missing(Cell &self) {
                                             routee.status().message());
                 continue;
             }
+            routee.value().node = node.text();
             routees.push_back(routee.value().ref);
             made.push_back(std::move(routee.value()));
             ++all;

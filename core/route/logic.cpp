@@ -1,6 +1,8 @@
 #include "core/route/logic.h"
 
+#include <algorithm>
 #include <atomic>
+#include <numeric>
 
 #include "core/actor/mailbox_load.h"
 #include "core/base/random.h"
@@ -71,6 +73,46 @@ class SmallestMailbox final : public RoutingLogic {
         }
         const MailboxLoad load(*routee.actor);
         return routee.actor->stopped() ? kUnknown + 1 : load.waiting() + (load.is_idle() ? 0 : 1);
+    }
+
+    Turn turn_;
+};
+
+// Gives each routee a share of the messages that falls with the load of its member.
+class Adaptive final : public RoutingLogic {
+  public:
+    void arrange(Routees &routees) const override {
+        std::vector<double> weights(routees.size(), 1);
+        for (const auto &[figure, values] : routees.loads) {
+            weigh(routees, values, weights);
+        }
+        routees.weights.resize(weights.size());
+        std::partial_sum(weights.begin(), weights.end(), routees.weights.begin());
+    }
+
+    // The multiples of the golden ratio cover the range evenly, so even a few messages follow the weights.
+    Choice choose(const Message &, std::optional<uint64_t>, const Routees &routees) override {
+        const double unit = static_cast<double>(turn_.next() * 0x9e3779b97f4a7c15u >> 11) * 0x1.0p-53;
+        const std::vector<double> &sums = routees.weights;
+        const auto chosen = std::upper_bound(sums.begin(), sums.end() - 1, unit * sums.back());
+        return {Choice::Who::one, static_cast<size_t>(chosen - sums.begin())};
+    }
+
+  private:
+    static constexpr double kHalving = 10;  // the value of a figure that halves a weight
+
+    // A member without a value counts as the average of the others.
+    static void weigh(const Routees &routees, const std::map<std::string, int64_t> &values,
+                      std::vector<double> &weights) {
+        double average = 0;
+        for (const auto &[node, value] : values) {
+            average += static_cast<double>(value) / static_cast<double>(values.size());
+        }
+        for (size_t i = 0; i < routees.size(); ++i) {
+            const auto found = values.find(routees[i].node);
+            weights[i] *=
+                kHalving / (kHalving + (found == values.end() ? average : static_cast<double>(found->second)));
+        }
     }
 
     Turn turn_;
@@ -153,6 +195,8 @@ std::unique_ptr<RoutingLogic> make_logic(const RouterSettings &settings, uint64_
         return std::make_unique<RandomLogic>(seed);
     case Logic::smallest_mailbox:
         return std::make_unique<SmallestMailbox>();
+    case Logic::adaptive:
+        return std::make_unique<Adaptive>();
     case Logic::broadcast:
         return std::make_unique<Always>(Choice::Who::all);
     case Logic::balancing:

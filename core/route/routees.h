@@ -2,6 +2,7 @@
 // Knows: refs. Must never know: which routee gets a message.
 #pragma once
 
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -14,9 +15,10 @@ namespace motet {
 
 struct Routee {
     Ref ref;
-    Ptr<Cell> actor;       // the actor itself, if it is on this node and existed
-    bool own = false;      // the router has created it, and stops it
-    bool by_path = false;  // the present actor at the path, on this node; actor is the last known one
+    Ptr<Cell> actor;        // the actor itself, if it is on this node and existed
+    bool own = false;       // the router has created it, and stops it
+    bool by_path = false;   // the present actor at the path, on this node; actor is the last known one
+    std::string node = {};  // the address of its member, for a router in a cluster
 
     // Returns the routee for a path. Without an incarnation, it is always the present actor there. Errors: BAD_NAME,
     // BAD_ADDRESS.
@@ -36,6 +38,10 @@ struct Routees {
     std::vector<Routee> list;
     HashRing ring;           // of the paths; only for consistent hashing
     std::string last_error;  // of a routee that failed in its start
+
+    // Only for the logic adaptive.
+    std::map<std::string, std::map<std::string, int64_t>> loads;  // by figure and address
+    std::vector<double> weights;                                  // for each routee, the sum up to and including it
 
     bool empty() const { return list.empty(); }
     size_t size() const { return list.size(); }

@@ -87,6 +87,15 @@ void Router::note_failure(const std::string &reason) {
     routees_.change([&](Routees &all) { all.last_error = reason; });
 }
 
+void Router::set_loads(FigureValues values) {
+    if (std::find(settings_.figures.begin(), settings_.figures.end(), values.figure) != settings_.figures.end()) {
+        routees_.change([&](Routees &all) {
+            all.loads[values.figure] = std::move(values.by_address);
+            logic_->arrange(all);
+        });
+    }
+}
+
 void Router::refresh() {
     std::vector<Routee> list = routees()->list;
     bool changed = false;
@@ -94,13 +103,16 @@ void Router::refresh() {
         changed = routee.refresh() || changed;
     }
     if (changed) {
-        routees_.change([&](Routees &all) { all.list = std::move(list); });
+        routees_.change([&](Routees &all) {
+            all.list = std::move(list);
+            logic_->arrange(all);
+        });
     }
 }
 
 std::vector<Load> Router::loads() const {
     std::vector<Load> loads;
-    const int64_t shared = mailbox_ ? mailbox_->waiting() : 0;
+    const int64_t shared = waiting();
     const Snapshot<Routees>::Reading routees = this->routees();
     for (const Routee &routee : *routees) {
         loads.push_back(routee.actor

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "core/base/snapshot.h"
+#include "core/load/load_protocol.h"
 #include "core/route/logic.h"
 #include "core/route/routees.h"
 #include "core/route/settings.h"
@@ -30,6 +31,7 @@ class Router final : public Routing {
     // Routing
     bool routes(TypeId type) const override;
     Code route(Envelope *envelope, Cell &router) override;
+    int64_t waiting() const override { return mailbox_ ? mailbox_->waiting() : 0; }
     void close(Cell &router) override;
 
     Snapshot<Routees>::Reading routees() const { return routees_.read(); }
@@ -43,6 +45,9 @@ class Router final : public Routing {
 
     // Stores why a routee has failed in its start. The reason is reported while there are no routees.
     void note_failure(const std::string &reason);
+
+    // Replaces the values of one figure of the load.
+    void set_loads(FigureValues values);
 
     // Searches again for the actors at the paths of a group.
     void refresh();

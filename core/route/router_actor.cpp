@@ -83,6 +83,12 @@ Code RouterActor::receive(Context &context, const Envelope &envelope) {
         return remove(envelope);
     case types::adjust_pool_size:
         return adjust(envelope);
+    case types::loads:
+        if (std::optional<FigureValues> values = decode_loads(envelope.payload())) {
+            router_.set_loads(std::move(*values));
+            return Code::OK;
+        }
+        return refuse(envelope, Code::MALFORMED);
     case types::check:
         check();
         return Code::OK;

@@ -5,6 +5,7 @@
 #include "core/actor/context.h"
 #include "core/actor/polled_dispatcher.h"
 #include "core/actor/system.h"
+#include "core/load/load_actor.h"
 #include "core/remote/placement.h"
 #include "core/route/router_actor.h"
 
@@ -95,12 +96,27 @@ Status check_cluster(const System &system, const RouterSettings &settings, const
                       "props: router.cluster is on, but this node can be in no cluster: cluster.enabled or "
                       "remote.enabled is off");
     }
+    if (settings.logic == Logic::adaptive && system.config().duration("cluster.load.interval") == 0) {
+        return Status(Code::INVALID_STATE, "props: router is " + settings.name() +
+                                               ", but cluster.load.interval is 0: set it on all nodes, such as to 1s");
+    }
     if (!settings.group && routee.type.empty()) {
         return Status(Code::BAD_VALUE, "props: router.cluster is on and router is " + settings.name() +
                                            ", whose routees are made on other nodes: the props must name a type that "
                                            "is registered there");
     }
     return {};
+}
+
+// Subscribes a router to the events that change its routees, or their weights.
+void follow_changes(Cell &router, const RouterSettings &settings) {
+    router.system().events().subscribe(kClusterEvents, router);
+    if (settings.logic == Logic::adaptive) {
+        const Ref load = router.system().resolve(kLoadPath).value();
+        for (const std::string &figure : settings.figures) {
+            (void)load->tell(types::watch_loads, encode_watch_loads(figure, router.full_path()), nullptr, {});
+        }
+    }
 }
 
 class RouterStrategy final : public SpawnStrategy {
@@ -158,7 +174,7 @@ Result<Ptr<Cell>> RouterStrategy::spawn(Cell &parent, const Props &props, ActorN
     auto &router = static_cast<Router &>(*self.routing());
     if (cluster) {
         cluster->follow(self, router);
-        system.events().subscribe(kClusterEvents, self);
+        follow_changes(self, settings_);
         return made;
     }
     router.add(members.value());

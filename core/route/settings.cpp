@@ -4,6 +4,7 @@
 #include <variant>
 
 #include "core/config/value.h"
+#include "core/load/load_protocol.h"
 
 namespace motet {
 
@@ -77,6 +78,11 @@ bool set_hash_key(Settings &settings, std::string_view text) {
     return !text.empty();
 }
 
+bool set_figures(Settings &settings, std::string_view text) {
+    settings.figures = parse_list(text);
+    return !settings.figures.empty() && std::all_of(settings.figures.begin(), settings.figures.end(), is_figure_name);
+}
+
 bool set_resizer(Settings &settings, std::string_view text) {
     for (const auto &resizer : kResizers) {
         if (text == resizer.name) {
@@ -102,6 +108,7 @@ constexpr Owner kTailChopping{"a tail-chopping router",
                               [](const Settings &s) { return s.logic == Logic::tail_chopping; }};
 constexpr Owner kHashing{"a consistent-hashing router",
                          [](const Settings &s) { return s.logic == Logic::consistent_hashing; }};
+constexpr Owner kAdaptive{"an adaptive router", [](const Settings &s) { return s.logic == Logic::adaptive; }};
 constexpr Owner kResizing{"a pool with a resizer",
                           [](const Settings &s) { return !s.group && s.resizer.kind != ResizerKind::off; }};
 constexpr Owner kCluster{"a router with router.cluster = on", [](const Settings &s) { return s.cluster; }};
@@ -231,6 +238,10 @@ Status RouterSettings::check() const {
     if (logic == Logic::balancing && (!nodes.empty() || cluster)) {
         return contradiction("router is " + name() +
                              ", whose routees share a mailbox here: not with router.target-nodes or router.cluster");
+    }
+    if (logic == Logic::adaptive && !cluster) {
+        return contradiction("router is " + name() +
+                             ", which weighs the members of a cluster: set router.cluster = on");
     }
     if (cluster && (!nodes.empty() || resizer.kind != ResizerKind::off)) {
         return contradiction(

@@ -11,6 +11,8 @@ MODULES = {
     "remote": ("Remoting", 'Subscribers of "remoting" receive these events.'),
     "route": ("Routers", "Programs and routers exchange these messages."),
     "data": ("Replicated maps", "Programs and replicated maps exchange these messages."),
+    "topic": ("Topics and services", 'Programs exchange these messages with "/topics/NAME" and "/services/NAME".'),
+    "load": ("Load of members", 'Programs exchange these messages with "/system/load".'),
     "singleton": ("Partitions", "Programs send this message to partitions."),
 }
 

@@ -84,10 +84,13 @@ def record(name, meaning, fields, interface, body=" {}", indent=""):
 
 
 def shorter_constructor(message):
-    """A constructor without the code of a failure, or without a last switch or consistency."""
+    """A constructor without the code of a failure, or without a last switch, consistency or optional text."""
     fields = message.own_fields
     if fields and fields[0].type == "failure_code":
         given, values, meaning = fields[1:], ["Code.FAILED", *(component(field.name) for field in fields[1:])], "A failure with the code FAILED."
+    elif message.is_sent and len(fields) > 1 and fields[-1].type == "optional_text":
+        given, values = fields[:-1], [*(component(field.name) for field in fields[:-1]), "null"]
+        meaning = f"The same without a {component(fields[-1].name)}."
     elif message.is_sent and len(fields) > 1 and fields[-1].type == "boolean":
         given, values = fields[:-1], [*(component(field.name) for field in fields[:-1]), "false"]
         meaning = f"The same with {component(fields[-1].name)} = false."

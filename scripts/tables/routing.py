@@ -15,6 +15,7 @@ OWNERS = {
     "kRace": "scatter-gather and tail-chopping",
     "kTailChopping": "tail-chopping",
     "kHashing": "consistent-hashing",
+    "kAdaptive": "adaptive",
     "kResizing": "pools with a resizer",
     "kPressure": "the resizer pressure",
     "kExploring": "the resizer optimal-size-exploring",

@@ -296,8 +296,13 @@ class Readme(unittest.TestCase):
         self.run_program("/usr/bin/python3", "-c", "import motet\nwith motet.System(file='motet.toml'): pass")
 
     def test_routers_in_python(self):
-        for which in range(3):
-            output = self.take("python", "program.py", "docs/routers.md", which, of=3)
+        for which in range(2):
+            output = self.take("python", "program.py", "docs/routers.md", which, of=2)
+            self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "program.py"), output)
+
+    def test_topics_and_load(self):
+        for page, which, of in ("topics", 0, 2), ("topics", 1, 2), ("load", 0, 1):
+            output = self.take("python", "program.py", f"docs/{page}.md", which, of)
             self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "program.py"), output)
 
     def test_a_singleton(self):

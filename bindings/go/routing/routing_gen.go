@@ -23,6 +23,23 @@ type SmallestMailbox struct{ plain }
 // Name is "smallest-mailbox".
 func (SmallestMailbox) Name() string { return "smallest-mailbox" }
 
+// Adaptive chooses each routee in turn, but those on members with more load less often. Needs router.cluster and
+// cluster.load.interval.
+type Adaptive struct {
+	// Figures is the figures of the load that count, with commas between them: cpu, memory, waiting, or those of the
+	// program. Without it, they are cpu and waiting.
+	Figures string
+}
+
+// Name is "adaptive".
+func (Adaptive) Name() string { return "adaptive" }
+
+// Settings returns the properties that describe it.
+func (a Adaptive) Settings() map[string]string {
+	return settings{}.
+		put("router.figures", a.Figures)
+}
+
 // Balancing chooses the first routee that is idle: all routees share one mailbox, with the limit of their props. Only
 // for pools.
 type Balancing struct{ plain }

@@ -29,7 +29,7 @@
  *
  *   for                          read
  *   the basics                   system.h, actor.h, message.h, types.h, ref.h, ask.h, config.h, error.h
- *   clusters                     cluster.h, quorum_lease.h, discovery.h, lease.h, map.h
+ *   clusters                     cluster.h, quorum_lease.h, discovery.h, lease.h, map.h, topic.h, load.h
  *   distribution of work         router.h
  *   operation                    shutdown.h, log.h, trace.h, dead_letters.h, remoting.h, control.h, keys.h
  *   bindings of other languages  dispatcher.h, codec.h, wire.h, version.h
@@ -52,6 +52,7 @@
 #include <motet/export.h>
 #include <motet/keys.h>
 #include <motet/lease.h>
+#include <motet/load.h>
 #include <motet/log.h>
 #include <motet/map.h>
 #include <motet/message.h>
@@ -61,6 +62,7 @@
 #include <motet/router.h>
 #include <motet/shutdown.h>
 #include <motet/system.h>
+#include <motet/topic.h>
 #include <motet/trace.h>
 #include <motet/types.h>
 #include <motet/version.h>

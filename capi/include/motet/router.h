@@ -18,6 +18,8 @@
  *   random              A random routee
  *   smallest-mailbox    The routee with the fewest waiting messages. Routees on other nodes come last, because their
  *                       number is not known
+ *   adaptive            Each routee in turn, but those on members with more load less often. Needs router.cluster and
+ *                       cluster.load.interval
  *   balancing           The first routee that is idle: all routees share one mailbox, with the limit of their props.
  *                       Only for pools
  *   broadcast           All routees
@@ -74,6 +76,11 @@
  *                                     ConsistentHashableEnvelope
  *   router.virtual-nodes-factor (10)  the number of places of each routee on the hash ring. More places distribute the
  *                                     keys more evenly
+ *
+ * For adaptive:
+ *
+ *   router.figures  the figures of the load that count, with commas between them: cpu, memory, waiting, or those of the
+ *                   program. Without it, they are cpu and waiting
  *
  * For pools with a resizer:
  *

@@ -415,6 +415,82 @@
  */
 #define MOTET_TYPE_MERGED_DATA 119
 
+/* Topics and services. Programs exchange these messages with "/topics/NAME" and "/services/NAME". */
+
+/* Subscribes an actor to a topic, or registers it for a service, until it stops. The reply is a Subscribed. A second
+ * Subscribe of the same actor replaces its group.
+ *
+ *   subscriber  actor reference: an actor on the node that receives this request
+ *   group       text or nil: the group of the subscriber, up to 255 bytes. One subscriber of each group receives a
+ *               message; none: it receives every message. Not for services
+ */
+#define MOTET_TYPE_SUBSCRIBE 95
+
+/* Removes an actor from a topic or a service. The reply is an Unsubscribed.
+ *
+ *   subscriber  actor reference: an actor on the node that receives this request
+ */
+#define MOTET_TYPE_UNSUBSCRIBE 96
+
+/* All members that can be reached have stored a subscription.
+ *
+ *   (sender)  the topic or the service
+ */
+#define MOTET_TYPE_SUBSCRIBED 97
+
+/* All members that can be reached have removed a subscription.
+ *
+ *   (sender)  the topic or the service
+ */
+#define MOTET_TYPE_UNSUBSCRIBED 98
+
+/* Requests the subscribers of a topic, or the actors of a service. The reply is a Listing. */
+#define MOTET_TYPE_GET_LISTING 99
+
+/* Makes a topic or a service send its Listing to an actor: now and after each change, until the actor stops. The
+ * request has no reply.
+ *
+ *   watcher  actor reference: an actor on the node that receives this request
+ */
+#define MOTET_TYPE_WATCH_LISTING 100
+
+/* The reply to GetListing, and the message for the watchers of a topic or a service.
+ *
+ *   path    text: the topic or the service, such as /services/tills
+ *   actors  list of actor references: its actors on all nodes that can be reached, in the order of their paths
+ */
+#define MOTET_TYPE_LISTING 101
+
+/* Load of members. Programs exchange these messages with "/system/load". */
+
+/* Requests one figure of the load of all members. The reply is a Loads.
+ *
+ *   figure  text: the name of the figure: cpu, memory, waiting, or one of the program
+ */
+#define MOTET_TYPE_GET_LOADS 103
+
+/* Makes /system/load send the Loads of a figure to an actor: now and after each interval with a change, until the actor
+ * stops. The request has no reply.
+ *
+ *   figure   text: the name of the figure
+ *   watcher  actor reference: an actor on the node that receives this request
+ */
+#define MOTET_TYPE_WATCH_LOADS 104
+
+/* Sets a figure of the program for this node. The request has no reply.
+ *
+ *   figure  text: the name of the figure: 1 to 32 letters, digits and -_.
+ *   value   integer: 0 or more. A larger value stands for more load
+ */
+#define MOTET_TYPE_SET_LOAD 105
+
+/* The reply to GetLoads, and the message for the watchers of a figure.
+ *
+ *   figure  text: the name of the figure
+ *   values  map of integers: its values, by the addresses of the members that are reachable and have one
+ */
+#define MOTET_TYPE_LOADS 106
+
 /* Partitions. Programs send this message to partitions. */
 
 /* Changes which partitions a node gets. The receiver is the actor that was spawned with the property partitions on that

@@ -54,6 +54,20 @@ struct SmallestMailbox {
     void describe(Props &) const {}
 };
 
+// Each routee in turn, but those on members with more load less often. Needs router.cluster and cluster.load.interval.
+//
+//   figures  the figures of the load that count, with commas between them: cpu, memory, waiting, or those of the
+//            program. Without it, they are cpu and waiting
+struct Adaptive {
+    std::string figures = {};
+
+    static constexpr const char *name = "adaptive";
+
+    void describe(Props &props) const {
+        detail::set(props, "router.figures", figures);
+    }
+};
+
 // The first routee that is idle: all routees share one mailbox, with the limit of their props. Only for pools.
 struct Balancing {
     static constexpr const char *name = "balancing";

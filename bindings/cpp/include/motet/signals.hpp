@@ -515,6 +515,103 @@ struct MergedData {
     MOTET_FIELDS(key, counters, sets, flags, registers)
 };
 
+// Subscribes an actor to a topic, or registers it for a service, until it stops. The reply is a Subscribed. A second
+// Subscribe of the same actor replaces its group.
+//
+//   subscriber  an actor on the node that receives this request
+//   group       the group of the subscriber, up to 255 bytes. One subscriber of each group receives a message; none: it
+//               receives every message. Not for services
+struct Subscribe {
+    Ref subscriber;
+    std::optional<std::string> group;
+    MOTET_FIELDS(subscriber, group)
+};
+
+// Removes an actor from a topic or a service. The reply is an Unsubscribed.
+//
+//   subscriber  an actor on the node that receives this request
+struct Unsubscribe {
+    Ref subscriber;
+    MOTET_FIELDS(subscriber)
+};
+
+// All members that can be reached have stored a subscription.
+//
+//   ref  the topic or the service
+struct Subscribed {
+    Ref ref;
+    static Subscribed from(const Message &message);
+};
+
+// All members that can be reached have removed a subscription.
+//
+//   ref  the topic or the service
+struct Unsubscribed {
+    Ref ref;
+    static Unsubscribed from(const Message &message);
+};
+
+// Requests the subscribers of a topic, or the actors of a service. The reply is a Listing.
+struct GetListing {};
+
+// Makes a topic or a service send its Listing to an actor: now and after each change, until the actor stops. The
+// request has no reply.
+//
+//   watcher  an actor on the node that receives this request
+struct WatchListing {
+    Ref watcher;
+    MOTET_FIELDS(watcher)
+};
+
+// The reply to GetListing, and the message for the watchers of a topic or a service.
+//
+//   path    the topic or the service, such as /services/tills
+//   actors  its actors on all nodes that can be reached, in the order of their paths
+struct Listing {
+    std::string path;
+    std::vector<Ref> actors;
+    MOTET_FIELDS(path, actors)
+};
+
+// Requests one figure of the load of all members. The reply is a Loads.
+//
+//   figure  the name of the figure: cpu, memory, waiting, or one of the program
+struct GetLoads {
+    std::string figure;
+    MOTET_FIELDS(figure)
+};
+
+// Makes /system/load send the Loads of a figure to an actor: now and after each interval with a change, until the actor
+// stops. The request has no reply.
+//
+//   figure   the name of the figure
+//   watcher  an actor on the node that receives this request
+struct WatchLoads {
+    std::string figure;
+    Ref watcher;
+    MOTET_FIELDS(figure, watcher)
+};
+
+// Sets a figure of the program for this node. The request has no reply.
+//
+//   figure  the name of the figure: 1 to 32 letters, digits and -_.
+//   value   0 or more. A larger value stands for more load
+struct SetLoad {
+    std::string figure;
+    std::int64_t value = 0;
+    MOTET_FIELDS(figure, value)
+};
+
+// The reply to GetLoads, and the message for the watchers of a figure.
+//
+//   figure  the name of the figure
+//   values  its values, by the addresses of the members that are reachable and have one
+struct Loads {
+    std::string figure;
+    std::map<std::string, std::int64_t> values;
+    MOTET_FIELDS(figure, values)
+};
+
 // Changes which partitions a node gets. The receiver is the actor that was spawned with the property partitions on that
 // node.
 //
@@ -590,6 +687,17 @@ MOTET_ENGINE_MESSAGE(motet::GetData, "motet.GetData", MOTET_TYPE_GET_DATA);
 MOTET_ENGINE_MESSAGE(motet::SubscribeData, "motet.SubscribeData", MOTET_TYPE_SUBSCRIBE_DATA);
 MOTET_ENGINE_MESSAGE(motet::DataUpdated, "motet.DataUpdated", MOTET_TYPE_DATA_UPDATED);
 MOTET_ENGINE_MESSAGE(motet::MergedData, "motet.MergedData", MOTET_TYPE_MERGED_DATA);
+MOTET_ENGINE_MESSAGE(motet::Subscribe, "motet.Subscribe", MOTET_TYPE_SUBSCRIBE);
+MOTET_ENGINE_MESSAGE(motet::Unsubscribe, "motet.Unsubscribe", MOTET_TYPE_UNSUBSCRIBE);
+MOTET_ENGINE_MESSAGE(motet::Subscribed, "motet.Subscribed", MOTET_TYPE_SUBSCRIBED);
+MOTET_ENGINE_MESSAGE(motet::Unsubscribed, "motet.Unsubscribed", MOTET_TYPE_UNSUBSCRIBED);
+MOTET_ENGINE_MESSAGE(motet::GetListing, "motet.GetListing", MOTET_TYPE_GET_LISTING);
+MOTET_ENGINE_MESSAGE(motet::WatchListing, "motet.WatchListing", MOTET_TYPE_WATCH_LISTING);
+MOTET_ENGINE_MESSAGE(motet::Listing, "motet.Listing", MOTET_TYPE_LISTING);
+MOTET_ENGINE_MESSAGE(motet::GetLoads, "motet.GetLoads", MOTET_TYPE_GET_LOADS);
+MOTET_ENGINE_MESSAGE(motet::WatchLoads, "motet.WatchLoads", MOTET_TYPE_WATCH_LOADS);
+MOTET_ENGINE_MESSAGE(motet::SetLoad, "motet.SetLoad", MOTET_TYPE_SET_LOAD);
+MOTET_ENGINE_MESSAGE(motet::Loads, "motet.Loads", MOTET_TYPE_LOADS);
 MOTET_ENGINE_MESSAGE(motet::SetPartitionShare, "motet.SetPartitionShare", MOTET_TYPE_SET_PARTITION_SHARE);
 
 namespace motet {
@@ -614,6 +722,18 @@ inline ActorIdentity ActorIdentity::from(const Message &message) {
 
 inline Writable Writable::from(const Message &message) {
     auto value = message.payload<Writable>();
+    value.ref = message.sender();
+    return value;
+}
+
+inline Subscribed Subscribed::from(const Message &message) {
+    auto value = Subscribed{};
+    value.ref = message.sender();
+    return value;
+}
+
+inline Unsubscribed Unsubscribed::from(const Message &message) {
+    auto value = Unsubscribed{};
     value.ref = message.sender();
     return value;
 }

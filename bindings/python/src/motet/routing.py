@@ -11,6 +11,7 @@ from dataclasses import dataclass, field
 from motet._routing import Logic, Resizer
 
 __all__ = [
+    "Adaptive",
     "Balancing",
     "Broadcast",
     "ConsistentHashing",
@@ -48,6 +49,19 @@ class SmallestMailbox(Logic):
     """
 
     name = "smallest-mailbox"
+
+
+@dataclass(frozen=True, slots=True)
+class Adaptive(Logic):
+    """Each routee in turn, but those on members with more load less often.
+
+    Needs router.cluster and cluster.load.interval.
+    """
+
+    name = "adaptive"
+    #: The figures of the load that count, with commas between them: cpu, memory, waiting, or those of the program.
+    #: Without it, they are cpu and waiting.
+    figures: str | None = None
 
 
 @dataclass(frozen=True, slots=True)

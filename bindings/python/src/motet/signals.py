@@ -35,12 +35,16 @@ __all__ = [
     "GetData",
     "GetEntries",
     "GetEntry",
+    "GetListing",
+    "GetLoads",
     "GetRoutees",
     "Identify",
     "JoinRefused",
     "Kill",
     "LeaderChanged",
     "Listening",
+    "Listing",
+    "Loads",
     "MailboxHighWatermark",
     "Member",
     "MemberDataChanged",
@@ -72,14 +76,21 @@ __all__ = [
     "RoleLeaderChanged",
     "Routees",
     "SetFlag",
+    "SetLoad",
     "SetPartitionShare",
     "SetRegister",
     "Signal",
     "Stopped",
+    "Subscribe",
     "SubscribeData",
     "SubscribeEntries",
+    "Subscribed",
     "Terminated",
     "ThisSystemQuarantined",
+    "Unsubscribe",
+    "Unsubscribed",
+    "WatchListing",
+    "WatchLoads",
     "Writable",
 ]
 
@@ -685,6 +696,112 @@ class MergedData(Signal):
 
 
 @dataclass(frozen=True, slots=True)
+class Subscribe(Signal):
+    """Subscribes an actor to a topic, or registers it for a service, until it stops.
+
+    The reply is a Subscribed. A second Subscribe of the same actor replaces its group.
+    """
+
+    #: An actor on the node that receives this request.
+    subscriber: ActorRef
+    #: The group of the subscriber, up to 255 bytes. One subscriber of each group receives a message; none: it receives
+    #: every message. Not for services.
+    group: str | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Unsubscribe(Signal):
+    """Removes an actor from a topic or a service. The reply is an Unsubscribed."""
+
+    #: An actor on the node that receives this request.
+    subscriber: ActorRef
+
+
+@dataclass(frozen=True, slots=True)
+class Subscribed(Signal):
+    """All members that can be reached have stored a subscription."""
+
+    #: The topic or the service.
+    ref: ActorRef
+
+
+@dataclass(frozen=True, slots=True)
+class Unsubscribed(Signal):
+    """All members that can be reached have removed a subscription."""
+
+    #: The topic or the service.
+    ref: ActorRef
+
+
+@dataclass(frozen=True, slots=True)
+class GetListing(Signal):
+    """Requests the subscribers of a topic, or the actors of a service. The reply is a Listing."""
+
+
+@dataclass(frozen=True, slots=True)
+class WatchListing(Signal):
+    """Makes a topic or a service send its Listing to an actor: now and after each change, until the actor stops.
+
+    The request has no reply.
+    """
+
+    #: An actor on the node that receives this request.
+    watcher: ActorRef
+
+
+@dataclass(frozen=True, slots=True)
+class Listing(Signal):
+    """The reply to GetListing, and the message for the watchers of a topic or a service."""
+
+    #: The topic or the service, such as /services/tills.
+    path: str
+    #: Its actors on all nodes that can be reached, in the order of their paths.
+    actors: tuple[ActorRef, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class GetLoads(Signal):
+    """Requests one figure of the load of all members. The reply is a Loads."""
+
+    #: The name of the figure: cpu, memory, waiting, or one of the program.
+    figure: str
+
+
+@dataclass(frozen=True, slots=True)
+class WatchLoads(Signal):
+    """Makes /system/load send the Loads of a figure to an actor: now and after each interval with a change, until the
+    actor stops.
+
+    The request has no reply.
+    """
+
+    #: The name of the figure.
+    figure: str
+    #: An actor on the node that receives this request.
+    watcher: ActorRef
+
+
+@dataclass(frozen=True, slots=True)
+class SetLoad(Signal):
+    """Sets a figure of the program for this node. The request has no reply."""
+
+    #: The name of the figure: 1 to 32 letters, digits and -_..
+    figure: str
+    #: 0 or more. A larger value stands for more load.
+    value: int = 0
+
+
+@dataclass(frozen=True, slots=True)
+class Loads(Signal):
+    """The reply to GetLoads, and the message for the watchers of a figure."""
+
+    #: The name of the figure.
+    figure: str
+    #: Its values, by the addresses of the members that are reachable and have one.
+    values: dict[str, int] = field(default_factory=dict)
+
+
+@dataclass(frozen=True, slots=True)
 class SetPartitionShare(Signal):
     """Changes which partitions a node gets.
 
@@ -747,6 +864,10 @@ RECEIVED: dict[int, type[Signal]] = {
     _native.TYPE_ENTRY: Entry,
     _native.TYPE_DATA_UPDATED: DataUpdated,
     _native.TYPE_MERGED_DATA: MergedData,
+    _native.TYPE_SUBSCRIBED: Subscribed,
+    _native.TYPE_UNSUBSCRIBED: Unsubscribed,
+    _native.TYPE_LISTING: Listing,
+    _native.TYPE_LOADS: Loads,
     _native.TYPE_ENTRIES: Entries,
 }
 
@@ -775,6 +896,15 @@ SENT: dict[type, int] = {
     RemoveData: _native.TYPE_REMOVE_DATA,
     GetData: _native.TYPE_GET_DATA,
     SubscribeData: _native.TYPE_SUBSCRIBE_DATA,
+    Subscribe: _native.TYPE_SUBSCRIBE,
+    Unsubscribe: _native.TYPE_UNSUBSCRIBE,
+    GetListing: _native.TYPE_GET_LISTING,
+    WatchListing: _native.TYPE_WATCH_LISTING,
+    Listing: _native.TYPE_LISTING,
+    GetLoads: _native.TYPE_GET_LOADS,
+    WatchLoads: _native.TYPE_WATCH_LOADS,
+    SetLoad: _native.TYPE_SET_LOAD,
+    Loads: _native.TYPE_LOADS,
     SetPartitionShare: _native.TYPE_SET_PARTITION_SHARE,
 }
 

@@ -18,6 +18,7 @@ public final class Routing {
             permits RoundRobin,
                     Random,
                     SmallestMailbox,
+                    Adaptive,
                     Balancing,
                     Broadcast,
                     ScatterGather,
@@ -63,6 +64,31 @@ public final class Routing {
         @Override
         public String name() {
             return "smallest-mailbox";
+        }
+    }
+
+    /**
+     * Each routee in turn, but those on members with more load less often. Needs router.cluster and
+     * cluster.load.interval.
+     *
+     * @param figures the figures of the load that count, with commas between them: cpu, memory, waiting, or those of
+     * the program. Without it, they are cpu and waiting
+     */
+    public record Adaptive(String figures) implements Logic {
+        /** All components have their defaults. */
+        public Adaptive() {
+            this(null);
+        }
+
+        @Override
+        public String name() {
+            return "adaptive";
+        }
+
+        @Override
+        public Map<String, String> settings() {
+            return present(
+                    "router.figures", figures);
         }
     }
 

@@ -20,5 +20,9 @@ public sealed interface Signal
                 Entries,
                 DataUpdated,
                 MergedData,
+                Subscribed,
+                Unsubscribed,
+                Listing,
+                Loads,
                 ClusterEvent,
                 RemotingEvent {}

@@ -47,7 +47,11 @@ final class SignalTable {
             Map.entry(Motet.TYPE_ENTRY, Entry.class),
             Map.entry(Motet.TYPE_ENTRIES, Entries.class),
             Map.entry(Motet.TYPE_DATA_UPDATED, DataUpdated.class),
-            Map.entry(Motet.TYPE_MERGED_DATA, MergedData.class));
+            Map.entry(Motet.TYPE_MERGED_DATA, MergedData.class),
+            Map.entry(Motet.TYPE_SUBSCRIBED, Subscribed.class),
+            Map.entry(Motet.TYPE_UNSUBSCRIBED, Unsubscribed.class),
+            Map.entry(Motet.TYPE_LISTING, Listing.class),
+            Map.entry(Motet.TYPE_LOADS, Loads.class));
 
     /** The numbers of messages that programs send. */
     static final Map<Class<?>, Integer> SENT = Map.ofEntries(
@@ -74,6 +78,15 @@ final class SignalTable {
             Map.entry(RemoveData.class, Motet.TYPE_REMOVE_DATA),
             Map.entry(GetData.class, Motet.TYPE_GET_DATA),
             Map.entry(SubscribeData.class, Motet.TYPE_SUBSCRIBE_DATA),
+            Map.entry(Subscribe.class, Motet.TYPE_SUBSCRIBE),
+            Map.entry(Unsubscribe.class, Motet.TYPE_UNSUBSCRIBE),
+            Map.entry(GetListing.class, Motet.TYPE_GET_LISTING),
+            Map.entry(WatchListing.class, Motet.TYPE_WATCH_LISTING),
+            Map.entry(Listing.class, Motet.TYPE_LISTING),
+            Map.entry(GetLoads.class, Motet.TYPE_GET_LOADS),
+            Map.entry(WatchLoads.class, Motet.TYPE_WATCH_LOADS),
+            Map.entry(SetLoad.class, Motet.TYPE_SET_LOAD),
+            Map.entry(Loads.class, Motet.TYPE_LOADS),
             Map.entry(SetPartitionShare.class, Motet.TYPE_SET_PARTITION_SHARE));
 
     private SignalTable() {}

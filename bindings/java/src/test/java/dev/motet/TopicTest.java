@@ -1,0 +1,39 @@
+package dev.motet;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Topics, services and the load of members. */
+class TopicTest {
+    private static final Duration LONG = Duration.ofSeconds(60);
+
+    @MessageType("test.News")
+    record News(String text) {}
+
+    @Test
+    void serviceIsFoundAndAsked() throws Exception {
+        try (ActorSystem system = ActorSystem.start(new Config().set("remote.enabled", "off").set("log.level", "off"))) {
+            ActorRef echoes = system.ref("/services/echoes");
+            ActorRef echo = system.spawn(Props.of(() -> (context, message) -> context.reply(message)));
+            assertEquals(new Subscribed(echoes), echoes.ask(new Subscribe(echo), LONG).get());
+            assertEquals(new News("rain"), echoes.ask(new News("rain"), LONG).get());
+            assertEquals(new Listing("/services/echoes", List.of(echo)), echoes.ask(new GetListing(), LONG).get());
+            assertEquals(new Unsubscribed(echoes), echoes.ask(new Unsubscribe(echo), LONG).get());
+        }
+    }
+
+    @Test
+    void figureOfTheProgramCanBeRead() throws Exception {
+        try (ActorSystem system = ActorSystem.start(new Config().set("cluster.load.interval", "1s").set("log.level", "off"))) {
+            system.cluster().join(system.address());
+            system.cluster().awaitUp(LONG);
+            ActorRef load = system.ref("/system/load");
+            load.tell(new SetLoad("gpu", 70));
+            assertEquals(new Loads("gpu", Map.of(system.address(), 70L)), load.ask(new GetLoads("gpu"), LONG).get());
+        }
+    }
+}

@@ -1,0 +1,40 @@
+/* Topics and services: receivers that pass messages on to the actors that have subscribed to them, on any node of a
+ * cluster. They exist on every node, and are not spawned. motet_system_ref() returns them by their paths:
+ *
+ *   /topics/NAME           A message goes to each subscriber without a group, and to one subscriber of each group.
+ *                          Without subscribers it is dropped, and an ask fails with STOPPED.
+ *   /topics/NAME;required  The same topic, but a message without subscribers is a dead letter with the cause STOPPED.
+ *   /services/NAME         A message goes to one of the subscribers, to each in turn. Without subscribers it is a dead
+ *                          letter with the cause STOPPED.
+ *
+ *     motet_ref_t *news = NULL;
+ *     motet_error_t *error = motet_system_ref(system, "/topics/news", &news);
+ *     if (error == NULL) {
+ *         motet_ref_tell(news, NULL, type, data, size, NULL, 0);
+ *         motet_ref_free(news);
+ *     }
+ *     motet_error_free(error);
+ *
+ * A NAME has the characters of actor names except ';', and can have several parts, such as "orders/eu". The path has
+ * at most 255 bytes. Subscribers receive the message itself, with its sender and its trace. Delivery is at most once.
+ * The messages of one sender to one topic stay in order.
+ *
+ * Send MOTET_TYPE_SUBSCRIBE, MOTET_TYPE_UNSUBSCRIBE, MOTET_TYPE_GET_LISTING and MOTET_TYPE_WATCH_LISTING
+ * (motet/types.h) to the same receivers. A request that fails is a dead letter, and an ask fails with its cause:
+ *
+ *   MALFORMED   The payload has no actor.
+ *   INVALID     The actor is on another node, or the group is not accepted.
+ *   STOPPED     The actor has stopped.
+ *   TOO_LARGE   The subscriptions of this node would take more than 8 MiB.
+ *   QUEUE_FULL  100,000 changes wait for other members, or this node has 100,000 watches.
+ *
+ * docs/topics.md has the guarantees.
+ *
+ * Threads: as for every actor.
+ */
+#ifndef MOTET_TOPIC_H
+#define MOTET_TOPIC_H
+
+#include <motet/ref.h>
+
+#endif

@@ -1,0 +1,85 @@
+#include "core/topic/audience.h"
+
+#include "core/actor/cell.h"
+#include "core/actor/system.h"
+#include "core/topic/topic_path.h"
+
+namespace motet {
+
+// A subscriber is still listed for a moment after its end.
+static bool has_stopped(const Ref &subscriber) {
+    const Cell *actor = Cell::from(subscriber.get());
+    return actor && actor->stopped();
+}
+
+Audience::Audience(System &system, const std::string &topic, const Directory &directory)
+    : hop_(make_counted<Hop>(system.address().text() + topic)), is_service_(is_service(topic)) {
+    for (const auto &[actor, group] : directory.own().of(topic)) {
+        if (Result<Ref> found = system.resolve(actor); found.ok() && Cell::from(found.value().get())) {
+            add(std::move(found.value()), group);
+        }
+    }
+    for (const auto &[address, peer] : directory.peers()) {
+        bool needs_copy = false;
+        for (const auto &[actor, group] : peer.subscriptions.of(topic)) {
+            if (group.empty() && !is_service_) {
+                needs_copy = true;
+            } else if (Result<Ref> found = system.resolve(address.text() + actor); found.ok()) {
+                add(std::move(found.value()), group);
+            }
+        }
+        if (!needs_copy) {
+            continue;
+        }
+        if (Result<Ref> there = system.resolve(address.text() + TopicPath{topic, TopicPath::Option::local}.text());
+            there.ok()) {
+            nodes_.push_back(std::move(there.value()));
+        }
+    }
+    for (auto &[name, group] : groups_) {  // so that not all nodes begin with the same subscriber after each change
+        group.turn = system.secret_number() % group.subscribers.size();
+    }
+}
+
+void Audience::add(Ref subscriber, const std::string &group) {
+    (group.empty() && !is_service_ ? here_ : groups_[group].subscribers).push_back(std::move(subscriber));
+}
+
+std::optional<Code> Audience::publish_here(const Envelope &message) const {
+    std::optional<Code> result;
+    for (const Ref &subscriber : here_) {
+        if (!has_stopped(subscriber)) {
+            send(message, *subscriber, result);
+        }
+    }
+    return result;
+}
+
+std::optional<Code> Audience::publish(const Envelope &message) const {
+    std::optional<Code> result = publish_here(message);
+    for (const Ref &node : nodes_) {
+        send(message, *node, result);
+    }
+    for (const auto &[name, group] : groups_) {
+        const size_t count = group.subscribers.size();
+        const uint64_t turn = group.turn.fetch_add(1, std::memory_order_relaxed);
+        for (size_t step = 0; step < count; ++step) {
+            if (const Ref &subscriber = group.subscribers[(turn + step) % count]; !has_stopped(subscriber)) {
+                send(message, *subscriber, result);
+                break;
+            }
+        }
+    }
+    return result;
+}
+
+void Audience::send(const Envelope &message, ActorRef &receiver, std::optional<Code> &result) const {
+    Code code = Code::NO_MEMORY;
+    if (Envelope *copy = message.copy()) {
+        copy->pass(hop_);
+        code = receiver.deliver(copy);
+    }
+    result = result == Code::OK ? Code::OK : code;
+}
+
+}  // namespace motet

@@ -1,0 +1,119 @@
+#include "core/topic/switchboard.h"
+
+#include <utility>
+
+#include "core/actor/system.h"
+
+namespace motet {
+
+static size_t queued_size(const Envelope &letter) {
+    constexpr size_t kAroundLetter = 512;  // its envelope, and the path of its topic
+    return kAroundLetter + letter.payload().size();
+}
+
+bool Switchboard::is_open(const System &system) const {
+    return open_for_.load(std::memory_order_acquire) == system.available_nodes().version();
+}
+
+Code Switchboard::publish(System &system, const TopicPath &topic, Letter letter) {
+    const bool is_local = topic.option == TopicPath::Option::local;
+    Ptr<const Audience> audience;
+    std::string relay;
+    {
+        const std::lock_guard lock(mutex_);
+        if (!is_local && !relay_.empty()) {
+            relay = relay_;
+        } else if (const auto found = audiences_.find(topic.name); found != audiences_.end()) {
+            audience = found->second;
+        }
+    }
+    if (!relay.empty()) {
+        const Result<Ref> there = system.resolve(relay + topic.text());
+        return there.ok() ? there.value()->deliver(letter.release())
+                          : system.dead_letters().take(letter.release(), Code::UNREACHABLE, relay + topic.name);
+    }
+    if (audience) {
+        if (const std::optional<Code> sent = is_local ? audience->publish_here(*letter) : audience->publish(*letter)) {
+            return *sent;
+        }
+    }
+    const bool is_ask = letter->sender() && letter->sender()->awaits_answer();
+    if (is_local || (topic.option == TopicPath::Option::none && !is_service(topic.name) && !is_ask)) {
+        return Code::OK;
+    }
+    const std::string target = system.address().text() + topic.name;
+    return system.dead_letters().take(letter.release(), Code::STOPPED, target, 0, "no actor is subscribed to it");
+}
+
+Code Switchboard::enqueue(const System &system, const TopicPath &topic, Letter &letter, bool &wakes) {
+    const size_t size = queued_size(*letter);
+    const std::lock_guard lock(mutex_);
+    if (closed_) {
+        return Code::CLOSED;
+    }
+    if (!queue_.empty() && queued_bytes_ + size > static_cast<size_t>(system.mailboxes().size())) {
+        return Code::MAILBOX_FULL;
+    }
+    queue_.push_back({topic, std::move(letter)});
+    queued_bytes_ += size;
+    open_for_.store(kNotOpen, std::memory_order_release);
+    wakes = !std::exchange(is_woken_, true);
+    return Code::OK;
+}
+
+void Switchboard::close(System &system) {
+    std::unordered_map<std::string, Ptr<const Audience>> audiences;  // released after the lock
+    {
+        const std::lock_guard lock(mutex_);
+        closed_ = true;
+        open_for_.store(kNotOpen, std::memory_order_release);
+        audiences.swap(audiences_);
+    }
+    for (Queued &left : patiently([this] { return take(SIZE_MAX); })) {
+        system.dead_letters().take(left.letter.release(), Code::CLOSED, left.topic.name);
+    }
+}
+
+bool Switchboard::has_queued() const {
+    const std::lock_guard lock(mutex_);
+    return !queue_.empty();
+}
+
+std::vector<Switchboard::Queued> Switchboard::take(size_t most) {
+    std::vector<Queued> taken;
+    const std::lock_guard lock(mutex_);
+    is_woken_ = false;
+    taken.reserve(std::min(most, queue_.size()));
+    for (; taken.size() < most && !queue_.empty(); queue_.pop_front()) {
+        queued_bytes_ -= queued_size(*queue_.front().letter);
+        taken.push_back(std::move(queue_.front()));
+    }
+    return taken;
+}
+
+bool Switchboard::open(uint64_t nodes_version) {
+    const std::lock_guard lock(mutex_);
+    if (queue_.empty() && !closed_) {
+        open_for_.store(nodes_version, std::memory_order_release);
+    }
+    return queue_.empty();
+}
+
+void Switchboard::set_audience(const std::string &topic, Ptr<const Audience> audience) {
+    const std::lock_guard lock(mutex_);
+    if (closed_) {
+        return;
+    }
+    const bool is_empty = audience->empty();
+    std::swap(audiences_[topic], audience);  // the old one is released after the lock
+    if (is_empty) {
+        audiences_.erase(topic);
+    }
+}
+
+void Switchboard::set_relay(const Address &member) {
+    const std::lock_guard lock(mutex_);
+    relay_ = member.text();
+}
+
+}  // namespace motet

@@ -1,0 +1,77 @@
+// Switchboard is what the senders of a node share with its directory actor: the audiences, and a queue.
+//
+// While it is open, the sender's thread publishes a message by itself. Requests such as Subscribe go to the queue, and
+// close it. Later messages follow them there, which keeps the order of each sender. A change of the members closes it
+// too. The actor opens it again when the queue is empty and the audiences are up to date.
+//
+// Knows: audiences. Must never know: the meaning of requests.
+#pragma once
+
+#include <atomic>
+#include <deque>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include "core/base/lock_check.h"
+#include "core/topic/audience.h"
+#include "core/topic/topic_path.h"
+
+namespace motet {
+
+class Switchboard final : public RefCounted {
+  public:
+    struct Destroy {
+        void operator()(Envelope *envelope) const { envelope->destroy(); }
+    };
+    using Letter = std::unique_ptr<Envelope, Destroy>;
+
+    struct Queued {
+        TopicPath topic;
+        Letter letter;
+    };
+
+    // ---- From any thread
+
+    bool is_open(const System &system) const;
+
+    // Sends a message of a program to the subscribers. Returns OK, or the cause of a dead letter.
+    Code publish(System &system, const TopicPath &topic, Letter letter) MOTET_OUTWARD;
+
+    // Takes the letter unless it fails. wakes: the caller must wake the actor. Errors: MAILBOX_FULL, CLOSED.
+    Code enqueue(const System &system, const TopicPath &topic, Letter &letter, bool &wakes);
+
+    // Releases all refs, and refuses later letters. The queued ones become dead letters.
+    void close(System &system) MOTET_OUTWARD;
+
+    // ---- For the actor
+
+    bool has_queued() const;
+    std::vector<Queued> take(size_t most);
+
+    // Opens it for this version of the available nodes. Returns false if letters are queued.
+    bool open(uint64_t nodes_version);
+
+    void set_audience(const std::string &topic, Ptr<const Audience> audience);
+
+    // Sets the member that publishes for this node, which is a client. Only members know the subscribers of all
+    // clients.
+    void set_relay(const Address &member);
+
+  private:
+    static constexpr uint64_t kNotOpen = UINT64_MAX;
+
+    std::atomic<uint64_t> open_for_{kNotOpen};  // written under mutex_
+    mutable std::mutex mutex_;
+    std::unordered_map<std::string, Ptr<const Audience>> audiences_ MOTET_GUARDED_BY(mutex_);
+    std::string relay_ MOTET_GUARDED_BY(mutex_);  // an address; empty: none
+    std::deque<Queued> queue_ MOTET_GUARDED_BY(mutex_);
+    size_t queued_bytes_ MOTET_GUARDED_BY(mutex_) = 0;
+    bool is_woken_ MOTET_GUARDED_BY(mutex_) = false;
+    bool closed_ MOTET_GUARDED_BY(mutex_) = false;
+};
+
+}  // namespace motet
