@@ -13,13 +13,17 @@
 
 namespace motet::bench {
 
+// How the frames between two nodes travel. ZeroMQ is the path between machines.
+enum class Path { unix_socket, zeromq };
+
 // A system that listens, with the message types of the benchmark.
 struct Node : System {
     // keys: the directory of the encryption keys; empty for unencrypted connections.
-    explicit Node(const std::string &keys = "")
+    explicit Node(const std::string &keys = "", Path path = Path::unix_socket)
         : System(
               {{"system.name", "bench"},
                {"cluster.enabled", "off"},
+               {"remote.unix-socket", path == Path::unix_socket ? "on" : "off"},
                {"remote.curve.enabled", keys.empty() ? "off" : "on"},
                {"remote.curve.key-file", keys.empty() ? "" : Keys::key_file(keys).c_str()},
                {"remote.curve.authorized-keys-file", keys.empty() ? "" : Keys::authorized_keys_file(keys).c_str()}}) {}

@@ -14,14 +14,14 @@ constexpr double kMegabyte = 1e6;
 constexpr int64_t kQuestions = 3'000;
 constexpr Load kLarge = {.messages = 8, .size = 64 * 1024 * 1024, .batch = 1, .under_way = 2};
 
-void print_rate(const char *name, size_t pairs, const Load &load) {
-    Pair pair(pairs);
+void print_rate(const char *name, size_t pairs, const Load &load, Path path = Path::unix_socket) {
+    Pair pair(path, pairs);
     print_median(
         name, "messages/s", [&] { return pair.tell_rate(load); }, "libzmq",
         [&] { return pair.plain().rate(load.messages, load.size); });
 }
 
-void print_tell(const char *name) { print_rate(name, 1, {.size = kSmall}); }
+template <Path path> void print_tell(const char *name) { print_rate(name, 1, {.size = kSmall}, path); }
 
 // Returns nanoseconds of processor time per message, in both processes. Only threads whose names begin with the given
 // text count.
@@ -47,7 +47,7 @@ double processor_time_of_tells(Pair &pair, std::string_view thread) {
 }
 
 void print_cpu(const char *name) {
-    Pair pair;
+    Pair pair(Path::zeromq);
     auto plain = [&] { pair.plain().rate(kCounted.messages, kCounted.size); };
     print_median(
         name, "ns/message", [&] { return processor_time_of_tells(pair, ""); }, "libzmq",
@@ -55,7 +55,7 @@ void print_cpu(const char *name) {
 }
 
 void print_cpu_of(const char *name, std::string_view thread) {
-    Pair pair;
+    Pair pair(Path::zeromq);
     print_median(name, "ns/message", [&] { return processor_time_of_tells(pair, thread); });
 }
 
@@ -95,8 +95,8 @@ void print_large_memory(const char *name) {
 
 void print_tell_curve(const char *name) {
     const Keys keys;
-    Pair encrypted(1, keys.directory());
-    Pair plain;
+    Pair encrypted(Path::zeromq, 1, keys.directory());
+    Pair plain(Path::zeromq);
     print_median(
         name, "messages/s", [&] { return encrypted.tell_rate({}); }, "unencrypted",
         [&] { return plain.tell_rate({}); });
@@ -112,8 +112,8 @@ void print_traced(const char *name) {
     motet_span_end(span, MOTET_OK, nullptr);
 }
 
-void print_ask(const char *name, double share) {
-    Pair pair;
+void print_ask(const char *name, double share, Path path) {
+    Pair pair(path);
     print_median(
         name, "us", [&] { return quantile(pair.ask_times(kQuestions), share) / kMicrosecond; }, "libzmq",
         [&] { return quantile(pair.plain().round_trips(kQuestions, kSmall), share) / kMicrosecond; });
@@ -121,15 +121,15 @@ void print_ask(const char *name, double share) {
 
 void print_ask_curve(const char *name) {
     const Keys keys;
-    Pair encrypted(1, keys.directory());
-    Pair plain;
+    Pair encrypted(Path::zeromq, 1, keys.directory());
+    Pair plain(Path::zeromq);
     print_median(
         name, "us", [&] { return median(encrypted.ask_times(kQuestions)) / kMicrosecond; }, "unencrypted",
         [&] { return median(plain.ask_times(kQuestions)) / kMicrosecond; });
 }
 
-void print_ask_median(const char *name) { print_ask(name, 0.5); }
-void print_ask_p99(const char *name) { print_ask(name, 0.99); }
+template <Path path> void print_ask_median(const char *name) { print_ask(name, 0.5, path); }
+template <Path path> void print_ask_p99(const char *name) { print_ask(name, 0.99, path); }
 
 // The lane for large messages is full during the measurement.
 void print_ask_flooded(const char *name) {
@@ -190,7 +190,8 @@ int main(int count, char **arguments) {
         (role == "serve" ? serve_pair : role == "crowd" ? serve_crowd : serve_map)(arguments[2]);
         return 0;
     }
-    return run({{"remote.tell.100", print_tell},
+    return run({{"remote.tell.100", print_tell<Path::unix_socket>},
+                {"remote.tell.100.zmq", print_tell<Path::zeromq>},
                 {"remote.tell.100.many", print_tell_many},
                 {"remote.tell.10000", print_tell_10000},
                 {"remote.tell.100.curve", print_tell_curve},
@@ -201,9 +202,11 @@ int main(int count, char **arguments) {
                 {"remote.large", print_large},
                 {"remote.large.memory", print_large_memory},
                 {"remote.trace", print_traced},
-                {"remote.ask.median", print_ask_median},
+                {"remote.ask.median", print_ask_median<Path::unix_socket>},
+                {"remote.ask.median.zmq", print_ask_median<Path::zeromq>},
                 {"remote.ask.median.curve", print_ask_curve},
-                {"remote.ask.p99", print_ask_p99},
+                {"remote.ask.p99", print_ask_p99<Path::unix_socket>},
+                {"remote.ask.p99.zmq", print_ask_p99<Path::zeromq>},
                 {"remote.ask.flooded", print_ask_flooded},
                 {"remote.heartbeat.p999", print_heartbeat},
                 {"remote.map.put", print_map_put},

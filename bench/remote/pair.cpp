@@ -6,7 +6,9 @@ static const char *const kAnswering = "answering";
 
 static std::string receiver_name(size_t number) { return "receiver-" + std::to_string(number); }
 
-Pair::Pair(size_t receivers, const std::string &keys) : peer_("serve", keys), node_(keys), asked_(find(kAnswering)) {
+// One node without a Unix socket is enough to keep both directions on ZeroMQ.
+Pair::Pair(Path path, size_t receivers, const std::string &keys)
+    : peer_("serve", keys), node_(keys, path), asked_(find(kAnswering)) {
     for (size_t i = 0; i < receivers; ++i) {
         receivers_.push_back(find(receiver_name(i)));
     }

@@ -16,7 +16,7 @@ constexpr size_t kSmall = 100;
 class Pair {
   public:
     // keys: the directory of the encryption keys; empty for unencrypted connections.
-    explicit Pair(size_t receivers = 1, const std::string &keys = "");
+    explicit Pair(Path path = Path::unix_socket, size_t receivers = 1, const std::string &keys = "");
     ~Pair();
 
     Pair(const Pair &) = delete;

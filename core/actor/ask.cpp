@@ -137,11 +137,16 @@ void Ask::end(Status status, Envelope *envelope) {
     }
 }
 
-void Ask::sent_to(const RefCounted &node, uint64_t time) {
+void Ask::sent_to(const RefCounted &node, uint64_t time, SharedIo *input) {
     std::lock_guard lock(mutex_);
     if (done_) {
-        sent_.push_back({Ptr<const RefCounted>(&node), time});
+        sent_.push_back({Ptr<const RefCounted>(&node), time, input});
     }
+}
+
+Ptr<SharedIo> Ask::input() {
+    std::lock_guard lock(mutex_);
+    return Ptr<SharedIo>(sent_.empty() ? nullptr : sent_.back().input);
 }
 
 void Ask::node_lost(const RefCounted &node, uint64_t time, const std::string &reason) {

@@ -9,6 +9,7 @@
 
 #include "core/actor/system.h"
 #include "core/base/lock_check.h"
+#include "core/dispatch/shared_io.h"
 #include "core/dispatch/timers.h"
 #include "core/message/actor_ref.h"
 
@@ -47,8 +48,11 @@ class Ask final : public ActorRef {
     }
 
     // Notes that the message goes to another node. node: an object that stands for it. time: how often it was lost
-    // before.
-    void sent_to(const RefCounted &node, uint64_t time);
+    // before. input: on which its answer arrives, valid as long as node; may be nullptr.
+    void sent_to(const RefCounted &node, uint64_t time, SharedIo *input);
+
+    // Returns the input on which the answer is expected; nullptr: none.
+    Ptr<SharedIo> input();
 
     // Notes that a node is lost, with the same arguments. It cannot answer what was sent to it until then.
     void node_lost(const RefCounted &node, uint64_t time, const std::string &reason);
@@ -83,6 +87,7 @@ class Ask final : public ActorRef {
     struct Sent {
         Ptr<const RefCounted> node;
         uint64_t time;
+        SharedIo *input;
     };
     std::mutex mutex_;
     AskDone done_ MOTET_GUARDED_BY(mutex_);  // empty once it has ended

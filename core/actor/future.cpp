@@ -42,6 +42,7 @@ void Future::complete(Status status, Envelope *reply) {
             reply_ = std::exchange(reply, nullptr);
             done_ = true;
             use = std::exchange(use_, nullptr);
+            reader_.notify();
         }
     }
     if (reply) {  // it was cancelled while the answer arrived
@@ -74,8 +75,10 @@ Status Future::wait() {
         return may;
     }
     const auto done = [this]() MOTET_REQUIRES(mutex_) { return done_; };
+    const Ptr<SharedIo> input = ask_->input();
     std::unique_lock lock(mutex_);
-    if (!system_->await(lock, changed_, timeout_, done) && !system_->await(lock, changed_, -1, done)) {
+    const Nanos left = reader_.read_until(lock, input, timeout_, done);
+    if (!system_->await(lock, changed_, left, done) && !system_->await(lock, changed_, -1, done)) {
         return {Code::INVALID_STATE, "the ask cannot be answered: no thread runs the system"};
     }
     return outcome();
@@ -85,8 +88,10 @@ Status Future::wait_for(Nanos timeout) {
     if (Status may = check_wait(); !may.ok()) {
         return may;
     }
+    const auto done = [this]() MOTET_REQUIRES(mutex_) { return done_; };
+    const Ptr<SharedIo> input = ask_->input();
     std::unique_lock lock(mutex_);
-    if (!system_->await(lock, changed_, timeout, [this]() MOTET_REQUIRES(mutex_) { return done_; })) {
+    if (!system_->await(lock, changed_, reader_.read_until(lock, input, timeout, done), done)) {
         return {Code::TIMEOUT, "the future was not complete after " + std::to_string(timeout / kMillisecond) + " ms"};
     }
     return outcome();

@@ -31,7 +31,7 @@ class Future final : public RefCounted {
     const Envelope *reply() const { return reply_; }
 
     // Waits until the ask has ended, and returns its status. Further error: INVALID_STATE, for example in a handler on
-    // a dispatcher whose threads other actors need.
+    // a dispatcher whose threads other actors need. A thread of the program reads the answer of another node itself.
     Status wait();
 
     // Does the same as wait(), but returns TIMEOUT if the future is not complete in time.
@@ -63,6 +63,7 @@ class Future final : public RefCounted {
     Ptr<Ask> ask_;
     mutable std::mutex mutex_;
     std::condition_variable changed_;
+    IoWait reader_ MOTET_GUARDED_BY(mutex_);
     bool done_ MOTET_GUARDED_BY(mutex_) = false;  // status_ and reply_ are set before, and then constant
     bool cancelled_ MOTET_GUARDED_BY(mutex_) = false;
     Status status_;

@@ -24,7 +24,7 @@ PolledReplies::~PolledReplies() {
 std::function<void(Status, Envelope *)> PolledReplies::reply_to(uint64_t correlation) {
     {
         const std::lock_guard lock(mutex_);
-        open_asks_.try_emplace(correlation, nullptr);
+        open_asks_.try_emplace(correlation);
     }
     return [this, owner = Ptr<RefCounted>(&owner_), correlation](Status status, Envelope *envelope) {
         add({envelope ? DeliveryKind::reply : DeliveryKind::failure, correlation, std::move(status), envelope});
@@ -36,6 +36,8 @@ Code PolledReplies::ask(ActorRef &target, uint64_t correlation, TypeId type, Byt
     Result<Ptr<Ask>> sent = Ask::send(system_, target, type, payload, timeout, trace, reply_to(correlation));
     if (!sent.ok()) {
         forget(correlation);
+    } else if (Ptr<SharedIo> input = sent.value()->input()) {
+        note_input(correlation, std::move(input));
     }
     return sent.ok() ? Code::OK : sent.status().code();
 }
@@ -85,6 +87,13 @@ Code PolledReplies::answer(uint64_t number, Code code, std::string text) {
     return Code::OK;
 }
 
+void PolledReplies::note_input(uint64_t ask, Ptr<SharedIo> input) {
+    const std::lock_guard lock(mutex_);
+    if (const auto open = open_asks_.find(ask); open != open_asks_.end()) {
+        open->second.input = std::move(input);
+    }
+}
+
 void PolledReplies::forget(uint64_t ask) {
     const std::lock_guard lock(mutex_);
     open_asks_.erase(ask);
@@ -92,11 +101,11 @@ void PolledReplies::forget(uint64_t ask) {
 
 bool PolledReplies::give_to_waiter(PolledReply &reply) {
     const auto ask = open_asks_.extract(reply.number);
-    if (!ask || !ask.mapped()) {
+    if (!ask || !ask.mapped().waiter) {
         return false;
     }
-    ask.mapped()->reply = std::move(reply);
-    ask.mapped()->changed.notify_one();
+    ask.mapped().waiter->reply = std::move(reply);
+    ask.mapped().waiter->notify();
     return true;
 }
 
@@ -141,15 +150,17 @@ std::optional<PolledReply> PolledReplies::take(uint64_t ask) {
 std::optional<PolledReply> PolledReplies::await(uint64_t ask, Nanos timeout) {
     std::unique_lock lock(mutex_);
     auto open = open_asks_.find(ask);
-    if (open == open_asks_.end() || open->second) {
+    if (open == open_asks_.end() || open->second.waiter) {
         return take(ask);
     }
     Waiter waiter;
-    open->second = &waiter;
-    system_.await(lock, waiter.changed, timeout, [&]() MOTET_REQUIRES(mutex_) { return waiter.reply || closed_; });
+    open->second.waiter = &waiter;
+    const Ptr<SharedIo> input = open->second.input;
+    const auto ended = [&]() MOTET_REQUIRES(mutex_) { return waiter.reply || closed_; };
+    system_.await(lock, waiter.changed, waiter.reader.read_until(lock, input, timeout, ended), ended);
     open = open_asks_.find(ask);
-    if (open != open_asks_.end() && open->second == &waiter) {
-        open->second = nullptr;
+    if (open != open_asks_.end() && open->second.waiter == &waiter) {
+        open->second.waiter = nullptr;
     }
     return std::move(waiter.reply);
 }
@@ -160,9 +171,9 @@ void PolledReplies::close() {
         const std::lock_guard lock(mutex_);
         closed_ = true;
         requests.swap(requests_);
-        for (const auto &[ask, waiter] : open_asks_) {
-            if (waiter) {
-                waiter->changed.notify_one();
+        for (const auto &[ask, open] : open_asks_) {
+            if (open.waiter) {
+                open.waiter->notify();
             }
         }
     }

@@ -58,11 +58,22 @@ class PolledReplies final : public Runnable {
   private:
     struct Waiter {
         std::condition_variable changed;
+        IoWait reader;
         std::optional<PolledReply> reply;
+
+        void notify() {
+            reader.notify();
+            changed.notify_one();
+        }
+    };
+    struct OpenAsk {
+        Waiter *waiter = nullptr;  // nullptr: no thread waits
+        Ptr<SharedIo> input;       // see Ask::input()
     };
 
     // Notes an ask that is about to be sent, and returns its callback.
     std::function<void(Status, Envelope *)> reply_to(uint64_t correlation);
+    void note_input(uint64_t ask, Ptr<SharedIo> input);
     void forget(uint64_t ask);
     bool give_to_waiter(PolledReply &reply) MOTET_REQUIRES(mutex_);
     std::optional<PolledReply> take(uint64_t ask) MOTET_REQUIRES(mutex_);
@@ -72,8 +83,8 @@ class PolledReplies final : public Runnable {
     PolledQueue &queue_;
     std::mutex mutex_;
     std::vector<PolledReply> replies_ MOTET_GUARDED_BY(mutex_);
-    std::unordered_map<uint64_t, Waiter *> open_asks_ MOTET_GUARDED_BY(mutex_);  // nullptr: no thread waits
-    std::unordered_map<uint64_t, Answered> requests_ MOTET_GUARDED_BY(mutex_);   // not answered
+    std::unordered_map<uint64_t, OpenAsk> open_asks_ MOTET_GUARDED_BY(mutex_);
+    std::unordered_map<uint64_t, Answered> requests_ MOTET_GUARDED_BY(mutex_);  // not answered
     bool is_queued_ MOTET_GUARDED_BY(mutex_) = false;
     bool closed_ MOTET_GUARDED_BY(mutex_) = false;
 };

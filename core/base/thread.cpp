@@ -51,6 +51,10 @@ ProgramSignals::~ProgramSignals() {
     }
 }
 
+AsEngineThread::AsEngineThread() : before_(std::exchange(engine_thread, fork_depth() + 1)) {}
+
+AsEngineThread::~AsEngineThread() { engine_thread = before_; }
+
 bool on_engine_thread() { return engine_thread == fork_depth() + 1; }
 
 bool prepare_barriers() { return syscall(SYS_membarrier, MEMBARRIER_CMD_REGISTER_PRIVATE_EXPEDITED, 0, 0) == 0; }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <csignal>
+#include <cstdint>
 #include <functional>
 #include <string>
 #include <thread>
@@ -41,10 +42,21 @@ class ProgramSignals {
     sigset_t engine_;
 };
 
+// While this object exists, the calling thread counts as one of the engine, and has EngineSignals.
+class AsEngineThread {
+  public:
+    AsEngineThread();
+    ~AsEngineThread();
+
+  private:
+    const EngineSignals signals_;
+    const uint32_t before_;
+};
+
 // Errors: NO_THREAD.
 Result<std::thread> start_thread(const std::string &name, std::function<void()> body);
 
-// Returns whether start_thread() started the calling thread.
+// Returns whether start_thread() started the calling thread, or it is inside an AsEngineThread.
 bool on_engine_thread();
 
 // A full memory barrier on every running thread of the process. It makes one side of a synchronization cheap, and costs

@@ -28,6 +28,9 @@ class Runnable {
 struct Slice {
     int throughput = 64;  // pieces of work
     Nanos deadline = 0;   // or this time, if it ends first; 0: no limit
+
+    // Runs a slice, and checks the deadline after each piece of work. Returns true if there is more work.
+    bool run_timed(Runnable &runnable) const;
 };
 
 // The present work of a thread, as a number with a meaning for the runnables; 0: none. Other threads can read it.

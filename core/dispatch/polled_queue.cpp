@@ -41,6 +41,10 @@ bool PolledQueue::offer(Runnable *runnable) {
         ready_.push_back(runnable);
         ++count_;
         raise();
+        reader_.note_source();
+        if (reader_.notify()) {
+            return true;
+        }
     }
     ready_condition_.notify_one();
     return true;
@@ -51,6 +55,7 @@ void PolledQueue::shut_down() {
         std::lock_guard lock(mutex_);
         closed_.store(true, std::memory_order_release);
         raise();
+        reader_.notify();
     }
     ready_condition_.notify_all();
 }
@@ -83,6 +88,8 @@ bool PolledQueue::wait(Nanos timeout) {
             return due();
         });
         lock.lock();
+    } else if (timeout != 0 && reader_.has_input() && !due()) {
+        reader_.read(lock, timeout);
     } else if (timeout < 0) {
         ready_condition_.wait(lock, due);
     } else if (timeout > 0) {
@@ -98,6 +105,9 @@ void PolledQueue::wake() {
         std::lock_guard lock(mutex_);
         woken_ = true;
         raise();
+        if (reader_.notify()) {
+            return;
+        }
     }
     ready_condition_.notify_one();
 }

@@ -11,6 +11,7 @@
 #include "core/base/status.h"
 #include "core/dispatch/dispatcher.h"
 #include "core/dispatch/driver.h"
+#include "core/dispatch/shared_io.h"
 
 namespace motet {
 
@@ -36,7 +37,8 @@ class PolledQueue {
     Dispatcher::Progress progress() const;
 
     // Waits until work is ready, the queue is closed, wake() was called, or the time has passed (negative: without
-    // limit). Returns true if wake() was called or the queue is closed.
+    // limit). Returns true if wake() was called or the queue is closed. If the last work came from input, the caller
+    // reads input meanwhile, and may return without a reason.
     bool wait(Nanos timeout);
 
     // Ends one wait: the present one or the next one.
@@ -53,6 +55,7 @@ class PolledQueue {
     Driver *const driver_;
     mutable std::mutex mutex_;
     std::condition_variable ready_condition_;
+    IdleReader reader_ MOTET_GUARDED_BY(mutex_);
     Random order_ MOTET_GUARDED_BY(mutex_);
     ReadyList ready_ MOTET_GUARDED_BY(mutex_);
     uint64_t count_ MOTET_GUARDED_BY(mutex_) = 0;  // of ready runnables

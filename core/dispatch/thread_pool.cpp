@@ -11,16 +11,16 @@ namespace motet {
 
 namespace {
 
-constexpr int kSlotTurns = 16;        // consecutive slices from the slot before one from the queue
-constexpr int kSearchRounds = 8;      // searches of a worker before it sleeps
-constexpr uint32_t kMostStolen = 16;  // at a time
+constexpr int kSlotTurns = 16;               // consecutive slices from the slot before one from the queue
+constexpr int kFlushTurns = 2 * kSlotTurns;  // the most slices between two flushes
+constexpr int kSearchRounds = 8;             // searches of a worker before it sleeps
+constexpr uint32_t kMostStolen = 16;         // at a time
 constexpr Nanos kLongestEnd = 3600 * kSecond;
 constexpr auto kBusySleep = std::chrono::milliseconds(1);
 
 }  // namespace
 
 constinit thread_local ThreadPool::Worker *ThreadPool::current_ __attribute__((tls_model("initial-exec"))) = nullptr;
-constinit thread_local std::atomic<uint64_t> Occupation::current_ __attribute__((tls_model("initial-exec"))){0};
 
 ThreadPool::ThreadPool(Slice slice, Owner owner) : slice_(slice), owner_(owner), slots_(prepare_barriers()) {}
 
@@ -50,6 +50,7 @@ bool ThreadPool::shut_down(Nanos timeout) {
     std::unique_lock lock(mutex_);
     stopping_.store(true);
     wake_.notify_all();
+    reader_.notify();
     bool all = ended_.wait_for(lock, std::chrono::nanoseconds(timeout),
                                [this]() MOTET_REQUIRES(mutex_) { return running_ == 0; });
     lock.unlock();
@@ -130,7 +131,10 @@ void ThreadPool::schedule_all(ReadyList &ready, uint32_t count) {
     shared_.append(ready);
     shared_count_.store(shared_count_.load(std::memory_order_relaxed) + count, std::memory_order_relaxed);
     const auto idle = static_cast<uint32_t>(idle_.load(std::memory_order_relaxed));
-    for (uint32_t woken = 0; woken < std::min(idle, count); ++woken) {
+    if (owner_ == Owner::program) {
+        reader_.note_source();
+    }
+    for (uint32_t woken = reader_.notify() ? 1 : 0; woken < std::min(idle, count); ++woken) {
         ++wakeups_;
         wake_.notify_one();  // under the lock, because this can be the last runnable of this pool
     }
@@ -145,9 +149,21 @@ void ThreadPool::push_own(Worker &worker, Runnable *runnable) {
 void ThreadPool::wake_one() {
     {
         std::lock_guard lock(mutex_);
+        if (reader_.notify()) {
+            return;
+        }
         ++wakeups_;
     }
     wake_.notify_one();
+}
+
+// While a worker does the work of the I/O thread, it is outside of the pool, as that thread is.
+void ThreadPool::flush(Worker &worker) {
+    if (const Ptr<SharedIo> io = LateFlush::take()) [[unlikely]] {
+        current_ = nullptr;
+        io->flush();
+        current_ = &worker;
+    }
 }
 
 inline void ThreadPool::run_slice(Worker &worker, Runnable *runnable) {
@@ -155,21 +171,11 @@ inline void ThreadPool::run_slice(Worker &worker, Runnable *runnable) {
     if (slices == 0 && owner_ == Owner::program) [[unlikely]] {
         worker.signals.emplace();
     }
-    bool more = slice_.deadline == 0 ? runnable->run(slice_.throughput) : run_timed(runnable);
+    bool more = slice_.deadline == 0 ? runnable->run(slice_.throughput) : slice_.run_timed(*runnable);
     worker.slices.store(slices + 1, std::memory_order_relaxed);
     if (more) {
         push_own(worker, runnable);
     }
-}
-
-// Runs a slice with a time limit, which is checked after each piece of work.
-bool ThreadPool::run_timed(Runnable *runnable) {
-    auto end = std::chrono::steady_clock::now() + std::chrono::nanoseconds(slice_.deadline);
-    bool more = true;
-    for (int n = 0; more && n < slice_.throughput && (n == 0 || std::chrono::steady_clock::now() < end); ++n) {
-        more = runnable->run(1);
-    }
-    return more;
 }
 
 inline Runnable *ThreadPool::take_newest(Worker &worker) {
@@ -192,6 +198,7 @@ void ThreadPool::work(Worker &worker) {
         worker.occupation = Occupation::of_this_thread();
     }
     RefBank bank;
+    LateFlush late_flush;
     while (!stopping_.load(std::memory_order_relaxed)) {
         if (Runnable *runnable = find_work(worker)) {
             run_slice(worker, runnable);
@@ -214,6 +221,9 @@ void ThreadPool::work(Worker &worker) {
 // Searches for work in all places except those that were already searched, such as the slot.
 Runnable *ThreadPool::search(Worker &worker, bool slot_seen) {
     if (!slot_seen) {
+        if (worker.slices.load(std::memory_order_relaxed) % kFlushTurns == 0) {
+            flush(worker);
+        }
         // The shared queue must also get its turn if actors keep each other busy.
         if (Runnable *shared = take_shared()) {
             return shared;
@@ -233,7 +243,9 @@ Runnable *ThreadPool::search(Worker &worker, bool slot_seen) {
         if (Runnable *stolen = steal(worker)) {
             return stolen;
         }
-        if (workers_.size() == 1 && round > 0) {
+        flush(worker);
+        const bool reads_next = reader_.has_input() && idle_.load() >= others_;
+        if (reads_next || (workers_.size() == 1 && round > 0)) {
             return nullptr;
         }
         std::this_thread::yield();
@@ -343,7 +355,11 @@ bool ThreadPool::sleep(Worker &worker) {
     };
     Runnable *stuck = nullptr;
     if (all_idle) {
-        wake_.wait(lock, woken);
+        current_ = nullptr;  // see flush()
+        if (woken() || !reader_.read(lock, -1)) {
+            wake_.wait(lock, woken);
+        }
+        current_ = &worker;
         resting_.fetch_sub(1);
     } else if (!wake_.wait_for(lock, kBusySleep, woken)) {
         for (auto &other : workers_) {

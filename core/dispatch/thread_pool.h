@@ -9,6 +9,9 @@
 // millisecond at a time, so that no work waits behind a long slice. If all workers are idle, it sleeps until it is
 // woken. If the only awake worker fills its slot, it wakes another one to watch the slot.
 //
+// If the last runnable from outside came from input (IdleReader), the last worker that becomes idle reads input instead
+// of sleeping. It is the first to be woken.
+//
 // Knows: threads and queues. Must never know: actors.
 // Source of the idea: R. Blumofe, C. Leiserson, "Scheduling Multithreaded Computations by Work Stealing", 1999.
 #pragma once
@@ -28,6 +31,7 @@
 #include "core/base/status.h"
 #include "core/base/thread.h"
 #include "core/dispatch/dispatcher.h"
+#include "core/dispatch/shared_io.h"
 
 namespace motet {
 
@@ -74,7 +78,6 @@ class ThreadPool final : public Dispatcher {
 
     void work(Worker &worker);
     void run_slice(Worker &worker, Runnable *runnable);
-    bool run_timed(Runnable *runnable);
     Runnable *find_work(Worker &worker);
     Runnable *search(Worker &worker, bool slot_seen);
     Runnable *take_shared();
@@ -90,6 +93,7 @@ class ThreadPool final : public Dispatcher {
     static void push_own(Worker &worker, Runnable *runnable);
     void wake_one();
     bool sleep(Worker &worker);
+    static void flush(Worker &worker);
 
     static constinit thread_local Worker *current_ __attribute__((tls_model("initial-exec")));
 
@@ -107,6 +111,7 @@ class ThreadPool final : public Dispatcher {
     ReadyList shared_ MOTET_GUARDED_BY(mutex_);
     std::atomic<uint32_t> shared_count_{0};  // written under mutex_
     uint64_t wakeups_ MOTET_GUARDED_BY(mutex_) = 0;
+    IdleReader reader_;  // under mutex_
     std::condition_variable ended_;
     int running_ MOTET_GUARDED_BY(mutex_) = 0;  // threads that have not ended
 };

@@ -15,7 +15,7 @@ namespace motet {
 static Status check_directory(const std::string &directory) {
     struct stat status = {};
     if (directory.empty()) {
-        return Status(Code::BAD_VALUE, "remote.ipc.directory: remote.transport is ipc, and needs it");
+        return Status(Code::BAD_VALUE, "remote.ipc.directory: a node needs it if remote.tcp is off");
     }
     if (stat(directory.c_str(), &status) != 0 || !S_ISDIR(status.st_mode)) {
         return Status(Code::BAD_VALUE, "remote.ipc.directory: \"" + directory +

@@ -6,7 +6,7 @@ namespace motet {
 
 Result<ListenPlan> ListenPlan::of(const Config &config, uint64_t uid) {
     ListenPlan plan;
-    plan.local = config.text("remote.transport") == "ipc";
+    plan.local = !config.boolean("remote.tcp");
     if (plan.local) {
         const std::string name = config.text("remote.ipc.name");
         plan.host = name.empty() ? "node-" + std::to_string(uid) : name;

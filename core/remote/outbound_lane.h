@@ -40,6 +40,7 @@ struct OutboundMessage {
     const char *type_name = nullptr;  // nullptr: the type is not known
     const TraceContext *trace = nullptr;
     Bytes payload;
+    bool of_ask = false;  // it is a question or its answer
 };
 
 class OutboundLane {

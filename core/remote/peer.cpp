@@ -49,7 +49,7 @@ Code Peer::send(Lane lane, const OutboundMessage &message) {
     bool first = false;
     const Code code = queue.append(lane, message, first);
     if (first && !connection.send_at_once(lane)) {
-        node.work.send_soon(*this);
+        message.of_ask ? node.work.send_later(*this) : node.work.send_soon(*this);
     }
     return code;
 }

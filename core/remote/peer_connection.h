@@ -26,9 +26,10 @@ class PeerConnection {
                    const PeerSettings &settings);
 
     // Any thread. Sends what waits on a lane, which saves the time to wake the transport's thread. Does so only if the
-    // lane was quiet: in a stream of messages, that thread sends many in one frame, which costs less. Returns false if
-    // that thread has to send.
+    // lane was quiet, or the peer has sent a frame on it since: in a stream of messages, that thread sends many in one
+    // frame, which costs less. Returns false if that thread has to send.
     bool send_at_once(wire::Lane which);
+    void on_records(wire::Lane which) { lane(which).set_last_frame(0); }
 
     // Sends what can be sent now. Returns effects of the association, which the caller must carry out first.
     Association::Effects send_waiting(Now now);

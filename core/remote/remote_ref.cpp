@@ -40,6 +40,7 @@ OutboundMessage RemoteRef::describe(TypeId type, Bytes payload, const ActorRef *
     message.type_name = peer_->system->types().name(type);
     message.trace = &trace;
     message.payload = payload;
+    message.of_ask = is_ask() || (sender != nullptr && sender->is_ask());
     return message;
 }
 
@@ -67,7 +68,7 @@ bool RemoteRef::may_answer(const ActorRef *sender, bool counted) const {
     }
     Ask *ask = Ask::from(sender);
     if (ask) {
-        ask->sent_to(*peer_, peer_->times_lost);
+        ask->sent_to(*peer_, peer_->times_lost, peer_->node.transport->shared_io());
     }
     return !ask || !peer_->absent;
 }

@@ -19,6 +19,7 @@ std::unique_ptr<Transport> Remoting::zmq_transport(const System &system) {
     settings.max_frame = static_cast<size_t>(system.config().size("remote.max-frame-size")) + wire::kHeaderSize;
     settings.hello_timeout = system.config().duration("remote.handshake-timeout");
     settings.ipc_directory = system.config().text("remote.ipc.directory");
+    settings.unix_uid = system.config().boolean("remote.unix-socket") ? system.uid() : 0;
     settings.curve.enabled = uses_keys(system.config());
     settings.curve.key_file = system.config().text("remote.curve.key-file");
     settings.curve.authorized_keys_file = system.config().text("remote.curve.authorized-keys-file");

@@ -2,8 +2,9 @@
 // the real one, and a simulation has its own. Knows: addresses, connections, frames as bytes. Must never know: what a
 // frame contains.
 //
-// Everything but wake() happens on one thread at a time: the transport's own, or the simulator's. On it, the transport
-// calls the sink, and the sink calls the transport. A thread that only has to send may take its place for a moment.
+// Everything but waking happens on one thread at a time: the transport's own, or the simulator's. On it, the transport
+// calls the sink, and the sink calls the transport. A thread that has to send, or that waits for a frame,
+// may take its place for a moment.
 #pragma once
 
 #include <optional>
@@ -13,6 +14,7 @@
 #include "core/base/clock.h"
 #include "core/base/shared_bytes.h"
 #include "core/base/status.h"
+#include "core/dispatch/shared_io.h"
 #include "core/message/address.h"
 #include "core/message/rights.h"
 #include "core/message/wire.h"
@@ -96,6 +98,13 @@ class Transport {
 
     // Causes a call of the sink's work(). From any thread.
     virtual void wake() = 0;
+
+    // Does the same. If the caller is a worker, the call may wait until the worker has nothing more to run, or for
+    // about a millisecond.
+    virtual void wake_later() { wake(); }
+
+    // Returns how a thread that waits can receive frames itself; nullptr: it cannot. From any thread.
+    virtual SharedIo *shared_io() { return nullptr; }
 
     // From any thread. If it returns true, the caller is the thread of the transport until leave(), and may only
     // send(). False: that is not possible now.

@@ -52,14 +52,23 @@ Status WorkQueue::run(Job job) {
     return shared->done ? Status() : Status(Code::CLOSED, "remoting has ended");
 }
 
-void WorkQueue::send_soon(Peer &peer) {
+void WorkQueue::add_ready(Peer &peer) {
     if (!peer.ready.exchange(true)) {
         const std::lock_guard lock(mutex_);
         if (!closed_) {
             ready_.push_back(Ptr<Peer>(&peer));
         }
     }
+}
+
+void WorkQueue::send_soon(Peer &peer) {
+    add_ready(peer);
     transport_.wake();
+}
+
+void WorkQueue::send_later(Peer &peer) {
+    add_ready(peer);
+    transport_.wake_later();
 }
 
 void WorkQueue::close() {

@@ -39,6 +39,9 @@ class WorkQueue {
     // Makes the thread of the transport send the queues of a peer.
     void send_soon(Peer &peer);
 
+    // Does the same with Transport::wake_later(), so that one frame holds what a worker sends until then.
+    void send_later(Peer &peer);
+
     // Drops the queued work, and accepts no further work.
     void close();
 
@@ -68,6 +71,8 @@ class WorkQueue {
 
   private:
     static constexpr Nanos kAcknowledgeDelay = 200 * kMillisecond;
+
+    void add_ready(Peer &peer);
 
     System &system_;
     Transport &transport_;

@@ -57,7 +57,8 @@ std::optional<CurveKey> ZmqConnector::expected_key(const Connection &connection)
 void ZmqConnector::attach(ConnectionId id, Connection &connection) {
     const Address &peer = connection.peer;
     const std::string &host = connection.hosts.front();
-    const ZmqLinks::Destination destination{peer.protocol == kIpcProtocol
+    const ZmqLinks::Destination destination{peer,
+                                            peer.protocol == kIpcProtocol
                                                 ? IpcPlace::endpoint(settings_.ipc_directory, host)
                                                 : tcp_endpoint(host, peer.port),
                                             is_ipv6(host), expected_key(connection)};
@@ -66,7 +67,8 @@ void ZmqConnector::attach(ConnectionId id, Connection &connection) {
     }
     try {
         if (!links(connection)) {
-            links(connection).emplace(contexts_.for_lane(connection.lane), connection.lane, settings_, curve_);
+            links(connection)
+                .emplace(contexts_.for_lane(connection.lane), connection.lane, settings_, curve_, loop_, processes_);
         }
     } catch (const zmq::error_t &error) {
         return fail(id, std::string("cannot create a socket for connections: ") + error.what());
@@ -162,12 +164,12 @@ bool ZmqConnector::has_frames() {
                        [](std::optional<ZmqLinks> &lane) { return lane && lane->has_frames(); });
 }
 
-Nanos ZmqConnector::watch(Now now, IoLoop &loop) {
+Nanos ZmqConnector::watch(Now now) {
     constexpr Nanos kLookupPoll = 5 * kMillisecond;
     Nanos deadline = !losses_.empty() ? 0 : resolver_.is_busy() ? now.mono + kLookupPoll : INT64_MAX;
     for (std::optional<ZmqLinks> &lane : lanes_) {
         if (lane) {
-            deadline = std::min(deadline, lane->watch(loop));
+            deadline = std::min(deadline, lane->watch());
         }
     }
     return deadline;

@@ -19,8 +19,8 @@ namespace motet {
 
 class ZmqConnector {
   public:
-    ZmqConnector(const ZmqTransportSettings &settings, ZmqContexts &contexts)
-        : settings_(settings), contexts_(contexts), resolver_(settings.resolver) {}
+    ZmqConnector(const ZmqTransportSettings &settings, ZmqContexts &contexts, IoLoop &loop, ProcessWatch &processes)
+        : settings_(settings), contexts_(contexts), loop_(loop), processes_(processes), resolver_(settings.resolver) {}
 
     // Must be called before the first connection.
     void encrypt_with(const ZmqCurve &curve) { curve_ = &curve; }
@@ -40,7 +40,7 @@ class ZmqConnector {
     bool has_frames();
 
     // Returns when to call receive(), if no descriptor becomes readable before.
-    Nanos watch(Now now, IoLoop &loop);
+    Nanos watch(Now now);
 
     // Closes all connections.
     void close();
@@ -69,6 +69,8 @@ class ZmqConnector {
 
     const ZmqTransportSettings &settings_;
     ZmqContexts &contexts_;
+    IoLoop &loop_;
+    ProcessWatch &processes_;
     const ZmqCurve *curve_ = nullptr;  // nullptr: nothing is encrypted
     HostResolver resolver_;
     std::array<std::optional<ZmqLinks>, wire::kLanes> lanes_;  // each is created for its first connection

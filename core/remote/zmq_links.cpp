@@ -45,8 +45,9 @@ ZmqLinks::Loss loss_of(ZmqLinks::Link &link, ZmqLinks::Loss::Cause cause, const 
 }  // namespace
 
 ZmqLinks::ZmqLinks(zmq::context_t &context, wire::Lane lane, const ZmqTransportSettings &settings,
-                   const ZmqCurve *curve)
-    : router_(context, settings, "lane-" + std::to_string(static_cast<int>(lane)), kLinkEvents),
+                   const ZmqCurve *curve, IoLoop &loop, ProcessWatch &processes)
+    : uses_unix_(settings.unix_uid != 0 && lane != wire::Lane::large), loop_(loop), processes_(processes),
+      router_(context, settings, "lane-" + std::to_string(static_cast<int>(lane)), kLinkEvents),
       watch_({settings.hello_timeout, settings.max_frame, wire::kLanes}) {
     if (!activity_.is_valid()) {
         throw zmq::error_t();
@@ -104,6 +105,7 @@ Status ZmqLinks::connect(Link &link) {
 void ZmqLinks::disconnect(Link &link) {
     zmq_disconnect(router_.socket().handle(), link.destination.endpoint.c_str());
     by_number_.erase(link.number);
+    link.local.reset();
     watch_.closed(std::exchange(link.file, -1));
 }
 
@@ -115,6 +117,12 @@ void ZmqLinks::reconnect(Link &link, std::vector<Loss> &losses) {
 }
 
 Transport::Sent ZmqLinks::send(Link &link, const Ptr<SharedBytes> &frame, std::vector<Loss> &losses) {
+    if (link.local && link.local->state() == UnixLink::State::admitted && send_notice(link, UnixNotice::Kind::moved)) {
+        link.local->on_moved();
+    }
+    if (link.local && link.local->state() == UnixLink::State::moved) {
+        return link.local->send(frame);
+    }
     switch (router_.send(link_route(link.number), frame)) {
     case 0:
         return Transport::Sent::yes;
@@ -126,6 +134,21 @@ Transport::Sent ZmqLinks::send(Link &link, const Ptr<SharedBytes> &frame, std::v
     }
 }
 
+bool ZmqLinks::send_notice(const Link &link, UnixNotice::Kind kind) {
+    return router_.send(link_route(link.number), make_counted<SharedBytes>(UnixNotice{kind}.write())) == 0;
+}
+
+// Takes the next step to a Unix socket. Returns whether the reply was a notice, which is not for the users of the link.
+bool ZmqLinks::negotiate(Link &link, Bytes reply) {
+    const std::optional<UnixNotice> notice = UnixNotice::read(reply);
+    if (notice && notice->kind == UnixNotice::Kind::offer && link.local) {
+        link.local->on_offer(link.destination.peer, *notice);
+    } else if (uses_unix_ && !link.local && send_notice(link, UnixNotice::Kind::request)) {
+        link.local = std::make_unique<UnixLink>(loop_, processes_);
+    }
+    return notice.has_value();
+}
+
 void ZmqLinks::receive(Now now, const std::function<void(ConnectionId user, Bytes frame)> &each,
                        std::vector<Loss> &losses) {
     if (activity_.take()) {
@@ -134,6 +157,9 @@ void ZmqLinks::receive(Now now, const std::function<void(ConnectionId user, Byte
     const bool drained = router_.receive([this, &each](Bytes route, Bytes frame) {
         if (const auto found = by_number_.find(link_number(route)); found != by_number_.end()) {
             watch_.on_frame(found->second->file);
+            if (negotiate(*found->second, frame)) {
+                return;
+            }
             // A copy, because a user may be detached during the call.
             for (const ConnectionId user : std::vector<ConnectionId>(found->second->users)) {
                 each(user, frame);
@@ -153,10 +179,10 @@ void ZmqLinks::receive(Now now, const std::function<void(ConnectionId user, Byte
     }
 }
 
-Nanos ZmqLinks::watch(IoLoop &loop) {
-    router_.watch(loop);
+Nanos ZmqLinks::watch() {
+    router_.watch(loop_);
     if (watch_.is_quiet()) {  // otherwise the signal would end every wait
-        activity_.watch(loop);
+        activity_.watch(loop_);
     }
     return watch_.deadline();
 }
@@ -179,6 +205,7 @@ void ZmqLinks::on_event(Now now, const ZmqRouter::Event &event, std::vector<Loss
     } else if (event.kind == ZMQ_EVENT_DISCONNECTED && link.file == event.value) {
         // The event of an earlier link to the same endpoint has another descriptor.
         watch_.closed(std::exchange(link.file, -1));
+        link.local.reset();
         losses.push_back(loss_of(link, Loss::Cause::broken, "the connection to " + event.endpoint + " was lost"));
     } else if (event.kind == ZMQ_EVENT_HANDSHAKE_FAILED_AUTH) {
         losses.push_back(loss_of(link, Loss::Cause::refused,

@@ -1,11 +1,12 @@
 // ZmqLinks are the TCP connections that this node has opened on one lane, with one socket for all peers. Connections of
 // the transport to the same endpoint share a link, even if they use different host names. ZeroMQ cannot close one of
-// two links to an endpoint without the other.
+// two links to an endpoint without the other. The frames of a link may move to a UnixLink.
 //
 // Thread of the transport. Knows: endpoints, the events of ZeroMQ. Must never know: host names, what a frame contains.
 #pragma once
 
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <unordered_map>
@@ -14,6 +15,7 @@
 #include "core/remote/activity_signal.h"
 #include "core/remote/connection_watch.h"
 #include "core/remote/transport.h"
+#include "core/remote/unix_link.h"
 #include "core/remote/zmq_curve.h"
 #include "core/remote/zmq_router.h"
 
@@ -22,6 +24,7 @@ namespace motet {
 class ZmqLinks {
   public:
     struct Destination {
+        Address peer;  // of the first user
         std::string endpoint;
         bool ipv6 = false;
         std::optional<CurveKey> key;  // that the peer must have; nothing without encryption
@@ -31,9 +34,10 @@ class ZmqLinks {
         Destination destination;
         uint64_t number = 0;  // in its route
         std::vector<ConnectionId> users;
-        int file = -1;               // of the TCP connection; -1: not connected
-        bool loss_reported = false;  // since it was last connected
-        int failures = 0;            // of attempts since it was last connected
+        int file = -1;                    // of the TCP connection; -1: not connected
+        bool loss_reported = false;       // since it was last connected
+        int failures = 0;                 // of attempts since it was last connected
+        std::unique_ptr<UnixLink> local;  // of this TCP connection; nullptr: not requested yet
     };
 
     struct Loss {
@@ -44,7 +48,8 @@ class ZmqLinks {
     };
 
     // curve: nullptr if nothing is encrypted. Throws zmq::error_t.
-    ZmqLinks(zmq::context_t &context, wire::Lane lane, const ZmqTransportSettings &settings, const ZmqCurve *curve);
+    ZmqLinks(zmq::context_t &context, wire::Lane lane, const ZmqTransportSettings &settings, const ZmqCurve *curve,
+             IoLoop &loop, ProcessWatch &processes);
 
     // Returns the link to a destination, and connects it if it is new. It is valid until its last user is detached.
     // Errors: REFUSED (the link has another key), TRANSPORT.
@@ -62,15 +67,21 @@ class ZmqLinks {
     bool has_frames() { return router_.has_frames(); }
 
     // Returns when to call receive(), if no descriptor becomes readable before.
-    Nanos watch(IoLoop &loop);
+    Nanos watch();
 
   private:
     Status connect(Link &link);
     void disconnect(Link &link);
     void reconnect(Link &link, std::vector<Loss> &losses);
+    bool send_notice(const Link &link, UnixNotice::Kind kind);
+    bool negotiate(Link &link, Bytes reply);
     void on_event(Now now, const ZmqRouter::Event &event, std::vector<Loss> &losses);
     void check_links(Now now, std::vector<Loss> &losses);
 
+    // Not on the large lane: the thread of the transport would copy its bytes, and other frames would wait for that.
+    const bool uses_unix_;
+    IoLoop &loop_;
+    ProcessWatch &processes_;
     ZmqRouter router_;
     ConnectionWatch watch_;
     ActivitySignal activity_;

@@ -44,8 +44,8 @@ InboundRoute inbound_route(InboundId inbound) {
 
 }  // namespace
 
-ZmqListener::ZmqListener(const ZmqTransportSettings &settings)
-    : settings_(settings), watch_({settings.hello_timeout, settings.max_frame}) {}
+ZmqListener::ZmqListener(const ZmqTransportSettings &settings, IoLoop &loop, UnixListener &unix_listener)
+    : settings_(settings), loop_(loop), unix_(unix_listener), watch_({settings.hello_timeout, settings.max_frame}) {}
 
 std::string ZmqListener::bind(zmq::context_t &context, const ZmqCurve *curve, const std::string &endpoint,
                               bool both_families) {
@@ -61,6 +61,7 @@ std::string ZmqListener::bind(zmq::context_t &context, const ZmqCurve *curve, co
         curve->secure_listener(socket);
     }
     socket.bind(endpoint);
+    router_->share(loop_);
     // Only the monitor reports the listening descriptor, which a forked child must close.
     if (const std::optional<ZmqRouter::Event> listening = router_->next_event()) {
         place_ = local_place(listening->value);
@@ -90,7 +91,11 @@ void ZmqListener::receive(Now now, TransportSink &sink) {
     const auto deliver = [&](Bytes route, Bytes frame) {
         const InboundId inbound = inbound_id(route);
         on_frame(now, inbound);
-        sink.received(frame, inbound, 0);
+        if (const std::optional<UnixNotice> notice = UnixNotice::read(frame)) [[unlikely]] {
+            on_notice(*notice, inbound, sink);
+        } else {
+            sink.received(frame, inbound, 0);
+        }
     };
     if (router_->receive(std::cref(deliver))) {
         watch_.on_drained();
@@ -98,15 +103,20 @@ void ZmqListener::receive(Now now, TransportSink &sink) {
     if (router_->may_have_events()) {
         read_events(now);
     }
+    for (const InboundId inbound : unix_.take_broken()) {
+        if (const auto found = files_.find(inbound); found != files_.end()) {
+            disconnect(found->second);
+        }
+    }
     if (now.mono >= watch_.deadline()) {
         check_connections(now, sink);
     }
 }
 
-Nanos ZmqListener::watch(IoLoop &loop) {
-    router_->watch(loop);
+Nanos ZmqListener::watch() {
+    router_->watch(loop_);
     if (watch_.is_quiet()) {  // otherwise the signal would end every wait
-        activity_->watch(loop);
+        activity_->watch(loop_);
     }
     return watch_.deadline();
 }
@@ -131,7 +141,7 @@ void ZmqListener::on_accepted(Now now, int file) {
 void ZmqListener::on_closed(int file) {
     watch_.closed(file);
     if (const auto inbound = inbound_.find(file); inbound != inbound_.end()) {
-        files_.erase(inbound->second);
+        forget(inbound->second);
         inbound_.erase(inbound);
     }
 }
@@ -150,10 +160,25 @@ void ZmqListener::on_frame(Now now, InboundId inbound) {
         }
         known = files_.emplace(inbound, file).first;
         if (const InboundId before = std::exchange(inbound_[file], inbound); before != 0) {
-            files_.erase(before);
+            forget(before);
         }
     }
     watch_.on_frame(known->second);
+}
+
+void ZmqListener::forget(InboundId inbound) {
+    files_.erase(inbound);
+    unix_.on_closed(inbound);
+}
+
+void ZmqListener::on_notice(const UnixNotice &notice, InboundId inbound, const TransportSink &sink) {
+    if (notice.kind == UnixNotice::Kind::moved) {
+        unix_.on_moved(inbound);
+    } else if (notice.kind == UnixNotice::Kind::request && is_open(inbound) && sink.has_hello(inbound)) {
+        if (const std::optional<UnixNotice> offer = unix_.offer(inbound, identity())) {
+            reply(inbound, offer->write());
+        }
+    }
 }
 
 ConnectionWatch::Queries ZmqListener::queries(const TransportSink &sink) const {

@@ -1,5 +1,5 @@
 // ZmqListener accepts the connections that peers open, receives their frames, and sends replies on them. It closes the
-// connections that its ConnectionWatch names.
+// connections that its ConnectionWatch names. A peer can continue its connection on the UnixListener.
 //
 // Without a free file, ZeroMQ retries accept() without a pause; on a local socket, it ends the process. So if few files
 // are left, the listener closes the connections that have waited the longest for a HELLO.
@@ -13,6 +13,7 @@
 #include "core/remote/activity_signal.h"
 #include "core/remote/connection_watch.h"
 #include "core/remote/transport.h"
+#include "core/remote/unix_listener.h"
 #include "core/remote/zmq_curve.h"
 #include "core/remote/zmq_router.h"
 
@@ -20,7 +21,7 @@ namespace motet {
 
 class ZmqListener {
   public:
-    explicit ZmqListener(const ZmqTransportSettings &settings);
+    ZmqListener(const ZmqTransportSettings &settings, IoLoop &loop, UnixListener &unix_listener);
 
     // Returns the endpoint with the port that was bound. both_families: IPv4 and IPv6. curve: nullptr if nothing is
     // encrypted. Throws zmq::error_t.
@@ -33,7 +34,7 @@ class ZmqListener {
     void receive(Now now, TransportSink &sink);
 
     // Returns when to call receive(), if no descriptor becomes readable before.
-    Nanos watch(IoLoop &loop);
+    Nanos watch();
 
     // See Transport.
     void reply(InboundId inbound, ByteBuffer frame);
@@ -45,12 +46,16 @@ class ZmqListener {
     void on_accepted(Now now, int file);
     void on_closed(int file);
     void on_frame(Now now, InboundId inbound);
+    void on_notice(const UnixNotice &notice, InboundId inbound, const TransportSink &sink);
+    void forget(InboundId inbound);
     void check_connections(Now now, TransportSink &sink);
     void free_files(TransportSink &sink);
     void disconnect(int file) const;
     ConnectionWatch::Queries queries(const TransportSink &sink) const;
 
     const ZmqTransportSettings &settings_;
+    IoLoop &loop_;
+    UnixListener &unix_;
     std::optional<ZmqRouter> router_;
     std::string place_;  // see local_place()
     ConnectionWatch watch_;

@@ -2,6 +2,7 @@
 
 #include <cerrno>
 #include <cstring>
+#include <sys/epoll.h>
 #include <zmq.hpp>
 
 #include "core/base/fork.h"
@@ -18,7 +19,21 @@ constexpr int kUnacknowledgedMs = kTcpMark;
 
 void release_frame(void *, void *frame) { static_cast<SharedBytes *>(frame)->release(); }
 
-bool has_input(zmq::socket_t &socket) { return (socket.get(zmq::sockopt::events) & ZMQ_POLLIN) != 0; }
+// A signal can interrupt a call of ZeroMQ on a thread of the program, even if the call does not wait.
+template <typename Call> int despite_signals(const Call &call) {
+    int result;
+    do {
+        result = call();
+    } while (result < 0 && errno == EINTR);
+    return result;
+}
+
+bool has_input(zmq::socket_t &socket) {
+    int events = 0;
+    size_t size = sizeof events;
+    despite_signals([&] { return zmq_getsockopt(socket.handle(), ZMQ_EVENTS, &events, &size); });
+    return (events & ZMQ_POLLIN) != 0;
+}
 
 }  // namespace
 
@@ -47,13 +62,13 @@ ZmqRouter::~ZmqRouter() { zmq_socket_monitor(socket_->handle(), nullptr, 0); }
 int ZmqRouter::send(Bytes route, const Ptr<SharedBytes> &frame) {
     void *const handle = socket().handle();
     // If a send fails, it fails at the first part.
-    if (zmq_send(handle, route.data(), route.size(), ZMQ_SNDMORE | ZMQ_DONTWAIT) < 0) {
+    if (despite_signals([&] { return zmq_send(handle, route.data(), route.size(), ZMQ_SNDMORE | ZMQ_DONTWAIT); }) < 0) {
         return errno;
     }
     zmq_msg_t message;
     const Bytes bytes = frame->view();
     zmq_msg_init_data(&message, const_cast<uint8_t *>(bytes.data()), bytes.size(), release_frame, Ptr(frame).detach());
-    if (zmq_msg_send(&message, handle, ZMQ_DONTWAIT) < 0) {
+    if (despite_signals([&] { return zmq_msg_send(&message, handle, ZMQ_DONTWAIT); }) < 0) {
         zmq_msg_close(&message);
     }
     return 0;
@@ -110,10 +125,14 @@ bool ZmqRouter::has_frames() {
     return may_have_frames_;
 }
 
+void ZmqRouter::share(IoLoop &loop) {
+    shared_ = loop.add(socket_->get(zmq::sockopt::fd), EPOLLIN, [this] { may_have_frames_ = true; });
+}
+
 void ZmqRouter::watch(IoLoop &loop) {
     has_frames();
     may_have_events_ = may_have_events_ && has_input(*monitor_);
-    loop.watch(socket_->get(zmq::sockopt::fd), may_have_frames_);
+    loop.watch(shared_ ? -1 : socket_->get(zmq::sockopt::fd), may_have_frames_);
     loop.watch(monitor_->get(zmq::sockopt::fd), may_have_events_);
 }
 

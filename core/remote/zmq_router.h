@@ -64,6 +64,9 @@ class ZmqRouter {
     // Returns whether frames have arrived since the last wait, if the socket was used in that time.
     bool has_frames();
 
+    // Lets a frame cause a turn on any thread that waits for input. Otherwise it wakes the thread of the loop.
+    void share(IoLoop &loop);
+
     void watch(IoLoop &loop);
 
   private:
@@ -71,6 +74,7 @@ class ZmqRouter {
     std::unique_ptr<zmq::socket_t> monitor_;
     bool may_have_frames_ = true;  // false from an empty read until the next use or signal
     bool may_have_events_ = true;
+    bool shared_ = false;
     const zmq::message_t *receiving_ = nullptr;
 };
 

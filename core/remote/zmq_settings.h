@@ -26,6 +26,7 @@ struct ZmqTransportSettings {
     std::string thread_name = "motet-io";
     NameLookup::Resolver resolver = look_up_host;
     std::string ipc_directory;  // of local sockets
+    uint64_t unix_uid = 0;      // of this instance, which names its Unix socket; 0: all frames use ZeroMQ
     CurveSettings curve;
 };
 

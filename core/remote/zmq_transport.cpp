@@ -10,7 +10,9 @@
 namespace motet {
 
 ZmqTransport::ZmqTransport(const ZmqTransportSettings &settings, const Clock &clock)
-    : settings_(settings), clock_(clock), listener_(settings_), connector_(settings_, contexts_), loop_(clock) {}
+    : settings_(settings), clock_(clock), loop_(make_counted<IoLoop>(clock)), processes_(*loop_),
+      unix_(*loop_, settings.max_frame), listener_(settings_, *loop_, unix_),
+      connector_(settings_, contexts_, *loop_, processes_) {}
 
 ZmqTransport::~ZmqTransport() { stop(); }
 
@@ -50,7 +52,7 @@ Result<uint16_t> ZmqTransport::listen_locally(const std::string &name) {
 
 // Returns the endpoint with the port that was bound.
 Result<std::string> ZmqTransport::bind(const std::string &endpoint, bool both_families) {
-    if (Status opened = loop_.open(); !opened.ok()) {
+    if (Status opened = loop_->open(); !opened.ok()) {
         return opened;
     }
     if (settings_.curve.enabled) {
@@ -80,15 +82,20 @@ Result<std::string> ZmqTransport::bind(const std::string &endpoint, bool both_fa
 
 Status ZmqTransport::start(TransportSink &sink) {
     sink_ = &sink;
-    return loop_.start(settings_.thread_name, [this] { return turn(); });
+    if (settings_.unix_uid != 0) {
+        unix_.open(settings_.unix_uid, sink);
+    }
+    return loop_->start(settings_.thread_name, [this] { return turn(); });
 }
 
 void ZmqTransport::stop() {
-    loop_.stop();
+    loop_->stop();
     connector_.close();
     listener_.close();
     curve_.reset();
     contexts_.close();
+    unix_.close();
+    processes_.close();
     place_.reset();
 }
 
@@ -105,17 +112,28 @@ Nanos ZmqTransport::turn() {
         }
     }
     connector_.receive(begin, *sink_);
+    report_ended_processes(begin);
     const Now now = clock_.now();
     const Nanos next_work = sink_->work(now);
-    return std::min(
-        {next_work, listener_.watch(loop_), connector_.watch(now, loop_), curve_ ? curve_->watch(loop_) : INT64_MAX});
+    return std::min({next_work, listener_.watch(), connector_.watch(now), processes_.deadline(),
+                     curve_ ? curve_->watch(*loop_) : INT64_MAX});
+}
+
+void ZmqTransport::report_ended_processes(Now now) {
+    const std::vector<UniqueAddress> ended = processes_.take_ended(now.mono);
+    if (!ended.empty()) {
+        unix_.drain();  // their last frames come first
+    }
+    for (const UniqueAddress &instance : ended) {
+        sink_->process_ended(instance.address, instance.uid);
+    }
 }
 
 void ZmqTransport::leave() {
     const bool has_frames = connector_.has_frames();
-    loop_.leave();
+    loop_->leave();
     if (has_frames) {
-        loop_.wake();
+        loop_->wake();
     }
 }
 

@@ -68,6 +68,7 @@ Status ProcessKit::start(size_t node, std::string_view command) {
         {"MOTET_SYSTEM__NAME", kKitSystemName},        {"MOTET_REMOTE__HOST", Relay::kRelayHost},
         {"MOTET_REMOTE__BIND_HOST", Relay::kNodeHost}, {"MOTET_REMOTE__PORT", std::to_string(relay_->port(node))},
         {"MOTET_CLUSTER__SEED_NODES", seeds},          {"MOTET_CONTROL__SOCKET", socket_of(node)},
+        {"MOTET_REMOTE__UNIX_SOCKET", "off"},  // its frames would bypass the relay
         {"MOTET_TEST_NODE", std::to_string(node)}};
     if (Status found = program.resolve(); !found.ok()) {
         return found;

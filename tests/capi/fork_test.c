@@ -237,7 +237,7 @@ static void child_does_not_keep_the_places_of_its_parent(void) {
     restart_beside_child(
         (const char *const[]){"remote.host", "127.0.0.1", "log.level", "error", "control.socket", control});
     restart_beside_child(
-        (const char *const[]){"remote.transport", "ipc", "remote.ipc.directory", folder, "system.name", "fork"});
+        (const char *const[]){"remote.tcp", "off", "remote.ipc.directory", folder, "system.name", "fork"});
     char command[64];
     snprintf(command, sizeof command, "rm -r %s", folder);
     CHECK(system(command) == 0);

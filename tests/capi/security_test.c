@@ -259,7 +259,7 @@ static void what_cannot_work_is_refused_at_start(void) {
     refused(MOTET_E_BAD_VALUE, "remote.curve.key-file", "remote.curve.enabled", "on", "cluster.enabled", "off");
     refused(MOTET_E_BAD_VALUE, "remote.port", "remote.bind-port", "2552", "cluster.enabled", "off");
     refused(MOTET_E_BAD_VALUE, "remote.bind-host", "remote.host", "::", "cluster.enabled", "off");
-    refused(MOTET_E_BAD_VALUE, "remote.ipc.directory", "remote.transport", "ipc", "cluster.enabled", "off");
+    refused(MOTET_E_BAD_VALUE, "remote.ipc.directory", "remote.tcp", "off", "cluster.enabled", "off");
     refused(MOTET_E_INVALID_STATE, "give this node keys", "remote.untrusted-mode", "on", "cluster.seed-nodes",
             "motet.tcp://motet@127.0.0.1:1");
 }

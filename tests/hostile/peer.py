@@ -22,7 +22,18 @@ class Connection:
     """A DEALER without encryption. source: its own address. patience: the timeout of an answer in seconds."""
 
     def __init__(self, host, port, source=None, patience=PATIENCE):
-        self.socket = socket.create_connection((host, port), patience, source and (source, 0))
+        self.greet(socket.create_connection((host, port), patience, source and (source, 0)))
+
+    @classmethod
+    def of(cls, accepted):
+        """Returns the end of a connection that a node has opened."""
+        connection = cls.__new__(cls)
+        accepted.settimeout(PATIENCE)
+        connection.greet(accepted)
+        return connection
+
+    def greet(self, connected):
+        self.socket = connected
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self.socket.sendall(b"\xff" + bytes(8) + b"\x7f\x03\x00" + b"NULL".ljust(20, b"\0") + bytes(32))
         self.read(64)

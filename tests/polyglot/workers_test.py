@@ -352,7 +352,7 @@ class Security(Fixture):
         await self.logged(r"\]: .*refused a connection .* which is not in remote.curve.authorized-keys-file")
 
     async def test_the_worker_ignores_the_ports_of_its_parent(self):
-        system = self.start({"remote.transport": "ipc", "remote.ipc.directory": str(self.folder), "remote.ipc.name": "parent", "remote.cookie": "secret"})
+        system = self.start({"remote.tcp": "off", "remote.ipc.directory": str(self.folder), "remote.ipc.name": "parent", "remote.cookie": "secret"})
         inherited = {"REMOTE__IPC__NAME": "parent", "HTTP__ENABLED": "on", "HTTP__HOST": "192.0.2.1", "CLUSTER__SEED_NODES": system.address}
         await ask(system.spawn(in_process(command(), {f"process.environment.MOTET_{key}": value for key, value in inherited.items()})))
 

@@ -26,7 +26,8 @@
  * dispatchers, such as "blocking" and "pinned", handlers can wait.
  *
  * Threads: every function except motet_context_then() may be called from any thread. Only one thread may free a future
- * or pass it to a function that takes it.
+ * or pass it to a function that takes it. A thread that waits for the reply of another node receives the messages of
+ * all nodes meanwhile, in place of the engine's thread. So it may call the motet_reply_fn of other futures.
  */
 #ifndef MOTET_ASK_H
 #define MOTET_ASK_H

@@ -20,7 +20,7 @@ class LocalSockets : public testing::Test {
     }
 
     std::map<std::string, std::string> named(const std::string &name) const {
-        return {{"remote.transport", "ipc"}, {"remote.ipc.directory", directory}, {"remote.ipc.name", name}};
+        return {{"remote.tcp", "off"}, {"remote.ipc.directory", directory}, {"remote.ipc.name", name}};
     }
 
     static void ask(Node &from, const Node &to) {
@@ -99,7 +99,7 @@ TEST_F(LocalSockets, NeedADirectoryThatIsSafe) {
         EXPECT_EQ(place.status().code(), Code::BAD_VALUE);
         EXPECT_EQ(place.status().message(), "remote.ipc.directory: " + reason);
     };
-    refused("", "a", "remote.transport is ipc, and needs it");
+    refused("", "a", "a node needs it if remote.tcp is off");
     refused(directory + "/no", "a",
             "\"" + directory + "/no\" is not a directory; create it with: mkdir -m 700 " + directory + "/no");
     refused(directory, std::string(120, 'a'),

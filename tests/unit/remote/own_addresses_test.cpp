@@ -31,8 +31,8 @@ TEST(ListenPlan, SeparatesBoundAndPublicAddress) {
 }
 
 TEST(ListenPlan, UnnamedLocalSocketUsesTheUid) {
-    EXPECT_EQ(plan({{"remote.transport", "ipc"}}).value().host, "node-7");
-    const ListenPlan named = plan({{"remote.transport", "ipc"}, {"remote.ipc.name", "worker-1"}}).value();
+    EXPECT_EQ(plan({{"remote.tcp", "off"}}).value().host, "node-7");
+    const ListenPlan named = plan({{"remote.tcp", "off"}, {"remote.ipc.name", "worker-1"}}).value();
     EXPECT_EQ(named.host, "worker-1");
     EXPECT_TRUE(named.local);
     const OwnAddresses own(Address::ipc("S", "worker-1"), named, 0, {});

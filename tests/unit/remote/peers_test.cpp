@@ -66,7 +66,7 @@ size_t open_sockets() {
 
 // Both ends of both connections are in this process.
 TEST(Peers, AsksNeedOneConnectionEachWay) {
-    Node a;
+    Node a("S", 0, {{"remote.unix-socket", "off"}});
     Node b;
     b.spawn_echo("echo");
     const size_t before = open_sockets();

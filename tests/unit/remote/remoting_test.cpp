@@ -231,7 +231,8 @@ using Settings = std::map<std::string, std::string>;
 // Two nodes, and a gateway between the first and the second.
 struct Divided {
     explicit Divided(const Settings &settings_of_a = {})
-        : a("S", 0, settings_of_a), b("S", between.port, {{"remote.bind-port", behind(between)}}) {}
+        : a("S", 0, settings_of_a),
+          b("S", between.port, {{"remote.bind-port", behind(between)}, {"remote.unix-socket", "off"}}) {}
 
     static std::string behind(PortForwarder &gateway) {
         const uint16_t port = PortForwarder::free_port();
