@@ -1,6 +1,7 @@
 /* The Python module motet._native: the C interface with values of Python.
  * Knows: the Python C API. A handle is a capsule that frees itself, bytes are any buffer, an error is raised.
- * Must never know: actors and codecs. These are written in Python, in bindings/python/src/motet.
+ * Must never know: actors and codecs. These are written in Python, in bindings/python/src/motet. The path of a direct
+ * message is in bindings/python/native.
  *
  * It uses only the stable ABI of Python 3.11, so that one module works with every later version.
  *
@@ -24,6 +25,8 @@
 #include <string>
 #include <utility>
 #include <vector>
+
+#include "direct.h"
 
 namespace {
 
@@ -52,6 +55,10 @@ PyObject *make_handle(void *pointer, const char *name, PyCapsule_Destructor dest
 bool read_handle(PyObject *object, const char *name, void **pointer) {
     *pointer = nullptr;
     if (object == Py_None) return true;
+    if (const auto *cell = motet::python::as_cell(object); cell && std::strcmp(name, "motet_ref_t") == 0) {
+        *pointer = cell->ref;  // a cell is also the handle of its actor
+        return true;
+    }
     if (!PyCapsule_IsValid(object, name)) {
         PyErr_Format(PyExc_TypeError, "a %s was expected, not %R", name, object);
         return false;
@@ -88,6 +95,10 @@ PyObject *make_bytes(const uint8_t *data, size_t size) {
 }
 
 } // namespace
+%}
+
+%init %{
+if (!motet::python::add_classes(m)) return -1;
 %}
 
 /* A type whose values are capsules, and the function that frees one. */
@@ -220,6 +231,12 @@ static void TYPE##_destroy(PyObject *capsule) {
 %ignore motet_error_message;
 %ignore motet_error_retriable;
 %ignore motet_dispatcher_wakeup;
+%ignore motet_dispatcher_await;
+%ignore motet_ref_interrupted;
+%ignore motet_direct_actor;
+%ignore motet_direct_state;
+%ignore motet_direct_open;
+%ignore motet_direct_make_room;
 
 /* Functions that never block keep the lock. */
 %nothread motet_msgpack_check;
@@ -236,7 +253,8 @@ static void TYPE##_destroy(PyObject *capsule) {
 %nothread motet_dispatcher_ask;
 %nothread motet_dispatcher_graceful_stop;
 %nothread motet_dispatcher_complete;
-%nothread motet_ref_interrupted;
+%nothread motet_direct_dead_letter;
+%nothread motet_direct_fail;
 %nothread motet_dispatcher_unhandled;
 %nothread motet_dispatcher_late_reply;
 %nothread motet_dispatcher_stash;
@@ -267,12 +285,14 @@ PyObject *ref_or_none(uint64_t pointer) {
     return make_handle(motet_ref_retain(ref), "motet_ref_t", motet_ref_t_destroy);
 }
 
-/* (type, sender, payload, trace, self). Only the first signal of an actor has self, because it never changes. */
+/* (type, sender, payload, trace, arrival, self). A TURN has the type 0. Only the first signal of an actor has self,
+ * because it never changes. */
 PyObject *delivery_tuple(const motet_delivery_t &delivery, const uint8_t *arena) {
     const uint64_t self = delivery.type == MOTET_TYPE_PRE_START ? delivery.self : 0;
-    return Py_BuildValue("(iNNNN)", delivery.type, ref_or_none(delivery.sender),
+    return Py_BuildValue("(iNNNIN)", delivery.kind == MOTET_DELIVERY_TURN ? 0 : delivery.type,
+                         ref_or_none(delivery.sender),
                          make_bytes(arena + delivery.data_offset, static_cast<size_t>(delivery.data_size)),
-                         trace_or_none(delivery.trace), ref_or_none(self));
+                         trace_or_none(delivery.trace), delivery.arrival, ref_or_none(self));
 }
 
 /* (correlation, answered, type or code, sender, payload) */
@@ -291,7 +311,7 @@ bool append(PyObject *list, PyObject *item) {
     return done;
 }
 
-/* (kind, type, number, payload); also for the cancellation of a handler */
+/* (kind, type, number, payload); also for CANCEL and RECALL */
 PyObject *request_tuple(const motet_delivery_t &delivery, const uint8_t *arena) {
     return Py_BuildValue("(iiKN)", delivery.kind, delivery.type, static_cast<unsigned long long>(delivery.correlation),
                          make_bytes(arena + delivery.data_offset, static_cast<size_t>(delivery.data_size)));
@@ -313,11 +333,12 @@ bool read_batch(const motet_batch_t *batch, PyObject *claims, PyObject *answers,
             continue;
         }
         if (delivery.kind == MOTET_DELIVERY_TASK || delivery.kind == MOTET_DELIVERY_LEASE ||
-            delivery.kind == MOTET_DELIVERY_DISCOVERY || delivery.kind == MOTET_DELIVERY_CANCEL) {
+            delivery.kind == MOTET_DELIVERY_DISCOVERY || delivery.kind == MOTET_DELIVERY_CANCEL ||
+            delivery.kind == MOTET_DELIVERY_RECALL) {
             if (!append(requests, request_tuple(delivery, arena))) return false;
             continue;
         }
-        if (delivery.kind != MOTET_DELIVERY_MESSAGE) continue;
+        if (delivery.kind != MOTET_DELIVERY_MESSAGE && delivery.kind != MOTET_DELIVERY_TURN) continue;
         if (!claim || actor != delivery.actor) {
             claim = PyList_New(0);
             if (!claim) return false;

@@ -42,7 +42,9 @@ add_custom_command(OUTPUT ${wrapper}
     COMMAND ${swig} -python -c++ -threads -I${PROJECT_SOURCE_DIR}/swig -I${headers_dir} -outdir ${PROJECT_BINARY_DIR} -o ${wrapper} ${interface}
     DEPENDS ${interface} ${PROJECT_SOURCE_DIR}/swig/motet.i ${headers})
 
-Python3_add_library(motet_python MODULE ${wrapper})
+file(GLOB native_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/native/*.cpp)
+Python3_add_library(motet_python MODULE ${wrapper} ${native_sources})
+target_include_directories(motet_python PRIVATE ${PROJECT_SOURCE_DIR}/native)
 target_compile_features(motet_python PRIVATE cxx_std_20)
 if(soabi STREQUAL "abi3")
     target_compile_definitions(motet_python PRIVATE Py_LIMITED_API=0x030B0000)
@@ -50,7 +52,7 @@ endif()
 target_link_libraries(motet_python PRIVATE ${library})
 # The generated functions take arguments that they do not use.
 target_compile_options(motet_python PRIVATE -Wall -Wno-cast-function-type)
-set_target_properties(motet_python PROPERTIES OUTPUT_NAME _native SUFFIX .${soabi}.so)
+set_target_properties(motet_python PROPERTIES OUTPUT_NAME _native SUFFIX .${soabi}.so CXX_VISIBILITY_PRESET hidden)
 if(SKBUILD)
     install(TARGETS motet_python DESTINATION motet)
     return()

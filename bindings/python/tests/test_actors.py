@@ -2,6 +2,7 @@
 
 import asyncio
 import contextvars
+import time
 
 import pytest
 from conftest import LOCAL, run_local, until
@@ -457,19 +458,18 @@ def test_stop_leaves_what_was_not_begun_to_dead_letters():
     run_local(main)
 
 
-def test_the_loop_has_its_turn_after_a_slow_handler(monkeypatch):
+def test_the_loop_has_its_turn_after_a_slow_handler():
     async def main(system):
         loop, seen = asyncio.get_running_loop(), []
-        now = loop.time
 
         def slow(context, message):
+            time.sleep(0.02)  # longer than handlers may keep the loop
             seen.append("handler")
             loop.call_soon(seen.append, "loop")
 
         refs = [system.spawn(slow) for _ in range(2)]
-        monkeypatch.setattr(loop, "time", lambda: now() + len(seen))  # each takes a second
         for ref in refs * 5:
-            ref.tell(Add(1))
+            ref.tell(motet.Message("test.Encoded"))
         await until(lambda: len(seen) == 20, "the end of all handlers")
         assert seen == ["handler", "loop"] * 10
 

@@ -14,6 +14,11 @@ from motet import _native
 def test_the_stub_names_everything_and_nothing_else():
     stub = ast.parse((Path(motet.__file__).parent / "_native.pyi").read_text())
     functions = {node.name for node in stub.body if isinstance(node, ast.FunctionDef)}
+    classes = [node for node in stub.body if isinstance(node, ast.ClassDef) and not node.name.endswith("Handle")]
+    for node in classes:
+        members = {each.name if isinstance(each, ast.FunctionDef) else each.target.id for each in node.body}
+        assert members == {name for name in vars(getattr(_native, node.name)) if not name.startswith("__")}
+    functions |= {node.name for node in classes}
     constants = {node.target.id for node in stub.body if isinstance(node, ast.AnnAssign) and node.value is None}
     offered = {name for name in dir(_native) if not name.startswith(("_", "SWIG"))}
     assert functions | constants == offered

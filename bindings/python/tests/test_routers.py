@@ -87,7 +87,7 @@ def test_each_routee_of_a_pool_by_code_has_an_instance_of_its_own():
         pool.stop()
         await until(lambda: len(Worker.stopped) == 4, "all instances ended")
         assert set(Worker.stopped.values()) == {1}
-        await until(lambda: not system._node.runner.cells, "nothing is kept of the pool")
+        await until(lambda: not system._node.scheduler.cells, "nothing is kept of the pool")
 
     run_local(main)
 
@@ -159,7 +159,7 @@ def test_routers_by_configuration():
             router = system.spawn(Worker, name)
             assert {said.instance for said in await ask_each(router, "abcdef")} == instances
         router.stop()
-        await until(lambda: len(system._node.runner.cells) == 5, "nothing is kept of the group")  # 3, the pool, the member
+        await until(lambda: len(system._node.scheduler.cells) == 5, "nothing is kept of the group")  # 3, the pool, the member
 
     run_local(
         main,
@@ -179,7 +179,7 @@ def test_a_router_that_is_refused_leaves_nothing():
             system.spawn(pool_of(), "taken")
         with pytest.raises(motet.Error, match="no-such"):
             system.spawn(pool_of(motet.Props(Worker).with_setting("mailbox", "no-such")), "pool")
-        await until(lambda: len(system._node.runner.cells) == 1, "nothing is kept of what was refused")
+        await until(lambda: len(system._node.scheduler.cells) == 1, "nothing is kept of what was refused")
 
     run_local(main)
 
@@ -232,7 +232,7 @@ def test_all_get_a_broadcast():
             for _ in range(3):
                 await probe.expect(Job("all"))
             pool.tell(motet.Broadcast(motet.PoisonPill()))
-            await until(lambda: len(system._node.runner.cells) == 1, "all three ended, and the pool with them")
+            await until(lambda: len(system._node.scheduler.cells) == 1, "all three ended, and the pool with them")
 
     run_local(main)
 

@@ -1,176 +1,305 @@
-"""Cell: one running actor. It has the instance, and runs and completes the deliveries for it.
+"""Cell: one running actor. It has the instance, merges deliveries with direct messages, and completes its turn.
 
-Knows the lifecycle of an instance, and the meaning of a handler's result.
-Must never run two messages of its actor at once: the engine gives further ones only after the completion.
+Knows the lifecycle of an instance, and the meaning of a handler's result. Its base class has the direct mailbox.
+Must never run two messages of its actor at once: it is not idle from the start of a turn until it pauses.
 """
 
 from __future__ import annotations
 
-import asyncio
-from collections.abc import Awaitable
+import contextvars
+from collections.abc import Awaitable, Sequence
 from inspect import isawaitable
 from typing import TYPE_CHECKING, Any
 
 from motet import _native
 from motet._codes import Code
-from motet._scope import current
+from motet._scope import HandlerScope, current
 from motet._timers import Timers
-from motet.actor import UNHANDLED, Actor, Handler, Props
+from motet.actor import UNHANDLED, Actor, FunctionActor, Handler, Props
 from motet.context import Context
 from motet.errors import Error, describe, make_error
 from motet.refs import ActorRef
 from motet.signals import Terminated
 
 if TYPE_CHECKING:
+    from motet._native import Delivery, Outcome
     from motet._node import Node
 
-_FIRST_USER = _native.TYPE_FIRST_USER
 _MOST_HANDLERS = 1000
-#: The time in seconds after which the event loop runs other tasks, if handlers do not wait.
-TURN = 0.005
+#: For how many actors the scheduler keeps context variables.
+_MOST_VARIABLES = 256
+#: The instance of all actors that are functions.
+_WITHOUT_HOOKS = Actor()
 
-#: (type, sender, payload, trace, self), as the native module returns it.
-Delivery = tuple[int, Any, bytes, bytes | None, Any]
+
+class _Extras:
+    """The parts of a cell that most actors never need."""
+
+    __slots__ = ("timers", "earlier_handlers", "unwatched")
+
+    def __init__(self, cell: Cell) -> None:
+        self.timers = Timers(cell)
+        #: What `receive` was before each `become`.
+        self.earlier_handlers: list[Any] = []
+        #: The actors whose Terminated can be among the deliveries of this turn, although their watch has ended.
+        self.unwatched: set[ActorRef] = set()
 
 
-class Cell:
-    """An actor as the engine knows it: a number, and after its start a handle to itself."""
+class _Unreadable(str):
+    """The result for a delivery that cannot be decoded: the reason."""
 
-    __slots__ = (
-        "node", "number", "props", "self_handle", "timers", "over", "unwatched", "unreadable", "handling",
-        "_instance", "_receive", "_before", "_waits"
-    )  # fmt: skip
 
-    def __init__(self, node: Node, number: int, props: Props) -> None:
+class Cell(_native.CellBase):
+    """An actor. The native functions accept it as the handle of its reference."""
+
+    __slots__ = ("node", "number", "behavior", "_extras")
+
+    def __init__(self, node: Node, number: int, behavior: type[Actor] | Handler | Props) -> None:
         self.node = node
         self.number = number
-        self.props = props
-        self.self_handle: Any = None
-        self.timers = Timers(self)
-        #: What was unstashed comes before the rest of the claim, which goes back to the engine.
-        self.over = False
-        self.unwatched: set[ActorRef] = set()
-        #: Why the message that is being handled cannot be read.
-        self.unreadable: str | None = None
-        #: The context of the message that is being handled.
-        self.handling: Context | None = None
-        self._instance: Actor | None = None
-        self._receive: Any = None
-        #: What `_receive` was before each `become`.
-        self._before: list[Any] = []
-        #: The task of the last handler that waited.
-        self._waits: asyncio.Task[None] | None = None
+        self.behavior: Any = behavior
+        self.scheduler = node.scheduler
+        self.instance = self.receive = None
+        self._extras: _Extras | None = None
 
-    def run(self, deliveries: list[Delivery], index: int = 0) -> None:
-        """Runs a claim, from this index on, as far as it goes without waiting; a handler that waits makes the rest a task.
+    @property
+    def extras(self) -> _Extras:
+        if self._extras is None:
+            self._extras = _Extras(self)
+        return self._extras
 
-        What is left when the actor is told to stop, or when the loop has been busy for long, goes back to the engine. Each
-        handler has context variables of its own: what one sets is not seen by the next.
+    def run(self, deliveries: Sequence[Delivery], index: int = 0) -> None:
+        """Runs deliveries from this index on, and the direct messages before each. A handler that waits makes the rest a task.
+
+        What is left when the actor is told to stop, or when the loop has been busy for long, goes back to the engine.
         """
-        time = self.node.loop.time
-        end = time() + TURN
-        try:
-            while index < len(deliveries) and not self.over and not _native.ref_interrupted(self.self_handle):
-                variables = self.node.variables.copy()
-                result = variables.run(self._handle, deliveries[index])
-                if result is not None:
-                    if isawaitable(result):
-                        self._waits = self.node.start_task(self._finish(deliveries, index, result), variables)
-                        return
-                    self._note(deliveries[index], index, result)
-                index += 1
-                if time() > end:
-                    break
-        except BaseException as error:
-            self._fail(index, error)
-            if not isinstance(error, Exception):
-                self.node.raise_later(error)
-        else:
-            self._complete(index)
+        while index < len(deliveries):
+            delivery = deliveries[index]
+            outcome = self.handle_before(delivery[4])
+            if outcome is False:
+                break
+            direct = outcome is not None
+            if not direct and delivery[0]:  # a TURN has no message
+                outcome = self._deliver(delivery)
+            if outcome is not None and not self._conclude(outcome, deliveries, index, direct):
+                return
+            index += not direct
+            if self.scheduler.is_late():
+                break
+        self.complete(index)
+
+    def resume(self, outcome: Outcome | None) -> None:
+        """Pauses after direct messages. outcome: that of the last handler, if it needs attention."""
+        if outcome is None or self._conclude(outcome, (), 0, True):
+            self._update_extras()
+            self.pause()
+
+    def complete(self, handled: int = 0, code: int = 0, text: str | None = None) -> bool:
+        """Returns the turn to the engine, which may leave it here. Returns False if the actor had no turn."""
+        self._end_turn()
+        result = _native.dispatcher_complete(self.node.dispatcher, self.number, handled, code, text)
+        if result == 1:
+            self.pause()
+        return result >= 0
+
+    def _end_turn(self) -> None:
+        self.idle = self.unstashed = False
+        self.make_room()
+        self._update_extras()
+
+    def _update_extras(self) -> None:
+        """Called when no delivery is left. The engine does not see direct messages, but they delay a receive timeout."""
+        if self.needs_resume:
+            extras = self.extras
+            extras.unwatched.clear()
+            self.needs_resume = extras.timers.receive_timeout > 0
+            if self.needs_resume and self.handled_direct:
+                extras.timers.set_receive_timeout(extras.timers.receive_timeout)
+        self.handled_direct = False
 
     def cancel(self) -> None:
         """Cancels the waiting handler, because another node may have taken over the work of this actor."""
-        if self._waits is not None:
-            self._waits.cancel("this node has lost the right to act for the cluster while the message was handled")
+        if waiting := self.scheduler.waiting.get(self):
+            waiting[0].cancel("this node has lost the right to act for the cluster while the message was handled")
 
-    async def _finish(self, deliveries: list[Delivery], index: int, result: Awaitable[Any]) -> None:
-        """Handles the remaining deliveries, beginning with the one whose handler waits."""
-        try:
-            self._note(deliveries[index], index, await result)
-        except BaseException as error:
-            self._fail(index, error)
-            if not isinstance(error, Exception):
-                raise
-        else:
-            self.run(deliveries, index + 1)
+    def variables_for(self, trace: bytes | None) -> contextvars.Context:
+        """Returns context variables for one handler. What a handler sets is not seen by the next."""
+        known = self.scheduler.variables
+        if trace is None and (copy := known.get(self)):
+            return copy()
+        variables = self.node.variables.copy()
+        variables.run(current.set, HandlerScope(self.node, self, trace))
+        if trace is not None:
+            return variables
+        if len(known) >= _MOST_VARIABLES:
+            known.clear()
+        known[self] = variables.copy
+        return variables.copy()
 
-    def _handle(self, delivery: Delivery) -> Any:
-        number, sender, data, trace, self_handle = delivery
+    def _deliver(self, delivery: Delivery) -> Outcome | None:
+        number, sender, data, trace, _, self_handle = delivery
         if self_handle is not None:
-            self.self_handle = self_handle
-        context = Context(self, number, sender, data, trace)
-        current.set(context)
-        self.handling = context
+            self.attach(self_handle)
+        context = Context()
+        context._cell, context._sender, context._trace = self, sender, trace
+        context._message, context._encoded = None, (number, data)
+        try:
+            variables = self.variables_for(trace)
+            result = variables.run(self._handle, context, number, data)
+        except BaseException as error:
+            return context, None, None, error
+        return None if result is None else (context, variables, result, None)
+
+    def _handle(self, context: Context, number: int, data: bytes) -> Any:
         if number in _LIFE:
             return _LIFE[number](self, context, data)
-        if number == self.node.tick_type:
-            own = sender is not None and _native.ref_equal(sender, self.self_handle) == 1  # every actor can send this type
-            context._own = self.timers.take(data) if own else None
-            return None if context._own is None else self._receive(context, context._own)
+        node = self.node
+        if number == node.tick_type:
+            own = _native.ref_equal(context._sender, self) == 1  # every actor can send this type
+            context._message, context._encoded = self.extras.timers.take(data) if own else None, None
+            return None if context._message is None else self.dispatch(context)
         try:
-            message = self.node.codec.decode(number, data, context.sender if number < _FIRST_USER else None)
+            message = node.codec.decode(number, data, context._sender)
         except (ValueError, Error) as error:
-            self.unreadable = describe(error)
-            return UNHANDLED
-        if self.unwatched and isinstance(message, Terminated) and message.ref in self.unwatched:
+            return _Unreadable(describe(error))
+        if self.needs_resume and isinstance(message, Terminated) and message.ref in self.extras.unwatched:
             return None
-        return self._receive(context, message)
+        context._message = message
+        return self.dispatch(context)
 
-    def _note(self, delivery: Delivery, index: int, result: Any) -> None:
-        """Processes the result of a handler. Only UNHANDLED has an effect."""
-        if result is not UNHANDLED:
-            return
-        reason, self.unreadable = self.unreadable, None
-        if delivery[0] == _native.TYPE_TERMINATED and reason is None:
-            raise Error(Code.UNHANDLED, f"Terminated of {ActorRef(self.node, delivery[1])} is not handled")
-        _native.dispatcher_unhandled(self.node.dispatcher, self.number, index, reason)  # ignores signals
+    def _conclude(self, outcome: Outcome, deliveries: Sequence[Delivery], index: int, direct: bool) -> bool:
+        """Processes what a handler has returned or raised. Returns whether the turn continues now."""
+        context, variables, result, error = outcome
+        if error is None and isawaitable(result):
+            scope = HandlerScope(self.node, self, context._trace)
+            task = self.node.start_task(self._finish(scope, context, result, deliveries, index, direct), variables)
+            if not task.done():  # a loop can start its tasks eagerly
+                self.scheduler.waiting[self] = task, scope
+            return False
+        if error is None:
+            error = self._note(context, result, index, direct)
+        if error is None:
+            return True
+        self._fail(context, error, index, direct)
+        if not isinstance(error, Exception):
+            self.node.raise_later(error)
+        return False
 
-    def _complete(self, handled: int) -> None:
-        self.over = False
-        self.handling = None
-        self.unwatched.clear()
-        _native.dispatcher_complete(self.node.dispatcher, self.number, handled, 0, None)
+    async def _finish(
+        self, scope: HandlerScope, context: Context, result: Awaitable[Any], deliveries: Sequence[Delivery], index: int, direct: bool
+    ) -> None:
+        """Handles the rest of a turn, beginning with the handler that waits."""
+        current.set(scope)  # other handlers of the actor share the previous one
+        try:
+            error: BaseException | None = self._note(context, await result, index, direct)
+        except BaseException as raised:
+            error = raised
+        self.scheduler.waiting.pop(self, None)
+        if error is not None:
+            self._fail(context, error, index, direct)
+            if not isinstance(error, Exception):
+                raise error
+        elif not deliveries:
+            self.resume(None)
+        elif direct:
+            self.complete(index)
+        else:
+            self.scheduler.start_clock()
+            self.run(deliveries, index + 1)
 
-    def _fail(self, index: int, error: BaseException) -> None:
+    def _note(self, context: Context, result: Any, index: int, direct: bool) -> Error | None:
+        """Reports a message that was not handled. Returns an error if this makes the actor fail."""
+        if result is not UNHANDLED and type(result) is not _Unreadable:
+            return None
+        if direct:
+            self._dead_letter(Code.UNHANDLED, context._sender, self._encoded(context), context._trace)
+        elif result is UNHANDLED and isinstance(context._message, Terminated):
+            return Error(Code.UNHANDLED, f"Terminated of {context.sender} is not handled")
+        else:  # the engine ignores signals without a reason
+            _native.dispatcher_unhandled(self.node.dispatcher, self.number, index, None if result is UNHANDLED else result)
+        return None
+
+    def _fail(self, context: Context, error: BaseException, index: int, direct: bool) -> None:
         """Reports the failure to the supervisor. The traceback goes to the log of this process."""
-        if self.node.closed:
+        node = self.node
+        if node.closed:
             return  # cut off
-        self.unwatched.clear()
-        self.handling = None
-        code = error.code if isinstance(error, Error) and error.code < 0 else Code.FAILED
+        code = int(error.code if isinstance(error, Error) and error.code < 0 else Code.FAILED)
         text = describe(error)
-        self.node.log.error("%s failed: %s", ActorRef(self.node, self.self_handle), text, exc_info=error)
-        _native.dispatcher_complete(self.node.dispatcher, self.number, index, int(code), text)
+        node.log.error("%s failed: %s", ActorRef(node, self), text, exc_info=error)
+        if direct:
+            self._end_turn()
+            _native.direct_fail(node.dispatcher, self.number, index, code, text, context._sender, *self._encoded(context), context._trace)
+        else:
+            self.complete(index, code, text)
+
+    def encode(self, message: Any) -> tuple[int, bytes]:
+        """Encodes a direct message. It was valid when it was sent; if it no longer is, its payload is empty."""
+        try:
+            return self.node.codec.encode(message)
+        except Exception:
+            return self.node.codec.number_of(type(message)), b""
+
+    def _encoded(self, context: Context) -> tuple[int, bytes]:
+        return context._encoded or self.encode(context._message)
+
+    def _dead_letter(self, cause: Code, sender: Any, encoded: tuple[int, bytes], trace: bytes | None) -> None:
+        _native.direct_dead_letter(self, cause, None, sender, *encoded, trace)
+
+    def refuse(self, message: Any, sender: Any, trace: bytes | None) -> Code:
+        """Makes a dead letter of a message for which the direct mailbox has no space."""
+        self._dead_letter(Code.MAILBOX_FULL, sender, self.encode(message), trace)
+        return Code.MAILBOX_FULL
+
+    def receive_checked(self, context: Context) -> Any:
+        """Handles a direct message while the setting actor.check-messages is on."""
+        self._check(context, "after it was sent")
+        result = self.dispatch(context)
+        if isawaitable(result):
+            return self._await_checked(context, result)
+        self._check(context, "while it was handled")
+        return result
+
+    async def _await_checked(self, context: Context, handler: Awaitable[Any]) -> Any:
+        result = await handler
+        self._check(context, "while it was handled")
+        return result
+
+    def _check(self, context: Context, when: str) -> None:
+        number, data = self.encode(context._message)
+        if (number, data) != context._encoded:
+            name = self.node.codec.name(number)
+            raise make_error(Code.INVALID, f"the message {name} was changed {when}; send a copy, or do not change it")
+
+    def close(self) -> None:
+        """Closes the direct mailbox. Its messages become dead letters."""
+        for context in self.close_mailbox():
+            self._dead_letter(Code.STOPPED, context._sender, self._encoded(context), context._trace)
+
+    def release(self) -> None:
+        """Drops the state of an actor that has ended, because references to the actor keep the cell."""
+        self.instance = self.receive = self.behavior = self._extras = None
 
     def become(self, handler: Handler) -> None:
-        if len(self._before) >= _MOST_HANDLERS:
-            raise make_error(
-                Code.INVALID_STATE, f"become: {_MOST_HANDLERS} handlers are stacked: unbecome first"
-            )
-        self._before.append(self._receive)
-        self._receive = handler
+        earlier = self.extras.earlier_handlers
+        if len(earlier) >= _MOST_HANDLERS:
+            raise make_error(Code.INVALID_STATE, f"become: {_MOST_HANDLERS} handlers are stacked: unbecome first")
+        earlier.append(self.receive)
+        self.receive = handler
 
     def unbecome(self) -> None:
-        if not self._before:
+        if not self.extras.earlier_handlers:
             raise make_error(Code.INVALID_STATE, "unbecome without a become before")
-        self._receive = self._before.pop()
+        self.receive = self.extras.earlier_handlers.pop()
 
     def _renew(self) -> Actor:
-        self.over = False
-        self._before.clear()
-        self._instance = self.props.make()
-        self._receive = self._instance.receive
-        return self._instance
+        self._extras = None
+        instance = (self.behavior if isinstance(self.behavior, Props) else Props(self.behavior)).make()
+        receive = instance.receive
+        self.instance = _WITHOUT_HOOKS if type(instance) is FunctionActor else instance
+        is_default = getattr(receive, "__func__", None) is Actor.receive and self.instance is instance
+        self.receive = instance._handlers if is_default else receive
+        return self.instance
 
     def _pre_start(self, context: Context, data: bytes) -> Any:
         return self._renew().pre_start(context)
@@ -180,14 +309,15 @@ class Cell:
         return self._renew().post_restart(context, reason)
 
     def _pre_restart(self, context: Context, data: bytes) -> Any:
-        self.timers.clear()
         reason = self.node.codec.decode(_native.TYPE_PRE_RESTART, data, None)
-        return None if self._instance is None else self._instance.pre_restart(context, reason)
+        return None if self.instance is None else self.instance.pre_restart(context, reason)
 
     def _post_stop(self, context: Context, data: bytes) -> Any:
-        self.timers.clear()
-        self.node.runner.forget(self)
-        return None if self._instance is None else self._instance.post_stop(context)
+        instance = self.instance
+        self.scheduler.cells.pop(self.number, None)
+        self.close()
+        self.release()
+        return None if instance is None else instance.post_stop(context)
 
 
 #: The signals of the lifecycle. They call the hooks, never `receive`.

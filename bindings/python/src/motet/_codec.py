@@ -17,6 +17,7 @@ import msgpack
 
 from motet import _native
 from motet._codes import Code
+from motet._shapes import field_shapes
 from motet._signals import TOPICS, read_signal, signal_types, write_signal
 from motet.codecs import BUILT_IN, codec_of, registered
 from motet.errors import Error, make_error
@@ -79,6 +80,19 @@ class Codec:
         self._encoders[cls] = known
         return known[0], known[1](message)
 
+    def field_shapes(self, cls: type) -> list[Any] | None:
+        """Returns the shapes of the fields of a message class; None if its messages must always be encoded."""
+        try:
+            name = type_name_of(cls)
+            self.number(name)  # a dead letter needs it, also after the system has closed
+        except (TypeError, Error):
+            return None
+        return field_shapes(cls) if codec_of(name) == "msgpack" and class_of(name) is cls else None
+
+    def number_of(self, cls: type) -> int:
+        """Returns the type number of a message class."""
+        return self.number(type_name_of(cls))
+
     def _wrapped(self, message: Any) -> dict[str, Any]:
         number, data = self.encode(message)
         return {"type": self.name(number), "payload": data}
@@ -86,11 +100,14 @@ class Codec:
     def _unwrapped(self, type_name: str, data: bytes) -> Any:
         return self.decode(self.number(type_name), data, None)
 
-    def decode(self, number: int, data: bytes, sender: ActorRef | None) -> Any:
-        """Returns a message: a value of its registered class, a signal, or a Message. Raises ValueError if it is malformed."""
+    def decode(self, number: int, data: bytes, sender: Any) -> Any:
+        """Returns a message: a value of its registered class, a signal, or a Message. Raises ValueError if it is malformed.
+
+        sender: a handle or None. Some signals have it as a field.
+        """
         if number < _FIRST_USER:
             value = self.unpack(data)
-            signal = read_signal(number, value, sender, self._unwrapped)
+            signal = read_signal(number, value, None if sender is None else ActorRef(self._node, sender), self._unwrapped)
             return Message(self.name(number), value) if signal is None else signal
         decoder = self._decoders.get(number)
         if decoder is None:

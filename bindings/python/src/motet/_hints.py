@@ -116,13 +116,13 @@ _SIMPLE: dict[Any, Kind] = {
 }
 
 #: The class that is created for the hint of a list or map.
-_LISTS: dict[Any, Any] = {
+LISTS: dict[Any, Any] = {
     **{cls: cls for cls in (list, tuple, set, frozenset, collections.deque)},
     **{cls: list for cls in (abc.Sequence, abc.MutableSequence, abc.Collection, abc.Iterable)},
     abc.Set: frozenset,
     abc.MutableSet: set,
 }
-_MAPS = (dict, abc.Mapping, abc.MutableMapping)
+MAPS = (dict, abc.Mapping, abc.MutableMapping)
 
 
 def kind_of(hint: Any, read: Callable[[type], Callable[[Any], Any]]) -> Kind | None:
@@ -144,14 +144,14 @@ def kind_of(hint: Any, read: Callable[[type], Callable[[Any], Any]]) -> Kind | N
         return _map([])
     if not isinstance(origin, type) or origin in (object, Any):  # from Python 3.11 on Any is a class
         return None
-    if origin in _MAPS:
+    if origin in MAPS:
         return _map([kind(argument) for argument in arguments])
     if origin is tuple and arguments and arguments[-1] is not ...:
         return _fixed([kind(argument) for argument in arguments], tuple)
     if issubclass(origin, tuple) and hasattr(origin, "_make"):
         return _fixed([kind(inner) for inner in typing.get_type_hints(origin).values()], origin._make)
-    if origin in _LISTS:
-        return _list(_LISTS[origin], kind(arguments[0]) if arguments else None)
+    if origin in LISTS:
+        return _list(LISTS[origin], kind(arguments[0]) if arguments else None)
     if issubclass(origin, enum.Enum):
         return Kind(frozenset(), origin)
     if dataclasses.is_dataclass(origin):

@@ -1,8 +1,17 @@
 # The native module: the C interface, headers in capi/include/motet, with Python's values.
 # What each function does, its errors and its thread rule stand there.
 
+import contextvars
 from collections.abc import Callable, Iterable
-from typing import TypeAlias
+from typing import Any, Literal, TypeAlias
+
+from motet._cell import Cell
+from motet._codes import Code
+from motet._node import Node
+from motet._scheduler import Scheduler
+from motet._scope import Scope
+from motet.context import Context
+from motet.refs import ActorRef
 
 class ConfigHandle: ...
 class LogHandle: ...
@@ -20,14 +29,103 @@ class TestKitHandle: ...
 class ProcessKitHandle: ...
 
 Bytes: TypeAlias = bytes | bytearray | memoryview | None
-# type, sender, payload, trace context, self (with the first signal of a life only)
-Delivery: TypeAlias = tuple[int, RefHandle | None, bytes, bytes | None, RefHandle | None]
+# type (0 for a TURN), sender, payload, trace context, arrival, self (with the first signal of an actor only)
+Delivery: TypeAlias = tuple[int, RefHandle | None, bytes, bytes | None, int, RefHandle | None]
 # actor, its deliveries in order
 Claim: TypeAlias = tuple[int, list[Delivery]]
 # correlation, whether answered, type or code, sender, payload or error text
 Answer: TypeAlias = tuple[int, bool, int, RefHandle | None, bytes]
 # kind, type, number, payload
 Request: TypeAlias = tuple[int, int, int, bytes]
+# Of a handler that has not returned None: its context, context variables, result and exception.
+Outcome: TypeAlias = tuple[Context, contextvars.Context | None, Any, BaseException | None]
+
+# The base classes are in bindings/python/native.
+
+class ScopeBase:
+    node: Node
+    self_handle: RefHandle | None
+    trace: bytes | None
+
+current_scope: contextvars.ContextVar[Scope | None]
+
+# It calls _tell_encoded() of its subclass.
+class RefBase:
+    _node: Node
+    _handle: RefHandle
+    def tell(self, message: Any, sender: ActorRef | None = None) -> Code:
+        """Sends a message. Does not block.
+
+        Returns Code.OK if the message was accepted. It can still be lost: delivery is at most once. Messages from one
+        sender to one target stay in order. Any other code is the cause for which the message became a dead letter, such
+        as STOPPED, MAILBOX_FULL or GATED.
+
+        In a handler, the sender is the actor itself, and the message belongs to the current trace. sender: another
+        actor that receives the replies.
+
+        Do not change the message afterwards: an actor of this system can receive the object itself.
+
+        Raises TypeError or ValueError for a message that cannot be sent.
+        """
+
+class ContextBase:
+    _cell: Cell
+    _message: Any
+    _sender: RefHandle | None
+    _trace: bytes | None
+    # Type and payload of a delivery, or of a direct message that is checked.
+    _encoded: tuple[int, bytes] | None
+
+# It calls variables_for(), resume(), complete(), refuse(), encode() and receive_checked() of its subclass.
+class CellBase(RefHandle):
+    scheduler: Scheduler
+    instance: Any
+    # A function of context and message; or a dict with the name of a method of the instance for each class.
+    receive: Any
+    # Python has the turn, and no handler runs or waits.
+    idle: bool
+    # Unstashed messages come next, so the turn must end.
+    unstashed: bool
+    # A direct message was handled since this was set to False.
+    handled_direct: bool
+    # The actor does not pause without a call of resume().
+    needs_resume: bool
+    def attach(self, handle: RefHandle) -> None: ...
+    def dispatch(self, context: Context) -> Any: ...
+    # Handles the direct messages before a delivery. None: the delivery is next. False: the turn must end.
+    def handle_before(self, arrival: int) -> Outcome | Literal[False] | None: ...
+    # Becomes idle, and ready if there is more to do.
+    def pause(self) -> None: ...
+    # Becomes ready if it is idle.
+    def wake(self) -> None: ...
+    # Clears the flag FULL if the direct mailbox has space.
+    def make_room(self) -> None: ...
+    def close_mailbox(self) -> list[Context]: ...
+
+# It calls fields_of() and schedule() of its subclass.
+class SchedulerBase:
+    dispatcher: DispatcherHandle
+    # The actors and routers, by their numbers.
+    cells: dict[int, Cell]
+    # The results of fields_of().
+    shapes: dict[type, list[Any] | None]
+    # For some actors, a function that returns context variables for a message without a trace.
+    variables: dict[Cell, Callable[[], contextvars.Context]]
+    context_class: type[Context]
+    # The result of send() for a message that was accepted.
+    accepted: Code
+    ready: list[Cell]
+    # The event loop is going to call run_ready().
+    scheduled: bool
+    # It is never late, and run_ready() handles one message of the first actor.
+    simulated: bool
+    closed: bool
+    # None: the message must go through the engine.
+    def send(self, target: RefHandle | None, message: Any, sender: RefHandle | None, trace: bytes | None) -> Code | None: ...
+    def run_ready(self) -> None: ...
+    def start_clock(self) -> None: ...
+    # Whether the event loop must run other tasks now.
+    def is_late(self) -> bool: ...
 
 def code_name(code: int) -> str: ...
 def code_text(code: int) -> str: ...
@@ -97,7 +195,20 @@ def dispatcher_take(
 def dispatcher_complete(
     dispatcher: DispatcherHandle, actor: int, handled: int, code: int, message: str | None
 ) -> int: ...
-def ref_interrupted(actor: RefHandle | None) -> int: ...
+def direct_dead_letter(
+    actor: RefHandle, cause: int, reason: str | None, sender: RefHandle | None, type: int, data: Bytes, trace: Bytes
+) -> int: ...
+def direct_fail(
+    dispatcher: DispatcherHandle,
+    actor: int,
+    handled: int,
+    code: int,
+    message: str | None,
+    sender: RefHandle | None,
+    type: int,
+    data: Bytes,
+    trace: Bytes,
+) -> int: ...
 def dispatcher_unhandled(dispatcher: DispatcherHandle, actor: int, index: int, reason: str | None) -> int: ...
 def dispatcher_late_reply(dispatcher: DispatcherHandle, sender: RefHandle | None, type: int, data: bytes) -> int: ...
 def dispatcher_stash(
@@ -228,8 +339,16 @@ DELIVERY_DISCOVERY: int
 DELIVERY_FAILURE: int
 DELIVERY_LEASE: int
 DELIVERY_MESSAGE: int
+DELIVERY_RECALL: int
 DELIVERY_REPLY: int
 DELIVERY_TASK: int
+DELIVERY_TURN: int
+DIRECT_CHECKED: int
+DIRECT_FULL: int
+DIRECT_INTERRUPTED: int
+DIRECT_MAIL: int
+DIRECT_OPEN: int
+DIRECT_SIZE: int
 EXTENSION_REF: int
 E_ADDRESS_IN_USE: int
 E_BAD_ADDRESS: int

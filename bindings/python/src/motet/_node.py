@@ -21,10 +21,10 @@ from motet._codec import Codec
 from motet._codes import Code
 from motet._requests import Requests
 from motet._runner import ActorRunner
-from motet._scope import current
+from motet._scheduler import Scheduler
+from motet._scope import HandlerScope, current
 from motet._simulated import SimulatedLoop
 from motet._timers import TICK
-from motet.context import Context
 from motet.errors import Error, describe, make_error
 from motet.refs import LOOK, ActorRef
 from motet.signals import PoisonPill
@@ -57,6 +57,7 @@ class Node:
         self.tick_type = self.codec.number(TICK)
         #: Those of the code that made the system; each handler has a copy.
         self.variables = contextvars.copy_context()
+        self.scheduler = Scheduler(self)
         self.runner = ActorRunner(self)
         #: For actors and asks.
         self.numbers = itertools.count(1)
@@ -107,17 +108,17 @@ class Node:
         """Asks an actor. The reply arrives through the dispatcher, and goes to the loop that waits for it."""
         number, data = self.codec.encode(message)
         scope = current.get()
-        if isinstance(scope, Context) and scope.asks_itself(target):
+        if type(scope) is HandlerScope and scope.asks_itself(target):
             raise make_error(
                 Code.INVALID_STATE,
-                f"{scope.self} asks itself with {self.codec.name(number)} while it handles a message: it takes the question "
+                f"{ActorRef(self, target)} asks itself with {self.codec.name(number)} while it handles a message: it takes the question "
                 "only after that. Tell it, or call the function that answers",
             )
-        trace = self.trace()
+        trace = scope.trace if scope is not None and scope.node is self else None
         correlation = next(self.numbers)
         future = self._asks[correlation] = asyncio.get_running_loop().create_future()
         try:
-            milliseconds = max(1, round(timeout * 1000))
+            milliseconds = round(timeout * 1000) if timeout > 0.001 else 1
             code = send(self.dispatcher, target, correlation, number, data, milliseconds, trace)
             if code:
                 raise self.closed_error() if code == Code.CLOSED else make_error(
@@ -243,7 +244,7 @@ class Node:
         if self._guard is not None and not self._guard.ag_running:
             with contextlib.suppress(StopIteration):
                 self._guard.aclose().send(None)
-        self.runner.cells.clear()
+        self.scheduler.close()
         for task in list(self._running):  # handlers that were cut off
             if self.loop.is_closed():  # it can cancel nothing
                 task._log_destroy_pending = False  # type: ignore[attr-defined]
@@ -268,7 +269,7 @@ class Node:
             _settle(future, future.set_exception, make_error(number, data.decode(errors="replace")))
             return
         try:
-            answer = self.codec.decode(number, data, None if sender is None else ActorRef(self, sender))
+            answer = self.codec.decode(number, data, sender)
         except Exception as error:
             malformed = make_error(Code.MALFORMED, f"reply {self.codec.name(number)}: {describe(error)}")
             _settle(future, future.set_exception, malformed)
@@ -293,14 +294,9 @@ class _Reader:
 
 def _settle(future: asyncio.Future[Any], end: Callable[[Any], None], outcome: Any) -> None:
     """Ends the wait for a reply, on the loop that waits."""
-
-    def settle() -> None:
-        if not future.done():
-            end(outcome)
-
     loop = future.get_loop()
-    with contextlib.suppress(RuntimeError):  # that loop has ended
-        if loop is asyncio._get_running_loop():
-            settle()
-        else:
-            loop.call_soon_threadsafe(settle)
+    if loop is not asyncio._get_running_loop():
+        with contextlib.suppress(RuntimeError):  # that loop has ended
+            loop.call_soon_threadsafe(_settle, future, end, outcome)
+    elif not future.done():
+        end(outcome)

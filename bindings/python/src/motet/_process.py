@@ -44,7 +44,7 @@ def _at_exit() -> None:
 
 def _in_forked_child() -> None:
     for system in list(_living):
-        system._node.forked = True
+        system._node.forked = system._node.scheduler.closed = True
 
 
 atexit.register(_at_exit)

@@ -1,6 +1,6 @@
 """ActorRunner: the loop that runs the actors of a system. docs/internals/actor-runner.md has its rules.
 
-Knows the polled dispatcher, which has the ready work, and the actors by their numbers.
+Knows the polled dispatcher, which has the ready work, and how actors are created.
 Must never know how an actor handles a message: that is the job of its cell.
 """
 
@@ -9,12 +9,13 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from motet import _native
-from motet._cell import TURN, Cell
+from motet._cell import Cell
 from motet._codes import Code
 from motet.actor import Actor, Handler, Props
 from motet.refs import ActorRef
 
 if TYPE_CHECKING:
+    from motet._native import Claim
     from motet._node import Node
 
 #: The number of deliveries per poll. Between two polls, the loop runs other tasks.
@@ -27,8 +28,7 @@ class ActorRunner:
     def __init__(self, node: Node) -> None:
         self._node = node
         self._batch = _native.batch_new()
-        #: The actors and routers in memory, by their numbers.
-        self.cells: dict[int, Cell] = {}
+        self._cells = node.scheduler.cells
         self._types: dict[str, Props] = {}
 
     def spawn(self, behavior: type[Actor] | Handler | Props, name: str | None, parent: Any = None) -> ActorRef:
@@ -37,15 +37,15 @@ class ActorRunner:
         if props.behavior is None:
             arguments = self._node.codec.pack(props.args or props.kwargs) if props.args or props.kwargs else None
             return ActorRef(self._node, self._create(_native.props_of_type(props.type_name, arguments), props, name, parent))
-        cell = Cell(self._node, next(self._node.numbers), props)
-        self.cells[cell.number] = cell  # before the engine can deliver anything
+        cell = Cell(self._node, next(self._node.numbers), behavior)
+        self._cells[cell.number] = cell  # before the engine can deliver anything
         try:
             described = _native.props_new_polled(self._node.dispatcher, cell.number)
-            cell.self_handle = self._create(described, props, name, parent)
+            cell.attach(self._create(described, props, name, parent))
         except BaseException:
-            self.forget(cell)
+            self._cells.pop(cell.number, None)
             raise
-        return ActorRef(self._node, cell.self_handle)
+        return ActorRef(self._node, cell)
 
     def _create(self, described: Any, props: Props, name: str | None, parent: Any) -> Any:
         for key, value in props.settings.items():
@@ -70,48 +70,60 @@ class ActorRunner:
     def _made(self, number: int, deliveries: list[Any]) -> None:
         """Handles the first deliveries of an actor that the engine has created. Its pre-start names its type or router."""
         told = self._node.codec.unpack(deliveries[0][2]) if deliveries[0][0] == _native.TYPE_PRE_START else {}
-        router = self.cells.get(told.get("props", 0))
+        router = self._cells.get(told.get("props", 0))
         if router is None and "type" not in told:
             _native.dispatcher_complete(self._node.dispatcher, number, len(deliveries), Code.OK, None)  # it ends unbegun
             return
         try:
-            props = router.props if router is not None else self._props_of_type(**told)
+            props = router.behavior if router is not None else self._props_of_type(**told)
         except ValueError as error:
             _native.dispatcher_complete(self._node.dispatcher, number, 0, Code.MALFORMED, f"its arguments: {error}")
             return
-        cell = self.cells[number] = Cell(self._node, number, props)
+        cell = self._cells[number] = Cell(self._node, number, props)
         cell.run(deliveries)
 
     def _props_of_type(self, type: str, arguments: bytes) -> Props:
         return self._types[type]._with_arguments(self._node.codec.unpack(arguments))
 
-    def forget(self, cell: Cell) -> None:
-        self.cells.pop(cell.number, None)
-
     def run_batch(self) -> None:
-        """Runs one batch of what waits; when that takes long, the rest goes back, so that the loop has its turn.
+        """Runs one batch of what waits. The descriptor stays readable while there is more."""
+        scheduler = self._node.scheduler
+        scheduler.start_clock()
+        if self._poll() and not scheduler.is_late():
+            self._poll()
 
-        The descriptor stays readable while there is more.
-        """
-        taken = _native.dispatcher_take(self._node.dispatcher, self._batch, BATCH, 0)
+    def _poll(self) -> bool:
+        """Returns whether an actor was recalled. Its deliveries are then ready for the next poll."""
+        node = self._node
+        taken = _native.dispatcher_take(node.dispatcher, self._batch, BATCH, 0)
         if taken is None:
-            self._node.finish()
-            return
+            node.finish()
+            return False
         claims, answers, requests = taken
         for answer in answers:
-            self._node.answer(*answer)
-        end = self._node.loop.time() + TURN
-        for number, deliveries in claims:
-            # The end of a router cannot go back.
-            if self._node.loop.time() > end and _native.dispatcher_complete(self._node.dispatcher, number, 0, Code.OK, None) == 0:
-                continue
-            cell = self.cells.get(number)
-            if cell is None:
-                self._made(number, deliveries)
-            else:
-                cell.run(deliveries)
+            node.answer(*answer)
+        if claims:
+            self._run_claims(claims)
+        recalled = False
         for request in requests:
-            if request[0] != _native.DELIVERY_CANCEL:
-                self._node.requests.begin(*request)
-            elif request[2] in self.cells:
-                self.cells[request[2]].cancel()
+            kind, cell = request[0], self._cells.get(request[2])
+            if kind == _native.DELIVERY_RECALL:
+                if cell is not None and cell.idle:  # otherwise it reads its state before its next message
+                    recalled = True
+                    cell.complete()
+            elif kind != _native.DELIVERY_CANCEL:
+                node.requests.begin(*request)
+            elif cell is not None:
+                cell.cancel()
+        return recalled
+
+    def _run_claims(self, claims: list[Claim]) -> None:
+        """When the handlers take long, the remaining deliveries go back, so that the loop runs other tasks."""
+        scheduler = self._node.scheduler
+        for number, deliveries in claims:
+            cell = self._cells.get(number)
+            if cell is None:
+                if not scheduler.is_late() or _native.dispatcher_complete(self._node.dispatcher, number, 0, Code.OK, None) != 0:
+                    self._made(number, deliveries)
+            elif not scheduler.is_late() or not cell.complete():  # the end of a router cannot go back
+                cell.run(deliveries)

@@ -6,17 +6,18 @@ Must never know its readers: refs take sender and trace from here without any co
 
 from __future__ import annotations
 
-from contextvars import ContextVar
 from typing import TYPE_CHECKING, Any
+
+from motet import _native
 
 if TYPE_CHECKING:
     from motet._node import Node
 
 
-class Scope:
+class Scope(_native.ScopeBase):
     """Sender and trace context (26 bytes, or None) of messages that are sent now. The sender belongs to node."""
 
-    __slots__ = ("node", "self_handle", "trace")
+    __slots__ = ()
 
     def __init__(self, node: Node, self_handle: Any, trace: bytes | None) -> None:
         self.node = node
@@ -24,4 +25,15 @@ class Scope:
         self.trace = trace
 
 
-current: ContextVar[Scope | None] = ContextVar("motet.scope", default=None)
+class HandlerScope(Scope):
+    """The scope of a handler. Handlers of one actor can share it, until one of them waits."""
+
+    __slots__ = ()
+
+    def asks_itself(self, target: Any) -> bool:
+        """Whether a message to this actor could be handled only after the message that is being handled."""
+        waiting = self.node.scheduler.waiting.get(self.self_handle)
+        return waiting is not None and waiting[1] is self and _native.ref_equal(target, self.self_handle) == 1
+
+
+current = _native.current_scope

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import asyncio
 import math
+import random
 import selectors
 from collections.abc import Callable
 from typing import Any
@@ -22,9 +23,11 @@ MOST_AT_ONCE = 1_000_000
 class SimulatedLoop(asyncio.SelectorEventLoop):
     """Waits in the time of the kit, which passes at once if there is nothing else to do."""
 
-    def __init__(self, kit: Any) -> None:
+    def __init__(self, kit: Any, seed: int) -> None:
         super().__init__(_Selector(kit))
         self._kit = kit
+        #: Chooses the next of the actors that have direct messages.
+        self.random = random.Random(seed)
 
     def start_system(self, config: Any) -> Any:
         return _native.testkit_start(self._kit, 0, config)

@@ -25,6 +25,8 @@ class Timers:
         self._numbers: dict[object, int] = {}
         self._timers: dict[int, tuple[object, Any, bool]] = {}  # key, message, whether it comes once
         self._last = 0
+        #: In seconds; 0: none.
+        self.receive_timeout = 0.0
 
     def start(self, key: object, delay: float, message: Any, interval: float | None, fixed_rate: bool, trace: bytes | None) -> None:
         number = self._numbers.get(key, self._last + 1)
@@ -46,11 +48,7 @@ class Timers:
 
     def set_receive_timeout(self, timeout: float) -> None:
         _native.dispatcher_receive_timeout(self._cell.node.dispatcher, self._cell.number, _nanoseconds(timeout))
-
-    def clear(self) -> None:
-        """The instance has ended. The engine has ended its timers too."""
-        self._numbers.clear()
-        self._timers.clear()
+        self.receive_timeout = timeout
 
     def take(self, payload: bytes) -> Any:
         """Returns the message of a tick; None if its timer no longer exists."""

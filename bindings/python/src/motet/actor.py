@@ -90,7 +90,7 @@ class Actor:
         return self.pre_start(context)
 
 
-class _FunctionActor(Actor):
+class FunctionActor(Actor):
     """An actor that is a function."""
 
     def __init__(self, function: Handler) -> None:
@@ -157,7 +157,7 @@ class Props:
         if not isinstance(self.behavior, type):
             if self.args or self.kwargs:
                 raise TypeError(f"{self.behavior!r} is a function: actors of it are made without arguments")
-            return _FunctionActor(self.behavior)
+            return FunctionActor(self.behavior)
         instance: Actor = self.behavior(*self.args, **self.kwargs)
         return instance
 

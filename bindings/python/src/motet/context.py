@@ -9,95 +9,87 @@ from typing import TYPE_CHECKING, Any
 
 from motet import _native
 from motet._codes import Code
-from motet._scope import Scope
 from motet.actor import Handler, Props
 from motet.errors import Error, make_error
 from motet.refs import ActorRef, outcome, refusal
 
 if TYPE_CHECKING:
-    from motet._cell import Cell
     from motet.actor import Actor
     from motet.system import System
 
 
-class Context(Scope):
+class Context(_native.ContextBase):
     """What an actor can do while it handles a message. It stays valid in tasks that the handler has started."""
 
-    __slots__ = ("_cell", "_type", "_sender", "_data", "_own")
-
-    def __init__(self, cell: Cell, number: int, sender: Any, data: bytes, trace: bytes | None) -> None:
-        self.node = cell.node
-        self.self_handle = cell.self_handle
-        self.trace = trace
-        self._cell = cell
-        self._type = number
-        self._sender = sender
-        self._data = data
-        #: The message of a timer, which was never sent.
-        self._own: Any = None
+    __slots__ = ()
 
     @property
     def self(self) -> ActorRef:
         """The actor itself."""
-        return ActorRef(self.node, self.self_handle)
+        return ActorRef(self._cell.node, self._cell)
 
     @property
     def parent(self) -> ActorRef:
         """The parent of the actor, which supervises it."""
-        return self.node.ref(self.self.path.rpartition("/")[0])
+        return self._cell.node.ref(self.self.path.rpartition("/")[0])
 
     @property
     def sender(self) -> ActorRef | None:
         """The sender of the message; None if there is none."""
-        return None if self._sender is None else ActorRef(self.node, self._sender)
+        return None if self._sender is None else ActorRef(self._cell.node, self._sender)
 
     @property
     def system(self) -> System:
         """The system of the actor."""
-        return self.node.system
-
-    def asks_itself(self, target: Any) -> bool:
-        """Whether a message to this actor could be handled only after the message that is being handled."""
-        return self._cell.handling is self and _native.ref_equal(target, self.self_handle) == 1
+        return self._cell.node.system
 
     def reply(self, message: Any) -> Code:
         """Sends a message to the sender of the current message.
 
         If the reply cannot be delivered, it becomes a dead letter, and the result is still Code.OK.
         """
-        number, data = self.node.codec.encode(message)
-        return outcome(_native.ref_reply(self.self_handle, self._sender, number, data, self.trace))
+        cell = self._cell
+        if (sent := cell.scheduler.send(self._sender, message, cell, self._trace)) is not None:
+            return sent
+        number, data = cell.node.codec.encode(message)
+        return outcome(_native.ref_reply(cell, self._sender, number, data, self._trace))
 
     def forward(self, target: ActorRef, message: Any = None) -> Code:
         """Passes the current message, or another one, to an actor. Replies go to the original sender."""
-        message = self._own if message is None else message
-        number, data = (self._type, self._data) if message is None else self.node.codec.encode(message)
-        return outcome(_native.ref_tell(target._handle, self._sender, number, data, self.trace))
+        cell, encoded = self._cell, self._encoded if message is None else None
+        if encoded is None:  # a payload that has arrived is passed on as it is, with the fields that its class lacks
+            message = self._message if message is None else message
+            if (sent := cell.scheduler.send(target._handle, message, self._sender, self._trace)) is not None:
+                return sent
+            encoded = cell.node.codec.encode(message)
+        return outcome(_native.ref_tell(target._handle, self._sender, *encoded, self._trace))
 
     def stash(self) -> None:
         """Keeps the current message for later. Raises motet.Error with Code.MAILBOX_FULL if the stash is full.
 
         Stashed messages survive a restart. They become dead letters when the actor stops.
         """
-        number, data = (self._type, self._data) if self._own is None else self.node.codec.encode(self._own)
-        code = _native.dispatcher_stash(self.node.dispatcher, self._cell.number, self._sender, number, data, self.trace)
+        number, data = self._encoded or self._cell.node.codec.encode(self._message)
+        code = _native.dispatcher_stash(self._cell.node.dispatcher, self._cell.number, self._sender, number, data, self._trace)
         if code != 0:
-            raise make_error(code, f"stashing {self.node.codec.name(number)}: {_native.code_text(code)}")
+            raise make_error(code, f"stashing {self._cell.node.codec.name(number)}: {_native.code_text(code)}")
 
     def unstash_all(self) -> int:
         """Puts all stashed messages back in front of the waiting ones, in their order. Returns their number."""
-        count = max(_native.dispatcher_unstash_all(self.node.dispatcher, self._cell.number), 0)
-        self._cell.over = self._cell.over or count > 0
+        count = max(_native.dispatcher_unstash_all(self._cell.node.dispatcher, self._cell.number), 0)
+        if count > 0:
+            self._cell.unstashed = True
+            self._cell.wake()  # a task can call this after its handler has ended
         return count
 
     def spawn(self, behavior: type[Actor] | Handler | Props, name: str | None = None) -> ActorRef:
         """Creates a child of this actor, which supervises it. behavior: as for `System.spawn`."""
-        return self.node.runner.spawn(behavior, name, parent=self.self_handle)
+        return self._cell.node.runner.spawn(behavior, name, parent=self._cell)
 
     def child(self, name: str) -> ActorRef | None:
         """The child with this name; None if there is none."""
         try:
-            return ActorRef(self.node, _native.ref_child(self.self_handle, name))
+            return ActorRef(self._cell.node, _native.ref_child(self._cell, name))
         except Error as error:
             if error.code == Code.NOT_FOUND:
                 return None
@@ -105,7 +97,7 @@ class Context(Scope):
 
     def children(self) -> list[ActorRef]:
         """The present children of this actor, including those that are stopping, in no particular order."""
-        return [ActorRef(self.node, child) for child in _native.ref_children(self.self_handle)]
+        return [ActorRef(self._cell.node, child) for child in _native.ref_children(self._cell)]
 
     def become(self, handler: Handler) -> None:
         """Replaces the message handler by a function f(context, message), until `unbecome` or a restart.
@@ -129,14 +121,16 @@ class Context(Scope):
         """Watches an actor on any node: when it stops or its node is lost, this actor receives a motet.Terminated,
         once.
         """
-        self._cell.unwatched.discard(ref)
-        refusal(_native.ref_watch(self.self_handle, ref._handle))
+        if self._cell.needs_resume:
+            self._cell.extras.unwatched.discard(ref)
+        refusal(_native.ref_watch(self._cell, ref._handle))
         return ref
 
     def unwatch(self, ref: ActorRef) -> None:
         """Ends a watch. The actor receives no motet.Terminated afterwards, even if one was already in its mailbox."""
-        self._cell.unwatched.add(ref)
-        refusal(_native.ref_unwatch(self.self_handle, ref._handle))
+        self._cell.extras.unwatched.add(ref)
+        self._cell.needs_resume = True
+        refusal(_native.ref_unwatch(self._cell, ref._handle))
 
     def subscribe(self, events: str | type) -> None:
         """Subscribes this actor to events. See `System.subscribe`."""
@@ -153,7 +147,7 @@ class Context(Scope):
         """
         if delay < 0 or (interval is not None and interval <= 0):
             raise ValueError(f"timer {key!r}: delay {delay} must not be negative, interval {interval} above 0 or None")
-        self._cell.timers.start(key, delay, message, interval, fixed_rate, self.trace)
+        self._cell.extras.timers.start(key, delay, message, interval, fixed_rate, self._trace)
 
     def receive_timeout(self, timeout: float | None) -> None:
         """Sends this actor a motet.ReceiveTimeout whenever it has handled no message for timeout seconds.
@@ -162,8 +156,9 @@ class Context(Scope):
 
         Messages of its own timers do not count.
         """
-        self._cell.timers.set_receive_timeout(timeout or 0)
+        self._cell.extras.timers.set_receive_timeout(timeout or 0)
+        self._cell.needs_resume = True
 
     def cancel_timer(self, key: object) -> None:
         """Cancels a timer. The actor receives no message of it, even if one was already due."""
-        self._cell.timers.cancel(key)
+        self._cell.extras.timers.cancel(key)

@@ -87,7 +87,10 @@ def fields_of(value: Any) -> dict[str, Any]:
         if not dataclasses.is_dataclass(cls):
             raise TypeError(f"{value!r:.80} of {cls.__qualname__} cannot be part of a message")
         names = _field_names[cls] = tuple(field.name for field in dataclasses.fields(cls))
-    return {name: getattr(value, name) for name in names}
+    fields = {}
+    for name in names:  # a comprehension would be a call more for each message
+        fields[name] = getattr(value, name)
+    return fields
 
 
 _field_names: dict[type, tuple[str, ...]] = {}

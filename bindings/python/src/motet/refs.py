@@ -7,7 +7,6 @@ from typing import TYPE_CHECKING, Any, NoReturn
 
 from motet import _native
 from motet._codes import Code
-from motet._scope import current
 from motet.errors import ClosedError, make_error
 
 if TYPE_CHECKING:
@@ -20,13 +19,13 @@ LOOK = 0.002
 _RAISED = frozenset({Code.INVALID, Code.FORKED})
 
 
-class ActorRef:
+class ActorRef(_native.RefBase):
     """A reference to an actor on any node. It can be compared, hashed, and sent in messages.
 
     It stays valid after the actor has stopped. Messages then become dead letters.
     """
 
-    __slots__ = ("_node", "_handle", "_path")
+    __slots__ = ("_path",)
 
     def __init__(self, node: Node, handle: Any) -> None:
         self._node = node
@@ -51,32 +50,13 @@ class ActorRef:
         """
         return _native.ref_name(self._handle)
 
-    def tell(self, message: Any, sender: ActorRef | None = None) -> Code:
-        """Sends a message. Does not block.
-
-        Returns Code.OK if the message was accepted. It can still be lost: delivery is at most once. Messages from one
-        sender to one target stay in order. Any other code is the cause for which the message became a dead letter, such
-        as STOPPED, MAILBOX_FULL or GATED.
-
-        In a handler, the sender is the actor itself, and the message belongs to the current trace. sender: another
-        actor that receives the replies.
-
-        Raises TypeError or ValueError for a message that cannot be sent.
-        """
-        node = self._node
+    def _tell_encoded(self, message: Any, sender: Any, trace: bytes | None) -> Code:
+        """`tell` calls this for a message that is not direct."""
         try:
-            number, data = node.codec.encode(message)
+            number, data = self._node.codec.encode(message)
         except ClosedError as error:  # its type has no number yet
             return refusal(error.code)
-        scope = current.get()
-        if scope is None or scope.node is not node:
-            handle = trace = None
-        else:
-            handle, trace = scope.self_handle, scope.trace
-        if sender is not None:
-            handle = sender._handle
-        code = _native.ref_tell(self._handle, handle, number, data, trace)
-        return _OK if code == 0 else outcome(code)
+        return outcome(_native.ref_tell(self._handle, sender, number, data, trace))
 
     async def ask(self, message: Any, timeout: float = 5.0) -> Any:
         """Sends a message, and returns the first reply. Waits at most timeout seconds.
@@ -146,6 +126,8 @@ class ActorRef:
 
 def outcome(code: int) -> Code:
     """The result of a sent message. What the receiver does with it is not a failure of the sender."""
+    if code == 0:
+        return _OK
     return refusal(code) if code == Code.FORKED else Code(code)
 
 

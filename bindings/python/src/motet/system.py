@@ -22,11 +22,10 @@ from motet._codes import Code
 from motet._log import LogReader, SystemLog
 from motet._node import Node
 from motet._requests import RequestScope
-from motet._scope import current
+from motet._scope import HandlerScope, current
 from motet.actor import Actor, Handler, Props
 from motet.cluster import Cluster
 from motet.config import make_config
-from motet.context import Context
 from motet.errors import Error, make_error
 from motet.refs import LOOK, ActorRef
 from motet.shutdown import Shutdown, ShutdownReason
@@ -332,7 +331,7 @@ class System:
             self._end_log()
             return
         scope = current.get()
-        if isinstance(scope, (Context, RequestScope)) and scope.node is node:
+        if isinstance(scope, (HandlerScope, RequestScope)) and scope.node is node:
             contextvars.Context().run(node.submit, self._shut_down(reason, from_phase, timeout))
             return
         milliseconds = -1 if timeout is None else round(timeout * 1000)

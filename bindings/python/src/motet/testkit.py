@@ -47,10 +47,11 @@ class TestKit:
 
     def __init__(self, seed: int = 1) -> None:
         self._kit = _native.testkit_new(seed)
+        self._seed = seed
 
     def run(self, story: Coroutine[Any, Any, _T], within: float = 3600.0) -> _T:
         """Runs a coroutine, and returns its result. Raises asyncio.TimeoutError after `within` simulated seconds."""
-        with asyncio.Runner(loop_factory=lambda: SimulatedLoop(self._kit)) as runner:
+        with asyncio.Runner(loop_factory=lambda: SimulatedLoop(self._kit, self._seed)) as runner:
             return runner.run(asyncio.wait_for(story, within))
 
     @property

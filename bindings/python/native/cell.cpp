@@ -1,0 +1,195 @@
+#include "direct.h"
+
+namespace motet::python {
+
+// (context, variables, result, exception) of a handler. Takes the exception that is set if there is no result.
+static Object make_outcome(const Object &context, const Object &variables, const Object &result) {
+    if (result) {
+        return Object(PyTuple_Pack(4, context.get(), variables.get(), result.get(), Py_None));
+    }
+    PyObject *type, *value, *traceback;
+    PyErr_Fetch(&type, &value, &traceback);
+    PyErr_NormalizeException(&type, &value, &traceback);
+    const Object owned[] = {Object(type), Object(value), Object(traceback)};
+    PyException_SetTraceback(value, traceback ? traceback : Py_None);
+    return Object(PyTuple_Pack(4, context.get(), Py_None, Py_None, value));
+}
+
+CellBase::~CellBase() {
+    for (; count > 0; --count) {
+        PyMem_Free(std::exchange(last, last->next));
+    }
+    motet_ref_free(ref);
+}
+
+Object CellBase::attach(PyObject *handle) {
+    const auto *own = static_cast<motet_ref_t *>(PyCapsule_GetPointer(handle, "motet_ref_t"));
+    if (own && !ref) {
+        ref = motet_ref_retain(own);
+        state_address = reinterpret_cast<const uint32_t *>(static_cast<uintptr_t>(motet_direct_state(ref)));
+    }
+    return own ? none() : Object();
+}
+
+Object CellBase::push(PyObject *message, PyObject *sender, PyObject *trace) {
+    const Object encoded = state() & MOTET_DIRECT_CHECKED ? call_method(object(), constants.encode, message) : none();
+    if (!encoded) {
+        return Object();
+    }
+    // The lock is held from here until the message is in the ring. So no TURN is handled in between.
+    uint32_t seen = state();
+    if (!(seen & MOTET_DIRECT_OPEN) && !closed) {
+        const int64_t bound = motet_direct_open(ref);
+        capacity = bound < 0 ? 0 : static_cast<uint32_t>(bound);
+        seen = state();
+    }
+    if (!(seen & MOTET_DIRECT_OPEN) || closed) {
+        return none();
+    }
+    if (count > capacity) {
+        return call_method(object(), constants.refuse, message, sender, trace);
+    }
+    auto *added = static_cast<DirectMessage *>(PyMem_Malloc(sizeof(DirectMessage)));
+    if (!added) {
+        return Object(PyErr_NoMemory());
+    }
+    *added = {last ? last->next : added, Py_NewRef(message),       Py_NewRef(sender),
+              Py_NewRef(trace),          Py_NewRef(encoded.get()), seen};
+    if (last) {
+        last->next = added;
+    }
+    last = added;
+    ++count;
+    SchedulerBase &owner = *SchedulerBase::from(scheduler);
+    return !idle || owner.add(*this) ? Object::share(owner.accepted) : Object();
+}
+
+// Moves the first message into a context. Uses the previous context again, unless its handler has kept it.
+bool CellBase::take(Object &context) {
+    DirectMessage *first = last->next;
+    last->next = first->next;
+    last = --count > 0 ? last : nullptr;
+    Object message(first->message), sender(first->sender), trace(first->trace), encoded(first->encoded);
+    PyMem_Free(first);
+    if (!context || Py_REFCNT(context.get()) > 1) {
+        auto *type = reinterpret_cast<PyTypeObject *>(SchedulerBase::from(scheduler)->context_class);
+        context = Object(PyType_GenericAlloc(type, 0));
+        if (!context) {
+            return false;
+        }
+        assign(ContextBase::from(context.get())->cell, object());
+    }
+    ContextBase &filled = *ContextBase::from(context.get());
+    message = Object(std::exchange(filled.message, message.release()));
+    sender = Object(std::exchange(filled.sender, sender.release()));
+    trace = Object(std::exchange(filled.trace, trace.release()));
+    encoded = Object(std::exchange(filled.encoded, encoded.release()));
+    return true;
+}
+
+Object CellBase::dispatch(PyObject *context) {
+    const Object handler = Object::share(receive), actor = Object::share(instance);  // a handler can replace them
+    PyObject *message = ContextBase::from(context)->message;
+    if (!PyDict_CheckExact(handler.get())) {
+        return call(handler.get(), context, message);
+    }
+    PyObject *name = PyDict_GetItem(handler.get(), reinterpret_cast<PyObject *>(Py_TYPE(message)));
+    return call_method(actor.get(), name ? name : constants.receive, context, message);
+}
+
+// Returns None, or the outcome of a handler that has not returned None. untraced: makes the context variables for a
+// message without a trace; it is looked up once for many messages.
+Object CellBase::handle_next(Object &context, Object &untraced) {
+    if (!take(context)) {
+        return Object();
+    }
+    handled_direct = true;
+    PyObject *trace = ContextBase::from(context.get())->trace;
+    if (trace == Py_None && !untraced) {
+        untraced = Object::share(PyDict_GetItem(SchedulerBase::from(scheduler)->variables, object()));
+    }
+    const Object variables = trace == Py_None && untraced ? Object(PyObject_CallNoArgs(untraced.get()))
+                                                          : call_method(object(), constants.variables_for, trace);
+    const Object result =
+        variables ? call(constants.run_in_variables, variables.get(), constants.handle_message, context.get())
+                  : Object();
+    // A lambda that sends a message returns the code.
+    const bool is_done = result.get() == Py_None || result.get() == SchedulerBase::from(scheduler)->accepted;
+    return is_done ? none() : make_outcome(context, variables, result);
+}
+
+// Returns None when the condition is false or no message is left, False when the event loop or the engine comes first,
+// or the outcome of a handler.
+template <class Condition> Object CellBase::handle_while(Condition may_begin) {
+    const SchedulerBase &owner = *SchedulerBase::from(scheduler);
+    Object context, untraced;
+    while (!unstashed && !owner.closed) {
+        if (!last || !may_begin(*last->next)) {
+            return none();
+        }
+        if (state() & MOTET_DIRECT_INTERRUPTED) {
+            break;
+        }
+        if (Object outcome = handle_next(context, untraced); outcome.get() != Py_None) {
+            return outcome;
+        }
+        if (owner.is_past_deadline()) {
+            break;
+        }
+    }
+    return boolean(false);
+}
+
+Object CellBase::handle_before(PyObject *arrival) {
+    const auto number = static_cast<uint32_t>(PyLong_AsUnsignedLongMask(arrival));
+    Object outcome = handle_while(
+        [number](const DirectMessage &first) { return number != 0 && static_cast<int32_t>(number - first.state) > 0; });
+    return outcome.get() == Py_None && motet_ref_interrupted(ref) ? boolean(false) : std::move(outcome);
+}
+
+bool CellBase::run_slice(int most) {
+    if (!std::exchange(idle, false)) {
+        return true;
+    }
+    const Object outcome = handle_while([&](const DirectMessage &) { return most-- > 0 && !has_engine_work(); });
+    if (!outcome) {
+        idle = true;
+        return false;
+    }
+    if (PyTuple_CheckExact(outcome.get())) {
+        return static_cast<bool>(call_method(object(), constants.resume, outcome.get()));
+    }
+    if (has_engine_work()) {
+        return static_cast<bool>(call_method(object(), constants.complete));
+    }
+    return static_cast<bool>(needs_resume ? call_method(object(), constants.resume, Py_None) : pause());
+}
+
+Object CellBase::pause() {
+    make_room();
+    idle = true;
+    return last || has_engine_work() ? wake() : none();
+}
+
+Object CellBase::wake() { return !idle || SchedulerBase::from(scheduler)->add(*this) ? none() : Object(); }
+
+Object CellBase::make_room() {
+    if ((state() & MOTET_DIRECT_FULL) && count <= capacity) {
+        motet_direct_make_room(ref);
+    }
+    return none();
+}
+
+Object CellBase::close() {
+    closed = true;
+    idle = false;
+    Object left(PyList_New(0));
+    for (Object context; left && last;) {
+        if (!take(context) || PyList_Append(left.get(), context.get()) < 0) {
+            return Object();
+        }
+    }
+    return left;
+}
+
+}  // namespace motet::python

@@ -1,0 +1,165 @@
+#include "direct.h"
+
+#include <cstddef>
+
+// The structs have a base class. Their layout is plain all the same.
+#pragma GCC diagnostic ignored "-Winvalid-offsetof"
+
+namespace motet::python {
+
+static PyMemberDef object_field(const char *name, size_t offset) {
+    return {name, T_OBJECT_EX, static_cast<Py_ssize_t>(offset), 0, nullptr};
+}
+
+static PyMemberDef flag_field(const char *name, size_t offset) {
+    return {name, T_BOOL, static_cast<Py_ssize_t>(offset), 0, nullptr};
+}
+
+static PyTypeObject *make_context_class() {
+    static PyMemberDef fields[] = {object_field("_cell", offsetof(ContextBase, cell)),
+                                   object_field("_message", offsetof(ContextBase, message)),
+                                   object_field("_sender", offsetof(ContextBase, sender)),
+                                   object_field("_trace", offsetof(ContextBase, trace)),
+                                   object_field("_encoded", offsetof(ContextBase, encoded)),
+                                   {}};
+    static PyMethodDef methods[] = {{}};
+    return ContextBase::make_class("motet._native.ContextBase", fields, methods);
+}
+
+static PyTypeObject *make_scope_class() {
+    static PyMemberDef fields[] = {object_field("node", offsetof(ScopeBase, node)),
+                                   object_field("self_handle", offsetof(ScopeBase, self_handle)),
+                                   object_field("trace", offsetof(ScopeBase, trace)),
+                                   {}};
+    static PyMethodDef methods[] = {{}};
+    return ScopeBase::make_class("motet._native.ScopeBase", fields, methods);
+}
+
+static PyObject *tell(PyObject *self, PyObject *const *arguments, Py_ssize_t count, PyObject *names) {
+    PyObject *values[] = {count > 0 ? arguments[0] : nullptr, count > 1 ? arguments[1] : Py_None};
+    bool is_valid = count <= 2;
+    for (Py_ssize_t i = 0; names && i < PyTuple_Size(names); ++i) {
+        PyObject *name = PyTuple_GetItem(names, i);
+        const int place = PyUnicode_CompareWithASCIIString(name, "sender") == 0 ? 1 : 0;
+        is_valid = is_valid && count <= place && (place == 1 || PyUnicode_CompareWithASCIIString(name, "message") == 0);
+        values[place] = arguments[count + i];
+    }
+    return is_valid && values[0] ? RefBase::from(self)->tell(values[0], values[1]).release()
+                                 : PyErr_Format(PyExc_TypeError, "tell() takes a message, and optionally a sender");
+}
+
+// The text is the same as in _native.pyi.
+static constexpr const char *kAboutTell = R"(tell($self, /, message, sender=None)
+--
+
+Sends a message. Does not block.
+
+Returns Code.OK if the message was accepted. It can still be lost: delivery is at most once. Messages from one
+sender to one target stay in order. Any other code is the cause for which the message became a dead letter, such
+as STOPPED, MAILBOX_FULL or GATED.
+
+In a handler, the sender is the actor itself, and the message belongs to the current trace. sender: another
+actor that receives the replies.
+
+Do not change the message afterwards: an actor of this system can receive the object itself.
+
+Raises TypeError or ValueError for a message that cannot be sent.)";
+
+static PyTypeObject *make_ref_class() {
+    static PyMemberDef fields[] = {
+        object_field("_node", offsetof(RefBase, node)), object_field("_handle", offsetof(RefBase, handle)), {}};
+    static PyMethodDef methods[] = {
+        {"tell", reinterpret_cast<PyCFunction>(tell), METH_FASTCALL | METH_KEYWORDS, kAboutTell}, {}};
+    return RefBase::make_class("motet._native.RefBase", fields, methods);
+}
+
+static PyTypeObject *make_cell_class() {
+    static PyMemberDef fields[] = {object_field("scheduler", offsetof(CellBase, scheduler)),
+                                   object_field("instance", offsetof(CellBase, instance)),
+                                   object_field("receive", offsetof(CellBase, receive)),
+                                   flag_field("idle", offsetof(CellBase, idle)),
+                                   flag_field("unstashed", offsetof(CellBase, unstashed)),
+                                   flag_field("handled_direct", offsetof(CellBase, handled_direct)),
+                                   flag_field("needs_resume", offsetof(CellBase, needs_resume)),
+                                   {}};
+    static PyMethodDef methods[] = {method<&CellBase::attach>("attach"),
+                                    method<&CellBase::dispatch>("dispatch"),
+                                    method<&CellBase::handle_before>("handle_before"),
+                                    method<&CellBase::pause>("pause"),
+                                    method<&CellBase::wake>("wake"),
+                                    method<&CellBase::make_room>("make_room"),
+                                    method<&CellBase::close>("close_mailbox"),
+                                    {}};
+    return CellBase::make_class("motet._native.CellBase", fields, methods);
+}
+
+static PyTypeObject *make_scheduler_class() {
+    static PyMemberDef fields[] = {object_field("dispatcher", offsetof(SchedulerBase, dispatcher)),
+                                   object_field("cells", offsetof(SchedulerBase, cells)),
+                                   object_field("shapes", offsetof(SchedulerBase, shapes)),
+                                   object_field("variables", offsetof(SchedulerBase, variables)),
+                                   object_field("context_class", offsetof(SchedulerBase, context_class)),
+                                   object_field("accepted", offsetof(SchedulerBase, accepted)),
+                                   object_field("ready", offsetof(SchedulerBase, ready)),
+                                   flag_field("scheduled", offsetof(SchedulerBase, scheduled)),
+                                   flag_field("simulated", offsetof(SchedulerBase, simulated)),
+                                   flag_field("closed", offsetof(SchedulerBase, closed)),
+                                   {}};
+    static PyMethodDef methods[] = {method<&SchedulerBase::send>("send"),
+                                    method<&SchedulerBase::run_ready>("run_ready"),
+                                    method<&SchedulerBase::start_clock>("start_clock"),
+                                    method<&SchedulerBase::is_late>("is_late"),
+                                    {}};
+    return SchedulerBase::make_class("motet._native.SchedulerBase", fields, methods);
+}
+
+static PyObject *handle_message(PyObject *, PyObject *context) {
+    const ContextBase &handled = *ContextBase::from(context);
+    return (handled.encoded == Py_None ? CellBase::from(handled.cell)->dispatch(context)
+                                       : call_method(handled.cell, constants.receive_checked, context))
+        .release();
+}
+
+static bool make_constants() {
+    static PyMethodDef handler = {"handle_message", handle_message, METH_O, nullptr};
+    const std::pair<PyObject **, const char *> names[] = {
+        {&constants.receive, "receive"},     {&constants.variables_for, "variables_for"},
+        {&constants.resume, "resume"},       {&constants.refuse, "refuse"},
+        {&constants.encode, "encode"},       {&constants.receive_checked, "receive_checked"},
+        {&constants.fields_of, "fields_of"}, {&constants.schedule, "schedule"},
+        {&constants.scheduler, "scheduler"}, {&constants.tell_encoded, "_tell_encoded"},
+        {&constants.complete, "complete"}};
+    for (const auto &[constant, text] : names) {
+        if (!(*constant = PyUnicode_InternFromString(text))) {
+            return false;
+        }
+    }
+    const Object module(PyImport_ImportModule("contextvars"));
+    const Object variables(module ? PyObject_GetAttrString(module.get(), "Context") : nullptr);
+    const Object variable_class(variables ? PyObject_GetAttrString(module.get(), "ContextVar") : nullptr);
+    const Object name(variable_class ? Py_BuildValue("(s)", "motet.scope") : nullptr);
+    const Object without_scope(name ? Py_BuildValue("{sO}", "default", Py_None) : nullptr);
+    return without_scope &&
+           (constants.current_scope = PyObject_Call(variable_class.get(), name.get(), without_scope.get())) &&
+           (constants.get_scope = PyObject_GetAttrString(constants.current_scope, "get")) &&
+           (constants.run_in_variables = PyObject_GetAttrString(variables.get(), "run")) &&
+           (constants.handle_message = PyCFunction_NewEx(&handler, nullptr, nullptr)) &&
+           (constants.context_class = make_context_class()) && (constants.scheduler_class = make_scheduler_class()) &&
+           (constants.scope_class = make_scope_class()) && (constants.ref_class = make_ref_class()) &&
+           (constants.cell_class = make_cell_class());
+}
+
+bool add_classes(PyObject *module) {
+    if (!constants.cell_class && !make_constants()) {
+        return false;
+    }
+    for (PyTypeObject *added : {constants.cell_class, constants.context_class, constants.scheduler_class,
+                                constants.scope_class, constants.ref_class}) {
+        if (PyModule_AddType(module, added) < 0) {
+            return false;
+        }
+    }
+    return PyModule_AddObjectRef(module, "current_scope", constants.current_scope) == 0;
+}
+
+}  // namespace motet::python

@@ -1,0 +1,171 @@
+// The path of a direct message (docs/internals/direct-messages.md), as base classes for the classes in Python.
+// Knows: the direct mailbox, the state of an actor, the list of ready actors. Must never know: the rare cases. It calls
+// methods of the derived classes for them, which are written in Python. _native.pyi describes both sides.
+//
+// The interpreter lock is the only lock. A call of Python or a new object can release it, or run any code.
+#pragma once
+
+#include "object.h"
+
+#include <motet/direct.h>
+#include <motet/trace.h>
+
+namespace motet::python {
+
+struct SchedulerBase;
+
+// A message in a direct mailbox.
+struct DirectMessage {
+    DirectMessage *next;
+    PyObject *message;
+    PyObject *sender;   // a cell, or None
+    PyObject *trace;    // bytes, or None
+    PyObject *encoded;  // (type, payload) from the time of sending if messages are checked, else None
+    uint32_t state;
+};
+
+struct ContextBase : Instance<ContextBase> {
+    PyObject *cell;
+    PyObject *message;
+    PyObject *sender;
+    PyObject *trace;
+    PyObject *encoded;
+
+    void each_object(auto visit) {
+        for (PyObject **field : {&cell, &message, &sender, &trace, &encoded}) {
+            visit(*field);
+        }
+    }
+};
+
+struct ScopeBase : Instance<ScopeBase> {
+    PyObject *node;
+    PyObject *self_handle;
+    PyObject *trace;
+
+    void each_object(auto visit) {
+        for (PyObject **field : {&node, &self_handle, &trace}) {
+            visit(*field);
+        }
+    }
+};
+
+struct RefBase : Instance<RefBase> {
+    PyObject *node;
+    PyObject *handle;
+
+    void each_object(auto visit) {
+        visit(node);
+        visit(handle);
+    }
+
+    // sender: a reference, or None.
+    Object tell(PyObject *message, PyObject *sender);
+};
+
+struct CellBase : Instance<CellBase> {
+    PyObject *scheduler;
+    PyObject *instance;
+    PyObject *receive;
+    motet_ref_t *ref;
+    const uint32_t *state_address;  // nullptr: the actor accepts no direct messages
+    DirectMessage *last;            // of a ring, so that its next is the first
+    uint32_t count;
+    uint32_t capacity;
+    bool idle;   // Python has the turn, and no handler runs or waits
+    bool ready;  // it is in the list of its scheduler
+    bool closed;
+    bool unstashed;
+    bool handled_direct;
+    bool needs_resume;
+
+    ~CellBase();
+
+    void each_object(auto visit) {
+        for (PyObject **field : {&scheduler, &instance, &receive}) {
+            visit(*field);
+        }
+        for (DirectMessage *each = last; each; each = each->next == last ? nullptr : each->next) {
+            for (PyObject **field : {&each->message, &each->sender, &each->trace, &each->encoded}) {
+                visit(*field);
+            }
+        }
+    }
+
+    uint32_t state() const { return state_address ? __atomic_load_n(state_address, __ATOMIC_SEQ_CST) : 0; }
+
+    // Appends a message. Returns None if the engine must take it, and otherwise its code.
+    Object push(PyObject *message, PyObject *sender, PyObject *trace);
+    // Handles some direct messages, as the scheduler does for each ready actor. Returns false after an exception.
+    bool run_slice(int most);
+
+    Object attach(PyObject *handle);
+    Object dispatch(PyObject *context);
+    Object handle_before(PyObject *arrival);
+    Object pause();
+    Object wake();
+    Object make_room();
+    Object close();
+
+  private:
+    bool has_engine_work() const { return unstashed || (state() & (MOTET_DIRECT_MAIL | MOTET_DIRECT_INTERRUPTED)); }
+    bool take(Object &context);
+    Object handle_next(Object &context, Object &untraced);
+    template <class Condition> Object handle_while(Condition may_begin);
+};
+
+struct SchedulerBase : Instance<SchedulerBase> {
+    PyObject *dispatcher;
+    PyObject *cells;
+    PyObject *shapes;
+    PyObject *variables;
+    PyObject *context_class;
+    PyObject *accepted;
+    PyObject *ready;
+    int64_t deadline;
+    bool scheduled;
+    bool simulated;
+    bool closed;
+
+    void each_object(auto visit) {
+        for (PyObject **field : {&dispatcher, &cells, &shapes, &variables, &context_class, &accepted, &ready}) {
+            visit(*field);
+        }
+    }
+
+    // Returns the cell of this scheduler that a handle stands for, or nullptr.
+    CellBase *cell_of(PyObject *handle);
+    // Appends an actor to the ready ones. Returns false after an exception.
+    bool add(CellBase &cell);
+    bool is_past_deadline() const;
+
+    Object send(PyObject *target, PyObject *message, PyObject *sender, PyObject *trace);
+    Object run_ready();
+    Object start_clock();
+    Object is_late() { return boolean(is_past_deadline()); }
+};
+
+// The classes and names that exist once in the process.
+struct Constants {
+    PyTypeObject *cell_class, *context_class, *scheduler_class, *scope_class, *ref_class;
+    PyObject *current_scope;     // a context variable
+    PyObject *get_scope;         // its method get
+    PyObject *run_in_variables;  // contextvars.Context.run
+    PyObject *handle_message;    // a function of a context, which calls its handler
+    PyObject *receive, *variables_for, *resume, *complete, *refuse, *encode, *receive_checked, *fields_of, *schedule,
+        *scheduler, *tell_encoded;
+};
+inline Constants constants;
+
+// Returns nullptr for any other object.
+inline CellBase *as_cell(PyObject *object) {
+    return PyObject_TypeCheck(object, constants.cell_class) ? CellBase::from(object) : nullptr;
+}
+
+// Whether a message is small, and its fields have their shapes (_shapes.py). fields: None fits no message.
+bool fits_shape(PyObject *message, PyObject *fields, SchedulerBase &scheduler);
+
+// Returns false after an exception.
+bool add_classes(PyObject *module);
+
+}  // namespace motet::python

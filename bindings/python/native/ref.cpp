@@ -1,0 +1,25 @@
+#include "direct.h"
+
+namespace motet::python {
+
+Object RefBase::tell(PyObject *message, PyObject *sender) {
+    if (!node || !handle || (sender != Py_None && !PyObject_TypeCheck(sender, constants.ref_class))) {
+        return Object(PyErr_Format(PyExc_TypeError, "the sender must be a motet.ActorRef or None, not %R", sender));
+    }
+    const Object found(PyObject_CallNoArgs(constants.get_scope));
+    const CellBase *cell = as_cell(handle);
+    const Object scheduler =
+        cell ? Object::share(cell->scheduler) : Object(PyObject_GetAttr(node, constants.scheduler));
+    if (!found || !scheduler) {
+        return Object();
+    }
+    const ScopeBase *scope = found.get() == Py_None ? nullptr : ScopeBase::from(found.get());
+    const bool is_own = scope && scope->node == node;
+    PyObject *from = sender != Py_None ? RefBase::from(sender)->handle : is_own ? scope->self_handle : Py_None;
+    PyObject *trace = is_own ? scope->trace : Py_None;
+    Object code = SchedulerBase::from(scheduler.get())->send(handle, message, from, trace);
+    return code.get() == Py_None ? call_method(object(), constants.tell_encoded, message, from, trace)
+                                 : std::move(code);
+}
+
+}  // namespace motet::python

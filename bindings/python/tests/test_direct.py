@@ -1,0 +1,665 @@
+"""Direct messages: the rules of docs/internals/direct-messages.md. A direct message arrives as the object that was sent."""
+
+import asyncio
+import contextvars
+import dataclasses
+import datetime
+import enum
+import gc
+import random
+import threading
+import time
+import uuid
+import weakref
+from typing import Any, Literal
+
+import pytest
+from conftest import LOCAL, PATIENCE, run_local, until
+
+import motet
+from motet import Code
+from motet.testkit import Probe, TestKit
+
+
+@motet.message("direct.Note")
+class Note:
+    word: str = ""
+    number: int = 0
+    padding: bytes = b""
+
+
+@motet.message("direct.Box")
+class Box:
+    items: list[int]
+
+
+LARGE = bytes(1024)
+
+
+class Recorder(motet.Actor):
+    """Keeps all messages. The word of a Note is a command."""
+
+    def __init__(self, seen, gate=None):
+        self.seen = seen
+        self.gate = gate
+        self.stashes = False
+
+    def post_restart(self, context, reason):
+        self.seen.append(Note("restarted"))
+
+    def receive(self, context, message):
+        word = getattr(message, "word", "")
+        if self.stashes and word != "unstash":
+            return context.stash()
+        self.seen.append(message)
+        match word:
+            case "fail":
+                raise RuntimeError("as told")
+            case "unknown":
+                return motet.UNHANDLED
+            case "stop":
+                context.stop()
+            case "ask":
+                context.reply(Note("answer"))
+            case "wait":
+                return self.gate.wait()
+            case "stash":
+                self.stashes = True
+            case "unstash":
+                self.stashes = False
+                context.unstash_all()
+        return None
+
+
+def words(seen):
+    return " ".join(message.word for message in seen)
+
+
+async def arrives(target, seen, message, **keys):
+    """Sends a message, and returns what the target has received."""
+    count = len(seen)
+    assert target.tell(message, **keys) is Code.OK
+    await until(lambda: len(seen) > count, "the message has arrived")
+    return seen[-1]
+
+
+def dead_letters(system):
+    probe = Probe(system)
+    system.subscribe(probe.ref, "dead-letters")
+    return probe
+
+
+def test_tell_reply_and_forward_keep_the_object():
+    async def main(system):
+        probe, note = Probe(system), Note("a")
+        echo = system.spawn(lambda context, message: context.reply(message))
+        relay = system.spawn(lambda context, message: context.forward(echo))
+        probe.tell(relay, note)
+        assert await probe.expect(Note) is note
+        assert probe.sender == echo
+
+    run_local(main)
+
+
+def test_tell_takes_its_arguments_by_name_too():
+    async def main(system):
+        probe, other = Probe(system), Probe(system)
+        probe.ref.tell(sender=other.ref, message=Note())
+        assert await probe.expect(Note) and probe.sender == other.ref
+        for arguments, names in [((), {}), ((Note(), "a"), {}), ((Note(),), {"message": Note()}), ((Note(),), {"to": None})]:
+            with pytest.raises(TypeError, match="sender"):
+                probe.ref.tell(*arguments, **names)
+
+    run_local(main)
+
+
+def test_a_reference_from_the_engine_is_direct_too():
+    async def main(system):
+        seen, note = [], Note()
+        system.spawn(motet.Props(Recorder, seen), "target")
+        assert await arrives(await system.resolve("/user/target"), seen, note) is note
+        system.register_actor("recorder", motet.Props(Recorder, seen))
+        made = system.spawn(motet.Props.of_type("recorder"))
+        await made.ask(Note("ask"))
+        assert await arrives(made, seen, note) is note
+
+    run_local(main)
+
+
+def test_other_targets_get_a_copy():
+    async def main(system):
+        seen, note = [], Note()
+        props = motet.Props(Recorder, seen)
+        for other in (motet.pool(props, motet.routing.RoundRobin(), 2), props.with_setting("mailbox", "newest")):
+            received = await arrives(system.spawn(other), seen, note)
+            assert received == note and received is not note
+
+    run_local(main, **{"actor.mailbox.newest.overflow": "drop-oldest"})
+
+
+def test_a_sender_of_another_system_makes_a_copy():
+    async def main(system):
+        seen, note = [], Note()
+        target = system.spawn(motet.Props(Recorder, seen))
+        async with motet.System(LOCAL) as other:
+            assert await arrives(target, seen, note, sender=Probe(other).ref) is not note
+        assert await arrives(target, seen, note, sender=system.ref("/user")) is not note
+        assert await arrives(target, seen, note, sender=Probe(system).ref) is note
+
+    run_local(main)
+
+
+class Color(enum.Enum):
+    RED = "red"
+
+
+class Text(str):
+    pass
+
+
+@dataclasses.dataclass(frozen=True)
+class Tree:
+    size: float
+    children: list["Tree"] = dataclasses.field(default_factory=list)
+
+
+@dataclasses.dataclass(frozen=True)
+class Oak(Tree):
+    pass
+
+
+@dataclasses.dataclass
+class Doubled:
+    number: int
+
+    def __post_init__(self):
+        self.number *= 2
+
+
+def message_with(hint, value, codec=""):
+    name = f"direct.Value{uuid.uuid4().hex}{codec}"
+    return motet.message(name)(dataclasses.make_dataclass("Value", [("value", hint)], frozen=True))(value)
+
+
+UNCHANGED = [
+    (int, -(2**63)),
+    (float, 1.5),
+    (str, "ä" * 500),
+    (bytes, bytes(1000)),
+    (bool, True),
+    (int | None, None),
+    (int | str, "a"),
+    (list[int] | None, [1]),
+    (list[str], ["a"]),
+    (tuple[int, ...], (1, 2)),
+    (tuple[int, str], (1, "a")),
+    (frozenset[int], frozenset({1})),
+    (dict[str, list[float]], {"a": [1.0]}),
+    (Any, {"a": [1, None, b"b"], 2: 1.0}),
+    (Literal["a", 1], "a"),
+    (Color, Color.RED),
+    (uuid.UUID, uuid.UUID(int=1)),
+    (datetime.date, datetime.date(2026, 1, 2)),
+    (Tree, Tree(1.0, [Tree(2.0)])),
+]
+
+#: The hint, the value that is sent, and the value that arrives.
+COPIED = [
+    (float, 1, 1.0),
+    (str, Text("a"), "a"),
+    (bytes, bytearray(b"a"), b"a"),
+    (bytes, None, b""),
+    (list[int], (1,), [1]),
+    (tuple[int, ...], [1], (1,)),
+    (list[float], [1.0, 2], [1.0, 2.0]),
+    (dict[str, float], {"a": 1}, {"a": 1.0}),
+    (Any, (1,), [1]),
+    (Any, Tree(1.0), {"size": 1.0, "children": []}),
+    (Color, "red", Color.RED),
+    (Color | str, Color.RED, "red"),
+    (list[int] | tuple[int, ...], (1,), [1]),
+    (Tree, Oak(1.0), Tree(1.0)),
+    (Tree, Tree(1.0, [Tree(2)]), Tree(1.0, [Tree(2.0)])),
+    (Doubled, Doubled(1), Doubled(2)),
+    (datetime.datetime, datetime.datetime.fromisoformat("2026-01-02T03:00+01:00"), datetime.datetime.fromisoformat("2026-01-02T02:00Z")),
+    (str, "ä" * 512, "ä" * 512),
+    (bytes, LARGE, LARGE),
+    (list[int], [0] * 1024, [0] * 1024),
+]
+
+
+def test_values_that_decoding_keeps_are_direct():
+    async def main(system):
+        seen = []
+        target = system.spawn(motet.Props(Recorder, seen), "target")
+        for hint, value in [*UNCHANGED, (motet.ActorRef, target)]:
+            message = message_with(hint, value)
+            assert await arrives(target, seen, message) is message, hint
+            assert repr(await arrives(system.ref("/user/*"), seen, message)) == repr(message)
+
+    run_local(main)
+
+
+def test_large_and_converted_values_are_copied():
+    async def main(system):
+        seen = []
+        target = system.spawn(motet.Props(Recorder, seen))
+        for hint, value, expected in COPIED:
+            message = message_with(hint, value)
+            received = await arrives(target, seen, message)
+            assert received is not message and repr(received.value) == repr(expected), hint
+        for message in (message_with(int, 1, "+json"), motet.Message("direct.Note", {}), message_with(motet.ActorRef, system.ref("/user"))):
+            assert await arrives(target, seen, message) is not message
+
+    run_local(main)
+
+
+def test_invalid_values_fail_as_if_they_were_encoded():
+    async def main(system):
+        seen, letters, cycle = [], dead_letters(system), []
+        cycle.append(cycle)
+        target = system.spawn(motet.Props(Recorder, seen))
+        for hint, value in [(int, 2**64), (str, "\ud800"), (Any, object()), (Any, cycle)]:
+            with pytest.raises((TypeError, ValueError)):
+                target.tell(message_with(hint, value))
+        with pytest.raises(TypeError, match="is not a message"):
+            target.tell(Tree(1.0))
+        for hint, value in [(int, "a"), (int, True), (Literal["a"], "b"), (tuple[int, int], (1,)), (dict[str, int], {1: 1})]:
+            target.tell(message_with(hint, value))
+            assert (await letters.expect(motet.DeadLetter)).cause is Code.UNHANDLED
+        assert not seen
+
+    run_local(main)
+
+
+def test_only_a_sampled_trace_makes_a_copy():
+    async def main(system):
+        seen, traces, note = [], [], Note()
+
+        def record(context, message):
+            traces.append(motet.current_traceparent())
+            seen.append(message)
+
+        target = system.spawn(record)
+        relay = system.spawn(lambda context, message: target.tell(message))
+        for flags, direct in (("00", True), ("01", False)):
+            with system.span("step", f"00-{'a' * 32}-{'b' * 16}-{flags}"):
+                assert (await arrives(relay, seen, note) is note) == direct
+            assert traces[-1].startswith(f"00-{'a' * 32}-") and traces[-1].endswith(flags)
+        await arrives(relay, seen, note)
+        assert traces[-1] is None
+
+    run_local(main)
+
+
+def send_mixed(system, target, word, count, seed):
+    """Sends numbered messages, each by a way that the seed chooses."""
+    choices, by_path = random.Random(seed), system.ref("/user/target")
+    for number in range(count):
+        way = choices.randrange(8)
+        assert (by_path if way == 0 else target).tell(Note(word, number, LARGE if way == 1 else b"")) is Code.OK
+
+
+@pytest.mark.parametrize("waits", [False, True])
+def test_mixed_messages_of_threads_stay_in_order(waits):
+    async def main(system):
+        seen, running = {word: [] for word in "abc"}, []
+
+        def record(context, message):
+            assert not running
+            seen[message.word].append(message.number)
+            if waits and message.number % 50 == 0:
+                running.append(message)
+                return pause()
+
+        async def pause():
+            await asyncio.sleep(0)
+            running.pop()
+
+        target = system.spawn(record, "target")
+        threads = [asyncio.create_task(asyncio.to_thread(send_mixed, system, target, word, 3000, word)) for word in "ab"]
+        await asyncio.sleep(0)
+        send_mixed(system, target, "c", 3000, "c")
+        await asyncio.gather(*threads)
+        await target.graceful_stop(PATIENCE)
+        assert seen == {word: list(range(3000)) for word in "abc"}
+
+    run_local(main)
+
+
+def test_a_thread_wakes_an_idle_actor_each_time():
+    async def main(system):
+        handled = threading.Semaphore(0)
+        target = system.spawn(lambda context, message: handled.release())
+
+        def send():
+            for number in range(300):
+                target.tell(Note(padding=LARGE if number % 7 == 0 else b""))
+                assert handled.acquire(timeout=PATIENCE)
+
+        await asyncio.gather(asyncio.to_thread(send), asyncio.to_thread(send))
+
+    run_local(main)
+
+
+def test_an_ask_comes_behind_earlier_direct_messages():
+    async def main(system):
+        seen = []
+        target = system.spawn(motet.Props(Recorder, seen))
+        for turn in range(1, 20):
+            for _ in range(100):
+                target.tell(Note())
+            await target.ask(Note("ask"))
+            assert len(seen) == 101 * turn and seen[-1].word == "ask"
+
+    run_local(main)
+
+
+def test_terminated_comes_behind_the_last_messages():
+    async def main(system):
+        probe = Probe(system)
+
+        def last_words(context, message):
+            for number in range(200):
+                context.reply(Note(number=number))
+            context.stop()
+
+        target = system.spawn(last_words)
+        probe.watch(target)
+        probe.tell(target, Note())
+        assert [(await probe.expect(Note)).number for _ in range(200)] == list(range(200))
+        await probe.expect_terminated(target)
+
+    run_local(main)
+
+
+@pytest.mark.parametrize("end", [motet.PoisonPill(), Note("stop")], ids=["pill", "stop"])
+def test_messages_behind_the_end_are_dead_letters(end):
+    async def main(system):
+        seen, letters, sender = [], dead_letters(system), Probe(system)
+        target = system.spawn(motet.Props(Recorder, seen))
+        for message in (Note("a"), end, Note("b"), Note("c")):
+            sender.tell(target, message)
+        for _ in "bc":
+            letter = await letters.expect(motet.DeadLetter)
+            assert (letter.cause, letter.type, letter.target, letter.sender) == (Code.STOPPED, "direct.Note", *map(place, (target, sender.ref)))
+        assert words(seen).removesuffix(" stop") == "a"
+        await target.graceful_stop(PATIENCE)
+        assert target.tell(Note()) is Code.STOPPED
+
+    run_local(main)
+
+
+def place(ref):
+    return ref.path.partition("#")[0]
+
+
+def test_a_restart_keeps_the_direct_mailbox():
+    async def main(system):
+        seen, notes = [], [Note(word) for word in ("a", "fail", "b", "fail", "c")]
+        target = system.spawn(motet.Props(Recorder, seen))
+        for note in notes:
+            target.tell(note)
+        await target.ask(Note("ask"))
+        assert words(seen) == "a fail restarted b fail restarted c ask"
+        assert seen[-2] is notes[-1]
+
+    run_local(main)
+
+
+def test_a_waiting_handler_can_fail_and_the_actor_resume():
+    async def main(system):
+        seen = []
+
+        async def fail_later(context, message):
+            await asyncio.sleep(0)
+            seen.append(message)
+            if message.word == "fail":
+                raise RuntimeError("as told")
+
+        target = system.spawn(motet.Props(fail_later).with_setting("supervision.directive", "resume"))
+        for note in (Note("fail"), Note("a"), Note("fail", padding=LARGE), Note("b")):
+            target.tell(note)
+        await until(lambda: words(seen) == "fail a fail b", "all are handled")
+
+    run_local(main)
+
+
+def test_an_unhandled_message_is_a_dead_letter():
+    async def main(system):
+        seen, letters = [], dead_letters(system)
+        target = system.spawn(motet.Props(Recorder, seen))
+        with system.span("step", f"00-{'a' * 32}-{'b' * 16}-00"):
+            target.tell(Note("unknown"))
+        letter = await letters.expect(motet.DeadLetter)
+        assert (letter.cause, letter.type) == (Code.UNHANDLED, "direct.Note") and letter.size > 0 and "a" * 32 in letter.trace
+        await arrives(target, seen, Note("a"))
+        assert words(seen) == "unknown a"
+
+    run_local(main)
+
+
+def test_unstashed_messages_come_before_direct_ones():
+    async def main(system):
+        seen = []
+        target = system.spawn(motet.Props(Recorder, seen))
+        await target.ask(Note("ask"))
+        for word in "stash a b unstash c".split():
+            target.tell(Note(word))
+        await target.ask(Note("ask"))
+        assert words(seen) == "ask stash unstash a b c ask"
+
+    run_local(main)
+
+
+def test_a_full_mailbox_refuses_until_it_is_writable():
+    async def main(system):
+        seen, gate, letters = [], asyncio.Event(), dead_letters(system)
+        target = system.spawn(motet.Props(Recorder, seen, gate).with_setting("mailbox", "small"))
+        await arrives(target, seen, Note("wait"))
+        codes = [target.tell(Note("a")) for _ in range(7)]
+        assert codes == [Code.OK] * 5 + [Code.MAILBOX_FULL] * 2  # the first one does not count
+        assert (await letters.expect(motet.DeadLetter)).cause is Code.MAILBOX_FULL
+        assert target.tell(Note(padding=LARGE)) is Code.MAILBOX_FULL
+        assert await target.wait_writable(Note(), 0.01) is Code.TIMEOUT
+        gate.set()
+        assert await target.wait_writable(Note(), PATIENCE) is Code.OK
+        await target.ask(Note("ask"))
+        assert words(seen) == "wait a a a a a ask"
+
+    run_local(main, **{"actor.mailbox.small.capacity": 4})
+
+
+def test_direct_messages_delay_the_receive_timeout():
+    async def story():
+        async with motet.System(LOCAL) as system:
+            timeouts = []
+
+            def wait(context, message):
+                if isinstance(message, motet.ReceiveTimeout):
+                    timeouts.append(kit.now)
+                elif message.word == "begin":
+                    context.receive_timeout(1.0)
+
+            target = system.spawn(wait)
+            target.tell(Note("begin"))
+            for _ in range(5):
+                await asyncio.sleep(0.6)
+                target.tell(Note())
+            last = kit.now
+            await asyncio.sleep(1.5)
+            assert timeouts == [pytest.approx(last + 1.0, abs=0.05)]
+
+    kit = TestKit()
+    kit.run(story())
+
+
+def test_a_timer_fires_while_direct_messages_never_end():
+    async def main(system):
+        fired = []
+
+        def busy(context, message):
+            if message.word == "begin":
+                context.timer("tick", 0.001, Note("tick"))
+            if message.word == "tick":
+                fired.append(message)
+            elif not fired:
+                context.self.tell(Note())
+
+        system.spawn(busy).tell(Note("begin"))
+        await until(lambda: fired, "the timer has fired")
+
+    run_local(main)
+
+
+def test_other_tasks_and_actors_run_between_slow_handlers():
+    async def main(system):
+        seen, others = [], []
+
+        def slow(context, message):
+            time.sleep(0.03)
+            seen.append(message)
+
+        target, other = system.spawn(slow), system.spawn(motet.Props(Recorder, others))
+        await arrives(target, seen, Note())
+        await arrives(other, others, Note())
+        for _ in range(8):
+            target.tell(Note())
+        other.tell(Note())
+        counts = set()
+        while len(seen) < 9:
+            counts.add((len(seen), len(others)))
+            await asyncio.sleep(0)
+        assert {count for count, _ in counts} == set(range(1, 9)) and (8, 2) in counts
+
+    run_local(main)
+
+
+@pytest.mark.parametrize(
+    ("when", "text"), [("before", "after it was sent"), ("in", "while it was handled"), ("later", "while it was handled")]
+)
+def test_check_messages_finds_a_changed_message(when, text):
+    async def main(system):
+        reasons, seen = [], []
+
+        class Changer(motet.Actor):
+            def pre_restart(self, context, reason):
+                reasons.append(reason)
+
+            def receive(self, context, box):
+                seen.append(box)
+                if box.items and when == "in":
+                    box.items.append(2)
+                return self.change(box) if box.items and when == "later" else None
+
+            async def change(self, box):
+                await asyncio.sleep(0)
+                box.items.append(2)
+
+        target, empty, box = system.spawn(Changer), Box([]), Box([1])
+        assert await arrives(target, seen, empty) is empty
+        target.tell(box)
+        if when == "before":
+            box.items.append(2)
+        await arrives(target, seen, empty)
+        await until(lambda: reasons, "the actor has failed")
+        assert len(reasons) == 1 and reasons[0].code is Code.INVALID and f"direct.Box was changed {text}" in repr(reasons[0])
+
+    run_local(main, **{"actor.check-messages": True})
+
+
+def test_close_waits_for_direct_messages():
+    async def main(system):
+        seen = []
+
+        async def relay(context, message):
+            await asyncio.sleep(0)
+            last.tell(message)
+
+        last, first = system.spawn(motet.Props(Recorder, seen)), system.spawn(relay)
+        for number in range(500):
+            first.tell(Note(number=number))
+        await system.close()
+        assert [note.number for note in seen] == list(range(500))
+        assert first.tell(Note()) is not Code.OK
+
+    run_local(main)
+
+
+def test_each_handler_has_its_own_context_and_variables():
+    variable = contextvars.ContextVar("variable", default=0)
+
+    async def main(system):
+        kept, probes = [], [Probe(system) for _ in range(3)]
+
+        def keep(context, message):
+            kept.append((context, variable.get()))
+            variable.set(1)
+
+        target = system.spawn(keep)
+        for probe in probes:
+            probe.tell(target, Note())
+        await until(lambda: len(kept) == 3, "all are handled")
+        assert [(context.sender, value) for context, value in kept] == [(probe.ref, 0) for probe in probes]
+
+    run_local(main)
+
+
+def test_an_actor_keeps_no_message_and_no_unwatched_ref():
+    @motet.message("direct.Tracked")
+    @dataclasses.dataclass
+    class Tracked:
+        pass
+
+    async def main(system):
+        handled = []
+
+        class Unwatcher(motet.Actor):
+            def receive(self, context, message):
+                context.unwatch(context.parent)
+                handled.append(weakref.ref(self))
+
+        target, message = system.spawn(Unwatcher), Tracked()
+        await arrives(target, handled, message)
+        await arrives(target, handled, message)
+        message = weakref.ref(message)
+        assert message() is None and not target._handle.extras.unwatched
+        await target.graceful_stop(PATIENCE)
+        gc.collect()
+        assert handled[0]() is None
+
+    run_local(main)
+
+
+def order_in_kit(seed):
+    async def story():
+        async with motet.System(LOCAL) as system:
+            seen = []
+            targets = [system.spawn(motet.Props(Recorder, seen)) for _ in range(4)]
+            for target in targets:
+                await arrives(target, seen, Note())
+            for number in range(20):
+                targets[number % 4].tell(Note(number=number))
+            await asyncio.sleep(1)
+            return tuple(note.number for note in seen[4:])
+
+    return TestKit(seed).run(story())
+
+
+def test_the_seed_of_a_kit_chooses_the_next_actor():
+    assert order_in_kit(1) == order_in_kit(1) != order_in_kit(2)
+    assert sorted(order_in_kit(1)) == list(range(20))
+
+
+def test_no_direct_message_is_handled_after_a_crash():
+    async def story():
+        seen = []
+        target = motet.System(LOCAL).spawn(motet.Props(Recorder, seen))
+        await arrives(target, seen, Note("a"))
+        target.tell(Note("b"))
+        kit.crash(1)
+        await asyncio.sleep(1)
+        assert words(seen) == "a"
+
+    kit = TestKit()
+    kit.run(story())
