@@ -156,6 +156,13 @@ class Nodes(Scratch):
         while self.run_motet("ready", "--socket", name).returncode != 0:
             self.assertLess(time.monotonic(), deadline, f"{name} is not ready")
 
+    def test_the_kernel_reports_a_killed_member(self):
+        """The member with the lower address is killed, so the other one would lose a vote."""
+        (_, _, process), (_, survivor, _) = self.start_pair()
+        process.kill()
+        self.wait_up(survivor, 1)
+        self.wait_until_ready(survivor)
+
     def test_a_supervisor_reports_a_dead_member(self):
         (address, name, process), (_, survivor, _) = self.start_pair()
         self.assertEqual(self.ask(survivor, "is-singleton"), {"singleton": False})
