@@ -226,9 +226,7 @@ func TestStartAndStopBelongToTheirTrace(t *testing.T) {
 		return ctx.Forward(child)
 	})
 	trace, _ := ParseTrace("00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01")
-	if _, err := Ask[text](WithTrace(within(t), trace), parent, text{}); err == nil {
-		t.Fatal("the child has answered instead of stopping")
-	}
+	tell(t, WithTrace(within(t), trace), parent, text{})
 	if started, stopped := <-traces, <-traces; started != trace || stopped != trace {
 		t.Errorf("the child started in %q and stopped in %q", started, stopped)
 	}

@@ -80,7 +80,7 @@ func (c *cell) run(e *executor, most int) (more bool) {
 			if arrival := c.deliveries.next().arrival; direct != nil && (arrival == 0 || int32(arrival-direct.state) <= 0) {
 				direct = nil
 			}
-		case c.hasTurn && (c.unstashed || state&stateMail != 0):
+		case c.hasTurn && (c.unstashed || state&(stateMail|stateInterrupted) != 0):
 			c.complete(CodeOk, "")
 			continue
 		case !c.hasTurn || direct == nil:
