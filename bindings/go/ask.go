@@ -154,7 +154,7 @@ func (r *Ref) question(ctx context.Context, message any, send func(question) err
 	}
 	actor.beforeBlocking()
 	if r.cell() == nil { // The reply of a Go actor needs the goroutine that polls anyway.
-		s.runner.await(correlation)
+		s.poller.await(correlation)
 	}
 	s.world.Wait(func() bool { return len(waiting) > 0 || ctx.Err() != nil }, simulation.Forever)
 	select {

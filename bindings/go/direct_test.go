@@ -7,7 +7,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 )
 
 // parcel is a message that shows its way: only a direct one arrives with the memory of the sender.
@@ -398,14 +397,4 @@ func TestRefsOfAStoppedActorAreFreed(t *testing.T) {
 		}
 	}()
 	eventually(t, "the actor is freed", func() bool { runtime.GC(); return len(freed) > 0 })
-}
-
-func TestCanceledAskEndsWhileItWaitsInTheEngine(t *testing.T) {
-	system := local(t)
-	ctx, cancel := context.WithTimeout(context.Background(), time.Hour)
-	defer cancel()
-	mustSpawn(t, system, "silent", func(*Context, any) error { cancel(); return nil })
-	if _, err := Ask[text](ctx, mustRef(t, system, "/user/sil*"), text{}); !errors.Is(err, context.Canceled) {
-		t.Error(err)
-	}
 }

@@ -27,13 +27,23 @@ type executors struct {
 
 // start runs an actor, which the caller owns, in a new goroutine.
 func (all *executors) start(c *cell) {
-	all.group.Go(all.world, func() {
-		e, _ := all.spare.Get().(*executor)
-		if e == nil {
-			e = &executor{executors: all}
-		}
-		e.run(c)
-	})
+	all.group.Go(all.world, func() { all.take().run(c) })
+}
+
+// detour runs an actor in the goroutine of the poller. It returns false if another goroutine polls by now.
+func (all *executors) detour(p *poller, c *cell) (polls bool) {
+	e := all.take()
+	e.poller.Store(p)
+	e.watch()
+	all.group.Run(func() { polls = e.run(c) })
+	return polls
+}
+
+func (all *executors) take() *executor {
+	if e, ok := all.spare.Get().(*executor); ok {
+		return e
+	}
+	return &executor{executors: all}
 }
 
 // startAfter runs an actor to which a handler of teller has sent a message. If possible, the goroutine of that handler
@@ -59,11 +69,14 @@ type executor struct {
 	recent [16]*Context
 	// next is the actor that runs after the present one; noCell if the goroutine has ended.
 	next atomic.Pointer[cell]
+	// poller is set while no goroutine polls, because this one is on a detour.
+	poller atomic.Pointer[poller]
 	// watched is true while a check is due. stuck is set by a check, and cleared when the executor takes the next actor.
 	watched, stuck atomic.Bool
 }
 
-func (e *executor) run(c *cell) {
+// run runs an actor, and those that follow it. It returns true if the goroutine must continue to poll.
+func (e *executor) run(c *cell) (polls bool) {
 	all, most := e.executors, handlersInRow
 	if all.world != nil {
 		most = 1 // so that the seed chooses what comes next
@@ -72,7 +85,9 @@ func (e *executor) run(c *cell) {
 	defer func() {
 		if c != nil { // A handler has ended the goroutine.
 			all.start(c)
+			e.resumePolling()
 		}
+		polls = e.poller.Swap(nil) != nil
 		if next := e.next.Swap(noCell); next != nil {
 			all.start(next)
 		}
@@ -89,6 +104,14 @@ func (e *executor) run(c *cell) {
 			all.start(c) // Another core can take it.
 			c = next
 		}
+	}
+	return false
+}
+
+// resumePolling lets another goroutine poll, if this one is on a detour.
+func (e *executor) resumePolling() {
+	if p := e.poller.Swap(nil); p != nil {
+		go p.loop()
 	}
 }
 
@@ -107,9 +130,15 @@ func (e *executor) watch() {
 	}
 }
 
-// check starts the next actor in another goroutine if the executor has made no progress since the previous check.
+// check starts the next actor in another goroutine if the executor has made no progress since the previous check. It
+// also ends a detour that takes too long.
 func (e *executor) check() {
 	e.watched.Store(false)
+	if p := e.poller.Load(); p != nil && p.overdue() {
+		e.resumePolling()
+	} else if p != nil {
+		e.watch()
+	}
 	if !e.stuck.Swap(true) {
 		if next := e.next.Load(); next != nil && next != noCell {
 			e.watch()
@@ -120,12 +149,13 @@ func (e *executor) check() {
 	}
 }
 
-// beforeBlocking starts the actor that would wait for the running handler of this one. c may be nil.
+// beforeBlocking starts what would wait for the running handler of this actor. c may be nil.
 func (c *cell) beforeBlocking() {
 	if c == nil {
 		return
 	}
 	if e := c.executor.Load(); e != nil {
+		e.resumePolling()
 		if next := e.takeNext(); next != nil {
 			e.executors.start(next)
 		}

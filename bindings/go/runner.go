@@ -2,11 +2,8 @@ package motet
 
 import (
 	"context"
-	"os"
-	"runtime"
 	"sort"
 	"sync/atomic"
-	"syscall"
 	"unsafe"
 
 	"motet.dev/motet/internal/raw"
@@ -17,12 +14,6 @@ const maxBatch = 1024
 
 // spareBatches is the number of batches that are kept for reuse.
 const spareBatches = 4
-
-// awaitMilliseconds is how long a goroutine waits for a reply in the engine. It cannot see the end of its context there.
-const awaitMilliseconds = 2
-
-// maxAwaiting limits the goroutines that do this at the same time, because each blocks a thread.
-const maxAwaiting = 4
 
 // delivery is one record of a batch, motet_delivery_t of motet/dispatcher.h, in the memory of the batch.
 type delivery struct {
@@ -54,13 +45,10 @@ type batch struct {
 	spare  chan *batch
 }
 
-// actorRunner takes ready work from the engine and runs it. It is one goroutine per system, which waits for the descriptor of
-// the dispatcher in Go's network poller. So it blocks no thread in C. In a test kit, the kit runs it instead.
+// actorRunner takes ready work from the engine and runs it. A poller drives it; in a test kit, the kit does.
 type actorRunner struct {
 	system *System
 	spare  chan *batch
-	// awaiting has an item for each goroutine that waits for a reply in the engine.
-	awaiting chan struct{}
 }
 
 // poll creates the dispatcher of a system, and starts its actorRunner.
@@ -78,74 +66,37 @@ func (s *System) poll() error {
 		return err
 	}
 	p := &actorRunner{system: s, spare: make(chan *batch, spareBatches)}
-	s.runner = p
 	if s.world != nil {
-		s.world.Add(p.turn, p.finish)
+		s.world.Add(p.step, p.finish)
 		return nil
 	}
-	file, err := watchable(raw.Dispatcher_fd(s.dispatcher))
-	if err != nil {
+	var err error
+	if s.poller, err = newPoller(p); err != nil {
 		raw.Dispatcher_free(s.dispatcher)
 		return err
 	}
-	awaiting := runtime.GOMAXPROCS(0) - 1 // A goroutine in C keeps its processor for a while.
-	if awaiting > maxAwaiting {
-		awaiting = maxAwaiting
-	}
-	p.awaiting = make(chan struct{}, awaiting)
-	go p.loop(file)
+	go s.poller.loop()
 	return nil
 }
 
-// watchable passes a duplicate of an engine's descriptor to Go's network poller, because Go closes it.
-func watchable(descriptor int) (*os.File, error) {
-	if descriptor < 0 {
-		return nil, codeError(descriptor, func() string { return "the descriptor of the dispatcher" })
-	}
-	duplicate, _, failed := syscall.Syscall(syscall.SYS_FCNTL, uintptr(descriptor), syscall.F_DUPFD_CLOEXEC, 0)
-	if failed != 0 {
-		return nil, &Error{Code: CodeIo, Message: "the descriptor of the dispatcher cannot be duplicated: " + failed.Error()}
-	}
-	return os.NewFile(duplicate, "motet dispatcher"), nil
-}
-
-func (p *actorRunner) loop(file *os.File) {
-	connection, err := file.SyscallConn()
-	for count := int64(0); err == nil && count >= 0; {
-		err = connection.Read(func(uintptr) bool {
-			count = p.turn()
-			return count != 0
-		})
-	}
-	_ = file.Close()
-	p.finish()
-}
-
-// turn runs the ready work. It returns the number of deliveries, or a negative number if the dispatcher is closed.
-func (p *actorRunner) turn() int64 {
+// turn starts the ready work, for which it waits at most this number of milliseconds. It returns the number of
+// deliveries, or a negative number if the dispatcher is closed. For alone, see dispatch.
+func (p *actorRunner) turn(timeout int64) (count int64, alone *cell) {
 	filled := p.take()
 	defer filled.release()
-	count := raw.Dispatcher_poll(p.system.dispatcher, filled.handle, maxBatch, 0)
-	if count > 0 {
-		p.dispatch(filled, int(count))
+	if count = raw.Dispatcher_poll(p.system.dispatcher, filled.handle, maxBatch, timeout); count > 0 {
+		alone = p.dispatch(filled, int(count))
 	}
-	return count
+	return count, alone
 }
 
-// await waits a short time for the reply to an ask, and passes it on. The engine then wakes this thread itself, without
-// the goroutine that polls. It returns at once in a test kit, or if too many goroutines wait.
-func (p *actorRunner) await(correlation uint64) {
-	select {
-	case p.awaiting <- struct{}{}:
-	default:
-		return
+// step is the turn in a test kit.
+func (p *actorRunner) step() int64 {
+	count, alone := p.turn(0)
+	if alone != nil {
+		p.system.executors.start(alone)
 	}
-	filled := p.take()
-	if raw.Dispatcher_await(p.system.dispatcher, filled.handle, correlation, awaitMilliseconds) == 1 {
-		p.dispatch(filled, 1)
-	}
-	filled.release()
-	<-p.awaiting
+	return count
 }
 
 // finish runs when the dispatcher is closed, because the system is closing or has closed.
@@ -161,9 +112,6 @@ func (p *actorRunner) finish() {
 	s.awaitClosed()
 	s.failure = takeError(raw.System_wait(s.handle, -1))
 	s.requests.end(s)
-	for i := 0; i < cap(p.awaiting); i++ { // From now on, no ask takes a batch.
-		p.awaiting <- struct{}{}
-	}
 	for len(p.spare) > 0 {
 		raw.Batch_free((<-p.spare).handle)
 	}
@@ -186,8 +134,9 @@ func (s *System) allCells() []*cell {
 	return all
 }
 
-// dispatch passes the deliveries of a batch to their actors, and replies to their asks.
-func (p *actorRunner) dispatch(filled *batch, count int) {
+// dispatch passes the deliveries of a batch to their actors, and replies to their asks. If the batch has only
+// messages for one idle actor, and the first has a sender, the caller must run that actor. It is the result.
+func (p *actorRunner) dispatch(filled *batch, count int) (alone *cell) {
 	stride := uintptr(raw.Batch_stride(filled.handle))
 	records := unsafe.Pointer(raw.Batch_records(filled.handle))
 	arena := unsafe.Slice(raw.Batch_arena(filled.handle), raw.Batch_arena_size(filled.handle))
@@ -203,7 +152,12 @@ func (p *actorRunner) dispatch(filled *batch, count int) {
 			for end < count && all[end].kind == first.kind && all[end].actor == first.actor {
 				end++
 			}
-			p.give(filled, all[start:end])
+			woken := p.give(filled, all[start:end])
+			if end-start == count && first.sender != 0 {
+				alone = woken
+			} else if woken != nil {
+				p.system.executors.start(woken)
+			}
 		case int32(raw.DELIVERY_REPLY), int32(raw.DELIVERY_FAILURE):
 			p.answer(first, arena)
 		case int32(raw.DELIVERY_CANCEL):
@@ -219,6 +173,7 @@ func (p *actorRunner) dispatch(filled *batch, count int) {
 		}
 		start = end
 	}
+	return alone
 }
 
 // answer passes a reply to the caller that waits for it.
@@ -236,8 +191,8 @@ func (p *actorRunner) answer(d *delivery, arena []byte) {
 	waiting <- a
 }
 
-// give passes the deliveries of one actor to its cell.
-func (p *actorRunner) give(filled *batch, records []*delivery) {
+// give passes the deliveries of one actor to its cell. It returns the cell if the caller has become its owner.
+func (p *actorRunner) give(filled *batch, records []*delivery) *cell {
 	first := records[0]
 	c := p.system.cell(first.actor)
 	if c == nil {
@@ -245,11 +200,14 @@ func (p *actorRunner) give(filled *batch, records []*delivery) {
 	}
 	if c == nil {
 		raw.Dispatcher_complete(p.system.dispatcher, first.actor, int64(len(records)), int(CodeOk), "")
-		return
+		return nil
 	}
 	c.attach(uintptr(first.self))
 	filled.users.Add(1)
-	c.give(&deliveries{batch: filled, records: records})
+	if c.give(&deliveries{batch: filled, records: records}) {
+		return c
+	}
+	return nil
 }
 
 // take returns an unused batch.

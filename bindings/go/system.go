@@ -25,8 +25,9 @@ type System struct {
 	// done is closed when the system has closed and no handler runs.
 	done chan struct{}
 	// closed is true when the dispatcher is closed. No handler begins afterwards.
-	closed    atomic.Bool
-	runner    *actorRunner
+	closed atomic.Bool
+	// poller is nil in a test kit.
+	poller    *poller
 	executors executors
 	// failure is the result of Err after done was closed.
 	failure error

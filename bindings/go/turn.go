@@ -27,15 +27,13 @@ func (d *deliveries) next() *delivery { return d.records[d.handled] }
 // data returns the payload of the next delivery.
 func (d *deliveries) data() []byte { return d.next().payload(d.batch.arena) }
 
-// give passes deliveries to the actor, and with them the turn.
-func (c *cell) give(given *deliveries) {
+// give passes deliveries to the actor, and with them the turn. It returns true if the caller has become the owner.
+func (c *cell) give(given *deliveries) bool {
 	c.inbox.Lock()
-	wake := !c.inbox.busy
+	defer c.inbox.Unlock()
+	idle := !c.inbox.busy
 	c.inbox.given, c.inbox.busy = given, true
-	c.inbox.Unlock()
-	if wake {
-		c.self.system.executors.start(c)
-	}
+	return idle
 }
 
 // claim makes the caller the owner of an idle actor. It returns false if the actor is busy.

@@ -218,6 +218,12 @@ func (g *Group) Go(w *World, f func()) {
 	}
 }
 
+// Run runs a function in the calling goroutine, which belongs to the group meanwhile.
+func (g *Group) Run(f func()) {
+	g.count.Add(1)
+	g.run(f)
+}
+
 func (g *Group) run(f func()) {
 	defer g.leave()
 	f()
