@@ -40,11 +40,11 @@ bool PolledQueue::offer(Runnable *runnable) {
         }
         ready_.push_back(runnable);
         ++count_;
-        raise();
         reader_.note_source();
         if (reader_.notify()) {
-            return true;
+            return true;  // The reader takes it. The descriptor would wake another thread for nothing.
         }
+        raise();
     }
     ready_condition_.notify_one();
     return true;
