@@ -1,6 +1,10 @@
 #include "core/actor/batch.h"
 
+#include <algorithm>
+
+#include "core/actor/polled_claim.h"
 #include "core/actor/polled_dispatcher.h"
+#include "core/actor/process_span.h"
 
 namespace motet {
 
@@ -35,6 +39,27 @@ Delivery &Batch::add(DeliveryKind kind, const Envelope &envelope) {
         refs_.push_back(hold(envelope.sender()));
     }
     return delivery;
+}
+
+std::unique_ptr<Span> Batch::add_claim(Cell &cell) {
+    const uint64_t number = cell.polled()->number();
+    const PolledClaim *claim = cell.polled()->claim();
+    std::unique_ptr<Span> span;
+    for (size_t i = 0; i < std::max<size_t>(claim->messages().size(), 1); ++i) {
+        const Envelope *message = claim->at(i);
+        Delivery &delivery = message ? add(DeliveryKind::message, *message) : add(DeliveryKind::turn, 0, {});
+        delivery.actor = number;
+        delivery.self = &cell;
+        delivery.index = static_cast<int32_t>(i);
+        delivery.arrival = message ? message->arrival() : claim->barrier() ? claim->barrier()->arrival() : 0;
+        span = message ? process_span(cell.system(), *message, cell) : nullptr;
+        if (span) {
+            span->context.to_bytes(delivery.trace);
+        }
+    }
+    refs_.push_back(hold(&cell));
+    actors_.push_back(number);
+    return span;
 }
 
 void Batch::add(PolledReply &reply) {

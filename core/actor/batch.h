@@ -2,10 +2,12 @@
 // them. Knows: the layout of motet_delivery_t. Must never know: the language that reads it.
 #pragma once
 
+#include <memory>
 #include <vector>
 
 #include "core/base/status.h"
 #include "core/message/actor_ref.h"
+#include "core/trace/span.h"
 
 namespace motet {
 
@@ -47,6 +49,7 @@ struct PolledReply {
     Ref router = {};
 };
 
+class Cell;
 class PolledDispatcher;
 
 class Batch {
@@ -68,6 +71,7 @@ class Batch {
     Delivery &add(DeliveryKind kind, TypeId type, Bytes payload);
     Delivery &add(DeliveryKind kind, const Envelope &envelope);
     void add(PolledReply &reply);
+    std::unique_ptr<Span> add_claim(Cell &cell);  // returns the span of its last message, if that is recorded
 
     std::vector<Delivery> records_;
     std::vector<uint8_t> arena_;

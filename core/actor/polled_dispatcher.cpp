@@ -7,7 +7,6 @@
 #include "core/actor/lifecycle_driver.h"
 #include "core/actor/polled_claim.h"
 #include "core/actor/polled_turn.h"
-#include "core/actor/process_span.h"
 #include "core/actor/stash.h"
 #include "core/actor/system.h"
 #include "core/actor/turn.h"
@@ -67,6 +66,15 @@ void PolledDispatcher::close() {
     replies_.close();
 }
 
+// The engine cannot see whether direct messages wait. So it leaves a recall for no actor, which only a poll removes.
+Nanos PolledDispatcher::stall_time(Nanos now) {
+    const Nanos age = watch_.age(*this, now);
+    if (has_lent_.load() && !progress().working) {
+        (void)if_memory_allows([&] { replies_.add({DeliveryKind::recall, 0}); });
+    }
+    return age;
+}
+
 std::vector<uint64_t> PolledDispatcher::occupations() const {
     std::vector<std::pair<Nanos, uint64_t>> claims;
     {
@@ -85,11 +93,11 @@ std::vector<uint64_t> PolledDispatcher::occupations() const {
     return occupations;
 }
 
-std::unique_ptr<PolledActor> PolledDispatcher::make_actor(Ptr<const Props> &props, bool has_plain_mailbox) {
+std::unique_ptr<PolledActor> PolledDispatcher::make_actor(Ptr<const Props> &props, bool is_plain) {
     constexpr size_t kMostShared = 16;
-    const bool accepts_direct = has_plain_mailbox && !props->make_handler_observer && props->polled_props == 0;
     auto actor = std::make_unique<PolledActor>(*this, props->polled_number != 0 ? props->polled_number : next_number(),
-                                               accepts_direct, checks_direct_);
+                                               is_plain && !props->make_handler_observer && props->polled_props == 0,
+                                               checks_direct_);
     const Ptr<const Props> own = props;  // freed after the lock is released
     const std::lock_guard lock(mutex_);
     const auto equal = std::find_if(shared_props_.begin(), shared_props_.end(),
@@ -181,28 +189,18 @@ void PolledDispatcher::add_turn(Batch &batch, Cell &cell, size_t most) {
         batch.add(DeliveryKind::recall, 0, {}).correlation = number;
         return;
     }
-    const PolledClaim *claim = begin_polled_turn(cell, most);
-    if (!claim) {
+    if (!begin_polled_turn(cell, most)) {
         return;
     }
-    std::unique_ptr<Span> span;
-    for (size_t i = 0; i < std::max<size_t>(claim->messages().size(), 1); ++i) {
-        const Envelope *message = claim->at(i);
-        Delivery &delivery =
-            message ? batch.add(DeliveryKind::message, *message) : batch.add(DeliveryKind::turn, 0, {});
-        delivery.actor = number;
-        delivery.self = &cell;
-        delivery.index = static_cast<int32_t>(i);
-        delivery.arrival = message ? message->arrival() : claim->barrier() ? claim->barrier()->arrival() : 0;
-        span = message ? process_span(*system_, *message, cell) : nullptr;
-        if (span) {
-            span->context.to_bytes(delivery.trace);
-        }
+    const size_t before = batch.records_.size();
+    std::unique_ptr<Span> span = batch.add_claim(cell);
+    if (std::lock_guard lock(mutex_); !closed_) {
+        turns_[number] = {std::move(held), std::move(span)};
+        return;
     }
-    batch.refs_.push_back(held);
-    batch.actors_.push_back(number);
-    std::lock_guard lock(mutex_);
-    turns_[number] = {std::move(held), std::move(span)};
+    batch.records_.resize(before);  // close() has missed this turn, and the language may never complete it
+    complete_polled_claim(cell, 0, Code::OK, {});
+    end_turn(cell);
 }
 
 Result<bool> PolledDispatcher::complete(uint64_t actor, int64_t handled, Code code, std::string text) {
@@ -234,6 +232,7 @@ bool PolledDispatcher::lend(Cell &cell) {
         cell.polled()->direct().clear(DirectState::kMail);
         if (!closed_ && cell.inbox().mailbox().try_idle()) {
             cell.polled()->set_loan(PolledActor::Loan::lent);
+            has_lent_.store(true, std::memory_order_relaxed);
             return true;
         }
     }

@@ -36,7 +36,7 @@ class PolledDispatcher final : public RefCounted, public Dispatcher {
     std::vector<uint64_t> occupations() const override;  // of the open claims, the latest first
 
     // Returns how long work has waited without a poll. REQUIRES: one caller at a time.
-    Nanos stall_time(Nanos now) { return watch_.age(*this, now); }
+    Nanos stall_time(Nanos now);
 
     // Ends polling. Its actors stop, and none of their handlers runs again. Idempotent.
     void close();
@@ -45,8 +45,8 @@ class PolledDispatcher final : public RefCounted, public Dispatcher {
     uint64_t next_number() { return kMadeHere | made_here_.fetch_add(1, std::memory_order_relaxed); }
 
     // Creates the part of a new cell that belongs to this dispatcher. Can replace props by those of another actor, to
-    // save memory. has_plain_mailbox: see MailboxSettings::plain().
-    std::unique_ptr<PolledActor> make_actor(Ptr<const Props> &props, bool has_plain_mailbox);
+    // save memory. is_plain: it has a plain mailbox, and is not a routee.
+    std::unique_ptr<PolledActor> make_actor(Ptr<const Props> &props, bool is_plain);
 
     // Add and remove an actor, or a router of its props. The language gets post-stop for a router too. Errors: INVALID
     // (the number is in use), CLOSED.
@@ -106,6 +106,7 @@ class PolledDispatcher final : public RefCounted, public Dispatcher {
 
     Ptr<System> system_;
     std::atomic<uint64_t> made_here_{0};
+    std::atomic<bool> has_lent_{false};
     PolledQueue queue_;
     ProgressWatch watch_;
     PolledReplies replies_;

@@ -46,7 +46,7 @@ static bool may_run_direct_messages(const Cell &cell) {
     return cell.polled()->has_direct() && lifecycle.is_running() && lifecycle.signal() == ActorLifecycle::Signal::none;
 }
 
-const PolledClaim *begin_polled_turn(Cell &cell, size_t most) {
+bool begin_polled_turn(Cell &cell, size_t most) {
     constexpr size_t kMostBytes = size_t{1024} * 1024;  // that are copied at a time, apart from the last message
     PolledClaim &claim = cell.polled()->begin_claim(cell);
     cell.polled()->direct().clear(DirectState::kInterrupted);
@@ -65,9 +65,9 @@ const PolledClaim *begin_polled_turn(Cell &cell, size_t most) {
     if (claim.messages().empty() && !may_run_direct_messages(cell)) {
         cell.polled()->end_claim();
         end_turn(cell);
-        return nullptr;
+        return false;
     }
-    return &claim;
+    return true;
 }
 
 void complete_polled_claim(Cell &cell, size_t handled, Code code, std::string_view text) {

@@ -9,11 +9,10 @@
 namespace motet {
 
 class Cell;
-class PolledClaim;
 
-// Claims up to most messages. Returns nullptr if there is nothing to do. The turn has then ended, and the caller must
+// Claims up to most messages. Returns false if there is nothing to do. The turn has then ended, and the caller must
 // no longer touch the state of the cell. The claim of an actor with direct messages can be empty.
-const PolledClaim *begin_polled_turn(Cell &cell, size_t most);
+bool begin_polled_turn(Cell &cell, size_t most);
 
 // The first handled messages of the claim were handled. If code is not OK, the next one has failed. The others go back.
 // An empty claim counts as one message. The caller must then end the turn, or lend it.

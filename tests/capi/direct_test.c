@@ -180,6 +180,16 @@ static void timers_and_the_stash_work_during_a_loan(void) {
     motet_ref_free(actor);
 }
 
+static void a_language_that_stands_still_during_a_loan_is_stalled(void) {
+    polled_t polled = begin();
+    motet_ref_t *actor = spawn_lent(&polled);
+    CHECK_SOON(motet_system_stall_time(polled.system, "polled") > 0);
+    CHECK_CODE(MOTET_DELIVERY_RECALL, next(&polled)->kind);
+    CHECK_CODE(0, motet_system_stall_time(polled.system, "polled"));
+    end(&polled);
+    motet_ref_free(actor);
+}
+
 static int32_t echo(motet_context_t *context, const motet_message_t *message, void *state) {
     (void)state;
     return motet_message_type(message) < MOTET_TYPE_FIRST_USER
@@ -220,6 +230,7 @@ int main(int argc, char **argv) {
         TEST(a_failed_direct_message_goes_to_the_supervisor),
         TEST(a_full_direct_mailbox_refuses_all_messages_until_there_is_room),
         TEST(timers_and_the_stash_work_during_a_loan),
+        TEST(a_language_that_stands_still_during_a_loan_is_stalled),
         TEST(the_thread_that_asks_takes_the_reply_itself),
     };
     return run_tests(tests, sizeof tests / sizeof *tests, argc, argv);

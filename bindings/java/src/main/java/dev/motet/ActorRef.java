@@ -179,6 +179,10 @@ public final class ActorRef {
         return stays ? cell.tell(handle, message, sender, trace) : null;
     }
 
+    boolean belongsTo(long systemHandle) {
+        return system.handle() == systemHandle;
+    }
+
     boolean isJavaActor() {
         return cell() != null;
     }

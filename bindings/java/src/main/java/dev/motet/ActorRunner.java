@@ -411,7 +411,7 @@ final class ActorRunner {
 
     private void refuse(int number, Throwable failure) {
         int kind = batch.kind(number);
-        if (kind == Motet.DELIVERY_MESSAGE) {
+        if (kind == Motet.DELIVERY_MESSAGE || kind == Motet.DELIVERY_TURN) {
             if (batch.type(number) == Motet.TYPE_POST_STOP) {
                 stopped(batch.actor(number));
             }

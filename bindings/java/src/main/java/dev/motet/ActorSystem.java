@@ -42,7 +42,8 @@ public final class ActorSystem implements AutoCloseable {
         String name = address.replaceAll("^.*://|@.*$", "");
         types = new Types(handle, this::ref);
         threads = executor == null && simulation == null ? new Threads(name) : null;
-        Executor handlers = simulation != null ? simulation : threads != null ? threads.handlers : executor;
+        Executor handlers = simulation != null ? simulation : threads != null ? threads.handlers
+                : actor -> Threads.execute(executor, actor);
         Executor answers = simulation != null ? Runnable::run : threads != null ? threads.answers : executor;
         runner = new ActorRunner(this, name, handlers, answers);
         if (simulation == null) {

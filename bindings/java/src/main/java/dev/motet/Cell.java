@@ -285,8 +285,8 @@ final class Cell implements Runnable {
             return complete();
         }
         boolean idle = next == Next.IDLE ? mailbox.idle() : ended.direct.removeFirstAndIdle();
-        // A recall that came just before has found the actor busy.
-        return idle && !((mailbox.state() & (WANTS_TURN | Motet.DIRECT_FULL)) != 0 && mailbox.wake());
+        // A recall or a close that came just before has found the actor busy.
+        return idle && !(((mailbox.state() & (WANTS_TURN | Motet.DIRECT_FULL)) != 0 || arrived == CLOSED) && mailbox.wake());
     }
 
     /** Returns the turn to the engine. The result is that of {@link #pause}. */

@@ -15,8 +15,4 @@ interface Measure {
     default boolean fits(Object message) {
         return take(message, Motet.DIRECT_SIZE - 1) >= 0;
     }
-
-    static Measure ofRecord(Class<?> record) {
-        return Measures.RECORDS.get(record);
-    }
 }

@@ -15,9 +15,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 
-/** The measures of all types. Sizes are upper bounds for MessagePack. */
+/** The measures of all types, for one system. Sizes are upper bounds for MessagePack. */
 final class Measures {
     private static final int NUMBER = 9;
     private static final int SHORT_TEXT = 48;
@@ -30,21 +31,24 @@ final class Measures {
             Set.of(UUID.class, Instant.class, LocalDate.class, LocalDateTime.class, LocalTime.class);
     private static final Measure NOTHING = (value, bytes) -> -1;
 
-    static final ClassValue<Measure> RECORDS = new ClassValue<>() {
-        @Override
-        protected Measure computeValue(Class<?> record) {
-            return record(Shape.of(record));
-        }
-    };
+    private final long system;
+    private final Map<Class<?>, Measure> records = new ConcurrentHashMap<>();
 
-    private Measures() {}
+    Measures(long system) {
+        this.system = system;
+    }
+
+    Measure ofRecord(Class<?> record) {
+        Measure known = records.get(record);
+        return known != null ? known : records.computeIfAbsent(record, type -> record(Shape.of(type)));
+    }
 
     private static boolean isNumber(Type type) {
         return type instanceof Class<?> plain && plain.isPrimitive() && plain != char.class;
     }
 
     /** Does not read components that are primitive numbers. */
-    private static Measure record(Shape shape) {
+    private Measure record(Shape shape) {
         int fixed = CONTAINER + Arrays.stream(shape.encodedKeys).mapToInt(key -> key.length).sum()
                 + NUMBER * (int) Arrays.stream(shape.types).filter(Measures::isNumber).count();
         int[] others = IntStream.range(0, shape.types.length).filter(i -> !isNumber(shape.types[i])).toArray();
@@ -58,7 +62,7 @@ final class Measures {
         };
     }
 
-    private static Measure of(Type type) {
+    private Measure of(Type type) {
         Class<?> raw = type instanceof ParameterizedType generic ? (Class<?>) generic.getRawType()
                 : type instanceof Class<?> plain ? plain : Void.class;
         Measure present = type instanceof ParameterizedType generic ? generic(raw, generic.getActualTypeArguments())
@@ -67,7 +71,7 @@ final class Measures {
         return (value, bytes) -> value == null ? bytes - absent : raw.isInstance(value) ? present.take(value, bytes) : -1;
     }
 
-    private static Measure plain(Class<?> type) {
+    private Measure plain(Class<?> type) {
         if (NUMBERS.contains(type) || SHORT_TEXTS.contains(type)) {
             int size = NUMBERS.contains(type) ? NUMBER : SHORT_TEXT;
             return (value, bytes) -> bytes - size;
@@ -76,14 +80,14 @@ final class Measures {
         } else if (type == Duration.class) {
             return (value, bytes) -> Math.abs(((Duration) value).toDays()) < MOST_DAYS ? bytes - NUMBER : -1;
         } else if (type.isRecord()) {
-            return (value, bytes) -> RECORDS.get(type).take(value, bytes); // Not earlier: it can contain itself.
+            return (value, bytes) -> ofRecord(type).take(value, bytes); // Not earlier: it can contain itself.
         } else if (type.isArray() && type != byte[].class) {
             return array(type.getComponentType());
         }
-        return Measures::untyped;
+        return this::untyped;
     }
 
-    private static Measure array(Class<?> component) {
+    private Measure array(Class<?> component) {
         if (isNumber(component)) {
             return (value, bytes) -> bytes - CONTAINER - NUMBER * Math.min(Array.getLength(value), bytes);
         }
@@ -91,7 +95,7 @@ final class Measures {
         return (value, bytes) -> value instanceof Object[] elements ? all(Arrays.asList(elements), element, bytes) : -1;
     }
 
-    private static Measure generic(Class<?> type, Type[] arguments) {
+    private Measure generic(Class<?> type, Type[] arguments) {
         Measure first = of(arguments[0]);
         if (type == List.class || type == Set.class) {
             return (value, bytes) -> all((Iterable<?>) value, first, bytes);
@@ -117,13 +121,13 @@ final class Measures {
     }
 
     /** For the values that a decoder returns as they are, whatever type is declared. */
-    private static int untyped(Object value, int bytes) {
+    private int untyped(Object value, int bytes) {
         if (value instanceof String text) {
             return text(text, bytes);
         } else if (value instanceof byte[] block) {
             return bytes - NUMBER - Math.min(block.length, bytes);
         } else if (value instanceof ActorRef ref) { // path() also tells an ask that the receiver can answer it.
-            return ref.isJavaActor() ? bytes - PATH : text(ref.path(), bytes);
+            return !ref.belongsTo(system) ? -1 : ref.isJavaActor() ? bytes - PATH : text(ref.path(), bytes);
         }
         return value instanceof Long || value instanceof Double || value instanceof Boolean ? bytes - NUMBER : -1;
     }

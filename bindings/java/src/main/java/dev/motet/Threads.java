@@ -1,6 +1,7 @@
 package dev.motet;
 
 import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -16,6 +17,8 @@ final class Threads {
 
     private static final int FIRST_JDK = 24;
     private static final int KEEP_SECONDS = 60;
+    private static final int MOST_NESTED = 32;
+    private static final ThreadLocal<int[]> NESTED = ThreadLocal.withInitial(() -> new int[1]);
 
     /** Runs handlers. */
     final Executor handlers;
@@ -38,6 +41,30 @@ final class Threads {
         if (handlers instanceof Pool running && answers instanceof Pool completing) {
             running.end();
             completing.end();
+        }
+    }
+
+    /**
+     * Passes an actor to the executor of a program. That may run it on the calling thread, where it schedules the next one, and
+     * so on. Before the stack overflows, the common pool makes the call.
+     */
+    static void execute(Executor ofProgram, Runnable actor) {
+        int[] nested = NESTED.get();
+        if (nested[0] == MOST_NESTED) {
+            ForkJoinPool.commonPool().execute(() -> {
+                try {
+                    execute(ofProgram, actor);
+                } catch (RuntimeException rejected) {
+                    actor.run();
+                }
+            });
+            return;
+        }
+        nested[0]++;
+        try {
+            ofProgram.execute(actor);
+        } finally {
+            nested[0]--;
         }
     }
 

@@ -14,17 +14,19 @@ final class Types {
     private final long system;
     private final Function<String, ActorRef> refs;
     private final Codecs codecs;
+    private final Measures measures;
     private final Map<Integer, Codec> codecsOfTypes = new ConcurrentHashMap<>();
     private final Map<String, Integer> numbers = new ConcurrentHashMap<>();
     private final Map<Integer, String> names = new ConcurrentHashMap<>();
     private final Map<Integer, Class<?>> records = new ConcurrentHashMap<>();
     private final Map<Class<?>, Integer> numbersOfRecords = new ConcurrentHashMap<>();
-    private final Map<Class<?>, Measure> measures = new ConcurrentHashMap<>(); // Of records that can be direct messages.
+    private final Map<Class<?>, Measure> direct = new ConcurrentHashMap<>(); // Of records that can be direct messages.
 
     Types(long system, Function<String, ActorRef> refs) {
         this.system = system;
         this.refs = refs;
         this.codecs = new Codecs(refs);
+        this.measures = new Measures(system);
     }
 
     Codecs codecs() {
@@ -47,9 +49,9 @@ final class Types {
         }
         numbersOfRecords.put(record, number);
         if (Motet.type_codec(name).equals("msgpack")) {
-            measures.put(record, Measure.ofRecord(record));
+            direct.put(record, measures.ofRecord(record));
         } else {
-            measures.remove(record);
+            direct.remove(record);
         }
     }
 
@@ -66,7 +68,7 @@ final class Types {
 
     /** Returns whether an actor of this system can get this object instead of a decoded copy. */
     boolean isDirect(Object message) {
-        Measure measure = message == null ? null : measures.get(message.getClass());
+        Measure measure = message == null ? null : direct.get(message.getClass());
         return measure != null && measure.fits(message);
     }
 

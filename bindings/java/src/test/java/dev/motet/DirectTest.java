@@ -1,6 +1,7 @@
 package dev.motet;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
@@ -325,6 +326,31 @@ class DirectTest {
             expectNumbers(0);
             rejects.set(true);
             Soon.await(() -> actor.tell(new Item(1)) == Code.STOPPED, "the end of the actor");
+        }
+    }
+
+    @Test
+    void anExecutorMayRunActorsOnTheCallingThread() throws Exception {
+        Config config = new Config().set("log.level", "off").set("remote.enabled", "off");
+        try (ActorSystem own = ActorSystem.start(config, Runnable::run).register(Item.class)) {
+            ActorRef next = own.spawn(Props.of(() -> (context, message) -> seen.add(message)));
+            for (int i = 0; i < 10_000; i++) {
+                ActorRef target = next;
+                next = own.spawn(Props.of(() -> (context, message) -> context.forward(target)));
+            }
+            for (int number = 0; number < 2; number++) { // The second message finds all actors idle.
+                next.tell(new Item(number));
+                expectNumbers(number);
+            }
+        }
+    }
+
+    @Test
+    void aReferenceOfAnotherSystemIsEncoded() throws Exception {
+        try (ActorSystem other = start(new Config().set("system.name", "other"))) {
+            Values values = new Values(null, null, Optional.empty(), null, new Probe(other).ref());
+            assertTrue(other.types().isDirect(values));
+            assertFalse(system.types().isDirect(values));
         }
     }
 
