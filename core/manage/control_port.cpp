@@ -71,6 +71,7 @@ Result<std::unique_ptr<ControlPort>> ControlPort::open(const Config &config, Con
     settings.max_frame = 2 * kMaxControlCommand;
     settings.hello_timeout = kOperatorConnectionTime;
     settings.thread_name = "motet-operators";
+    settings.shares_thread = false;  // a command can block
     settings.curve.enabled = true;
     settings.curve.key_file = config.text("remote.curve.key-file");
     settings.curve.list_setting = "control.operators-file";
@@ -109,15 +110,17 @@ ControlReply ControlPort::answer(std::string_view command, const std::string &ke
     // An operator has no address, so only the lines with "*" apply.
     const std::optional<Rights> rights = transport_->rights(key, Address(), Rights::client);
     const bool only_reads = ControlService::only_reads(command);
-    const std::string request = "\"" + printable(command.substr(0, 256)) + "\" from the operator with the key " + key;
+    const auto describe = [&key](std::string_view text) {
+        return "\"" + printable(text) + "\" from the operator with the key " + key;
+    };
     if (!rights || (rights != Rights::member && !only_reads)) {
         const std::string reason = rights ? "it may only read, because control.operators-file lists it as a client"
                                           : "control.operators-file does not list it with the address *";
-        warn("refused " + request + ": " + reason);
+        warn("refused " + describe(command.substr(0, 256)) + ": " + reason);
         return ControlService::refusal(command, {Code::UNTRUSTED, "the key " + key + " was refused: " + reason});
     }
     if (!only_reads) {
-        log_.warning("control port: " + request);
+        log_.warning("control port: " + describe(command));  // all of it, or padding could hide it
     }
     return service_.answer(command);
 }

@@ -12,7 +12,7 @@
 
 namespace motet {
 
-IoLoop::IoLoop(const Clock &clock) : clock_(clock) { owner_.lock(); }
+IoLoop::IoLoop(const Clock &clock, bool is_shared) : clock_(clock), is_shared_(is_shared) { owner_.lock(); }
 
 IoLoop::~IoLoop() { stop(); }
 
@@ -109,7 +109,7 @@ void IoLoop::wait() {
 
 // Returns the deadline for the next turn. REQUIRES: the caller is the owner.
 Nanos IoLoop::run_turn() {
-    SharedIo *const outer = std::exchange(current_, this);
+    SharedIo *const outer = std::exchange(current_, is_shared_ ? this : nullptr);
     std::array<epoll_event, 64> events;
     const int count = epoll_wait(inputs_.get(), events.data(), static_cast<int>(events.size()), 0);
     for (int i = 0; i < count; ++i) {

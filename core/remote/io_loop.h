@@ -30,7 +30,8 @@ class IoLoop final : public SharedIo {
     using Turn = std::function<Nanos()>;
     using Handler = std::function<void()>;
 
-    explicit IoLoop(const Clock &clock);
+    // is_shared: idle threads that it has woken before may take its place.
+    explicit IoLoop(const Clock &clock, bool is_shared = true);
     ~IoLoop() override;
 
     // Creates the descriptors of the loop. Errors: TRANSPORT.
@@ -79,6 +80,7 @@ class IoLoop final : public SharedIo {
     void set_gate(bool open) const;
 
     const Clock &clock_;
+    const bool is_shared_;
     Turn turn_;
     std::thread thread_;
     SpinLock owner_;  // held by the thread that may use the transport; the loop releases it only to wait

@@ -46,7 +46,7 @@ class TransportSink {
     virtual void link_refused(ConnectionId /*connection*/, const std::string & /*reason*/) {}
 
     // The kernel reports that the process of this instance of a peer has ended. A closed connection does not prove
-    // that. Frames that the peer has sent come before this call.
+    // that. Frames on the Unix socket come before this call; those that are still in ZeroMQ can come later.
     virtual void process_ended(const Address & /*peer*/, uint64_t /*uid*/) {}
 
     // A program without permission has tried to connect. description: its address, and why it was refused.

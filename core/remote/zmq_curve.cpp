@@ -12,6 +12,7 @@ namespace {
 
 constexpr const char *kDomain = "motet";
 constexpr int kRequestsPerTurn = 256;
+constexpr Nanos kRetryOfExpiredList = 60 * kSecond;
 
 // The parts of a request, in their order.
 namespace zap {
@@ -57,7 +58,7 @@ bool ZmqCurve::needs_reload(Nanos now) {
         return false;
     }
     next_check_ = now + kSecond;
-    return stamps(settings_) != read_ || seconds_since_1970() >= validity_.until;
+    return stamps(settings_) != read_ || (retry_ ? now >= *retry_ : seconds_since_1970() >= validity_.until);
 }
 
 Nanos ZmqCurve::watch(IoLoop &loop) {
@@ -68,12 +69,22 @@ Nanos ZmqCurve::watch(IoLoop &loop) {
 
 Status ZmqCurve::reload() {
     read_ = stamps(settings_);
+    const bool is_void = has_lost_its_authority();
+    if (is_void) {  // a stolen key may have signed it, with any serial number and expiry
+        peers_ = {};
+        validity_ = {};
+        signed_list_.clear();
+    }
     if (Status read = read_peers(); !read.ok()) {
-        if (seconds_since_1970() < validity_.until) {
+        if (is_void) {
+            return {read.code(), "the key that has signed the list in use was removed, so no node is authorized now; " +
+                                     read.message()};
+        }
+        if (!retry_ && seconds_since_1970() < validity_.until) {
             return read;
         }
         peers_ = {};
-        validity_.until = INT64_MAX;  // the serial number stays
+        retry_ = next_check_ + kRetryOfExpiredList;
         return {read.code(), "the list in use has expired, so no node is authorized now; " + read.message()};
     }
     Result<CurveKeyPair> keys = read_keys(settings_);
@@ -110,17 +121,36 @@ Status ZmqCurve::read_peers() {
     }
     peers_ = std::move(peers.value());
     validity_ = validity.value();
+    signed_list_ = settings_.authority_file.empty() ? "" : text.value();
+    retry_.reset();
     return {};
 }
 
-Result<ListValidity> ZmqCurve::check_signature(std::string_view list) const {
+Result<KeyAuthority> ZmqCurve::read_authority() const {
     const Result<std::string> text = read_guarded_file(settings_.authority_file, false);
     if (!text.ok()) {
         return about("remote.curve.authority-file", text.status());
     }
-    const Result<KeyAuthority> authority = KeyAuthority::parse(text.value());
+    Result<KeyAuthority> authority = KeyAuthority::parse(text.value());
     if (!authority.ok()) {
         return about("remote.curve.authority-file: \"" + settings_.authority_file + "\"", authority.status());
+    }
+    return authority;
+}
+
+// Returns whether the authority no longer has the key that has signed the list in use.
+bool ZmqCurve::has_lost_its_authority() const {
+    if (signed_list_.empty()) {
+        return false;
+    }
+    const Result<KeyAuthority> authority = read_authority();
+    return authority.ok() && !authority.value().verify(signed_list_, settings_.system, 0).ok();
+}
+
+Result<ListValidity> ZmqCurve::check_signature(std::string_view list) const {
+    Result<KeyAuthority> authority = read_authority();
+    if (!authority.ok()) {
+        return std::move(authority.status());
     }
     Result<ListValidity> validity = authority.value().verify(list, settings_.system, seconds_since_1970());
     if (validity.ok() && validity.value().serial < validity_.serial) {

@@ -76,6 +76,8 @@ class ZmqCurve {
 
     // Replaces the list of authorized keys. An error changes nothing.
     Status read_peers();
+    Result<KeyAuthority> read_authority() const;
+    bool has_lost_its_authority() const;
     Result<ListValidity> check_signature(std::string_view list) const;
 
     ZmqCurve(const CurveSettings &settings, Stamps read, const CurveKeyPair &keys);
@@ -85,8 +87,10 @@ class ZmqCurve {
     Nanos next_check_ = 0;  // of the files
     const CurveKeyPair keys_;
     PeerKeys peers_;
-    ListValidity validity_;      // of peers_
-    std::set<Address> sharing_;  // the nodes that have the key of this one
+    ListValidity validity_;       // of peers_
+    std::string signed_list_;     // the text of peers_, if an authority has signed it
+    std::optional<Nanos> retry_;  // set while the list has expired, because the clock may be wrong
+    std::set<Address> sharing_;   // the nodes that have the key of this one
     std::unique_ptr<zmq::socket_t> handler_;
     bool has_requests_ = true;
 };

@@ -24,6 +24,7 @@ struct ZmqTransportSettings {
     int max_queued_frames = 64;                         // in ZeroMQ, for one connection and direction
     Nanos hello_timeout = 20 * kSecond;                 // for a peer that has opened a connection
     std::string thread_name = "motet-io";
+    bool shares_thread = true;  // whether threads that wait may do the work of that thread
     NameLookup::Resolver resolver = look_up_host;
     std::string ipc_directory;  // of local sockets
     uint64_t unix_uid = 0;      // of this instance, which names its Unix socket; 0: all frames use ZeroMQ

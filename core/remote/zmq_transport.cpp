@@ -10,8 +10,8 @@
 namespace motet {
 
 ZmqTransport::ZmqTransport(const ZmqTransportSettings &settings, const Clock &clock)
-    : settings_(settings), clock_(clock), loop_(make_counted<IoLoop>(clock)), processes_(*loop_),
-      unix_(*loop_, settings.max_frame), listener_(settings_, *loop_, unix_),
+    : settings_(settings), clock_(clock), loop_(make_counted<IoLoop>(clock, settings.shares_thread)),
+      processes_(*loop_), unix_(*loop_, settings.max_frame), listener_(settings_, *loop_, unix_),
       connector_(settings_, contexts_, *loop_, processes_) {}
 
 ZmqTransport::~ZmqTransport() { stop(); }

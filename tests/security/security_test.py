@@ -273,6 +273,16 @@ class Authority(Scratch):
         self.await_line(log, "its serial number is 1; expected at least 2")
         self.wait_for("one", lambda members: len(members) == 1, "unreachable")
 
+    def test_removing_a_key_of_the_authority_voids_what_it_has_signed(self):
+        self.publish(self.signed(self.lines, serial=1000, signer="former"))
+        log = self.start_cluster()
+        self.run_in("openssl", "pkey", "-in", "authority", "-pubout", "-out", "next")
+        (self.folder / "next").replace(self.folder / self.SETTINGS["remote.curve.authority-file"])
+        self.await_line(log, "the key that has signed the list in use was removed")
+        self.wait_for("one", lambda members: len(members) == 1, "unreachable")
+        self.publish(self.signed(self.lines, serial=1))
+        self.wait_for("one", lambda members: not members, "unreachable")
+
     def test_an_expired_list_authorizes_no_node_until_it_is_renewed(self):
         self.publish(self.signed(self.lines))
         log = self.start_cluster()

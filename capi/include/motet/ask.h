@@ -15,7 +15,7 @@
  *
  *   motet_future_poll()                           checks whether it is complete
  *   motet_future_wait(), motet_future_wait_for()  wait for it
- *   motet_future_then()                           calls a function on a thread of the engine
+ *   motet_future_then()                           calls a function on the thread that receives the reply
  *   motet_future_pipe()                           sends the result to an actor
  *   motet_context_then()                          continues the current handler of an actor with a function
  *
@@ -27,7 +27,8 @@
  *
  * Threads: every function except motet_context_then() may be called from any thread. Only one thread may free a future
  * or pass it to a function that takes it. A thread that waits for the reply of another node receives the messages of
- * all nodes meanwhile, in place of the engine's thread. So it may call the motet_reply_fn of other futures.
+ * all nodes meanwhile, in place of the engine's thread, and so does one in motet_dispatcher_poll(). It may then call
+ * the motet_reply_fn of other futures. So do not wait while you hold a lock that such a function needs.
  */
 #ifndef MOTET_ASK_H
 #define MOTET_ASK_H
@@ -40,7 +41,7 @@ extern "C" {
 
 typedef struct motet_future motet_future_t;
 
-/* Receives the result of a future. Called once, on a thread of the engine, so it must not block.
+/* Receives the result of a future. Called once, on any thread that works for the engine, so it must not block.
  *
  *   code     MOTET_OK, or why there is no reply
  *   message  describes the failure; NULL for MOTET_OK
