@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/base/host.h"
+#include "core/cluster/bound_elsewhere.h"
 
 namespace motet {
 
@@ -67,16 +68,20 @@ void DeadMembers::follow_changes(Now now) {
 }
 
 // Only this node knows that it holds the address now: another member may have admitted an old request to join. The
-// address proves nothing in two cases:
+// address proves nothing in three cases:
 //
 // - A host name may have moved to this machine while the member still runs on another one.
+// - This node listens elsewhere, for example behind NAT. Then it has bound nothing at the address.
 // - A member that left or was downed may have closed its port while a handler still runs. It has not passed on its
 // vote.
 bool DeadMembers::is_next_instance_of(const Member &member) const {
     const UniqueAddress &self = node_.self();
     const bool was_replaced = member.vote == Vote::successor || member.vote == Vote::expired;
-    return was_replaced && member.uid() != self.uid && member.node.address == self.address &&
-           (self.address.protocol == kIpcProtocol || is_numeric_host(self.address.host));
+    if (!was_replaced || member.uid() == self.uid || !(member.node.address == self.address)) {
+        return false;
+    }
+    return self.address.protocol == kIpcProtocol ||
+           (is_numeric_host(self.address.host) && !node_.settings().requirements.by_key.contains(kBoundElsewhereKey));
 }
 
 // Whether all living members have seen the present state, and this node is the first of them that is Up. Those that

@@ -125,7 +125,18 @@ template <typename Wins> bool wins_jointly(const Split &split, uint32_t settled,
     return wins(split) && (youngest <= settled || elders == 0 || wins(without(split, risen)));
 }
 
+// Returns whether no member here is sure to know which others are Up by now. Only members that are Up are sure to see
+// each new one. And a leaving member may already have left in the view of the other side.
+bool may_be_outdated(const Split &split) {
+    return split.reachable.staying_electors == 0 && split.reachable.electors + split.unreachable.electors > 0;
+}
+
+// Inherited votes alone are not enough. A member that does not know the successors may have continued without a vote,
+// because it knows that all others are dead.
 bool survives(const DowningSettings &settings, const Split &split, uint32_t settled) {
+    if (may_be_outdated(split)) {
+        return false;
+    }
     switch (settings.strategy) {
     case DowningStrategy::keep_majority:
         return wins_jointly(split, settled, is_majority);
@@ -139,12 +150,6 @@ bool survives(const DowningSettings &settings, const Split &split, uint32_t sett
         break;
     }
     return false;
-}
-
-// Returns whether no member here is sure to know which others are Up by now. Only members that are Up are sure to see
-// each new one. And a leaving member may already have left in the view of the other side.
-bool may_be_outdated(const Split &split) {
-    return split.reachable.staying_electors == 0 && split.reachable.electors + split.unreachable.electors > 0;
 }
 
 std::vector<uint64_t> together(std::vector<uint64_t> uids, const std::vector<uint64_t> &more) {
@@ -251,7 +256,7 @@ bool is_quorum(const DowningSettings &settings, const Members &members, const st
         return std::none_of(others.begin(), others.end(), [&](uint64_t uid) { return members.find(uid)->full(); });
     case DowningStrategy::down_all:  // no side continues unless an operator decides so
     case DowningStrategy::manual:
-        return wins_jointly(split_of(members, others, settings.role), settled, is_majority);
+        return survives({DowningStrategy::keep_majority}, split_of(members, others, settings.role), settled);
     default:
         return survives(settings, split_of(members, others, settings.role), settled);
     }

@@ -1,6 +1,8 @@
 // Members whose end is certain: they are removed at once, and no proof lets two sides continue.
 #include <gtest/gtest.h>
 
+#include <utility>
+
 #include "tests/sim/invariants.h"
 
 namespace motet {
@@ -58,6 +60,21 @@ TEST(DeadMembers, LastMemberTakesOverWithoutAVote) {
     }
 }
 
+TEST(DeadMembers, RestBelowAStaticQuorumRemovesThemButMayNotAct) {
+    ClusterSettings settings = ClusterSettings::from(Config()).value();
+    settings.downing.strategy = DowningStrategy::static_quorum;
+    settings.downing.quorum_size = 2;
+    ClusterWithDeaths cluster(1, 2, settings);
+    const uint64_t dead = cluster.uid(0);
+    cluster.simulation.kill(0);
+    cluster.run_for(100 * kSecond);
+    EXPECT_TRUE(cluster.simulation.active(1) && cluster.simulation.agreed()) << cluster.simulation.picture();
+    EXPECT_FALSE(cluster.may_take_over(1, dead));
+    cluster.simulation.start(0);
+    cluster.run_for(30 * kSecond);
+    EXPECT_TRUE(cluster.may_take_over(1, dead)) << cluster.simulation.picture();
+}
+
 TEST(DeadMembers, OneWitnessIsEnoughForAll) {
     for (uint64_t seed = 1; seed <= 5; ++seed) {
         ClusterWithDeaths cluster(seed, 7);
@@ -77,6 +94,25 @@ TEST(DeadMembers, NextInstanceShortensTheTakeover) {
     cluster.simulation.start(2);
     cluster.run_for(3 * kSecond);
     EXPECT_TRUE(cluster.may_take_over(0, previous)) << cluster.simulation.picture();
+}
+
+// Behind NAT, the previous instance may still run.
+TEST(DeadMembers, NextInstanceThatListensElsewhereProvesNothing) {
+    for (const auto &[key, value] : {std::pair{"remote.bind-host", "*"}, std::pair{"remote.bind-port", "2552"}}) {
+        Config config;
+        ASSERT_TRUE(config.set(key, value).ok());
+        ClusterWithDeaths cluster(1, 3);
+        Requirements &requirements = cluster.simulation.settings().requirements;
+        const Requirements of_others = std::exchange(requirements, Requirements::from(config).value());
+        EXPECT_EQ(difference(requirements, of_others).logged, "");
+        const uint64_t previous = cluster.uid(2);
+        cluster.simulation.crash(2);
+        cluster.simulation.start(2);
+        cluster.run_for(3 * kSecond);
+        EXPECT_FALSE(cluster.may_take_over(0, previous)) << key;
+        cluster.run_for(30 * kSecond);
+        EXPECT_TRUE(cluster.may_take_over(0, previous) && cluster.simulation.agreed()) << key;
+    }
 }
 
 // The dead have removed node 2 and admitted others, which it does not know.
@@ -116,6 +152,24 @@ TEST(DeadMembers, RestartDuringASplitKeepsItsVote) {
     cluster.run_for(100 * kSecond);
     EXPECT_FALSE(cluster.simulation.active(0));
     EXPECT_TRUE(cluster.simulation.active(1) && cluster.simulation.agreed()) << cluster.simulation.picture();
+}
+
+// Three members restart through a fourth, which dies too. Node 0 gets all proofs, and knows none of the new instances.
+TEST(DeadMembers, RestartedMembersAloneDoNotContinueBesideTheSurvivor) {
+    for (uint64_t seed = 1; seed <= 6; ++seed) {
+        ClusterWithDeaths cluster(seed, 5);
+        ClusterSimulation &simulation = cluster.simulation;
+        simulation.network.split({0}, {1, 2, 3, 4});
+        simulation.settings().seeds = {simulation.address(4)};
+        for (uint32_t slot = 1; slot <= 3; ++slot) {
+            simulation.kill(slot, {0}, 1500 * kMillisecond);
+            simulation.start(slot);
+        }
+        cluster.run_for(1400 * kMillisecond);
+        simulation.kill(4, {0});
+        cluster.run_for(150 * kSecond);
+        EXPECT_TRUE(simulation.active(0) && simulation.agreed()) << "seed " << seed << "\n" << simulation.picture();
+    }
 }
 
 TEST(DeadMembers, ProofMustNameAnotherMember) {

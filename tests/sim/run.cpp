@@ -118,6 +118,7 @@ class Run {
         size_t troubled = 0;
         const Member *oldest = nullptr;
         bool oldest_is_well = false;
+        bool any_own_is_well = false;  // inherited votes alone do not win
     };
 
     // Counts the members that became Up among the first up_to ones. A leaving member has no vote. An instance that was
@@ -138,6 +139,7 @@ class Run {
             // A member may have been declared down just now, and wrongly.
             const bool is_well = !is_troubled(heir ? *heir : *member, by);
             ++(is_well ? votes.well : votes.troubled);
+            votes.any_own_is_well = votes.any_own_is_well || (is_well && votes_itself);
             if (!votes.oldest || older(*member, *votes.oldest)) {
                 votes.oldest = member.get();
                 votes.oldest_is_well = is_well;
@@ -169,7 +171,8 @@ class Run {
         if (plan_.merge || is_troubled(member, by) || is_elsewhere(member, by) || is_out(by)) {
             return false;
         }
-        return wins(votes(by, UINT32_MAX)) && wins(votes(by, by.state().settled_up_number()));
+        const Votes all = votes(by, UINT32_MAX);
+        return all.any_own_is_well && wins(all) && wins(votes(by, by.state().settled_up_number()));
     }
 
     // Whether all others know that the node was declared down. Then its decisions have no effect.

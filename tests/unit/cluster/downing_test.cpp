@@ -250,6 +250,26 @@ TEST(Downing, ARestartedMemberKeepsItsVoteWhereItWas) {
     EXPECT_EQ(downed_by({}, members, {1, 12}), Uids{3}) << "and but one";
 }
 
+// Members 1 and 2 restarted as 11 and 12. Member 3 is missing, and may know only that they are dead.
+TEST(Downing, InheritedVotesAloneDoNotWin) {
+    Members members = make_members(3);
+    for (const uint64_t uid : {1, 2}) {
+        Member successor = make_member(10 + uid, MemberStatus::joining);
+        successor.node.address = address_of(uid);
+        put(members, successor);
+        change_status(members, uid, MemberStatus::down);
+        change(members, uid, [](Member &member) { member.vote = Vote::successor; });
+    }
+    for (const DowningStrategy strategy : {DowningStrategy::keep_majority, DowningStrategy::static_quorum,
+                                           DowningStrategy::keep_oldest, DowningStrategy::manual}) {
+        DowningSettings settings{strategy};
+        settings.quorum_size = strategy == DowningStrategy::static_quorum ? 2 : 0;
+        EXPECT_FALSE(survives(settings, members, {11, 12}));
+        EXPECT_FALSE(is_quorum(settings, members, {11, 12}, UINT32_MAX));
+        EXPECT_TRUE(is_quorum(settings, members, {3, 11}, UINT32_MAX));
+    }
+}
+
 // Three members were Up, and now a thousand are. A side with two of the three continues if the others are connected
 // with them. No other side does.
 TEST(Downing, ABulkJoinMakesNoSecondMajority) {
