@@ -4,7 +4,6 @@
 #include <set>
 
 #include "core/cluster/accepted_values.h"
-#include "core/cluster/bound_elsewhere.h"
 
 namespace motet {
 
@@ -114,9 +113,6 @@ Result<Requirements> Requirements::from(const Config &config) {
         }
         found->second.enforced = false;
     }
-    if (!config.text("remote.bind-host").empty() || config.integer("remote.bind-port") >= 0) {
-        requirements.by_key[kBoundElsewhereKey] = {"on", false};
-    }
     if (Status checked = check(requirements); !checked.ok()) {
         return checked;
     }
@@ -134,8 +130,8 @@ Difference difference(const Requirements &joiner, const Requirements &member) {
     for (const std::string &key : keys) {
         const std::string theirs = told(joiner, key);
         const std::string ours = told(member, key);
-        if (theirs == ours || key.starts_with(kAcceptPrefix) || key == kBoundElsewhereKey ||
-            accepts_value_of(joiner, member, key) || accepts_value_of(member, joiner, key)) {
+        if (theirs == ours || key.starts_with(kAcceptPrefix) || accepts_value_of(joiner, member, key) ||
+            accepts_value_of(member, joiner, key)) {
             continue;
         }
         const auto enforces = [&](const Requirements &side) {

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "core/base/host.h"
-#include "core/cluster/bound_elsewhere.h"
 
 namespace motet {
 
@@ -81,7 +80,7 @@ bool DeadMembers::is_next_instance_of(const Member &member) const {
         return false;
     }
     return self.address.protocol == kIpcProtocol ||
-           (is_numeric_host(self.address.host) && !node_.settings().requirements.by_key.contains(kBoundElsewhereKey));
+           (is_numeric_host(self.address.host) && node_.settings().listens_at_address);
 }
 
 // Whether all living members have seen the present state, and this node is the first of them that is Up. Those that

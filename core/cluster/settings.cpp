@@ -89,6 +89,7 @@ Result<ClusterSettings> ClusterSettings::from(const Config &config) {
     settings.roles = config.list("cluster.roles");
     std::sort(settings.roles.begin(), settings.roles.end());
     settings.version = config.text("cluster.version");
+    settings.listens_at_address = config.text("remote.bind-host").empty() && config.integer("remote.bind-port") < 0;
     for (const std::string &text : config.list("cluster.seed-nodes")) {
         Result<Address> seed = Address::parse(text);
         if (!seed.ok()) {

@@ -19,6 +19,7 @@ struct ClusterSettings {
     std::vector<std::string> roles;
     std::string version = "0.0.0";  // of the application
     std::vector<Address> seeds;
+    bool listens_at_address = true;  // false: elsewhere, for example behind NAT
 
     Requirements requirements;
     UpConditions up;

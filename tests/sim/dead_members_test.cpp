@@ -102,9 +102,7 @@ TEST(DeadMembers, NextInstanceThatListensElsewhereProvesNothing) {
         Config config;
         ASSERT_TRUE(config.set(key, value).ok());
         ClusterWithDeaths cluster(1, 3);
-        Requirements &requirements = cluster.simulation.settings().requirements;
-        const Requirements of_others = std::exchange(requirements, Requirements::from(config).value());
-        EXPECT_EQ(difference(requirements, of_others).logged, "");
+        cluster.simulation.settings().listens_at_address = ClusterSettings::from(config).value().listens_at_address;
         const uint64_t previous = cluster.uid(2);
         cluster.simulation.crash(2);
         cluster.simulation.start(2);
