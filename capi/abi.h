@@ -112,6 +112,8 @@ enum motet_constants {
     MOTET_TYPE_WATCH_LOADS = 104,
     MOTET_TYPE_SET_LOAD = 105,
     MOTET_TYPE_LOADS = 106,
+    MOTET_TYPE_FINISH_SPAN = 121,
+    MOTET_TYPE_SPAN_FINISHED = 122,
     MOTET_TYPE_SET_PARTITION_SHARE = 68,
     MOTET_TYPE_FIRST_USER = 128,
     MOTET_EXTENSION_REF = 1,
@@ -419,6 +421,7 @@ motet_error_t *motet_span_start(motet_system_t *system, const char *name, const 
 const uint8_t *motet_span_trace(const motet_span_t *span);
 void motet_span_set(motet_span_t *span, const char *key, const char *value);
 void motet_span_end(motet_span_t *span, int32_t code, const char *message);
+motet_error_t *motet_span_hand_off(motet_span_t *span, motet_bytes_t **out);
 int64_t motet_trace_format(const uint8_t *trace, size_t trace_size, char *buffer, size_t capacity);
 int64_t motet_trace_parse(const char *traceparent, uint8_t *buffer, size_t capacity);
 const char *motet_version_string(void);

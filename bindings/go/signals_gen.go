@@ -548,6 +548,28 @@ type Loads struct {
 	Values map[string]int64 `msgpack:"values"`
 }
 
+// FinishSpan finishes a span that was handed off. The receiver is the actor /system/tickets of the node on which the
+// work has ended. The reply is a SpanFinished.
+type FinishSpan struct {
+	// Ticket is the ticket of the span.
+	Ticket string `msgpack:"ticket"`
+	// Error is a description of the failure of the work; empty: it has succeeded.
+	Error string `msgpack:"error"`
+	// Attributes are further attributes for the span.
+	Attributes map[string]string `msgpack:"attributes"`
+}
+
+// SpanFinished is the reply to the one FinishSpan that has finished a span.
+type SpanFinished struct {
+	// Duration is the duration of the span.
+	Duration time.Duration `msgpack:"duration"`
+	// Uncertainty is the largest possible error of the duration; 0 for an orphaned span.
+	Uncertainty time.Duration `msgpack:"uncertainty"`
+	// Orphaned reports whether the node that started the span was lost. The duration is then the difference of two wall
+	// clocks.
+	Orphaned bool `msgpack:"orphaned"`
+}
+
 // SetPartitionShare changes which partitions a node gets. The receiver is the actor that was spawned with the property
 // partitions on that node.
 type SetPartitionShare struct {
@@ -620,6 +642,7 @@ var received = map[int]reflect.Type{
 	raw.TYPE_UNSUBSCRIBED:                  reflect.TypeOf(Unsubscribed{}),
 	raw.TYPE_LISTING:                       reflect.TypeOf(Listing{}),
 	raw.TYPE_LOADS:                         reflect.TypeOf(Loads{}),
+	raw.TYPE_SPAN_FINISHED:                 reflect.TypeOf(SpanFinished{}),
 }
 
 // sent has the type numbers of messages that programs send.
@@ -655,5 +678,7 @@ var sent = map[reflect.Type]int{
 	reflect.TypeOf(WatchLoads{}):                 raw.TYPE_WATCH_LOADS,
 	reflect.TypeOf(SetLoad{}):                    raw.TYPE_SET_LOAD,
 	reflect.TypeOf(Loads{}):                      raw.TYPE_LOADS,
+	reflect.TypeOf(FinishSpan{}):                 raw.TYPE_FINISH_SPAN,
+	reflect.TypeOf(SpanFinished{}):               raw.TYPE_SPAN_FINISHED,
 	reflect.TypeOf(SetPartitionShare{}):          raw.TYPE_SET_PARTITION_SHARE,
 }

@@ -96,6 +96,26 @@ func (s *Span) Set(key, value string) {
 	}
 }
 
+// HandOff hands the span off, and returns its ticket. End then only frees the span here. Any node can finish it: ask
+// its actor /system/tickets a FinishSpan with the ticket.
+func (s *Span) HandOff() (string, error) {
+	if s.handle == 0 {
+		return "", errSpanEnded()
+	}
+	return madeText(func(out *uintptr) error { return takeError(raw.Span_hand_off(s.handle, out)) })
+}
+
+func errSpanEnded() error { return &Error{Code: CodeInvalidState, Message: "the span has ended"} }
+
+// madeText calls a function of the C interface that makes bytes, and returns them as text.
+func madeText(call func(out *uintptr) error) (text string, err error) {
+	var made uintptr
+	if err = call(&made); err == nil {
+		takeBytes(made, func(data []byte) { text = string(data) })
+	}
+	return text, err
+}
+
 // End ends the span. err is the failure, or nil. A second call has no effect.
 func (s *Span) End(err error) {
 	if s.handle == 0 {

@@ -3,6 +3,7 @@
 #include <cstring>
 
 #include "capi/src/objects.h"
+#include "core/ticket/tickets.h"
 #include "core/trace/context.h"
 
 using motet::TraceContext;
@@ -38,7 +39,7 @@ int64_t motet_trace_parse(const char *traceparent, uint8_t *buffer, size_t capac
 
 struct motet_span : OfProcess {
     motet::Ptr<motet::System> system;
-    std::unique_ptr<motet::Span> span;
+    std::unique_ptr<motet::Span> span;  // none after a hand-off
     uint8_t trace[MOTET_TRACE_SIZE];
 };
 
@@ -71,17 +72,38 @@ const uint8_t *motet_span_trace(const motet_span_t *span) { return span->trace; 
 
 void motet_span_set(motet_span_t *span, const char *key, const char *value) {
     guard_or(0, [&] {
-        if (span != nullptr && key != nullptr && value != nullptr) {
+        if (span != nullptr && span->span && key != nullptr && value != nullptr) {
             span->span->set(key, std::string(value));
         }
         return 0;
     });
 }
 
+motet_error_t *motet_span_hand_off(motet_span_t *span, motet_bytes_t **out) {
+    return guard([&]() -> motet::Status {
+        if (span == nullptr || out == nullptr) {
+            return null_argument(out == nullptr ? "out" : "span");
+        }
+        *out = nullptr;
+        span->check();
+        if (!span->span) {
+            return {motet::Code::INVALID_STATE, "the span was already handed off; a span has only one ticket"};
+        }
+        auto bytes = std::make_unique<motet_bytes>();
+        motet::Result<std::string> ticket = span->system->extensions().find<motet::Tickets>()->hand_off(span->span);
+        if (!ticket.ok()) {
+            return std::move(ticket.status());
+        }
+        bytes->bytes = std::move(ticket.value());
+        *out = bytes.release();
+        return {};
+    });
+}
+
 void motet_span_end(motet_span_t *span, int32_t code, const char *message) {
     guard_or(0, [&] {
         std::unique_ptr<motet_span> owned(span);
-        if (span != nullptr && !span->inherited()) {
+        if (span != nullptr && span->span && !span->inherited()) {
             motet::System &system = *span->system;
             system.recorder().finish(std::move(span->span), system.clock().now(), static_cast<motet::Code>(code),
                                      message == nullptr ? "" : message);

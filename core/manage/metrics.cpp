@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "core/base/block_pool.h"
+#include "core/ticket/tickets.h"
 
 namespace motet {
 
@@ -57,6 +58,11 @@ void tell_actors(System &system, std::string &out) {
     }
     Family(out, "counter", "motet_trace_spans_dropped_total", "Finished spans that could not be exported.")
         .add(static_cast<double>(system.recorder().dropped()));
+    if (const Tickets *tickets = system.extensions().find<Tickets>()) {
+        Family(out, "counter", "motet_trace_spans_orphaned_total",
+               "Spans that were finished here after their node was lost.")
+            .add(static_cast<double>(tickets->orphaned()));
+    }
 }
 
 void tell_remoting(const Remoting &remoting, const std::vector<PeerReport> &peers, std::string &out) {

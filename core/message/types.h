@@ -102,6 +102,10 @@ constexpr TypeId subscribe_data = 117;                // motet.SubscribeData
 constexpr TypeId data_updated = 118;                  // motet.DataUpdated
 constexpr TypeId merged_data = 119;                   // motet.MergedData
 constexpr TypeId map_quorum = 120;                    // motet.map.Quorum
+constexpr TypeId finish_span = 121;                   // motet.FinishSpan
+constexpr TypeId span_finished = 122;                 // motet.SpanFinished
+constexpr TypeId ticket_question = 123;               // motet.ticket.Question
+constexpr TypeId ticket_answer = 124;                 // motet.ticket.Answer
 
 constexpr TypeId first_user = 128;  // the types of programs
 }  // namespace types
@@ -199,6 +203,10 @@ constexpr EngineType kEngineTypes[] = {
     {types::data_updated, "motet.DataUpdated", TypeGroup::signal, Rights::member, Sender::any},
     {types::merged_data, "motet.MergedData", TypeGroup::signal, Rights::member, Sender::any},
     {types::map_quorum, "motet.map.Quorum", TypeGroup::signal, Rights::member, Sender::peer},
+    {types::finish_span, "motet.FinishSpan", TypeGroup::request, Rights::member, Sender::any},
+    {types::span_finished, "motet.SpanFinished", TypeGroup::reply, Rights::member, Sender::any},
+    {types::ticket_question, "motet.ticket.Question", TypeGroup::protocol, Rights::client, Sender::peer},
+    {types::ticket_answer, "motet.ticket.Answer", TypeGroup::protocol, Rights::client, Sender::peer},
 };
 
 constexpr TypeRange kDeadLettersEvents{types::dead_letter, types::dead_letter};

@@ -7,6 +7,7 @@
 #include "core/remote/placement.h"
 #include "core/route/properties.h"
 #include "core/singleton/properties.h"
+#include "core/ticket/tickets.h"
 #include "core/topic/topics.h"
 
 namespace motet {
@@ -15,6 +16,7 @@ Modules all_modules() {
     static constexpr const Module *kAll[] = {
         &kActorModule,      //
         &kRemoteModule,     //
+        &kTicketModule,     //
         &kSingletonModule,  //
         &kMapModule,        //
         &kRouterModule,     //

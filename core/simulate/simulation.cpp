@@ -15,6 +15,22 @@ NetworkSettings in_order(NetworkSettings settings) {
 
 }  // namespace
 
+// The clocks of one node: both are ahead of those of the simulation by the same time.
+class OffsetClock final : public Clock {
+  public:
+    OffsetClock(const Clock &base, Nanos offset) : base_(base), offset_(offset) {}
+
+    Now now() const override {
+        const Now base = base_.now();
+        return {base.mono + offset_, base.wall + offset_};
+    }
+    Nanos offset() const { return offset_; }
+
+  private:
+    const Clock &base_;
+    const Nanos offset_;
+};
+
 struct Simulation::World {
     World(uint64_t seed, NetworkSettings settings)
         : network(scheduler, settings, Random::keyed(seed, 1)), internet(scheduler, network),
@@ -29,7 +45,8 @@ struct Simulation::World {
 // The simulated interfaces of a node. Its system owns it.
 class Simulation::NodeInstance final : public Driver, public std::enable_shared_from_this<NodeInstance> {
   public:
-    explicit NodeInstance(std::shared_ptr<World> world) : world_(std::move(world)) {}
+    NodeInstance(std::shared_ptr<World> world, Nanos clock_offset)
+        : world_(std::move(world)), clock_(world_->scheduler, clock_offset) {}
 
     bool run_until(Nanos timeout, const std::function<bool()> &condition) override {
         return killed_ ? condition() : world_->scheduler.run_until(world_->scheduler.now().mono + timeout, condition);
@@ -39,14 +56,14 @@ class Simulation::NodeInstance final : public Driver, public std::enable_shared_
 
     Status begin(uint8_t number, uint64_t uid, const Config &config, std::shared_ptr<LogQueue> log) {
         Seams seams;
-        seams.clock = &world_->scheduler;
+        seams.clock = &clock_;
         seams.driver = shared_from_this();
         seams.uid = uid;
         seams.log = std::move(log);
         seams.dispatcher = [world = world_.get()](const std::string &, int, Slice) {
             return Result<std::unique_ptr<Dispatcher>>(std::make_unique<SimulatedDispatcher>(world->ready));
         };
-        auto transport = std::make_unique<SimulatedTransport>(world_->internet, number);
+        auto transport = std::make_unique<SimulatedTransport>(world_->internet, number, clock_.offset());
         if (config.boolean("remote.enabled")) {
             transport_ = transport.get();
         }
@@ -78,7 +95,7 @@ class Simulation::NodeInstance final : public Driver, public std::enable_shared_
             return;
         }
         next_pump_ = *deadline;
-        world_->scheduler.at(*deadline, [weak = weak_from_this(), time = *deadline] {
+        world_->scheduler.at(*deadline - clock_.offset(), [weak = weak_from_this(), time = *deadline] {
             const std::shared_ptr<NodeInstance> instance = weak.lock();
             if (instance && instance->node_ && instance->next_pump_ == time) {
                 instance->next_pump_ = INT64_MAX;
@@ -89,6 +106,7 @@ class Simulation::NodeInstance final : public Driver, public std::enable_shared_
     }
 
     const std::shared_ptr<World> world_;
+    const OffsetClock clock_;
     Ptr<Node> node_;  // until it is killed
     SimulatedTransport *transport_ = nullptr;
     Nanos next_pump_ = INT64_MAX;
@@ -133,7 +151,7 @@ Result<Ptr<Node>> Simulation::start(uint8_t number, Config config, std::shared_p
             return set;
         }
     }
-    auto instance = std::make_shared<NodeInstance>(world_);
+    auto instance = std::make_shared<NodeInstance>(world_, clock_offsets_[number]);
     if (Status begun = instance->begin(number, random_.next(), config, std::move(log)); !begun.ok()) {
         return begun;
     }

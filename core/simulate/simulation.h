@@ -30,6 +30,10 @@ class Simulation {
     Result<Ptr<Node>> start(uint8_t number, Config config, std::shared_ptr<LogQueue> log = nullptr);
     static Address address(uint8_t number, const std::string &system);
 
+    // Sets how far the wall clock and the monotonic clock of a node are ahead, from its next start on. REQUIRES: offset
+    // is not negative.
+    void set_clock_offset(uint8_t number, Nanos offset) { clock_offsets_[number] = offset; }
+
     // Returns the lowest number that no running node has; above 255: none is free.
     int free_number() const;
 
@@ -49,6 +53,7 @@ class Simulation {
 
     Random random_;
     std::map<uint8_t, std::shared_ptr<NodeInstance>> instances_;
+    std::map<uint8_t, Nanos> clock_offsets_;
 };
 
 }  // namespace motet

@@ -26,8 +26,8 @@ void SimulatedInternet::report_end(const UniqueAddress &peer, SimulatedNetwork::
     });
 }
 
-SimulatedTransport::SimulatedTransport(SimulatedInternet &internet, SimulatedNetwork::Node node)
-    : internet_(internet), node_(node), instance_(++internet.last_instance_) {
+SimulatedTransport::SimulatedTransport(SimulatedInternet &internet, SimulatedNetwork::Node node, Nanos clock_offset)
+    : internet_(internet), node_(node), clock_offset_(clock_offset), instance_(++internet.last_instance_) {
     internet_.instances_[instance_] = this;
 }
 
@@ -82,7 +82,10 @@ void SimulatedTransport::work_at(Nanos time) {
         }
         SimulatedTransport &self = *found->second;
         self.next_work_ = INT64_MAX;
-        self.work_at(self.sink_->work(internet.scheduler.now()));
+        const Now now = internet.scheduler.now();
+        const Nanos offset = self.clock_offset_;
+        const Nanos next = self.sink_->work({now.mono + offset, now.wall + offset});
+        self.work_at(next == INT64_MAX ? next : next - offset);
     });
 }
 

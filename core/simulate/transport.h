@@ -46,8 +46,8 @@ class SimulatedInternet {
 
 class SimulatedTransport final : public Transport {
   public:
-    // node: its number in the network.
-    SimulatedTransport(SimulatedInternet &internet, SimulatedNetwork::Node node);
+    // node: its number in the network. clock_offset: how far its clocks are ahead of those of the simulation.
+    SimulatedTransport(SimulatedInternet &internet, SimulatedNetwork::Node node, Nanos clock_offset = 0);
     ~SimulatedTransport() override { stop(); }
 
     Result<uint16_t> listen(const std::string &host, uint16_t port) override;
@@ -84,6 +84,7 @@ class SimulatedTransport final : public Transport {
 
     SimulatedInternet &internet_;
     const SimulatedNetwork::Node node_;
+    const Nanos clock_offset_;
     const uint64_t instance_;
     TransportSink *sink_ = nullptr;
     bool silent_ = false;

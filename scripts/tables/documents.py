@@ -13,6 +13,7 @@ MODULES = {
     "data": ("Replicated maps", "Programs and replicated maps exchange these messages."),
     "topic": ("Topics and services", 'Programs exchange these messages with "/topics/NAME" and "/services/NAME".'),
     "load": ("Load of members", 'Programs exchange these messages with "/system/load".'),
+    "ticket": ("Tickets", "Programs finish spans with these messages."),
     "singleton": ("Partitions", "Programs send this message to partitions."),
 }
 

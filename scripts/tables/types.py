@@ -9,7 +9,7 @@ OUTSIDE = ("sender", "optional_sender", "any")
 #: A message within the payload.
 INNER = ("message", "optional_message")
 
-MODULES = "message cluster remote route data topic load singleton client".split()
+MODULES = "message cluster remote route data topic load ticket singleton client".split()
 
 
 @dataclass

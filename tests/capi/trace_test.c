@@ -2,6 +2,7 @@
 #define _POSIX_C_SOURCE 200809L
 #include "check.h"
 
+#include <msgpack.h>
 #include <unistd.h>
 
 static const char *const example = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
@@ -116,11 +117,51 @@ static void spans_are_written_to_the_file(void) {
     CHECK(strstr(line, "journey") != NULL && strstr(line, "alto \\\"quoted\\\"") != NULL);
 }
 
+static void finish_span(motet_system_t *system, probe_t *probe, const motet_bytes_t *ticket) {
+    msgpack_sbuffer body;
+    msgpack_packer packer;
+    msgpack_sbuffer_init(&body);
+    msgpack_packer_init(&packer, &body, msgpack_sbuffer_write);
+    msgpack_pack_map(&packer, 1);
+    msgpack_pack_str_with_body(&packer, "ticket", 6);
+    msgpack_pack_str_with_body(&packer, motet_bytes_data(ticket), motet_bytes_size(ticket));
+    motet_ref_t *tickets = NULL;
+    CHECK_OK(motet_system_ref(system, "/system/tickets", &tickets));
+    CHECK_CODE(MOTET_OK,
+               motet_ref_tell(tickets, probe->ref, MOTET_TYPE_FINISH_SPAN, (uint8_t *)body.data, body.size, NULL, 0));
+    motet_ref_free(tickets);
+    msgpack_sbuffer_destroy(&body);
+}
+
+static void a_ticket_finishes_its_span_once(void) {
+    motet_system_t *system = start_system(NULL);
+    probe_t *probe = probe_new(system);
+    motet_span_t *span = NULL;
+    motet_bytes_t *ticket = NULL;
+    motet_bytes_t *second = NULL;
+    CHECK_OK(motet_span_start(system, "journey", NULL, 0, &span));
+    CHECK_ERROR(MOTET_E_INVALID, "out", motet_span_hand_off(span, NULL));
+    CHECK_OK(motet_span_hand_off(span, &ticket));
+    CHECK_ERROR(MOTET_E_INVALID_STATE, "already handed off", motet_span_hand_off(span, &second));
+    motet_span_set(span, "too", "late");
+    motet_span_end(span, MOTET_OK, NULL);
+    finish_span(system, probe, ticket);
+    CHECK_CODE(MOTET_TYPE_SPAN_FINISHED, probe_expect(probe, 0)->type);
+    finish_span(system, probe, ticket);
+    CHECK_CODE(MOTET_E_INVALID_STATE, record_number(probe_expect(probe, 1), "code"));
+    motet_bytes_free(ticket);
+    CHECK_OK(motet_span_start(system, "late", NULL, 0, &span));
+    end_system(system);
+    CHECK_ERROR(MOTET_E_CLOSED, "closed", motet_span_hand_off(span, &second));
+    motet_span_end(span, MOTET_OK, NULL);
+    probe_free(probe);
+}
+
 int main(int argc, char **argv) {
     static const test_t tests[] = {
         TEST(a_traceparent_is_read_and_written), TEST(malformed_headers_are_refused),
         TEST(buffers_and_null_are_checked),      TEST(a_trace_follows_its_messages),
-        TEST(spans_are_written_to_the_file),
+        TEST(spans_are_written_to_the_file),     TEST(a_ticket_finishes_its_span_once),
     };
     return run_tests(tests, sizeof tests / sizeof *tests, argc, argv);
 }

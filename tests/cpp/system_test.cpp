@@ -161,6 +161,17 @@ TEST(CppSystem, TracesFollowMessages) {
     system.close(patience);
 }
 
+TEST(CppSystem, TicketFinishesItsSpanOnce) {
+    motet::System system(quiet());
+    const motet::FinishSpan finish{system.span("ship").hand_off(), "", {{"door", "front"}}};
+    const motet::Ref tickets = system.ref("/system/tickets");
+    const auto finished = system.ask<motet::SpanFinished>(tickets, finish, patience).get();
+    EXPECT_GT(finished.duration + finished.uncertainty, 0ns);
+    EXPECT_FALSE(finished.orphaned);
+    EXPECT_THROW((void)system.ask<motet::SpanFinished>(tickets, finish, patience).get(), motet::Error);
+    system.close(patience);
+}
+
 TEST(CppSystem, MessagesMayNameAnotherSender) {
     motet::System system(quiet());
     auto [box, props] = collector<Text>();

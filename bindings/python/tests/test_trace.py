@@ -3,6 +3,7 @@
 import asyncio
 import json
 
+import pytest
 from conftest import run_local, until
 
 import motet
@@ -140,3 +141,24 @@ def test_a_long_chain_of_own_messages_starts_a_linked_trace(tmp_path):
     (first,) = [span for span in spans if "links" in span]
     cause = [span for span in spans if span["name"] == "step"][100]
     assert "parentSpanId" not in first and first["links"] == [{"traceId": trace_id, "spanId": cause["spanId"]}]
+
+
+def test_a_ticket_finishes_its_span_once(tmp_path):
+    path = tmp_path / "trace.jsonl"
+
+    async def main(system):
+        with system.span("ship") as span:
+            ticket = span.hand_off()
+        tickets = system.ref("/system/tickets")
+        finished = await tickets.ask(motet.FinishSpan(ticket, error="no door", attributes={"street": "Main"}))
+        with pytest.raises(motet.Error, match=f"already finished by {system.address}"):
+            await tickets.ask(motet.FinishSpan(ticket))
+        with pytest.raises(motet.InvalidError, match="is not a ticket"):
+            await tickets.ask(motet.FinishSpan(ticket[1:]))
+        return finished
+
+    finished = run_local(main, **{"trace.export": "file", "trace.file": str(path)})
+    (span,) = spans_in(path)
+    assert (span["name"], span["status"]["message"]) == ("ship", "FAILED: no door")
+    assert {"key": "street", "value": {"stringValue": "Main"}} in span["attributes"]
+    assert int(span["endTimeUnixNano"]) - int(span["startTimeUnixNano"]) == round(finished.duration * 1e9)

@@ -27,6 +27,7 @@
 #ifndef MOTET_TRACE_H
 #define MOTET_TRACE_H
 
+#include <motet/codec.h>
 #include <motet/system.h>
 
 #ifdef __cplusplus
@@ -55,6 +56,16 @@ MOTET_API void motet_span_set(motet_span_t *span, const char *key, const char *v
  * Since 0.1. */
 MOTET_API void motet_span_end(MOTET_TAKES MOTET_NULLABLE motet_span_t *span, int32_t code,
                               MOTET_NULLABLE const char *message);
+
+/* Hands a span off, so that any node can finish it. out gets its ticket: one line of UTF-8 without a NUL, which you can
+ * put into a message. Free it with motet_bytes_free(). To finish the span, send MOTET_TYPE_FINISH_SPAN with the ticket
+ * to the local actor /system/tickets.
+ *
+ * The context of the span stays valid. motet_span_set() no longer has an effect, and motet_span_end() only frees the
+ * handle. Errors: INVALID, INVALID_STATE (it was handed off before), QUEUE_FULL (trace.ticket-memory), CLOSED, FORKED.
+ * After an error, the span is unchanged. Since 0.1. */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_span_hand_off(motet_span_t *span,
+                                                                        MOTET_OWNED motet_bytes_t **out);
 
 /* Writes a context as the value of a traceparent header, and a NUL. The capacity of buffer must be at least
  * MOTET_TRACEPARENT_SIZE + 1. Returns the length, or INVALID. Since 0.1. */

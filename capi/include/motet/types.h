@@ -491,6 +491,26 @@
  */
 #define MOTET_TYPE_LOADS 106
 
+/* Tickets. Programs finish spans with these messages. */
+
+/* Finishes a span that was handed off. The receiver is the actor /system/tickets of the node on which the work has
+ * ended. The reply is a SpanFinished.
+ *
+ *   ticket      text: the ticket of the span
+ *   error       text: a description of the failure of the work; empty: it has succeeded
+ *   attributes  map of texts: further attributes for the span
+ */
+#define MOTET_TYPE_FINISH_SPAN 121
+
+/* The reply to the one FinishSpan that has finished a span.
+ *
+ *   duration     integer, nanoseconds: the duration of the span
+ *   uncertainty  integer, nanoseconds: the largest possible error of the duration; 0 for an orphaned span
+ *   orphaned     boolean: whether the node that started the span was lost. The duration is then the difference of two
+ *                wall clocks
+ */
+#define MOTET_TYPE_SPAN_FINISHED 122
+
 /* Partitions. Programs send this message to partitions. */
 
 /* Changes which partitions a node gets. The receiver is the actor that was spawned with the property partitions on that

@@ -11,9 +11,10 @@ namespace motet {
 namespace {
 
 // Other nodes cannot send any other engine type.
-const std::set<TypeId> kOpenToClients{
-    types::identify,  types::actor_identity, types::failure,           types::client_question, types::client_answer,
-    types::get_entry, types::get_entries,    types::subscribe_entries, types::get_data,        types::subscribe_data};
+const std::set<TypeId> kOpenToClients{types::identify,        types::actor_identity,    types::failure,
+                                      types::client_question, types::client_answer,     types::get_entry,
+                                      types::get_entries,     types::subscribe_entries, types::get_data,
+                                      types::subscribe_data,  types::ticket_question,   types::ticket_answer};
 const std::set<TypeId> kForMembers{types::poison_pill,
                                    types::kill,
                                    types::stopped,
@@ -23,6 +24,8 @@ const std::set<TypeId> kForMembers{types::poison_pill,
                                    types::remove_routee,
                                    types::adjust_pool_size,
                                    types::set_partition_share,
+                                   types::finish_span,
+                                   types::span_finished,
                                    types::broadcast,
                                    types::consistent_hashable_envelope,
                                    types::entry,
@@ -63,7 +66,8 @@ TEST(TypeTable, EveryEngineTypeHasItsRequiredRights) {
 TEST(TypeTable, ProtocolTypesAreMarked) {
     for (TypeId type = 0; type <= types::first_user; ++type) {
         const bool expected = type == types::map_exchange || type == types::map_quorum ||
-                              type == types::cluster_packet ||
+                              type == types::cluster_packet || type == types::ticket_question ||
+                              type == types::ticket_answer ||
                               (type >= types::singleton_question && type <= types::client_answer);
         EXPECT_EQ(is_protocol(type), expected) << type;
     }

@@ -612,6 +612,32 @@ struct Loads {
     MOTET_FIELDS(figure, values)
 };
 
+// Finishes a span that was handed off. The receiver is the actor /system/tickets of the node on which the work has
+// ended. The reply is a SpanFinished.
+//
+//   ticket      the ticket of the span
+//   error       a description of the failure of the work; empty: it has succeeded
+//   attributes  further attributes for the span
+struct FinishSpan {
+    std::string ticket;
+    std::string error;
+    std::map<std::string, std::string> attributes;
+    MOTET_FIELDS(ticket, error, attributes)
+};
+
+// The reply to the one FinishSpan that has finished a span.
+//
+//   duration     the duration of the span
+//   uncertainty  the largest possible error of the duration; 0 for an orphaned span
+//   orphaned     whether the node that started the span was lost. The duration is then the difference of two wall
+//                clocks
+struct SpanFinished {
+    std::chrono::nanoseconds duration{};
+    std::chrono::nanoseconds uncertainty{};
+    bool orphaned = false;
+    MOTET_FIELDS(duration, uncertainty, orphaned)
+};
+
 // Changes which partitions a node gets. The receiver is the actor that was spawned with the property partitions on that
 // node.
 //
@@ -698,6 +724,8 @@ MOTET_ENGINE_MESSAGE(motet::GetLoads, "motet.GetLoads", MOTET_TYPE_GET_LOADS);
 MOTET_ENGINE_MESSAGE(motet::WatchLoads, "motet.WatchLoads", MOTET_TYPE_WATCH_LOADS);
 MOTET_ENGINE_MESSAGE(motet::SetLoad, "motet.SetLoad", MOTET_TYPE_SET_LOAD);
 MOTET_ENGINE_MESSAGE(motet::Loads, "motet.Loads", MOTET_TYPE_LOADS);
+MOTET_ENGINE_MESSAGE(motet::FinishSpan, "motet.FinishSpan", MOTET_TYPE_FINISH_SPAN);
+MOTET_ENGINE_MESSAGE(motet::SpanFinished, "motet.SpanFinished", MOTET_TYPE_SPAN_FINISHED);
 MOTET_ENGINE_MESSAGE(motet::SetPartitionShare, "motet.SetPartitionShare", MOTET_TYPE_SET_PARTITION_SHARE);
 
 namespace motet {

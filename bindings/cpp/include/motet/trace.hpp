@@ -20,6 +20,18 @@
 
 namespace motet {
 
+namespace detail {
+
+// Calls a function of the C interface that makes bytes, and returns them as text.
+template <class Make> std::string made_text(Make &&make) {
+    motet_bytes_t *out = nullptr;
+    check(make(&out));
+    const std::unique_ptr<motet_bytes_t, void (*)(motet_bytes_t *)> made(out, motet_bytes_free);
+    return {reinterpret_cast<const char *>(motet_bytes_data(out)), motet_bytes_size(out)};
+}
+
+}  // namespace detail
+
 // A trace context (W3C Trace Context). A default-constructed one means that there is no trace.
 class Trace {
   public:
@@ -72,6 +84,12 @@ class Span {
     Span &set(const std::string &key, const std::string &value) {
         motet_span_set(span_.get(), key.c_str(), value.c_str());
         return *this;
+    }
+
+    // Hands the span off, and returns its ticket. end() then no longer ends it. Any node can finish it: ask its actor
+    // /system/tickets a FinishSpan with the ticket.
+    [[nodiscard]] std::string hand_off() {
+        return detail::made_text([this](motet_bytes_t **out) { return motet_span_hand_off(span_.get(), out); });
     }
 
     void end(Code code = Code::ok, const std::string &message = {}) {

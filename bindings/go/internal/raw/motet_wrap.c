@@ -3090,6 +3090,21 @@ void _wrap_span_end_raw(motet_span_t *_swig_go_0, intgo _swig_go_1, _gostring_ _
 }
 
 
+motet_error_t *_wrap_span_hand_off_raw(motet_span_t *_swig_go_0, motet_bytes_t **_swig_go_1) {
+  motet_span_t *arg1 = (motet_span_t *) 0 ;
+  motet_bytes_t **arg2 = (motet_bytes_t **) 0 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_span_t **)&_swig_go_0; 
+  arg2 = *(motet_bytes_t ***)&_swig_go_1; 
+  
+  result = (motet_error_t *)motet_span_hand_off(arg1,arg2);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  return _swig_go_result;
+}
+
+
 long long _wrap_trace_format_raw(_goslice_ _swig_go_0, _goslice_ _swig_go_1) {
   uint8_t *arg1 = (uint8_t *) 0 ;
   size_t arg2 ;

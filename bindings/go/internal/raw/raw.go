@@ -407,6 +407,7 @@ extern uintptr_t _wrap_span_start_raw(uintptr_t arg1, swig_type_188 arg2, swig_t
 extern swig_voidp _wrap_span_trace_raw(uintptr_t arg1);
 extern void _wrap_span_set_raw(uintptr_t arg1, swig_type_190 arg2, swig_type_191 arg3);
 extern void _wrap_span_end_raw(uintptr_t arg1, swig_intgo arg2, swig_type_192 arg3);
+extern uintptr_t _wrap_span_hand_off_raw(uintptr_t arg1, swig_voidp arg2);
 extern swig_type_193 _wrap_trace_format_raw(swig_type_194 arg1, swig_type_195 arg2);
 extern swig_type_196 _wrap_trace_parse_raw(swig_type_197 arg1, swig_type_198 arg2);
 extern uintptr_t _wrap_testkit_new_raw(swig_type_199 arg1);
@@ -1076,6 +1077,8 @@ const TYPE_GET_LOADS int = 103
 const TYPE_WATCH_LOADS int = 104
 const TYPE_SET_LOAD int = 105
 const TYPE_LOADS int = 106
+const TYPE_FINISH_SPAN int = 121
+const TYPE_SPAN_FINISHED int = 122
 const TYPE_SET_PARTITION_SHARE int = 68
 const TYPE_FIRST_USER int = 128
 const EXTENSION_REF int = 1
@@ -2231,6 +2234,14 @@ func Span_end(arg1 uintptr, arg2 int, arg3 string) {
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
+}
+
+func Span_hand_off(arg1 uintptr, arg2 *uintptr) (_swig_ret uintptr) {
+	var swig_r uintptr
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	swig_r = (uintptr)(C._wrap_span_hand_off_raw(C.uintptr_t(_swig_i_0), C.swig_voidp(_swig_i_1)))
+	return swig_r
 }
 
 func Trace_format(arg1 []byte, arg2 []byte) (_swig_ret int64) {

@@ -32,6 +32,7 @@ __all__ = [
     "Entries",
     "Entry",
     "Failure",
+    "FinishSpan",
     "GetData",
     "GetEntries",
     "GetEntry",
@@ -80,6 +81,7 @@ __all__ = [
     "SetPartitionShare",
     "SetRegister",
     "Signal",
+    "SpanFinished",
     "Stopped",
     "Subscribe",
     "SubscribeData",
@@ -802,6 +804,33 @@ class Loads(Signal):
 
 
 @dataclass(frozen=True, slots=True)
+class FinishSpan(Signal):
+    """Finishes a span that was handed off.
+
+    The receiver is the actor /system/tickets of the node on which the work has ended. The reply is a SpanFinished.
+    """
+
+    #: The ticket of the span.
+    ticket: str
+    #: A description of the failure of the work; empty: it has succeeded.
+    error: str = ""
+    #: Further attributes for the span.
+    attributes: dict[str, str] = field(default_factory=dict)
+
+
+@dataclass(frozen=True, slots=True)
+class SpanFinished(Signal):
+    """The reply to the one FinishSpan that has finished a span."""
+
+    #: The duration of the span, in seconds.
+    duration: float = field(metadata={"unit": "seconds"})
+    #: The largest possible error of the duration; 0 for an orphaned span, in seconds.
+    uncertainty: float = field(metadata={"unit": "seconds"})
+    #: Whether the node that started the span was lost. The duration is then the difference of two wall clocks.
+    orphaned: bool = False
+
+
+@dataclass(frozen=True, slots=True)
 class SetPartitionShare(Signal):
     """Changes which partitions a node gets.
 
@@ -868,6 +897,7 @@ RECEIVED: dict[int, type[Signal]] = {
     _native.TYPE_UNSUBSCRIBED: Unsubscribed,
     _native.TYPE_LISTING: Listing,
     _native.TYPE_LOADS: Loads,
+    _native.TYPE_SPAN_FINISHED: SpanFinished,
     _native.TYPE_ENTRIES: Entries,
 }
 
@@ -905,6 +935,8 @@ SENT: dict[type, int] = {
     WatchLoads: _native.TYPE_WATCH_LOADS,
     SetLoad: _native.TYPE_SET_LOAD,
     Loads: _native.TYPE_LOADS,
+    FinishSpan: _native.TYPE_FINISH_SPAN,
+    SpanFinished: _native.TYPE_SPAN_FINISHED,
     SetPartitionShare: _native.TYPE_SET_PARTITION_SHARE,
 }
 

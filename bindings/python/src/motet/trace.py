@@ -46,6 +46,13 @@ class Span:
         """Adds an attribute, as text."""
         _native.span_set(self._span, key, str(value))
 
+    def hand_off(self) -> str:
+        """Hands the span off, and returns its ticket. The end of the `with` block then no longer ends the span.
+
+        Any node can finish it: `await system.ref("/system/tickets").ask(motet.FinishSpan(ticket))`.
+        """
+        return _native.span_hand_off(self._span).decode()
+
     def __enter__(self) -> Span:
         self._token = current.set(self._scope)
         return self

@@ -24,5 +24,6 @@ public sealed interface Signal
                 Unsubscribed,
                 Listing,
                 Loads,
+                SpanFinished,
                 ClusterEvent,
                 RemotingEvent {}

@@ -51,7 +51,8 @@ final class SignalTable {
             Map.entry(Motet.TYPE_SUBSCRIBED, Subscribed.class),
             Map.entry(Motet.TYPE_UNSUBSCRIBED, Unsubscribed.class),
             Map.entry(Motet.TYPE_LISTING, Listing.class),
-            Map.entry(Motet.TYPE_LOADS, Loads.class));
+            Map.entry(Motet.TYPE_LOADS, Loads.class),
+            Map.entry(Motet.TYPE_SPAN_FINISHED, SpanFinished.class));
 
     /** The numbers of messages that programs send. */
     static final Map<Class<?>, Integer> SENT = Map.ofEntries(
@@ -87,6 +88,8 @@ final class SignalTable {
             Map.entry(WatchLoads.class, Motet.TYPE_WATCH_LOADS),
             Map.entry(SetLoad.class, Motet.TYPE_SET_LOAD),
             Map.entry(Loads.class, Motet.TYPE_LOADS),
+            Map.entry(FinishSpan.class, Motet.TYPE_FINISH_SPAN),
+            Map.entry(SpanFinished.class, Motet.TYPE_SPAN_FINISHED),
             Map.entry(SetPartitionShare.class, Motet.TYPE_SET_PARTITION_SHARE));
 
     private SignalTable() {}

@@ -1,6 +1,7 @@
 package dev.motet;
 
 import dev.motet.internal.ffi.Motet;
+import java.nio.charset.StandardCharsets;
 
 /** A step of the work in a trace. Use it in one thread. Until it is closed, it is the current span of this thread. */
 public final class Span implements AutoCloseable {
@@ -37,6 +38,16 @@ public final class Span implements AutoCloseable {
         return format(trace);
     }
 
+    /**
+     * Hands the span off, and returns its ticket. {@link #close} then no longer ends the span. Any node can finish it:
+     * ask its actor /system/tickets a {@link FinishSpan} with the ticket.
+     */
+    public String handOff() {
+        long[] out = new long[1];
+        Motet.span_hand_off(open(), out);
+        return text(out[0]);
+    }
+
     /** Ends the span. */
     @Override
     public void close() {
@@ -59,6 +70,10 @@ public final class Span implements AutoCloseable {
     static byte[] parse(String traceparent) {
         byte[] trace = new byte[Motet.TRACE_SIZE];
         return Motet.trace_parse(traceparent, trace) < 0 ? null : trace;
+    }
+
+    private static String text(long made) {
+        return new String(Codecs.take(made), StandardCharsets.UTF_8);
     }
 
     private long open() {
