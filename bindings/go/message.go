@@ -185,6 +185,12 @@ func (s *System) open(message any) (number int, value any, err error) {
 	case PutEntry:
 		value, err = s.wrapEntry(message)
 		return raw.TYPE_PUT_ENTRY, value, err
+	case ChildEnvelope:
+		fields, err := s.wrapWithKey(ConsistentHashableEnvelope{Key: message.Key, Message: message.Message})
+		if err == nil {
+			fields["path"] = message.Path
+		}
+		return raw.TYPE_CHILD_ENVELOPE, fields, err
 	case ConsistentHashableEnvelope:
 		value, err = s.wrapWithKey(message)
 		return raw.TYPE_CONSISTENT_HASHABLE_ENVELOPE, value, err

@@ -351,6 +351,22 @@ func TestAKeyBelongsToOneRoutee(t *testing.T) {
 	}
 }
 
+func TestAChildEnvelopeReachesANewChild(t *testing.T) {
+	parent := mustSpawn(t, local(t), "", func(ctx *Context, message any) error {
+		_, err := ctx.Spawn(Func(func(ctx *Context, _ any) error {
+			return ctx.Reply(text{Value: ctx.Self().Name()})
+		}), message.(text).Value)
+		return err
+	})
+	if err := parent.Tell(within(t), text{Value: "cart"}); err != nil {
+		t.Fatal(err)
+	}
+	reply, err := Ask[text](within(t), parent, ChildEnvelope{Key: 7, Path: "cart", Message: text{}})
+	if err != nil || reply.Value != "cart" {
+		t.Fatal(reply, err)
+	}
+}
+
 func TestTheFirstAnswerCounts(t *testing.T) {
 	system, all := local(t), newWorkers()
 	for _, logic := range []routing.Logic{

@@ -571,12 +571,31 @@ type SpanFinished struct {
 }
 
 // SetPartitionShare changes which partitions a node gets. The receiver is the actor that was spawned with the property
-// partitions on that node.
+// partitions on that node. An ask gets a PartitionShare as its reply.
 type SetPartitionShare struct {
 	// Weight is the new value of the property partitions.weight: 0 to 10000.
 	Weight int64 `msgpack:"weight"`
 	// Preferred is the new value of the property partitions.preferred; empty: none.
 	Preferred string `msgpack:"preferred"`
+}
+
+// PartitionShare is the reply to an ask with a SetPartitionShare. The partitions move after it.
+type PartitionShare struct {
+	// Weight is the weight that the node has now.
+	Weight int64 `msgpack:"weight"`
+	// Preferred is the partitions that it prefers now.
+	Preferred string `msgpack:"preferred"`
+}
+
+// ChildEnvelope contains a message for an actor inside a partition. The actor that is responsible for the key passes it
+// on, without code of its own.
+type ChildEnvelope struct {
+	// Key is the key: text, bytes or an integer.
+	Key any `msgpack:"key"`
+	// Path is the path of the receiver below that actor, such as cart or cart/items.
+	Path string `msgpack:"path"`
+	// Message is the message.
+	Message any `msgpack:"-"`
 }
 
 func (ClusterState) clusterEvent()               {}
@@ -643,6 +662,7 @@ var received = map[int]reflect.Type{
 	raw.TYPE_LISTING:                       reflect.TypeOf(Listing{}),
 	raw.TYPE_LOADS:                         reflect.TypeOf(Loads{}),
 	raw.TYPE_SPAN_FINISHED:                 reflect.TypeOf(SpanFinished{}),
+	raw.TYPE_PARTITION_SHARE:               reflect.TypeOf(PartitionShare{}),
 }
 
 // sent has the type numbers of messages that programs send.
@@ -681,4 +701,6 @@ var sent = map[reflect.Type]int{
 	reflect.TypeOf(FinishSpan{}):                 raw.TYPE_FINISH_SPAN,
 	reflect.TypeOf(SpanFinished{}):               raw.TYPE_SPAN_FINISHED,
 	reflect.TypeOf(SetPartitionShare{}):          raw.TYPE_SET_PARTITION_SHARE,
+	reflect.TypeOf(PartitionShare{}):             raw.TYPE_PARTITION_SHARE,
+	reflect.TypeOf(ChildEnvelope{}):              raw.TYPE_CHILD_ENVELOPE,
 }

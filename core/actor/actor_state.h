@@ -41,7 +41,8 @@ struct ColdState {
     std::vector<Ref> open_asks;  // that it has received and can still answer
 
     std::unique_ptr<Stash> stash;
-    Ptr<const Hop> hop;  // the actor itself, once it has forwarded a message
+    Ptr<const Hop> hop;                   // the actor itself, once it has forwarded a message
+    bool has_addressed_children = false;  // it has passed on a ChildEnvelope since its children have last caught up
 
     TraceContext cause;                  // of the last failure, restart or stop
     std::string explanation;             // of the failure that the running handler is about to return

@@ -6,8 +6,9 @@
 
 namespace motet {
 
-void CatchUp::begin(System &system, std::function<void()> done) {
-    const auto all = patiently([&] { return Ptr<CatchUp>::adopt(new CatchUp(system, std::move(done))); });
+void CatchUp::begin(System &system, Ptr<Cell> root, Blocked blocked, std::function<void()> done) {
+    const auto all =
+        patiently([&] { return Ptr<CatchUp>::adopt(new CatchUp(system, std::move(root), blocked, std::move(done))); });
     all->next_round();
 }
 
@@ -18,22 +19,24 @@ Code CatchUp::deliver(Envelope *envelope) {
 
 std::string CatchUp::path() const { return system_.address().text() + "/system/catch-up"; }
 
-static void add_busy(const Ptr<Cell> &cell, std::vector<Ptr<Cell>> &busy) {
+static void add_busy(const Ptr<Cell> &cell, CatchUp::Blocked blocked, std::vector<Ptr<Cell>> &busy) {
     for (const Ptr<Cell> &child : cell->children().all()) {
-        add_busy(child, busy);
+        add_busy(child, blocked, busy);
     }
-    // An idle actor has handled all its messages, unless it may have got direct ones since the last round.
+    // An idle actor has handled all messages that it may handle, unless it may have got direct ones since the last
+    // round.
     const bool was_open = cell->polled() && cell->polled()->direct().clear(DirectState::kOpen);
-    if ((was_open || !MailboxLoad(*cell).is_idle()) && !cell->stopped()) {
+    const MailboxLoad load(*cell);
+    const bool is_awaited = blocked == CatchUp::Blocked::awaited && load.waiting() > 0;
+    if ((was_open || !load.is_idle() || is_awaited) && !cell->stopped()) {
         busy.push_back(cell);
     }
 }
 
 std::vector<Ptr<Cell>> CatchUp::busy_actors() const {
     std::vector<Ptr<Cell>> busy;
-    const Ptr<Cell> user = system_.user_guardian();
-    if (user && !system_.guardians().closing() && round_ < kRounds) {
-        add_busy(user, busy);
+    if (root_ && !system_.guardians().closing() && round_ < kRounds) {
+        add_busy(root_, blocked_, busy);
     }
     return busy;
 }
@@ -41,6 +44,7 @@ std::vector<Ptr<Cell>> CatchUp::busy_actors() const {
 void CatchUp::next_round() {
     const std::vector<Ptr<Cell>> busy = patiently([&] { return busy_actors(); });
     if (busy.empty()) {
+        root_ = nullptr;
         std::exchange(done_, nullptr)();
         return;
     }

@@ -1,10 +1,10 @@
-// CatchUp lets the actors of users handle their waiting messages before the system stops them.
+// CatchUp lets an actor and all actors below it handle their waiting messages before they are stopped.
 //
 // It puts a mark at the end of each mailbox that is not empty: a Terminated of CatchUp itself. No actor watches it, so
 // an actor that reaches the mark answers with an unwatch. The next round finds the messages that the actors have sent
 // each other meanwhile. The number of rounds is limited, because some actors always have work.
 //
-// Knows: actors, their mailboxes. Must never know: why the system stops.
+// Knows: actors, their mailboxes. Must never know: why they stop.
 #pragma once
 
 #include <functional>
@@ -19,8 +19,11 @@ namespace motet {
 
 class CatchUp final : public ActorRef {
   public:
-    // Calls done once, on any thread.
-    static void begin(System &system, std::function<void()> done);
+    // What happens with actors that have messages, but may not handle them now.
+    enum class Blocked { skipped, awaited };
+
+    // Calls done once, on any thread. root can be none.
+    static void begin(System &system, Ptr<Cell> root, Blocked blocked, std::function<void()> done);
 
     // ActorRef
     Code deliver(Envelope *envelope) override;
@@ -32,11 +35,14 @@ class CatchUp final : public ActorRef {
   private:
     static constexpr int kRounds = 8;
 
-    CatchUp(System &system, std::function<void()> done) : system_(system), done_(std::move(done)) {}
+    CatchUp(System &system, Ptr<Cell> root, Blocked blocked, std::function<void()> done)
+        : system_(system), root_(std::move(root)), blocked_(blocked), done_(std::move(done)) {}
     void next_round();
     std::vector<Ptr<Cell>> busy_actors() const;
 
     System &system_;
+    Ptr<Cell> root_;  // until it is done, because its watchers can hold this object
+    const Blocked blocked_;
     std::function<void()> done_;
     int round_ = 0;
     std::mutex mutex_;

@@ -65,7 +65,7 @@ void Guardians::request_close() const {
 }
 
 void Guardians::begin_stop_users(std::function<void()> stopped) {
-    CatchUp::begin(system_, [this, stopped = std::move(stopped)]() mutable {
+    CatchUp::begin(system_, user(), CatchUp::Blocked::skipped, [this, stopped = std::move(stopped)]() mutable {
         closing_.store(true);
         Ptr<Cell> user;
         {

@@ -36,6 +36,18 @@ struct Module {
     bool extends_simulated = false;
 };
 
+// Is the Module::set of a module whose properties are those of one strategy. Strategy::set() has the same results.
+template <typename Strategy, SpawnStage stage>
+std::optional<Status> set_in_strategy(Props &props, const std::string &key, const std::string &value) {
+    const auto *present = props.strategies.find<Strategy>(stage);
+    Strategy changed = present ? *present : Strategy();
+    std::optional<Status> set = changed.set(key, value);
+    if (set && set->ok()) {
+        props.strategies[stage] = std::make_shared<Strategy>(std::move(changed));
+    }
+    return set;
+}
+
 using Modules = std::span<const Module *const>;
 
 // Sets one property. Errors: UNKNOWN_KEY, BAD_VALUE, with the accepted values. An error changes nothing.

@@ -1,6 +1,8 @@
 #include "core/actor/next_message.h"
 
 #include "core/actor/actor_timers.h"
+#include "core/actor/catch_up.h"
+#include "core/actor/inner_message.h"
 #include "core/actor/lifecycle_driver.h"
 #include "core/actor/open_asks.h"
 #include "core/actor/polled_claim.h"
@@ -88,6 +90,20 @@ void send_identity(Cell &cell, const Envelope &identify) {
     }
 }
 
+bool is_proxy(const Cell &cell) { return cell.state().behavior() && cell.state().behavior()->takes_poison(); }
+
+// An actor that is handed over loses no message. So its children first handle those that it has passed to them.
+void take_poison(Cell &cell, const TraceContext &trace) {
+    ColdState *cold = cell.state().cold_if_any();
+    if (!cold || !cell.inbox().returns_messages() || !std::exchange(cold->has_addressed_children, false)) {
+        LifecycleDriver(cell).poison(trace);
+        return;
+    }
+    const Ptr<Cell> self(&cell);
+    CatchUp::begin(cell.system(), self, CatchUp::Blocked::awaited,
+                   patiently([&] { return std::function<void()>([self] { self->hand_over(false); }); }));
+}
+
 // Handles a signal that every actor understands by itself, and takes it. Returns what is left for the behavior, if
 // anything: a tick becomes the message of its timer.
 Envelope *receive_signal(Cell &cell, Envelope *signal) {
@@ -110,11 +126,17 @@ Envelope *receive_signal(Cell &cell, Envelope *signal) {
         LifecycleDriver(cell).fail(Code::FAILED, "killed", FailedAt::kill);
         break;
     case types::poison_pill:
-        if (const Behavior *behavior = cell.state().behavior(); behavior && behavior->takes_poison()) {
+        if (is_proxy(cell)) {
             return signal;
         }
-        LifecycleDriver(cell).poison(signal->trace());
+        take_poison(cell, signal->trace());
         break;
+    case types::child_envelope:
+        if (is_proxy(cell)) {
+            return signal;
+        }
+        pass_to_child(cell, signal);
+        return nullptr;
     case types::identify:
         if (signal->sender()) {
             send_identity(cell, *signal);
@@ -133,7 +155,8 @@ bool wait_for_direct_messages(Cell &cell, Envelope *signal) {
     const TypeId type = signal->type();
     PolledClaim *claim = cell.polled() && cell.polled()->has_direct() ? cell.polled()->claim() : nullptr;
     const bool is_own = type == types::timer_tick || type == types::kill || type == types::poison_pill ||
-                        type == types::identify || (type == types::terminated && signal->payload().empty());
+                        type == types::identify || type == types::child_envelope ||
+                        (type == types::terminated && signal->payload().empty());
     if (!claim || !is_own || signal->arrival() == 0) {
         return false;
     }
@@ -200,7 +223,7 @@ Envelope *take_next_message(Cell &cell) {
             discard_late_message(cell, message);
             continue;
         }
-        if (is_signal(message->type())) {
+        if (is_intercepted(message->type())) {
             if (wait_for_direct_messages(cell, message)) {
                 return nullptr;
             }

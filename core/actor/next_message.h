@@ -4,6 +4,7 @@
 #pragma once
 
 #include "core/message/message.h"
+#include "core/message/type_table.h"
 
 namespace motet {
 
@@ -11,6 +12,11 @@ class Cell;
 
 // Takes the next message for the behavior, in a turn of the actor. Returns nullptr if there is none now.
 Envelope *take_next_message(Cell &cell);
+
+// Returns whether take_next_message() must look at a message of this type before a behavior gets it.
+constexpr bool is_intercepted(TypeId type) {
+    return type < types::first_user && (is_signal(type) || type == types::child_envelope);
+}
 
 // Returns whether the actor can handle a message that waits outside of its mailbox. If only Props::may_act prevents
 // that, the actor gets a nudge later.

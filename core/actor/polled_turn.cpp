@@ -12,13 +12,14 @@
 namespace motet {
 
 // These are never claimed behind other messages. A handler can cancel the timer of a tick. It can also fail or unstash
-// messages, and what the claim then returns must come before the end of the actor.
+// messages, and what the claim then returns must come before the end of the actor. It can also create a child.
 static bool next_comes_alone(const Cell &cell) {
     const Envelope *next = cell.backlog() ? nullptr : cell.inbox().peek();
     if (!next) {
         return true;  // such a message can arrive at this moment
     }
-    return next->type() == types::timer_tick || next->type() == types::poison_pill || next->type() == types::kill;
+    return next->type() == types::timer_tick || next->type() == types::poison_pill || next->type() == types::kill ||
+           next->type() == types::child_envelope;
 }
 
 // What follows these depends on their outcome, or on what arrives meanwhile. A span needs the time of its own handler.

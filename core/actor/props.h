@@ -30,7 +30,7 @@ class Behavior : public Pooled {
     // OK: handled. UNHANDLED: not known here. Anything else: failed.
     virtual Code receive(Context &context, const Envelope &envelope) = 0;
 
-    // Returns whether it handles a PoisonPill itself, because it is a proxy for another actor.
+    // Returns whether it handles a PoisonPill and a ChildEnvelope itself, because it is a proxy for another actor.
     virtual bool takes_poison() const { return false; }
 };
 

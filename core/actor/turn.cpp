@@ -121,7 +121,7 @@ void run_continuation(Cell &cell, Envelope *tick) {
 // The usual case: a message of a user is at the front of the mailbox, and nothing comes before it.
 inline Envelope *usual_message(const Cell &cell) {
     Envelope *front = cell.state().lifecycle().is_running() ? cell.inbox().front() : nullptr;
-    return front && !is_signal(front->type()) && can_run_handler(cell) ? front : nullptr;
+    return front && !is_intercepted(front->type()) && can_run_handler(cell) ? front : nullptr;
 }
 
 // The message stays in the mailbox while its handler runs, so that one atomic step removes it and makes the actor idle.

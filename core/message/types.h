@@ -106,6 +106,8 @@ constexpr TypeId finish_span = 121;                   // motet.FinishSpan
 constexpr TypeId span_finished = 122;                 // motet.SpanFinished
 constexpr TypeId ticket_question = 123;               // motet.ticket.Question
 constexpr TypeId ticket_answer = 124;                 // motet.ticket.Answer
+constexpr TypeId child_envelope = 125;                // motet.ChildEnvelope
+constexpr TypeId partition_share = 126;               // motet.PartitionShare
 
 constexpr TypeId first_user = 128;  // the types of programs
 }  // namespace types
@@ -207,6 +209,8 @@ constexpr EngineType kEngineTypes[] = {
     {types::span_finished, "motet.SpanFinished", TypeGroup::reply, Rights::member, Sender::any},
     {types::ticket_question, "motet.ticket.Question", TypeGroup::protocol, Rights::client, Sender::peer},
     {types::ticket_answer, "motet.ticket.Answer", TypeGroup::protocol, Rights::client, Sender::peer},
+    {types::child_envelope, "motet.ChildEnvelope", TypeGroup::request, Rights::member, Sender::any},
+    {types::partition_share, "motet.PartitionShare", TypeGroup::reply, Rights::member, Sender::any},
 };
 
 constexpr TypeRange kDeadLettersEvents{types::dead_letter, types::dead_letter};

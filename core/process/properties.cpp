@@ -96,19 +96,10 @@ Result<Ptr<Cell>> ProcessStrategy::spawn(Cell &parent, const Props &props, Actor
     return system.spawner().create(parent, worker_proxy_props(props, std::move(settings)), std::move(name));
 }
 
-std::optional<Status> set_process_property(Props &props, const std::string &key, const std::string &value) {
-    const auto *present = props.strategies.find<ProcessStrategy>(SpawnStage::execution);
-    ProcessStrategy changed = present ? *present : ProcessStrategy();
-    std::optional<Status> set = changed.set(key, value);
-    if (set && set->ok()) {
-        props.strategies[SpawnStage::execution] = std::make_shared<ProcessStrategy>(std::move(changed));
-    }
-    return set;
-}
-
 }  // namespace
 
-constinit const Module kProcessModule{
-    .keys = kProcessKeys, .set = set_process_property, .extend = WorkerProcesses::extend};
+constinit const Module kProcessModule{.keys = kProcessKeys,
+                                      .set = set_in_strategy<ProcessStrategy, SpawnStage::execution>,
+                                      .extend = WorkerProcesses::extend};
 
 }  // namespace motet

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "core/message/fields.h"
+#include "core/message/types.h"
 
 namespace motet {
 
@@ -15,5 +16,10 @@ std::optional<uint64_t> hash_of_key(const Field &key);
 
 // Returns these bytes or digits.
 std::optional<std::string> text_of_key(const Field &key);
+
+// Returns the name of the field with the key of a message. configured: that for the messages of programs.
+inline std::string_view key_field(TypeId type, std::string_view configured) {
+    return type == types::child_envelope ? "key" : configured;
+}
 
 }  // namespace motet

@@ -2,6 +2,7 @@
 
 #include <msgpack.hpp>
 
+#include "core/actor/inner_message.h"
 #include "core/actor/system.h"
 #include "core/message/fields.h"
 #include "core/route/hash_key.h"
@@ -38,7 +39,7 @@ std::optional<int64_t> decode_change(Bytes body) {
 
 Code unwrap(const Envelope &wrapper, System &system, Unwrapped &inner) {
     auto fields = find_fields(wrapper.payload(), {"type", "payload", "key"});
-    if (!fields || !(*fields)[0].is(Field::Kind::text) || !(*fields)[1].is(Field::Kind::binary)) {
+    if (!fields) {
         return Code::MALFORMED;
     }
     const auto &[name, payload, key] = *fields;
@@ -46,17 +47,7 @@ Code unwrap(const Envelope &wrapper, System &system, Unwrapped &inner) {
     if (!inner.key && wrapper.type() == types::consistent_hashable_envelope) {
         return Code::MALFORMED;
     }
-    Result<TypeId> type = system.types().learn(name.bytes);
-    const bool engines = type.ok() && type.value() >= types::first_user && name.bytes.starts_with("motet.");
-    if (type.ok()) {
-        system.types().release(type.value());
-    }
-    if (!type.ok() || engines || !is_sendable(type.value())) {
-        return Code::MALFORMED;
-    }
-    const Bytes bytes{reinterpret_cast<const uint8_t *>(payload.bytes.data()), payload.bytes.size()};
-    inner.envelope = Envelope::make(type.value(), bytes, wrapper.sender(), wrapper.trace());
-    return inner.envelope ? Code::OK : Code::NO_MEMORY;
+    return make_inner(wrapper, name, payload, system, inner.envelope);
 }
 
 }  // namespace motet

@@ -3,13 +3,12 @@
 //
 // The layout of the oldest participant counts. A member with another layout gets no partitions.
 //
-// A member gets the partitions that it prefers. The others are distributed in proportion to the weights, rounded up or
-// down. When a member comes, goes or changes its share, most partitions of the others stay where they were. A singleton
-// is one partition, which the oldest member has.
+// A member gets the partitions that it prefers. A strategy distributes the others by the weights. A singleton is one
+// partition, which the oldest member has. The paths of a family have the same candidates and shares, and so the same
+// owners.
 //
 // Knows: one view of the cluster. Must never know: what a partition is, where its actors still are.
-// See docs/internals/handover.md. Source: D. G. Thaler, C. V. Ravishankar, "Using Name-Based Mappings to Increase Hit
-// Rates", 1998 (rendezvous hashing), here with quotas.
+// See docs/internals/handover.md.
 #pragma once
 
 #include <optional>
@@ -17,6 +16,7 @@
 #include <vector>
 
 #include "core/cluster/membership.h"
+#include "core/singleton/allocation_strategy.h"
 #include "core/singleton/participation.h"
 #include "core/singleton/share.h"
 
@@ -38,10 +38,11 @@ struct Assignment {
 
 class Allocation {
   public:
-    // partitions: 0 for a singleton.
-    Allocation(Participation participation, std::string role, size_t partitions)
+    // partitions: 0 for a singleton. family: the hashes of all its paths, or none.
+    Allocation(Participation participation, std::string role, size_t partitions,
+               const AllocationStrategy &strategy = AllocationStrategy::all()[0], std::vector<uint32_t> family = {})
         : participation_(participation), role_(std::move(role)), of_singleton_(partitions == 0),
-          partitions_(of_singleton_ ? 1 : partitions) {}
+          partitions_(of_singleton_ ? 1 : partitions), strategy_(strategy), family_(std::move(family)) {}
 
     // Computes the owners again, if the state has changed.
     void follow(const State &state);
@@ -72,6 +73,7 @@ class Allocation {
         bool operator==(const Candidate &) const = default;
     };
 
+    bool is_candidate(const Member &member) const;
     void distribute();
     std::optional<UniqueAddress> any_other_candidate(const View &view) const;
 
@@ -79,6 +81,8 @@ class Allocation {
     const std::string role_;
     const bool of_singleton_;
     const size_t partitions_;
+    const AllocationStrategy &strategy_;
+    const std::vector<uint32_t> family_;
     StateVersion version_;
     std::vector<Candidate> candidates_;  // by address
     std::vector<size_t> owners_;         // of each partition, in candidates_

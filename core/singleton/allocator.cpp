@@ -1,6 +1,7 @@
 #include "core/singleton/allocator.h"
 
 #include "core/base/hash.h"
+#include "core/singleton/families.h"
 
 namespace motet {
 
@@ -8,7 +9,7 @@ namespace motet {
 static std::string describe_layout(const PartitionSettings &of) {
     return (of.count == 0 ? "a singleton" : std::to_string(of.count)) +
            (of.key.empty() ? "" : " by the key \"" + of.key + "\"") + (of.entities ? " with an actor for each" : "") +
-           (of.role.empty() ? "" : " on members with the role \"" + of.role + "\"");
+           of.describe_placement();
 }
 
 // The position of the count, so that others can read it.
@@ -19,15 +20,30 @@ static uint32_t layout_for(int64_t count, std::string_view text) {
     return static_cast<uint32_t>(static_cast<uint64_t>(count) << kCountAt | rest | 1);
 }
 
+static std::vector<uint32_t> hashes_of_paths(const std::vector<std::string> &paths) {
+    std::vector<uint32_t> hashes;
+    for (const std::string &path : paths) {
+        hashes.push_back(Participation::in(path, 0).path);
+    }
+    return hashes;
+}
+
 Allocator::Allocator(std::string path, Ptr<Cluster> cluster, Ptr<Handover> handover, const PartitionSettings &of)
     : path_(std::move(path)), cluster_(std::move(cluster)), handover_(std::move(handover)),
-      of_singleton_(of.count == 0), text_(describe_layout(of)),
+      of_singleton_(of.count == 0), sends_only_(of.sends_only), family_(of.family), text_(describe_layout(of)),
       participation_(Participation::in(path_, layout_for(of.count, text_))),
-      allocation_(participation_, of.role, static_cast<size_t>(of.count)) {}
+      allocation_(participation_, of.role, static_cast<size_t>(of.count), *of.strategy, hashes_of_paths(of.family)) {}
 
+// A node that only sends has no record, so it is never a candidate.
 Status Allocator::participate(uint32_t layout) {
     const Participation own{participation_.path, layout};
-    return cluster_->update_reserved_data(kPathsKey, [own](std::string &value) { return own.write_to(value); });
+    return cluster_->update_reserved_data(kPathsKey, [this, own](std::string &value) {
+        if (!sends_only_) {
+            return own.write_to(value);
+        }
+        own.erase_from(value);
+        return Status();
+    });
 }
 
 void Allocator::begin(Logger &log) {
@@ -42,6 +58,9 @@ void Allocator::end() {
 }
 
 Status Allocator::set_share(const Share &share) {
+    if (Status allowed = Families::check_share(path_, family_, share); !allowed.ok()) {
+        return allowed;
+    }
     return cluster_->update_reserved_data(
         kSharesKey, [&](std::string &value) { return share.write_to(value, participation_.path); });
 }
@@ -67,7 +86,7 @@ std::string Allocator::describe_mismatch(const Member &older) const {
     const uint32_t count = *participation_.layout_at(older) >> kCountAt;
     const bool same_count = count == participation_.layout >> kCountAt;
     return "the partitions " + path_ + " are " + text_ + " here, but " +
-           (same_count   ? "with another key, role or entities"
+           (same_count   ? "with another key, role, strategy, family or entities"
             : count == 0 ? "a singleton"
                          : std::to_string(count)) +
            " on " + older.node.address.text() + ", which is older: this node has none until they are the same";

@@ -23,7 +23,7 @@ class Allocator final : public RefCounted {
     void begin(Logger &log);
     void end();
 
-    // Sets how many partitions this node wants, and which ones. Errors: TOO_LARGE, CLOSED.
+    // Sets how many partitions this node wants, and which ones. Errors: BAD_VALUE, TOO_LARGE, CLOSED.
     Status set_share(const Share &share);
 
     // Returns the node that must run one of them, and what this node must do.
@@ -42,6 +42,8 @@ class Allocator final : public RefCounted {
     const Ptr<Cluster> cluster_;
     const Ptr<Handover> handover_;
     const bool of_singleton_;
+    const bool sends_only_;
+    const std::vector<std::string> family_;
     const std::string text_;  // the properties that must be equal on all nodes
     const Participation participation_;
     std::mutex mutex_;

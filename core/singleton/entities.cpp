@@ -119,7 +119,7 @@ void Entities::look(Context &context) {
 }
 
 Code Entities::pass_on(Context &context, const Envelope &envelope) {
-    const auto fields = find_fields(envelope.payload(), {settings_.key});
+    const auto fields = find_fields(envelope.payload(), {key_field(envelope.type(), settings_.key)});
     const std::optional<std::string> key = fields ? text_of_key((*fields)[0]) : std::nullopt;
     if (!key) {
         return tell_all(context);

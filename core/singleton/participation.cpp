@@ -64,6 +64,12 @@ Status Participation::write_to(std::string &value) const {
     return {};
 }
 
+void Participation::erase_from(std::string &value) const {
+    if (const std::optional<size_t> offset = find_record(value, path)) {
+        value.erase(*offset, kSize);
+    }
+}
+
 std::optional<uint32_t> Participation::layout_at(const Member &member) const {
     const std::string_view value = paths_of(member);
     const std::optional<size_t> offset = find_record(value, path);

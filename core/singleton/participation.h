@@ -26,6 +26,7 @@ struct Participation {
 
     // Writes it into the value of kPathsKey, in place of an earlier one with its path. Errors: TOO_LARGE.
     Status write_to(std::string &value) const;
+    void erase_from(std::string &value) const;
 
     // Returns the layout that a member has for this path; nothing if it has never spawned it.
     std::optional<uint32_t> layout_at(const Member &member) const;

@@ -3,9 +3,11 @@
 #include <algorithm>
 
 #include "core/actor/cell.h"
+#include "core/actor/path.h"
 #include "core/actor/property_values.h"
 #include "core/actor/system.h"
 #include "core/config/keys.h"
+#include "core/config/value.h"
 #include "core/remote/placement.h"
 #include "core/singleton/singletons.h"
 
@@ -20,6 +22,34 @@ constexpr std::string_view kSingletonKeys[] = {
 #include "core/singleton/properties.def"
 #undef MOTET_PROPERTY
 };
+
+Status set_allocation_strategy(PartitionSettings &settings, const std::string &key, const std::string &value) {
+    std::string names;
+    for (const AllocationStrategy &strategy : AllocationStrategy::all()) {
+        if (strategy.name == value) {
+            settings.strategy = &strategy;
+            return {};
+        }
+        names += (names.empty() ? "" : " or ") + std::string(strategy.name);
+    }
+    return property::refuse(key, value, names);
+}
+
+Status set_partition_family(PartitionSettings &settings, const std::string &key, const std::string &value) {
+    std::vector<std::string> family = parse_list(value);
+    for (const std::string &text : family) {
+        const Result<ActorPath> path = ActorPath::parse(text);
+        if (!path.ok() || !path.value().exact() || path.value().incarnation != 0 || path.value().local_text() != text) {
+            return property::refuse(key, value, "a list of local paths, such as \"/user/accounts, /user/orders\"");
+        }
+    }
+    settings.family = std::move(family);
+    return {};
+}
+
+bool has_behavior(const Props &props) {
+    return props.make_behavior || props.polled || props.strategies[SpawnStage::composition];
+}
 
 class SingletonStrategy final : public SpawnStrategy {
   public:
@@ -59,6 +89,10 @@ std::optional<Status> SingletonStrategy::set(const std::string &key, const std::
         return property::set_number(partitions_.share.weight, 0, Share::kMaxWeight, key, value);
     } else if (key == "partitions.preferred") {
         return partitions_.share.set_preferred(value);
+    } else if (key == "partitions.strategy") {
+        return set_allocation_strategy(partitions_, key, value);
+    } else if (key == "partitions.family") {
+        return set_partition_family(partitions_, key, value);
     } else {
         return std::nullopt;
     }
@@ -76,8 +110,9 @@ Result<Ptr<Cell>> SingletonStrategy::spawn(Cell &parent, const Props &props, Act
     if (Status wrong = check(parent.system(), props, actor); !wrong.ok()) {
         return wrong;
     }
-    return singletons->spawn(singleton_ ? PartitionSettings{.role = singleton_role_} : partitions_, parent, props,
-                             std::move(name));
+    PartitionSettings settings = singleton_ ? PartitionSettings{.role = singleton_role_} : partitions_;
+    settings.sends_only = !has_behavior(props);
+    return singletons->spawn(settings, parent, props, std::move(name));
 }
 
 Status SingletonStrategy::check(const System &system, const Props &props, const std::string &actor) const {
@@ -110,25 +145,27 @@ Status SingletonStrategy::check(const System &system, const Props &props, const 
     const std::vector<std::string> roles = system.config().list("cluster.roles");
     const std::string &role = singleton_ ? singleton_role_ : partitions_.role;
     const bool may_run_here = role.empty() || std::find(roles.begin(), roles.end(), role) != roles.end();
-    if (may_run_here && !props.make_behavior && !props.polled && !props.strategies[SpawnStage::composition]) {
-        return Status(Code::INVALID, actor + "its props have no behavior, and this node may be the one that it is on" +
-                                         (role.empty() ? "" : ", as it has the role \"" + role + "\""));
+    if (may_run_here && !has_behavior(props) && !props.type.empty()) {
+        return Status(Code::INVALID, actor + "no actor type \"" + props.type +
+                                         "\" is registered here; register it, or leave it out to only send messages");
     }
     return {};
 }
 
-std::optional<Status> set_singleton_property(Props &props, const std::string &key, const std::string &value) {
-    const auto *present = props.strategies.find<SingletonStrategy>(SpawnStage::distribution);
-    SingletonStrategy changed = present ? *present : SingletonStrategy();
-    std::optional<Status> set = changed.set(key, value);
-    if (set && set->ok()) {
-        props.strategies[SpawnStage::distribution] = std::make_shared<SingletonStrategy>(std::move(changed));
-    }
-    return set;
-}
-
 }  // namespace
 
-constinit const Module kSingletonModule{.keys = kSingletonKeys, .set = set_singleton_property};
+std::string PartitionSettings::describe_placement() const {
+    std::string text = role.empty() ? "" : " on members with the role \"" + role + "\"";
+    if (strategy != &AllocationStrategy::all()[0]) {
+        text += " with the strategy " + std::string(strategy->name);
+    }
+    for (const std::string &path : family) {
+        text += (&path == &family[0] ? " in the family " : ", ") + path;
+    }
+    return text;
+}
+
+constinit const Module kSingletonModule{.keys = kSingletonKeys,
+                                        .set = set_in_strategy<SingletonStrategy, SpawnStage::distribution>};
 
 }  // namespace motet

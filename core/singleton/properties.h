@@ -3,8 +3,10 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "core/actor/modules.h"
+#include "core/singleton/allocation_strategy.h"
 #include "core/singleton/share.h"
 
 namespace motet {
@@ -18,6 +20,12 @@ struct PartitionSettings {
     bool entities = false;
     Nanos passivate_after = 0;  // the idle time after which an entity stops; 0: never
     Share share;                // of this node, at its start
+    const AllocationStrategy *strategy = &AllocationStrategy::all()[0];
+    std::vector<std::string> family = {};  // the paths that are placed together, with this one; empty: none
+    bool sends_only = false;               // this node has no behavior for the actors
+
+    // Returns what decides where partitions run, as the end of a sentence. It is empty for the defaults.
+    std::string describe_placement() const;
 };
 
 }  // namespace motet

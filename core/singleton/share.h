@@ -18,7 +18,7 @@ constexpr size_t kMaxSharesSize = 1024;  // of the value: enough for a weight fo
 
 struct Share {
     static constexpr int kMaxWeight = 10'000;
-    static constexpr size_t kMaxRanges = 32;
+    static constexpr size_t kMaxRanges = 250;  // the most that fit in kMaxSharesSize, rounded
 
     // Numbers of partitions; both are included.
     struct Range {

@@ -42,11 +42,19 @@ Result<Ptr<Cell>> Singletons::spawn(const PartitionSettings &layout, Cell &paren
     one->may_act = [cluster] { return cluster->fence() != 0; };
     const std::string path = ActorPath::parse(parent.path() + "/" + name.text()).value().local_text();
     const auto allocator = make_counted<Allocator>(path, cluster, handover, layout);
-    return layout.count == 0
-               ? system.spawner().create(
-                     parent, singleton_props(all, cluster, make_counted<LocalPartition>(allocator), props, one),
-                     std::move(name))
-               : spawn_partitions(all, cluster, allocator, layout, parent, props, one, std::move(name));
+    if (layout.count == 0) {
+        return system.spawner().create(
+            parent, singleton_props(all, cluster, make_counted<LocalPartition>(allocator), props, one),
+            std::move(name));
+    }
+    if (const Status wrong = families_.check(path, layout); !wrong.ok()) {
+        return Status(wrong.code(), "actor \"" + name.text() + "\": " + wrong.message());
+    }
+    Result<Ptr<Cell>> made = spawn_partitions(all, cluster, allocator, layout, parent, props, one, std::move(name));
+    if (made.ok()) {
+        families_.add(path, layout, made.value());
+    }
+    return made;
 }
 
 std::unique_ptr<Singletons::Held> Singletons::begin(Ptr<LocalPartition> local) {
@@ -192,6 +200,7 @@ void Singletons::close(Nanos) {
     if (handover) {
         handover->close();
     }
+    families_.close();
 }
 
 }  // namespace motet

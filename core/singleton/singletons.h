@@ -18,6 +18,7 @@
 #include "core/actor/extensions.h"
 #include "core/base/lock_check.h"
 #include "core/singleton/allocator.h"
+#include "core/singleton/families.h"
 
 namespace motet {
 
@@ -27,7 +28,7 @@ class Singletons final : public Extension {
     static Result<Ptr<Singletons>> create(Ptr<System> system, Ptr<Cluster> cluster);
 
     // Creates the part of this node in some partitions, or in a singleton if their count is 0. Errors: those of
-    // Spawner::create().
+    // Families::check() and Spawner::create().
     Result<Ptr<Cell>> spawn(const PartitionSettings &layout, Cell &parent, const Props &props, ActorName name);
 
     // While this object exists, a singleton or partition runs here, or messages for one wait here.
@@ -76,6 +77,7 @@ class Singletons final : public Extension {
     std::optional<Handover::Kept> still_has(std::string_view path, std::string_view state);
 
     std::atomic<bool> hurries_{false};
+    Families families_;
     std::mutex mutex_;
     Ptr<System> system_ MOTET_GUARDED_BY(mutex_);
     Ptr<Cluster> cluster_ MOTET_GUARDED_BY(mutex_);

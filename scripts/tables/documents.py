@@ -14,7 +14,7 @@ MODULES = {
     "topic": ("Topics and services", 'Programs exchange these messages with "/topics/NAME" and "/services/NAME".'),
     "load": ("Load of members", 'Programs exchange these messages with "/system/load".'),
     "ticket": ("Tickets", "Programs finish spans with these messages."),
-    "singleton": ("Partitions", "Programs send this message to partitions."),
+    "singleton": ("Partitions", "Programs and partitions exchange these messages."),
 }
 
 #: How the payload represents a field.

@@ -31,7 +31,7 @@ TYPES = {
     "optional_message": ("Any", "None"),
 }
 
-#: A first field of these types has no default value. Neither have the fields before a consistency.
+#: A first field of these types has no default value. Neither have the fields before a consistency or a message.
 NEEDED = ("text", "integer", "code")
 
 BASES = {
@@ -63,7 +63,7 @@ def attribute(field, needed):
 
 
 def dataclass(name, base, meaning, fields):
-    if fields and fields[-1].type == "consistency":
+    if fields and fields[-1].type in ("consistency", "message"):
         needed = fields[:-1]
     else:
         needed = [field for field in fields[:1] if field.type in NEEDED]

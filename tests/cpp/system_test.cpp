@@ -161,6 +161,17 @@ TEST(CppSystem, TracesFollowMessages) {
     system.close(patience);
 }
 
+TEST(CppSystem, ChildEnvelopeReachesANewChild) {
+    motet::System system(quiet());
+    const motet::Ref parent = system.spawn(motet::actor([](motet::Context &context, const Text &name) {
+        context.spawn(motet::actor([](motet::Context &child, const Ping &) { child.reply(Text{child.self().name()}); }),
+                      name.text);
+    }));
+    system.tell(parent, Text{"cart"});
+    EXPECT_EQ(system.ask<Text>(parent, motet::ChildEnvelope("Ada", "cart", Ping{}), patience).get().text, "cart");
+    system.close(patience);
+}
+
 TEST(CppSystem, TicketFinishesItsSpanOnce) {
     motet::System system(quiet());
     const motet::FinishSpan finish{system.span("ship").hand_off(), "", {{"door", "front"}}};

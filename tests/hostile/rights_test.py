@@ -19,7 +19,7 @@ TYPES = {
         SetPartitionShare singleton.Question singleton.Answer handover.Question handover.Answer Entry Entries map.Exchange PutEntry
         AddToCounter AddToSet RemoveFromSet SetFlag SetRegister RemoveData DataUpdated MergedData map.Quorum
         cluster.Packet Subscribe Unsubscribe Subscribed Unsubscribed WatchListing Listing topic.Update WatchLoads SetLoad Loads load.Gossip
-        FinishSpan SpanFinished""",
+        FinishSpan SpanFinished PartitionShare ChildEnvelope""",
     SELF: """PreStart PostStop PreRestart PostRestart Terminated DeadLetter MailboxHighWatermark TimerTick ReceiveTimeout RemoteChild Writable
         Continuation Check cluster.Tick cluster.State cluster.MemberJoined cluster.MemberWeaklyUp cluster.MemberUp cluster.MemberLeft
         cluster.MemberExited cluster.MemberDowned cluster.MemberRemoved cluster.MemberUnreachable cluster.MemberReachable

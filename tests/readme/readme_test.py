@@ -359,11 +359,12 @@ class Readme(unittest.TestCase):
         self.run_program("/usr/bin/python3", "-c", "import motet\nwith motet.System(file='motet.toml'): pass")
 
     def test_partitions(self):
-        output = self.take("python", "shares.py", "docs/partitions.md", 1, of=2)
-        self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "shares.py"), output)
-        output = self.take("python", "bank.py", "docs/partitions.md", 0, of=2)
+        for which in (1, 2, 3):
+            output = self.take("python", "program.py", "docs/partitions.md", which, of=4)
+            self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "program.py"), output)
+        output = self.take("python", "bank.py", "docs/partitions.md", 0, of=4)
         self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "bank.py"), output)
-        self.take("toml", "motet.toml", "docs/partitions.md")
+        self.take("toml", "motet.toml", "docs/partitions.md", of=2)
         program = re.sub(r"\n +\.with_setting\(.*\)", "", (self.folder / "bank.py").read_text())
         self.assertNotIn('"partitions"', program)
         (self.folder / "bank.py").write_text(program.replace("})", '}, file="motet.toml")'))

@@ -71,8 +71,9 @@ typedef void (*motet_destroy_fn)(void *state);
 typedef void (*motet_release_fn)(void *argument);
 
 /* Creates props with a handler. state is passed to the handler, unless motet_props_state() is used. All instances then
- * share it, also after a restart. receive may be NULL only for groups of routers (motet/router.h) and replicated maps
- * (motet/map.h). Free the props with motet_props_free(). Since 0.1. */
+ * share it, also after a restart. receive may be NULL only for groups of routers (motet/router.h), replicated maps
+ * (motet/map.h), and a singleton or partitions to which this node only sends. Free the props with motet_props_free().
+ * Since 0.1. */
 MOTET_API MOTET_OWNED motet_props_t *motet_props_new(motet_receive_fn receive, MOTET_NULLABLE void *state);
 
 /* Gives each instance of the actor its own state. create makes it, and destroy frees it. argument is passed to create,
@@ -147,6 +148,10 @@ motet_system_register_actor(motet_system_t *system, const char *type, const mote
  *                                    (docs/partitions.md). Accepted: 1 to 10000
  *   partitions.key                   the field of a message that contains its key. Accepted: the name of a field
  *   partitions.role                  only members with this role have partitions. Accepted: a role; empty: all members
+ *   partitions.strategy (balanced)   balanced: the numbers of partitions follow the weights exactly. stable: as few
+ *                                    partitions as possible move. Accepted: balanced or stable
+ *   partitions.family                partitions of these paths run on the same member if they have the same number.
+ *                                    Accepted: paths with commas, one of which is its own; empty: none
  *   partitions.entities (off)        on: each key has its own actor, an entity. Accepted: on or off
  *   partitions.passivate-after (0s)  an entity stops when it has handled no message for this time. Accepted: a
  *                                    duration; 0s: never

@@ -511,15 +511,31 @@
  */
 #define MOTET_TYPE_SPAN_FINISHED 122
 
-/* Partitions. Programs send this message to partitions. */
+/* Partitions. Programs and partitions exchange these messages. */
 
 /* Changes which partitions a node gets. The receiver is the actor that was spawned with the property partitions on that
- * node.
+ * node. An ask gets a PartitionShare as its reply.
  *
  *   weight     integer: the new value of the property partitions.weight: 0 to 10000
  *   preferred  text: the new value of the property partitions.preferred; empty: none
  */
 #define MOTET_TYPE_SET_PARTITION_SHARE 68
+
+/* The reply to an ask with a SetPartitionShare. The partitions move after it.
+ *
+ *   weight     integer: the weight that the node has now
+ *   preferred  text: the partitions that it prefers now
+ */
+#define MOTET_TYPE_PARTITION_SHARE 126
+
+/* Contains a message for an actor inside a partition. The actor that is responsible for the key passes it on, without
+ * code of its own.
+ *
+ *   key            text, bytes or integer: the key: text, bytes or an integer
+ *   path           text: the path of the receiver below that actor, such as cart or cart/items
+ *   type, payload  text, bytes: the message
+ */
+#define MOTET_TYPE_CHILD_ENVELOPE 125
 
 /* The types of programs have numbers from here on. */
 #define MOTET_TYPE_FIRST_USER 128

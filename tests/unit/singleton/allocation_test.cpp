@@ -14,12 +14,13 @@ constexpr size_t kPartitions = 100;
 const Participation kLedger = Participation::in("/user/ledger", 3);
 
 // Returns the owner of each partition, as the first member sees it.
-std::vector<Address> owners(const std::vector<Member> &members, const std::string &role = {}) {
+std::vector<Address> owners(const std::vector<Member> &members, const std::string &role = {},
+                            const AllocationStrategy &strategy = AllocationStrategy::all()[0]) {
     State state(members.at(0).uid());
     for (const Member &member : members) {
         state.apply(member, 0);
     }
-    Allocation allocation(kLedger, role, kPartitions);
+    Allocation allocation(kLedger, role, kPartitions, strategy);
     allocation.follow(state);
     std::vector<Address> owners;
     for (size_t partition = 0; partition < kPartitions; ++partition) {
@@ -158,6 +159,32 @@ TEST(Allocation, MembersThatPreferTheSameDivideThem) {
     EXPECT_GT(count_of(result, all[0]), 30u);
     EXPECT_GT(count_of(result, all[1]), 30u);
     EXPECT_EQ(count_of(result, all[2]), 0u);
+}
+
+const AllocationStrategy &stable_strategy() { return AllocationStrategy::all()[1]; }
+
+TEST(Allocation, StableMovesOnlyThoseOfTheChangedMember) {
+    const std::vector<Address> before = owners(members(10), {}, stable_strategy());
+    std::vector<Member> heavier = members(10);
+    set_share(heavier.back(), {300});
+    for (const std::vector<Member> &all : {members(11), heavier}) {
+        const std::vector<Address> after = owners(all, {}, stable_strategy());
+        EXPECT_GT(differences(before, after), 0u);
+        for (size_t partition = 0; partition < kPartitions; ++partition) {
+            EXPECT_TRUE(after[partition] == before[partition] || after[partition] == all.back().node.address);
+        }
+    }
+}
+
+TEST(Allocation, StableFollowsTheWeightsOnAverage) {
+    const std::vector<AllocationStrategy::Candidate> candidates = {
+        {Random::mix(1), 0}, {Random::mix(2), 1000}, {Random::mix(3), 2000}, {Random::mix(4), 7000}};
+    std::vector<size_t> result(10'000, AllocationStrategy::kNoOwner);
+    stable_strategy().assign(candidates, result);
+    for (size_t node = 0; node < candidates.size(); ++node) {
+        const auto expected = static_cast<double>(candidates[node].weight);
+        EXPECT_NEAR(static_cast<double>(std::count(result.begin(), result.end(), node)), expected, expected / 10);
+    }
 }
 
 }  // namespace

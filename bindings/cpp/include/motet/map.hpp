@@ -18,7 +18,7 @@
 namespace motet {
 
 // Creates props for a replicated map. Each node that wants a copy spawns it under the same name.
-inline Props replicated_map() { return Props(motet_props_new(nullptr, nullptr)).set("replicated-map", "on"); }
+inline Props replicated_map() { return Props::none().set("replicated-map", "on"); }
 
 // Stores a message under a key: motet::PutEntry("bread", Price{3}). Without a message, it removes the entry:
 // motet::PutEntry("bread"). The reply is an Entry. It comes when all other nodes that can be reached have stored the

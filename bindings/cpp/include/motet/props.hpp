@@ -30,6 +30,9 @@ class Props {
         return Props(motet_props_of_type(type.c_str(), arguments.data(), arguments.size()));
     }
 
+    // Props without a handler: for a singleton or partitions to which this node only sends.
+    static Props none() { return Props(motet_props_new(nullptr, nullptr)); }
+
     // Sets a property, such as "dispatcher" or "supervision.max-retries". motet_props_set() lists them.
     Props &set(const std::string &key, const std::string &value) & {
         detail::check(motet_props_set(props_.get(), key.c_str(), value.c_str()));

@@ -52,7 +52,7 @@ template <class Logic> Props group(const Logic &logic, const std::vector<std::st
     for (const std::string &path : paths) {
         list += (list.empty() ? "" : ",") + path;
     }
-    Props props(motet_props_new(nullptr, nullptr));
+    Props props = Props::none();
     props.set("router", std::string(Logic::name) + "-group").set("router.paths", list);
     logic.describe(props);
     return props;
@@ -95,6 +95,29 @@ template <class Key> struct message_name<ConsistentHashableEnvelope<Key>> {
 };
 template <class Key> struct message_type<ConsistentHashableEnvelope<Key>> {
     static constexpr motet_type_t value = MOTET_TYPE_CONSISTENT_HASHABLE_ENVELOPE;
+};
+
+// Contains a message for an actor inside a partition: the one with this path below the actor of the key.
+template <class Key> struct ChildEnvelope : ConsistentHashableEnvelope<Key> {
+    ChildEnvelope() = default;
+    template <Sendable T>
+    ChildEnvelope(Key of, std::string below, const T &message)
+        : ConsistentHashableEnvelope<Key>(std::move(of), message), path(std::move(below)) {}
+
+    using ConsistentHashableEnvelope<Key>::key;
+    using ConsistentHashableEnvelope<Key>::type;
+    using ConsistentHashableEnvelope<Key>::payload;
+    std::string path;
+    MSGPACK_DEFINE_MAP(key, path, type, payload)
+};
+template <class T> ChildEnvelope(const char *, std::string, const T &) -> ChildEnvelope<std::string>;
+template <class Key, class T> ChildEnvelope(Key, std::string, const T &) -> ChildEnvelope<Key>;
+
+template <class Key> struct message_name<ChildEnvelope<Key>> {
+    static constexpr const char *value = "motet.ChildEnvelope";
+};
+template <class Key> struct message_type<ChildEnvelope<Key>> {
+    static constexpr motet_type_t value = MOTET_TYPE_CHILD_ENVELOPE;
 };
 
 }  // namespace motet

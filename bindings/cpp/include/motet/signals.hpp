@@ -639,11 +639,21 @@ struct SpanFinished {
 };
 
 // Changes which partitions a node gets. The receiver is the actor that was spawned with the property partitions on that
-// node.
+// node. An ask gets a PartitionShare as its reply.
 //
 //   weight     the new value of the property partitions.weight: 0 to 10000
 //   preferred  the new value of the property partitions.preferred; empty: none
 struct SetPartitionShare {
+    std::int64_t weight = 0;
+    std::string preferred;
+    MOTET_FIELDS(weight, preferred)
+};
+
+// The reply to an ask with a SetPartitionShare. The partitions move after it.
+//
+//   weight     the weight that the node has now
+//   preferred  the partitions that it prefers now
+struct PartitionShare {
     std::int64_t weight = 0;
     std::string preferred;
     MOTET_FIELDS(weight, preferred)
@@ -727,6 +737,7 @@ MOTET_ENGINE_MESSAGE(motet::Loads, "motet.Loads", MOTET_TYPE_LOADS);
 MOTET_ENGINE_MESSAGE(motet::FinishSpan, "motet.FinishSpan", MOTET_TYPE_FINISH_SPAN);
 MOTET_ENGINE_MESSAGE(motet::SpanFinished, "motet.SpanFinished", MOTET_TYPE_SPAN_FINISHED);
 MOTET_ENGINE_MESSAGE(motet::SetPartitionShare, "motet.SetPartitionShare", MOTET_TYPE_SET_PARTITION_SHARE);
+MOTET_ENGINE_MESSAGE(motet::PartitionShare, "motet.PartitionShare", MOTET_TYPE_PARTITION_SHARE);
 
 namespace motet {
 

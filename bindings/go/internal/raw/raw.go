@@ -1080,6 +1080,8 @@ const TYPE_LOADS int = 106
 const TYPE_FINISH_SPAN int = 121
 const TYPE_SPAN_FINISHED int = 122
 const TYPE_SET_PARTITION_SHARE int = 68
+const TYPE_PARTITION_SHARE int = 126
+const TYPE_CHILD_ENVELOPE int = 125
 const TYPE_FIRST_USER int = 128
 const EXTENSION_REF int = 1
 func Message_type(arg1 uintptr) (_swig_ret int) {

@@ -21,6 +21,7 @@ __all__ = [
     "Associated",
     "AssociationError",
     "Broadcast",
+    "ChildEnvelope",
     "ClusterEvent",
     "ClusterShuttingDown",
     "ClusterState",
@@ -62,6 +63,7 @@ __all__ = [
     "MemberUp",
     "MemberWeaklyUp",
     "MergedData",
+    "PartitionShare",
     "PoisonPill",
     "PostRestart",
     "PreRestart",
@@ -834,13 +836,39 @@ class SpanFinished(Signal):
 class SetPartitionShare(Signal):
     """Changes which partitions a node gets.
 
-    The receiver is the actor that was spawned with the property partitions on that node.
+    The receiver is the actor that was spawned with the property partitions on that node. An ask gets a PartitionShare
+    as its reply.
     """
 
     #: The new value of the property partitions.weight: 0 to 10000.
     weight: int
     #: The new value of the property partitions.preferred; empty: none.
     preferred: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class PartitionShare(Signal):
+    """The reply to an ask with a SetPartitionShare. The partitions move after it."""
+
+    #: The weight that the node has now.
+    weight: int
+    #: The partitions that it prefers now.
+    preferred: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class ChildEnvelope(Signal):
+    """Contains a message for an actor inside a partition.
+
+    The actor that is responsible for the key passes it on, without code of its own.
+    """
+
+    #: The key: text, bytes or an integer.
+    key: str | bytes | int
+    #: The path of the receiver below that actor, such as cart or cart/items.
+    path: str
+    #: The message.
+    message: Any
 
 
 @dataclass(frozen=True, slots=True)
@@ -898,6 +926,7 @@ RECEIVED: dict[int, type[Signal]] = {
     _native.TYPE_LISTING: Listing,
     _native.TYPE_LOADS: Loads,
     _native.TYPE_SPAN_FINISHED: SpanFinished,
+    _native.TYPE_PARTITION_SHARE: PartitionShare,
     _native.TYPE_ENTRIES: Entries,
 }
 
@@ -938,6 +967,8 @@ SENT: dict[type, int] = {
     FinishSpan: _native.TYPE_FINISH_SPAN,
     SpanFinished: _native.TYPE_SPAN_FINISHED,
     SetPartitionShare: _native.TYPE_SET_PARTITION_SHARE,
+    PartitionShare: _native.TYPE_PARTITION_SHARE,
+    ChildEnvelope: _native.TYPE_CHILD_ENVELOPE,
 }
 
 #: The fields of these that are messages.
@@ -945,4 +976,5 @@ INNER: dict[type, str] = {
     Broadcast: "message",
     ConsistentHashableEnvelope: "message",
     PutEntry: "value",
+    ChildEnvelope: "message",
 }

@@ -4,7 +4,7 @@ package dev.motet;
 
 /**
  * Changes which partitions a node gets. The receiver is the actor that was spawned with the property partitions on that
- * node.
+ * node. An ask gets a {@link PartitionShare} as its reply.
  *
  * @param weight the new value of the property partitions.weight: 0 to 10000
  * @param preferred the new value of the property partitions.preferred; empty: none

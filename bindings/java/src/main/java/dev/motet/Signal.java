@@ -25,5 +25,6 @@ public sealed interface Signal
                 Listing,
                 Loads,
                 SpanFinished,
+                PartitionShare,
                 ClusterEvent,
                 RemotingEvent {}

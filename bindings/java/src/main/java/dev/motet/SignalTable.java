@@ -52,7 +52,8 @@ final class SignalTable {
             Map.entry(Motet.TYPE_UNSUBSCRIBED, Unsubscribed.class),
             Map.entry(Motet.TYPE_LISTING, Listing.class),
             Map.entry(Motet.TYPE_LOADS, Loads.class),
-            Map.entry(Motet.TYPE_SPAN_FINISHED, SpanFinished.class));
+            Map.entry(Motet.TYPE_SPAN_FINISHED, SpanFinished.class),
+            Map.entry(Motet.TYPE_PARTITION_SHARE, PartitionShare.class));
 
     /** The numbers of messages that programs send. */
     static final Map<Class<?>, Integer> SENT = Map.ofEntries(
@@ -90,7 +91,9 @@ final class SignalTable {
             Map.entry(Loads.class, Motet.TYPE_LOADS),
             Map.entry(FinishSpan.class, Motet.TYPE_FINISH_SPAN),
             Map.entry(SpanFinished.class, Motet.TYPE_SPAN_FINISHED),
-            Map.entry(SetPartitionShare.class, Motet.TYPE_SET_PARTITION_SHARE));
+            Map.entry(SetPartitionShare.class, Motet.TYPE_SET_PARTITION_SHARE),
+            Map.entry(PartitionShare.class, Motet.TYPE_PARTITION_SHARE),
+            Map.entry(ChildEnvelope.class, Motet.TYPE_CHILD_ENVELOPE));
 
     private SignalTable() {}
 }

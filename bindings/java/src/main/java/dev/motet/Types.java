@@ -109,6 +109,12 @@ final class Types {
             fields.put("key", envelope.key());
             return Encoder.encode(fields);
         }
+        if (message instanceof ChildEnvelope envelope) {
+            Map<String, Object> fields = wrapped(envelope.message());
+            fields.put("key", envelope.key());
+            fields.put("path", envelope.path());
+            return Encoder.encode(fields);
+        }
         if (message instanceof PutEntry put) {
             Map<String, Object> fields = put.value() == null ? new HashMap<>() : wrapped(put.value());
             fields.put("key", put.key());

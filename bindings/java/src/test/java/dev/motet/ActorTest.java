@@ -427,6 +427,14 @@ class ActorTest {
     }
 
     @Test
+    void aChildEnvelopeReachesANewChild() throws Exception {
+        Actor child = (context, message) -> context.reply(new Text(context.self().name()));
+        ActorRef parent = spawn((context, message) -> context.spawn(Props.of(() -> child), "cart"));
+        parent.tell(new Text("spawn"));
+        assertEquals(new Text("cart"), parent.ask(new ChildEnvelope(7, "cart", new Text("name")), LONG).get());
+    }
+
+    @Test
     void theTraceGoesOnWithoutAnyCode() {
         ActorRef second = spawn((context, message) -> probe.ref().tell(message));
         ActorRef first = spawn((context, message) -> second.ask(message, LONG).handle((answer, error) -> null));

@@ -1,0 +1,194 @@
+// Partitions on simulated nodes: actors inside them, families, and nodes that only send.
+#include <gtest/gtest.h>
+
+#include <msgpack.hpp>
+
+#include "core/actor/ask.h"
+#include "core/actor/context.h"
+#include "core/message/body.h"
+#include "core/node/modules.h"
+#include "tests/sim/troubled_cluster.h"
+#include "tests/unit/actor/fixture.h"
+#include "tests/unit/singleton/share_request.h"
+
+namespace motet {
+namespace {
+
+// Each actor of a partition has the child "cart", which has the child "items". All of them answer with their paths.
+class CartCluster final : public TroubledCluster {
+  public:
+    static constexpr uint8_t kNodes = 3;
+
+    explicit CartCluster(uint64_t seed) : TroubledCluster(seed, kNodes) { start_all(); }
+    ~CartCluster() override { end_all(); }
+
+    Result<Ptr<Cell>> spawn(uint8_t number, const std::string &name, Properties properties, bool has_handler = true) {
+        properties.insert({{"partitions", "12"}, {"partitions.key", "customer"}});
+        const Ptr<Props> made = has_handler ? level({"cart", "items"}) : make_counted<Props>();
+        for (const auto &[key, value] : properties) {
+            EXPECT_TRUE(set_property(*made, key, value).ok()) << key;
+        }
+        System &system = nodes[number]->system();
+        return system.spawn(*system.user_guardian(), Ptr<const Props>(made), name);
+    }
+
+    static ByteVector envelope(int key, const std::string &path) {
+        return encode_value([&](BodyPacker &packer) {
+            packer.pack_map(4).pack("key").pack(key).pack("path").pack(path).pack("type").pack("test.Locate");
+            pack_value(packer.pack("payload"), Bytes());
+        });
+    }
+
+    // Returns the text of the reply, or of the failure.
+    std::string ask(Cell &target, TypeId type, const ByteVector &body) {
+        std::optional<std::string> outcome;
+        const AskDone done = [&outcome](Status status, Envelope *reply) {
+            outcome = reply ? std::string(reply->payload().begin(), reply->payload().end()) : status.message();
+            if (reply) {
+                reply->destroy();
+            }
+        };
+        EXPECT_TRUE(Ask::send(target.system(), target, type, body, 60 * kSecond, {}, done).ok());
+        simulation.scheduler.run_until(simulation.scheduler.now().mono + 61 * kSecond, [&] { return !!outcome; });
+        return outcome.value();
+    }
+
+    std::string locate(Cell &target, int key, const std::string &path = "cart") {
+        return ask(target, types::child_envelope, envelope(key, path));
+    }
+    std::string node_of(Cell &target, int key) { return node_in(locate(target, key)).value_or(Address()).text(); }
+
+    size_t handled = 0;
+    bool items_wait = false;  // the last level takes no messages
+
+  private:
+    Ptr<Props> level(const std::vector<std::string> &below) {
+        const Ptr<Props> made = props([this, below](Context &context, const Envelope &message) {
+            if (message.type() == types::pre_start && !below.empty()) {
+                const Ptr<const Props> child(level({below.begin() + 1, below.end()}));
+                return context.system().spawn(context.self(), child, below[0]).status().code();
+            }
+            if (message.type() >= types::first_user) {
+                ++handled;
+                const std::string path = context.self().path();
+                if (message.sender()) {
+                    (void)context.reply(message.type(), {reinterpret_cast<const uint8_t *>(path.data()), path.size()});
+                }
+            }
+            return Code::OK;
+        });
+        if (below.empty()) {
+            made->may_act = [this] { return !items_wait; };
+        }
+        return made;
+    }
+
+    void furnish(uint8_t, System &system) override { (void)system.types().intern("test.Locate"); }
+};
+
+bool has_part(const std::string &text, const std::string &part) { return text.find(part) != std::string::npos; }
+
+TEST(PartitionParts, PathAndKeyReachAnActorInside) {
+    CartCluster cluster(1);
+    std::vector<Ptr<Cell>> shops;
+    for (uint8_t number = 1; number <= CartCluster::kNodes; ++number) {
+        shops.push_back(cluster.spawn(number, "shop", {{"partitions.entities", "on"}}).value());
+    }
+    cluster.run_for(10 * kSecond);
+    for (int key = 0; key < 10; ++key) {
+        const std::string path = cluster.locate(*shops[0], key, "cart/items");
+        EXPECT_TRUE(path.ends_with("/singleton/" + std::to_string(key) + "/cart/items")) << path;
+        EXPECT_EQ(cluster.locate(*shops[1], key) + "/items", path);
+    }
+    EXPECT_PRED2(has_part, cluster.locate(*shops[2], 1, "cart/basket"), "it has no child \"basket\"");
+    EXPECT_PRED2(has_part, cluster.locate(*shops[2], 1, "../2"), "it has no child \"..\"");
+}
+
+TEST(PartitionParts, ChildrenLoseNoMessageInAMove) {
+    for (const char *const entities : {"on", "off"}) {
+        CartCluster cluster(1);
+        const Ptr<Cell> first = cluster.spawn(1, "shop", {{"partitions.entities", entities}}).value();
+        cluster.run_for(10 * kSecond);
+        cluster.items_wait = true;
+        size_t told = 0;
+        for (int round = 0; round < 100; ++round) {
+            for (int key = 0; key < 20; ++key, ++told) {
+                (void)first->tell(types::child_envelope, CartCluster::envelope(key, "cart/items"), nullptr, {});
+            }
+            if (round == 10) {
+                ASSERT_TRUE(cluster.spawn(2, "shop", {{"partitions.entities", entities}}).ok());
+            }
+            cluster.items_wait = round < 60;
+            cluster.run_for(100 * kMillisecond);
+        }
+        cluster.run_for(20 * kSecond);
+        EXPECT_EQ(cluster.handled, told);
+        std::set<std::string> used;
+        for (int key = 0; key < 20; ++key) {
+            used.insert(cluster.node_of(*first, key));
+        }
+        EXPECT_EQ(used.size(), 2u);
+    }
+}
+
+TEST(PartitionParts, NodeWithoutAHandlerOnlySends) {
+    CartCluster cluster(1);
+    cluster.spawn(1, "shop", {}).value()->deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
+    cluster.run_for(10 * kSecond);
+    const Ptr<Cell> sender = cluster.spawn(1, "shop", {}, false).value();
+    ASSERT_TRUE(cluster.spawn(2, "shop", {}).ok());
+    cluster.run_for(10 * kSecond);
+    for (int key = 0; key < 30; ++key) {
+        EXPECT_EQ(cluster.node_of(*sender, key), Simulation::address(2, "Sim").text());
+    }
+}
+
+TEST(PartitionParts, FamilyIsPlacedTogether) {
+    for (const char *const strategy : {"balanced", "stable"}) {
+        CartCluster cluster(1);
+        const Properties family = {{"partitions.family", "/user/accounts, /user/orders"},
+                                   {"partitions.strategy", strategy}};
+        const Ptr<Cell> accounts = cluster.spawn(1, "accounts", family).value();
+        const Ptr<Cell> orders = cluster.spawn(1, "orders", family).value();
+        ASSERT_TRUE(cluster.spawn(2, "accounts", family).ok() && cluster.spawn(2, "orders", family).ok());
+        ASSERT_TRUE(cluster.spawn(3, "accounts", family).ok());  // but not the orders
+        (void)accounts->tell(types::set_partition_share, share_request(0, "0-2"), nullptr, {});
+        cluster.run_for(20 * kSecond);
+        std::set<std::string> used;
+        for (int key = 0; key < 60; ++key) {
+            used.insert(cluster.node_of(*accounts, key));
+            EXPECT_EQ(cluster.node_of(*orders, key), cluster.node_of(*accounts, key)) << key;
+        }
+        EXPECT_EQ(used, (std::set{Simulation::address(1, "Sim").text(), Simulation::address(2, "Sim").text()}));
+        EXPECT_PRED2(has_part, cluster.ask(*orders, types::set_partition_share, share_request(5, "")),
+                     "the share of /user/accounts counts");
+    }
+}
+
+TEST(PartitionParts, FamilyRejectsWhatWouldSeparateIt) {
+    CartCluster cluster(1);
+    const Properties::value_type family = {"partitions.family", "/user/accounts, /user/orders"};
+    const auto refusal = [&](const char *name, const Properties &properties) {
+        return cluster.spawn(1, name, properties).status().message();
+    };
+    ASSERT_TRUE(cluster.spawn(1, "accounts", {family}).ok());
+    EXPECT_PRED2(has_part, refusal("orders", {}), "must be equal in a family");
+    EXPECT_PRED2(has_part, refusal("orders", {family, {"partitions", "5"}}), "/user/accounts has 12 partitions");
+    EXPECT_PRED2(has_part, refusal("orders", {family, {"partitions.strategy", "stable"}}), "strategy stable");
+    EXPECT_PRED2(has_part, refusal("orders", {family, {"partitions.weight", "5"}}), "set it there");
+    EXPECT_PRED2(has_part, refusal("other", {family}), "add /user/other");
+    EXPECT_EQ(set_property(*make_counted<Props>(), "partitions.family", "orders").code(), Code::BAD_VALUE);
+    EXPECT_EQ(set_property(*make_counted<Props>(), "partitions.strategy", "best").code(), Code::BAD_VALUE);
+}
+
+TEST(PartitionParts, AskForAShareGetsItOrTheReason) {
+    CartCluster cluster(1);
+    const Ptr<Cell> shop = cluster.spawn(1, "shop", {}).value();
+    const ByteVector valid = share_request(5, "1");
+    EXPECT_EQ(cluster.ask(*shop, types::set_partition_share, valid), std::string(valid.begin(), valid.end()));
+    EXPECT_EQ(cluster.ask(*shop, types::set_partition_share, share_request(5, "12")),
+              "partitions.preferred: there is no partition 12; use 0 to 11");
+}
+
+}  // namespace
+}  // namespace motet
