@@ -423,6 +423,10 @@ motet_error_t *motet_span_start(motet_system_t *system, const char *name, const 
 const uint8_t *motet_span_trace(const motet_span_t *span);
 void motet_span_set(motet_span_t *span, const char *key, const char *value);
 void motet_span_end(motet_span_t *span, int32_t code, const char *message);
+motet_error_t *motet_span_set_baggage(motet_span_t *span, const char *key, const char *value);
+motet_error_t *motet_span_add_baggage(motet_span_t *span, const char *header);
+motet_error_t *motet_trace_baggage(motet_system_t *system, const uint8_t *trace, size_t trace_size, const char *key, motet_bytes_t **out);
+motet_error_t *motet_trace_baggage_header(motet_system_t *system, const uint8_t *trace, size_t trace_size, motet_bytes_t **out);
 motet_error_t *motet_span_hand_off(motet_span_t *span, motet_bytes_t **out);
 int64_t motet_trace_format(const uint8_t *trace, size_t trace_size, char *buffer, size_t capacity);
 int64_t motet_trace_parse(const char *traceparent, uint8_t *buffer, size_t capacity);

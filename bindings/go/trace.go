@@ -85,8 +85,48 @@ func (s *System) StartSpan(ctx context.Context, name string) (context.Context, *
 	if err := takeError(raw.Span_start(s.handle, name, parent, &span.handle)); err != nil {
 		return ctx, nil, err
 	}
-	trace := *(*Trace)(unsafe.Pointer(raw.Span_trace(span.handle)))
-	return WithTrace(ctx, trace), span, nil
+	return WithTrace(ctx, span.trace()), span, nil
+}
+
+func (s *Span) trace() Trace { return *(*Trace)(unsafe.Pointer(raw.Span_trace(s.handle))) }
+
+// SetBaggage adds a key with its value to the baggage of the span. Messages that are sent with the returned context
+// belong to the span, and have the baggage.
+func (s *Span) SetBaggage(ctx context.Context, key, value string) (context.Context, error) {
+	return s.changeBaggage(ctx, key+value, func() error { return takeError(raw.Span_set_baggage(s.handle, key, value)) })
+}
+
+// AddBaggage does the same with all members in the value of a baggage header (W3C Baggage).
+func (s *Span) AddBaggage(ctx context.Context, header string) (context.Context, error) {
+	return s.changeBaggage(ctx, header, func() error { return takeError(raw.Span_add_baggage(s.handle, header)) })
+}
+
+func (s *Span) changeBaggage(ctx context.Context, text string, change func() error) (context.Context, error) {
+	if s.handle == 0 {
+		return ctx, errSpanEnded()
+	}
+	if err := checkText("baggage", text); err != nil {
+		return ctx, err
+	}
+	if err := change(); err != nil {
+		return ctx, err
+	}
+	return WithTrace(ctx, s.trace()), nil
+}
+
+// Baggage returns the value of a key in the baggage of the trace of ctx; "" if there is none.
+func (s *System) Baggage(ctx context.Context, key string) (string, error) {
+	if err := checkText("the key of baggage", key); err != nil {
+		return "", err
+	}
+	trace := TraceFrom(ctx)
+	return madeText(func(out *uintptr) error { return takeError(raw.Trace_baggage(s.handle, trace[:], key, out)) })
+}
+
+// BaggageHeader returns the baggage of the trace of ctx as the value of a baggage header; "" if there is none.
+func (s *System) BaggageHeader(ctx context.Context) (string, error) {
+	trace := TraceFrom(ctx)
+	return madeText(func(out *uintptr) error { return takeError(raw.Trace_baggage_header(s.handle, trace[:], out)) })
 }
 
 // Set adds an attribute, as text.

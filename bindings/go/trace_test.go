@@ -32,3 +32,31 @@ func TestATicketFinishesItsSpanOnce(t *testing.T) {
 		t.Errorf("the second finish: %v", err)
 	}
 }
+
+func TestBaggageReachesAHandler(t *testing.T) {
+	system := local(t)
+	reader := mustSpawn(t, system, "", func(ctx *Context, _ any) error {
+		user, err := system.Baggage(ctx, "user")
+		if err != nil {
+			return err
+		}
+		return ctx.Reply(text{Value: user})
+	})
+	ctx, span, err := system.StartSpan(within(t), "sell")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer span.End(nil)
+	if ctx, err = span.AddBaggage(ctx, "plan=gold"); err != nil {
+		t.Fatal(err)
+	}
+	if ctx, err = span.SetBaggage(ctx, "user", "Ada L."); err != nil {
+		t.Fatal(err)
+	}
+	if reply, err := Ask[text](ctx, reader, text{}); err != nil || reply.Value != "Ada L." {
+		t.Error(reply, err)
+	}
+	if header, err := system.BaggageHeader(ctx); err != nil || header != "plan=gold,user=Ada%20L." {
+		t.Error(header, err)
+	}
+}

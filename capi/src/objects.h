@@ -115,7 +115,7 @@ inline Status bad_trace(size_t size) {
                                std::to_string(TraceContext::kSize) + ", or none"};
 }
 inline TraceContext to_trace(const uint8_t *trace, size_t size) {
-    return size == 0 ? TraceContext() : TraceContext::from_bytes(trace, size);
+    return size == 0 ? TraceContext() : TraceContext::from_local_bytes(trace, size);
 }
 
 // Checks the arguments of an ask. Errors: INVALID, TOO_LARGE.

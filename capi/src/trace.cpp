@@ -4,6 +4,7 @@
 
 #include "capi/src/objects.h"
 #include "core/ticket/tickets.h"
+#include "core/trace/baggage.h"
 #include "core/trace/context.h"
 
 using motet::TraceContext;
@@ -77,6 +78,65 @@ void motet_span_set(motet_span_t *span, const char *key, const char *value) {
         }
         return 0;
     });
+}
+
+static motet::Status add_baggage(motet_span &span, std::string_view header) {
+    span.check();
+    motet::Result<TraceContext> added =
+        span.system->recorder().baggage().add(to_trace(span.trace, MOTET_TRACE_SIZE), header);
+    if (added.ok()) {
+        added.value().to_bytes(span.trace);
+    }
+    return std::move(added.status());
+}
+
+motet_error_t *motet_span_set_baggage(motet_span_t *span, const char *key, const char *value) {
+    return guard([&]() -> motet::Status {
+        if (span == nullptr || key == nullptr || value == nullptr) {
+            return null_argument(span == nullptr ? "span" : key == nullptr ? "key" : "value");
+        }
+        motet::Result<std::string> member = motet::baggage_member(key, value);
+        return member.ok() ? add_baggage(*span, member.value()) : std::move(member.status());
+    });
+}
+
+motet_error_t *motet_span_add_baggage(motet_span_t *span, const char *header) {
+    return guard([&]() -> motet::Status {
+        if (span == nullptr || header == nullptr) {
+            return null_argument(span == nullptr ? "span" : "header");
+        }
+        return add_baggage(*span, header);
+    });
+}
+
+// key: nullptr for the whole header.
+static motet::Status read_baggage(motet_system_t *system, const uint8_t *trace, size_t trace_size, const char *key,
+                                  motet_bytes_t **out) {
+    if (out == nullptr) {
+        return null_argument("out");
+    }
+    *out = nullptr;
+    if (!is_trace(trace, trace_size)) {
+        return bad_trace(trace_size);
+    }
+    motet::Result<motet::Ptr<motet::Node>> node = find_node(system);
+    if (!node.ok()) {
+        return std::move(node.status());
+    }
+    std::string header = node.value()->system().recorder().baggage().get(to_trace(trace, trace_size));
+    *out = new motet_bytes{key == nullptr ? std::move(header) : motet::baggage_value(header, key)};
+    return {};
+}
+
+motet_error_t *motet_trace_baggage(motet_system_t *system, const uint8_t *trace, size_t trace_size, const char *key,
+                                   motet_bytes_t **out) {
+    return guard(
+        [&] { return key == nullptr ? null_argument("key") : read_baggage(system, trace, trace_size, key, out); });
+}
+
+motet_error_t *motet_trace_baggage_header(motet_system_t *system, const uint8_t *trace, size_t trace_size,
+                                          motet_bytes_t **out) {
+    return guard([&] { return read_baggage(system, trace, trace_size, nullptr, out); });
 }
 
 motet_error_t *motet_span_hand_off(motet_span_t *span, motet_bytes_t **out) {

@@ -70,7 +70,8 @@ System::System(const Config &config, Seams seams)
       log_(name_, log_levels(config), seams_.log), local_address_(Address::local(name_)),
       timers_(*clock_, timer_shards(seams_)), dead_letters_(*this, dead_letter_settings(config)),
       recorder_(config.text("trace.export") != "off", config.real("trace.sample-ratio"),
-                static_cast<size_t>(config.integer("trace.queue-size")), uid_),
+                static_cast<size_t>(config.integer("trace.queue-size")), uid_,
+                static_cast<size_t>(config.size("trace.baggage-memory"))),
       spawner_(*this, seams_.modules), dispatchers_(config_, seams_.dispatcher), mailboxes_(config_, types()),
       guardians_(*this), secret_numbers_(seams_.uid) {}
 

@@ -58,6 +58,8 @@ void tell_actors(System &system, std::string &out) {
     }
     Family(out, "counter", "motet_trace_spans_dropped_total", "Finished spans that could not be exported.")
         .add(static_cast<double>(system.recorder().dropped()));
+    Family(out, "counter", "motet_trace_baggage_lost_total", "Times that baggage was forgotten or could not be kept.")
+        .add(static_cast<double>(system.recorder().baggage().lost()));
     if (const Tickets *tickets = system.extensions().find<Tickets>()) {
         Family(out, "counter", "motet_trace_spans_orphaned_total",
                "Spans that were finished here after their node was lost.")

@@ -130,9 +130,10 @@ struct Envelope {
     bool has_sender = false;
     Name sender;  // a path of the sending node, from "/", or a full path
     Name type;
-    Bytes trace;              // empty or kTraceSize bytes
-    bool same_trace = false;  // the trace is that of the last envelope in the frame that has one; then trace is empty
-    std::string_view hops;    // in the format of Hops::to_text(); empty for none
+    Bytes trace;               // empty or kTraceSize bytes
+    bool same_trace = false;   // the trace is that of the last envelope in the frame that has one; then trace is empty
+    std::string_view baggage;  // of that context, as the value of its header; empty for none
+    std::string_view hops;     // in the format of Hops::to_text(); empty for none
     std::string_view selection;  // path elements to resolve from the target, separated by "/"; empty for none
     Bytes payload;
 };

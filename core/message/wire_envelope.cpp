@@ -1,6 +1,7 @@
 // The records of wire.h that carry a message: envelope, resend, large and piece.
 #include "core/message/wire.h"
 #include "core/message/wire_bytes.h"
+#include "core/trace/baggage.h"
 
 namespace motet::wire {
 
@@ -18,6 +19,7 @@ constexpr uint8_t kKnownFlags = 0x3f;
 // The optional sections of an envelope.
 constexpr uint8_t kTraceSection = 0x01;
 constexpr uint8_t kHopsSection = 0x03;
+constexpr uint8_t kBaggageSection = 0x04;
 constexpr uint8_t kSelectionSection = 0x82;
 constexpr size_t kSectionHeaderSize = 3;
 
@@ -37,7 +39,8 @@ Name read_name(ByteReader &reader, bool literal) {
 
 size_t sections_size(const Envelope &envelope) {
     size_t size = 0;
-    for (const size_t content : {envelope.trace.size(), envelope.selection.size(), envelope.hops.size()}) {
+    for (const size_t content :
+         {envelope.trace.size(), envelope.baggage.size(), envelope.selection.size(), envelope.hops.size()}) {
         size += content > 0 ? kSectionHeaderSize + content : 0;
     }
     return size;
@@ -64,6 +67,11 @@ Problem read_sections(Bytes bytes, Envelope &envelope) {
                 return "envelope: a trace context that is not 26 bytes";
             }
             envelope.trace = content;
+        } else if (id == kBaggageSection) {
+            envelope.baggage = ByteReader::as_text(content);
+            if (!good_text(envelope.baggage, kMaxBaggageSize)) {
+                return "envelope: baggage that is empty, too long or not printable";
+            }
         } else if (id == kSelectionSection) {
             envelope.selection = ByteReader::as_text(content);
             if (!good_text(envelope.selection, kMaxPath)) {
@@ -104,6 +112,7 @@ static void put_envelope(uint8_t *at, const Envelope &envelope) {
     if (sections > 0) {
         put<uint16_t>(at, static_cast<uint16_t>(sections));
         put_section(at, kTraceSection, envelope.trace.data(), envelope.trace.size());
+        put_section(at, kBaggageSection, envelope.baggage.data(), envelope.baggage.size());
         put_section(at, kSelectionSection, envelope.selection.data(), envelope.selection.size());
         put_section(at, kHopsSection, envelope.hops.data(), envelope.hops.size());
     }

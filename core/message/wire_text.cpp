@@ -54,6 +54,9 @@ std::string envelope_text(const Envelope &envelope) {
     if (!envelope.trace.empty()) {
         text += ", trace " + TraceContext::from_bytes(envelope.trace.data(), envelope.trace.size()).to_traceparent();
     }
+    if (!envelope.baggage.empty()) {
+        text += ", baggage " + std::string(envelope.baggage);
+    }
     if (envelope.same_trace) {
         text += ", same trace";
     }

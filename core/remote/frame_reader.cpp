@@ -157,7 +157,7 @@ Problem FrameReader::read_envelope(wire::Lane which, const wire::Record &record)
     }
     const wire::Envelope &read = lane.envelopes().envelope();
     lane.message_read();
-    const std::optional<TraceContext> trace = lane.trace(read);
+    const std::optional<TraceContext> trace = lane.trace(read, node_.system.recorder().baggage());
     if (!trace) {
         return "envelope: with the trace context of one before it, but none has one";
     }
@@ -304,10 +304,11 @@ Problem FrameReader::read_large(Now now, Bytes body) {
     const bool untrusted = type.ok() && rights_ == Rights::client && !node_.trust.admits(type.value(), path);
     const Code refused = size_admitted != Code::OK ? size_admitted : untrusted ? Code::UNTRUSTED : type.status().code();
     const Ref sender = read.has_sender ? find_sender(read.sender.text()) : Ref();
-    LargeReceiver::Arrived message{
-        Envelope::make_unfilled(type.ok() ? type.value() : 0, refused == Code::OK ? large.size : 0, sender.get(),
-                                TraceContext::from_bytes(read.trace.data(), read.trace.size())),
-        path};
+    const TraceContext trace = node_.system.recorder().baggage().receive(
+        TraceContext::from_bytes(read.trace.data(), read.trace.size()), read.baggage);
+    LargeReceiver::Arrived message{Envelope::make_unfilled(type.ok() ? type.value() : 0,
+                                                           refused == Code::OK ? large.size : 0, sender.get(), trace),
+                                   path};
     if (message.envelope == nullptr) {
         node_.system.dead_letters().count(Code::NO_MEMORY, 1);
         return nullptr;

@@ -58,9 +58,12 @@ InboundLane::Defined InboundLane::define_sender(uint32_t number, Ref sender, siz
     return define(senders_, number, std::move(sender), size);
 }
 
-std::optional<TraceContext> InboundLane::trace(const wire::Envelope &envelope) {
+std::optional<TraceContext> InboundLane::trace(const wire::Envelope &envelope, BaggageTable &baggage) {
     if (!envelope.trace.empty()) {
         trace_ = TraceContext::from_bytes(envelope.trace.data(), envelope.trace.size());
+        if (!envelope.baggage.empty()) [[unlikely]] {
+            trace_ = baggage.receive(*trace_, envelope.baggage);
+        }
     }
     return envelope.trace.empty() && !envelope.same_trace ? TraceContext() : trace_;
 }

@@ -12,6 +12,7 @@
 #include "core/message/actor_ref.h"
 #include "core/message/wire.h"
 #include "core/remote/shared_buffer.h"
+#include "core/trace/baggage_table.h"
 
 namespace motet {
 
@@ -80,7 +81,7 @@ class InboundLane {
 
     // Returns the trace context of an envelope of the current frame; nothing if it refers to an earlier one that does
     // not exist.
-    std::optional<TraceContext> trace(const wire::Envelope &envelope);
+    std::optional<TraceContext> trace(const wire::Envelope &envelope, BaggageTable &baggage);
 
     // The peer is another instance.
     void restart() { *this = InboundLane(names_.buffer()); }

@@ -28,7 +28,8 @@ Code LargeSender::append(const Ref &target, std::string_view path, const Outboun
     if (size > settings_.max_message) {
         return Code::TOO_LARGE;
     }
-    Item item{target, path, envelope, message, message.type_name, std::string(message.hops), 0};
+    Item item{
+        target, path, envelope, message, message.type_name, std::string(message.hops), std::string(message.baggage), 0};
     uint8_t trace[wire::kTraceSize];
     std::string sender;
     if (wire::envelope_size(describe(item, trace, sender)) - size + wire::kLargeHeaderSize > settings_.max_frame) {
@@ -169,6 +170,7 @@ wire::Envelope LargeSender::describe(const Item &item, uint8_t *trace, std::stri
     if (message.trace != nullptr && !message.trace->none()) {
         message.trace->to_bytes(trace);
         envelope.trace = Bytes(trace, wire::kTraceSize);
+        envelope.baggage = item.baggage;
     }
     envelope.selection = message.selection;
     envelope.hops = item.hops;

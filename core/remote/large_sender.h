@@ -91,6 +91,7 @@ class LargeSender {
         OutboundMessage message;
         std::string type;
         std::string hops;
+        std::string baggage;
         uint64_t count;       // of append()
         uint32_t number = 0;  // on the wire; 0: has not begun
         size_t sent = 0;

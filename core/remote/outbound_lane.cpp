@@ -143,6 +143,7 @@ Code OutboundLane::append(const OutboundMessage &message, bool &first) {
     if (!trace.none()) {
         trace.to_bytes(trace_bytes.data());
         envelope.trace = trace_bytes;
+        envelope.baggage = message.baggage;
     }
     const size_t size = wire::envelope_size(envelope);
     if (size > settings_.max_frame) {
@@ -153,6 +154,7 @@ Code OutboundLane::append(const OutboundMessage &message, bool &first) {
     if (!envelope.trace.empty()) {
         envelope.same_trace = std::exchange(frame.trace, trace) == trace;
         envelope.trace = envelope.same_trace ? Bytes() : envelope.trace;
+        envelope.baggage = envelope.same_trace ? std::string_view() : envelope.baggage;
     }
     frame.head = head;
     const size_t before = frame.bytes.size();

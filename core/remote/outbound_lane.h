@@ -39,6 +39,7 @@ struct OutboundMessage {
     TypeId type = 0;
     const char *type_name = nullptr;  // nullptr: the type is not known
     const TraceContext *trace = nullptr;
+    std::string_view baggage;  // of the trace
     Bytes payload;
     bool of_ask = false;  // it is a question or its answer
 };

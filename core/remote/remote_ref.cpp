@@ -83,7 +83,9 @@ Code RemoteRef::deliver(Envelope *envelope) {
         hops = envelope->hops().to_text(wire::kMaxHops);
         message.hops = wire::is_printable(hops) ? hops : std::string_view();
     }
-    const bool large = goes_in_pieces(message.payload.size());
+    const std::string baggage = peer_->system->recorder().baggage().get(envelope->trace());
+    message.baggage = baggage;
+    const bool large = goes_in_pieces(message.payload.size() + baggage.size());
     const Code code =
         large ? peer_->queue.append_large(Ref(this), path_, message, envelope) : peer_->send(lane_, message);
     if (code != Code::OK) {
@@ -98,9 +100,9 @@ Code RemoteRef::deliver(Envelope *envelope) {
     return Code::OK;
 }
 
-// A message that fits in a frame is written into it without an envelope.
+// A message that fits in a frame and has no baggage is written into it without an envelope.
 Code RemoteRef::tell(TypeId type, Bytes payload, const ActorRef *sender, const TraceContext &trace) {
-    if (goes_in_pieces(payload.size())) {
+    if (trace.baggage() != 0 || goes_in_pieces(payload.size())) {
         return ActorRef::tell(type, payload, sender, trace);
     }
     const Code code =

@@ -4,7 +4,6 @@ namespace motet {
 namespace {
 
 constexpr uint8_t kFormat = 0;
-constexpr uint8_t kKnownFlags = TraceContext::kSampled | TraceContext::kRandom;
 
 void put_number(uint8_t *bytes, uint64_t number) {
     for (int i = 0; i < 8; ++i) {
@@ -79,6 +78,12 @@ void TraceContext::to_bytes(uint8_t *bytes) const {
 }
 
 TraceContext TraceContext::from_bytes(const uint8_t *bytes, size_t size) {
+    TraceContext context = from_local_bytes(bytes, size);
+    context.set_baggage(0);
+    return context;
+}
+
+TraceContext TraceContext::from_local_bytes(const uint8_t *bytes, size_t size) {
     TraceContext context;
     if (bytes == nullptr || size != kSize || bytes[0] != kFormat) {
         return context;
@@ -86,7 +91,7 @@ TraceContext TraceContext::from_bytes(const uint8_t *bytes, size_t size) {
     context.trace_high = get_number(bytes + 1);
     context.trace_low = get_number(bytes + 9);
     context.span = get_number(bytes + 17);
-    context.flags = bytes[25] & kKnownFlags;
+    context.flags = bytes[25];
     return context.none() || context.span == 0 ? TraceContext{} : context;
 }
 

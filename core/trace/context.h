@@ -18,6 +18,8 @@ struct TraceContext {
     static constexpr size_t kSize = 26;
     static constexpr uint8_t kSampled = 1;  // the sender can have recorded it
     static constexpr uint8_t kRandom = 2;   // the low 7 bytes of the trace id are random
+    static constexpr uint8_t kKnownFlags = kSampled | kRandom;
+    static constexpr uint8_t kMaxBaggageNumber = 63;  // it has the other six bits of the flags
     static constexpr size_t kTraceparentSize = 55;
 
     // The ids as numbers. On the wire, their most significant byte comes first.
@@ -29,6 +31,10 @@ struct TraceContext {
     bool none() const { return (trace_high | trace_low) == 0; }
     bool sampled() const { return (flags & kSampled) != 0; }
 
+    // The number of its baggage in the BaggageTable of this node; 0: none. It has no meaning on another node.
+    uint8_t baggage() const { return flags >> 2; }
+    void set_baggage(uint8_t number) { flags = static_cast<uint8_t>((flags & kKnownFlags) | number << 2); }
+
     // Starts a new trace with a first span.
     static TraceContext root(Random &random, bool sampled);
 
@@ -38,8 +44,12 @@ struct TraceContext {
     // Writes kSize bytes.
     void to_bytes(uint8_t *bytes) const;
 
-    // Reads the bytes of to_bytes(). Returns an empty context for another size or format, or if an id is zero.
+    // Reads the bytes of to_bytes(), without the number of the baggage. Returns an empty context for another size or
+    // format, or if an id is zero.
     static TraceContext from_bytes(const uint8_t *bytes, size_t size);
+
+    // Does the same for bytes that have not left this node, and keeps that number.
+    static TraceContext from_local_bytes(const uint8_t *bytes, size_t size);
 
     // Returns the value of a traceparent header; empty without a trace. It leaves out kRandom: OpenTelemetry for Go up
     // to 1.41 and for Rust up to 0.31 reject a header with unknown flags.

@@ -28,7 +28,7 @@ void put_span(std::string &out, const Span &span) {
     if (span.parent != 0) {
         out += "\",\"parentSpanId\":\"" + span_id_hex(span.parent);
     }
-    out += "\",\"flags\":" + std::to_string(span.context.flags) + ",\"name\":";
+    out += "\",\"flags\":" + std::to_string(span.context.flags & TraceContext::kKnownFlags) + ",\"name\":";
     put_json_text(out, span.name);
     out += ",\"kind\":" + std::to_string(static_cast<int>(span.kind));
     out += ",\"startTimeUnixNano\":\"" + std::to_string(span.start.wall);

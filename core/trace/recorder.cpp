@@ -31,8 +31,8 @@ TraceContext with_chain_length(TraceContext context, uint64_t length) {
 
 }  // namespace
 
-SpanRecorder::SpanRecorder(bool on, double ratio, size_t capacity, uint64_t seed)
-    : on_(on), threshold_(rejection_threshold(ratio)), capacity_(capacity), seed_(seed) {}
+SpanRecorder::SpanRecorder(bool on, double ratio, size_t capacity, uint64_t seed, size_t baggage_size)
+    : on_(on), threshold_(rejection_threshold(ratio)), capacity_(capacity), seed_(seed), baggage_(baggage_size) {}
 
 SpanRecorder::~SpanRecorder() { take(); }
 
@@ -69,6 +69,7 @@ std::unique_ptr<Span> SpanRecorder::start_handler(std::string_view name, const T
     }
     std::unique_ptr<Span> first = start(name, SpanKind::consumer, {}, now);
     first->link = message;
+    first->context = baggage_.receive(first->context, baggage_.get(message));
     return first;
 }
 

@@ -7,19 +7,21 @@
 #include <memory>
 #include <vector>
 
+#include "core/trace/baggage_table.h"
 #include "core/trace/span.h"
 
 namespace motet {
 
-// All methods can be called from any thread. None blocks.
+// All methods can be called from any thread. Only the use of baggage takes a lock.
 class SpanRecorder {
   public:
     // The longest chain of messages that an actor sends to itself in one trace.
     static constexpr uint64_t kMaxOwnMessages = 100;
 
     // on: false records no span; contexts are still passed on. ratio: the share of new traces that are sampled.
-    // capacity: the largest number of finished spans.
-    SpanRecorder(bool on, double ratio, size_t capacity, uint64_t seed);
+    // capacity: the largest number of finished spans. baggage_size: the limit of baggage(), in bytes.
+    SpanRecorder(bool on, double ratio, size_t capacity, uint64_t seed,
+                 size_t baggage_size = BaggageTable::kDefaultSize);
     ~SpanRecorder();
 
     SpanRecorder(const SpanRecorder &) = delete;
@@ -40,7 +42,7 @@ class SpanRecorder {
     std::unique_ptr<Span> start(std::string_view name, SpanKind kind, const TraceContext &parent, Now now);
 
     // Starts the span of a handler. is_own: the actor has sent the message to itself, directly or by a timer. After
-    // kMaxOwnMessages of these in a row, the span starts a new trace, with a link to its cause.
+    // kMaxOwnMessages of these in a row, the span starts a new trace, with a link to its cause, and its baggage.
     // REQUIRES: records(message).
     std::unique_ptr<Span> start_handler(std::string_view name, const TraceContext &message, bool is_own, Now now);
 
@@ -49,6 +51,9 @@ class SpanRecorder {
 
     // Returns the queued spans in the order in which they were finished.
     std::vector<std::unique_ptr<Span>> take();
+
+    // Holds the baggage of the contexts, whether they are recorded or not.
+    BaggageTable &baggage() { return baggage_; }
 
     uint64_t dropped() const { return dropped_.load(std::memory_order_relaxed); }
 
@@ -66,6 +71,7 @@ class SpanRecorder {
     std::atomic<size_t> queued_{0};
     std::atomic<Span *> head_{nullptr};  // a stack with the last finished span on top
     std::atomic<uint64_t> dropped_{0};
+    BaggageTable baggage_;
 };
 
 }  // namespace motet

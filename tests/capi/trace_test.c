@@ -117,6 +117,39 @@ static void spans_are_written_to_the_file(void) {
     CHECK(strstr(line, "journey") != NULL && strstr(line, "alto \\\"quoted\\\"") != NULL);
 }
 
+static void expect_text(const char *expected, motet_bytes_t *bytes) {
+    CHECK(motet_bytes_size(bytes) == strlen(expected) &&
+          memcmp(motet_bytes_data(bytes), expected, strlen(expected)) == 0);
+    motet_bytes_free(bytes);
+}
+
+static void baggage_follows_its_messages(void) {
+    motet_system_t *system = start_system(NULL);
+    probe_t *probe = probe_new(system);
+    motet_ref_t *ref = spawn(system, "hop", pass_on, probe);
+    motet_span_t *span = NULL;
+    motet_bytes_t *text = NULL;
+    CHECK_OK(motet_span_start(system, "journey", NULL, 0, &span));
+    CHECK_OK(motet_span_add_baggage(span, "plan = gold; ttl=60"));
+    CHECK_OK(motet_span_set_baggage(span, "user", "Ada L."));
+    CHECK_ERROR(MOTET_E_MALFORMED, "is not a key", motet_span_set_baggage(span, "a b", "c"));
+    CHECK_ERROR(MOTET_E_MALFORMED, "is not a member", motet_span_add_baggage(span, "plan"));
+    CHECK_CODE(MOTET_OK, motet_ref_tell(ref, NULL, motet_system_type(system, "test.Hop"), NULL, 0,
+                                        motet_span_trace(span), MOTET_TRACE_SIZE));
+    CHECK_OK(motet_span_set_baggage(span, "user", "too late"));
+    motet_span_end(span, MOTET_OK, NULL);
+    const uint8_t *trace = probe_expect(probe, 0)->trace;
+    CHECK_OK(motet_trace_baggage(system, trace, MOTET_TRACE_SIZE, "user", &text));
+    expect_text("Ada L.", text);
+    CHECK_OK(motet_trace_baggage_header(system, trace, MOTET_TRACE_SIZE, &text));
+    expect_text("plan=gold;ttl=60,user=Ada%20L.", text);
+    CHECK_OK(motet_trace_baggage(system, NULL, 0, "user", &text));
+    expect_text("", text);
+    motet_ref_free(ref);
+    end_system(system);
+    probe_free(probe);
+}
+
 static void finish_span(motet_system_t *system, probe_t *probe, const motet_bytes_t *ticket) {
     msgpack_sbuffer body;
     msgpack_packer packer;
@@ -162,6 +195,7 @@ int main(int argc, char **argv) {
         TEST(a_traceparent_is_read_and_written), TEST(malformed_headers_are_refused),
         TEST(buffers_and_null_are_checked),      TEST(a_trace_follows_its_messages),
         TEST(spans_are_written_to_the_file),     TEST(a_ticket_finishes_its_span_once),
+        TEST(baggage_follows_its_messages),
     };
     return run_tests(tests, sizeof tests / sizeof *tests, argc, argv);
 }

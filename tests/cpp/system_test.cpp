@@ -172,6 +172,18 @@ TEST(CppSystem, ChildEnvelopeReachesANewChild) {
     system.close(patience);
 }
 
+TEST(CppSystem, BaggageReachesAHandler) {
+    motet::System system(quiet());
+    const motet::Ref reader = system.spawn(motet::actor([](motet::Context &context, const Ping &) {
+        context.reply(Text{context.system().baggage(context.trace(), "user")});
+    }));
+    motet::Span span = system.span("sell");
+    span.add_baggage("plan=gold").set_baggage("user", "Ada L.");
+    EXPECT_EQ(system.ask<Text>(reader, Ping{}, patience, span.trace()).get().text, "Ada L.");
+    EXPECT_EQ(system.baggage_header(span.trace()), "plan=gold,user=Ada%20L.");
+    system.close(patience);
+}
+
 TEST(CppSystem, TicketFinishesItsSpanOnce) {
     motet::System system(quiet());
     const motet::FinishSpan finish{system.span("ship").hand_off(), "", {{"door", "front"}}};

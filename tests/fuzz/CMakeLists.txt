@@ -1,7 +1,7 @@
 # A fuzzer for each decoder of what others send: tests/fuzz/<decoder>.cpp with tests/fuzz/corpus/<decoder>. clang links it
 # to libFuzzer; a build with another compiler runs it with a driver of our own, as a test of bounded length.
-set(decoders cluster_packet configuration frame handshake json key_authority large_message load_gossip map_exchange map_quorum name peer_keys
-    signal ticket topic_update unix_stream)
+set(decoders baggage cluster_packet configuration frame handshake json key_authority large_message load_gossip map_exchange map_quorum name
+    peer_keys signal ticket topic_update unix_stream)
 
 set(libfuzzer OFF)
 if(CMAKE_CXX_COMPILER_ID MATCHES "Clang")

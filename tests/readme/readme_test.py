@@ -352,8 +352,8 @@ class Readme(unittest.TestCase):
         self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "program.py"), output)
 
     def test_tracing(self):
-        for which in range(2):
-            output = self.take("python", "sell.py", "docs/tracing.md", which, of=2)
+        for which in range(3):
+            output = self.take("python", "sell.py", "docs/tracing.md", which, of=3)
             self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "sell.py"), output)
         self.take("toml", "motet.toml", "docs/tracing.md")
         self.run_program("/usr/bin/python3", "-c", "import motet\nwith motet.System(file='motet.toml'): pass")

@@ -162,3 +162,26 @@ def test_a_ticket_finishes_its_span_once(tmp_path):
     assert (span["name"], span["status"]["message"]) == ("ship", "FAILED: no door")
     assert {"key": "street", "value": {"stringValue": "Main"}} in span["attributes"]
     assert int(span["endTimeUnixNano"]) - int(span["startTimeUnixNano"]) == round(finished.duration * 1e9)
+
+
+@pytest.mark.parametrize("ratio", [0, 1])
+def test_baggage_goes_down_but_not_up(tmp_path, ratio):
+    seen = []
+
+    async def main(system):
+        async def hop(context, message):
+            seen.append(system.baggage_header())
+            if message.left > 0:
+                with system.span("part") as span:
+                    span.set_baggage("left", message.left)
+                    await refs[message.left - 1].ask(Hop(message.left - 1))
+            context.reply(message)
+
+        refs = [system.spawn(hop) for _ in range(3)]
+        with system.span("start") as span:
+            span.add_baggage("plan=gold")
+            await refs[2].ask(Hop(2))
+            assert (system.baggage("plan"), system.baggage("left")) == ("gold", "")
+
+    run_local(main, **{"trace.sample-ratio": ratio, "trace.export": "file", "trace.file": str(tmp_path / "trace.jsonl")})
+    assert seen == ["plan=gold", "plan=gold,left=2", "plan=gold,left=1"]

@@ -20,7 +20,7 @@
  *   0         format: 0
  *   1 to 16   trace id; all zero: no trace
  *   17 to 24  span id
- *   25        flags: bit 0 is "sampled", bit 1 is "random"
+ *   25        flags: bit 0 is "sampled", bit 1 is "random"; the others identify its baggage on this system
  *
  * Threads: use a span in one thread at a time. All other functions may be called from any thread.
  */
@@ -56,6 +56,26 @@ MOTET_API void motet_span_set(motet_span_t *span, const char *key, const char *v
  * Since 0.1. */
 MOTET_API void motet_span_end(MOTET_TAKES MOTET_NULLABLE motet_span_t *span, int32_t code,
                               MOTET_NULLABLE const char *message);
+
+/* Add to the baggage of a span (W3C Baggage): one key with any value, or all members of a baggage header. They replace
+ * members with the same keys. This changes motet_span_trace(); earlier copies of it keep their baggage. Errors:
+ * INVALID, MALFORMED, TOO_LARGE (above 64 members or 8,192 bytes), QUEUE_FULL (the trace has 63 different ones on this
+ * system), FORKED. Since 0.1. */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_span_set_baggage(motet_span_t *span, const char *key,
+                                                                           const char *value);
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_span_add_baggage(motet_span_t *span, const char *header);
+
+/* Read the baggage of a context of this system: the value of one key, or all of it as the value of a baggage header.
+ * trace: MOTET_TRACE_SIZE bytes, or size 0. out is empty if there is none; free it with motet_bytes_free(). Errors:
+ * INVALID, CLOSED, FORKED. Since 0.1. */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_trace_baggage(motet_system_t *system,
+                                                                        MOTET_NULLABLE const uint8_t *trace,
+                                                                        size_t trace_size, const char *key,
+                                                                        MOTET_OWNED motet_bytes_t **out);
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_trace_baggage_header(motet_system_t *system,
+                                                                               MOTET_NULLABLE const uint8_t *trace,
+                                                                               size_t trace_size,
+                                                                               MOTET_OWNED motet_bytes_t **out);
 
 /* Hands a span off, so that any node can finish it. out gets its ticket: one line of UTF-8 without a NUL, which you can
  * put into a message. Free it with motet_bytes_free(). To finish the span, send MOTET_TYPE_FINISH_SPAN with the ticket

@@ -232,11 +232,12 @@ TEST(InboundLane, SharedTraceEndsWithItsFrame) {
     same.same_trace = true;
     InboundLane lane;
     lane.arrived(header(1, 1));
-    EXPECT_EQ(lane.trace(same), std::nullopt);
-    EXPECT_TRUE(lane.trace(first));
-    EXPECT_EQ(lane.trace(same), lane.trace(first));
+    BaggageTable baggage(BaggageTable::kDefaultSize);
+    EXPECT_EQ(lane.trace(same, baggage), std::nullopt);
+    EXPECT_TRUE(lane.trace(first, baggage));
+    EXPECT_EQ(lane.trace(same, baggage), lane.trace(first, baggage));
     lane.arrived(header(2, 1));
-    EXPECT_EQ(lane.trace(same), std::nullopt);
+    EXPECT_EQ(lane.trace(same, baggage), std::nullopt);
     EXPECT_EQ(lane.trace(wire::Envelope()), TraceContext());
 }
 

@@ -200,6 +200,17 @@ class SystemView {
         return Span(system_, name, parent);
     }
 
+    // Read the baggage of a trace: the value of one key, or all of it as the value of a header. Empty if there is none.
+    [[nodiscard]] std::string baggage(const Trace &trace, const std::string &key) const {
+        return detail::made_text([&](motet_bytes_t **out) {
+            return motet_trace_baggage(system_, trace.data(), trace.size(), key.c_str(), out);
+        });
+    }
+    [[nodiscard]] std::string baggage_header(const Trace &trace) const {
+        return detail::made_text(
+            [&](motet_bytes_t **out) { return motet_trace_baggage_header(system_, trace.data(), trace.size(), out); });
+    }
+
     [[nodiscard]] Cluster cluster() const { return Cluster(system_); }
 
     // The shutdown of this system, and the tasks that run during it.

@@ -86,6 +86,16 @@ class Span {
         return *this;
     }
 
+    // Add to the baggage of trace(): one key, or all members of a baggage header.
+    Span &set_baggage(const std::string &key, const std::string &value) {
+        detail::check(motet_span_set_baggage(span_.get(), key.c_str(), value.c_str()));
+        return *this;
+    }
+    Span &add_baggage(const std::string &header) {
+        detail::check(motet_span_add_baggage(span_.get(), header.c_str()));
+        return *this;
+    }
+
     // Hands the span off, and returns its ticket. end() then no longer ends it. Any node can finish it: ask its actor
     // /system/tickets a FinishSpan with the ticket.
     [[nodiscard]] std::string hand_off() {

@@ -3090,6 +3090,102 @@ void _wrap_span_end_raw(motet_span_t *_swig_go_0, intgo _swig_go_1, _gostring_ _
 }
 
 
+motet_error_t *_wrap_span_set_baggage_raw(motet_span_t *_swig_go_0, _gostring_ _swig_go_1, _gostring_ _swig_go_2) {
+  motet_span_t *arg1 = (motet_span_t *) 0 ;
+  char *arg2 = (char *) 0 ;
+  char *arg3 = (char *) 0 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_span_t **)&_swig_go_0; 
+  
+  arg2 = (char *)malloc(_swig_go_1.n + 1);
+  memcpy(arg2, _swig_go_1.p, _swig_go_1.n);
+  arg2[_swig_go_1.n] = '\0';
+  
+  
+  arg3 = (char *)malloc(_swig_go_2.n + 1);
+  memcpy(arg3, _swig_go_2.p, _swig_go_2.n);
+  arg3[_swig_go_2.n] = '\0';
+  
+  
+  result = (motet_error_t *)motet_span_set_baggage(arg1,(char const *)arg2,(char const *)arg3);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  free(arg2); 
+  free(arg3); 
+  return _swig_go_result;
+}
+
+
+motet_error_t *_wrap_span_add_baggage_raw(motet_span_t *_swig_go_0, _gostring_ _swig_go_1) {
+  motet_span_t *arg1 = (motet_span_t *) 0 ;
+  char *arg2 = (char *) 0 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_span_t **)&_swig_go_0; 
+  
+  arg2 = (char *)malloc(_swig_go_1.n + 1);
+  memcpy(arg2, _swig_go_1.p, _swig_go_1.n);
+  arg2[_swig_go_1.n] = '\0';
+  
+  
+  result = (motet_error_t *)motet_span_add_baggage(arg1,(char const *)arg2);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  free(arg2); 
+  return _swig_go_result;
+}
+
+
+motet_error_t *_wrap_trace_baggage_raw(motet_system_t *_swig_go_0, _goslice_ _swig_go_1, _gostring_ _swig_go_2, motet_bytes_t **_swig_go_3) {
+  motet_system_t *arg1 = (motet_system_t *) 0 ;
+  uint8_t *arg2 = (uint8_t *) 0 ;
+  size_t arg3 ;
+  char *arg4 = (char *) 0 ;
+  motet_bytes_t **arg5 = (motet_bytes_t **) 0 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_system_t **)&_swig_go_0; 
+  
+  arg2 = (uint8_t *)_swig_go_1.array;
+  arg3 = (size_t)_swig_go_1.len;
+  
+  
+  arg4 = (char *)malloc(_swig_go_2.n + 1);
+  memcpy(arg4, _swig_go_2.p, _swig_go_2.n);
+  arg4[_swig_go_2.n] = '\0';
+  
+  arg5 = *(motet_bytes_t ***)&_swig_go_3; 
+  
+  result = (motet_error_t *)motet_trace_baggage(arg1,(unsigned char const *)arg2,arg3,(char const *)arg4,arg5);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  free(arg4); 
+  return _swig_go_result;
+}
+
+
+motet_error_t *_wrap_trace_baggage_header_raw(motet_system_t *_swig_go_0, _goslice_ _swig_go_1, motet_bytes_t **_swig_go_2) {
+  motet_system_t *arg1 = (motet_system_t *) 0 ;
+  uint8_t *arg2 = (uint8_t *) 0 ;
+  size_t arg3 ;
+  motet_bytes_t **arg4 = (motet_bytes_t **) 0 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_system_t **)&_swig_go_0; 
+  
+  arg2 = (uint8_t *)_swig_go_1.array;
+  arg3 = (size_t)_swig_go_1.len;
+  
+  arg4 = *(motet_bytes_t ***)&_swig_go_2; 
+  
+  result = (motet_error_t *)motet_trace_baggage_header(arg1,(unsigned char const *)arg2,arg3,arg4);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  return _swig_go_result;
+}
+
+
 motet_error_t *_wrap_span_hand_off_raw(motet_span_t *_swig_go_0, motet_bytes_t **_swig_go_1) {
   motet_span_t *arg1 = (motet_span_t *) 0 ;
   motet_bytes_t **arg2 = (motet_bytes_t **) 0 ;

@@ -252,6 +252,14 @@ class System:
         """Returns a span for a `with` block. Its parent is the current span, or that of a traceparent header."""
         return Span(self._node, name, traceparent)
 
+    def baggage(self, key: str) -> str:
+        """Returns the value of a key in the baggage of the current trace; empty if there is none."""
+        return _native.trace_baggage(self._node.handle, self._node.trace(), key).decode(errors="replace")
+
+    def baggage_header(self) -> str:
+        """Returns the baggage of the current trace as the value of a baggage header; empty if there is none."""
+        return _native.trace_baggage_header(self._node.handle, self._node.trace()).decode()
+
     def run(self, work: Coroutine[Any, Any, _T]) -> _T:
         """Runs a coroutine on the event loop of this system, and returns its result.
 

@@ -46,6 +46,16 @@ class Span:
         """Adds an attribute, as text."""
         _native.span_set(self._span, key, str(value))
 
+    def set_baggage(self, key: str, value: object) -> None:
+        """Adds a key with its value, as text, to the baggage of all later messages in this span."""
+        _native.span_set_baggage(self._span, key, str(value))
+        self._scope.trace = _native.span_trace(self._span)
+
+    def add_baggage(self, header: str) -> None:
+        """Does the same with all members in the value of a baggage header (W3C Baggage)."""
+        _native.span_add_baggage(self._span, header)
+        self._scope.trace = _native.span_trace(self._span)
+
     def hand_off(self) -> str:
         """Hands the span off, and returns its ticket. The end of the `with` block then no longer ends the span.
 

@@ -258,6 +258,20 @@ public final class ActorSystem implements AutoCloseable {
         return new Span(this, name, Span.parse(traceparent));
     }
 
+    /** Returns the value of a key in the baggage of the current trace; empty if there is none. */
+    public String baggage(String key) {
+        long[] out = new long[1];
+        Motet.trace_baggage(handle(), trace(), key, out);
+        return Span.text(out[0]);
+    }
+
+    /** Returns the baggage of the current trace as the value of a baggage header; empty if there is none. */
+    public String baggageHeader() {
+        long[] out = new long[1];
+        Motet.trace_baggage_header(handle(), trace(), out);
+        return Span.text(out[0]);
+    }
+
     /** Returns the shutdown of this system, and the tasks that run during it. */
     public Shutdown shutdown() {
         return shutdown;

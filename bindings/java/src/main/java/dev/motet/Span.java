@@ -5,8 +5,8 @@ import java.nio.charset.StandardCharsets;
 
 /** A step of the work in a trace. Use it in one thread. Until it is closed, it is the current span of this thread. */
 public final class Span implements AutoCloseable {
-    private final byte[] trace = new byte[Motet.TRACE_SIZE];
     private final Scope outer;
+    private Scope own;
     private long handle;
     private Code code = Code.OK;
     private String text;
@@ -15,15 +15,25 @@ public final class Span implements AutoCloseable {
         long[] out = new long[1];
         Motet.span_start(system.handle(), name, parent, out);
         handle = out[0];
-        Motet.span_trace(handle).get(trace);
         Scope around = system.scope();
-        outer = new Scope(system, around == null ? null : around.context(), trace).enter();
+        own = new Scope(system, around == null ? null : around.context(), readTrace());
+        outer = own.enter();
     }
 
     /** Adds an attribute. */
     public Span set(String key, String value) {
         Motet.span_set(open(), key, value);
         return this;
+    }
+
+    /** Adds a key with its value to the baggage of all later messages. This must be the current span. */
+    public Span setBaggage(String key, String value) {
+        return changeBaggage(() -> Motet.span_set_baggage(handle, key, value));
+    }
+
+    /** Does the same with all members in the value of a baggage header (W3C Baggage). */
+    public Span addBaggage(String header) {
+        return changeBaggage(() -> Motet.span_add_baggage(handle, header));
     }
 
     /** Reports that the work of this span has failed. */
@@ -35,7 +45,7 @@ public final class Span implements AutoCloseable {
 
     /** Returns the value of a traceparent header for this span. */
     public String traceparent() {
-        return format(trace);
+        return format(own.trace());
     }
 
     /**
@@ -72,8 +82,26 @@ public final class Span implements AutoCloseable {
         return Motet.trace_parse(traceparent, trace) < 0 ? null : trace;
     }
 
-    private static String text(long made) {
+    static String text(long made) {
         return new String(Codecs.take(made), StandardCharsets.UTF_8);
+    }
+
+    private Span changeBaggage(Runnable change) {
+        if (Scope.current() != own) {
+            throw new IllegalStateException("only the current span of a thread can change its baggage");
+        }
+        open();
+        change.run();
+        own = new Scope(own.system(), own.context(), readTrace());
+        own.enter();
+        return this;
+    }
+
+    /** Returns a new array, because earlier messages can still have the previous one. */
+    private byte[] readTrace() {
+        byte[] trace = new byte[Motet.TRACE_SIZE];
+        Motet.span_trace(handle).get(trace);
+        return trace;
     }
 
     private long open() {

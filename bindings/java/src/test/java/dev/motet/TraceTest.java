@@ -15,16 +15,32 @@ import org.junit.jupiter.api.Test;
 class TraceTest {
     private static final Duration LONG = Duration.ofSeconds(60);
 
+    @MessageType("test.Note")
+    record Note(String text) {}
+
     private ActorSystem system;
 
     @BeforeEach
     void start() {
-        system = ActorSystem.start(new Config().set("remote.enabled", "off").set("log.level", "off"));
+        system = ActorSystem.start(new Config().set("remote.enabled", "off").set("trace.sample-ratio", "0"))
+                .register(Note.class);
     }
 
     @AfterEach
     void close() {
         system.close();
+    }
+
+    @Test
+    void baggageReachesAHandler() throws Exception {
+        Actor reader = (context, message) -> context.reply(new Note(system.baggage("user")));
+        ActorRef ref = system.spawn(Props.of(() -> reader));
+        try (Span span = system.span("sell")) {
+            span.addBaggage("plan=gold").setBaggage("user", "Ada L.");
+            assertEquals(new Note("Ada L."), ref.ask(new Note(""), LONG).get());
+            assertEquals("plan=gold,user=Ada%20L.", system.baggageHeader());
+        }
+        assertEquals("", system.baggageHeader());
     }
 
     @Test

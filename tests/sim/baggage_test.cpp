@@ -1,0 +1,49 @@
+// Baggage between simulated nodes.
+#include "core/trace/baggage.h"
+
+#include <gtest/gtest.h>
+
+#include "core/actor/context.h"
+#include "core/simulate/simulation.h"
+#include "tests/unit/actor/fixture.h"
+
+namespace motet {
+namespace {
+
+// The messages of a row share frames, in which most of them refer to the context of an earlier one.
+TEST(RemoteBaggage, EachMessageArrivesWithItsOwn) {
+    Simulation simulation(1);
+    Config config;
+    ASSERT_TRUE(config.set("log.level", "off").ok());
+    std::vector<std::string> received;
+    const Ptr<Node> sender = simulation.start(1, config).value();
+    const Ptr<Node> receiver = simulation.start(2, config).value();
+    const Ptr<const Props> reader(props([&received](Context &context, const Envelope &message) {
+        if (message.type() >= types::first_user) {
+            received.push_back(context.system().recorder().baggage().get(context.trace()));
+        }
+        return Code::OK;
+    }));
+    System &there = receiver->system();
+    const Ref target =
+        sender->system().resolve(there.spawn(*there.user_guardian(), reader, "reader").value()->path()).value();
+    const TypeId type = sender->system().types().intern("test.Note").value();
+    SpanRecorder &recorder = sender->system().recorder();
+    const TraceContext plain = recorder.root();
+    const std::string largest = "a=" + std::string(kMaxBaggageSize - 2, 'x');
+    std::vector<std::string> sent;
+    for (const size_t size : {size_t{1}, size_t{1} << 20}) {  // in one frame, and in pieces
+        for (const std::string &header :
+             std::vector<std::string>{"a=1", "a=1", "", "a=1", "a=2", largest, largest, ""}) {
+            sent.push_back(header);
+            ASSERT_EQ(target->tell(type, ByteVector(size), nullptr, recorder.baggage().add(plain, header).value()),
+                      Code::OK);
+        }
+        simulation.scheduler.run_for(5 * kSecond);
+    }
+    EXPECT_EQ(received, sent);
+    simulation.crash(2);
+}
+
+}  // namespace
+}  // namespace motet
