@@ -73,6 +73,7 @@ class Cell(_native.CellBase):
 
         What is left when the actor is told to stop, or when the loop has been busy for long, goes back to the engine.
         """
+        is_late = self.scheduler.is_late
         while index < len(deliveries):
             delivery = deliveries[index]
             outcome = self.handle_before(delivery[4])
@@ -84,7 +85,7 @@ class Cell(_native.CellBase):
             if outcome is not None and not self._conclude(outcome, deliveries, index, direct):
                 return
             index += not direct
-            if self.scheduler.is_late():
+            if is_late():
                 break
         self.complete(index)
 
@@ -296,10 +297,11 @@ class Cell(_native.CellBase):
         self._extras = None
         instance = (self.behavior if isinstance(self.behavior, Props) else Props(self.behavior)).make()
         receive = instance.receive
-        self.instance = _WITHOUT_HOOKS if type(instance) is FunctionActor else instance
-        is_default = getattr(receive, "__func__", None) is Actor.receive and self.instance is instance
-        self.receive = instance._handlers if is_default else receive
-        return self.instance
+        if type(instance) is FunctionActor:
+            instance = _WITHOUT_HOOKS
+        is_default = getattr(receive, "__func__", None) is Actor.receive and instance is not _WITHOUT_HOOKS
+        self.instance, self.receive = instance, instance._handlers if is_default else receive
+        return instance
 
     def _pre_start(self, context: Context, data: bytes) -> Any:
         return self._renew().pre_start(context)

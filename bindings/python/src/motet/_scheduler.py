@@ -17,7 +17,6 @@ from motet._simulated import SimulatedLoop
 from motet.context import Context
 
 if TYPE_CHECKING:
-    from motet._cell import Cell
     from motet._node import Node
     from motet._scope import HandlerScope
 
@@ -37,7 +36,7 @@ class Scheduler(_native.SchedulerBase):
         self.accepted = Code.OK
         self.simulated = isinstance(node.loop, SimulatedLoop)
         #: The handlers that wait, by their actors.
-        self.waiting: dict[Cell, tuple[asyncio.Task[None], HandlerScope]] = {}
+        self.waiting: dict[object, tuple[asyncio.Task[None], HandlerScope]] = {}
         self._node = node
         self._no_variables = contextvars.Context()
 
