@@ -14,9 +14,8 @@ Object RefBase::tell(PyObject *message, PyObject *sender) {
         return Object();
     }
     const ScopeBase *scope = found.get() == Py_None ? nullptr : ScopeBase::from(found.get());
-    const bool is_own = scope && scope->node == node;
-    PyObject *from = sender != Py_None ? RefBase::from(sender)->handle : is_own ? scope->self_handle : Py_None;
-    PyObject *trace = is_own ? scope->trace : Py_None;
+    PyObject *from = sender != Py_None ? RefBase::from(sender)->handle : scope ? scope->self_handle : Py_None;
+    PyObject *trace = scope && scope->node == node ? scope->trace : Py_None;
     Object code = SchedulerBase::from(scheduler.get())->send(handle, message, from, trace);
     return code.get() == Py_None ? call_method(object(), constants.tell_encoded, message, from, trace)
                                  : std::move(code);

@@ -333,3 +333,15 @@ def test_an_answer_after_its_ask_was_given_up_is_a_dead_letter(give_up):
         assert letters[0].type == "test.Ping" and letters[0].cause is motet.Code.STOPPED
 
     run_local(main)
+
+
+def test_a_handler_is_the_sender_in_another_system():
+    async def main(system):
+        replies = []
+        async with motet.System(LOCAL) as other:
+            echo = other.spawn(lambda context, message: context.reply(Ping(message.number + 1)))
+            system.spawn(lambda context, ping: replies.append(ping) if ping.number else echo.tell(ping)).tell(Ping())
+            await until(lambda: replies, "the reply")
+        assert replies == [Ping(1)]
+
+    run_local(main)
