@@ -150,6 +150,8 @@ void DirectoryActor::work() {
         for (Switchboard::Queued &queued : switchboard_->take(kLettersPerTurn)) {
             handle(std::move(queued));
         }
+    } else {
+        switchboard_->pause();
     }
     update_audiences();  // before the acknowledgments, which promise that this node uses the subscriptions
     if (directory_.is_ready() && !switchboard_->open(nodes_version_) && !std::exchange(is_woken_, true)) {

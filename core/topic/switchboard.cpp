@@ -1,5 +1,6 @@
 #include "core/topic/switchboard.h"
 
+#include <chrono>
 #include <utility>
 
 #include "core/actor/system.h"
@@ -9,6 +10,11 @@ namespace motet {
 static size_t queued_size(const Envelope &letter) {
     constexpr size_t kAroundLetter = 512;  // its envelope, and the path of its topic
     return kAroundLetter + letter.payload().size();
+}
+
+static bool closes_switchboard(TypeId type) {
+    return type >= types::first_user || type == types::subscribe || type == types::unsubscribe ||
+           type == types::watch_listing;
 }
 
 bool Switchboard::is_open(const System &system) const {
@@ -51,14 +57,32 @@ Code Switchboard::enqueue(const System &system, const TopicPath &topic, Letter &
     if (closed_) {
         return Code::CLOSED;
     }
-    if (!queue_.empty() && queued_bytes_ + size > static_cast<size_t>(system.mailboxes().size())) {
+    const bool closes = closes_switchboard(letter->type());
+    Queue &queue = closes ? ordered_ : questions_;
+    if (!queue.letters.empty() && queue.bytes + size > static_cast<size_t>(system.mailboxes().size())) {
         return Code::MAILBOX_FULL;
     }
-    queue_.push_back({topic, std::move(letter)});
-    queued_bytes_ += size;
-    open_for_.store(kNotOpen, std::memory_order_release);
+    queue.letters.push_back({topic, std::move(letter)});
+    queue.bytes += size;
+    if (closes) {
+        open_for_.store(kNotOpen, std::memory_order_release);
+    }
     wakes = !std::exchange(is_woken_, true);
     return Code::OK;
+}
+
+// The wait has a limit, because the actor could need something that the sender holds.
+void Switchboard::let_actor_catch_up() {
+    constexpr size_t kLongQueue = 256;
+    constexpr std::chrono::milliseconds kLongestWait{10};
+    std::unique_lock lock(mutex_);
+    if (taker_ == std::thread::id() || taker_ == std::this_thread::get_id()) {
+        return;
+    }
+    is_behind_ = is_behind_ || ordered_.letters.size() > kLongQueue;
+    if (is_behind_) {
+        caught_up_.wait_for(lock, kLongestWait);
+    }
 }
 
 void Switchboard::close(System &system) {
@@ -76,27 +100,37 @@ void Switchboard::close(System &system) {
 
 bool Switchboard::has_queued() const {
     const std::lock_guard lock(mutex_);
-    return !queue_.empty();
+    return !ordered_.letters.empty() || !questions_.letters.empty();
 }
 
 std::vector<Switchboard::Queued> Switchboard::take(size_t most) {
     std::vector<Queued> taken;
     const std::lock_guard lock(mutex_);
     is_woken_ = false;
-    taken.reserve(std::min(most, queue_.size()));
-    for (; taken.size() < most && !queue_.empty(); queue_.pop_front()) {
-        queued_bytes_ -= queued_size(*queue_.front().letter);
-        taken.push_back(std::move(queue_.front()));
+    taker_ = std::this_thread::get_id();
+    taken.reserve(std::min(most, ordered_.letters.size() + questions_.letters.size()));
+    for (Queue *queue : {&ordered_, &questions_}) {
+        for (; taken.size() < most && !queue->letters.empty(); queue->letters.pop_front()) {
+            queue->bytes -= queued_size(*queue->letters.front().letter);
+            taken.push_back(std::move(queue->letters.front()));
+        }
     }
     return taken;
 }
 
+void Switchboard::pause() {
+    const std::lock_guard lock(mutex_);
+    taker_ = {};
+}
+
 bool Switchboard::open(uint64_t nodes_version) {
     const std::lock_guard lock(mutex_);
-    if (queue_.empty() && !closed_) {
+    if (ordered_.letters.empty() && !closed_) {
         open_for_.store(nodes_version, std::memory_order_release);
+        is_behind_ = false;
+        caught_up_.notify_all();
     }
-    return queue_.empty();
+    return ordered_.letters.empty() && questions_.letters.empty();
 }
 
 void Switchboard::set_audience(const std::string &topic, Ptr<const Audience> audience) {

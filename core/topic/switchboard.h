@@ -4,15 +4,20 @@
 // close it. Later messages follow them there, which keeps the order of each sender. A change of the members closes it
 // too. The actor opens it again when the queue is empty and the audiences are up to date.
 //
+// To queue a message is much faster than to publish it. So once the queue is long, senders wait for the actor to empty
+// it. Requests that change nothing, such as GetListing, have their own queue, and do not close the switchboard.
+//
 // Knows: audiences. Must never know: the meaning of requests.
 #pragma once
 
 #include <atomic>
+#include <condition_variable>
 #include <deque>
 #include <memory>
 #include <mutex>
 #include <optional>
 #include <string>
+#include <thread>
 #include <unordered_map>
 #include <vector>
 
@@ -44,6 +49,9 @@ class Switchboard final : public RefCounted {
     // Takes the letter unless it fails. wakes: the caller must wake the actor. Errors: MAILBOX_FULL, CLOSED.
     Code enqueue(const System &system, const TopicPath &topic, Letter &letter, bool &wakes);
 
+    // Call it after a message was queued. If the actor is behind, it waits a moment for the switchboard to open.
+    void let_actor_catch_up();
+
     // Releases all refs, and refuses later letters. The queued ones become dead letters.
     void close(System &system) MOTET_OUTWARD;
 
@@ -52,7 +60,11 @@ class Switchboard final : public RefCounted {
     bool has_queued() const;
     std::vector<Queued> take(size_t most);
 
-    // Opens it for this version of the available nodes. Returns false if letters are queued.
+    // Notes that the actor waits for other nodes. No sender waits for it until the next take().
+    void pause();
+
+    // Opens it for this version of the available nodes, if nothing keeps it closed. Returns false if letters are
+    // queued.
     bool open(uint64_t nodes_version);
 
     void set_audience(const std::string &topic, Ptr<const Audience> audience);
@@ -62,14 +74,22 @@ class Switchboard final : public RefCounted {
     void set_relay(const Address &member);
 
   private:
+    struct Queue {
+        std::deque<Queued> letters;
+        size_t bytes = 0;
+    };
+
     static constexpr uint64_t kNotOpen = UINT64_MAX;
 
     std::atomic<uint64_t> open_for_{kNotOpen};  // written under mutex_
     mutable std::mutex mutex_;
     std::unordered_map<std::string, Ptr<const Audience>> audiences_ MOTET_GUARDED_BY(mutex_);
     std::string relay_ MOTET_GUARDED_BY(mutex_);  // an address; empty: none
-    std::deque<Queued> queue_ MOTET_GUARDED_BY(mutex_);
-    size_t queued_bytes_ MOTET_GUARDED_BY(mutex_) = 0;
+    Queue ordered_ MOTET_GUARDED_BY(mutex_);
+    Queue questions_ MOTET_GUARDED_BY(mutex_);        // taken after ordered_, so they see earlier changes
+    std::thread::id taker_ MOTET_GUARDED_BY(mutex_);  // the last thread of the actor; none while it pauses
+    bool is_behind_ MOTET_GUARDED_BY(mutex_) = false;
+    std::condition_variable caught_up_;
     bool is_woken_ MOTET_GUARDED_BY(mutex_) = false;
     bool closed_ MOTET_GUARDED_BY(mutex_) = false;
 };

@@ -51,7 +51,7 @@ std::optional<TopicUpdate> decode_topic_update(Bytes bytes) {
             update.changes.push_back({change.at(0).as<std::string>(), change.at(1).as<std::string>(),
                                       change.at(2).as<std::optional<std::string>>()});
         }
-        const bool is_valid = update.version != 0 && update.base <= update.version &&
+        const bool is_valid = update.from != 0 && update.version != 0 && update.base <= update.version &&
                               std::all_of(update.changes.begin(), update.changes.end(), is_valid_change);
         return is_valid ? std::optional(std::move(update)) : std::nullopt;
     } catch (const std::exception &) {  // from msgpack or at()

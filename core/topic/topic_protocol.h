@@ -28,7 +28,7 @@ struct TopicUpdate {
 
 ByteVector encode_topic_update(const TopicUpdate &update);
 
-// Returns nothing for other bytes, and if a path or a group is not valid.
+// Returns nothing for other bytes, and if a path, a group or the sender's uid is not valid.
 std::optional<TopicUpdate> decode_topic_update(Bytes bytes);
 
 // actors: full paths.

@@ -30,8 +30,8 @@ class TopicRef final : public ActorRef {
 
   private:
     Code accept(Switchboard::Letter letter) {
-        if (letter->type() >= types::first_user &&
-            (topic_.option == TopicPath::Option::local || switchboard_->is_open(*system_))) {
+        const bool publishes = letter->type() >= types::first_user;
+        if (publishes && (topic_.option == TopicPath::Option::local || switchboard_->is_open(*system_))) {
             return switchboard_->publish(*system_, topic_, std::move(letter));
         }
         if (letter->type() == types::identify && letter->sender()) {
@@ -43,6 +43,9 @@ class TopicRef final : public ActorRef {
         const Code code = actor ? switchboard_->enqueue(*system_, topic_, letter, wakes) : Code::CLOSED;
         if (wakes) {
             wake_directory(*actor);
+        }
+        if (publishes && code == Code::OK) {
+            switchboard_->let_actor_catch_up();
         }
         return code == Code::OK ? code : system_->dead_letters().take(letter.release(), code, *this);
     }

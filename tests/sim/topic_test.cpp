@@ -178,6 +178,19 @@ TEST(Topics, RequestsAndMessagesStayInOrder) {
     EXPECT_EQ(reader.confirmations, 2);
 }
 
+TEST(Topics, GetListingDelaysNoMessage) {
+    Topics cluster(1);
+    const Reader &reader = cluster.spawn_reader(1);
+    cluster.send(types::subscribe, reader, "/services/tills");
+    cluster.send(types::get_listing, reader, "/services/tills");
+    cluster.run_for(kSecond);
+    cluster.send(types::get_listing, reader, "/services/tills");
+    EXPECT_EQ(cluster.at(1, "/services/none")->tell(cluster.text_type, {}, nullptr, {}), Code::STOPPED)
+        << "a queued message returns OK";
+    cluster.run_for(kSecond);
+    EXPECT_EQ(reader.listings, (std::vector<size_t>{1, 1}));
+}
+
 TEST(Topics, NodeGetsOneCopyWithSenderAndTrace) {
     Topics cluster(1);
     for (int i = 0; i < 10; ++i) {

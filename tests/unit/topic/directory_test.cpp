@@ -122,9 +122,14 @@ TEST(Directory, SubscriptionsHaveALimit) {
     EXPECT_TRUE(directory.change({"/topics/b", "/user/a#1", ""}));
 }
 
+TEST(TopicUpdate, SenderWithoutUidIsRejected) {
+    EXPECT_TRUE(decode_topic_update(encode_topic_update({.from = 1, .to = 2, .from_client = true, .version = 1})));
+    EXPECT_FALSE(decode_topic_update(encode_topic_update({.from = 0, .to = 2, .from_client = true, .version = 1})));
+}
+
 TEST(TopicUpdate, InvalidPathsAreRejected) {
     const auto is_accepted = [](const SubscriptionChange &change) {
-        return decode_topic_update(encode_topic_update({.version = 2, .changes = {change}})).has_value();
+        return decode_topic_update(encode_topic_update({.from = 1, .version = 2, .changes = {change}})).has_value();
     };
     EXPECT_TRUE(is_accepted({"/topics/orders/eu", "/user/a#1", "g"}));
     EXPECT_TRUE(is_accepted({"/services/" + std::string(245, 'n'), "/user/a#1", ""}));
