@@ -77,16 +77,22 @@ Status DataRequests::run(Context &context, const Envelope &request, std::string_
         return Status(Code::MALFORMED, "expected a sender");
     }
     if (request.type() == types::subscribe_data) {
-        self_.watch(*hold(request.sender()));
-        subscribers_.add_to_data(hold(request.sender()), std::string(key));
-        return {};
+        Status added = subscribers_.add_to_data(hold(request.sender()), std::string(key));
+        if (added.ok()) {
+            self_.watch(*hold(request.sender()));
+        }
+        return added;
     }
     Result<Consistency> consistency = read_consistency(request.payload());
     if (!consistency.ok()) {
         return std::move(consistency.status());
     }
     std::string prefix = Part::at_and_below(key);
-    if (!reads) {
+    if (reads) {
+        if (Status readable = replica_.entries().check_readable(prefix); !readable.ok()) {
+            return readable;
+        }
+    } else {
         Result<DataChange> change = read_change(request.type(), request.payload());
         if (!change.ok()) {
             return std::move(change.status());
@@ -181,19 +187,30 @@ void DataRequests::send_pending() {
     }
 }
 
+// The data can have grown while other copies answered.
 void DataRequests::reply(const Asker &asker) {
-    const bool reads = is_data_read(asker.type);
-    (void)Context::answer(self_, asker.ref.get(), reads ? types::merged_data : types::data_updated,
-                          reads ? encode_merged_data(asker.key, replica_.entries()) : encode_data_updated(asker.key),
-                          asker.trace);
+    const Entries &entries = replica_.entries();
+    if (!is_data_read(asker.type)) {
+        (void)Context::answer(self_, asker.ref.get(), types::data_updated, encode_data_updated(asker.key), asker.trace);
+    } else if (const Status readable = entries.check_readable(Part::at_and_below(asker.key)); !readable.ok()) {
+        fail(asker, readable.code(), readable.message());
+    } else if (const ByteVector data = encode_merged_data(asker.key, entries);
+               Context::answer(self_, asker.ref.get(), types::merged_data, data, asker.trace) == Code::TOO_LARGE) {
+        fail(asker, Code::TOO_LARGE,
+             "its " + std::to_string(data.size()) + " bytes exceed remote.max-message-size; use the keys below it");
+    }
 }
 
 void DataRequests::report_timeout(const Asker &asker, const Quorums::Outcome &outcome) {
-    const std::string text = std::string(self_.system().types().name(asker.type)) + " \"" + asker.key +
-                             "\": " + std::to_string(outcome.answered) + " of the " + std::to_string(outcome.needed) +
-                             " needed copies have answered within " + std::to_string(Quorums::kMostTicks) + " s" +
-                             (is_data_read(asker.type) ? "" : "; the change is not undone, and still spreads");
-    (void)Context::answer(self_, asker.ref.get(), types::failure, encode_failure(Code::TIMEOUT, text), asker.trace);
+    fail(asker, Code::TIMEOUT,
+         std::to_string(outcome.answered) + " of the " + std::to_string(outcome.needed) +
+             " needed copies have answered within " + std::to_string(Quorums::kMostTicks) + " s" +
+             (is_data_read(asker.type) ? "" : "; the change is not undone, and still spreads"));
+}
+
+void DataRequests::fail(const Asker &asker, Code code, const std::string &why) {
+    const std::string text = std::string(self_.system().types().name(asker.type)) + " \"" + asker.key + "\": " + why;
+    (void)Context::answer(self_, asker.ref.get(), types::failure, encode_failure(code, text), asker.trace);
 }
 
 }  // namespace motet

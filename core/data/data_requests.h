@@ -46,6 +46,7 @@ class DataRequests {
     Status check(const DataChange &change) const;
     void reply(const Asker &asker);
     void report_timeout(const Asker &asker, const Quorums::Outcome &outcome);
+    void fail(const Asker &asker, Code code, const std::string &why);
 
     Cell &self_;
     const Copies &copies_;

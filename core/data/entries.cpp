@@ -1,6 +1,6 @@
 #include "core/data/entries.h"
 
-#include <span>
+#include <algorithm>
 
 #include "core/base/hash.h"
 
@@ -36,16 +36,40 @@ Entries::Selection Entries::select(std::string_view prefix) const {
     return selection;
 }
 
-Entries::Selection Entries::parts(std::string_view prefix) const {
+std::span<const Entries::Bucket> Entries::buckets_of_parts(std::string_view prefix) const {
     const bool of_one_value = prefix.find(kPartMark, 1) != prefix.npos;
-    const size_t first = of_one_value ? bucket_of(prefix) : 0;
+    return std::span(buckets_).subspan(of_one_value ? bucket_of(prefix) : 0, of_one_value ? 1 : kBuckets);
+}
+
+Entries::Selection Entries::parts(std::string_view prefix, std::string_view from, size_t most) const {
     Selection selection;
-    for (const Bucket &bucket : std::span(buckets_).subspan(first, of_one_value ? 1 : kBuckets)) {
-        for (auto at = bucket.lower_bound(prefix); at != bucket.end() && at->first.starts_with(prefix); ++at) {
+    for (const Bucket &bucket : buckets_of_parts(prefix)) {
+        for (auto at = bucket.lower_bound(std::max(prefix, from)); at != bucket.end() && at->first.starts_with(prefix);
+             ++at) {
             selection.emplace_hint(selection.end(), at->first, &at->second);
+            if (selection.size() > most && selection.extract(std::prev(selection.end())).mapped() == &at->second) {
+                break;  // the rest of this bucket comes even later
+            }
         }
     }
     return selection;
+}
+
+Status Entries::check_readable(std::string_view prefix) const {
+    if (size_ <= kMaxSelection) {
+        return {};
+    }
+    size_t size = 0;
+    for (const Bucket &bucket : buckets_of_parts(prefix)) {
+        for (auto at = bucket.lower_bound(prefix); at != bucket.end() && at->first.starts_with(prefix); ++at) {
+            size += at->second.removed() ? 0 : size_of(at->first, at->second);
+            if (size > kMaxSelection) {
+                return Status(Code::TOO_LARGE, "its data is larger than the " + std::to_string(kMaxSelection) +
+                                                   " bytes that can be sent at once; use the keys below it");
+            }
+        }
+    }
+    return {};
 }
 
 Status Entries::check_room(size_t more) const {

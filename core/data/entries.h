@@ -11,6 +11,7 @@
 
 #include <array>
 #include <map>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -22,6 +23,7 @@ namespace motet {
 
 constexpr size_t kMaxKey = 1024;
 constexpr size_t kMaxValue = size_t{1} << 20;
+constexpr size_t kMaxSelection = size_t{16} << 20;  // of the entries in one reply
 
 // An entry whose key begins with this byte is a part of a counter, set, flag or register; see parts.h.
 constexpr char kPartMark = '\xff';
@@ -59,7 +61,11 @@ class Entries {
     // The entries whose keys begin with a prefix, in the order of their keys. Valid until the next change.
     using Selection = std::map<std::string_view, const Entry *>;
     Selection select(std::string_view prefix) const;  // those of programs, with a value
-    Selection parts(std::string_view prefix) const;   // also removed ones
+    // Also removed ones. It returns the first ones whose names are not before from.
+    Selection parts(std::string_view prefix, std::string_view from = {}, size_t most = SIZE_MAX) const;
+
+    // Returns TOO_LARGE if the parts with a prefix and a value are too much for one reply.
+    Status check_readable(std::string_view prefix) const;
 
     // Returns TOO_LARGE if the map cannot take more bytes.
     Status check_room(size_t more) const;
@@ -73,6 +79,8 @@ class Entries {
     }
 
   private:
+    std::span<const Bucket> buckets_of_parts(std::string_view prefix) const;
+
     std::array<Bucket, kBuckets> buckets_;
     Sums sums_{};
     size_t size_ = 0;

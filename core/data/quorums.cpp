@@ -51,11 +51,13 @@ void Quorums::ask(uint64_t number, const Request &request, uint64_t peer, Step &
 }
 
 Quorums::Page Quorums::page(std::string_view prefix, std::string_view from) const {
+    constexpr size_t kMostPartsInPage = 1024;
     Page found;
-    const Entries::Selection parts = replica_.entries().parts(prefix);
-    for (auto part = parts.lower_bound(from); part != parts.end() && found.next.empty(); ++part) {
-        if (!replica_.append(found.entries, part->first, *part->second)) {
-            found.next = part->first;
+    size_t count = 0;
+    for (const auto &[name, part] : replica_.entries().parts(prefix, from, kMostPartsInPage + 1)) {
+        if (++count > kMostPartsInPage || !replica_.append(found.entries, name, *part)) {
+            found.next = name;
+            break;
         }
     }
     return found;

@@ -17,8 +17,7 @@ namespace motet {
 
 namespace {
 
-constexpr int64_t kTick = 1;                        // a timer
-constexpr size_t kMaxSelection = size_t{16} << 20;  // of the entries in one reply
+constexpr int64_t kTick = 1;               // a timer
 constexpr int64_t kMostWaiting = 100'000;  // messages until the map is complete, or writes until all nodes have them
 
 // Returns a text field of a body; nothing if it is missing.
@@ -247,8 +246,10 @@ Status ReplicatedMap::handle_read(Context &context, const Envelope &envelope) {
         (void)context.reply(types::entry,
                             encode_entry(*text, is_part(*text) ? nullptr : replica_.entries().find(*text)));
     } else {
+        if (const Status added = subscribers_.add(hold(envelope.sender()), *text, replica_.entries()); !added.ok()) {
+            return Status(added.code(), "SubscribeEntries: " + added.message());
+        }
         self_.watch(*hold(envelope.sender()));
-        subscribers_.add(hold(envelope.sender()), *text, replica_.entries());
     }
     return {};
 }

@@ -5,29 +5,52 @@
 #include "core/base/hash.h"
 #include "core/data/entry_body.h"
 #include "core/data/parts.h"
+#include "core/message/fields.h"
 #include "core/message/type_table.h"
 
 namespace motet {
 
-Subscribers::Subscriber &Subscribers::find_or_add(const Ref &subscriber, const std::string &prefix, bool wants_data) {
+Result<Subscribers::Subscriber *> Subscribers::find_or_add(const Ref &subscriber, const std::string &prefix,
+                                                           bool wants_data) {
     const auto known = std::find_if(all_.begin(), all_.end(), [&](const Subscriber &one) {
-        return ActorRef::same(*one.ref, *subscriber) && one.prefix == prefix && one.wants_data == wants_data;
+        return one.prefix == prefix && one.wants_data == wants_data && ActorRef::same(*one.ref, *subscriber);
     });
-    return known != all_.end() ? *known : all_.emplace_back(Subscriber{subscriber, prefix, wants_data});
+    if (known != all_.end()) {
+        return &*known;
+    }
+    if (all_.size() >= kMostSubscriptions) {
+        return Status(Code::QUEUE_FULL, "this copy has " + std::to_string(kMostSubscriptions) +
+                                            " subscriptions already, and accepts no more");
+    }
+    return &all_.emplace_back(Subscriber{subscriber, prefix, wants_data});
 }
 
-void Subscribers::add(const Ref &subscriber, const std::string &prefix, const Entries &entries) {
-    Subscriber &known = find_or_add(subscriber, prefix, false);
+Status Subscribers::add(const Ref &subscriber, const std::string &prefix, const Entries &entries) {
+    if (prefix.size() > kMaxKey) {
+        return Status(Code::INVALID, "a prefix of " + std::to_string(prefix.size()) + " bytes; accepted are up to " +
+                                         std::to_string(kMaxKey));
+    }
+    Result<Subscriber *> found = find_or_add(subscriber, prefix, false);
+    if (!found.ok()) {
+        return std::move(found.status());
+    }
+    Subscriber &known = *found.value();
     for (const auto &[key, entry] : entries.select(prefix)) {
         known.changed_keys.emplace(key, TraceContext());
     }
+    return {};
 }
 
-void Subscribers::add_to_data(const Ref &subscriber, const std::string &key) {
-    Subscriber &known = find_or_add(subscriber, Part::at_and_below(key), true);
+Status Subscribers::add_to_data(const Ref &subscriber, const std::string &key) {
+    Result<Subscriber *> found = find_or_add(subscriber, Part::at_and_below(key), true);
+    if (!found.ok()) {
+        return std::move(found.status());
+    }
+    Subscriber &known = *found.value();
     known.data_key = key;
     known.changed_keys.emplace(key, TraceContext());
     known.last_sent.reset();
+    return {};
 }
 
 void Subscribers::remove(const ActorRef &subscriber) {
@@ -66,12 +89,16 @@ void Subscribers::send_changes(const Entries &entries) {
 
 // Parts can change while the values stay the same.
 Code Subscribers::send_data(Subscriber &subscriber, const Entries &entries, const TraceContext &trace) {
-    const ByteVector data = encode_merged_data(subscriber.data_key, entries);
+    const std::string &key = subscriber.data_key;
+    const Status readable = entries.check_readable(subscriber.prefix);
+    const ByteVector data =
+        readable.ok() ? encode_merged_data(key, entries)
+                      : encode_failure(readable.code(), "motet.SubscribeData \"" + key + "\": " + readable.message());
     const uint64_t hash = stable_hash({reinterpret_cast<const char *>(data.data()), data.size()});
     if (subscriber.last_sent == hash) {
         return Code::OK;
     }
-    const Code code = subscriber.ref->tell(types::merged_data, data, &self_, trace);
+    const Code code = subscriber.ref->tell(readable.ok() ? types::merged_data : types::failure, data, &self_, trace);
     if (code == Code::OK) {
         subscriber.last_sent = hash;
     }

@@ -238,6 +238,27 @@ TEST(MergingData, ClientOnlyReadsItsCopy) {
     cluster.simulation.crash(kClientNumber);
 }
 
+TEST(MergingData, ReadHasASizeLimit) {
+    DataCluster cluster(1, {{"remote.max-message-size", "2MiB"}});
+    for (const uint8_t number : {2, 3, 4, 5}) {
+        cluster.simulation.network.cut(1, number);
+    }
+    for (size_t size = 0; size <= kMaxSelection; size += kMaxValue) {
+        cluster.await(cluster.send(1, types::set_register, "r/" + std::to_string(size), "local", "value",
+                                   std::string(kMaxValue, 'x')));
+    }
+    for (const char *consistency : {"local", "majority"}) {
+        const DataReply &reply = cluster.await(cluster.send(1, types::get_data, "r", consistency));
+        ASSERT_EQ(reply.code(), Code::TOO_LARGE);
+        EXPECT_NE(reply.field<std::string>("error").find("16777216"), std::string::npos);
+    }
+    EXPECT_EQ(cluster.seen[1]->code(), Code::TOO_LARGE);
+    EXPECT_EQ(cluster.await(cluster.send(1, types::get_data, "r/0")).type, types::merged_data);
+    cluster.await(cluster.send(1, types::remove_data, "r"));
+    EXPECT_EQ(cluster.await(cluster.send(1, types::get_data, "r")).type, types::merged_data);
+    EXPECT_EQ(cluster.seen[1]->type, types::merged_data);
+}
+
 TEST(MergingData, InvalidRequestFailsAndChangesNothing) {
     DataCluster cluster(1, {{"remote.max-message-size", "4KiB"}});
     const auto code = [&](const DataReply &reply) { return cluster.await(reply).code(); };

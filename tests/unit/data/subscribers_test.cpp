@@ -33,8 +33,8 @@ TEST_F(SubscribersTest, AnotherReferenceToASubscriberIsTheSame) {
     const auto far = [&] { return Ref(make_counted<FarRef>(self->system(), told)); };
     const Entries entries;
     Subscribers subscribers(*self);
-    subscribers.add(far(), "a/", entries);
-    subscribers.add(far(), "a/", entries);
+    ASSERT_TRUE(subscribers.add(far(), "a/", entries).ok());
+    ASSERT_TRUE(subscribers.add(far(), "a/", entries).ok());
     subscribers.changed({"a/1"}, entries);
     subscribers.send_changes(entries);
     EXPECT_EQ(told, 1);
@@ -42,6 +42,24 @@ TEST_F(SubscribersTest, AnotherReferenceToASubscriberIsTheSame) {
     subscribers.changed({"a/1"}, entries);
     subscribers.send_changes(entries);
     EXPECT_EQ(told, 1);
+    stop(self);
+    wait_stopped(self);
+}
+
+TEST_F(SubscribersTest, SubscriptionsHaveALimit) {
+    const Ptr<Cell> self = spawn([](Context &, const Envelope &) { return Code::OK; });
+    const Ref subscriber = self;
+    const Entries entries;
+    Subscribers subscribers(*self);
+    EXPECT_EQ(subscribers.add(subscriber, std::string(kMaxKey + 1, 'k'), entries).code(), Code::INVALID);
+    for (size_t i = 0; i < Subscribers::kMostSubscriptions; ++i) {
+        ASSERT_TRUE(subscribers.add_to_data(subscriber, std::to_string(i)).ok());
+    }
+    EXPECT_EQ(subscribers.add_to_data(subscriber, "more").code(), Code::QUEUE_FULL);
+    EXPECT_EQ(subscribers.add(subscriber, "more", entries).code(), Code::QUEUE_FULL);
+    EXPECT_TRUE(subscribers.add_to_data(subscriber, "0").ok());
+    subscribers.remove(*subscriber);
+    EXPECT_TRUE(subscribers.add_to_data(subscriber, "more").ok());
     stop(self);
     wait_stopped(self);
 }
@@ -71,7 +89,7 @@ TEST_F(SubscribersTest, ASlowSubscriberGetsTheLastOfEachKey) {
         set(i, "first");
     }
     Subscribers subscribers(*self);
-    subscribers.add(subscriber, "a/", entries);
+    ASSERT_TRUE(subscribers.add(subscriber, "a/", entries).ok());
     subscribers.send_changes(entries);
     for (int i = 0; i < 100; ++i) {
         set(i, "last");
