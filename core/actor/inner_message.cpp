@@ -62,7 +62,9 @@ Code make_inner(const Envelope &wrapper, const Field &type, const Field &payload
     if (number.ok()) {
         system.types().release(number.value());
     }
-    if (!number.ok() || engines || !is_sendable(number.value())) {
+    // A protocol trusts the sender of its messages, and the sender of a wrapper is not checked.
+    if (!number.ok() || engines || !is_sendable(number.value()) ||
+        (number.value() < types::first_user && is_protocol(number.value()))) {
         return Code::MALFORMED;
     }
     inner = Envelope::make(number.value(), bytes_of_field(payload), wrapper.sender(), wrapper.trace());

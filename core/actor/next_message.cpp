@@ -1,5 +1,7 @@
 #include "core/actor/next_message.h"
 
+#include <algorithm>
+
 #include "core/actor/actor_timers.h"
 #include "core/actor/catch_up.h"
 #include "core/actor/inner_message.h"
@@ -92,24 +94,34 @@ void send_identity(Cell &cell, const Envelope &identify) {
 
 bool is_proxy(const Cell &cell) { return cell.state().behavior() && cell.state().behavior()->takes_poison(); }
 
-// An actor that is handed over loses no message. So its children first handle those that it has passed to them.
-void take_poison(Cell &cell, const TraceContext &trace) {
+// The payload of the PoisonPill that ends a catch-up: {"c": true}.
+constexpr uint8_t kCaughtUpPayload[] = {0x81, 0xa1, 'c', 0xc3};
+
+// An actor that is handed over loses no message. So its children first handle those that it has passed to them. Until
+// they have caught up once, no other PoisonPill stops it. Then they catch up with what it has passed on meanwhile.
+void take_poison(Cell &cell, const Envelope &pill) {
     ColdState *cold = cell.state().cold_if_any();
-    if (!cold || !cell.inbox().returns_messages() || !std::exchange(cold->has_addressed_children, false)) {
-        LifecycleDriver(cell).poison(trace);
+    if (!cold || !cell.inbox().returns_messages() || !cold->has_addressed_children) {
+        LifecycleDriver(cell).poison(pill.trace());
         return;
     }
-    const Ptr<Cell> self(&cell);
-    CatchUp::begin(cell.system(), self, CatchUp::Blocked::awaited,
-                   patiently([&] { return std::function<void()>([self] { self->hand_over(false); }); }));
+    const Bytes payload = pill.payload();
+    cold->has_addressed_children =
+        !std::equal(payload.begin(), payload.end(), std::begin(kCaughtUpPayload), std::end(kCaughtUpPayload));
+    const auto caught_up = [self = Ptr<Cell>(&cell)] {
+        self->deliver_unbounded(
+            patiently([] { return Envelope::certain(types::poison_pill, kCaughtUpPayload, nullptr, {}); }));
+    };
+    CatchUp::begin(cell.system(), Ptr<Cell>(&cell), CatchUp::Blocked::awaited,
+                   patiently([&] { return std::function<void()>(caught_up); }));
 }
 
 // Handles a signal that every actor understands by itself, and takes it. Returns what is left for the behavior, if
 // anything: a tick becomes the message of its timer.
 Envelope *receive_signal(Cell &cell, Envelope *signal) {
     const TypeId type = signal->type();
-    const bool ends_actor = type == types::poison_pill || type == types::kill;
-    if (is_lifecycle_signal(type) || (ends_actor && cell.tree().is_system_actor())) {
+    const bool controls_actor = type == types::poison_pill || type == types::kill || type == types::child_envelope;
+    if (is_lifecycle_signal(type) || (controls_actor && cell.tree().is_system_actor())) {
         cell.system().dead_letters().take(signal, Code::INVALID, cell);  // only the engine itself may do this
         return nullptr;
     }
@@ -129,7 +141,7 @@ Envelope *receive_signal(Cell &cell, Envelope *signal) {
         if (is_proxy(cell)) {
             return signal;
         }
-        take_poison(cell, signal->trace());
+        take_poison(cell, *signal);
         break;
     case types::child_envelope:
         if (is_proxy(cell)) {

@@ -5,8 +5,10 @@
 
 #include "core/actor/ask.h"
 #include "core/actor/context.h"
+#include "core/actor/inner_message.h"
 #include "core/message/body.h"
 #include "core/node/modules.h"
+#include "core/simulate/simulation.h"
 #include "tests/sim/troubled_cluster.h"
 #include "tests/unit/actor/fixture.h"
 #include "tests/unit/singleton/share_request.h"
@@ -131,6 +133,32 @@ TEST(PartitionParts, ChildrenLoseNoMessageInAMove) {
     }
 }
 
+TEST(PartitionParts, SecondPoisonPillWaitsForTheChildrenToo) {
+    CartCluster cluster(1);
+    const Ptr<Cell> shop = cluster.spawn(1, "shop", {}).value();
+    cluster.run_for(10 * kSecond);
+    const Ref found = shop->system().resolve(cluster.locate(*shop, 1)).value();
+    Cell *cart = Cell::from(found.get());
+    ASSERT_NE(cart, nullptr);
+    cluster.handled = 0;
+    cluster.items_wait = true;
+    (void)cart->tell(types::child_envelope, CartCluster::envelope(1, "items"), nullptr, {});
+    cart->hand_over(false);
+    cart->hand_over(false);
+    cluster.run_for(kSecond);
+    EXPECT_FALSE(cart->stopped());
+    cluster.items_wait = false;
+    cluster.run_for(5 * kSecond);
+    EXPECT_EQ(cluster.handled, 1u);
+    EXPECT_TRUE(cart->stopped());
+}
+
+TEST(PartitionParts, GuardianPassesOnNoEnvelope) {
+    CartCluster cluster(1);
+    const Ptr<Cell> shop = cluster.spawn(1, "shop", {}).value();
+    EXPECT_FALSE(has_part(cluster.locate(*shop->system().user_guardian(), 1, "missing"), "it has no child"));
+}
+
 TEST(PartitionParts, NodeWithoutAHandlerOnlySends) {
     CartCluster cluster(1);
     cluster.spawn(1, "shop", {}).value()->deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
@@ -188,6 +216,33 @@ TEST(PartitionParts, AskForAShareGetsItOrTheReason) {
     EXPECT_EQ(cluster.ask(*shop, types::set_partition_share, valid), std::string(valid.begin(), valid.end()));
     EXPECT_EQ(cluster.ask(*shop, types::set_partition_share, share_request(5, "12")),
               "partitions.preferred: there is no partition 12; use 0 to 11");
+}
+
+struct WrapperKeys {
+    static constexpr std::string_view names[] = {"type", "payload"};
+};
+
+TEST(InnerMessage, IsNeverOfAProtocolBetweenNodes) {
+    Simulation simulation(1);
+    Config config;
+    ASSERT_TRUE(config.set("log.level", "off").ok());
+    const Ptr<Node> node = simulation.start(1, config).value();
+    const auto unwrap = [&node](std::string_view type) {
+        const uint8_t empty_map[] = {0x80};
+        const ByteVector body = encode_body<WrapperKeys>(type, Bytes(empty_map));
+        Envelope *wrapper = Envelope::certain(types::broadcast, body, nullptr, {});
+        const auto fields = find_fields(wrapper->payload(), WrapperKeys::names).value();
+        Envelope *inner = nullptr;
+        const Code code = make_inner(*wrapper, fields[0], fields[1], node->system(), inner);
+        if (inner != nullptr) {
+            inner->destroy();
+        }
+        wrapper->destroy();
+        return code;
+    };
+    EXPECT_EQ(unwrap("motet.PoisonPill"), Code::OK);
+    EXPECT_EQ(unwrap("motet.cluster.Packet"), Code::MALFORMED);
+    EXPECT_EQ(unwrap("motet.map.Exchange"), Code::MALFORMED);
 }
 
 }  // namespace
