@@ -15,6 +15,12 @@ void Allocation::follow(const State &state) {
     const Member *oldest = participation_.oldest_participant(state);
     const bool fits = !oldest || participation_.layout_at(*oldest) == participation_.layout;
     overruled_by_ = fits ? std::nullopt : std::optional(*oldest);
+    family_layouts_.clear();
+    for (const uint32_t path : family_) {
+        const Participation other{path};
+        const Member *first = other.oldest_participant(state);
+        family_layouts_.push_back({path, first ? *other.layout_at(*first) : Participation::kEnded});
+    }
     std::vector<Candidate> candidates;
     for (const Member *member : state.by_address()) {
         if (member->uid() != state.self() && !member->arriving()) {
@@ -36,8 +42,8 @@ void Allocation::follow(const State &state) {
 
 bool Allocation::is_candidate(const Member &member) const {
     return participation_.is_candidate(member, role_) &&
-           std::all_of(family_.begin(), family_.end(),
-                       [&member](uint32_t path) { return Participation{path}.layout_at(member).has_value(); });
+           std::all_of(family_layouts_.begin(), family_layouts_.end(),
+                       [&](const Participation &other) { return other.is_candidate(member, role_); });
 }
 
 // A partition that candidates prefer goes to the one with the highest score. If all weights are 0, they count as equal,

@@ -83,6 +83,7 @@ class Allocation {
     const size_t partitions_;
     const AllocationStrategy &strategy_;
     const std::vector<uint32_t> family_;
+    std::vector<Participation> family_layouts_;  // each path of the family, as its oldest participant has it
     StateVersion version_;
     std::vector<Candidate> candidates_;  // by address
     std::vector<size_t> owners_;         // of each partition, in candidates_

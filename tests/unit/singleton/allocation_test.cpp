@@ -187,5 +187,24 @@ TEST(Allocation, StableFollowsTheWeightsOnAverage) {
     }
 }
 
+TEST(Allocation, MemberWithAnotherLayoutOfOnePathGetsNothingOfTheFamily) {
+    const Participation orders = Participation::in("/user/orders", 5);
+    const std::vector<Member> all = members(3);
+    State state(all[0].uid());
+    state.apply(participating(all[0], orders), 0);
+    state.apply(participating(all[1], orders), 0);
+    state.apply(participating(all[2], {orders.path, 6}), 0);
+    const std::vector<uint32_t> family = {kLedger.path, orders.path};
+    Allocation of_ledger(kLedger, "", kPartitions, AllocationStrategy::all()[0], family);
+    Allocation of_orders(orders, "", kPartitions, AllocationStrategy::all()[0], family);
+    of_ledger.follow(state);
+    of_orders.follow(state);
+    for (size_t partition = 0; partition < kPartitions; ++partition) {
+        ASSERT_TRUE(of_ledger.owner(partition) && of_orders.owner(partition));
+        EXPECT_EQ(of_ledger.owner(partition)->uid, of_orders.owner(partition)->uid);
+        EXPECT_NE(of_ledger.owner(partition)->uid, all[2].uid());
+    }
+}
+
 }  // namespace
 }  // namespace motet
