@@ -14,10 +14,13 @@ Object RefBase::tell(PyObject *message, PyObject *sender) {
         return Object();
     }
     const ScopeBase *scope = found.get() == Py_None ? nullptr : ScopeBase::from(found.get());
-    PyObject *from = sender != Py_None ? RefBase::from(sender)->handle : scope ? scope->self_handle : Py_None;
-    PyObject *trace = scope && scope->node == node ? scope->trace : Py_None;
-    Object code = SchedulerBase::from(scheduler.get())->send(handle, message, from, trace);
-    return code.get() == Py_None ? call_method(object(), constants.tell_encoded, message, from, trace)
+    // Sending can run Python code, which can replace the fields of the scope.
+    const Object from = Object::share(sender != Py_None ? RefBase::from(sender)->handle
+                                      : scope           ? scope->self_handle
+                                                        : Py_None);
+    const Object trace = Object::share(scope && scope->node == node ? scope->trace : Py_None);
+    Object code = SchedulerBase::from(scheduler.get())->send(handle, message, from.get(), trace.get());
+    return code.get() == Py_None ? call_method(object(), constants.tell_encoded, message, from.get(), trace.get())
                                  : std::move(code);
 }
 

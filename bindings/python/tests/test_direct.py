@@ -452,6 +452,21 @@ def test_unstashed_messages_come_before_direct_ones():
     run_local(main)
 
 
+def test_a_reply_to_a_full_mailbox_is_ok():
+    async def main(system):
+        seen, gate, codes = [], asyncio.Event(), []
+        asker = system.spawn(motet.Props(Recorder, seen, gate).with_setting("mailbox", "small"))
+        await arrives(asker, seen, Note("wait"))
+        assert [asker.tell(Note("a")) for _ in range(7)][-1] is Code.MAILBOX_FULL
+        replier = system.spawn(lambda context, message: codes.append(context.reply(message)))
+        replier.tell(Note("b"), asker)
+        await until(lambda: codes, "the reply")
+        gate.set()
+        assert codes == [Code.OK]
+
+    run_local(main, **{"actor.mailbox.small.capacity": 4})
+
+
 def test_a_full_mailbox_refuses_until_it_is_writable():
     async def main(system):
         seen, gate, letters = [], asyncio.Event(), dead_letters(system)

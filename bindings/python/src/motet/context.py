@@ -17,6 +17,8 @@ if TYPE_CHECKING:
     from motet.actor import Actor
     from motet.system import System
 
+_OK = Code.OK  # a lookup in an enum is slow
+
 
 class Context(_native.ContextBase):
     """What an actor can do while it handles a message. It stays valid in tasks that the handler has started."""
@@ -49,8 +51,8 @@ class Context(_native.ContextBase):
         If the reply cannot be delivered, it becomes a dead letter, and the result is still Code.OK.
         """
         cell = self._cell
-        if (sent := cell.scheduler.send(self._sender, message, cell, self._trace)) is not None:
-            return sent
+        if cell.scheduler.send(self._sender, message, cell, self._trace) is not None:
+            return _OK
         number, data = cell.node.codec.encode(message)
         return outcome(_native.ref_reply(cell, self._sender, number, data, self._trace))
 
