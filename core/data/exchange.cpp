@@ -5,6 +5,7 @@
 #include "core/data/parts.h"
 #include "core/message/fields.h"
 #include "core/message/type_table.h"
+#include "core/trace/wire_context.h"
 
 namespace motet {
 
@@ -77,7 +78,7 @@ void append_entry(ByteVector &entries, std::string_view key, const Entry &entry)
     packer.pack(entry.ephemeral).pack(entry.version.time).pack(entry.version.node);
     if (!entry.trace.none()) {
         std::array<uint8_t, TraceContext::kSize> trace;
-        entry.trace.to_bytes(trace.data());
+        write_wire_context(entry.trace, trace.data());
         pack_bytes(packer, trace);
     }
 }

@@ -6,6 +6,7 @@
 
 #include "core/message/signals.h"
 #include "core/remote/peer.h"
+#include "core/trace/wire_context.h"
 
 namespace motet::deployment_message {
 
@@ -37,7 +38,7 @@ msgpack::sbuffer pack(const char *key, std::string_view value, const Status &rea
 
 void send(Peer &peer, Now now, wire::SystemKind kind, const Header &header, const msgpack::sbuffer &content) {
     uint8_t trace[wire::kTraceSize];
-    header.trace.to_bytes(trace);
+    write_wire_context(header.trace, trace);
     wire::System message;
     message.trace = {trace, sizeof(trace)};
     message.kind = kind;

@@ -157,7 +157,7 @@ Problem FrameReader::read_envelope(wire::Lane which, const wire::Record &record)
     }
     const wire::Envelope &read = lane.envelopes().envelope();
     lane.message_read();
-    const std::optional<TraceContext> trace = lane.trace(read, node_.system.recorder().baggage());
+    const std::optional<TraceContext> trace = lane.trace(read);
     if (!trace) {
         return "envelope: with the trace context of one before it, but none has one";
     }
@@ -208,7 +208,7 @@ Problem FrameReader::read_envelope(wire::Lane which, const wire::Record &record)
         node_.system.dead_letters().take(envelope, refused.code(), node_.text + path, 0, refused.message(),
                                          type_name.c_str());
     } else {
-        deliver(envelope, target, path);
+        deliver(envelope, target, path, &lane);
     }
     return nullptr;
 }
@@ -222,8 +222,8 @@ void FrameReader::set_hops(Envelope &envelope, std::string_view hops) const {
     envelope.pass(hop_);
 }
 
-// Delivers a message if the peer may send it. path: of the target.
-void FrameReader::deliver(Envelope *envelope, const Ref &target, const std::string &path) {
+// Delivers a message if the peer may send it. path: of the target. lane: has its baggage; none for a large message.
+void FrameReader::deliver(Envelope *envelope, const Ref &target, const std::string &path, InboundLane *lane) {
     // Only this thread writes the counter. An atomic addition would wait until the envelope has reached the cache.
     std::atomic<uint64_t> &count = node_.counters.envelopes_in;
     count.store(count.load(std::memory_order_relaxed) + 1, std::memory_order_relaxed);
@@ -237,6 +237,9 @@ void FrameReader::deliver(Envelope *envelope, const Ref &target, const std::stri
             sink_.refuse_client();
         }
     } else {
+        if (lane != nullptr && lane->has_waiting_baggage() && !envelope->trace().none()) [[unlikely]] {
+            envelope->set_trace(lane->store_baggage(node_.system.recorder().baggage()));
+        }
         const bool heavy = envelope->heavy();
         target->deliver(envelope);
         if (heavy) [[unlikely]] {
@@ -304,8 +307,7 @@ Problem FrameReader::read_large(Now now, Bytes body) {
     const bool untrusted = type.ok() && rights_ == Rights::client && !node_.trust.admits(type.value(), path);
     const Code refused = size_admitted != Code::OK ? size_admitted : untrusted ? Code::UNTRUSTED : type.status().code();
     const Ref sender = read.has_sender ? find_sender(read.sender.text()) : Ref();
-    const TraceContext trace = node_.system.recorder().baggage().receive(
-        TraceContext::from_bytes(read.trace.data(), read.trace.size()), read.baggage);
+    const TraceContext trace = TraceContext::from_bytes(read.trace.data(), read.trace.size());
     LargeReceiver::Arrived message{Envelope::make_unfilled(type.ok() ? type.value() : 0,
                                                            refused == Code::OK ? large.size : 0, sender.get(), trace),
                                    path};
@@ -323,6 +325,9 @@ Problem FrameReader::read_large(Now now, Bytes body) {
         node_.system.dead_letters().take(message.envelope, refused, node_.text + path, 0, type.status().message(),
                                          type_name.c_str());
         return nullptr;
+    }
+    if (target) {
+        message.envelope->set_trace(node_.system.recorder().baggage().receive(trace, read.baggage));
     }
     make_space(read.payload.size());
     return large_.begin(now, large, std::move(message));
@@ -361,7 +366,7 @@ void FrameReader::make_space(size_t size) {
 void FrameReader::deliver_large(Now now) {
     const uint64_t ordinary = last_sequence(wire::Lane::ordinary);
     while (const std::optional<LargeReceiver::Arrived> message = large_.next(now, ordinary)) {
-        deliver(message->envelope, find_target(message->target), message->target);
+        deliver(message->envelope, find_target(message->target), message->target, nullptr);
     }
     node_.work.scan_by(large_.deadline());
 }

@@ -96,7 +96,7 @@ class FrameReader {
     const Ref &find_target(InboundLane::Target &target) const;
     Result<TypeId> learn_type(std::string_view name, const Ref &target, const std::string &path);
     void set_hops(Envelope &envelope, std::string_view hops) const;
-    void deliver(Envelope *envelope, const Ref &target, const std::string &path);
+    void deliver(Envelope *envelope, const Ref &target, const std::string &path, InboundLane *lane);
     std::string_view why_untrusted(const Envelope &envelope, const Ref &target, const std::string &path) const;
     void drop_unknown(wire::Lane lane, const wire::Envelope &envelope);
     void request_tables(wire::Lane lane);

@@ -58,14 +58,20 @@ InboundLane::Defined InboundLane::define_sender(uint32_t number, Ref sender, siz
     return define(senders_, number, std::move(sender), size);
 }
 
-std::optional<TraceContext> InboundLane::trace(const wire::Envelope &envelope, BaggageTable &baggage) {
+std::optional<TraceContext> InboundLane::trace(const wire::Envelope &envelope) {
     if (!envelope.trace.empty()) {
         trace_ = TraceContext::from_bytes(envelope.trace.data(), envelope.trace.size());
+        baggage_.clear();
         if (!envelope.baggage.empty()) [[unlikely]] {
-            trace_ = baggage.receive(*trace_, envelope.baggage);
+            baggage_ = envelope.baggage;
         }
     }
     return envelope.trace.empty() && !envelope.same_trace ? TraceContext() : trace_;
+}
+
+TraceContext InboundLane::store_baggage(BaggageTable &table) {
+    trace_ = table.receive(trace_.value_or(TraceContext()), std::exchange(baggage_, {}));
+    return *trace_;
 }
 
 void InboundLane::forget() {

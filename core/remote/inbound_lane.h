@@ -81,7 +81,12 @@ class InboundLane {
 
     // Returns the trace context of an envelope of the current frame; nothing if it refers to an earlier one that does
     // not exist.
-    std::optional<TraceContext> trace(const wire::Envelope &envelope, BaggageTable &baggage);
+    std::optional<TraceContext> trace(const wire::Envelope &envelope);
+
+    // The baggage of the last context waits here until a message with this context is admitted. So refused messages
+    // take no space in the table. store_baggage() returns the context with its baggage, as trace() does from then on.
+    bool has_waiting_baggage() const { return !baggage_.empty(); }
+    TraceContext store_baggage(BaggageTable &table);
 
     // The peer is another instance.
     void restart() { *this = InboundLane(names_.buffer()); }
@@ -100,6 +105,7 @@ class InboundLane {
     uint32_t epoch_ = 0;
     bool asked_ = false;
     std::optional<TraceContext> trace_;  // the last in the current frame
+    std::string baggage_;                // of trace_, until it is stored
     wire::EnvelopeReader envelopes_;
     Table<Type> types_;
     Table<Target> targets_;

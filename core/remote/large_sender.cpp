@@ -1,5 +1,7 @@
 #include "core/remote/large_sender.h"
 
+#include "core/trace/wire_context.h"
+
 #include <algorithm>
 
 namespace motet {
@@ -35,14 +37,15 @@ Code LargeSender::append(const Ref &target, std::string_view path, const Outboun
     if (wire::envelope_size(describe(item, trace, sender)) - size + wire::kLargeHeaderSize > settings_.max_frame) {
         return Code::TOO_LARGE;  // its names alone do not fit in a frame
     }
+    const size_t bytes = size + item.baggage.size();
     const std::lock_guard lock(mutex_);
     const auto known = targets_.find(std::string(path));
-    if (!motet::has_space(queue_.size(), size, settings_.max_queued, known == targets_.end() ? 0 : known->second) ||
-        !queue_.admits(queue_.size() + size)) {
+    if (!motet::has_space(queue_.size(), bytes, settings_.max_queued, known == targets_.end() ? 0 : known->second) ||
+        !queue_.admits(queue_.size() + bytes)) {
         return Code::QUEUE_FULL;
     }
     add_target(path);
-    count(path, size);
+    count(path, bytes);
     item.count = ++appended_;
     waiting_.push_back(std::move(item));
     return Code::OK;
@@ -168,7 +171,7 @@ wire::Envelope LargeSender::describe(const Item &item, uint8_t *trace, std::stri
         envelope.sender = wire::Name::of(std::string_view(sender).substr(own ? own_.size() : 0));
     }
     if (message.trace != nullptr && !message.trace->none()) {
-        message.trace->to_bytes(trace);
+        write_wire_context(*message.trace, trace);
         envelope.trace = Bytes(trace, wire::kTraceSize);
         envelope.baggage = item.baggage;
     }
@@ -220,7 +223,7 @@ void LargeSender::sent() {
     }
     {
         const std::lock_guard lock(mutex_);
-        count(item.path, size, false);
+        count(item.path, size + item.baggage.size(), false);
     }
     item.envelope->destroy();
     open_bytes_ -= size;

@@ -26,7 +26,7 @@ class LargeSender {
     struct Settings {
         size_t large;                                    // larger payloads use this lane
         size_t max_message;                              // larger ones are refused
-        size_t max_queued;                               // bytes of payload that wait, and of those in flight
+        size_t max_queued;                               // bytes that wait, and of those in flight
         size_t max_frame;                                // of bytes after the header
         std::shared_ptr<SharedBuffer> buffer = nullptr;  // for what waits for all peers; nullptr: no limit
     };
@@ -54,10 +54,10 @@ class LargeSender {
     }
 
     // Takes the envelope if the result is OK. Other results: TOO_LARGE, QUEUE_FULL. message: as for OutboundLane. The
-    // memory of message and path belongs to target or to the envelope, except for the hops.
+    // memory of message and path belongs to target or to the envelope, except for the hops and the baggage.
     Code append(const Ref &target, std::string_view path, const OutboundMessage &message, Envelope *envelope);
     const Settings &settings() const { return settings_; }
-    size_t queued() const;  // bytes of payload that wait or are in flight
+    size_t queued() const;  // bytes of payload and baggage that wait or are in flight
 
     // Returns whether a message of this size fits, whichever actor it is for.
     bool has_space(size_t size) const;

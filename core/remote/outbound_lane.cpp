@@ -4,6 +4,7 @@
 
 #include "core/base/fetch.h"
 #include "core/message/type_table.h"
+#include "core/trace/wire_context.h"
 
 namespace motet {
 
@@ -141,7 +142,7 @@ Code OutboundLane::append(const OutboundMessage &message, bool &first) {
         return Code::OK;
     }
     if (!trace.none()) {
-        trace.to_bytes(trace_bytes.data());
+        write_wire_context(trace, trace_bytes.data());
         envelope.trace = trace_bytes;
         envelope.baggage = message.baggage;
     }

@@ -3,6 +3,7 @@
 #include "core/remote/peer.h"
 #include "core/remote/remote_ref.h"
 #include "core/remote/remoting_node.h"
+#include "core/trace/wire_context.h"
 
 namespace motet {
 
@@ -129,7 +130,7 @@ void SystemMessenger::carry_out(Now now, const RemoteDeathWatch::Send &send) {
         return;
     }
     uint8_t trace[wire::kTraceSize];
-    send.trace.to_bytes(trace);
+    write_wire_context(send.trace, trace);
     wire::System message;
     message.kind = send.kind;
     message.flags = send.flags;

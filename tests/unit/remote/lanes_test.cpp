@@ -232,13 +232,36 @@ TEST(InboundLane, SharedTraceEndsWithItsFrame) {
     same.same_trace = true;
     InboundLane lane;
     lane.arrived(header(1, 1));
-    BaggageTable baggage(BaggageTable::kDefaultSize);
-    EXPECT_EQ(lane.trace(same, baggage), std::nullopt);
-    EXPECT_TRUE(lane.trace(first, baggage));
-    EXPECT_EQ(lane.trace(same, baggage), lane.trace(first, baggage));
+    EXPECT_EQ(lane.trace(same), std::nullopt);
+    EXPECT_TRUE(lane.trace(first));
+    EXPECT_EQ(lane.trace(same), lane.trace(first));
     lane.arrived(header(2, 1));
-    EXPECT_EQ(lane.trace(same, baggage), std::nullopt);
+    EXPECT_EQ(lane.trace(same), std::nullopt);
     EXPECT_EQ(lane.trace(wire::Envelope()), TraceContext());
+}
+
+TEST(InboundLane, KeepsBaggageUntilAMessageIsAdmitted) {
+    std::array<uint8_t, TraceContext::kSize> bytes;
+    TraceContext{1, 2, 3}.to_bytes(bytes.data());
+    wire::Envelope first;
+    first.trace = bytes;
+    first.baggage = "a=1";
+    wire::Envelope same;
+    same.same_trace = true;
+    InboundLane lane;
+    lane.arrived(header(1, 1));
+    BaggageTable table(BaggageTable::kDefaultSize);
+    EXPECT_EQ(lane.trace(first).value().baggage(), 0);
+    EXPECT_EQ(lane.trace(same).value().baggage(), 0);
+    ASSERT_TRUE(lane.has_waiting_baggage());
+    EXPECT_EQ(table.get(lane.store_baggage(table)), "a=1");
+    EXPECT_FALSE(lane.has_waiting_baggage());
+    EXPECT_EQ(table.get(lane.trace(same).value()), "a=1");
+
+    EXPECT_TRUE(lane.trace(first));
+    first.baggage = {};
+    EXPECT_TRUE(lane.trace(first));
+    EXPECT_FALSE(lane.has_waiting_baggage());
 }
 
 TEST(OutboundLane, SplitsFramesAndRefusesOversizedMessages) {

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "core/trace/recorder.h"
+#include "core/trace/wire_context.h"
 
 namespace motet {
 namespace {
@@ -79,6 +80,14 @@ TEST(BaggageTable, BaggageSurvivesAChainOfOwnMessages) {
     }
     EXPECT_NE(context.trace_low, first.trace_low);
     EXPECT_EQ(recorder.baggage().get(context), "a=1");
+}
+
+TEST(WireContext, HasNoNumberOfBaggage) {
+    TraceContext context{1, 2, 3, TraceContext::kSampled};
+    context.set_baggage(5);
+    uint8_t bytes[TraceContext::kSize];
+    write_wire_context(context, bytes);
+    EXPECT_EQ(bytes[TraceContext::kSize - 1], 1);
 }
 
 }  // namespace
