@@ -17,14 +17,14 @@
 namespace motet {
 namespace {
 
-class Control : public testing::Test {
+class LocalControl : public testing::Test {
   protected:
-    Control() {
+    LocalControl() {
         char folder[] = "/tmp/motet-control-XXXXXX";
         folder_ = mkdtemp(folder);
         path_ = folder_ + "/socket";
     }
-    ~Control() override { std::filesystem::remove_all(folder_); }
+    ~LocalControl() override { std::filesystem::remove_all(folder_); }
 
     std::unique_ptr<ControlSocket> open() {
         Result<std::unique_ptr<ControlSocket>> socket = ControlSocket::open(path_, echo, log_);
@@ -54,7 +54,7 @@ class Control : public testing::Test {
     std::string path_;
 };
 
-TEST_F(Control, AnswersACommandOfTheSameUser) {
+TEST_F(LocalControl, AnswersACommandOfTheSameUser) {
     const auto socket = open();
     EXPECT_EQ(call("status").value().text, "status");
     const ControlReply refused = call("refuse").value();
@@ -63,14 +63,14 @@ TEST_F(Control, AnswersACommandOfTheSameUser) {
     EXPECT_EQ(call("").value().text, "");
 }
 
-TEST_F(Control, NoOtherUserMayOpenIt) {
+TEST_F(LocalControl, NoOtherUserMayOpenIt) {
     const auto socket = open();
     struct stat found {};
     ASSERT_EQ(stat(path_.c_str(), &found), 0);
     EXPECT_EQ(found.st_mode & 0777, 0600u);
 }
 
-TEST_F(Control, SocketEndsWithNodeAndReplacesAStaleOne) {
+TEST_F(LocalControl, SocketEndsWithNodeAndReplacesAStaleOne) {
     { const auto socket = open(); }
     EXPECT_FALSE(std::filesystem::exists(path_));
     EXPECT_EQ(call("status").status().code(), Code::NOT_FOUND);
@@ -86,7 +86,7 @@ TEST_F(Control, SocketEndsWithNodeAndReplacesAStaleOne) {
     EXPECT_EQ(call("status").value().text, "status");
 }
 
-TEST_F(Control, TheSocketOfAnotherNodeIsLeftAlone) {
+TEST_F(LocalControl, TheSocketOfAnotherNodeIsLeftAlone) {
     const auto socket = open();
     EXPECT_EQ(failure_of_open(), Code::ADDRESS_IN_USE);
     EXPECT_EQ(call("still here").value().text, "still here");
@@ -101,7 +101,7 @@ TEST_F(Control, TheSocketOfAnotherNodeIsLeftAlone) {
     EXPECT_EQ(call("status").status().code(), Code::BAD_VALUE);
 }
 
-TEST_F(Control, EndlessAndUnfinishedCommandsAreCutOff) {
+TEST_F(LocalControl, EndlessAndUnfinishedCommandsAreCutOff) {
     const auto socket = open();
     const int talker = connect_raw();
     const std::string endless(2 * kMaxControlCommand, 'x');
@@ -117,7 +117,7 @@ TEST_F(Control, EndlessAndUnfinishedCommandsAreCutOff) {
     EXPECT_EQ(call("two\nlines").status().code(), Code::BAD_VALUE);
 }
 
-TEST_F(Control, EndsAtOnceAlsoWithASilentClient) {
+TEST_F(LocalControl, EndsAtOnceAlsoWithASilentClient) {
     auto socket = open();
     const int silent = connect_raw();
     socket = nullptr;
@@ -126,7 +126,7 @@ TEST_F(Control, EndsAtOnceAlsoWithASilentClient) {
     close(silent);
 }
 
-TEST_F(Control, LargeAnswersArrive) {
+TEST_F(LocalControl, LargeAnswersArrive) {
     const std::string large(3'000'000, 'y');
     Result<std::unique_ptr<ControlSocket>> socket = ControlSocket::open(
         path_,
@@ -138,7 +138,7 @@ TEST_F(Control, LargeAnswersArrive) {
     EXPECT_EQ(call("all").value().text, large);
 }
 
-TEST_F(Control, AnotherProgramIsReported) {
+TEST_F(LocalControl, AnotherProgramIsReported) {
     sockaddr_un place{};
     place.sun_family = AF_UNIX;
     path_.copy(place.sun_path, sizeof place.sun_path - 1);
