@@ -22,8 +22,8 @@ final class Cell implements Runnable {
     private static final Object CLOSED = new Object();
     private static final VarHandle ARRIVED = Fields.of(MethodHandles.lookup(), Cell.class, "arrived", Object.class);
 
-    private static final int SLICE_MESSAGES = 256;
-    private static final long SLICE_NANOS = 2_000_000;
+    private static final long SLICE_NANOS = 1_000_000;
+    private static final int MESSAGES_PER_LOOK = 256; // At the clock, at most.
     private static final int WANTS_TURN = Motet.DIRECT_MAIL | Motet.DIRECT_INTERRUPTED;
 
     private final ActorRunner runner;
@@ -204,7 +204,7 @@ final class Cell implements Runnable {
         if (mailbox != null) {
             context.leave(hasDeliveries);
             if (next != Next.IDLE_AFTER_FIRST) {
-                slice.direct.end();
+                slice.direct.publish();
             }
             return;
         }
@@ -218,15 +218,21 @@ final class Cell implements Runnable {
 
     /** Handles messages in the order in which they were sent, until others should run or the engine needs the turn. */
     private Next runSlice(Slice slice, Throwable rejection) {
-        int most = runner.isSimulated() ? 1 : SLICE_MESSAGES;
-        long began = 0;
-        Next next = Next.CONTINUE;
-        for (int count = 0; next == Next.CONTINUE; count++) {
-            began = count == 1 ? System.nanoTime() : began;
-            if (count == most || count > 1 && Integer.bitCount(count) == 1 && System.nanoTime() - began > SLICE_NANOS) {
+        Next next = handleNext(slice, rejection);
+        if (next != Next.CONTINUE || runner.isSimulated()) {
+            return next == Next.CONTINUE ? Next.SCHEDULE : next;
+        }
+        long began = System.nanoTime(); // Not before: most slices have one message.
+        for (int count = 1; next == Next.CONTINUE; count += Math.min(count, MESSAGES_PER_LOOK)) {
+            if (count > 1 && System.nanoTime() - began > SLICE_NANOS) {
                 return Next.SCHEDULE;
             }
-            next = handleNext(slice, rejection);
+            for (int left = Math.min(count, MESSAGES_PER_LOOK); left > 0 && next == Next.CONTINUE; left--) {
+                next = handleNext(slice, rejection);
+            }
+            if (next == Next.CONTINUE && mailbox != null) {
+                slice.direct.publish();
+            }
         }
         return next;
     }

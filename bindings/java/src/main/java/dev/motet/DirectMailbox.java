@@ -29,7 +29,7 @@ final class DirectMailbox {
     private static final VarHandle NEXT = Fields.of(MethodHandles.lookup(), DirectMessage.class, "next", DirectMessage.class);
     private static final VarHandle STATE = MethodHandles.byteBufferViewVarHandle(int[].class, ByteOrder.nativeOrder());
     private static final int SPINS = 100;
-    private static final int LARGE = 1 << 15; // From this capacity on, senders see only after a slice how far the actor is.
+    private static final int LARGE = 1 << 15; // From this capacity on, senders see only from time to time how far the actor is.
 
     /** Java reads native memory only through buffers. One for each actor would double its size, so they share large ones. */
     private static final Map<Long, ByteBuffer> WINDOWS = new ConcurrentHashMap<>();
@@ -156,19 +156,19 @@ final class DirectMailbox {
 
         void removeFirst() {
             if (!removeFirst(BUSY) && !isLarge) {
-                end();
+                publish();
             }
         }
 
         /** Ends the slice, and removes the first message. Returns whether the actor has become idle, as it was the last. */
         boolean removeFirstAndIdle() {
             boolean idle = removeFirst(IDLE);
-            end();
+            publish();
             return idle;
         }
 
         /** Tells the mailbox how far the actor is. */
-        void end() {
+        void publish() {
             if (first != null) {
                 FIRST.setRelease(mailbox, first);
             }
@@ -186,7 +186,7 @@ final class DirectMailbox {
                 for (int spins = 0; (first = (DirectMessage) NEXT.getAcquire(oldest)) == null; spins++) {
                     pause(spins);
                 }
-                end();
+                publish();
             }
             oldest.next = null; // A message in the old generation must not keep young ones alive.
             return false;

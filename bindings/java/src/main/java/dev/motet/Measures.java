@@ -52,6 +52,9 @@ final class Measures {
         int fixed = CONTAINER + Arrays.stream(shape.encodedKeys).mapToInt(key -> key.length).sum()
                 + NUMBER * (int) Arrays.stream(shape.types).filter(Measures::isNumber).count();
         int[] others = IntStream.range(0, shape.types.length).filter(i -> !isNumber(shape.types[i])).toArray();
+        if (others.length == 0) {
+            return (value, bytes) -> bytes - fixed;
+        }
         Measure[] measures = Arrays.stream(others).mapToObj(i -> of(shape.types[i])).toArray(Measure[]::new);
         return (value, bytes) -> {
             int left = bytes - fixed;

@@ -2,6 +2,7 @@ package dev.motet;
 
 import dev.motet.internal.ffi.Motet;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,7 +21,8 @@ final class Types {
     private final Map<Integer, String> names = new ConcurrentHashMap<>();
     private final Map<Integer, Class<?>> records = new ConcurrentHashMap<>();
     private final Map<Class<?>, Integer> numbersOfRecords = new ConcurrentHashMap<>();
-    private final Map<Class<?>, Measure> direct = new ConcurrentHashMap<>(); // Of records that can be direct messages.
+    // Of the records that can be direct messages. Each tell reads it, so a change replaces it.
+    private volatile IdentityHashMap<Class<?>, Measure> direct = new IdentityHashMap<>();
 
     Types(long system, Function<String, ActorRef> refs) {
         this.system = system;
@@ -48,10 +50,14 @@ final class Types {
                     + " already, it cannot be " + record.getName() + " too");
         }
         numbersOfRecords.put(record, number);
-        if (Motet.type_codec(name).equals("msgpack")) {
-            direct.put(record, measures.ofRecord(record));
-        } else {
-            direct.remove(record);
+        setMeasure(record, Motet.type_codec(name).equals("msgpack") ? measures.ofRecord(record) : null);
+    }
+
+    private synchronized void setMeasure(Class<?> record, Measure measure) {
+        if (direct.get(record) != measure) {
+            IdentityHashMap<Class<?>, Measure> changed = new IdentityHashMap<>(direct);
+            changed.put(record, measure);
+            direct = changed;
         }
     }
 
