@@ -13,10 +13,6 @@
 
 namespace motet {
 
-static uint64_t number_of(const Cell &cell) {
-    return cell.polled() ? cell.polled()->number() : cell.props().polled_number;
-}
-
 PolledDispatcher::PolledDispatcher(System &system)
     : system_(&system), queue_(system.driver(), system.uid()), replies_(*this, system, queue_),
       checks_direct_(system.config().boolean("actor.check-messages")) {}
@@ -43,9 +39,7 @@ void PolledDispatcher::close() {
         closed_ = true;
         turns.swap(turns_);
         shared_props.swap(shared_props_);
-        for (auto &[number, cell] : cells_) {
-            cells.push_back(cell);
-        }
+        cells.assign(cells_.begin(), cells_.end());
     }
     queue_.shut_down();
     for (auto &[number, turn] : turns) {
@@ -116,21 +110,21 @@ Status PolledDispatcher::add(Cell &cell) {
     if (closed_) {
         return Status(Code::CLOSED, "the dispatcher of the actor is closed");
     }
-    if (!cells_.try_emplace(number_of(cell), Ptr<Cell>(&cell)).second) {
-        return Status(Code::INVALID, "actor number " + std::to_string(number_of(cell)) +
+    if (!cells_.insert(Ptr<Cell>(&cell)).second) {
+        return Status(Code::INVALID, "actor number " + std::to_string(polled_number_of(cell)) +
                                          " belongs to another living actor of the dispatcher");
     }
     return {};
 }
 
 void PolledDispatcher::remove(const Cell &cell) {
-    const uint64_t number = number_of(cell);
+    const uint64_t number = polled_number_of(cell);
     Ptr<Cell> removed;  // freed after the lock is released
     {
         std::lock_guard lock(mutex_);
         auto found = cells_.find(number);
-        if (found != cells_.end() && found->second.get() == &cell) {
-            removed = std::move(found->second);
+        if (found != cells_.end() && found->get() == &cell) {
+            removed = *found;
             cells_.erase(found);
         }
     }
@@ -301,8 +295,8 @@ Code PolledDispatcher::fail_direct(uint64_t actor, int64_t handled, Envelope *me
 
 Cell *PolledDispatcher::lent(uint64_t actor) const {
     const auto found = cells_.find(actor);
-    const PolledActor *polled = found == cells_.end() ? nullptr : found->second->polled();
-    return polled && polled->loan() != PolledActor::Loan::none ? found->second.get() : nullptr;
+    const PolledActor *polled = found == cells_.end() ? nullptr : (*found)->polled();
+    return polled && polled->loan() != PolledActor::Loan::none ? found->get() : nullptr;
 }
 
 Cell *PolledDispatcher::running(uint64_t actor) const {

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "core/actor/batch.h"
+#include "core/actor/polled_cells.h"
 #include "core/actor/polled_replies.h"
 #include "core/base/lock_check.h"
 #include "core/dispatch/polled_queue.h"
@@ -19,10 +20,7 @@
 namespace motet {
 
 class ActorTimers;
-class Cell;
-class PolledActor;
 class System;
-struct Props;
 
 class PolledDispatcher final : public RefCounted, public Dispatcher {
   public:
@@ -113,7 +111,7 @@ class PolledDispatcher final : public RefCounted, public Dispatcher {
     const bool checks_direct_;
     mutable std::mutex mutex_;
     std::unordered_map<uint64_t, OpenTurn> turns_ MOTET_GUARDED_BY(mutex_);
-    std::unordered_map<uint64_t, Ptr<Cell>> cells_ MOTET_GUARDED_BY(mutex_);
+    PolledCells cells_ MOTET_GUARDED_BY(mutex_);
     std::vector<Ptr<const Props>> shared_props_ MOTET_GUARDED_BY(mutex_);  // of recent actors
     bool closed_ MOTET_GUARDED_BY(mutex_) = false;
 };
