@@ -19,7 +19,7 @@ class CheckAbi(unittest.TestCase):
             ("int32_t motet_ref_stop(", "int64_t motet_ref_stop(", "return type changed"),
             ("motet_ref_stop(const motet_ref_t *ref)", "motet_ref_stop(const motet_ref_t *ref, int32_t now)", "parameter 2"),
             ("typedef void (*motet_destroy_fn)(void *state)", "typedef void (*motet_destroy_fn)(void)", "motet_props_state"),
-            ("    int32_t index;", "    int64_t index;", "'int32_t reserved' offset changed"),
+            ("    int32_t index;", "    int64_t index;", "'uint32_t arrival' offset changed"),
             ("MOTET_E_TIMEOUT = (-8)", "MOTET_E_TIMEOUT = (-108)", "from value '-8' to '-108'"),
             ("    MOTET_E_TIMEOUT = (-8),\n", "", "1 enumerator deletion"),
             ("    MOTET_E_TIMEOUT = (-8),\n", "    MOTET_E_TIMEOUT = (-8),\n    MOTET_E_NEW = (-108),\n", "1 enumerator insertion"),

@@ -139,7 +139,7 @@ class Run {
             // A member may have been declared down just now, and wrongly.
             const bool is_well = !is_troubled(heir ? *heir : *member, by);
             ++(is_well ? votes.well : votes.troubled);
-            votes.any_own_is_well = votes.any_own_is_well || (is_well && votes_itself);
+            votes.any_own_is_well = votes.any_own_is_well || (is_well && !heir);
             if (!votes.oldest || older(*member, *votes.oldest)) {
                 votes.oldest = member.get();
                 votes.oldest_is_well = is_well;

@@ -217,7 +217,9 @@ TEST_F(SingletonAlone, CannotBeMadeOfWhatMakesNoSense) {
     const Result<Ptr<Cell>> placed = spawn(journal(), {{"singleton", "on"}, {"remote", node}});
     EXPECT_EQ(placed.status().code(), Code::BAD_VALUE);
     EXPECT_NE(placed.status().message().find(node), std::string::npos) << placed.status().message();
-    const Result<Ptr<Cell>> empty = spawn(make_counted<Props>(), {{"singleton", "on"}, {"singleton.role", "till"}});
+    const auto unknown = make_counted<Props>();
+    unknown->type = "till";
+    const Result<Ptr<Cell>> empty = spawn(unknown, {{"singleton", "on"}});
     EXPECT_EQ(empty.status().code(), Code::INVALID);
     EXPECT_NE(empty.status().message().find("\"till\""), std::string::npos) << empty.status().message();
     EXPECT_EQ(set_property(*journal(), "singleton", "yes").code(), Code::BAD_VALUE);

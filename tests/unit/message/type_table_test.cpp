@@ -14,7 +14,8 @@ namespace {
 const std::set<TypeId> kOpenToClients{types::identify,        types::actor_identity,    types::failure,
                                       types::client_question, types::client_answer,     types::get_entry,
                                       types::get_entries,     types::subscribe_entries, types::get_data,
-                                      types::subscribe_data,  types::ticket_question,   types::ticket_answer};
+                                      types::subscribe_data,  types::ticket_question,   types::ticket_answer,
+                                      types::get_listing,     types::get_loads};
 const std::set<TypeId> kForMembers{types::poison_pill,
                                    types::kill,
                                    types::stopped,
@@ -47,7 +48,18 @@ const std::set<TypeId> kForMembers{types::poison_pill,
                                    types::singleton_answer,
                                    types::handover_question,
                                    types::handover_answer,
-                                   types::cluster_packet};
+                                   types::cluster_packet,
+                                   types::subscribe,
+                                   types::unsubscribe,
+                                   types::subscribed,
+                                   types::unsubscribed,
+                                   types::watch_listing,
+                                   types::listing,
+                                   types::topic_update,
+                                   types::watch_loads,
+                                   types::set_load,
+                                   types::loads,
+                                   types::load_gossip};
 
 TEST(TypeTable, EveryEngineTypeHasItsRequiredRights) {
     const TypeTable table;
@@ -67,10 +79,10 @@ TEST(TypeTable, EveryEngineTypeHasItsRequiredRights) {
 
 TEST(TypeTable, ProtocolTypesAreMarked) {
     for (TypeId type = 0; type <= types::first_user; ++type) {
-        const bool expected = type == types::map_exchange || type == types::map_quorum ||
-                              type == types::cluster_packet || type == types::ticket_question ||
-                              type == types::ticket_answer ||
-                              (type >= types::singleton_question && type <= types::client_answer);
+        const bool expected =
+            type == types::map_exchange || type == types::map_quorum || type == types::cluster_packet ||
+            type == types::ticket_question || type == types::ticket_answer || type == types::topic_update ||
+            type == types::load_gossip || (type >= types::singleton_question && type <= types::client_answer);
         EXPECT_EQ(is_protocol(type), expected) << type;
     }
 }

@@ -319,7 +319,7 @@ void come_and_go(uint16_t port, int turn) {
 }
 
 TEST(Remoting, SurvivesTenThousandShortConnections) {
-    Node a;
+    Node a("S", 0, {{"remote.unix-socket", "off"}});  // the move to it opens files after the first reply
     Node b;
     b.spawn_echo("echo");
     std::string answer;
