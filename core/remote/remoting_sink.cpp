@@ -126,7 +126,7 @@ void RemotingSink::on_reject(const wire::FrameHeader &header, Bytes body, Peer &
         return;  // it is for another peer that shares the link
     }
     const std::optional<Code> refusal = peer.on_reject(node_.system.clock().now(), reject);
-    if (refusal && refused_) {
+    if (refusal && has_refused_.load()) {
         refused_(peer.address, *refusal, reject.reason);
     }
 }
@@ -138,7 +138,7 @@ void RemotingSink::link_lost(ConnectionId connection, const std::string &reason)
         if (scheduler_.is_flushing()) {
             node_.transport->wake();
         }
-        if (refused_) {
+        if (has_refused_.load()) {
             refused_(peer->address, Code::UNREACHABLE, reason);
         }
     }
@@ -153,14 +153,14 @@ void RemotingSink::process_ended(const Address &peer, uint64_t uid) {
         known->on_shutdown(node_.system.clock().now(), {0, 0, "its process has ended"});
         node_.transport->wake();  // a close may wait for this peer
     }
-    if (ended_) {
+    if (has_ended_.load()) {
         ended_({peer, uid});
     }
 }
 
 void RemotingSink::link_refused(ConnectionId connection, const std::string &reason) {
     const Peer *const peer = node_.peers.connection(connection).peer;
-    if (peer != nullptr && refused_) {
+    if (peer != nullptr && has_refused_.load()) {
         refused_(peer->address, Code::REFUSED, reason);
     }
 }

@@ -4,6 +4,7 @@
 // Thread of the transport. Knows: kinds of frames, which connection belongs to which peer. Must never know: records.
 #pragma once
 
+#include <atomic>
 #include <functional>
 #include <optional>
 #include <string>
@@ -23,11 +24,17 @@ class RemotingSink final : public TransportSink {
 
     // See Remoting::on_refused().
     using Refused = std::function<void(const Address &peer, Code code, const std::string &reason)>;
-    void on_refused(Refused refused) { refused_ = std::move(refused); }
+    void on_refused(Refused refused) {
+        refused_ = std::move(refused);
+        has_refused_.store(true);
+    }
 
     // See Remoting::on_process_ended().
     using Ended = std::function<void(const UniqueAddress &peer)>;
-    void on_process_ended(Ended ended) { ended_ = std::move(ended); }
+    void on_process_ended(Ended ended) {
+        ended_ = std::move(ended);
+        has_ended_.store(true);
+    }
 
     void received(Bytes frame, InboundId inbound, ConnectionId connection) override;
     void link_lost(ConnectionId connection, const std::string &reason) override;
@@ -51,6 +58,9 @@ class RemotingSink final : public TransportSink {
     PeerScheduler &scheduler_;
     Refused refused_;
     Ended ended_;
+    // The functions are set once, while the thread of the transport already runs.
+    std::atomic<bool> has_refused_{false};
+    std::atomic<bool> has_ended_{false};
     uint64_t new_callers_ = 0;  // instances that have sent a HELLO
 };
 

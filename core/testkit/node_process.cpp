@@ -35,6 +35,7 @@ Result<std::unique_ptr<NodeProcess>> NodeProcess::start(const Command &command, 
 
 NodeProcess::~NodeProcess() {
     if (thread_.joinable()) {
+        ending_.store(true);
         (void)eventfd_write(stop_.get(), 1);
         thread_.join();
     }
@@ -45,7 +46,7 @@ void NodeProcess::copy_output() {
     std::array<OutputLines, 2> lines;
     pollfd waiting[] = {
         {child_.outputs()[0].get(), POLLIN, 0}, {child_.outputs()[1].get(), POLLIN, 0}, {stop_.get(), POLLIN, 0}};
-    while (waiting[2].revents == 0) {
+    while (waiting[2].revents == 0 || !ending_.load()) {
         (void)poll(waiting, std::size(waiting), -1);
         for (size_t i = 0; i < lines.size(); ++i) {
             std::array<char, 65536> buffer;

@@ -3,6 +3,7 @@
 // Knows: the process. Must never know: the other nodes, the network.
 #pragma once
 
+#include <atomic>
 #include <future>
 #include <memory>
 #include <string>
@@ -29,7 +30,8 @@ class NodeProcess {
 
     const std::string label_;
     ChildProcess child_;
-    Descriptor stop_;  // an eventfd
+    std::atomic<bool> ending_{false};  // orders the calls of the owner before the end of the child
+    Descriptor stop_;                  // an eventfd
     std::promise<Status> started_;
     std::thread thread_;
 };
