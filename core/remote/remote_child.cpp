@@ -33,8 +33,10 @@ class ChildProxy final : public Behavior {
             deployment.order(child_, ChildOrder::stop, {});  // also if the child has stopped by itself: both forget it
             return Code::OK;
         case types::terminated:
-            context.self().deliver_system(
-                SystemMessage::certain({.kind = SystemKind::stop, .subject = {}, .trace = context.trace()}));
+            if (!child_->refused) {  // otherwise the supervisor stops the proxy, with the reason
+                context.self().deliver_system(
+                    SystemMessage::certain({.kind = SystemKind::stop, .subject = {}, .trace = context.trace()}));
+            }
             return Code::OK;
         case types::poison_pill:
             // Repeated until the child has stopped, because a message can be lost.

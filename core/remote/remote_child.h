@@ -22,6 +22,7 @@ struct RemoteChild final : RefCounted {
     std::shared_ptr<const ByteVector> arguments;
     Ptr<Cell> proxy;                     // thread of the transport; from the first turn of the proxy to its end
     std::atomic<bool> undecided{false};  // it has failed, and the parent has not decided yet
+    std::atomic<bool> refused{false};    // the other node has not created it
 
     // Only the proxy uses these.
     bool created = false;   // it exists

@@ -142,6 +142,7 @@ void RemoteDeployment::on_report(const Peer &peer, const wire::System &message) 
         proxy->deliver_system(deployment_message::to_local(SystemKind::fail, message));
         tell_proxy(ChildReport::decide);
     } else if (event == "refused" && proxy->parent() != nullptr) {
+        child->refused = true;
         found->second.erase(path);
         forget_if_empty(peer);
         SystemMessage *failure = deployment_message::to_local(SystemKind::failed, message);

@@ -192,9 +192,7 @@ TEST(Creation, RefusalNamesItsReason) {
     ASSERT_TRUE(forbidden.ok());
     std::string answer;
     const Status asked = a.ask(Ref(forbidden.value()), "x", &answer);
-    // Only an ask that comes before the refusal gets its reason.
-    EXPECT_TRUE(asked.message().find("remote.creation.allow") != std::string::npos || asked.code() == Code::STOPPED)
-        << asked.message();
+    EXPECT_NE(asked.message().find("remote.creation.allow"), std::string::npos) << asked.message();
     EXPECT_TRUE(soon([&] { return a.system->user_guardian()->children().find("worker") == nullptr; }));
     EXPECT_TRUE(d.journal.lines().empty());
 }
