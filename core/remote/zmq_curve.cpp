@@ -4,15 +4,12 @@
 #include <sys/stat.h>
 #include <zmq.hpp>
 
-#include "core/remote/guarded_file.h"
-
 namespace motet {
 
 namespace {
 
 constexpr const char *kDomain = "motet";
 constexpr int kRequestsPerTurn = 256;
-constexpr Nanos kRetryOfExpiredList = 60 * kSecond;
 
 // The parts of a request, in their order.
 namespace zap {
@@ -21,16 +18,10 @@ enum Part { version, id, domain, address, routing_id, mechanism, credentials, pa
 
 zmq::const_buffer bytes_of(const CurveKey &key) { return {key.data(), key.size()}; }
 
-Status about(const std::string &setting, const Status &status) {
-    return Status(status.code(), setting + ": " + status.message());
-}
-
-int64_t seconds_since_1970() { return SystemClock().now().wall / kSecond; }
-
 }  // namespace
 
 ZmqCurve::ZmqCurve(const CurveSettings &settings, Stamps read, const CurveKeyPair &keys)
-    : settings_(settings), read_(read), keys_(keys) {}
+    : settings_(settings), read_(read), keys_(keys), authorized_(settings_) {}
 
 ZmqCurve::~ZmqCurve() = default;
 
@@ -47,7 +38,7 @@ Result<std::unique_ptr<ZmqCurve>> ZmqCurve::open(const CurveSettings &settings) 
         return std::move(keys.status());
     }
     std::unique_ptr<ZmqCurve> curve(new ZmqCurve(settings, before, keys.value()));
-    if (Status read = curve->read_peers(); !read.ok()) {
+    if (Status read = curve->authorized_.read(); !read.ok()) {
         return read;
     }
     return curve;
@@ -58,7 +49,7 @@ bool ZmqCurve::needs_reload(Nanos now) {
         return false;
     }
     next_check_ = now + kSecond;
-    return stamps(settings_) != read_ || (retry_ ? now >= *retry_ : seconds_since_1970() >= validity_.until);
+    return stamps(settings_) != read_ || authorized_.is_due(now);
 }
 
 Nanos ZmqCurve::watch(IoLoop &loop) {
@@ -69,23 +60,8 @@ Nanos ZmqCurve::watch(IoLoop &loop) {
 
 Status ZmqCurve::reload() {
     read_ = stamps(settings_);
-    const bool is_void = has_lost_its_authority();
-    if (is_void) {  // a stolen key may have signed it, with any serial number and expiry
-        peers_ = {};
-        validity_ = {};
-        signed_list_.clear();
-    }
-    if (Status read = read_peers(); !read.ok()) {
-        if (is_void) {
-            return {read.code(), "the key that has signed the list in use was removed, so no node is authorized now; " +
-                                     read.message()};
-        }
-        if (!retry_ && seconds_since_1970() < validity_.until) {
-            return read;
-        }
-        peers_ = {};
-        retry_ = next_check_ + kRetryOfExpiredList;
-        return {read.code(), "the list in use has expired, so no node is authorized now; " + read.message()};
+    if (Status read = authorized_.reload(next_check_); !read.ok()) {
+        return read;
     }
     Result<CurveKeyPair> keys = read_keys(settings_);
     if (!keys.ok()) {
@@ -102,66 +78,8 @@ Status ZmqCurve::reload() {
 
 Result<CurveKeyPair> ZmqCurve::read_keys(const CurveSettings &settings) {
     Result<CurveKeyPair> keys = CurveKeyPair::read(settings.key_file);
-    return keys.ok() ? std::move(keys) : about("remote.curve.key-file", keys.status());
-}
-
-Status ZmqCurve::read_peers() {
-    const Result<std::string> text = read_guarded_file(settings_.authorized_keys_file, false);
-    if (!text.ok()) {
-        return about(settings_.list_setting, text.status());
-    }
-    Result<ListValidity> validity = settings_.authority_file.empty() ? ListValidity() : check_signature(text.value());
-    if (!validity.ok()) {
-        return std::move(validity.status());
-    }
-    Result<PeerKeys> peers = PeerKeys::parse(text.value());
-    if (!peers.ok()) {
-        return {peers.status().code(),
-                settings_.list_setting + ": \"" + settings_.authorized_keys_file + "\", " + peers.status().message()};
-    }
-    peers_ = std::move(peers.value());
-    validity_ = validity.value();
-    signed_list_ = settings_.authority_file.empty() ? "" : text.value();
-    retry_.reset();
-    return {};
-}
-
-Result<KeyAuthority> ZmqCurve::read_authority() const {
-    const Result<std::string> text = read_guarded_file(settings_.authority_file, false);
-    if (!text.ok()) {
-        return about("remote.curve.authority-file", text.status());
-    }
-    Result<KeyAuthority> authority = KeyAuthority::parse(text.value());
-    if (!authority.ok()) {
-        return about("remote.curve.authority-file: \"" + settings_.authority_file + "\"", authority.status());
-    }
-    return authority;
-}
-
-// Returns whether the authority no longer has the key that has signed the list in use.
-bool ZmqCurve::has_lost_its_authority() const {
-    if (signed_list_.empty()) {
-        return false;
-    }
-    const Result<KeyAuthority> authority = read_authority();
-    return authority.ok() && !authority.value().verify(signed_list_, settings_.system, 0).ok();
-}
-
-Result<ListValidity> ZmqCurve::check_signature(std::string_view list) const {
-    Result<KeyAuthority> authority = read_authority();
-    if (!authority.ok()) {
-        return std::move(authority.status());
-    }
-    Result<ListValidity> validity = authority.value().verify(list, settings_.system, seconds_since_1970());
-    if (validity.ok() && validity.value().serial < validity_.serial) {
-        validity = Status(Code::BAD_VALUE, "its serial number is " + std::to_string(validity.value().serial) +
-                                               "; expected at least " + std::to_string(validity_.serial) +
-                                               ", which this node has accepted before");
-    }
-    if (!validity.ok()) {
-        return about(settings_.list_setting + ": \"" + settings_.authorized_keys_file + "\"", validity.status());
-    }
-    return validity;
+    return keys.ok() ? std::move(keys)
+                     : Status(keys.status().code(), "remote.curve.key-file: " + keys.status().message());
 }
 
 ZmqCurve::Stamps ZmqCurve::stamps(const CurveSettings &settings) {
@@ -197,14 +115,14 @@ std::optional<CurveKey> ZmqCurve::key_of(const Address &peer, const std::string 
         return keys_.open;
     }
     const std::optional<CurveKey> proved = parse_key(identity);
-    return proved && peers_.rights(*proved, peer) ? proved : peers_.key_of(peer);
+    return proved && authorized_.keys().rights(*proved, peer) ? proved : authorized_.keys().key_of(peer);
 }
 
 std::optional<Rights> ZmqCurve::rights(const CurveKey &key, const Address &peer) const {
     if (sharing_.contains(peer)) {
         return key == keys_.open ? std::optional(Rights::member) : std::nullopt;
     }
-    return peers_.rights(key, peer);
+    return authorized_.keys().rights(key, peer);
 }
 
 void ZmqCurve::share(const Address &peer, bool shared) {
@@ -239,7 +157,7 @@ std::vector<std::string> ZmqCurve::authenticate() {
         if (whole) {
             std::memcpy(key.data(), request[zap::credentials].data(), key.size());
         }
-        const bool authorized = whole && (peers_.contains(key) || (key == keys_.open && !sharing_.empty()));
+        const bool authorized = whole && (authorized_.keys().contains(key) || (key == keys_.open && !sharing_.empty()));
         if (!authorized) {
             refused.push_back("a connection from " + request[zap::address].to_string() + " with the public key " +
                               key_text(key) + ", which is not in " + settings_.list_setting);

@@ -1,8 +1,7 @@
 // ZmqCurve encrypts the sockets of a ZmqTransport, and admits only peers with an authorized key. It has the keys of
 // this node, those of the peers, and the handler that ZeroMQ asks about each connection (ZAP, RFC 27).
 //
-// The files are reloaded if one of them has changed, or on request. An invalid list of keys changes nothing. When a
-// signed list expires, no key is authorized until there is a valid one.
+// The files are reloaded if one of them has changed, or on request.
 // Thread of the transport. Knows: keys, the options of ZeroMQ. Must never know: frames, connections.
 #pragma once
 
@@ -13,9 +12,8 @@
 #include <vector>
 
 #include "core/base/clock.h"
+#include "core/remote/authorized_keys.h"
 #include "core/remote/io_loop.h"
-#include "core/remote/key_authority.h"
-#include "core/remote/peer_keys.h"
 #include "core/remote/zmq_settings.h"
 
 namespace zmq {
@@ -74,23 +72,14 @@ class ZmqCurve {
 
     static Result<CurveKeyPair> read_keys(const CurveSettings &settings);
 
-    // Replaces the list of authorized keys. An error changes nothing.
-    Status read_peers();
-    Result<KeyAuthority> read_authority() const;
-    bool has_lost_its_authority() const;
-    Result<ListValidity> check_signature(std::string_view list) const;
-
     ZmqCurve(const CurveSettings &settings, Stamps read, const CurveKeyPair &keys);
 
     const CurveSettings settings_;
     Stamps read_;
     Nanos next_check_ = 0;  // of the files
     const CurveKeyPair keys_;
-    PeerKeys peers_;
-    ListValidity validity_;       // of peers_
-    std::string signed_list_;     // the text of peers_, if an authority has signed it
-    std::optional<Nanos> retry_;  // set while the list has expired, because the clock may be wrong
-    std::set<Address> sharing_;   // the nodes that have the key of this one
+    AuthorizedKeys authorized_;
+    std::set<Address> sharing_;  // the nodes that have the key of this one
     std::unique_ptr<zmq::socket_t> handler_;
     bool has_requests_ = true;
 };
