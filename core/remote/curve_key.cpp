@@ -71,17 +71,30 @@ Result<CurveKeyPair> CurveKeyPair::of_secret(const CurveKey &secret) {
     return CurveKeyPair{secret, decode(open)};
 }
 
-Result<CurveKeyPair> CurveKeyPair::read(const std::string &path) {
-    const Result<std::string> text = read_guarded_file(path, true);
+// complaint: follows the path in the error for a file without a key.
+static Result<CurveKey> read_key_file(const std::string &path, bool is_secret, const char *complaint) {
+    const Result<std::string> text = read_guarded_file(path, is_secret);
     if (!text.ok()) {
         return Status(text.status().code(), text.status().message());
     }
-    const std::optional<CurveKey> secret = parse_key(std::string_view(text.value()).substr(0, text.value().find('\n')));
-    if (!secret) {
-        return Status(Code::BAD_VALUE,
-                      "\"" + path + "\" holds no secret key; make one with: motet-keygen <another file>");
+    const std::optional<CurveKey> key = parse_key(std::string_view(text.value()).substr(0, text.value().find('\n')));
+    if (!key) {
+        return Status(Code::BAD_VALUE, "\"" + path + "\" " + complaint);
     }
-    return of_secret(*secret);
+    return *key;
+}
+
+Result<CurveKey> read_public_key(const std::string &path) {
+    return read_key_file(path, false, "has no public key; expected a file NAME.key.pub");
+}
+
+Result<CurveKeyPair> CurveKeyPair::read(const std::string &path) {
+    Result<CurveKey> secret =
+        read_key_file(path, true, "holds no secret key; make one with: motet-keygen <another file>");
+    if (!secret.ok()) {
+        return std::move(secret.status());
+    }
+    return of_secret(secret.value());
 }
 
 Status CurveKeyPair::write(const std::string &path) const {

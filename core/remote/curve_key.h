@@ -18,6 +18,9 @@ using CurveKey = std::array<uint8_t, 32>;
 std::string key_text(const CurveKey &key);
 std::optional<CurveKey> parse_key(std::string_view text);
 
+// Reads a file NAME.key.pub. Errors: BAD_VALUE, IO.
+Result<CurveKey> read_public_key(const std::string &path);
+
 struct CurveKeyPair {
     CurveKey secret;
     CurveKey open;  // the public one
