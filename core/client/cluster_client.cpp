@@ -8,6 +8,7 @@
 #include "core/actor/path.h"
 #include "core/client/protocol.h"
 #include "core/cluster/event_body.h"
+#include "core/config/cluster_use.h"
 
 namespace motet {
 
@@ -191,10 +192,8 @@ bool ClusterClient::handle_answer(const Envelope &envelope) {
 
 }  // namespace
 
-bool is_cluster_client(const Config &config) { return !config.list("cluster.client.initial-contacts").empty(); }
-
 static Status check(const Config &config) {
-    if (!config.boolean("remote.enabled") || !config.boolean("cluster.enabled")) {
+    if (!allows_cluster(config)) {
         return Status(Code::BAD_VALUE, "cluster.client.initial-contacts: a client needs both remote.enabled and "
                                        "cluster.enabled, and one of them is off");
     }

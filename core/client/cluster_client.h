@@ -12,9 +12,6 @@
 
 namespace motet {
 
-// Returns whether a configuration makes a node a client.
-bool is_cluster_client(const Config &config);
-
 // Prepares the exchange of messages with these instances of nodes. Then calls the function, on any thread, in order.
 using ExpectNodes = std::function<void(std::vector<UniqueAddress>, std::function<void()> then)>;
 

@@ -6,6 +6,7 @@
 
 #include "core/actor/cell.h"
 #include "core/actor/path.h"
+#include "core/config/cluster_use.h"
 
 namespace motet {
 
@@ -29,8 +30,7 @@ static std::set<uint64_t> unreachable_in(Bytes cluster_state) {
 }
 
 Copies::Copies(Cell &self, bool is_client)
-    : self_(self), is_client_(is_client), is_alone_(!self.system().config().boolean("cluster.enabled") ||
-                                                    !self.system().config().boolean("remote.enabled")),
+    : self_(self), is_client_(is_client), is_alone_(!allows_cluster(self.system().config())),
       secret_(self.system().secret_number()) {}
 
 bool Copies::follow() {

@@ -30,8 +30,8 @@ class ReplicatedMap final : public Behavior {
   public:
     explicit ReplicatedMap(Cell &self)
         : self_(self), system_(self.system()), max_exchange_(system_.config().size("remote.max-message-size")),
-          is_client_(!system_.config().list("cluster.client.initial-contacts").empty()), copies_(self, is_client_),
-          replica_(system_.uid(), system_.clock().now().wall, max_exchange_, is_client_), subscribers_(self),
+          copies_(self, is_cluster_client(system_.config())),
+          replica_(system_.uid(), system_.clock().now().wall, max_exchange_, copies_.is_client()), subscribers_(self),
           data_(self, copies_, replica_, subscribers_) {}
 
     Code receive(Context &context, const Envelope &envelope) override;
@@ -62,7 +62,6 @@ class ReplicatedMap final : public Behavior {
     Cell &self_;
     System &system_;
     const size_t max_exchange_;  // bytes
-    const bool is_client_;       // of a cluster, without being a member
     Copies copies_;
     Replica replica_;
     Subscribers subscribers_;
@@ -319,7 +318,7 @@ Result<Entry> ReplicatedMap::read_value(Bytes body) const {
     if (askers_.size() >= kMostWaiting) {
         return Status(Code::QUEUE_FULL, std::to_string(askers_.size()) + " entries are being sent to other nodes");
     }
-    if (ephemeral.integer != 0 && is_client_) {
+    if (ephemeral.integer != 0 && copies_.is_client()) {
         return Status(Code::INVALID_STATE,
                       "an ephemeral entry ends with the membership of this node, but a client of a "
                       "cluster is not a member");
@@ -344,6 +343,7 @@ class MapStrategy final : public SpawnStrategy {
 
 constexpr std::string_view kMapKeys[] = {
 #define MOTET_PROPERTY(group, key, ...) key,
+#include "core/config/cluster_use.h"
 #include "core/data/properties.def"
 #undef MOTET_PROPERTY
 };

@@ -7,6 +7,7 @@
 #include "core/actor/mailbox_load.h"
 #include "core/actor/path.h"
 #include "core/base/random.h"
+#include "core/config/cluster_use.h"
 #include "core/load/load_meter.h"
 #include "core/load/load_table.h"
 #include "core/message/fields.h"
@@ -23,8 +24,7 @@ constexpr size_t kMaxOwnFigures = kMaxFigures - 3;
 class LoadActor final : public Behavior {
   public:
     explicit LoadActor(Cell &self)
-        : self_(self), system_(self.system()),
-          is_client_(!system_.config().list("cluster.client.initial-contacts").empty()),
+        : self_(self), system_(self.system()), is_client_(is_cluster_client(system_.config())),
           max_size_(std::min<size_t>(kMaxLoadGossip, system_.config().size("remote.max-frame-size") / 2)),
           random_(system_.secret_number()), table_(system_.uid()) {}
 

@@ -6,6 +6,7 @@
 
 #include "core/client/cluster_client.h"
 #include "core/client/receptionist.h"
+#include "core/config/cluster_use.h"
 #include "core/manage/metrics.h"
 #include "core/node/cluster_hooks.h"
 #include "core/node/modules.h"

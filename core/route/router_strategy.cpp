@@ -5,6 +5,7 @@
 #include "core/actor/context.h"
 #include "core/actor/polled_dispatcher.h"
 #include "core/actor/system.h"
+#include "core/config/cluster_use.h"
 #include "core/load/load_actor.h"
 #include "core/remote/placement.h"
 #include "core/route/router_actor.h"
@@ -91,7 +92,7 @@ Status check_cluster(const System &system, const RouterSettings &settings, const
     if (!settings.cluster) {
         return {};
     }
-    if (!system.config().boolean("cluster.enabled") || !system.config().boolean("remote.enabled")) {
+    if (!allows_cluster(system.config())) {
         return Status(Code::INVALID_STATE,
                       "props: router.cluster is on, but this node can be in no cluster: cluster.enabled or "
                       "remote.enabled is off");

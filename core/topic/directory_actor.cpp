@@ -5,6 +5,7 @@
 
 #include "core/actor/actor_timers.h"
 #include "core/actor/context.h"
+#include "core/config/cluster_use.h"
 #include "core/message/fields.h"
 #include "core/topic/listings.h"
 
@@ -28,7 +29,7 @@ class DirectoryActor final : public Behavior {
   public:
     DirectoryActor(Cell &self, Ptr<Switchboard> switchboard)
         : self_(self), system_(self.system()), switchboard_(std::move(switchboard)),
-          is_client_(!system_.config().list("cluster.client.initial-contacts").empty()),
+          is_client_(is_cluster_client(system_.config())),
           directory_(system_.uid(), is_client_,
                      std::min<size_t>(kMaxSubscriptionBytes,
                                       system_.config().size("remote.max-message-size") - kTopicUpdateOverhead)),
