@@ -70,7 +70,6 @@ class Directory {
     uint64_t version() const { return version_; }
     uint64_t version_of_all_members() const;  // the lowest own version that one of them has
     size_t max_size() const { return max_size_; }
-    const Members &members() const { return members_; }
     const Subscriptions &own() const { return own_; }
     const std::map<Address, Peer> &peers() const { return peers_; }
 

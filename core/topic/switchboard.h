@@ -7,7 +7,7 @@
 // To queue a message is much faster than to publish it. So once the queue is long, senders wait for the actor to empty
 // it. Requests that change nothing, such as GetListing, have their own queue, and do not close the switchboard.
 //
-// Knows: audiences. Must never know: the meaning of requests.
+// Knows: audiences, which requests change something. Must never know: how a request is served.
 #pragma once
 
 #include <atomic>

@@ -93,17 +93,6 @@ class DataCluster final : public TroubledCluster {
         return found;
     }
 
-    void start_client(uint8_t number) {
-        Config config;
-        for (const auto &[key, value] :
-             {std::pair("system.name", "Sim"), std::pair("log.level", "off"),
-              std::pair("cluster.client.initial-contacts", "motet.tcp://Sim@10.0.0.2:2551")}) {
-            EXPECT_TRUE(config.set(key, value).ok()) << key;
-        }
-        client_ = simulation.start(number, config).value();
-        furnish(number, client_->system());
-    }
-
     TraceContext trace;  // of the requests
     std::map<uint8_t, const DataReply *> seen;
     std::map<uint8_t, int> starts;
@@ -117,7 +106,6 @@ class DataCluster final : public TroubledCluster {
         seen[number] = &send(number, types::subscribe_data, "");
     }
 
-    Ptr<Node> client_;
     std::map<uint8_t, Ptr<Cell>> maps_;
     std::deque<DataReply> replies_;
 };

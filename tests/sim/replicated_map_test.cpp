@@ -46,18 +46,6 @@ class Board final : public TroubledCluster {
         put(number, "shared/" + std::to_string(random.below(5)), random.below(3) == 0 ? "" : note);
     }
 
-    // Starts a node that uses the cluster but is not a member.
-    void start_client(uint8_t number) {
-        Config config;
-        for (const auto &[key, value] :
-             {std::pair("system.name", "Sim"), std::pair("log.level", "off"),
-              std::pair("cluster.client.initial-contacts", "motet.tcp://Sim@10.0.0.2:2551")}) {
-            EXPECT_TRUE(config.set(key, value).ok()) << key;
-        }
-        client_ = simulation.start(number, config).value();
-        furnish(number, client_->system());
-    }
-
     void await_up(uint8_t number) {
         EXPECT_TRUE(simulation.scheduler.run_until(simulation.scheduler.now().mono + 120 * kSecond, [&] {
             const ClusterSnapshot snapshot = nodes[number]->cluster()->snapshot();
@@ -153,7 +141,6 @@ class Board final : public TroubledCluster {
         put(number, "here/" + std::to_string(life_), "x", true);
     }
 
-    Ptr<Node> client_;
     std::map<uint8_t, Ptr<Cell>> maps_;
     std::map<uint8_t, std::map<std::string, std::string>> seen_;
     std::map<uint8_t, std::map<std::string, std::string>> own_;  // of the current process

@@ -1,5 +1,7 @@
 #include "tests/sim/troubled_cluster.h"
 
+#include <stdexcept>
+
 namespace motet {
 
 TroubledCluster::TroubledCluster(uint64_t seed, uint8_t count, Settings settings)
@@ -24,6 +26,18 @@ void TroubledCluster::end_all() {
     for (uint8_t number = 1; number <= count_; ++number) {
         simulation.crash(number);
     }
+}
+
+void TroubledCluster::start_client(uint8_t number) {
+    Config config;
+    for (const auto &[key, value] : {std::pair("system.name", "Sim"), std::pair("log.level", "off"),
+                                     std::pair("cluster.client.initial-contacts", "motet.tcp://Sim@10.0.0.2:2551")}) {
+        if (const Status set = config.set(key, value); !set.ok()) {
+            throw std::invalid_argument(set.message());
+        }
+    }
+    client_ = simulation.start(number, config).value();
+    furnish(number, client_->system());
 }
 
 void TroubledCluster::start(uint8_t number) {

@@ -24,6 +24,9 @@ class TroubledCluster {
     // Ends the process of a node if there is one, and starts the next.
     void restart(uint8_t number);
 
+    // Starts a node that uses the cluster but is not a member.
+    void start_client(uint8_t number);
+
     // Restarts nodes that have ended because they were declared down. Returns false if there are none.
     bool restart_the_closed();
 
@@ -59,6 +62,7 @@ class TroubledCluster {
 
     const uint8_t count_;
     Settings settings_;
+    Ptr<Node> client_;
 };
 
 }  // namespace motet

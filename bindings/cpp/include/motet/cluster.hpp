@@ -229,11 +229,8 @@ inline std::map<std::string, MemberData> Cluster::data() const {
         const char *key = nullptr;
         for (std::int64_t entry = 0; (key = motet_cluster_state_data_key(state.get(), index, entry)) != nullptr;
              ++entry) {
-            motet_bytes_t *value = nullptr;
-            detail::check(motet_cluster_state_data(state.get(), index, key, &value));
-            const std::unique_ptr<motet_bytes_t, detail::FreeBytes> owner(value);
-            data[motet_cluster_state_address(state.get(), index)][key].assign(
-                reinterpret_cast<const char *>(motet_bytes_data(value)), motet_bytes_size(value));
+            data[motet_cluster_state_address(state.get(), index)][key] = detail::made_text(
+                [&](motet_bytes_t **out) { return motet_cluster_state_data(state.get(), index, key, out); });
         }
     }
     return data;

@@ -72,10 +72,6 @@ template <Sendable T> constexpr std::string_view codec_of() {
 // Whether the payload is the value of the only field.
 template <Sendable T> constexpr bool is_one_field() { return codec_of<T>() == "utf8" || codec_of<T>() == "raw"; }
 
-struct FreeBytes {
-    void operator()(motet_bytes_t *bytes) const { motet_bytes_free(bytes); }
-};
-
 // Converts bytes with a function of the C interface. Passes the result to use(), and returns what that returns.
 template <class Convert, class Use> auto converted(Convert *convert, Bytes bytes, Use &&use) {
     motet_bytes_t *out = nullptr;

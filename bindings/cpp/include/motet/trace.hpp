@@ -22,11 +22,15 @@ namespace motet {
 
 namespace detail {
 
+struct FreeBytes {
+    void operator()(motet_bytes_t *bytes) const { motet_bytes_free(bytes); }
+};
+
 // Calls a function of the C interface that makes bytes, and returns them as text.
 template <class Make> std::string made_text(Make &&make) {
     motet_bytes_t *out = nullptr;
     check(make(&out));
-    const std::unique_ptr<motet_bytes_t, void (*)(motet_bytes_t *)> made(out, motet_bytes_free);
+    const std::unique_ptr<motet_bytes_t, FreeBytes> made(out);
     return {reinterpret_cast<const char *>(motet_bytes_data(out)), motet_bytes_size(out)};
 }
 

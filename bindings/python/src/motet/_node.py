@@ -114,7 +114,7 @@ class Node:
                 f"{ActorRef(self, target)} asks itself with {self.codec.name(number)} while it handles a message: it takes the question "
                 "only after that. Tell it, or call the function that answers",
             )
-        trace = scope.trace if scope is not None and scope.node is self else None
+        trace = self.trace()
         correlation = next(self.numbers)
         future = self._asks[correlation] = asyncio.get_running_loop().create_future()
         try:
