@@ -71,7 +71,7 @@ func (p *poller) loop() {
 			}
 			p.overdue()
 			if alone = nil; p.enter() { // The sender often has another message soon.
-				count, alone = p.runner.turn(waitMilliseconds)
+				count, alone = p.runner.poll(waitMilliseconds)
 				<-p.waiters
 			}
 		}
@@ -86,7 +86,7 @@ func (p *poller) loop() {
 // wait waits for work in Go's network poller. It returns the results of actorRunner.turn.
 func (p *poller) wait() (count int64, alone *cell) {
 	err := p.connection.Read(func(uintptr) bool {
-		count, alone = p.runner.turn(0)
+		count, alone = p.runner.poll(0)
 		return count != 0
 	})
 	if err != nil {

@@ -51,8 +51,8 @@ type actorRunner struct {
 	spare  chan *batch
 }
 
-// poll creates the dispatcher of a system, and starts its actorRunner.
-func (s *System) poll() error {
+// startRunner creates the dispatcher of a system, and starts its actorRunner.
+func (s *System) startRunner() error {
 	var dispatcher uintptr
 	if err := takeError(raw.Dispatcher_new(s.handle, &dispatcher)); err != nil {
 		return err
@@ -79,9 +79,9 @@ func (s *System) poll() error {
 	return nil
 }
 
-// turn starts the ready work, for which it waits at most this number of milliseconds. It returns the number of
+// poll starts the ready work, for which it waits at most this number of milliseconds. It returns the number of
 // deliveries, or a negative number if the dispatcher is closed. For alone, see dispatch.
-func (p *actorRunner) turn(timeout int64) (count int64, alone *cell) {
+func (p *actorRunner) poll(timeout int64) (count int64, alone *cell) {
 	filled := p.take()
 	defer filled.release()
 	if count = raw.Dispatcher_poll(p.system.dispatcher, filled.handle, maxBatch, timeout); count > 0 {
@@ -90,9 +90,9 @@ func (p *actorRunner) turn(timeout int64) (count int64, alone *cell) {
 	return count, alone
 }
 
-// step is the turn in a test kit.
+// step polls once in a test kit.
 func (p *actorRunner) step() int64 {
-	count, alone := p.turn(0)
+	count, alone := p.poll(0)
 	if alone != nil {
 		p.system.executors.start(alone)
 	}

@@ -82,7 +82,7 @@ func Start(ctx context.Context, config Config) (*System, error) {
 	s.requests.init()
 	s.ctx.Context, s.cancel = context.WithCancel(ctx)
 	s.address = readText(func(buffer []byte) int64 { return raw.System_address(s.handle, buffer) })
-	if err := s.poll(); err != nil {
+	if err := s.startRunner(); err != nil {
 		s.cancel()
 		raw.System_free(s.handle)
 		endSigterm()
