@@ -45,7 +45,7 @@ type (
 
 // Props describes an actor.
 type Props struct {
-	// New creates an instance, at the start and at each restart. It runs in the goroutine of the actor. A singleton
+	// New creates an instance, at the start and at each restart. It runs like a handler of the actor. A singleton
 	// or partitions with neither New nor Type never run on this node: the node only sends messages to them.
 	New func() Actor
 	// Type is used if New is nil. It is the name of a type that is registered where the actor is created, in any

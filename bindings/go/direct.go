@@ -163,8 +163,8 @@ func sourceOf(sender *cell, trace *Trace) *source {
 	return &source{cell: sender, trace: trace}
 }
 
-// tell sends a direct message to this actor. It returns CodeOk, CodeMailboxFull or notDirect. teller is the actor
-// whose handler sends it, or nil.
+// tell sends a direct message to this actor. It returns CodeOk, CodeMailboxFull or notDirect. If a handler sends
+// it, teller is the actor of that handler. Otherwise teller is nil.
 func (c *cell) tell(teller *cell, from *source, message any) Code {
 	s := c.self.system
 	if c.state == nil || from.cell != nil && from.cell.self.system != s || from.trace.sampled() {

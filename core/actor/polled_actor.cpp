@@ -19,8 +19,8 @@ void PolledActor::open_direct(Cell &cell) {
     direct_.set(DirectState::kOpen);
 }
 
-// kMail is set after the push, and cleared before the actor becomes idle. So it is never missing while a message waits
-// whose sender has returned.
+// kMail is set after the push, and cleared before the actor becomes idle. So after push() has returned, the flag is
+// set for as long as the message waits.
 Mailbox::Pushed PolledActor::push(Inbox &inbox, Envelope *&envelope, bool bounded) {
     if (bounded && direct_.has(DirectState::kFull) && !inbox.mailbox().closed()) {
         return Mailbox::Pushed::full;

@@ -98,7 +98,7 @@ std::unique_ptr<PolledActor> PolledDispatcher::make_actor(Ptr<const Props> &prop
                                     [&own](const Ptr<const Props> &each) { return own->differ_only_in_number(*each); });
     if (equal != shared_props_.end()) {
         props = *equal;
-    } else if (!closed_ && own->differ_only_in_number(*own)) {
+    } else if (!closed_ && own->differ_only_in_number(*own)) {  // false for props that cannot be compared
         shared_props_.insert(shared_props_.begin(), own);
         shared_props_.resize(std::min(shared_props_.size(), kMostShared));
     }

@@ -141,7 +141,7 @@ class Nodes(Scratch):
         self.wait_up("one", 1)
 
     def start_pair(self):
-        """Starts two members, whose resolver decides nothing during a test. Returns both, by address."""
+        """Starts two members. Their resolver decides nothing during a test. Returns both, by address."""
         patient = {"cluster.downing.stable-after": "5m"}
         one, first = self.start_node("one", **patient)
         self.ask("one", "join", first)

@@ -51,7 +51,7 @@ typedef struct motet_batch motet_batch_t;
  *              Cancel the handler if the language can do this, and complete the actor as usual. correlation is the
  *              number of the actor
  *   TURN       no message, but handled and completed like one. It is the only delivery for its actor in a batch
- *   RECALL     the state of an actor has changed, whose turn the program may have. correlation is its number
+ *   RECALL     the state of an actor has changed. The program may have its turn. correlation is its number
  *
  * TURN and RECALL come only for actors with direct messages (motet/direct.h).
  *

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 
 
 class Scope(_native.ScopeBase):
-    """Sender and trace context (26 bytes, or None) of messages that are sent now. The sender belongs to node."""
+    """Sender and trace context (26 bytes, or None) of messages that are sent now. Only the trace belongs to node."""
 
     __slots__ = ()
 
