@@ -3,6 +3,7 @@
 #define _GNU_SOURCE
 #include "check.h"
 
+#include <glob.h>
 #include <netinet/in.h>
 #include <pthread.h>
 #include <signal.h>
@@ -17,8 +18,31 @@ static int32_t ignore(motet_context_t *context, const motet_message_t *message, 
     return MOTET_OK;
 }
 
+#ifdef __SANITIZE_ADDRESS__
+/* Returns how many threads of this process do not sleep, including the caller. */
+static int count_awake_threads(void) {
+    glob_t threads;
+    int awake = 0;
+    CHECK(glob("/proc/self/task/*/stat", 0, NULL, &threads) == 0);
+    for (size_t i = 0; i < threads.gl_pathc; i++) {
+        char state = 'S';
+        FILE *stat = fopen(threads.gl_pathv[i], "r");
+        if (stat != NULL) { /* otherwise the thread has ended */
+            awake += fscanf(stat, "%*d (%*[^)]) %c", &state) == 1 && state != 'S';
+            fclose(stat);
+        }
+    }
+    globfree(&threads);
+    return awake;
+}
+#endif
+
 /* Starts a child process. It ends with code 0 if no check fails in run(argument). */
 static pid_t start_child(void (*run)(void *argument), void *argument) {
+#ifdef __SANITIZE_ADDRESS__
+    /* A thread that is still starting can hold a lock of the sanitizer's allocator, which the child would inherit. */
+    CHECK_SOON(count_awake_threads() == 1 && count_awake_threads() == 1);
+#endif
     fflush(NULL);
     const pid_t child = fork();
     CHECK(child >= 0);
