@@ -75,8 +75,7 @@ void DeadMembers::follow_changes(Now now) {
 // vote.
 bool DeadMembers::is_next_instance_of(const Member &member) const {
     const UniqueAddress &self = node_.self();
-    const bool was_replaced = member.vote == Vote::successor || member.vote == Vote::expired;
-    if (!was_replaced || member.uid() == self.uid || !(member.node.address == self.address)) {
+    if (member.vote != Vote::successor || member.uid() == self.uid || !(member.node.address == self.address)) {
         return false;
     }
     return self.address.protocol == kIpcProtocol ||

@@ -1,5 +1,7 @@
 #include "core/cluster/downing_actions.h"
 
+#include <algorithm>
+
 namespace motet {
 
 void DowningActions::run(Now now, const View &found, bool misses_any) {
@@ -24,11 +26,14 @@ void DowningActions::carry_out(Now now, const SplitBrainResolver::Step &step) {
     }
 }
 
+// A next instance that this node does not know may have inherited the vote of such a member. That vote ends here, or a
+// side that misses the removal could count it later.
 void DowningActions::declare_down(Now now, const std::vector<uint64_t> &uids, const std::string &why) {
     std::string names;
     for (const uint64_t uid : uids) {
         Member downed = *node_.state().find(uid);
         downed.status = MemberStatus::down;
+        downed.vote = std::max(downed.vote, Vote::expired);
         names += (names.empty() ? "" : ", ") + downed.node.address.text();
         node_.state().apply(downed, now.mono);
         if (uid != node_.self().uid) {  // it may receive this, though this node receives nothing from it

@@ -40,7 +40,7 @@ constexpr bool takes_work(MemberStatus status) {
 enum class Vote : uint8_t {
     other_side,  // it may have been there until it was declared down
     successor,   // the side of the next instance at its address: it was here until that began
-    expired,     // for the other side again: that side may remove it as soon as all have seen this
+    expired,     // the other side for good: it may be removed as soon as all have seen this
     none         // it had begun to leave, and has counted for no side since then
 };
 

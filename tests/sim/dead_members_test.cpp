@@ -1,6 +1,7 @@
 // Members whose end is certain: they are removed at once, and no proof lets two sides continue.
 #include <gtest/gtest.h>
 
+#include <functional>
 #include <utility>
 
 #include "tests/sim/invariants.h"
@@ -167,6 +168,33 @@ TEST(DeadMembers, RestartedMembersAloneDoNotContinueBesideTheSurvivor) {
         simulation.kill(4, {0});
         cluster.run_for(150 * kSecond);
         EXPECT_TRUE(simulation.active(0) && simulation.agreed()) << "seed " << seed << "\n" << simulation.picture();
+    }
+}
+
+// Nodes 0 and 1 survive the same history. Node 1 misses the removal, loses node 0, and meets the new instances.
+TEST(DeadMembers, VoteOfAMemberThatWasDeclaredDownIsNotInheritedLater) {
+    for (uint64_t seed = 1; seed <= 6; ++seed) {
+        ClusterWithDeaths cluster(seed, 5);
+        ClusterSimulation &simulation = cluster.simulation;
+        const uint64_t replaced = cluster.uid(2);
+        const auto run_until = [&](const std::function<bool()> &condition) {
+            return simulation.scheduler.run_until(simulation.scheduler.now().mono + 10 * kSecond, condition);
+        };
+        simulation.network.split({0, 1}, {2, 3, 4});
+        simulation.settings().seeds = {simulation.address(4)};
+        for (uint32_t slot = 2; slot <= 3; ++slot) {
+            simulation.kill(slot, {0, 1}, 1500 * kMillisecond);
+            simulation.start(slot);
+        }
+        cluster.run_for(1400 * kMillisecond);
+        simulation.kill(4, {0, 1});
+        ASSERT_TRUE(run_until([&] { return cluster.machine(1).state().known(replaced)->gone(); }));
+        simulation.network.cut(0, 1);
+        ASSERT_TRUE(run_until([&] { return cluster.machine(0).state().was_removed(replaced); }));
+        simulation.network.mend_all();
+        simulation.network.split({0}, {1, 2, 3});
+        cluster.run_for(150 * kSecond);
+        EXPECT_TRUE(simulation.active(0) && !simulation.active(1)) << "seed " << seed << "\n" << simulation.picture();
     }
 }
 
