@@ -51,9 +51,9 @@ void Context::stash_or_drop() {
     }
 }
 
-void Context::drop(Code cause) {
+void Context::drop(Code cause, std::string_view why) {
     if (Envelope *copy = envelope_ ? envelope_->copy() : nullptr) {
-        system().dead_letters().take(copy, cause, cell_);
+        system().dead_letters().take(copy, cause, cell_, 0, why);
     }
 }
 

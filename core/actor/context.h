@@ -54,8 +54,8 @@ class Context {
     void stash_or_drop();  // it becomes a dead letter if the stash is full
     int64_t unstash_all();
 
-    // Makes the present message a dead letter.
-    void drop(Code cause);
+    // Makes the present message a dead letter. why: for its log line, and for the error of an ask.
+    void drop(Code cause, std::string_view why = {});
 
     // Describes the failure that the handler is about to return. Returns code.
     Code fail(Code code, std::string text);

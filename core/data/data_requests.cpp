@@ -36,6 +36,10 @@ Result<DataChange> read_change(TypeId type, Bytes body) {
     const Field &field = read.value();
     switch (type) {
     case types::add_to_counter:
+        if (!field.negative && field.integer > INT64_MAX) {
+            return Status(Code::INVALID, "an amount of " + std::to_string(field.integer) + "; accepted are " +
+                                             std::to_string(INT64_MIN) + " to " + std::to_string(INT64_MAX));
+        }
         return DataChange{.kind = Kind::add_to_counter, .amount = field.integer};
     case types::set_flag:
         return DataChange{.kind = field.integer != 0 ? Kind::switch_on : Kind::switch_off};

@@ -96,7 +96,7 @@ Status Quorums::on_fetch(const Exchange &fetch, ByteVector &answer) const {
     return {};
 }
 
-// A late answer is ignored.
+// A late answer is ignored. So is one from a node that counts as unreachable here, or has restarted since the question.
 Status Quorums::on_answer(uint64_t from, const Exchange &answer) {
     const auto question = questions_.find(answer.number);
     if (question == questions_.end()) {
@@ -106,7 +106,7 @@ Status Quorums::on_answer(uint64_t from, const Exchange &answer) {
     Running &running = running_.at(number);
     const auto found = running.steps.find(from);
     if (found == running.steps.end() || found->second.question != answer.number) {
-        return Status(Code::MALFORMED, "it answers a question to another node");
+        return {};
     }
     Step &step = found->second;
     Result<std::string> last = merge(answer.data);

@@ -6,6 +6,7 @@
 #include "core/actor/context.h"
 #include "core/actor/property_values.h"
 #include "core/base/json.h"
+#include "core/config/cluster_use.h"
 #include "core/data/copies.h"
 #include "core/data/data_requests.h"
 #include "core/data/entry_body.h"
@@ -200,8 +201,8 @@ void ReplicatedMap::exchange(Context &context, const Envelope &envelope) {
                                                                 : data_.receive(from, envelope.payload(), answer);
     if (!taken.ok()) {
         if (const std::optional<std::string> more = system_.log().admit("refused entries", system_.clock().mono())) {
-            system_.log().warning(self_.path() + " refuses what " + envelope.sender()->path() +
-                                  " tells: " + taken.message() + *more);
+            system_.log().warning(self_.path() + " has rejected a message from " + envelope.sender()->path() + ": " +
+                                  taken.message() + *more);
         }
         context.drop(taken.code());
     }
@@ -226,7 +227,7 @@ void ReplicatedMap::serve(Context &context, const Envelope &envelope) {
     if (!done.ok() && envelope.sender()) {
         (void)context.reply(types::failure, encode_failure(done.code(), done.message()));
     } else if (!done.ok()) {
-        context.drop(done.code());
+        context.drop(done.code(), done.message());
     }
 }
 
@@ -343,7 +344,6 @@ class MapStrategy final : public SpawnStrategy {
 
 constexpr std::string_view kMapKeys[] = {
 #define MOTET_PROPERTY(group, key, ...) key,
-#include "core/config/cluster_use.h"
 #include "core/data/properties.def"
 #undef MOTET_PROPERTY
 };

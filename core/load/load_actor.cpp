@@ -19,6 +19,7 @@ namespace {
 constexpr int64_t kLoadTimer = 1;
 constexpr size_t kLoadFanOut = 3;  // members that get a message in each interval
 constexpr size_t kMaxLoadWatches = 100'000;
+constexpr int kLoadPatience = 10;  // intervals in which a watched figure must get a value
 constexpr size_t kMaxOwnFigures = kMaxFigures - 3;
 
 class LoadActor final : public Behavior {
@@ -34,6 +35,7 @@ class LoadActor final : public Behavior {
     struct Watch {
         Ptr<Cell> watcher;
         std::map<std::string, int64_t> sent;
+        int patience = kLoadPatience;  // intervals until a warning; 0: there was one, or the figure has had a value
     };
 
     void follow_members();
@@ -44,6 +46,7 @@ class LoadActor final : public Behavior {
     Status set(const std::string &figure, const Field &value);
     Status watch(const std::string &figure, const Field &watcher);
     void notify_watchers();
+    void warn_if_unknown(const std::string &figure, Watch &watch, const FigureValues &values);
 
     Cell &self_;
     System &system_;
@@ -81,8 +84,8 @@ Code LoadActor::receive(Context &context, const Envelope &envelope) {
     default:
         return Code::UNHANDLED;
     }
-    if (Envelope *refused = done.ok() ? nullptr : envelope.copy()) {
-        system_.dead_letters().take(refused, done.code(), self_, 0, done.message());
+    if (!done.ok()) {
+        context.drop(done.code(), done.message());
     }
     return Code::OK;
 }
@@ -195,6 +198,7 @@ void LoadActor::notify_watchers() {
         const FigureValues values = table_.values_of(figure);
         const ByteVector payload = encode_loads(values);
         for (Watch &one : watches) {
+            warn_if_unknown(figure, one, values);
             if (one.sent != values.by_address && MailboxLoad(*one.watcher).is_writable(payload.size()) &&
                 one.watcher->tell(types::loads, payload, &self_, {}) == Code::OK) {
                 one.sent = values.by_address;
@@ -202,6 +206,19 @@ void LoadActor::notify_watchers() {
         }
     }
     std::erase_if(watches_, [](const auto &entry) { return entry.second.empty(); });
+}
+
+// A program can invent any name, so a wrong one shows only in this way.
+void LoadActor::warn_if_unknown(const std::string &figure, Watch &watch, const FigureValues &values) {
+    if (!values.by_address.empty() || LoadMeter::measures(figure)) {
+        watch.patience = 0;
+    } else if (watch.patience > 0 && !table_.members().empty() && --watch.patience == 0) {
+        if (const std::optional<std::string> more = system_.log().admit("figures", system_.clock().mono())) {
+            system_.log().warning(watch.watcher->path() + " uses the load figure \"" + figure +
+                                  "\", but no member has set it; the engine measures only cpu, memory and waiting" +
+                                  *more);
+        }
+    }
 }
 
 class LoadStarter final : public Extension {

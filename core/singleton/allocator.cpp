@@ -1,5 +1,6 @@
 #include "core/singleton/allocator.h"
 
+#include "core/actor/system.h"
 #include "core/base/hash.h"
 #include "core/singleton/families.h"
 
@@ -30,8 +31,8 @@ static std::vector<uint32_t> hashes_of_paths(const std::vector<std::string> &pat
 
 Allocator::Allocator(std::string path, Ptr<Cluster> cluster, Ptr<Handover> handover, const PartitionSettings &of)
     : path_(std::move(path)), cluster_(std::move(cluster)), handover_(std::move(handover)),
-      of_singleton_(of.count == 0), sends_only_(of.sends_only), family_(of.family), text_(describe_layout(of)),
-      participation_(Participation::in(path_, layout_for(of.count, text_))),
+      of_singleton_(of.count == 0), sends_only_(of.sends_only), role_(of.role), family_(of.family),
+      text_(describe_layout(of)), participation_(Participation::in(path_, layout_for(of.count, text_))),
       allocation_(participation_, of.role, static_cast<size_t>(of.count), *of.strategy, hashes_of_paths(of.family)) {}
 
 // A node that only sends has no record, so it is never a candidate.
@@ -74,6 +75,10 @@ Assignment Allocator::assignment(size_t number) {
 Assignment Allocator::look(size_t number) {
     const std::lock_guard lock(mutex_);
     const Assignment now = assignment(number);
+    if (now.owner) {
+        unowned_since_.reset();
+        has_warned_ = false;
+    }
     std::string mismatch = now.fits ? "" : describe_mismatch(*allocation_.overruled_by());
     if (mismatch != mismatch_) {
         mismatch_ = std::move(mismatch);
@@ -90,6 +95,37 @@ std::string Allocator::describe_mismatch(const Member &older) const {
             : count == 0 ? "a singleton"
                          : std::to_string(count)) +
            " on " + older.node.address.text() + ", which is older: this node has none until they are the same";
+}
+
+// At the start of a cluster, it is normal for some seconds.
+Nanos Allocator::warn_if_unowned(System &system) {
+    constexpr Nanos kUnownedPatience = 10 * kSecond;
+    const Nanos now = system.clock().mono();
+    {
+        const std::lock_guard lock(mutex_);
+        unowned_since_ = unowned_since_.value_or(now);
+        if (now < *unowned_since_ + kUnownedPatience) {
+            return *unowned_since_ + kUnownedPatience - now;
+        }
+        if (std::exchange(has_warned_, true)) {
+            return 0;
+        }
+    }
+    system.log().warning("messages for " + path_ + " have waited for " + std::to_string(kUnownedPatience / kSecond) +
+                         " s: " + describe_missing_owner());
+    return 0;
+}
+
+std::string Allocator::describe_missing_owner() const {
+    if (!cluster_->inspect([](const Membership &machine, Now) { return machine.state().own() && !machine.ended(); })) {
+        return "this node is not a member of a cluster";
+    }
+    std::string paths = family_.empty() ? path_ : "";
+    for (const std::string &path : family_) {
+        paths += (paths.empty() ? "" : " and ") + path;
+    }
+    return "no member that is up" + (role_.empty() ? "" : " and has the role \"" + role_ + "\"") + " has spawned " +
+           paths + " with a handler";
 }
 
 std::optional<Handover::Names> Allocator::ask_for(size_t number) {

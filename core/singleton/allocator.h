@@ -29,6 +29,9 @@ class Allocator final : public RefCounted {
     // Returns the node that must run one of them, and what this node must do.
     Assignment look(size_t number);
 
+    // Messages wait, and no member can run them. Logs a warning when that lasts. Returns when to call it again; 0: not.
+    Nanos warn_if_unowned(System &system);
+
     // Returns nothing if this node may not start a partition yet. Otherwise marks it as running here, and returns its
     // actors that can still run on other nodes. All others may start.
     std::optional<Handover::Names> ask_for(size_t number);
@@ -37,18 +40,22 @@ class Allocator final : public RefCounted {
     Status participate(uint32_t layout);
     Assignment assignment(size_t number) MOTET_REQUIRES(mutex_);
     std::string describe_mismatch(const Member &older) const;
+    std::string describe_missing_owner() const;
 
     const std::string path_;
     const Ptr<Cluster> cluster_;
     const Ptr<Handover> handover_;
     const bool of_singleton_;
     const bool sends_only_;
+    const std::string role_;
     const std::vector<std::string> family_;
     const std::string text_;  // the properties that must be equal on all nodes
     const Participation participation_;
     std::mutex mutex_;
     Allocation allocation_ MOTET_GUARDED_BY(mutex_);
-    std::string mismatch_ MOTET_GUARDED_BY(mutex_);  // the last value that handover_ got
+    std::string mismatch_ MOTET_GUARDED_BY(mutex_);                // the last value that handover_ got
+    std::optional<Nanos> unowned_since_ MOTET_GUARDED_BY(mutex_);  // with waiting messages
+    bool has_warned_ MOTET_GUARDED_BY(mutex_) = false;
 };
 
 // One partition, or the singleton, as seen by this node. If a partition moves and some of its actors do not end, only

@@ -3,7 +3,6 @@
 #include <unordered_map>
 
 #include "core/actor/actor_timers.h"
-#include "core/actor/ask.h"
 #include "core/actor/context.h"
 #include "core/actor/mailbox_load.h"
 #include "core/actor/path.h"
@@ -43,8 +42,8 @@ class Entities final : public Behavior {
     void look(Context &context);
     static void look_again(Context &context);
     Code pass_on(Context &context, const Envelope &envelope);
-    Ptr<Cell> make(Context &context, const Envelope &envelope, std::string_view key, const std::string &name);
-    void refuse(Context &context, const Envelope &envelope, std::string_view key, const std::string &name);
+    Ptr<Cell> make(Context &context, std::string_view key, const std::string &name);
+    void refuse(Context &context, std::string_view key, const std::string &name);
     Code tell_all(Context &context);
     void sweep(Context &context);
     void end(Entity &entity);
@@ -132,7 +131,7 @@ Code Entities::pass_on(Context &context, const Envelope &envelope) {
         return Code::OK;
     }
     if (found == entities_.end()) {
-        Ptr<Cell> made = make(context, envelope, *key, name);
+        Ptr<Cell> made = make(context, *key, name);
         if (!made) {
             return Code::OK;
         }
@@ -145,20 +144,20 @@ Code Entities::pass_on(Context &context, const Envelope &envelope) {
 }
 
 // Returns nothing for a key of another partition, which a Broadcast can contain. The message is then a dead letter.
-Ptr<Cell> Entities::make(Context &context, const Envelope &envelope, std::string_view key, const std::string &name) {
+Ptr<Cell> Entities::make(Context &context, std::string_view key, const std::string &name) {
     if (stable_hash(key) % static_cast<size_t>(settings_.count) != partition_->number) {
-        context.drop(Code::INVALID);
+        context.drop(Code::INVALID, "its key belongs to another partition");
         return {};
     }
     if (!check_actor_name(name).ok()) {
-        refuse(context, envelope, key, name);
+        refuse(context, key, name);
         return {};
     }
     Result<Ptr<Cell>> made =
         context.system().spawner().spawn_from(SpawnStage::composition, context.self(), entity_, ActorName::of(name));
     if (!made.ok()) {
         context.system().log().error(context.self().full_path() + ": " + made.status().message());
-        context.drop(made.status().code());
+        context.drop(made.status().code(), made.status().message());
         return {};
     }
     context.self().watch(*made.value());
@@ -178,7 +177,7 @@ static std::string beginning_of(std::string_view text) {
     return std::string(text.substr(0, size)) + "...";
 }
 
-void Entities::refuse(Context &context, const Envelope &envelope, std::string_view key, const std::string &name) {
+void Entities::refuse(Context &context, std::string_view key, const std::string &name) {
     const std::string text =
         context.self().full_path() + ": " +
         (key.empty() ? "the key is empty, and no actor can be named by it"
@@ -189,8 +188,7 @@ void Entities::refuse(Context &context, const Envelope &envelope, std::string_vi
             context.system().log().admit("bad keys", context.system().clock().mono())) {
         context.system().log().error(text + *more);
     }
-    (void)Ask::fail(envelope, Code::INVALID, text, &context.self());
-    context.drop(Code::INVALID);
+    context.drop(Code::INVALID, text);
 }
 
 // A message without a key goes to all existing entities. One that has ended meanwhile had received it, so no other one

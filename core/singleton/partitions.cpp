@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "core/actor/ask.h"
 #include "core/actor/context.h"
 #include "core/actor/path.h"
 #include "core/actor/system.h"
@@ -44,8 +43,7 @@ class PartitionsActor final : public Behavior {
         if (const Status status = share.ok() ? allocator_->set_share(share.value()) : std::move(share.status());
             !status.ok()) {
             report(context, status);
-            (void)Ask::fail(request, status.code(), status.message(), &context.self());
-            context.drop(status.code());
+            context.drop(status.code(), status.message());
         } else if (request.sender() && request.sender()->is_ask()) {
             (void)context.reply(types::partition_share, request.payload());
         }

@@ -1,7 +1,6 @@
 #include "core/singleton/singleton_actor.h"
 
 #include "core/actor/actor_timers.h"
-#include "core/actor/ask.h"
 #include "core/actor/context.h"
 #include "core/actor/path.h"
 #include "core/actor/stash.h"
@@ -45,7 +44,6 @@ class SingletonActor final : public Behavior {
     void hand_over(Context &context);
     Ref send_on(Context &context, const UniqueAddress &successor);
     void ended(Context &context);
-    void refuse(Context &context, const Envelope &envelope) const;
 
     const Ptr<Singletons> all_;
     const Ptr<Cluster> cluster_;
@@ -132,7 +130,7 @@ Code SingletonActor::receive(Context &context, const Envelope &envelope) {
     } else if (target_) {
         (void)context.forward(*target_);
     } else if (!refusal_.ok()) {
-        refuse(context, envelope);
+        context.drop(refusal_.code(), refusal_.message());  // its key can belong elsewhere in the cluster's layout
     } else {
         wait(context, envelope);
     }
@@ -176,6 +174,8 @@ void SingletonActor::follow(Context &context) {
         }
         target = remote_ || !waiting_ ? remote_ : find_remote(context);
         again = !target && waiting_ ? kAskAgain : 0;
+    } else if (!assignment.owner && assignment.fits && waiting_) {
+        again = partition_->allocator->warn_if_unowned(context.system());
     }
     stays_ = actor_ && !handed_over_at_ && is_own;
     refusal_ = why_not(context, assignment);
@@ -278,12 +278,6 @@ ActorPath SingletonActor::path_at(const Context &context, const Address &node) c
     ActorPath there = ActorPath::parse(context.self().path()).value();
     there.address = node;
     return there;
-}
-
-// Its key can belong to another partition in the layout of the cluster.
-void SingletonActor::refuse(Context &context, const Envelope &envelope) const {
-    (void)Ask::fail(envelope, refusal_.code(), refusal_.message(), &context.self());
-    context.drop(refusal_.code());
 }
 
 // A member that has seen the new owner sends no further messages. But its last ones use another lane than the gossip

@@ -17,8 +17,9 @@ using Values = std::map<std::string, int64_t>;
 // Each member has a worker. That of the last member needs ten times as long for a job.
 class Workers final : public TroubledCluster {
   public:
-    explicit Workers(uint64_t seed, uint8_t members = 3, const std::string &interval = "1s")
-        : TroubledCluster(seed, members, {{"cluster.load.interval", interval}}), slow_(members) {
+    explicit Workers(uint64_t seed, uint8_t members = 3, const std::string &interval = "1s", const char *log = "off")
+        : TroubledCluster(seed, members, {{"cluster.load.interval", interval}, {"log.category.system", log}}),
+          slow_(members) {
         start_all();
     }
     ~Workers() override { end_all(); }
@@ -173,6 +174,17 @@ TEST(Loads, FiguresSpreadAndEndWithTheirMember) {
     cluster.run_for(30 * kSecond);
     EXPECT_EQ(*on_member, expected);
     cluster.simulation.crash(99);
+}
+
+TEST(Loads, FigureThatNoMemberSetsIsReported) {
+    Workers cluster(1, 2, "1s", "warning");
+    testing::internal::CaptureStderr();
+    EXPECT_TRUE(cluster.spawn_router({{"router", "adaptive-group"}, {"router.figures", "cpu, gpu, typo"}}).ok());
+    cluster.set(2, "gpu", 1);
+    cluster.run_for(60 * kSecond);
+    const std::string log = testing::internal::GetCapturedStderr();
+    EXPECT_NE(log.find("figure \"typo\""), std::string::npos) << log;
+    EXPECT_EQ(log.find("figure"), log.rfind("figure")) << log;
 }
 
 TEST(Loads, InvalidFiguresAreDeadLetters) {

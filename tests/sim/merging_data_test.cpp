@@ -247,6 +247,16 @@ TEST(MergingData, ReadHasASizeLimit) {
     EXPECT_EQ(cluster.seen[1]->type, types::merged_data);
 }
 
+TEST(MergingData, RejectedTellLogsItsReason) {
+    DataCluster cluster(1, {{"log.category.actor", "info"}});
+    testing::internal::CaptureStderr();
+    const ByteVector request = encode_value([](BodyPacker &packer) { packer.pack_map(1).pack("key").pack("a/"); });
+    (void)cluster.nodes[1]->system().resolve("/user/data").value()->tell(types::remove_data, request, nullptr, {});
+    cluster.run_for(kSecond);
+    const std::string log = testing::internal::GetCapturedStderr();
+    EXPECT_NE(log.find("without a slash at the end"), std::string::npos) << log;
+}
+
 TEST(MergingData, InvalidRequestFailsAndChangesNothing) {
     DataCluster cluster(1, {{"remote.max-message-size", "4KiB"}});
     const auto code = [&](const DataReply &reply) { return cluster.await(reply).code(); };
@@ -255,6 +265,7 @@ TEST(MergingData, InvalidRequestFailsAndChangesNothing) {
     }
     EXPECT_EQ(code(cluster.count(1, "n", 1, "most")), Code::INVALID);
     EXPECT_EQ(code(cluster.send(1, types::add_to_counter, "n")), Code::MALFORMED);
+    EXPECT_EQ(code(cluster.send(1, types::add_to_counter, "n", "", "amount", uint64_t{1} << 63)), Code::INVALID);
     EXPECT_EQ(code(cluster.send(1, types::add_to_set, "s", "", "element", std::string("\xff"))), Code::INVALID);
     EXPECT_EQ(code(cluster.send(1, types::add_to_set, "s", "", "element", std::string(1025, 'x'))), Code::TOO_LARGE);
     EXPECT_EQ(code(cluster.send(1, types::set_register, "r", "", "value", std::string(4000, 'x'))), Code::TOO_LARGE);

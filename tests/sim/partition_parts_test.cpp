@@ -21,7 +21,9 @@ class CartCluster final : public TroubledCluster {
   public:
     static constexpr uint8_t kNodes = 3;
 
-    explicit CartCluster(uint64_t seed) : TroubledCluster(seed, kNodes) { start_all(); }
+    explicit CartCluster(uint64_t seed, Settings settings = {}) : TroubledCluster(seed, kNodes, std::move(settings)) {
+        start_all();
+    }
     ~CartCluster() override { end_all(); }
 
     Result<Ptr<Cell>> spawn(uint8_t number, const std::string &name, Properties properties, bool has_handler = true) {
@@ -171,6 +173,26 @@ TEST(PartitionParts, NodeWithoutAHandlerOnlySends) {
     }
 }
 
+TEST(PartitionParts, WarnsOnceIfNoMemberCanRunThem) {
+    CartCluster cluster(1, {{"log.category.singleton", "warning"}});
+    const auto log_after_messages = [&](const char *name, const Properties &properties, bool has_handler) {
+        const Ptr<Cell> partitions = cluster.spawn(1, name, properties, has_handler).value();
+        testing::internal::CaptureStderr();
+        for (int key = 0; key < 30; ++key) {
+            (void)partitions->tell(types::child_envelope, CartCluster::envelope(key, "cart"), nullptr, {});
+        }
+        cluster.run_for(60 * kSecond);
+        const std::string log = testing::internal::GetCapturedStderr();
+        EXPECT_EQ(log.find("have waited"), log.rfind("have waited")) << log;
+        return log;
+    };
+    EXPECT_EQ(log_after_messages("shop", {}, true), "");
+    EXPECT_PRED2(has_part, log_after_messages("sends", {}, false), "has spawned /user/sends with a handler");
+    EXPECT_PRED2(has_part, log_after_messages("gpu", {{"partitions.role", "gpu"}}, true), "has the role \"gpu\"");
+    EXPECT_PRED2(has_part, log_after_messages("a", {{"partitions.family", "/user/a, /user/b"}}, true),
+                 "has spawned /user/a and /user/b");
+}
+
 TEST(PartitionParts, FamilyIsPlacedTogether) {
     for (const char *const strategy : {"balanced", "stable"}) {
         CartCluster cluster(1);
@@ -215,7 +237,7 @@ TEST(PartitionParts, AskForAShareGetsItOrTheReason) {
     const ByteVector valid = share_request(5, "1");
     EXPECT_EQ(cluster.ask(*shop, types::set_partition_share, valid), std::string(valid.begin(), valid.end()));
     EXPECT_EQ(cluster.ask(*shop, types::set_partition_share, share_request(5, "12")),
-              "partitions.preferred: there is no partition 12; use 0 to 11");
+              "ask to " + shop->path() + ": partitions.preferred: there is no partition 12; use 0 to 11");
 }
 
 struct WrapperKeys {

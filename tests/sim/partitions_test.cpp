@@ -351,7 +351,7 @@ TEST(Partitions, AreOnlyWhereTheyAreDividedAsOnTheOldest) {
     }
     const auto [answer, time] = bank.ask(4, 1);
     EXPECT_EQ(answer.code(), Code::INCOMPATIBLE);
-    EXPECT_EQ(answer.message().find(reason), 0u) << answer.message();
+    EXPECT_NE(answer.message().find(reason), std::string::npos) << answer.message();
     EXPECT_LT(time, kSecond);
 
     bank.end_part(4);

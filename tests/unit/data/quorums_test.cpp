@@ -87,8 +87,8 @@ TEST(Quorums, MalformedMessageIsRefused) {
     EXPECT_FALSE(accepts(2, {Exchange::Kind::put, question, {}}));
     EXPECT_FALSE(accepts(2, {Exchange::Kind::fetch, 1, Part::with_number(ByteVector(), 1)}));
     EXPECT_FALSE(accepts(2, {Exchange::Kind::more, question, {}}));
-    EXPECT_FALSE(accepts(3, {Exchange::Kind::done, question, {}})) << "the question went to node 2";
-    EXPECT_TRUE(quorums.take_outcomes(3).empty());
+    EXPECT_TRUE(accepts(3, {Exchange::Kind::done, question, {}}));
+    EXPECT_TRUE(quorums.take_outcomes(3).empty()) << "the question went to node 2";
     EXPECT_TRUE(accepts(2, {Exchange::Kind::done, question, {}}));
     EXPECT_EQ(quorums.take_outcomes(3).size(), 1u);
 }
