@@ -10,8 +10,9 @@ namespace motet {
 
 class PathProvider : public Extension {
   public:
-    // Returns the receiver at an exact path of this node; nullptr if it has none. Can be called from any thread.
-    virtual Ref find(System &system, const ActorPath &path) = 0;
+    // Returns the receiver at a path of this node; nullptr if the path is not below its names. Can be called from any
+    // thread. Errors: BAD_NAME.
+    virtual Result<Ref> find(System &system, const ActorPath &path) = 0;
 };
 
 }  // namespace motet

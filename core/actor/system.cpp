@@ -142,10 +142,10 @@ Result<Ref> System::resolve(const ActorPath &path) {
         if (!found.empty() && (path.incarnation == 0 || found[0]->incarnation() == path.incarnation)) {
             return std::move(found[0]);
         }
-        if (PathProvider *provider = extensions_.find<PathProvider>()) {
-            if (Ref provided = provider->find(*this, path)) {
-                return provided;
-            }
+    }
+    if (PathProvider *provider = extensions_.find<PathProvider>()) {
+        if (Result<Ref> provided = provider->find(*this, path); !provided.ok() || provided.value()) {
+            return provided;
         }
     }
     return Ref(make_counted<Selection>(*this, path.elements, path.incarnation));

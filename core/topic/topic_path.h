@@ -3,7 +3,6 @@
 // Knows: the form of these paths. Must never know: subscribers.
 #pragma once
 
-#include <optional>
 #include <string>
 #include <string_view>
 
@@ -24,8 +23,11 @@ struct TopicPath {
     std::string name;  // without the option
     Option option = Option::none;
 
-    // Returns nothing for the path of anything else.
-    static std::optional<TopicPath> from(const ActorPath &path);
+    // Returns whether a path begins with /topics or /services.
+    static bool is_meant(const ActorPath &path);
+
+    // REQUIRES: is_meant(path). Errors: BAD_NAME.
+    static Result<TopicPath> from(const ActorPath &path);
 
     // Returns the path with its option.
     std::string text() const;

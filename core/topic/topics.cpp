@@ -65,12 +65,18 @@ class Topics final : public PathProvider {
     void close(Nanos) override { switchboard_->close(*system_); }
 
     // Updates are sent to "/topics", because messages to /system share a connection with the heartbeats.
-    Ref find(System &system, const ActorPath &path) override {
+    Result<Ref> find(System &system, const ActorPath &path) override {
         if (path.elements.size() == 1 && path.elements[0] == kDirectoryElement && path.incarnation == 0) {
-            return directory_actor(system, switchboard_);
+            return Ref(directory_actor(system, switchboard_));
         }
-        std::optional<TopicPath> topic = TopicPath::from(path);
-        return topic ? Ref(make_counted<TopicRef>(system, switchboard_, std::move(*topic))) : Ref();
+        if (!TopicPath::is_meant(path)) {
+            return Ref();
+        }
+        Result<TopicPath> topic = TopicPath::from(path);
+        if (!topic.ok()) {
+            return std::move(topic.status());
+        }
+        return Ref(make_counted<TopicRef>(system, switchboard_, std::move(topic.value())));
     }
 
   private:

@@ -46,6 +46,18 @@ static void subscribers_receive_messages(void) {
     probe_free(readers[1]);
 }
 
+static void invalid_names_are_rejected_with_their_rule(void) {
+    motet_system_t *system = start_system(NULL);
+    motet_ref_t *ref = NULL;
+    char long_path[300];
+    snprintf(long_path, sizeof long_path, "/topics/%0250d", 0);
+    CHECK_ERROR(MOTET_E_BAD_NAME, "accepts 255", motet_system_ref(system, long_path, &ref));
+    CHECK_ERROR(MOTET_E_BAD_NAME, "no wildcards", motet_system_ref(system, "/topics/news/*", &ref));
+    CHECK_ERROR(MOTET_E_BAD_NAME, "accepts ;required", motet_system_ref(system, "/topics/news;requierd", &ref));
+    CHECK_ERROR(MOTET_E_BAD_NAME, "needs a name", motet_system_ref(system, "/services", &ref));
+    end_system(system);
+}
+
 static void loads_can_be_read(void) {
     motet_system_t *system = start_system("cluster.load.interval", "1s", NULL);
     motet_ref_t *load = ref_at(system, "/system/load");
@@ -62,6 +74,7 @@ static void loads_can_be_read(void) {
 }
 
 int main(int argc, char **argv) {
-    static const test_t tests[] = {TEST(subscribers_receive_messages), TEST(loads_can_be_read)};
+    static const test_t tests[] = {TEST(subscribers_receive_messages), TEST(invalid_names_are_rejected_with_their_rule),
+                                   TEST(loads_can_be_read)};
     return run_tests(tests, sizeof tests / sizeof *tests, argc, argv);
 }
