@@ -32,6 +32,7 @@ class ControlPort final : private TransportSink {
     void inbound_refused(const std::string &description) override { warn("refused " + description); }
     bool has_hello(InboundId) const override { return false; }  // so every connection ends after a while
     void identities_read(const Status &status) override;
+    void identities_expire(const std::string &warning) override { log_.warning(warning); }
     Nanos work(Now) override { return INT64_MAX; }
 
     const ControlService service_;

@@ -24,7 +24,8 @@ Status failure_of_event(const RemoteControl &target, const zmq::message_t &event
         return {Code::NOT_FOUND, prefix + "no node listens there"};
     }
     if (kind == ZMQ_EVENT_HANDSHAKE_FAILED_AUTH) {
-        return {Code::UNTRUSTED, prefix + "the key in \"" + target.key_file + "\" is not in control.operators-file"};
+        return {Code::UNTRUSTED, prefix + "the key in \"" + target.key_file +
+                                     "\" is not in control.operators-file, or this is not the control.port"};
     }
     return {Code::UNTRUSTED, prefix + "the connection was closed; is \"" + target.node_key_file +
                                  "\" the public key of this node, and is this its control.port?"};

@@ -1,5 +1,7 @@
 #include "core/remote/authorized_keys.h"
 
+#include <algorithm>
+
 #include "core/remote/guarded_file.h"
 
 namespace motet {
@@ -16,11 +18,29 @@ bool AuthorizedKeys::is_due(Nanos now) const {
     return retry_ ? now >= *retry_ : seconds_since_1970() >= validity_.until;
 }
 
+static std::optional<int64_t> next_warning(const ListValidity &validity) {
+    const int64_t quarter = (validity.until - seconds_since_1970()) / 4;
+    return validity.until != ListValidity().until && quarter > 0 ? std::optional(validity.until - quarter)
+                                                                 : std::nullopt;
+}
+
+std::optional<std::string> AuthorizedKeys::take_expiry_warning() {
+    if (!warn_at_ || seconds_since_1970() < *warn_at_) {
+        return std::nullopt;
+    }
+    warn_at_ = next_warning(validity_);
+    const int64_t left = std::max<int64_t>(validity_.until - seconds_since_1970(), 0);
+    return settings_.list_setting + ": the list in use expires in " +
+           (left < 2 * 3600 ? std::to_string(left) + " s" : std::to_string(left / 3600) + " hours") +
+           ", and no node is authorized after that; sign a new one";
+}
+
 Status AuthorizedKeys::reload(Nanos now) {
     const bool is_void = has_lost_its_authority();
     if (is_void) {  // a stolen key may have signed it, with any serial number and expiry
         peers_ = {};
         validity_ = {};
+        warn_at_.reset();
         signed_list_.clear();
     }
     if (Status result = read(); !result.ok()) {
@@ -54,6 +74,9 @@ Status AuthorizedKeys::read() {
                 settings_.list_setting + ": \"" + settings_.authorized_keys_file + "\", " + peers.status().message()};
     }
     peers_ = std::move(peers.value());
+    if (validity.value().until != validity_.until) {
+        warn_at_ = next_warning(validity.value());
+    }
     validity_ = validity.value();
     signed_list_ = settings_.authority_file.empty() ? "" : text.value();
     retry_.reset();

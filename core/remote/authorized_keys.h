@@ -29,6 +29,10 @@ class AuthorizedKeys {
     // Returns whether to call reload() although no file has changed.
     bool is_due(Nanos now) const;
 
+    // Returns a warning when a quarter of the list's remaining time is left, then when a quarter of that is left, and
+    // so on.
+    std::optional<std::string> take_expiry_warning();
+
   private:
     Result<KeyAuthority> read_authority() const;
     bool has_lost_its_authority() const;
@@ -36,9 +40,10 @@ class AuthorizedKeys {
 
     const CurveSettings &settings_;
     PeerKeys peers_;
-    ListValidity validity_;       // of peers_
-    std::string signed_list_;     // the text of peers_, if an authority has signed it
-    std::optional<Nanos> retry_;  // set while the list has expired, because the clock may be wrong
+    ListValidity validity_;           // of peers_
+    std::string signed_list_;         // the text of peers_, if an authority has signed it
+    std::optional<int64_t> warn_at_;  // in seconds since 1970
+    std::optional<Nanos> retry_;      // set while the list has expired, because the clock may be wrong
 };
 
 }  // namespace motet

@@ -139,6 +139,7 @@ void Peer::reset(const std::string &reason) {
     constexpr Nanos kLastReplies = 2 * kSecond;
     connection.close();
     receiver.reader().drop_incomplete();
+    queue.set_reason(reason);
     connection.refuse_messages();
     const Code refusal = queue.refusal();
     connection.drop(refusal == Code::OK ? Code::UNREACHABLE : refusal);

@@ -50,7 +50,7 @@ bool RemoteRef::goes_in_pieces(size_t size) {
 
 Code RemoteRef::give_up(Envelope *envelope, Code cause) {
     const uint64_t limit = cause == Code::TOO_LARGE ? peer_->queue.large().settings().max_message : 0;
-    std::string why;
+    std::string why = peer_->queue.explain(cause);
     if (cause == Code::UNREACHABLE) {
         (void)if_memory_allows([&] { why = "no node answers at " + peer_->text; });
     }

@@ -195,4 +195,6 @@ void RemotingSink::identities_read(const Status &status) {
     }
 }
 
+void RemotingSink::identities_expire(const std::string &warning) { node_.system.log().warning(warning); }
+
 }  // namespace motet

@@ -97,6 +97,22 @@ void SendQueue::refuse(Code refusal) {
     }
 }
 
+void SendQueue::set_reason(const std::string &reason) {
+    const std::lock_guard lock(reason_mutex_);
+    reason_ = reason;
+}
+
+std::string SendQueue::explain(Code cause) const {
+    std::string why;
+    (void)if_memory_allows([&] {
+        const std::lock_guard lock(reason_mutex_);
+        if ((cause == Code::GATED || cause == Code::QUARANTINED) && !reason_.empty()) {
+            why = std::string(code_text(cause)) + ": " + reason_;
+        }
+    });
+    return why;
+}
+
 void SendQueue::reset_tables() {
     for (OutboundLane &lane : lanes_) {
         lane.reset_tables();
@@ -109,7 +125,7 @@ void SendQueue::drop(wire::Lane which, const OutboundLane::Frame *taken, Code ca
 
 void SendQueue::drop_large(Code cause) {
     large_.drop([&](Envelope *envelope, const ActorRef &target) {
-        peer_.system->dead_letters().take(envelope, cause, target);
+        peer_.system->dead_letters().take(envelope, cause, target, 0, explain(cause));
     });
 }
 
@@ -133,7 +149,7 @@ void SendQueue::drop_message(const OutboundLane::Dropped &message, Code cause) {
                        TraceContext::from_bytes(message.trace.data(), message.trace.size()));
     if (envelope != nullptr) {
         envelope->set_hops(Hops::from_text(message.hops));
-        system.dead_letters().take(envelope, cause, peer_.text + message.target);
+        system.dead_letters().take(envelope, cause, peer_.text + message.target, 0, explain(cause));
     } else {
         system.dead_letters().count(cause, 1);
     }

@@ -6,7 +6,9 @@
 
 #include <array>
 #include <atomic>
+#include <mutex>
 
+#include "core/base/lock_check.h"
 #include "core/remote/large_sender.h"
 #include "core/remote/outbound_lane.h"
 #include "core/remote/peer_settings.h"
@@ -52,6 +54,10 @@ class SendQueue {
     void refuse(Code refusal);
     Code refusal() const { return refusal_; }
 
+    // Notes why the association has ended. explain() returns more detail than the cause of a dead letter, or nothing.
+    void set_reason(const std::string &reason);
+    std::string explain(Code cause) const;
+
     // Whether a message was refused, so that the association must probe for the peer.
     bool is_wanted() const { return wanted_; }
     void clear_wanted() { wanted_ = false; }
@@ -76,6 +82,8 @@ class SendQueue {
     WritableWaiters waiters_;
     std::atomic<Code> refusal_{Code::OK};
     std::atomic<bool> wanted_{false};
+    mutable std::mutex reason_mutex_;
+    std::string reason_ MOTET_GUARDED_BY(reason_mutex_);
 };
 
 }  // namespace motet

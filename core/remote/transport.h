@@ -62,6 +62,9 @@ class TransportSink {
     // are unchanged.
     virtual void identities_read(const Status & /*status*/) {}
 
+    // The identities of peers will expire soon. warning: a line for the log.
+    virtual void identities_expire(const std::string & /*warning*/) {}
+
     // Called after wake(), and at the deadline. Returns the next deadline, in monotonic time.
     virtual Nanos work(Now now) = 0;
 };

@@ -110,6 +110,9 @@ Nanos ZmqTransport::turn() {
         if (curve_->needs_reload(begin.mono)) {
             (void)reload_identities();  // the sink receives the result
         }
+        if (const std::optional<std::string> warning = curve_->take_expiry_warning()) {
+            sink_->identities_expire(*warning);
+        }
     }
     connector_.receive(begin, *sink_);
     report_ended_processes(begin);

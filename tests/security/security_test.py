@@ -286,7 +286,8 @@ class Authority(Scratch):
     def test_an_expired_list_authorizes_no_node_until_it_is_renewed(self):
         self.publish(self.signed(self.lines))
         log = self.start_cluster()
-        self.publish(self.signed(self.lines, serial=2, seconds=6))
+        self.publish(self.signed(self.lines, serial=2, seconds=12))
+        self.await_line(log, "the list in use expires in")
         self.await_line(log, "the list in use has expired")
         self.wait_for("one", lambda members: len(members) == 1, "unreachable")
         self.publish(self.signed(self.lines, serial=3))
