@@ -26,8 +26,10 @@ Result<Found> find(std::string_view key) {
     auto parts = split_key(key);
     const Setting *setting = parts ? find_setting(*parts) : nullptr;
     if (setting == nullptr) {
+        const std::optional<std::string_view> nearest = nearest_key(key);
         return Status(Code::UNKNOWN_KEY,
-                      "unknown key " + quoted(key) + "; did you mean " + quoted(nearest_key(key)) + "?");
+                      "unknown key " + quoted(key) + "; " +
+                          (nearest ? "did you mean " + quoted(*nearest) + "?" : kWhereKeysAreListed));
     }
     if (is_open(*setting)) {  // one canonical key, with or without quotes in the input
         const auto count = static_cast<size_t>(std::count(setting->key.begin(), setting->key.end(), '.')) + 1;

@@ -16,7 +16,7 @@ namespace motet {
 
 class Config {
   public:
-    // Errors: UNKNOWN_KEY with the most similar key, or BAD_VALUE with the accepted values. An error changes nothing.
+    // Errors: UNKNOWN_KEY with a similar key, if any, or BAD_VALUE with the accepted values. An error changes nothing.
     Status set(std::string_view key, std::string_view value);
 
     // Returns the value as text, or the default. Errors: UNKNOWN_KEY.

@@ -58,8 +58,10 @@ Status Config::load_environment() {
         std::string key = key_of(text.substr(kPrefix.size(), equals - kPrefix.size()));
         Status status = changed.set(key, text.substr(std::min(equals + 1, text.size())));
         if (status.code() == Code::UNKNOWN_KEY) {
-            return {Code::UNKNOWN_KEY, "environment variable " + variable + ": unknown key \"" + key +
-                                           "\"; did you mean " + variable_of(nearest_key(key)) + "?"};
+            const std::optional<std::string_view> nearest = nearest_key(key);
+            return {Code::UNKNOWN_KEY,
+                    "environment variable " + variable + ": unknown key \"" + key + "\"; " +
+                        (nearest ? "did you mean " + variable_of(*nearest) + "?" : kWhereKeysAreListed)};
         }
         if (!status.ok()) {
             return {status.code(), "environment variable " + variable + ": " + status.message()};

@@ -85,14 +85,15 @@ const Setting *find_setting(const std::vector<std::string> &parts) {
     return found == std::end(kSettings) ? nullptr : &*found;
 }
 
-std::string_view nearest_key(std::string_view key) {
+std::optional<std::string_view> nearest_key(std::string_view key) {
     // No key is longer than this. The limit also limits the time for any input.
     key = key.substr(0, 256);
     auto nearest =
         std::min_element(std::begin(kSettings), std::end(kSettings), [&](const Setting &a, const Setting &b) {
             return distance(a.key, key) < distance(b.key, key);
         });
-    return nearest->key;
+    const bool is_similar = distance(nearest->key, key) <= std::max<size_t>(2, key.size() / 4);
+    return is_similar ? std::optional(nearest->key) : std::nullopt;
 }
 
 }  // namespace motet

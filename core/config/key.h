@@ -23,7 +23,10 @@ constexpr bool is_open(const Setting &setting) { return setting.key.ends_with('>
 // Returns the setting of a key, also if the key contains a name of the user; nullptr if there is none.
 const Setting *find_setting(const std::vector<std::string> &parts);
 
-// Returns the most similar key of the table.
-std::string_view nearest_key(std::string_view key);
+// Returns the most similar key of the table; nothing if none is similar.
+std::optional<std::string_view> nearest_key(std::string_view key);
+
+// Ends the error for an unknown key without a similar one.
+constexpr const char *kWhereKeysAreListed = "docs/configuration.md lists all keys";
 
 }  // namespace motet
