@@ -244,6 +244,11 @@ motet_error_t *motet_cluster_down(motet_system_t *system, const char *address) {
 
 motet_error_t *motet_cluster_wait_up(motet_system_t *system, int64_t timeout_ms) {
     return guard([&]() -> Status {
+        if (const Ptr<Node> node = systems().find(system); node && node->closed() && node->cluster()) {
+            if (Status ended = node->cluster()->wait_up(0); ended.code() == Code::JOIN_REFUSED) {
+                return ended;  // the refusal has closed it
+            }
+        }
         Result<Ptr<Cluster>> cluster = find_cluster(system);
         return cluster.ok() ? cluster.value()->wait_up(from_milliseconds(timeout_ms)) : std::move(cluster.status());
     });

@@ -6,7 +6,7 @@ import pytest
 from conftest import until
 
 import motet
-from motet.testkit import Probe
+from motet.testkit import Probe, TestKit
 
 REMOTE = {"log.level": "off", "remote.host": "127.0.0.1", "cluster.seed-contact-timeout": "200ms"}
 
@@ -130,8 +130,23 @@ def test_a_refused_node_is_told_why():
                 with pytest.raises(motet.Error, match="remote.cookie") as refused:
                     await other.cluster.wait_up(timeout=60)
                 assert refused.value.code is motet.Code.JOIN_REFUSED
+                with pytest.raises(motet.Error, match="remote.cookie"):
+                    await other.ref(first.address + "/user/any").ask(motet.GetListing(), timeout=60)
 
     run(main)
+
+
+def test_a_node_that_has_ended_still_says_why_it_was_refused():
+    async def story():
+        async with motet.System({"log.level": "off", "cluster.compatibility.value.schema": "1"}) as first:
+            first.cluster.join(first.address)
+            settings = {"log.level": "off", "cluster.compatibility.value.schema": "2", "cluster.seed-nodes": first.address}
+            other = motet.System(settings)
+            await asyncio.sleep(60)
+            with pytest.raises(motet.Error, match="schema"):
+                await other.cluster.wait_up()
+
+    TestKit().run(story())
 
 
 def test_a_port_in_use_is_named():
