@@ -216,9 +216,21 @@ def test_await_until_passes_the_time_of_a_kit():
     assert 25 <= kit.now < 26
 
 
+def test_await_until_says_why_it_gave_up():
+    async def story():
+        with pytest.raises(AssertionError, match="its first call has not returned"):
+            await await_until(asyncio.Event().wait, within=10)
+        with pytest.raises(AssertionError, match="its last result was None"):
+            await await_until(lambda: None, within=10)
+        with pytest.raises(TimeoutError):
+            await await_until(lambda: asyncio.wait_for(asyncio.Event().wait(), 1), within=10)
+
+    TestKit().run(story())
+
+
 def test_a_process_kit_kills_its_nodes_at_the_end():
     with ProcessKit(2) as kit:
-        kit.start(1, "sleep 600")
+        kit.start(1, ["sleep", "600"])
         with pytest.raises(motet.Error, match="node 1 runs"):
             kit.start(1, "sleep 600")
         assert kit.status(1, 2) == "no answer"

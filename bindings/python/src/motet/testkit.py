@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import inspect
+import shlex
 from collections.abc import Callable, Coroutine, Iterable
 from typing import Any, TypeVar, overload
 
@@ -113,13 +114,16 @@ class ProcessKit:
         for node in range(1, self._size + 1):
             self.kill(node)
 
-    def start(self, node: int, command: str) -> None:
-        """Starts the process of a node. The command is quoted as in a shell, but nothing is expanded."""
-        _native.process_kit_start(self._kit, node, command)
+    def start(self, node: int, command: str | Iterable[str]) -> None:
+        """Starts the process of a node.
+
+        The command is a list of words, or one text. A text is quoted as in a shell, but nothing is expanded.
+        """
+        _native.process_kit_start(self._kit, node, command if isinstance(command, str) else shlex.join(command))
 
     def kill(self, node: int) -> None:
         """Ends the process of a node with SIGKILL. It can start again at the same address."""
-        _check(_native.process_kit_kill(self._kit, node))
+        _check_node(_native.process_kit_kill(self._kit, node))
 
     def address(self, node: int) -> str:
         """Returns the address of a node, also before its start."""
@@ -135,11 +139,11 @@ class ProcessKit:
 
     def block(self, node: int, other: int) -> None:
         """Blocks the network between two nodes. Data that they send waits until `heal`."""
-        _check(_native.process_kit_block(self._kit, node, other))
+        _check_node(_native.process_kit_block(self._kit, node, other))
 
     def partition(self, nodes: Iterable[int]) -> None:
         """Creates a network partition: blocks the network between these nodes and all others."""
-        _check(_native.process_kit_partition(self._kit, nodes))
+        _check_node(_native.process_kit_partition(self._kit, nodes))
 
     def heal(self) -> None:
         """Repairs the network between all nodes."""
@@ -147,9 +151,13 @@ class ProcessKit:
 
 
 def _of_node(text: str) -> str:
-    if not text:
-        raise make_error(Code.INVALID, "the kit has no such node")
+    _check_node(Code.OK if text else Code.INVALID)
     return text
+
+
+def _check_node(code: int) -> None:
+    if code != 0:
+        raise make_error(code, "the kit has no such node; its nodes have the numbers from 1 to its size")
 
 
 def _check(code: int) -> None:
@@ -161,21 +169,25 @@ async def await_until(condition: Callable[[], Any], within: float = PATIENCE) ->
     """Calls a function every 10 ms until its result is true, and returns that result. In a TestKit, its time passes.
 
     The function can be async. If it raises an AssertionError, the condition does not hold yet. Raises an AssertionError
-    after `within` seconds.
+    after `within` seconds, and cancels a call that still waits.
     """
-    clock = asyncio.get_running_loop().time
-    deadline = clock() + within
-    while True:
-        cause = None
-        try:
-            result = condition()
-            if result := await result if inspect.isawaitable(result) else result:
-                return result
-        except AssertionError as failure:
-            cause = failure
-        if clock() >= deadline:
-            raise AssertionError(f"a condition did not hold within {within:g} s") from cause
-        await asyncio.sleep(0.01)
+    cause = None
+    last = "its first call has not returned"
+    try:
+        async with asyncio.timeout(within) as limit:
+            while True:
+                try:
+                    result = condition()
+                    if result := await result if inspect.isawaitable(result) else result:
+                        return result
+                    cause, last = None, f"its last result was {result!r}"
+                except AssertionError as failure:
+                    cause, last = failure, f"it last failed with {failure!r}"
+                await asyncio.sleep(0.01)
+    except TimeoutError:
+        if not limit.expired():
+            raise
+    raise AssertionError(f"a condition did not hold within {within:g} s: {last}") from cause
 
 
 class Probe:
