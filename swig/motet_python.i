@@ -67,6 +67,23 @@ bool read_handle(PyObject *object, const char *name, void **pointer) {
     return true;
 }
 
+bool read_text(PyObject *object, const char **text) {
+    *text = nullptr;
+    if (object == Py_None) return true;
+    if (!PyUnicode_Check(object)) {
+        PyErr_Format(PyExc_TypeError, "a str was expected, not %R", object);
+        return false;
+    }
+    Py_ssize_t size = 0;
+    *text = PyUnicode_AsUTF8AndSize(object, &size);
+    if (*text && std::strlen(*text) != static_cast<size_t>(size)) {
+        const std::string message = "the text \"" + std::string(*text) + "\\0...\": a NUL character is not allowed";
+        raise_error(MOTET_E_INVALID, message.c_str(), false);
+        return false;
+    }
+    return *text != nullptr;
+}
+
 /* Returns the text that a function writes into (buffer, capacity). The function returns the whole length or a negative
  * code. */
 template <class Write> PyObject *text_from(Write write) {
@@ -177,6 +194,12 @@ static void TYPE##_destroy(PyObject *capsule) {
     }
     $result = SWIG_Py_Void();
 }
+
+/* Input text, or None for none. C would end it at a NUL character, so that is an error. */
+%typemap(in) const char * {
+    if (!read_text($input, const_cast<const char **>(&$1))) SWIG_fail;
+}
+%typemap(freearg) const char * ""
 
 /* Input bytes: any object with the buffer protocol, or None for no bytes. */
 %typemap(in) (const uint8_t *data, size_t size) (Py_buffer view = {}) {

@@ -188,7 +188,7 @@ func (c *Context) Forward(target *Ref) error {
 // Spawn creates a child of this actor, which supervises it. name is unique among its siblings; "" stands for a
 // generated one.
 func (c *Context) Spawn(props Props, name string) (*Ref, error) {
-	return c.System().spawn(c, props, name)
+	return c.System().spawn(spawner{c.cell.self.handle, c.trace.bytes()}, props, name)
 }
 
 // Child returns the child with this name; nil if there is none.

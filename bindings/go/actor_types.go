@@ -84,7 +84,7 @@ func (s *System) made(first *delivery, arena []byte) *cell {
 }
 
 // spawnOfType creates an actor by the name of its type, on this node or another one.
-func (s *System) spawnOfType(parent *Context, props Props, name string) (*Ref, error) {
+func (s *System) spawnOfType(from spawner, props Props, name string) (*Ref, error) {
 	if err := checkText("the name of an actor type", props.Type); err != nil {
 		return nil, err
 	}
@@ -93,7 +93,7 @@ func (s *System) spawnOfType(parent *Context, props Props, name string) (*Ref, e
 		return nil, &Error{Code: CodeInvalid, Message: fmt.Sprintf("arguments of Go type %T cannot be encoded: %v", props.Arguments, err)}
 	}
 	defer arguments.free()
-	ref, err := s.create(parent, raw.Props_of_type(props.Type, arguments.Bytes()), props, name)
+	ref, err := s.create(from, raw.Props_of_type(props.Type, arguments.Bytes()), props, name)
 	if failed := (*Error)(nil); props.Type == "" && props.defaults == nil && errors.As(err, &failed) && failed.Code == CodeInvalid {
 		failed.Message += "; set New, or Type"
 	}

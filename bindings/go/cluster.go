@@ -22,12 +22,13 @@ type Cluster struct{ system *System }
 // Join joins the cluster of the node at an address. A node that joins its own address starts a new cluster. Join
 // does not wait until the node is up: use WaitUp.
 func (c Cluster) Join(address string) error {
-	return takeError(raw.Cluster_join(c.system.handle, address))
+	return callWithText("an address", address, func() uintptr { return raw.Cluster_join(c.system.handle, address) })
 }
 
 // JoinSeeds joins a cluster through seed nodes. The first one that is a member admits this node.
 func (c Cluster) JoinSeeds(seeds ...string) error {
-	return takeError(raw.Cluster_join_seeds(c.system.handle, strings.Join(seeds, ",")))
+	list := strings.Join(seeds, ",")
+	return callWithText("an address", list, func() uintptr { return raw.Cluster_join_seeds(c.system.handle, list) })
 }
 
 // PrepareForFullShutdown prepares the shutdown of the whole cluster. From then on, no node can join or become up.
@@ -37,13 +38,13 @@ func (c Cluster) PrepareForFullShutdown() error {
 
 // Leave makes a member leave the cluster in order; "" stands for this node.
 func (c Cluster) Leave(address string) error {
-	return takeError(raw.Cluster_leave(c.system.handle, address))
+	return callWithText("an address", address, func() uintptr { return raw.Cluster_leave(c.system.handle, address) })
 }
 
 // Down declares a member down. It is removed as soon as the other members have agreed. Use it only if the member no
 // longer runs.
 func (c Cluster) Down(address string) error {
-	return takeError(raw.Cluster_down(c.system.handle, address))
+	return callWithText("an address", address, func() uintptr { return raw.Cluster_down(c.system.handle, address) })
 }
 
 // SetLease sets the lease for cluster.downing.strategy = "lease-majority". It replaces a previous one.
@@ -104,12 +105,12 @@ func (c Cluster) State() (ClusterState, error) {
 // SetData shares a small value of this node with all members, such as the port of another service, or replaces it. It
 // may be called before the node joins. motet/cluster.h has the limits.
 func (c Cluster) SetData(key string, value []byte) error {
-	return takeError(raw.Cluster_set_data(c.system.handle, key, value))
+	return callWithText("a key", key, func() uintptr { return raw.Cluster_set_data(c.system.handle, key, value) })
 }
 
 // RemoveData removes a value of this node, if there is one.
 func (c Cluster) RemoveData(key string) error {
-	return takeError(raw.Cluster_remove_data(c.system.handle, key))
+	return callWithText("a key", key, func() uintptr { return raw.Cluster_remove_data(c.system.handle, key) })
 }
 
 // Data returns the data of all members that have some, by address: data[address]["port"].

@@ -54,7 +54,7 @@ func (c Config) fill(handle uintptr) error {
 		return err
 	}
 	if c.File != "" {
-		if err := takeError(raw.Config_load_file(handle, c.File)); err != nil {
+		if err := callWithText("the name of a file", c.File, func() uintptr { return raw.Config_load_file(handle, c.File) }); err != nil {
 			return err
 		}
 	}

@@ -258,6 +258,14 @@ func readText(read func(buffer []byte) int64) string {
 	return string(buffer[:size])
 }
 
+// callWithText calls a function of the engine that takes a text, if checkText accepts it.
+func callWithText(what, text string, call func() uintptr) error {
+	if err := checkText(what, text); err != nil {
+		return err
+	}
+	return takeError(call())
+}
+
 // checkText rejects text with a NUL byte, which would truncate it in C.
 func checkText(what, text string) error {
 	if strings.IndexByte(text, 0) >= 0 {

@@ -167,25 +167,36 @@ func (s *System) CheckReady() error { return takeError(raw.System_check_ready(s.
 
 // ReportHealth reports a problem of a part of the program. The node is not ready until the problem is "" again.
 func (s *System) ReportHealth(part, problem string) error {
-	return takeError(raw.System_report_health(s.handle, part, problem))
+	return callWithText("a report", part+problem, func() uintptr { return raw.System_report_health(s.handle, part, problem) })
 }
 
 // Cluster returns the membership of this node.
 func (s *System) Cluster() Cluster { return Cluster{system: s} }
 
 // Spawn creates an actor below /user. name is unique among its siblings; "" stands for a generated one.
-func (s *System) Spawn(props Props, name string) (*Ref, error) { return s.spawn(nil, props, name) }
+func (s *System) Spawn(props Props, name string) (*Ref, error) { return s.spawn(spawner{}, props, name) }
 
-// spawn creates a child of the actor that parent belongs to, in its trace; or an actor below /user, if parent is nil.
-func (s *System) spawn(parent *Context, props Props, name string) (*Ref, error) {
+// SpawnContext is like Spawn, but the creation of the actor belongs to the trace of ctx.
+func (s *System) SpawnContext(ctx context.Context, props Props, name string) (*Ref, error) {
+	trace := TraceFrom(ctx)
+	return s.spawn(spawner{trace: trace.bytes()}, props, name)
+}
+
+// spawner is the parent of a new actor, and the trace of its creation.
+type spawner struct {
+	parent uintptr // 0: /user
+	trace  []byte
+}
+
+func (s *System) spawn(from spawner, props Props, name string) (*Ref, error) {
 	if err := checkText("the name of an actor", name); err != nil {
 		return nil, err
 	}
 	if props.New == nil {
-		return s.spawnOfType(parent, props, name)
+		return s.spawnOfType(from, props, name)
 	}
 	c := s.remember(props)
-	ref, err := s.create(parent, raw.Props_new_polled(s.dispatcher, c.number), props, name)
+	ref, err := s.create(from, raw.Props_new_polled(s.dispatcher, c.number), props, name)
 	if err != nil {
 		s.forget(c)
 	}
@@ -193,22 +204,18 @@ func (s *System) spawn(parent *Context, props Props, name string) (*Ref, error) 
 }
 
 // create creates an actor from its props, and frees them.
-func (s *System) create(parent *Context, described uintptr, props Props, name string) (*Ref, error) {
+func (s *System) create(from spawner, described uintptr, props Props, name string) (*Ref, error) {
 	if described == 0 {
 		return nil, ErrNoMemory
 	}
 	defer raw.Props_free(described)
 	for key, value := range merged(props.defaults, props.Settings) {
-		if err := takeError(raw.Props_set(described, key, value)); err != nil {
+		if err := callWithText("a property", key+value, func() uintptr { return raw.Props_set(described, key, value) }); err != nil {
 			return nil, err
 		}
 	}
-	var handle, parentHandle uintptr
-	var trace []byte
-	if parent != nil {
-		parentHandle, trace = parent.cell.self.handle, parent.trace.bytes()
-	}
-	if err := takeError(raw.System_spawn_in_trace(s.handle, parentHandle, described, name, trace, &handle)); err != nil {
+	var handle uintptr
+	if err := takeError(raw.System_spawn_in_trace(s.handle, from.parent, described, name, from.trace, &handle)); err != nil {
 		return nil, err
 	}
 	return newRef(s, handle), nil
@@ -324,7 +331,7 @@ func (s *System) subscribe(subscriber *Ref, topic string, call func(system, subs
 		return err
 	}
 	defer subscriber.release()
-	return takeError(call(s.handle, handle, topic))
+	return callWithText("a topic", topic, func() uintptr { return call(s.handle, handle, topic) })
 }
 
 // SubscribeTo subscribes an actor to events of one type. This is a registered type of the program, or an event of

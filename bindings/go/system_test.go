@@ -230,6 +230,12 @@ func TestStartAndStopBelongToTheirTrace(t *testing.T) {
 	if started, stopped := <-traces, <-traces; started != trace || stopped != trace {
 		t.Errorf("the child started in %q and stopped in %q", started, stopped)
 	}
+	if _, err := system.SpawnContext(WithTrace(within(t), trace), Props{New: func() Actor { return tracedHooks{traces} }}, ""); err != nil {
+		t.Fatal(err)
+	}
+	if started := <-traces; started != trace {
+		t.Errorf("the actor started in %q", started)
+	}
 }
 
 func TestAnActorThatNeverBeganIsForgotten(t *testing.T) {

@@ -23,7 +23,8 @@ TEST(CppBadInput, Names) {
     for (const char *name : {"a/b", "a b", "$a", "a#1", "*", "..", "a\n", "%zz", "\xc3\xa4"}) {
         expect_refused(motet::Code::bad_name, name, [&] { system.spawn(idle(), name); });
     }
-    expect_refused(motet::Code::bad_name, "a", [&] { system.spawn(idle(), std::string("a\0b", 3)); });
+    expect_refused(motet::Code::invalid, "NUL", [&] { system.spawn(idle(), std::string("a\0b", 3)); });
+    expect_refused(motet::Code::invalid, "NUL", [&] { (void)system.ref(std::string("/user/a\0b", 9)); });
     system.spawn(idle(), "taken");
     expect_refused(motet::Code::already_exists, "\"taken\"", [&] { system.spawn(idle(), "taken"); });
     system.close(patience);

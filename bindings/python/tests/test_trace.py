@@ -91,6 +91,17 @@ def test_a_trace_from_outside_goes_on():
     run_local(main)
 
 
+def test_an_ended_span_says_so():
+    async def main(system):
+        with pytest.raises(ValueError), system.span("once") as span:
+            raise ValueError("a zero \0 inside")
+        for use in (lambda: span.set("a", 1), span.hand_off, span.__enter__):
+            with pytest.raises(motet.Error, match="the span has ended"):
+                use()
+
+    run_local(main)
+
+
 def test_start_and_stop_belong_to_their_traces():
     seen = []
 
@@ -180,6 +191,8 @@ def test_baggage_goes_down_but_not_up(tmp_path, ratio):
         refs = [system.spawn(hop) for _ in range(3)]
         with system.span("start") as span:
             span.add_baggage("plan=gold")
+            with pytest.raises(motet.Error, match="NUL character"):
+                span.set_baggage("plan", "free\0not")
             await refs[2].ask(Hop(2))
             assert (system.baggage("plan"), system.baggage("left")) == ("gold", "")
 

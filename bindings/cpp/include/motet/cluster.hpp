@@ -55,17 +55,23 @@ class Cluster {
 
     // Joins the cluster of the node at this address. A node that joins its own address starts a new cluster. Does not
     // wait until the node is up: use wait_up().
-    void join(const std::string &address) const { detail::check(motet_cluster_join(system_, address.c_str())); }
+    void join(const std::string &address) const {
+        detail::check(motet_cluster_join(system_, detail::to_text(address)));
+    }
 
     // Joins a cluster through seed nodes. The first one that is a member admits this node.
     void join_seeds(const std::vector<std::string> &seeds) const;
 
     // Makes this node leave the cluster in order, or the member at an address.
     void leave() const { detail::check(motet_cluster_leave(system_, nullptr)); }
-    void leave(const std::string &address) const { detail::check(motet_cluster_leave(system_, address.c_str())); }
+    void leave(const std::string &address) const {
+        detail::check(motet_cluster_leave(system_, detail::to_text(address)));
+    }
 
     // Declares a member down. Use it only if the member no longer runs.
-    void down(const std::string &address) const { detail::check(motet_cluster_down(system_, address.c_str())); }
+    void down(const std::string &address) const {
+        detail::check(motet_cluster_down(system_, detail::to_text(address)));
+    }
 
     // Prepares the shutdown of the whole cluster. From then on, no node can join or become up.
     void prepare_for_full_shutdown() const { detail::check(motet_cluster_prepare_for_full_shutdown(system_)); }
@@ -104,11 +110,13 @@ class Cluster {
     // Shares a small value of this node with all members, such as the port of another service, or replaces it. See
     // motet/cluster.h for the limits. It may be called before the node joins.
     void set_data(const std::string &key, std::string_view value) const {
-        detail::check(motet_cluster_set_data(system_, key.c_str(), reinterpret_cast<const std::uint8_t *>(value.data()),
-                                             value.size()));
+        detail::check(motet_cluster_set_data(system_, detail::to_text(key),
+                                             reinterpret_cast<const std::uint8_t *>(value.data()), value.size()));
     }
     // Removes a value of this node, if there is one.
-    void remove_data(const std::string &key) const { detail::check(motet_cluster_remove_data(system_, key.c_str())); }
+    void remove_data(const std::string &key) const {
+        detail::check(motet_cluster_remove_data(system_, detail::to_text(key)));
+    }
 
     // The data of all members that have some, by address: data().at(address).at("port").
     [[nodiscard]] std::map<std::string, MemberData> data() const;
@@ -158,7 +166,7 @@ inline void Cluster::join_seeds(const std::vector<std::string> &seeds) const {
     for (const std::string &seed : seeds) {
         joined += (joined.empty() ? "" : ",") + seed;
     }
-    detail::check(motet_cluster_join_seeds(system_, joined.c_str()));
+    detail::check(motet_cluster_join_seeds(system_, detail::to_text(joined)));
 }
 
 inline void Cluster::set_lease(std::shared_ptr<Lease> lease) const {
@@ -210,7 +218,7 @@ inline ClusterState Cluster::state() const {
             result.unreachable.push_back(member.address);
         }
         for (const std::string &role : member.roles) {
-            if (const char *leader = motet_cluster_state_role_leader(raw, role.c_str())) {
+            if (const char *leader = motet_cluster_state_role_leader(raw, detail::to_text(role))) {
                 result.role_leaders[role] = leader;
             }
         }

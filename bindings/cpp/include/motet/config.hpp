@@ -29,20 +29,20 @@ class Config {
 
     // Sets one value. Throws an Error for an unknown key or an invalid value, which names them and what is accepted.
     Config &set(const std::string &key, const std::string &value) & {
-        detail::check(motet_config_set(config_.get(), key.c_str(), value.c_str()));
+        detail::check(motet_config_set(config_.get(), detail::to_text(key), detail::to_text(value)));
         return *this;
     }
     Config set(const std::string &key, const std::string &value) && { return std::move(set(key, value)); }
 
     // The value of a key, or its default if it was not set; nothing for an unknown key.
     [[nodiscard]] std::optional<std::string> get(const std::string &key) const {
-        const char *value = motet_config_get(config_.get(), key.c_str());
+        const char *value = motet_config_get(config_.get(), detail::to_text(key));
         return value != nullptr ? std::optional<std::string>(value) : std::nullopt;
     }
 
     // Reads a TOML file. Its values replace the present ones; all others stay.
     Config &load_file(const std::string &path) & {
-        detail::check(motet_config_load_file(config_.get(), path.c_str()));
+        detail::check(motet_config_load_file(config_.get(), detail::to_text(path)));
         return *this;
     }
     Config load_file(const std::string &path) && { return std::move(load_file(path)); }

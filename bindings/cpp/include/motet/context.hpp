@@ -150,8 +150,8 @@ class Context {
     // Subscribes this actor to events. event: the name of a message type; or a topic: "cluster", "members",
     // "remoting", "dead-letters" or "mailboxes".
     void subscribe(const std::string &event) {
-        detail::check(
-            motet_system_subscribe(motet_context_system(context_), motet_context_self(context_), event.c_str()));
+        detail::check(motet_system_subscribe(motet_context_system(context_), motet_context_self(context_),
+                                             detail::to_text(event)));
     }
 
     // Subscribes this actor to events of one type or family: context.subscribe<OrderPlaced>().

@@ -45,14 +45,17 @@ inline void check(motet_error_t *error) {
     throw thrown;
 }
 
-// The name of an actor for the C interface; NULL if it is empty. A NUL character would truncate the name there, and is
-// therefore rejected here.
-inline const char *to_name(const std::string &name) {
-    if (name.find('\0') != std::string::npos) {
-        throw Error(Code::bad_name, "actor name \"" + std::string(name.c_str()) + "\\0...\": a NUL is not allowed");
+// A text for the C interface. A NUL character would truncate it there, and is therefore rejected here.
+inline const char *to_text(const std::string &text) {
+    if (text.find('\0') != std::string::npos) {
+        throw Error(Code::invalid,
+                    "the text \"" + std::string(text.c_str()) + "\\0...\": a NUL character is not allowed");
     }
-    return name.empty() ? nullptr : name.c_str();
+    return text.c_str();
 }
+
+// The name of an actor for the C interface; NULL if it is empty.
+inline const char *to_name(const std::string &name) { return name.empty() ? nullptr : to_text(name); }
 
 // Throws an Error if a function of the C interface returned a negative code. Otherwise returns the number.
 template <class Number> Number check_number(Number result, const char *what) {

@@ -12,7 +12,9 @@ namespace motet {
 
 // Creates a pair of keys. The secret key is in the file with this name, which only its owner can read. The public key
 // is in a second file, with ".pub" after the name. Never overwrites a file: throws Code::already_exists.
-inline void create_keys(const std::string &secret_file) { detail::check(motet_keys_create(secret_file.c_str())); }
+inline void create_keys(const std::string &secret_file) {
+    detail::check(motet_keys_create(detail::to_text(secret_file)));
+}
 
 // Reads remote.curve.key-file and remote.curve.authorized-keys-file of a running system again. A node whose key was
 // removed from the authorized keys file is ignored from then on. A node whose key was added can connect.

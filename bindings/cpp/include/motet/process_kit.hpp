@@ -24,7 +24,7 @@ class ProcessKit {
 
     // Starts the process of a node. Its program must read its settings from the environment.
     void start(int node, const std::string &command) {
-        detail::check(motet_process_kit_start(kit_.get(), node, command.c_str()));
+        detail::check(motet_process_kit_start(kit_.get(), node, detail::to_text(command)));
     }
 
     // Ends the process of a node with SIGKILL. It can start again.

@@ -27,7 +27,7 @@ class Props {
     // Creates props for a type of actors that is registered by name, on this node or another one. arguments: bytes that
     // the actor reads with Context::arguments(), by convention MessagePack. See motet_props_of_type().
     static Props of_type(const std::string &type, const std::vector<std::uint8_t> &arguments = {}) {
-        return Props(motet_props_of_type(type.c_str(), arguments.data(), arguments.size()));
+        return Props(motet_props_of_type(detail::to_text(type), arguments.data(), arguments.size()));
     }
 
     // Props without a handler: for a singleton or partitions to which this node only sends.
@@ -35,7 +35,7 @@ class Props {
 
     // Sets a property, such as "dispatcher" or "supervision.max-retries". motet_props_set() lists them.
     Props &set(const std::string &key, const std::string &value) & {
-        detail::check(motet_props_set(props_.get(), key.c_str(), value.c_str()));
+        detail::check(motet_props_set(props_.get(), detail::to_text(key), detail::to_text(value)));
         return *this;
     }
     Props &&set(const std::string &key, const std::string &value) && { return std::move(set(key, value)); }

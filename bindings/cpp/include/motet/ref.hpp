@@ -79,7 +79,7 @@ class Ref {
     // The child of this actor with this name, or an empty Ref. The actor must be on this node.
     [[nodiscard]] Ref child(const std::string &name) const {
         motet_ref_t *child = nullptr;
-        motet_error_t *error = motet_ref_child(ref_, name.c_str(), &child);
+        motet_error_t *error = motet_ref_child(ref_, detail::to_text(name), &child);
         if (motet_error_code(error) == MOTET_E_NOT_FOUND) {
             motet_error_free(error);
             return {};

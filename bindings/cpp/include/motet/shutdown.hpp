@@ -63,10 +63,12 @@ class Shutdown {
     // calls done() or fail().
     template <class Run> ShutdownTask add(const std::string &phase, const std::string &name, Run run) const {
         static_assert(std::is_invocable_v<Run &> || std::is_invocable_v<Run &, ShutdownTask>);
+        const char *phase_text = detail::to_text(phase);  // can throw, so before kept is released
+        const char *name_text = detail::to_text(name);
         auto kept = std::make_unique<Run>(std::move(run));
         std::uint64_t number = 0;
         detail::check(motet_shutdown_add(
-            system_, phase.c_str(), name.c_str(),
+            system_, phase_text, name_text,
             [](motet_system_t *system, std::uint64_t task, void *argument) noexcept {
                 begin(*static_cast<Run *>(argument), ShutdownTask(system, task));
             },
@@ -78,7 +80,7 @@ class Shutdown {
     // whole shutdown; without it, each phase has its own time. from: the first phase to run; empty: all.
     void run(ShutdownReason reason, std::optional<milliseconds> timeout = std::nullopt,
              const std::string &from = {}) const {
-        detail::check(motet_shutdown_run(system_, static_cast<std::int32_t>(reason), from.c_str(),
+        detail::check(motet_shutdown_run(system_, static_cast<std::int32_t>(reason), detail::to_text(from),
                                          timeout ? timeout->count() : -1));
     }
 

@@ -47,7 +47,7 @@ class SystemView {
     // The stall time of a dispatcher: how long it has had work, but has finished none. See motet_system_stall_time().
     [[nodiscard]] std::chrono::nanoseconds stall_time(const std::string &dispatcher = "default") const {
         return std::chrono::nanoseconds(
-            detail::check_number(motet_system_stall_time(system_, dispatcher.c_str()), dispatcher.c_str()));
+            detail::check_number(motet_system_stall_time(system_, detail::to_text(dispatcher)), dispatcher.c_str()));
     }
 
     // The metrics of this node, as text for Prometheus. See motet_system_metrics().
@@ -73,13 +73,13 @@ class SystemView {
 
     // Reports a problem of a part of the program. The node is not ready until the problem is empty again.
     void report_health(const std::string &part, const std::string &problem) const {
-        detail::check(motet_system_report_health(system_, part.c_str(), problem.c_str()));
+        detail::check(motet_system_report_health(system_, detail::to_text(part), detail::to_text(problem)));
     }
 
     // Registers a type of actors by name. Then Props::of_type() can create such actors, on this node and from other
     // nodes.
     void register_actor(const std::string &type, const Props &props) const {
-        detail::check(motet_system_register_actor(system_, type.c_str(), props.get()));
+        detail::check(motet_system_register_actor(system_, detail::to_text(type), props.get()));
     }
 
     // Creates an actor below /user. An empty name stands for a generated one.
@@ -106,7 +106,7 @@ class SystemView {
     // is one.
     [[nodiscard]] Ref ref(const std::string &path) const {
         motet_ref_t *ref = nullptr;
-        detail::check(motet_system_ref(system_, path.c_str(), &ref));
+        detail::check(motet_system_ref(system_, detail::to_text(path), &ref));
         return Ref(ref);
     }
 
@@ -114,7 +114,7 @@ class SystemView {
     // replies. Throws Code::not_found if there is none. Waits for the reply; in a handler, use Context::resolve().
     [[nodiscard]] Ref resolve(const std::string &path, Duration timeout) const {
         motet_ref_t *ref = nullptr;
-        detail::check(motet_system_resolve(system_, path.c_str(), timeout.milliseconds(), &ref));
+        detail::check(motet_system_resolve(system_, detail::to_text(path), timeout.milliseconds(), &ref));
         return Ref(ref);
     }
 
@@ -159,10 +159,10 @@ class SystemView {
     // Subscribes an actor of this system to events. event: the name of a message type; or a topic: "cluster",
     // "members", "remoting", "dead-letters" or "mailboxes".
     void subscribe(const Ref &subscriber, const std::string &event) const {
-        detail::check(motet_system_subscribe(system_, subscriber.get(), event.c_str()));
+        detail::check(motet_system_subscribe(system_, subscriber.get(), detail::to_text(event)));
     }
     void unsubscribe(const Ref &subscriber, const std::string &event) const {
-        detail::check(motet_system_unsubscribe(system_, subscriber.get(), event.c_str()));
+        detail::check(motet_system_unsubscribe(system_, subscriber.get(), detail::to_text(event)));
     }
 
     // Subscribes an actor of this system to events of one type: system.subscribe<OrderPlaced>(ref).
@@ -203,7 +203,7 @@ class SystemView {
     // Read the baggage of a trace: the value of one key, or all of it as the value of a header. Empty if there is none.
     [[nodiscard]] std::string baggage(const Trace &trace, const std::string &key) const {
         return detail::made_text([&](motet_bytes_t **out) {
-            return motet_trace_baggage(system_, trace.data(), trace.size(), key.c_str(), out);
+            return motet_trace_baggage(system_, trace.data(), trace.size(), detail::to_text(key), out);
         });
     }
     [[nodiscard]] std::string baggage_header(const Trace &trace) const {

@@ -262,7 +262,7 @@ class Probe {
 
     static motet_probe_t *start(const SystemView &system, const std::string &name) {
         motet_probe_t *probe = nullptr;
-        detail::check(motet_probe_new(system.get(), name.empty() ? nullptr : name.c_str(), &probe));
+        detail::check(motet_probe_new(system.get(), detail::to_name(name), &probe));
         return probe;
     }
 

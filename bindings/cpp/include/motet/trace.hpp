@@ -45,7 +45,7 @@ class Trace {
     // Reads the value of a traceparent header; nothing if it is malformed.
     static std::optional<Trace> parse(const std::string &traceparent) {
         Trace trace;
-        if (motet_trace_parse(traceparent.c_str(), trace.bytes_.data(), trace.bytes_.size()) < 0) {
+        if (motet_trace_parse(detail::to_text(traceparent), trace.bytes_.data(), trace.bytes_.size()) < 0) {
             return std::nullopt;
         }
         return trace;
@@ -78,7 +78,7 @@ class Span {
   public:
     Span(motet_system_t *system, const std::string &name, const Trace &parent) {
         motet_span_t *span = nullptr;
-        detail::check(motet_span_start(system, name.c_str(), parent.data(), parent.size(), &span));
+        detail::check(motet_span_start(system, detail::to_text(name), parent.data(), parent.size(), &span));
         span_.reset(span);
     }
 
@@ -92,11 +92,11 @@ class Span {
 
     // Add to the baggage of trace(): one key, or all members of a baggage header.
     Span &set_baggage(const std::string &key, const std::string &value) {
-        detail::check(motet_span_set_baggage(span_.get(), key.c_str(), value.c_str()));
+        detail::check(motet_span_set_baggage(span_.get(), detail::to_text(key), detail::to_text(value)));
         return *this;
     }
     Span &add_baggage(const std::string &header) {
-        detail::check(motet_span_add_baggage(span_.get(), header.c_str()));
+        detail::check(motet_span_add_baggage(span_.get(), detail::to_text(header)));
         return *this;
     }
 

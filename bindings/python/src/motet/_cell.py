@@ -17,7 +17,7 @@ from motet._scope import HandlerScope, current
 from motet._timers import Timers
 from motet.actor import UNHANDLED, Actor, FunctionActor, Handler, Props
 from motet.context import Context
-from motet.errors import Error, describe, make_error
+from motet.errors import Error, describe, make_error, sayable
 from motet.refs import ActorRef
 from motet.signals import Terminated
 
@@ -217,7 +217,7 @@ class Cell(_native.CellBase):
         elif result is UNHANDLED and isinstance(context._message, Terminated):
             return Error(Code.UNHANDLED, f"Terminated of {context.sender} is not handled")
         else:  # the engine ignores signals without a reason
-            _native.dispatcher_unhandled(self.node.dispatcher, self.number, index, None if result is UNHANDLED else result)
+            _native.dispatcher_unhandled(self.node.dispatcher, self.number, index, None if result is UNHANDLED else sayable(result))
         return None
 
     def _fail(self, context: Context, error: BaseException, index: int, direct: bool) -> None:

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from contextvars import Token
 from types import TracebackType
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from motet import _native
 from motet._codes import Code
 from motet._scope import Scope, current
-from motet.errors import Error
+from motet.errors import Error, describe, make_error, sayable
 
 if TYPE_CHECKING:
     from motet._node import Node
@@ -33,9 +33,15 @@ class Span:
         parent = outer.trace if outer is not None else None
         if traceparent is not None:
             parent = _native.trace_parse(traceparent)  # a malformed one means: a new trace
-        self._span = _native.span_start(node.handle, name, parent)
+        self._handle: Any = _native.span_start(node.handle, name, parent)
         self._scope = Scope(node, outer.self_handle if outer is not None else None, _native.span_trace(self._span))
         self._token: Token[Scope | None] | None = None
+
+    @property
+    def _span(self) -> Any:
+        if self._handle is None:
+            raise make_error(Code.INVALID_STATE, "the span has ended with its `with` block; start a new one")
+        return self._handle
 
     @property
     def traceparent(self) -> str | None:
@@ -44,7 +50,7 @@ class Span:
 
     def set(self, key: str, value: object) -> None:
         """Adds an attribute, as text."""
-        _native.span_set(self._span, key, str(value))
+        _native.span_set(self._span, sayable(key), sayable(str(value)))
 
     def set_baggage(self, key: str, value: object) -> None:
         """Adds a key with its value, as text, to the baggage of all later messages in this span."""
@@ -64,6 +70,7 @@ class Span:
         return _native.span_hand_off(self._span).decode()
 
     def __enter__(self) -> Span:
+        _ = self._span  # raises if it has ended
         self._token = current.set(self._scope)
         return self
 
@@ -72,8 +79,9 @@ class Span:
     ) -> None:
         if self._token is not None:
             current.reset(self._token)
+        span, self._handle = self._span, None
         if error is None:
-            _native.span_finish(self._span, 0, None)
+            _native.span_finish(span, 0, None)
         else:
             code = error.code if isinstance(error, Error) else Code.FAILED
-            _native.span_finish(self._span, int(code), f"{type(error).__name__}: {error}")
+            _native.span_finish(span, int(code), describe(error))
