@@ -590,6 +590,34 @@ static void a_singleton_is_reached_from_all_members(void) {
     motet_ref_free(there);
 }
 
+static int32_t have_a_cart(motet_context_t *context, const motet_message_t *message, void *state) {
+    (void)state;
+    if (motet_message_type(message) == MOTET_TYPE_PRE_START) {
+        motet_props_t *props = motet_props_new(echo, NULL);
+        CHECK_OK(motet_ref_spawn(motet_context_self(context), props, "cart", NULL));
+        motet_props_free(props);
+    }
+    return MOTET_OK;
+}
+
+static void a_child_in_a_partition_is_reached_by_key_and_path(void) {
+    motet_system_t *system = start_first("seed");
+    motet_props_t *props = motet_props_new(have_a_cart, NULL);
+    CHECK_OK(motet_props_set(props, "partitions", "4"));
+    CHECK_OK(motet_props_set(props, "partitions.key", "customer"));
+    motet_ref_t *customers = NULL;
+    CHECK_OK(motet_system_spawn(system, props, "customers", &customers));
+    motet_props_free(props);
+    /* {key: 7, path: "cart", type: "test.Word", payload: the text "hi"} */
+    char *answer = ask(customers, MOTET_TYPE_CHILD_ENVELOPE,
+                       "\x84\xa3key\x07\xa4path\xa4"
+                       "cart\xa4type\xa9test.Word\xa7payload\xc4\x03\xa2hi");
+    CHECK_TEXT("\xa2hi", answer);
+    free(answer);
+    end_system(system);
+    motet_ref_free(customers);
+}
+
 static void a_null_state_is_empty(void) {
     CHECK(motet_cluster_state_size(NULL) == 0 && motet_cluster_state_address(NULL, 0) == NULL);
     CHECK(motet_cluster_state_status(NULL, 0) == NULL && motet_cluster_state_roles(NULL, 0) == NULL);
@@ -626,6 +654,7 @@ int main(int argc, char **argv) {
         TEST(bad_settings_are_refused_at_start),
         TEST(closed_and_null_systems_are_told_apart),
         TEST(a_singleton_is_reached_from_all_members),
+        TEST(a_child_in_a_partition_is_reached_by_key_and_path),
         TEST(a_null_state_is_empty),
     };
     return run_tests(tests, sizeof tests / sizeof *tests, argc, argv);

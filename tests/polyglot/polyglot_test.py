@@ -22,6 +22,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(ROOT / "examples/demo"), f"{sys.argv[1]}/python"]
 
 import motet  # noqa: E402
+from motet.testkit import await_until  # noqa: E402
 from process import Process  # noqa: E402
 from programs import run  # noqa: E402
 
@@ -168,6 +169,18 @@ class Polyglot(unittest.IsolatedAsyncioTestCase):
                     entry = await asyncio.wait_for(told.get(), PATIENCE)
                     entries[entry.key] = entry.value
                 self.assertEqual(entries, {f"languages/{writer}": Written(writer) for writer in self.peers})
+
+    async def test_what_each_has_added_to_a_counter_counts_once_on_all(self):
+        """Each language adds one digit of the sum."""
+        for name, peer in self.peers.items():
+            board = self.system.ref(peer.path.partition("/user")[0] + "/user/board")
+
+            async def has_the_sum():
+                self.assertEqual((await board.ask(motet.GetData("sum"), PATIENCE)).counters, {"sum": 54321})
+                return True
+
+            with self.subTest(name):
+                await await_until(has_the_sum, PATIENCE)
 
     async def test_an_actor_is_created_by_the_name_of_its_type_in_every_language(self):
         for name, peer in self.peers.items():

@@ -275,17 +275,20 @@ static void name_types(motet_system_t *system) {
     types.too_late = motet_system_type(system, "peer.c.TooLate");
 }
 
-/* Puts {by: "c"} under "languages/c" into the map that all nodes share. */
+/* Puts {by: "c"} under "languages/c" into the map that all nodes share, and adds 1 to its counter "sum". */
 static void write_on_board(motet_system_t *system) {
     static const char put[] = "\x83\xa3key\xablanguages/c\xa4type\xacpeer.Written\xa7payload\xc4\x06\x81\xa2"
                               "by\xa1"
                               "c";
+    static const char add[] = "\x82\xa3key\xa3sum\xa6"
+                              "amount\x01";
     motet_props_t *props = motet_props_new(NULL, NULL);
     program_check(motet_props_set(props, "replicated-map", "on"));
     motet_ref_t *board = NULL;
     program_check(motet_system_spawn(system, props, "board", &board));
     motet_props_free(props);
     motet_ref_tell(board, NULL, MOTET_TYPE_PUT_ENTRY, (const uint8_t *)put, sizeof put - 1, NULL, 0);
+    motet_ref_tell(board, NULL, MOTET_TYPE_ADD_TO_COUNTER, (const uint8_t *)add, sizeof add - 1, NULL, 0);
     motet_ref_free(board);
 }
 

@@ -166,7 +166,9 @@ int main(int argc, char **argv) try {
     motet::System system(motet::Config().load_environment().load_arguments(argc, argv));
     system.spawn(motet::actor<Passive>(), "peer");
     system.register_actor("peer.Peer", motet::actor<Passive>());
-    system.tell(system.spawn(motet::replicated_map(), "board"), motet::PutEntry("languages/cpp", Written{"cpp"}));
+    const motet::Ref board = system.spawn(motet::replicated_map(), "board");
+    system.tell(board, motet::PutEntry("languages/cpp", Written{"cpp"}));
+    system.tell(board, motet::AddToCounter{"sum", 20, "local"});
     system.cluster().wait_up(60s);
     std::cout << "ready " << system.address() << std::endl;
 

@@ -110,6 +110,9 @@ func serve(ctx context.Context) error {
 	if err := board.Tell(ctx, motet.PutEntry{Key: "languages/go", Value: written{"go"}}); err != nil {
 		return err
 	}
+	if err := board.Tell(ctx, motet.AddToCounter{Key: "sum", Amount: 300}); err != nil {
+		return err
+	}
 	limited, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	if err := system.Cluster().WaitUp(limited); err != nil {

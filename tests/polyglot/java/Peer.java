@@ -1,6 +1,7 @@
 import dev.motet.Actor;
 import dev.motet.ActorRef;
 import dev.motet.ActorSystem;
+import dev.motet.AddToCounter;
 import dev.motet.Config;
 import dev.motet.Context;
 import dev.motet.MessageType;
@@ -166,7 +167,9 @@ public final class Peer implements Actor {
         system.register(Echo.class, Fail.class, Stop.class, Run.class, Spawn.class, Spawned.class, Asked.class);
         system.spawn(Props.of(Peer::new), "peer");
         system.registerActor("peer.Peer", Object.class, made -> new Peer());
-        system.spawn(Props.replicatedMap(), "board").tell(new PutEntry("languages/java", new Written("java")));
+        ActorRef board = system.spawn(Props.replicatedMap(), "board");
+        board.tell(new PutEntry("languages/java", new Written("java")));
+        board.tell(new AddToCounter("sum", 4000));
         system.cluster().awaitUp(Duration.ofSeconds(60));
         System.out.println("ready " + system.address());
         system.awaitClosed();

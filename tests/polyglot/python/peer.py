@@ -137,7 +137,9 @@ async def main(arguments: list[str]) -> None:
     async with motet.System(motet.settings_of(arguments), environment=True) as system:
         system.spawn(Peer, "peer")
         system.register_actor("peer.Peer", Peer)
-        system.spawn(motet.replicated_map(), "board").tell(motet.PutEntry("languages/python", Written("python")))
+        board = system.spawn(motet.replicated_map(), "board")
+        board.tell(motet.PutEntry("languages/python", Written("python")))
+        board.tell(motet.AddToCounter("sum", 50000))
         await system.cluster.wait_up(60)
         print(f"ready {system.address}", flush=True)
         await system.run_until_terminated()
