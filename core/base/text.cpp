@@ -82,6 +82,15 @@ std::string printable(std::string_view text) {
     return out;
 }
 
+std::string excerpt(std::string_view text) {
+    constexpr size_t kLongestExcerpt = 60;
+    size_t size = std::min(text.size(), kLongestExcerpt);
+    while (size > 0 && size < text.size() && (static_cast<uint8_t>(text[size]) & 0xc0) == 0x80) {  // inside a character
+        --size;
+    }
+    return '"' + printable(text.substr(0, size)) + (size < text.size() ? "...\"" : "\"");
+}
+
 std::string without_secrets(std::string_view text) {
     std::string out;
     while (!text.empty()) {

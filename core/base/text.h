@@ -11,6 +11,9 @@ namespace motet {
 // ", "\x1b", "\u202e".
 std::string printable(std::string_view text);
 
+// Returns the beginning of a text for an error: printable, and in quotes.
+std::string excerpt(std::string_view text);
+
 // Returns a text without possible secrets in its URLs: user, password and query.
 std::string without_secrets(std::string_view text);
 

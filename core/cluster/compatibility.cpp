@@ -138,7 +138,7 @@ Difference difference(const Requirements &joiner, const Requirements &member) {
             const auto found = side.by_key.find(key);
             return found == side.by_key.end() || found->second.enforced;
         };
-        const std::string text = key + " is " + theirs + " there and " + ours + " in the cluster";
+        const std::string text = key + " is " + theirs + " on the new node and " + ours + " in the cluster";
         difference.logged += (difference.logged.empty() ? "" : ", ") + text;
         if (joiner.enforced && enforces(joiner) && enforces(member)) {
             difference.fatal += (difference.fatal.empty() ? "" : ", ") + text;

@@ -1,6 +1,7 @@
 #include "core/data/data_requests.h"
 
 #include "core/base/json.h"
+#include "core/base/text.h"
 #include "core/data/entry_body.h"
 #include "core/data/parts.h"
 #include "core/message/fields.h"
@@ -67,8 +68,8 @@ Status DataRequests::serve(Context &context, const Envelope &request) {
     }
     const std::string_view key = field.value().bytes;
     if (!Part::is_key(key) && !(key.empty() && is_data_read(request.type()))) {
-        return Status(Code::INVALID, name + ": a key of " + std::to_string(key.size()) + " bytes; accepted are 1 to " +
-                                         std::to_string(kMaxKey) + " of UTF-8, without a slash at the end");
+        return Status(Code::INVALID, name + ": the key " + excerpt(key) + " is not 1 to " + std::to_string(kMaxKey) +
+                                         " bytes of UTF-8 without a slash at the end");
     }
     const Status done = run(context, request, key);
     return done.ok() ? Status() : Status(done.code(), name + " \"" + std::string(key) + "\": " + done.message());
@@ -131,9 +132,7 @@ Result<DataRequests::Consistency> DataRequests::read_consistency(Bytes body) con
         return Consistency::local;
     }
     if (text != "majority" && text != "all") {
-        const bool can_be_shown = text.size() <= kMaxKey && is_utf8(text);
-        return Status(Code::INVALID, "the consistency is \"" + std::string(can_be_shown ? text : "...") +
-                                         "\"; accepted are local, majority and all");
+        return Status(Code::INVALID, "the consistency is " + excerpt(text) + "; accepted are local, majority and all");
     }
     if (copies_.is_client()) {
         return Status(Code::INVALID_STATE,

@@ -7,6 +7,7 @@
 #include "core/actor/mailbox_load.h"
 #include "core/actor/path.h"
 #include "core/base/random.h"
+#include "core/base/text.h"
 #include "core/config/cluster_use.h"
 #include "core/load/load_meter.h"
 #include "core/load/load_table.h"
@@ -145,8 +146,7 @@ Status LoadActor::serve(Context &context, const Envelope &request) {
     }
     const std::string figure((*fields)[0].bytes);
     if (!is_figure_name(figure)) {
-        return Status(Code::INVALID, "a figure with a name of " + std::to_string(figure.size()) +
-                                         " bytes; accepted are 1 to 32 letters, digits and -_.");
+        return Status(Code::INVALID, "the figure " + excerpt(figure) + " is not 1 to 32 letters, digits and -_.");
     }
     if (request.type() == types::get_loads) {
         (void)context.reply(types::loads, encode_loads(table_.values_of(figure)));

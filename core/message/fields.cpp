@@ -19,7 +19,7 @@ class Finder : public msgpack::null_visitor {
     bool complete() const { return missing_ == 0; }
     bool is_map() const { return is_map_; }
 
-    bool visit_nil() { return keep({Field::Kind::other}); }
+    bool visit_nil() const { return depth_ > 0; }
     bool visit_boolean(bool value) { return keep({Field::Kind::boolean, {}, value ? 1u : 0u}); }
     bool visit_float32(float) { return keep({Field::Kind::other}); }
     bool visit_float64(double) { return keep({Field::Kind::other}); }

@@ -17,10 +17,10 @@ constexpr int8_t kRefExtension = 1;  // MOTET_EXTENSION_REF
 
 struct Field {
     enum class Kind { absent, text, binary, integer, boolean, ref, other };
-    Kind kind = Kind::absent;
-    std::string_view bytes;  // of a text, binary data, or the path of a ref; a part of the map
-    uint64_t integer = 0;    // a boolean is 1 or 0
-    bool negative = false;   // integer is then the two's complement
+    Kind kind = Kind::absent;  // also if the value is nil
+    std::string_view bytes;    // of a text, binary data, or the path of a ref; a part of the map
+    uint64_t integer = 0;      // a boolean is 1 or 0
+    bool negative = false;     // integer is then the two's complement
 
     bool is(Kind wanted) const { return kind == wanted; }
 };

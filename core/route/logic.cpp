@@ -142,9 +142,9 @@ class ByKey : public RoutingLogic {
     explicit ByKey(std::string field) : field_(std::move(field)) {}
 
     std::string lack() const override {
-        return "it came in no ConsistentHashableEnvelope, and " +
-               (field_.empty() ? "no property says which field is its key"
-                               : "has no field \"" + field_ + "\" that is a text, bytes or a whole number");
+        return field_.empty() ? "it is in no envelope with a key, and no property says which field is its key"
+                              : "it is neither a MessagePack map with the field \"" + field_ +
+                                    "\" nor in an envelope with a key; a key is a text, bytes or a whole number";
     }
 
   protected:

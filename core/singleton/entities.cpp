@@ -8,6 +8,7 @@
 #include "core/actor/path.h"
 #include "core/actor/system.h"
 #include "core/base/hash.h"
+#include "core/base/text.h"
 #include "core/message/fields.h"
 #include "core/route/hash_key.h"
 
@@ -164,24 +165,11 @@ Ptr<Cell> Entities::make(Context &context, std::string_view key, const std::stri
     return std::move(made.value());
 }
 
-// Returns the first characters of a text.
-static std::string beginning_of(std::string_view text) {
-    constexpr size_t kMost = 60;
-    if (text.size() <= kMost) {
-        return std::string(text);
-    }
-    size_t size = kMost;
-    while (size > 0 && (static_cast<uint8_t>(text[size]) & 0xc0) == 0x80) {  // inside a character of UTF-8
-        --size;
-    }
-    return std::string(text.substr(0, size)) + "...";
-}
-
 void Entities::refuse(Context &context, std::string_view key, const std::string &name) {
     const std::string text =
         context.self().full_path() + ": " +
         (key.empty() ? "the key is empty, and no actor can be named by it"
-                     : "the key \"" + beginning_of(key) + "\" takes " + std::to_string(name.size()) +
+                     : "the key " + excerpt(key) + " takes " + std::to_string(name.size()) +
                            " characters in the name of its actor, at most " + std::to_string(kMaxNameSize) +
                            " are accepted: a letter from a to z, a digit and -_@. take one, any other byte takes 3");
     if (const std::optional<std::string> more =

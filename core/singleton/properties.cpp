@@ -6,6 +6,7 @@
 #include "core/actor/path.h"
 #include "core/actor/property_values.h"
 #include "core/actor/system.h"
+#include "core/config/cluster_use.h"
 #include "core/config/keys.h"
 #include "core/config/value.h"
 #include "core/remote/placement.h"
@@ -105,7 +106,9 @@ Result<Ptr<Cell>> SingletonStrategy::spawn(Cell &parent, const Props &props, Act
     if (!singletons) {
         return Status(Code::INVALID_STATE,
                       actor + describe() +
-                          ", but this node can be in no cluster: cluster.enabled or remote.enabled is off");
+                          (is_cluster_client(parent.system().config())
+                               ? ", but this node is a client of its cluster; send to the actor's path on a member"
+                               : ", but this node can be in no cluster: cluster.enabled or remote.enabled is off"));
     }
     if (Status wrong = check(parent.system(), props, actor); !wrong.ok()) {
         return wrong;

@@ -124,7 +124,8 @@ Status Share::check(int partitions) const {
 
 Result<Share> Share::from_request(Bytes body, int partitions) {
     const auto fields = find_fields(body, {"weight", "preferred"});
-    if (!fields || !(*fields)[0].is(Field::Kind::integer) || !(*fields)[1].is(Field::Kind::text)) {
+    if (!fields || !(*fields)[0].is(Field::Kind::integer) ||
+        !((*fields)[1].is(Field::Kind::text) || (*fields)[1].is(Field::Kind::absent))) {
         return Status(Code::MALFORMED, "expected a map with the integer \"weight\" and the text \"preferred\"");
     }
     const auto &[weight, preferred] = *fields;

@@ -49,7 +49,6 @@ bool is_time_span(const Field &field) { return is_unsigned(field) && field.integ
 }  // namespace
 
 Result<FinishRequest> FinishRequest::decode(Bytes body) {
-    constexpr size_t kMostShown = 60;
     if (body.size() > kMaxSize) {
         return Status(Code::TOO_LARGE, "a FinishSpan of " + std::to_string(body.size()) + " bytes; at most " +
                                            std::to_string(kMaxSize) + " are accepted");
@@ -62,8 +61,8 @@ Result<FinishRequest> FinishRequest::decode(Bytes body) {
     }
     std::optional<Ticket> parsed = Ticket::parse(fields->ticket);
     if (!parsed) {
-        return Status(Code::MALFORMED, "FinishSpan: \"" + printable(fields->ticket.substr(0, kMostShown)) +
-                                           "\" is not a ticket; use the unchanged result of a hand-off");
+        return Status(Code::MALFORMED, "FinishSpan: " + excerpt(fields->ticket) +
+                                           " is not a ticket; use the unchanged result of a hand-off");
     }
     FinishRequest request{std::move(*parsed), fields->error.value_or(""), {}};
     if (fields->attributes) {

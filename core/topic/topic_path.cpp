@@ -1,5 +1,7 @@
 #include "core/topic/topic_path.h"
 
+#include "core/base/text.h"
+
 namespace motet {
 
 static constexpr std::string_view kRequiredSuffix = ";required";
@@ -12,7 +14,7 @@ bool TopicPath::is_meant(const ActorPath &path) {
 Result<TopicPath> TopicPath::from(const ActorPath &path) {
     TopicPath topic{.name = path.local_text()};
     const auto rejected = [&](const std::string &rule) {
-        return Status(Code::BAD_NAME, "path \"" + path.local_text().substr(0, 128) + "\": " + rule);
+        return Status(Code::BAD_NAME, "path " + excerpt(path.local_text()) + ": " + rule);
     };
     if (!path.exact() || path.incarnation != 0) {
         return rejected("a topic or service has no wildcards, \"..\" or incarnation");

@@ -53,11 +53,6 @@ std::string checked_member(std::string_view member) {
     return result;
 }
 
-std::string shown_baggage(std::string_view text) {
-    constexpr size_t kMostShown = 60;
-    return "\"" + printable(text.substr(0, kMostShown)) + "\"";
-}
-
 Status too_much_baggage(const std::string &found) {
     return {Code::TOO_LARGE, "baggage: " + found + "; at most " + std::to_string(kMaxBaggageMembers) + " members and " +
                                  std::to_string(kMaxBaggageSize) + " bytes are accepted"};
@@ -74,7 +69,7 @@ Result<std::string> merge_baggage(std::string_view baggage, std::string_view hea
     for (const std::string_view text : baggage_parts(without_blanks(header), ',')) {
         std::string member = checked_member(text);
         if (member.empty()) {
-            return Status(Code::MALFORMED, "baggage: " + shown_baggage(text) +
+            return Status(Code::MALFORMED, "baggage: " + excerpt(text) +
                                                " is not a member; use key=value, with %XX for special characters");
         }
         std::erase_if(members, [&](const std::string &old) { return key_of_member(old) == key_of_member(member); });
@@ -96,7 +91,7 @@ Result<std::string> merge_baggage(std::string_view baggage, std::string_view hea
 Result<std::string> baggage_member(std::string_view key, std::string_view value) {
     if (!is_baggage_key(key)) {
         return Status(Code::MALFORMED,
-                      "baggage: " + shown_baggage(key) + " is not a key; use letters, digits and !#$%&'*+-.^_`|~");
+                      "baggage: " + excerpt(key) + " is not a key; use letters, digits and !#$%&'*+-.^_`|~");
     }
     std::string member = std::string(key) + "=";
     for (const char c : value) {

@@ -403,7 +403,7 @@ static void another_configuration_is_refused(void) {
         if (probe->records[i].type == MOTET_TYPE_JOIN_REFUSED) {
             CHECK_CODE(MOTET_E_INCOMPATIBLE, record_number(&probe->records[i], "code"));
             char *error = record_text(&probe->records[i], "error");
-            CHECK(strstr(error, "schema is \"2\" there and \"1\" in the cluster") != NULL);
+            CHECK(strstr(error, "schema is \"2\" on the new node and \"1\" in the cluster") != NULL);
             free(error);
         }
     }

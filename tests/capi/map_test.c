@@ -119,7 +119,7 @@ static void what_cannot_be_put_is_told(void) {
     static char large[(1 << 20) + 1];
 
     put(map, asker, "", "test.Price", "3", 1);
-    check_failure(probe_expect(asker, 0), MOTET_E_INVALID, "accepted are 1 to 1024");
+    check_failure(probe_expect(asker, 0), MOTET_E_INVALID, "is not 1 to 1024");
     put(map, asker, "bread", "a price", "3", 1);
     check_failure(probe_expect(asker, 1), MOTET_E_INVALID, "a price");
     put(map, asker, "bread", "test.Price", large, sizeof large);

@@ -23,7 +23,7 @@ def test_what_is_put_is_there():
         assert await shop.ask(motet.GetEntries("hours")) == motet.Entries()
         assert await shop.ask(motet.PutEntry("price/bread", None)) == motet.Entry("price/bread")
         assert await shop.ask(motet.GetEntry("price/bread")) == motet.Entry("price/bread", None)
-        with pytest.raises(motet.Error, match="accepted are 1 to 1024"):
+        with pytest.raises(motet.Error, match="is not 1 to 1024"):
             await shop.ask(motet.PutEntry("", Price(3)))
 
     run_local(main)

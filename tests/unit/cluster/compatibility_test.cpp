@@ -29,8 +29,10 @@ TEST(Compatibility, EqualValuesDifferInNothing) {
 
 TEST(Compatibility, ADifferenceNamesTheKeyAndBothValues) {
     const Difference found = difference(with({{"a", {"1"}}, {"b", {"x"}}}), with({{"a", {"2"}}, {"c", {"y"}}}));
-    EXPECT_EQ(found.fatal, "a is \"1\" there and \"2\" in the cluster, b is \"x\" there and not set in the cluster, "
-                           "c is not set there and \"y\" in the cluster");
+    EXPECT_EQ(
+        found.fatal,
+        "a is \"1\" on the new node and \"2\" in the cluster, b is \"x\" on the new node and not set in the cluster, "
+        "c is not set on the new node and \"y\" in the cluster");
     EXPECT_EQ(found.logged, found.fatal);
 }
 
@@ -143,7 +145,7 @@ TEST_F(Asked, AnIncompatibleNodeIsRefusedWithTheReason) {
     ASSERT_EQ(answers.size(), 1u);
     const Refusal &refusal = std::get<Refusal>(answers[0].body);
     EXPECT_EQ(refusal.code, Code::INCOMPATIBLE);
-    EXPECT_NE(refusal.reason.find("a is \"2\" there and \"1\" in the cluster"), std::string::npos);
+    EXPECT_NE(refusal.reason.find("a is \"2\" on the new node and \"1\" in the cluster"), std::string::npos);
     EXPECT_EQ(member_->state().find(2), nullptr);
     ASSERT_EQ(events_.size(), 1u);
     EXPECT_EQ(events_[0].code, Code::INCOMPATIBLE);

@@ -133,8 +133,8 @@ TEST_F(RouterTest, AKeyStaysWithItsRoutee) {
     const auto asked = Future::ask(*pool, word, {}, 60 * kSecond, {});
     EXPECT_EQ(asked.value()->wait().message(),
               "ask to " + pool->path() +
-                  ": a test.Word without a key: it came in no ConsistentHashableEnvelope, and has no field "
-                  "\"id\" that is a text, bytes or a whole number");
+                  ": a test.Word without a key: it is neither a MessagePack map with the field \"id\" nor in an "
+                  "envelope with a key; a key is a text, bytes or a whole number");
 }
 
 TEST_F(RouterTest, MalformedWrappersAreDeadLetters) {
