@@ -9,13 +9,20 @@ void Extensions::add(Ptr<Extension> extension) {
     all_.insert(all_.begin(), std::move(extension));
 }
 
-void Extensions::close(const Clock &clock, Nanos deadline) {
-    std::vector<Ptr<Extension>> all;
-    {
-        const std::lock_guard lock(mutex_);
-        all = all_;
+std::vector<Ptr<Extension>> Extensions::all() const {
+    const std::lock_guard lock(mutex_);
+    return all_;
+}
+
+void Extensions::drain(std::function<void()> done) const {
+    const std::shared_ptr<void> hold(nullptr, [done = std::move(done)](void *) { done(); });
+    for (const Ptr<Extension> &extension : all()) {
+        extension->drain(hold);
     }
-    for (const Ptr<Extension> &extension : all) {
+}
+
+void Extensions::close(const Clock &clock, Nanos deadline) {
+    for (const Ptr<Extension> &extension : all()) {
         extension->close(std::max<Nanos>(deadline - clock.now().mono, 0));
     }
 }

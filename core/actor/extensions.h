@@ -2,6 +2,8 @@
 // Knows: when extensions start and close. Must never know: their work.
 #pragma once
 
+#include <functional>
+#include <memory>
 #include <mutex>
 #include <vector>
 
@@ -18,6 +20,10 @@ class Extension : public RefCounted {
   public:
     // Called for the result of Module::extend, when the rest of the node runs.
     virtual Status start(System &) { return {}; }
+
+    // Called before and after the actors of users stop. The shutdown continues when the extension releases the hold. It
+    // keeps it while it has accepted messages that it has not passed on.
+    virtual void drain(std::shared_ptr<void> /*hold*/) {}
 
     // Called when the actors of users have stopped, while remoting still works. Blocks for at most the given time.
     virtual void close(Nanos) {}
@@ -39,10 +45,15 @@ class Extensions {
         return nullptr;
     }
 
+    // Calls done when all are drained.
+    void drain(std::function<void()> done) const;
+
     // Closes all, the newest first. deadline: a time of clock.
     void close(const Clock &clock, Nanos deadline);
 
   private:
+    std::vector<Ptr<Extension>> all() const;
+
     mutable std::mutex mutex_;
     std::vector<Ptr<Extension>> all_ MOTET_GUARDED_BY(mutex_);
 };

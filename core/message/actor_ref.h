@@ -43,6 +43,9 @@ class ActorRef : public RefCounted {
     // Returns a number that is different for each incarnation of a path; 0 if the ref stands for any incarnation.
     virtual uint64_t incarnation() const = 0;
 
+    // Returns whether it is on a node for which messages are refused now.
+    virtual bool is_cut_off() const { return false; }
+
     // Returns the path with the incarnation, "motet.tcp://S@host:1/user/a#17". This is the form of a ref in a payload.
     std::string full_path() const { return incarnation() == 0 ? path() : path() + "#" + std::to_string(incarnation()); }
 

@@ -43,7 +43,7 @@ Result<Ptr<Node>> Node::start(const Config &config, Seams seams, std::unique_ptr
         [self](Status outcome, Nanos deadline) { self->phases_done(std::move(outcome), deadline); });
     node->system_->guardians().on_close_request(
         [self] { (void)self->shutdown_->run(ShutdownReason::actor_system_terminate); });
-    node->add_terminate_task();
+    node->add_terminate_tasks();
     Status begun = node->begin(std::move(transport));
     for (size_t next = 0; begun.ok() && next < extensions.size(); ++next) {
         node->system_->extensions().add(extensions[next]);
@@ -174,9 +174,18 @@ void Node::add_cluster_tasks() {
              [cluster](const Done &done) { cluster->give_lease_back(done); });
 }
 
-void Node::add_terminate_task() {
-    add_task(phases::actor_system_terminate, "stop the actors",
-             [system = system_.get()](const Done &done) { system->guardians().begin_stop_users(done); });
+// A client needs an actor below /user to find a member. So its messages must leave before the actors stop.
+void Node::add_terminate_tasks() {
+    System *system = system_.get();
+    add_task(phases::before_actor_system_terminate, "send the messages that wait for the cluster",
+             [system](const Done &done) { system->extensions().drain(done); });
+    add_task(phases::actor_system_terminate, "stop the actors", [system](const Done &done) {
+        system->guardians().begin_stop_users([system, done] {
+            if (!if_memory_allows([&] { system->extensions().drain(done); })) {
+                done();
+            }
+        });
+    });
 }
 
 void Node::add_task(std::string_view phase, const char *name, std::function<void(const Done &)> begin) {

@@ -81,7 +81,7 @@ class Node final : public RefCounted {
     Status begin_as_client();
     using Done = std::function<void()>;
     void add_cluster_tasks();
-    void add_terminate_task();
+    void add_terminate_tasks();
     void add_task(std::string_view phase, const char *name, std::function<void(const Done &)> begin);
     void phases_done(Status outcome, Nanos deadline);
     Status wait_and_end();

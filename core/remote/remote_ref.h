@@ -19,6 +19,7 @@ class RemoteRef final : public ActorRef {
     System &system() const override { return *peer_->system; }
     std::string path() const override { return peer_->text + path_; }
     uint64_t incarnation() const override { return incarnation_; }
+    bool is_cut_off() const override { return peer_->queue.refusal() != Code::OK; }
 
     Peer &peer() const { return *peer_; }
 

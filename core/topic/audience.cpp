@@ -12,14 +12,14 @@ static bool has_stopped(const Ref &subscriber) {
     return actor && actor->stopped();
 }
 
-Audience::Audience(System &system, const std::string &topic, const Directory &directory)
+Audience::Audience(System &system, const std::string &topic, const Subscriptions &own, const Directory::Peers &peers)
     : hop_(make_counted<Hop>(system.address().text() + topic)), is_service_(is_service(topic)) {
-    for (const auto &[actor, group] : directory.own().of(topic)) {
+    for (const auto &[actor, group] : own.of(topic)) {
         if (Result<Ref> found = system.resolve(actor); found.ok() && Cell::from(found.value().get())) {
             add(std::move(found.value()), group);
         }
     }
-    for (const auto &[address, peer] : directory.peers()) {
+    for (const auto &[address, peer] : peers) {
         bool needs_copy = false;
         for (const auto &[actor, group] : peer.subscriptions.of(topic)) {
             if (group.empty() && !is_service_) {
@@ -45,6 +45,21 @@ void Audience::add(Ref subscriber, const std::string &group) {
     (group.empty() && !is_service_ ? here_ : groups_[group].subscribers).push_back(std::move(subscriber));
 }
 
+// A crashed node is still a member for some seconds. Its subscribers get a message only if there is no other.
+ActorRef *Audience::Group::next() const {
+    const uint64_t first = turn.fetch_add(1, std::memory_order_relaxed);
+    ActorRef *last_resort = nullptr;
+    for (size_t step = 0; step < subscribers.size(); ++step) {
+        const Ref &subscriber = subscribers[(first + step) % subscribers.size()];
+        if (subscriber->is_cut_off()) {
+            last_resort = subscriber.get();
+        } else if (!has_stopped(subscriber)) {
+            return subscriber.get();
+        }
+    }
+    return last_resort;
+}
+
 std::optional<Code> Audience::publish_here(const Envelope &message) const {
     std::optional<Code> result;
     for (const Ref &subscriber : here_) {
@@ -61,13 +76,8 @@ std::optional<Code> Audience::publish(const Envelope &message) const {
         send(message, *node, result);
     }
     for (const auto &[name, group] : groups_) {
-        const size_t count = group.subscribers.size();
-        const uint64_t turn = group.turn.fetch_add(1, std::memory_order_relaxed);
-        for (size_t step = 0; step < count; ++step) {
-            if (const Ref &subscriber = group.subscribers[(turn + step) % count]; !has_stopped(subscriber)) {
-                send(message, *subscriber, result);
-                break;
-            }
+        if (ActorRef *subscriber = group.next()) {
+            send(message, *subscriber, result);
         }
     }
     return result;

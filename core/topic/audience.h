@@ -18,8 +18,8 @@ namespace motet {
 
 class Audience final : public RefCounted {
   public:
-    // Collects the subscribers of a topic from a directory.
-    Audience(System &system, const std::string &topic, const Directory &directory);
+    // Collects the subscribers of a topic from the subscriptions of this node and its peers.
+    Audience(System &system, const std::string &topic, const Subscriptions &own, const Directory::Peers &peers);
 
     bool empty() const { return here_.empty() && nodes_.empty() && groups_.empty(); }
 
@@ -33,6 +33,8 @@ class Audience final : public RefCounted {
     struct Group {
         std::vector<Ref> subscribers;
         mutable std::atomic<uint64_t> turn{0};
+
+        ActorRef *next() const;  // nullptr: all have stopped
     };
 
     void add(Ref subscriber, const std::string &group);

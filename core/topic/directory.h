@@ -38,6 +38,8 @@ class Directory {
         int silent_ticks = 0;
     };
 
+    using Peers = std::map<Address, Peer>;
+
     struct Sending {
         Address to;
         TopicUpdate update;
@@ -71,7 +73,7 @@ class Directory {
     uint64_t version_of_all_members() const;  // the lowest own version that one of them has
     size_t max_size() const { return max_size_; }
     const Subscriptions &own() const { return own_; }
-    const std::map<Address, Peer> &peers() const { return peers_; }
+    const Peers &peers() const { return peers_; }
 
   private:
     void meet_members(bool waits);
@@ -89,7 +91,7 @@ class Directory {
     int heartbeat_ticks_ = 0;
     bool heartbeat_due_ = false;
     Members members_;
-    std::map<Address, Peer> peers_;
+    Peers peers_;
     Subscriptions own_;
     uint64_t version_ = 1;
     std::vector<SubscriptionChange> unsent_;  // the last own changes

@@ -68,6 +68,7 @@ class DirectoryActor final : public Behavior {
     Listings listings_;
     uint64_t nodes_version_ = 0;
     std::optional<Address> relay_;
+    std::optional<Directory::Peers> last_peers_;              // set while this node knows no members
     std::map<std::string, std::set<std::string>> topics_of_;  // by the actors that subscribe to them or watch them
     std::deque<PendingReply> replies_;
     bool is_woken_ = false;  // by itself
@@ -105,14 +106,21 @@ Code DirectoryActor::receive(Context &context, const Envelope &envelope) {
     return Code::OK;
 }
 
-// A client keeps its relay as long as possible, because a change can reorder its messages.
+// A client keeps its relay as long as possible, because a change can reorder its messages. The actors of a closing node
+// still work after it has left the cluster, so it keeps the last subscribers for their messages.
 void DirectoryActor::follow_members() {
     const uint64_t version = system_.available_nodes().version();
     if (version == std::exchange(nodes_version_, version)) {
         return;
     }
     Directory::Members members;
-    for (const auto &[node, roles] : system_.available_nodes().all()) {
+    const AvailableNodes::Nodes nodes = system_.available_nodes().all();
+    if (!nodes.empty()) {
+        last_peers_.reset();
+    } else if (!last_peers_) {
+        last_peers_ = directory_.peers();
+    }
+    for (const auto &[node, roles] : nodes) {
         if (node.uid != system_.uid()) {
             members[node.address] = node.uid;
         }
@@ -198,7 +206,10 @@ Status DirectoryActor::change(const std::string &topic, const Envelope &request)
         return std::move(actor.status());
     }
     const auto fields = find_fields(request.payload(), {"group"});
-    const std::string group(fields && (*fields)[0].is(Field::Kind::text) ? (*fields)[0].bytes : "");
+    if (!fields || !((*fields)[0].is(Field::Kind::text) || (*fields)[0].is(Field::Kind::absent))) {
+        return Status(Code::MALFORMED, "expected a map whose field group is a text");
+    }
+    const std::string group((*fields)[0].bytes);
     if (group.size() > (is_service(topic) ? 0 : kMaxGroupSize)) {
         return Status(Code::INVALID, "a group of " + std::to_string(group.size()) + " bytes; a topic accepts up to " +
                                          std::to_string(kMaxGroupSize) + ", and a service accepts no group");
@@ -267,7 +278,8 @@ void DirectoryActor::track(const std::string &topic, Cell &actor) {
 void DirectoryActor::update_audiences() {
     for (const std::string &topic : directory_.take_changed_topics()) {
         patiently([&] {
-            switchboard_->set_audience(topic, make_counted<Audience>(system_, topic, directory_));
+            switchboard_->set_audience(topic, make_counted<Audience>(system_, topic, directory_.own(),
+                                                                     last_peers_ ? *last_peers_ : directory_.peers()));
             listings_.changed(topic);
         });
     }

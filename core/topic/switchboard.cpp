@@ -62,7 +62,9 @@ Code Switchboard::enqueue(const System &system, const TopicPath &topic, Letter &
     if (!queue.letters.empty() && queue.bytes + size > static_cast<size_t>(system.mailboxes().size())) {
         return Code::MAILBOX_FULL;
     }
+    const bool publishes = letter->type() >= types::first_user;
     queue.letters.push_back({topic, std::move(letter)});
+    has_unpublished_ = has_unpublished_ || publishes;
     queue.bytes += size;
     if (closes) {
         open_for_.store(kNotOpen, std::memory_order_release);
@@ -85,13 +87,22 @@ void Switchboard::let_actor_catch_up() {
     }
 }
 
+void Switchboard::hold_until_published(std::shared_ptr<void> hold) {
+    const std::lock_guard lock(mutex_);
+    if (has_unpublished_ && !hold_ && !closed_) {
+        hold_ = std::move(hold);
+    }
+}
+
 void Switchboard::close(System &system) {
     std::unordered_map<std::string, Ptr<const Audience>> audiences;  // released after the lock
+    std::shared_ptr<void> hold;                                      // too
     {
         const std::lock_guard lock(mutex_);
         closed_ = true;
         open_for_.store(kNotOpen, std::memory_order_release);
         audiences.swap(audiences_);
+        hold.swap(hold_);
     }
     for (Queued &left : patiently([this] { return take(SIZE_MAX); })) {
         system.dead_letters().take(left.letter.release(), Code::CLOSED, left.topic.name);
@@ -124,9 +135,12 @@ void Switchboard::pause() {
 }
 
 bool Switchboard::open(uint64_t nodes_version) {
+    std::shared_ptr<void> hold;  // released after the lock
     const std::lock_guard lock(mutex_);
     if (ordered_.letters.empty() && !closed_) {
         open_for_.store(nodes_version, std::memory_order_release);
+        has_unpublished_ = false;
+        hold.swap(hold_);
         is_behind_ = false;
         caught_up_.notify_all();
     }

@@ -52,6 +52,9 @@ class Switchboard final : public RefCounted {
     // Call it after a message was queued. If the actor is behind, it waits a moment for the switchboard to open.
     void let_actor_catch_up();
 
+    // Keeps the hold until the queued messages are published. If an earlier one has waited in vain, it keeps no other.
+    void hold_until_published(std::shared_ptr<void> hold);
+
     // Releases all refs, and refuses later letters. The queued ones become dead letters.
     void close(System &system) MOTET_OUTWARD;
 
@@ -86,8 +89,10 @@ class Switchboard final : public RefCounted {
     std::unordered_map<std::string, Ptr<const Audience>> audiences_ MOTET_GUARDED_BY(mutex_);
     std::string relay_ MOTET_GUARDED_BY(mutex_);  // an address; empty: none
     Queue ordered_ MOTET_GUARDED_BY(mutex_);
-    Queue questions_ MOTET_GUARDED_BY(mutex_);        // taken after ordered_, so they see earlier changes
-    std::thread::id taker_ MOTET_GUARDED_BY(mutex_);  // the last thread of the actor; none while it pauses
+    Queue questions_ MOTET_GUARDED_BY(mutex_);               // taken after ordered_, so they see earlier changes
+    std::thread::id taker_ MOTET_GUARDED_BY(mutex_);         // the last thread of the actor; none while it pauses
+    bool has_unpublished_ MOTET_GUARDED_BY(mutex_) = false;  // also while the actor handles what it has taken
+    std::shared_ptr<void> hold_ MOTET_GUARDED_BY(mutex_);
     bool is_behind_ MOTET_GUARDED_BY(mutex_) = false;
     std::condition_variable caught_up_;
     bool is_woken_ MOTET_GUARDED_BY(mutex_) = false;

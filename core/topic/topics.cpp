@@ -2,6 +2,7 @@
 
 #include "core/actor/path_provider.h"
 #include "core/actor/system.h"
+#include "core/config/cluster_use.h"
 #include "core/topic/directory_actor.h"
 
 namespace motet {
@@ -60,6 +61,14 @@ class Topics final : public PathProvider {
     Status start(System &system) override {
         system_ = &system;
         return {};
+    }
+
+    // A client finds no member after the actors of users have stopped.
+    void drain(std::shared_ptr<void> hold) override {
+        if (!system_->guardians().closing() || !is_cluster_client(system_->config()) ||
+            !system_->available_nodes().all().empty()) {
+            switchboard_->hold_until_published(std::move(hold));
+        }
     }
 
     void close(Nanos) override { switchboard_->close(*system_); }

@@ -43,6 +43,7 @@ class Topics final : public TroubledCluster {
         clients_[number] = simulation.start(number, config).value();
     }
 
+    Status close(uint8_t node) { return (nodes.contains(node) ? nodes : clients_).at(node)->close(30 * kSecond); }
     System &system(uint8_t node) { return (nodes.contains(node) ? nodes : clients_).at(node)->system(); }
     Ref at(uint8_t node, const std::string &path) { return system(node).resolve(path).value(); }
 
@@ -268,6 +269,9 @@ TEST(Topics, InvalidRequestsFail) {
     EXPECT_EQ(code(2, "/topics/a", types::subscribe, Topics::request(*actor)), "INVALID");
     EXPECT_EQ(code(1, "/services/a", types::subscribe, Topics::request(*actor, "group")), "INVALID");
     EXPECT_EQ(code(1, "/topics/a", types::subscribe, Topics::request(*actor, std::string(256, 'g'))), "INVALID");
+    ByteVector numbered = Topics::request(*actor);
+    numbered[7] = 5;  // in place of the empty group
+    EXPECT_EQ(code(1, "/topics/a", types::subscribe, numbered), "MALFORMED");
     EXPECT_EQ(code(1, "/topics/a", types::get_routees, {}), "UNHANDLED");
     actor->deliver(Envelope::make(types::poison_pill, {}, nullptr, {}));
     cluster.run_for(kSecond);
@@ -292,6 +296,59 @@ TEST(Topics, ClientsPublishAndSubscribe) {
     cluster.simulation.crash(10);
     cluster.run_for(15 * kSecond);
     EXPECT_EQ(watcher.listings, (std::vector<size_t>{2, 1}));
+}
+
+TEST(Topics, ClientThatClosesAtOnceStillPublishes) {
+    Topics cluster(1);
+    const Reader &reader = cluster.subscribe(2, "/topics/news");
+    cluster.start_client(10);
+    const Lines sent = cluster.publish(10, "/topics/news", 5);
+    EXPECT_TRUE(cluster.close(10).ok());
+    cluster.run_for(kSecond);
+    EXPECT_EQ(reader.texts, sent);
+}
+
+TEST(Topics, ClientWithoutAClusterClosesWithDeadLetters) {
+    Topics cluster(1);
+    cluster.simulation.crash(1);
+    cluster.start_client(10);
+    cluster.publish(10, "/topics/news", 5);
+    EXPECT_TRUE(cluster.close(10).ok());
+    EXPECT_EQ(cluster.system(10).dead_letters().counts()[Code::CLOSED], 5u);
+}
+
+// The actors stop after the node has left the cluster.
+TEST(Topics, ActorOfAClosingMemberPublishesUntilItsEnd) {
+    Topics cluster(1);
+    const Reader &reader = cluster.subscribe(2, "/topics/news");
+    const Reader &till = cluster.subscribe(2, "/services/tills");
+    Lines sent;
+    const Ptr<Props> says_goodbye = props([&](Context &, const Envelope &envelope) {
+        if (envelope.type() == types::post_stop) {
+            sent = {cluster.publish(3, "/topics/news", 1).at(0), cluster.publish(3, "/services/tills", 1).at(0)};
+        }
+        return Code::OK;
+    });
+    ASSERT_TRUE(cluster.system(3).spawn(*cluster.system(3).user_guardian(), says_goodbye, "last").ok());
+    EXPECT_TRUE(cluster.close(3).ok());
+    cluster.run_for(kSecond);
+    ASSERT_EQ(sent.size(), 2u);
+    EXPECT_EQ(reader.texts, Lines{sent[0]});
+    EXPECT_EQ(till.texts, Lines{sent[1]});
+}
+
+TEST(Services, SubscriberOnALostNodeIsPassedOver) {
+    Topics cluster(1);
+    const Reader &living = cluster.subscribe(2, "/services/tills");
+    const Ref lost = cluster.at(1, cluster.subscribe(3, "/services/tills").actor->path());
+    cluster.publish(1, "/services/tills", 2);
+    cluster.run_for(kSecond);
+    cluster.simulation.crash(3);
+    ASSERT_TRUE(cluster.soon([&] { return lost->is_cut_off(); }));
+    ASSERT_EQ(cluster.system(1).available_nodes().all().size(), 3u);
+    cluster.publish(1, "/services/tills", 10);
+    cluster.run_for(kSecond);
+    EXPECT_EQ(living.texts.size(), 11u);
 }
 
 TEST(Topics, IdleMembersExchangeNothing) {
