@@ -41,9 +41,12 @@ bool Copies::follow() {
     const std::map<Address, uint64_t> before = std::exchange(nodes_, {});
     const AvailableNodes::Nodes all = self_.system().available_nodes().all();
     joined_ = !all.empty();
+    has_left_ = !joined_ && was_member_ && (has_left_ || !before.empty() || !cut_off_.empty());
     for (const auto &[node, roles] : all) {
         if (node.uid != self_.system().uid()) {
             nodes_[node.address] = node.uid;
+        } else {
+            was_member_ = true;
         }
     }
     const auto differs = [](const std::map<Address, uint64_t> &nodes, const std::pair<const Address, uint64_t> &node) {

@@ -45,7 +45,8 @@ class Copies {
     bool is_alone() const { return is_alone_; }                    // the settings of this node allow no cluster
     const std::map<uint64_t, Ref> &refs() const { return refs_; }  // the copies by the uids of their nodes
     bool joined() const { return joined_; }                        // this node is a member or a client of a cluster
-    bool all_known() const;                                        // whether it is known for each node if it has a copy
+    bool has_left() const { return has_left_; }  // it was a member, and has lost all others at its end
+    bool all_known() const;                      // whether it is known for each node if it has a copy
     bool all_there() const { return begun_ && cut_off_.empty(); }  // no unreachable member can have a copy
 
   private:
@@ -59,6 +60,8 @@ class Copies {
     bool begun_ = false;
     uint64_t version_ = 0;  // of the last list of nodes
     bool joined_ = false;
+    bool was_member_ = false;
+    bool has_left_ = false;
     std::map<Address, uint64_t> nodes_;  // reachable nodes, with their uids
     std::map<uint64_t, int> asked_;      // nodes without a known copy, and how often they were asked
     std::map<uint64_t, Ref> refs_;

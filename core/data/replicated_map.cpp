@@ -6,6 +6,7 @@
 #include "core/actor/context.h"
 #include "core/actor/property_values.h"
 #include "core/base/json.h"
+#include "core/base/text.h"
 #include "core/config/cluster_use.h"
 #include "core/data/copies.h"
 #include "core/data/data_requests.h"
@@ -25,6 +26,11 @@ constexpr int64_t kMostWaiting = 100'000;  // messages until the map is complete
 std::optional<std::string> text_in(Bytes body, std::string_view name) {
     const auto fields = find_fields(body, {name});
     return fields && (*fields)[0].is(Field::Kind::text) ? std::optional<std::string>((*fields)[0].bytes) : std::nullopt;
+}
+
+bool is_change(TypeId type) {
+    return type == types::put_entry ||
+           (DataRequests::handles(type) && type != types::get_data && type != types::subscribe_data);
 }
 
 class ReplicatedMap final : public Behavior {
@@ -216,14 +222,17 @@ void ReplicatedMap::exchange(Context &context, const Envelope &envelope) {
 
 void ReplicatedMap::serve(Context &context, const Envelope &envelope) {
     follow();  // another node can send before this one receives the event that it is up
-    if (!can_serve(envelope.type())) {
+    const bool is_lost = copies_.has_left() && is_change(envelope.type());
+    if (!is_lost && !can_serve(envelope.type())) {
         context.stash_or_drop();
         stashed_.insert(envelope.type());
         return;
     }
-    const Status done = DataRequests::handles(envelope.type()) ? data_.serve(context, envelope)
-                        : envelope.type() == types::put_entry  ? put(context, envelope)
-                                                               : handle_read(context, envelope);
+    const Status done =
+        is_lost ? Status(Code::CLOSED, "this node has left its cluster, so a change would reach no other copy")
+        : DataRequests::handles(envelope.type()) ? data_.serve(context, envelope)
+        : envelope.type() == types::put_entry    ? put(context, envelope)
+                                                 : handle_read(context, envelope);
     if (!done.ok() && envelope.sender()) {
         (void)context.reply(types::failure, encode_failure(done.code(), done.message()));
     } else if (!done.ok()) {
@@ -276,8 +285,8 @@ Status ReplicatedMap::put(Context &context, const Envelope &envelope) {
         return Status(Code::MALFORMED, "PutEntry: expected a map with a key, which is a text");
     }
     if (key->empty() || key->size() > kMaxKey || !is_utf8(*key)) {
-        return Status(Code::INVALID, "PutEntry: a key of " + std::to_string(key->size()) +
-                                         " bytes; accepted are 1 to " + std::to_string(kMaxKey) + " of UTF-8");
+        return Status(Code::INVALID, "PutEntry: the key " + excerpt(*key) + " is not 1 to " + std::to_string(kMaxKey) +
+                                         " bytes of UTF-8");
     }
     Result<Entry> entry = read_value(envelope.payload());
     if (!entry.ok()) {

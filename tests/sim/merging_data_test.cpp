@@ -247,6 +247,25 @@ TEST(MergingData, ReadHasASizeLimit) {
     EXPECT_EQ(cluster.seen[1]->type, types::merged_data);
 }
 
+TEST(MergingData, NodeThatWasRemovedRejectsChanges) {
+    for (const bool is_cut_off : {false, true}) {
+        DataCluster cluster(1, {{"shutdown.when-downed", "off"}});
+        cluster.await(cluster.count(5, "n", 1, "all"));
+        if (is_cut_off) {
+            for (const uint8_t other : {1, 2, 3, 4}) {
+                cluster.simulation.network.cut(5, other);
+                cluster.simulation.network.cut(other, 5);
+            }
+        } else {
+            ASSERT_TRUE(cluster.nodes[1]->cluster()->down(Simulation::address(5, "Sim")).ok());
+        }
+        cluster.run_for(200 * kSecond);
+        EXPECT_EQ(cluster.await(cluster.count(5, "n", 1)).code(), Code::CLOSED);
+        EXPECT_EQ(cluster.await(cluster.send(5, types::put_entry, "key")).code(), Code::CLOSED);
+        EXPECT_EQ(cluster.await(cluster.send(5, types::get_entry, "key")).code(), Code::OK);
+    }
+}
+
 TEST(MergingData, RejectedTellLogsItsReason) {
     DataCluster cluster(1, {{"log.category.actor", "info"}});
     testing::internal::CaptureStderr();
