@@ -8,8 +8,7 @@ std::unique_ptr<Span> process_span(System &system, const Envelope &envelope, con
     }
     const char *type = system.types().name(envelope.type());
     std::string name = std::string("process ") + (type ? type : "unknown");
-    std::unique_ptr<Span> span =
-        system.recorder().start_handler(name, envelope.trace(), envelope.sender() == &actor, system.clock().now());
+    std::unique_ptr<Span> span = system.recorder().start_handler(name, envelope.trace(), system.clock().now());
     span->set("messaging.system", std::string("motet"));
     span->set("messaging.operation.name", std::string("process"));
     span->set("actor.path", actor.path());

@@ -14,18 +14,18 @@ uint64_t rejection_threshold(double ratio) {
     return static_cast<uint64_t>(std::llround((1.0 - std::clamp(ratio, 0.0, 1.0)) * static_cast<double>(kRandomBits)));
 }
 
-// A context has no field for the length of a chain of own messages. So the lowest 16 bits of a span id hold it, and
-// every language passes it on. The id of a span outside of a chain has a larger number there.
-constexpr uint64_t kChainBits = 0xffff;
-constexpr uint64_t kNoChain = 0x8000;
+// A context has no field for its depth. So the lowest 20 bits of a span id hold a mark and the depth, and every
+// language passes it on. A span from elsewhere has the depth 0, unless it has the mark by chance.
+constexpr uint64_t kDepthBits = 0xff;
+constexpr uint64_t kMarkBits = 0xfff00;
+constexpr uint64_t kDepthMark = 0xd3900;
 
-uint64_t chain_length(const TraceContext &context) {
-    const uint64_t bits = context.span & kChainBits;
-    return bits <= SpanRecorder::kMaxOwnMessages ? bits : 0;
+uint64_t depth_of(const TraceContext &context) {
+    return (context.span & kMarkBits) == kDepthMark ? context.span & kDepthBits : 0;
 }
 
-TraceContext with_chain_length(TraceContext context, uint64_t length) {
-    context.span = length == 0 ? context.span | kNoChain : (context.span & ~kChainBits) | length;
+TraceContext with_depth(TraceContext context, uint64_t depth) {
+    context.span = (context.span & ~(kMarkBits | kDepthBits)) | kDepthMark | depth;
     return context;
 }
 
@@ -45,7 +45,7 @@ TraceContext SpanRecorder::root() {
     if (context.trace_low % kRandomBits >= threshold_) {
         context.flags |= TraceContext::kSampled;
     }
-    return with_chain_length(context, 0);
+    return with_depth(context, 0);
 }
 
 TraceContext SpanRecorder::below(const TraceContext &parent) {
@@ -53,19 +53,16 @@ TraceContext SpanRecorder::below(const TraceContext &parent) {
         return parent;
     }
     Random generator = random();
-    return with_chain_length(parent.child(generator), chain_length(parent));
+    return with_depth(parent.child(generator), depth_of(parent));
 }
 
 std::unique_ptr<Span> SpanRecorder::start(std::string_view name, SpanKind kind, const TraceContext &parent, Now now) {
     return std::make_unique<Span>(name, kind, parent.none() ? root() : below(parent), parent.span, now);
 }
 
-std::unique_ptr<Span> SpanRecorder::start_handler(std::string_view name, const TraceContext &message, bool is_own,
-                                                  Now now) {
-    const uint64_t length = is_own ? chain_length(message) + 1 : 0;
-    if (length <= kMaxOwnMessages) {
-        return std::make_unique<Span>(name, SpanKind::consumer, with_chain_length(below(message), length), message.span,
-                                      now);
+std::unique_ptr<Span> SpanRecorder::start_handler(std::string_view name, const TraceContext &message, Now now) {
+    if (const uint64_t depth = depth_of(message) + 1; depth <= kMaxDepth) {
+        return std::make_unique<Span>(name, SpanKind::consumer, with_depth(below(message), depth), message.span, now);
     }
     std::unique_ptr<Span> first = start(name, SpanKind::consumer, {}, now);
     first->link = message;

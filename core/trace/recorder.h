@@ -15,8 +15,8 @@ namespace motet {
 // All methods can be called from any thread. Only the use of baggage takes a lock.
 class SpanRecorder {
   public:
-    // The longest chain of messages that an actor sends to itself in one trace.
-    static constexpr uint64_t kMaxOwnMessages = 100;
+    // The longest chain of handlers in one trace, of which each has caused the next.
+    static constexpr uint64_t kMaxDepth = 250;
 
     // on: false records no span; contexts are still passed on. ratio: the share of new traces that are sampled.
     // capacity: the largest number of finished spans. baggage_size: the limit of baggage(), in bytes.
@@ -41,10 +41,9 @@ class SpanRecorder {
     // Starts a span below parent, or the first span of a new trace if parent is empty. End it with finish().
     std::unique_ptr<Span> start(std::string_view name, SpanKind kind, const TraceContext &parent, Now now);
 
-    // Starts the span of a handler. is_own: the actor has sent the message to itself, directly or by a timer. After
-    // kMaxOwnMessages of these in a row, the span starts a new trace, with a link to its cause, and its baggage.
+    // Starts the span of a handler. Beyond kMaxDepth, it starts a new trace, with a link to its cause, and its baggage.
     // REQUIRES: records(message).
-    std::unique_ptr<Span> start_handler(std::string_view name, const TraceContext &message, bool is_own, Now now);
+    std::unique_ptr<Span> start_handler(std::string_view name, const TraceContext &message, Now now);
 
     // Ends a span and queues it, unless it is not recorded. If the queue is full, the span is counted and dropped.
     void finish(std::unique_ptr<Span> span, Now now, Code code = Code::OK, std::string_view message = {});

@@ -124,7 +124,7 @@ def test_start_and_stop_belong_to_their_traces():
     run_local(main)
 
 
-def test_a_long_chain_of_own_messages_starts_a_linked_trace(tmp_path):
+def test_a_long_chain_of_messages_starts_a_linked_trace(tmp_path):
     path = tmp_path / "trace.jsonl"
 
     async def main(system):
@@ -134,23 +134,25 @@ def test_a_long_chain_of_own_messages_starts_a_linked_trace(tmp_path):
             with system.span("step"):
                 if message.left == 0:
                     ended.set()
-                elif message.left % 2:
+                elif message.left % 3 == 1:
                     context.self.tell(Hop(message.left - 1))
+                elif message.left % 3 == 2:
+                    (ref if context.self == other else other).tell(Hop(message.left - 1))
                 else:
                     context.timer(1, 0, Hop(message.left - 1))
 
-        ref = system.spawn(count_down)
+        ref, other = system.spawn(count_down), system.spawn(count_down)
         with system.span("root") as span:
-            ref.tell(Hop(151))
+            ref.tell(Hop(300))
         await ended.wait()
         return span.traceparent.split("-")[1]
 
     trace_id = run_local(main, **{"trace.export": "file", "trace.file": path})
     spans = spans_in(path)
     steps = [span["traceId"] == trace_id for span in spans if span["name"] == "step"]
-    assert steps == [True] * 101 + [False] * 51
+    assert steps == [True] * 250 + [False] * 51
     (first,) = [span for span in spans if "links" in span]
-    cause = [span for span in spans if span["name"] == "step"][100]
+    cause = [span for span in spans if span["name"] == "step"][249]
     assert "parentSpanId" not in first and first["links"] == [{"traceId": trace_id, "spanId": cause["spanId"]}]
 
 

@@ -71,12 +71,12 @@ TEST(BaggageTable, NumberOfAnotherNodeIsIgnored) {
     EXPECT_EQ(TraceContext::from_bytes(bytes, sizeof bytes).baggage(), 0);
 }
 
-TEST(BaggageTable, BaggageSurvivesAChainOfOwnMessages) {
+TEST(BaggageTable, BaggageSurvivesALongChainOfHandlers) {
     SpanRecorder recorder(true, 1, 10, 1);
     const TraceContext first = recorder.baggage().add(recorder.root(), "a=1").value();
     TraceContext context = first;
-    for (uint64_t i = 0; i <= SpanRecorder::kMaxOwnMessages; ++i) {
-        context = recorder.start_handler("tick", context, true, {})->context;
+    for (uint64_t i = 0; i <= SpanRecorder::kMaxDepth; ++i) {
+        context = recorder.start_handler("tick", context, {})->context;
     }
     EXPECT_NE(context.trace_low, first.trace_low);
     EXPECT_EQ(recorder.baggage().get(context), "a=1");
