@@ -29,11 +29,20 @@ void queue_terminated(Cell &cell, const SystemMessage &message) {
     }
 }
 
+// An actor that is stopped before its first turn is never created, whether it has a trace or not.
+bool is_followed_by_stop(const SystemMessage &message) {
+    const SystemMessage *next = message.next;
+    while (next && next->kind == SystemKind::watch) {
+        next = next->next;
+    }
+    return next && next->kind == SystemKind::stop;
+}
+
 void process_system_message(Cell &cell, SystemMessage &message) {
     LifecycleDriver driver(cell);
     switch (message.kind) {
     case SystemKind::start:
-        return driver.start(message.trace);
+        return is_followed_by_stop(message) ? void() : driver.start(message.trace);
     case SystemKind::stop:
         if (message.code != Code::OK) {
             patiently(

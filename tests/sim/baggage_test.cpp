@@ -1,4 +1,4 @@
-// Baggage between simulated nodes.
+// Traces and their baggage on simulated nodes.
 #include "core/trace/baggage.h"
 
 #include <gtest/gtest.h>
@@ -43,6 +43,26 @@ TEST(RemoteBaggage, EachMessageArrivesWithItsOwn) {
     }
     EXPECT_EQ(received, sent);
     simulation.crash(2);
+}
+
+TEST(TracedActor, IsNotCreatedIfItIsStoppedBeforeItsFirstTurn) {
+    Simulation simulation(1);
+    Config config;
+    ASSERT_TRUE(config.set("log.level", "off").ok());
+    const Ptr<Node> node = simulation.start(1, config).value();
+    const auto never = make_counted<Props>();
+    never->make_behavior = [](Context &) -> Result<std::unique_ptr<Behavior>> {
+        ADD_FAILURE() << "it was created";
+        return Status(Code::FAILED);
+    };
+    for (const TraceContext &trace : {TraceContext(), node->system().recorder().root()}) {
+        const CurrentTrace current(trace);
+        const Ptr<Cell> actor = node->system().spawn(*node->system().user_guardian(), never, "", false).value();
+        actor->deliver_system(SystemMessage::certain({SystemKind::watch, node->system().user_guardian()}));
+        actor->deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
+        simulation.scheduler.run_for(kSecond);
+        EXPECT_TRUE(actor->stopped());
+    }
 }
 
 }  // namespace
