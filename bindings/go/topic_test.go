@@ -29,6 +29,26 @@ func TestSubscribersOfATopicReceiveAndAreListed(t *testing.T) {
 	}
 }
 
+func TestAWatcherReceivesEachListing(t *testing.T) {
+	system := local(t)
+	tills, err := system.Ref("/services/tills")
+	if err != nil {
+		t.Fatal(err)
+	}
+	watcher, listings := probe(t, system)
+	till, _ := probe(t, system)
+	for _, step := range []struct {
+		request any
+		listed  int
+	}{{WatchListing{watcher}, 0}, {Subscribe{Subscriber: till}, 1}, {Unsubscribe{till}, 0}} {
+		tell(t, within(t), tills, step.request)
+		listing := expect[Listing](t, listings)
+		if listing.Path != "/services/tills" || len(listing.Actors) != step.listed || step.listed == 1 && !listing.Actors[0].Equal(till) {
+			t.Fatalf("after %T: %+v", step.request, listing)
+		}
+	}
+}
+
 func TestAFigureOfTheLoadCanBeRead(t *testing.T) {
 	system := start(t, map[string]string{"cluster.load.interval": "1s"})
 	if err := system.Cluster().Join(system.Address()); err != nil {

@@ -2,6 +2,7 @@ package dev.motet;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.motet.testkit.Probe;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,21 @@ class TopicTest {
             assertEquals(new News("rain"), echoes.ask(new News("rain"), LONG).get());
             assertEquals(new Listing("/services/echoes", List.of(echo)), echoes.ask(new GetListing(), LONG).get());
             assertEquals(new Unsubscribed(echoes), echoes.ask(new Unsubscribe(echo), LONG).get());
+        }
+    }
+
+    @Test
+    void watcherReceivesEachListing() {
+        try (ActorSystem system = ActorSystem.start(new Config().set("remote.enabled", "off").set("log.level", "off"))) {
+            ActorRef tills = system.ref("/services/tills");
+            ActorRef till = system.spawn(Props.of(() -> (context, message) -> {}));
+            Probe watcher = new Probe(system);
+            tills.tell(new WatchListing(watcher.ref()));
+            watcher.expect(new Listing("/services/tills", List.of()));
+            tills.tell(new Subscribe(till));
+            watcher.expect(new Listing("/services/tills", List.of(till)));
+            tills.tell(new Unsubscribe(till));
+            watcher.expect(new Listing("/services/tills", List.of()));
         }
     }
 

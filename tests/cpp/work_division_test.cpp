@@ -1,0 +1,63 @@
+// The division of work between two simulated members: shares of partitions, and routing by load.
+#include "support.h"
+
+#include <motet/testkit.hpp>
+
+namespace {
+
+motet::System start_member(motet::TestKit &kit, int node) {
+    return kit.start(motet::Config()
+                         .set("log.level", "off")
+                         .set("system.name", "Kit")
+                         .set("cluster.seed-nodes", "motet.tcp://Kit@10.0.0.1:2551")
+                         .set("cluster.load.interval", "1s"),
+                     node);
+}
+
+motet::Props locator() {
+    return motet::actor(
+        [](motet::Context &context, const Number &) { context.reply(Text{context.system().address()}); });
+}
+
+// Sends 100 requests with different keys. Returns how many of them the member has handled.
+int handled_by(const motet::System &member, motet::Probe &sender, const motet::Ref &target) {
+    int handled = 0;
+    for (int key = 0; key < 100; ++key) {
+        sender.tell(target, Number{key});
+        handled += sender.expect<Text>(patience).text == member.address() ? 1 : 0;
+    }
+    return handled;
+}
+
+TEST(CppPartitions, PartitionsFollowANewShare) {
+    motet::TestKit kit;
+    motet::System first = start_member(kit, 1);
+    motet::System second = start_member(kit, 2);
+    const auto locators = [] { return locator().set("partitions", "4").set("partitions.key", "number"); };
+    first.spawn(locators(), "locators");
+    const motet::Ref there = second.spawn(locators().set("partitions.weight", "0"), "locators");
+    motet::Probe sender(second);
+    EXPECT_EQ(handled_by(second, sender, there), 0);
+    const auto share = second.ask<motet::PartitionShare>(there, motet::SetPartitionShare{7, "0-3"}, patience).get();
+    EXPECT_EQ(share.weight, 7);
+    EXPECT_EQ(share.preferred, "0-3");
+    kit.advance(patience);
+    EXPECT_EQ(handled_by(second, sender, there), 100);
+}
+
+TEST(CppRouter, AdaptiveSendsLessToABusyMember) {
+    motet::TestKit kit;
+    motet::System idle = start_member(kit, 1);
+    motet::System busy = start_member(kit, 2);
+    idle.spawn(locator(), "locator");
+    busy.spawn(locator(), "locator");
+    idle.tell(idle.ref("/system/load"), motet::SetLoad{"gpu", 0});
+    busy.tell(busy.ref("/system/load"), motet::SetLoad{"gpu", 80});
+    const motet::Ref router =
+        idle.spawn(motet::group(motet::routing::Adaptive{"gpu"}, {"/user/locator"}).set("router.cluster", "on"));
+    motet::Probe sender(idle);
+    kit.advance(patience);
+    EXPECT_NEAR(handled_by(busy, sender, router), 10, 1);  // the weights are 1 and 1/9
+}
+
+}  // namespace
