@@ -15,11 +15,15 @@ func TestAProgramTakesTheLog(t *testing.T) {
 	}
 	clerk := mustSpawn(t, system, "clerk", func(*Context, any) error { panic("the till is empty") })
 	tell(t, within(t), clerk, text{})
+	var line LogLine
 	for _, part := range []string{"panic in motet://shop/user/clerk", "is restarted: panic: the till is empty"} {
-		line := expect[LogLine](t, lines)
+		line = expect[LogLine](t, lines)
 		if line.Level != LogError || line.System != "shop" || !strings.Contains(line.Text, part) || line.Time.IsZero() {
 			t.Errorf("%+v", line)
 		}
+	}
+	if line.Category != "actor" {
+		t.Errorf("the line about the restart has the category %q", line.Category)
 	}
 	if err := system.Close(within(t)); err != nil {
 		t.Fatal(err)

@@ -35,6 +35,7 @@ def test_a_logger_gets_what_the_engine_says(caplog, capfd):
     asyncio.run(fail_once({"system.name": "shop"}))
     said = [record for record in caplog.records if record.name == "shop.engine" and not record.exc_info]
     assert said[0].levelno == logging.ERROR
+    assert said[0].category == "actor"
     assert "shop: motet://shop/user/clerk" in said[0].getMessage()
     assert "the till is empty" in said[0].getMessage()
     assert capfd.readouterr().err == ""
