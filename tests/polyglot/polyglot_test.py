@@ -10,6 +10,7 @@ Each language has a peer (tests/polyglot/<language>): a node with the actor /use
 - makes the target spawn a child, watches the child and has it stopped
 - replies with peer.Report {ok, error}
 
+The actor subscribes to /topics/peers. It passes the ticket of a peer.Finish to /system/tickets of its node.
 The node also registers this kind of actor as "peer.Peer". This driver is a sixth node.
 """
 import asyncio
@@ -75,6 +76,11 @@ class Spawned:
 @motet.message("peer.Stop")
 class Stop:
     pass
+
+
+@motet.message("peer.Finish")
+class Finish:
+    ticket: str
 
 
 @motet.message("peer.Written")
@@ -193,6 +199,28 @@ class Polyglot(unittest.IsolatedAsyncioTestCase):
                 self.assertIn(f"boom-{name}", str(raised.exception))
                 echo = await created.ask(Echo("made there"), timeout=PATIENCE)
                 self.assertEqual(echo.value, "made there")
+
+    async def test_a_published_message_reaches_all_languages(self):
+        topic, listings, echoes = self.system.ref("/topics/peers"), asyncio.Queue(), asyncio.Queue()
+        topic.tell(motet.WatchListing(self.system.spawn(lambda context, listing: listings.put_nowait(listing))))
+        while len((await asyncio.wait_for(listings.get(), PATIENCE)).actors) < len(self.peers):
+            pass
+        publisher = self.system.spawn(lambda context, echo: echoes.put_nowait((context.sender.path.partition("#")[0], echo)))
+        topic.tell(Echo("to all"), sender=publisher)
+        replies = [await asyncio.wait_for(echoes.get(), PATIENCE) for _ in self.peers]
+        self.assertCountEqual(replies, [(peer.path, Echo("to all")) for peer in self.peers.values()])
+
+    async def test_a_span_is_finished_once_in_every_language(self):
+        for name, peer in self.peers.items():
+            with self.subTest(name):
+                with self.system.span("ship") as span:
+                    ticket = span.hand_off()
+                finished = await peer.ask(Finish(ticket), timeout=PATIENCE)
+                self.assertEqual((type(finished), finished.orphaned), (motet.SpanFinished, False))
+                with self.assertRaises(motet.Error) as raised:
+                    await self.system.ref("/system/tickets").ask(motet.FinishSpan(ticket), timeout=PATIENCE)
+                self.assertIs(raised.exception.code, motet.Code.INVALID_STATE, raised.exception)
+                self.assertIn(peer.path.partition("/user")[0], str(raised.exception))
 
 
 if __name__ == "__main__":

@@ -12,7 +12,7 @@
 #define PATIENCE_MS 50000
 
 /* The numbers of the message types, which all actors of this node share. */
-static struct { motet_type_t echo, fail, stop, spawn, spawned, run, report, asked, too_late; } types;
+static struct { motet_type_t echo, fail, stop, spawn, spawned, run, report, finish, asked, too_late; } types;
 
 /* One run against one target. */
 typedef struct active {
@@ -246,6 +246,16 @@ static int32_t spawn_child(motet_context_t *context) {
     return code;
 }
 
+/* The payload of a peer.Finish is a valid FinishSpan. */
+static int32_t finish_span(motet_context_t *context, const motet_message_t *message) {
+    motet_ref_t *tickets = NULL;
+    program_check(motet_system_ref(motet_context_system(context), "/system/tickets", &tickets));
+    int32_t code = motet_ref_tell(tickets, motet_message_sender(message), MOTET_TYPE_FINISH_SPAN,
+                                  motet_message_data(message), motet_message_size(message), NULL, 0);
+    motet_ref_free(tickets);
+    return code;
+}
+
 static int32_t receive_passive(motet_context_t *context, const motet_message_t *message, void *state) {
     (void)state;
     motet_type_t type = motet_message_type(message);
@@ -259,8 +269,25 @@ static int32_t receive_passive(motet_context_t *context, const motet_message_t *
         return spawn_child(context);
     } else if (type == types.run) {
         return run(context);
+    } else if (type == types.finish) {
+        return finish_span(context, message);
     }
     return MOTET_E_UNHANDLED;
+}
+
+static void subscribe(motet_system_t *system, const motet_ref_t *subscriber) {
+    msgpack_sbuffer buffer;
+    msgpack_sbuffer_init(&buffer);
+    msgpack_packer packer;
+    msgpack_packer_init(&packer, &buffer, msgpack_sbuffer_write);
+    msgpack_pack_map(&packer, 1);
+    pack_text(&packer, "subscriber");
+    pack_ref(&packer, subscriber);
+    motet_ref_t *topic = NULL;
+    program_check(motet_system_ref(system, "/topics/peers", &topic));
+    motet_ref_tell(topic, NULL, MOTET_TYPE_SUBSCRIBE, (const uint8_t *)buffer.data, buffer.size, NULL, 0);
+    motet_ref_free(topic);
+    msgpack_sbuffer_destroy(&buffer);
 }
 
 static void name_types(motet_system_t *system) {
@@ -271,6 +298,7 @@ static void name_types(motet_system_t *system) {
     types.spawned = motet_system_type(system, "peer.Spawned");
     types.run = motet_system_type(system, "peer.Run");
     types.report = motet_system_type(system, "peer.Report");
+    types.finish = motet_system_type(system, "peer.Finish");
     types.asked = motet_system_type(system, "peer.c.Asked");
     types.too_late = motet_system_type(system, "peer.c.TooLate");
 }
@@ -298,7 +326,10 @@ int main(int argc, char **argv) {
     motet_config_free(config);
     name_types(system);
     motet_props_t *props = motet_props_new(receive_passive, NULL);
-    program_check(motet_system_spawn(system, props, "peer", NULL));
+    motet_ref_t *peer = NULL;
+    program_check(motet_system_spawn(system, props, "peer", &peer));
+    subscribe(system, peer);
+    motet_ref_free(peer);
     program_check(motet_system_register_actor(system, "peer.Peer", props));
     motet_props_free(props);
     write_on_board(system);

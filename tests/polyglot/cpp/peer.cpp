@@ -51,6 +51,10 @@ struct Report {
     std::string error;
     MOTET_FIELDS(ok, error)
 };
+struct Finish {
+    std::string ticket;
+    MOTET_FIELDS(ticket)
+};
 // The result of an ask. The peer sends it to itself.
 struct Asked {
     std::string error;
@@ -66,6 +70,7 @@ MOTET_MESSAGE(Spawn, "peer.Spawn");
 MOTET_MESSAGE(Spawned, "peer.Spawned");
 MOTET_MESSAGE(Run, "peer.Run");
 MOTET_MESSAGE(Report, "peer.Report");
+MOTET_MESSAGE(Finish, "peer.Finish");
 MOTET_MESSAGE(Asked, "peer.cpp.Asked");
 MOTET_MESSAGE(TooLate, "peer.cpp.TooLate");
 
@@ -136,7 +141,7 @@ class Active {
 // Passive serves requests of others. It returns the bytes of an echo unchanged.
 class Passive {
   public:
-    using Messages = motet::Messages<Fail, Stop, Spawn, Run, motet::Message>;
+    using Messages = motet::Messages<Fail, Stop, Spawn, Run, Finish, motet::Message>;
 
     void receive(motet::Context &, const Fail &) { throw std::runtime_error("boom-cpp"); }
     void receive(motet::Context &context, const Stop &) { context.stop(); }
@@ -144,6 +149,10 @@ class Passive {
         context.reply(Spawned{context.spawn(motet::actor<Passive>())});
     }
     void receive(motet::Context &context, const Run &) { context.forward(context.spawn(motet::actor<Active>())); }
+    void receive(motet::Context &context, const Finish &finish) {
+        const auto system = context.system();
+        system.tell(system.ref("/system/tickets"), motet::FinishSpan{finish.ticket}, context.sender());
+    }
 
     bool receive(motet::Context &context, const motet::Message &message) {
         if (!message.is<Echo>()) {
@@ -164,7 +173,7 @@ int main(int argc, char **argv) try {
     pthread_sigmask(SIG_BLOCK, &ending, nullptr);
 
     motet::System system(motet::Config().load_environment().load_arguments(argc, argv));
-    system.spawn(motet::actor<Passive>(), "peer");
+    system.tell(system.ref("/topics/peers"), motet::Subscribe{system.spawn(motet::actor<Passive>(), "peer")});
     system.register_actor("peer.Peer", motet::actor<Passive>());
     const motet::Ref board = system.spawn(motet::replicated_map(), "board");
     system.tell(board, motet::PutEntry("languages/cpp", Written{"cpp"}));

@@ -39,6 +39,10 @@ type report struct {
 	Error string `msgpack:"error"`
 }
 
+type finish struct {
+	Ticket string `msgpack:"ticket"`
+}
+
 func init() {
 	motet.Register[echo]("peer.Echo")
 	motet.Register[fail]("peer.Fail")
@@ -48,6 +52,7 @@ func init() {
 	motet.Register[spawned]("peer.Spawned")
 	motet.Register[run]("peer.Run")
 	motet.Register[report]("peer.Report")
+	motet.Register[finish]("peer.Finish")
 }
 
 // peer is the passive side; its children are peers too.
@@ -73,6 +78,12 @@ func (p peer) Receive(ctx *motet.Context, message any) error {
 			return &runner{target: message.Target, requester: requester}
 		}}, "")
 		return err
+	case finish:
+		tickets, err := ctx.System().Ref("/system/tickets")
+		if err != nil {
+			return err
+		}
+		return tickets.TellAs(ctx, ctx.Sender(), motet.FinishSpan{Ticket: message.Ticket})
 	}
 	return motet.ErrUnhandled
 }
@@ -96,7 +107,15 @@ func serve(ctx context.Context) error {
 		return err
 	}
 	defer func() { _ = system.Close(context.Background()) }()
-	if _, err := system.Spawn(motet.Props{New: func() motet.Actor { return peer{} }}, "peer"); err != nil {
+	subscriber, err := system.Spawn(motet.Props{New: func() motet.Actor { return peer{} }}, "peer")
+	if err != nil {
+		return err
+	}
+	topic, err := system.Ref("/topics/peers")
+	if err != nil {
+		return err
+	}
+	if err := topic.Tell(ctx, motet.Subscribe{Subscriber: subscriber}); err != nil {
 		return err
 	}
 	makePeer := func(motet.Arguments) (motet.Actor, error) { return peer{}, nil }

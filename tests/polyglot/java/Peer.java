@@ -4,9 +4,11 @@ import dev.motet.ActorSystem;
 import dev.motet.AddToCounter;
 import dev.motet.Config;
 import dev.motet.Context;
+import dev.motet.FinishSpan;
 import dev.motet.MessageType;
 import dev.motet.Props;
 import dev.motet.PutEntry;
+import dev.motet.Subscribe;
 import dev.motet.Terminated;
 import java.time.Duration;
 import java.util.Arrays;
@@ -40,6 +42,9 @@ public final class Peer implements Actor {
     @MessageType("peer.Report")
     record Report(boolean ok, String error) {}
 
+    @MessageType("peer.Finish")
+    record Finish(String ticket) {}
+
     /** The result of an ask. The actor sends it to itself. */
     @MessageType("peer.java.Asked")
     record Asked(Object value, String error) {}
@@ -69,6 +74,8 @@ public final class Peer implements Actor {
             context.reply(new Spawned(context.spawn(Props.of(Peer::new))));
         } else if (message instanceof Run run) {
             run(context, run);
+        } else if (message instanceof Finish finish) {
+            context.system().ref("/system/tickets").tell(new FinishSpan(finish.ticket(), "", Map.of()), context.sender());
         } else if (message instanceof Asked asked && step == Step.ASK) {
             asked(context, asked);
         } else if (message instanceof Spawned spawned && step == Step.SPAWN) {
@@ -164,8 +171,8 @@ public final class Peer implements Actor {
 
     public static void main(String[] arguments) {
         ActorSystem system = ActorSystem.start(new Config().loadEnvironment().loadArguments(arguments));
-        system.register(Echo.class, Fail.class, Stop.class, Run.class, Spawn.class, Spawned.class, Asked.class);
-        system.spawn(Props.of(Peer::new), "peer");
+        system.register(Echo.class, Fail.class, Stop.class, Run.class, Spawn.class, Spawned.class, Finish.class, Asked.class);
+        system.ref("/topics/peers").tell(new Subscribe(system.spawn(Props.of(Peer::new), "peer")));
         system.registerActor("peer.Peer", Object.class, made -> new Peer());
         ActorRef board = system.spawn(Props.replicatedMap(), "board");
         board.tell(new PutEntry("languages/java", new Written("java")));

@@ -62,6 +62,11 @@ class Report:
     error: str = ""
 
 
+@motet.message("peer.Finish")
+class Finish:
+    ticket: str
+
+
 class Passive(motet.Actor):
     """Serves requests of others."""
 
@@ -80,6 +85,10 @@ class Passive(motet.Actor):
     @motet.handles(Spawn)
     def spawn(self, context: motet.Context, message: Spawn) -> None:
         context.reply(Spawned(context.spawn(Passive)))
+
+    @motet.handles(Finish)
+    def finish(self, context: motet.Context, message: Finish) -> None:
+        context.forward(context.system.ref("/system/tickets"), motet.FinishSpan(message.ticket))
 
 
 class Peer(Passive):
@@ -135,7 +144,7 @@ def expect(what: str, got: Any, wanted: Any) -> None:
 
 async def main(arguments: list[str]) -> None:
     async with motet.System(motet.settings_of(arguments), environment=True) as system:
-        system.spawn(Peer, "peer")
+        system.ref("/topics/peers").tell(motet.Subscribe(system.spawn(Peer, "peer")))
         system.register_actor("peer.Peer", Peer)
         board = system.spawn(motet.replicated_map(), "board")
         board.tell(motet.PutEntry("languages/python", Written("python")))
