@@ -343,8 +343,8 @@ class Readme(unittest.TestCase):
         self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "shop.py"), output)
 
     def test_membership(self):
-        for which in (0, 1, 3):
-            output = self.take("python", "program.py", "docs/membership.md", which, of=4)
+        for which in (0, 1, 3, 4):
+            output = self.take("python", "program.py", "docs/membership.md", which, of=5)
             self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "program.py"), output)
 
     def test_shutdown(self):
@@ -352,17 +352,17 @@ class Readme(unittest.TestCase):
         self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "program.py"), output)
 
     def test_tracing(self):
-        for which in range(3):
-            output = self.take("python", "sell.py", "docs/tracing.md", which, of=3)
+        for which in range(4):
+            output = self.take("python", "sell.py", "docs/tracing.md", which, of=4)
             self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "sell.py"), output)
         self.take("toml", "motet.toml", "docs/tracing.md")
         self.run_program("/usr/bin/python3", "-c", "import motet\nwith motet.System(file='motet.toml'): pass")
 
     def test_partitions(self):
-        for which in (1, 2, 3):
-            output = self.take("python", "program.py", "docs/partitions.md", which, of=4)
+        for which in (1, 2, 3, 4):
+            output = self.take("python", "program.py", "docs/partitions.md", which, of=5)
             self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "program.py"), output)
-        output = self.take("python", "bank.py", "docs/partitions.md", 0, of=4)
+        output = self.take("python", "bank.py", "docs/partitions.md", 0, of=5)
         self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "bank.py"), output)
         self.take("toml", "motet.toml", "docs/partitions.md", of=2)
         program = re.sub(r"\n +\.with_setting\(.*\)", "", (self.folder / "bank.py").read_text())
