@@ -573,7 +573,8 @@ type SpanFinished struct {
 // SetPartitionShare changes which partitions a node gets. The receiver is the actor that was spawned with the property
 // partitions on that node. An ask gets a PartitionShare as its reply.
 type SetPartitionShare struct {
-	// Weight is the new value of the property partitions.weight: 0 to 10000.
+	// Weight is the new value of the property partitions.weight: 0 to 10000. With 0, the node gives up all partitions
+	// that it does not prefer.
 	Weight int64 `msgpack:"weight"`
 	// Preferred is the new value of the property partitions.preferred; empty: none.
 	Preferred string `msgpack:"preferred"`

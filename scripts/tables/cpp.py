@@ -9,6 +9,7 @@ TYPES = {
     "prefix": ("std::string", ""),
     "boolean": ("bool", " = false"),
     "integer": ("std::int64_t", " = 0"),
+    "weight": ("std::int64_t", " = 100"),
     "id": ("std::uint64_t", " = 0"),
     "code": ("Code", " = Code::ok"),
     "failure_code": ("Code", " = Code::failed"),

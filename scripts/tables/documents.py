@@ -24,6 +24,7 @@ WIRE = {
     "prefix": "text",
     "boolean": "boolean",
     "integer": "integer",
+    "weight": "integer",
     "id": "integer, 64 bits without a sign",
     "code": "integer, a MOTET_E_* code",
     "failure_code": "integer, a MOTET_E_* code",

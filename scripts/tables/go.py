@@ -11,6 +11,7 @@ TYPES = {
     "prefix": ("string", ""),
     "boolean": ("bool", ""),
     "integer": ("int64", ""),
+    "weight": ("int64", ""),
     "id": ("uint64", ""),
     "code": ("Code", ""),
     "duration": ("time.Duration", ""),

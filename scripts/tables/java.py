@@ -13,6 +13,7 @@ TYPES = {
     "prefix": "String",
     "boolean": "boolean",
     "integer": "long",
+    "weight": "long",
     "id": "long",
     "code": "Code",
     "failure_code": "Code",

@@ -9,6 +9,7 @@ TYPES = {
     "prefix": ("str", '""'),
     "boolean": ("bool", "False"),
     "integer": ("int", "0"),
+    "weight": ("int", ""),
     "id": ("int", "0"),
     "code": ("Code", "Code.OK"),
     "failure_code": ("Code", ""),

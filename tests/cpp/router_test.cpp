@@ -158,4 +158,8 @@ TEST(CppRouter, SaysWhatIsWrong) {
     system.close(patience);
 }
 
+TEST(CppRouter, ShareWithoutWeightHasTheDefaultOne) {
+    EXPECT_EQ(motet::SetPartitionShare{.preferred = "1"}.weight, 100);
+}
+
 }  // namespace

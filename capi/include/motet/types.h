@@ -516,7 +516,8 @@
 /* Changes which partitions a node gets. The receiver is the actor that was spawned with the property partitions on that
  * node. An ask gets a PartitionShare as its reply.
  *
- *   weight     integer: the new value of the property partitions.weight: 0 to 10000
+ *   weight     integer: the new value of the property partitions.weight: 0 to 10000. With 0, the node gives up all
+ *              partitions that it does not prefer
  *   preferred  text: the new value of the property partitions.preferred; empty: none
  */
 #define MOTET_TYPE_SET_PARTITION_SHARE 68

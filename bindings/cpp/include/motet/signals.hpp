@@ -641,10 +641,11 @@ struct SpanFinished {
 // Changes which partitions a node gets. The receiver is the actor that was spawned with the property partitions on that
 // node. An ask gets a PartitionShare as its reply.
 //
-//   weight     the new value of the property partitions.weight: 0 to 10000
+//   weight     the new value of the property partitions.weight: 0 to 10000. With 0, the node gives up all partitions
+//              that it does not prefer
 //   preferred  the new value of the property partitions.preferred; empty: none
 struct SetPartitionShare {
-    std::int64_t weight = 0;
+    std::int64_t weight = 100;
     std::string preferred;
     MOTET_FIELDS(weight, preferred)
 };

@@ -840,7 +840,8 @@ class SetPartitionShare(Signal):
     as its reply.
     """
 
-    #: The new value of the property partitions.weight: 0 to 10000.
+    #: The new value of the property partitions.weight: 0 to 10000. With 0, the node gives up all partitions that it
+    #: does not prefer.
     weight: int
     #: The new value of the property partitions.preferred; empty: none.
     preferred: str = ""

@@ -6,7 +6,8 @@ package dev.motet;
  * Changes which partitions a node gets. The receiver is the actor that was spawned with the property partitions on that
  * node. An ask gets a {@link PartitionShare} as its reply.
  *
- * @param weight the new value of the property partitions.weight: 0 to 10000
+ * @param weight the new value of the property partitions.weight: 0 to 10000. With 0, the node gives up all partitions
+ * that it does not prefer
  * @param preferred the new value of the property partitions.preferred; empty: none
  */
 public record SetPartitionShare(long weight, String preferred) {}
