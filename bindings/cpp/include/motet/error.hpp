@@ -54,6 +54,14 @@ inline const char *to_text(const std::string &text) {
     return text.c_str();
 }
 
+// A description for the C interface. A NUL character would truncate it there, and is therefore escaped.
+inline std::string escape_nul(std::string text) {
+    for (auto at = text.find('\0'); at != std::string::npos; at = text.find('\0', at)) {
+        text.replace(at, 1, "\\0");
+    }
+    return text;
+}
+
 // The name of an actor for the C interface; NULL if it is empty.
 inline const char *to_name(const std::string &name) { return name.empty() ? nullptr : to_text(name); }
 

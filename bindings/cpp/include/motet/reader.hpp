@@ -44,7 +44,7 @@ class DecodingScope {
 
 inline Ref resolve(motet_system_t *system, std::string_view path) {
     motet_ref_t *ref = nullptr;
-    check(motet_system_ref(system, std::string(path).c_str(), &ref));
+    check(motet_system_ref(system, to_text(std::string(path)), &ref));
     return Ref(ref);
 }
 

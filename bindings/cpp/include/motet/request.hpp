@@ -20,7 +20,7 @@ template <class Raw, void (*complete)(Raw *, std::int32_t, const char *)> class 
   public:
     explicit Request(Raw *raw) : held_(std::make_shared<Held>(raw)) {}
 
-    void answer(Code code, const std::string &text) const { held_->answer(code, text.c_str()); }
+    void answer(Code code, const std::string &text) const { held_->answer(code, escape_nul(text).c_str()); }
 
     // Creates a Whole from a request, and passes it to call(). Whole keeps the request as request_. If call() throws an
     // exception, that is the answer.

@@ -43,7 +43,7 @@ class ShutdownTask {
     // that take a ShutdownTask call it.
     void done() const { motet_shutdown_complete(system_, number_, MOTET_OK, nullptr); }
     void fail(Code code, const std::string &message) const {
-        motet_shutdown_complete(system_, number_, static_cast<std::int32_t>(code), message.c_str());
+        motet_shutdown_complete(system_, number_, static_cast<std::int32_t>(code), detail::escape_nul(message).c_str());
     }
 
   private:

@@ -13,6 +13,7 @@
 
 #include <algorithm>
 #include <array>
+#include <exception>
 #include <memory>
 #include <optional>
 #include <string>
@@ -73,7 +74,8 @@ class Trace {
     std::array<std::uint8_t, MOTET_TRACE_SIZE> bytes_{};
 };
 
-// A step of the work in a trace. It ends with end(), or successfully with its destructor.
+// A step of the work in a trace. It ends with end(), or with its destructor. The destructor ends it as failed if an
+// exception leaves its scope, and successfully otherwise.
 class Span {
   public:
     Span(motet_system_t *system, const std::string &name, const Trace &parent) {
@@ -82,39 +84,58 @@ class Span {
         span_.reset(span);
     }
 
-    // The context for messages that belong to this span. Do not call it after end().
-    [[nodiscard]] Trace trace() const { return Trace(motet_span_trace(span_.get())); }
+    // The context for messages that belong to this span, also after end().
+    [[nodiscard]] Trace trace() const { return span_ ? Trace(motet_span_trace(span_.get())) : ended_; }
 
     Span &set(const std::string &key, const std::string &value) {
-        motet_span_set(span_.get(), key.c_str(), value.c_str());
+        motet_span_set(span_.get(), detail::escape_nul(key).c_str(), detail::escape_nul(value).c_str());
         return *this;
     }
 
-    // Add to the baggage of trace(): one key, or all members of a baggage header.
+    // Add to the baggage of trace(): one key, or all members of a baggage header. After end(), these
+    // functions and hand_off() throw Code::invalid_state.
     Span &set_baggage(const std::string &key, const std::string &value) {
-        detail::check(motet_span_set_baggage(span_.get(), detail::to_text(key), detail::to_text(value)));
+        detail::check(motet_span_set_baggage(running(), detail::to_text(key), detail::to_text(value)));
         return *this;
     }
     Span &add_baggage(const std::string &header) {
-        detail::check(motet_span_add_baggage(span_.get(), detail::to_text(header)));
+        detail::check(motet_span_add_baggage(running(), detail::to_text(header)));
         return *this;
     }
 
     // Hands the span off, and returns its ticket. end() then no longer ends it. Any node can finish it: ask its actor
     // /system/tickets a FinishSpan with the ticket.
     [[nodiscard]] std::string hand_off() {
-        return detail::made_text([this](motet_bytes_t **out) { return motet_span_hand_off(span_.get(), out); });
+        return detail::made_text([this](motet_bytes_t **out) { return motet_span_hand_off(running(), out); });
     }
 
     void end(Code code = Code::ok, const std::string &message = {}) {
-        motet_span_end(span_.release(), static_cast<std::int32_t>(code), message.empty() ? nullptr : message.c_str());
+        const std::string text = detail::escape_nul(message);
+        ended_ = trace();
+        motet_span_end(span_.release(), static_cast<std::int32_t>(code), text.empty() ? nullptr : text.c_str());
     }
 
   private:
-    struct EndWell {
-        void operator()(motet_span_t *span) const { motet_span_end(span, MOTET_OK, nullptr); }
+    [[nodiscard]] motet_span_t *running() const {
+        if (!span_) {
+            throw Error(Code::invalid_state, "the span has ended");
+        }
+        return span_.get();
+    }
+
+    struct End {
+        int exceptions_at_start;
+
+        void operator()(motet_span_t *span) const {
+            if (std::uncaught_exceptions() > exceptions_at_start) {
+                motet_span_end(span, MOTET_E_FAILED, "an exception has ended the span");
+            } else {
+                motet_span_end(span, MOTET_OK, nullptr);
+            }
+        }
     };
-    std::unique_ptr<motet_span_t, EndWell> span_;
+    std::unique_ptr<motet_span_t, End> span_{nullptr, End{std::uncaught_exceptions()}};
+    Trace ended_;
 };
 
 }  // namespace motet
