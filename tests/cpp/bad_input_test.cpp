@@ -1,6 +1,8 @@
 // Bad input to the C++ binding. Each is refused with a code, and exceptions have a sentence that names the input.
 #include "support.h"
 
+#include <motet/testkit.hpp>
+
 namespace {
 
 // Expects that the call throws this code, with a message that contains this text.
@@ -92,6 +94,15 @@ TEST(CppBadInput, MissingAndStoppedActors) {
     EXPECT_EQ(system.tell(watcher, Text{}), motet::Code::ok);
     EXPECT_EQ(told->take(1)[0], "the end");
     system.close(patience);
+}
+
+TEST(CppBadInput, NodesOfKits) {
+    motet::ProcessKit processes(2);
+    expect_refused(motet::Code::invalid, "no node 9; use 1 to 2", [&] { processes.kill(9); });
+    expect_refused(motet::Code::invalid, "no node 7; use 1 to 2", [&] { processes.partition({1, 7}); });
+    motet::TestKit kit;
+    expect_refused(motet::Code::invalid, "no node 0; use 1 to 255", [&] { kit.block(1, 0); });
+    expect_refused(motet::Code::invalid, "from 0 to 1", [&] { kit.drop(1, 2, 1.5); });
 }
 
 }  // namespace

@@ -17,10 +17,23 @@
 
 namespace motet {
 
+namespace detail {
+
+// Returns the number of a node. Throws Code::invalid unless it is from 1 to last.
+inline int check_node(int node, int last) {
+    if (node < 1 || node > last) {
+        throw Error(Code::invalid,
+                    "the kit has no node " + std::to_string(node) + "; use 1 to " + std::to_string(last));
+    }
+    return node;
+}
+
+}  // namespace detail
+
 class ProcessKit {
   public:
     // The nodes have the numbers from 1 to size. The destructor kills them.
-    explicit ProcessKit(int size) : kit_(open(size), motet_process_kit_free) {}
+    explicit ProcessKit(int size) : kit_(open(size), motet_process_kit_free), size_(size) {}
 
     // Starts the process of a node. Its program must read its settings from the environment.
     void start(int node, const std::string &command) {
@@ -28,18 +41,23 @@ class ProcessKit {
     }
 
     // Ends the process of a node with SIGKILL. It can start again.
-    void kill(int node) { detail::check_number(motet_process_kit_kill(kit_.get(), node), "kill"); }
+    void kill(int node) { detail::check_number(motet_process_kit_kill(kit_.get(), known(node)), "kill"); }
 
-    [[nodiscard]] std::string address(int node) { return of_node(motet_process_kit_address(kit_.get(), node)); }
+    [[nodiscard]] std::string address(int node) { return motet_process_kit_address(kit_.get(), known(node)); }
 
     // What the observer knows about a node: its status, such as "up"; "unreachable"; "none"; or "no answer".
     [[nodiscard]] std::string status(int observer, int node) {
-        return of_node(motet_process_kit_status(kit_.get(), observer, node));
+        return motet_process_kit_status(kit_.get(), known(observer), known(node));
     }
 
     // Blocks the network between two nodes, or between these nodes and all others, until heal_all().
-    void block(int node, int other) { detail::check_number(motet_process_kit_block(kit_.get(), node, other), "block"); }
+    void block(int node, int other) {
+        detail::check_number(motet_process_kit_block(kit_.get(), known(node), known(other)), "block");
+    }
     void partition(const std::vector<std::int32_t> &nodes) {
+        for (const int node : nodes) {
+            known(node);
+        }
         detail::check_number(motet_process_kit_partition(kit_.get(), nodes.data(), nodes.size()), "partition");
     }
     void heal_all() { motet_process_kit_heal_all(kit_.get()); }
@@ -51,14 +69,10 @@ class ProcessKit {
         return kit;
     }
 
-    static std::string of_node(const char *text) {
-        if (*text == '\0') {
-            throw Error(Code::invalid, "the kit has no such node");
-        }
-        return text;
-    }
+    int known(int node) const { return detail::check_node(node, size_); }
 
     std::unique_ptr<motet_process_kit_t, decltype(&motet_process_kit_free)> kit_;
+    int size_;
 };
 
 }  // namespace motet

@@ -104,24 +104,33 @@ class TestKit {
     }
 
     // Ends a system as if its process was killed.
-    void crash(int node) { detail::check_number(motet_testkit_crash(kit_.get(), node), "crash"); }
+    void crash(int node) { detail::check_number(motet_testkit_crash(kit_.get(), known(node)), "crash"); }
 
     // Blocks the network between two nodes, and repairs it.
-    void block(int node, int other) { detail::check_number(motet_testkit_block(kit_.get(), node, other), "block"); }
-    void heal(int node, int other) { detail::check_number(motet_testkit_heal(kit_.get(), node, other), "heal"); }
+    void block(int node, int other) {
+        detail::check_number(motet_testkit_block(kit_.get(), known(node), known(other)), "block");
+    }
+    void heal(int node, int other) {
+        detail::check_number(motet_testkit_heal(kit_.get(), known(node), known(other)), "heal");
+    }
 
     // Impairs the network between two nodes, until heal(). drop() drops a share of the data, from 0 to 1, which is then
     // sent again. delay() delays the data by a random time up to this one.
     void drop(int node, int other, double share) {
-        detail::check_number(motet_testkit_drop(kit_.get(), node, other, share), "drop");
+        detail::check_number(motet_testkit_drop(kit_.get(), known(node), known(other), share),
+                             "drop needs a share from 0 to 1");
     }
     void delay(int node, int other, std::chrono::nanoseconds most) {
-        detail::check_number(motet_testkit_delay(kit_.get(), node, other, most.count()), "delay");
+        detail::check_number(motet_testkit_delay(kit_.get(), known(node), known(other), most.count()),
+                             "delay needs a time of 0 or more");
     }
 
     // Creates a network partition: blocks the network between these nodes and all others.
     void partition(const std::vector<int> &nodes) {
-        const std::vector<std::int32_t> side(nodes.begin(), nodes.end());
+        std::vector<std::int32_t> side;
+        for (const int node : nodes) {
+            side.push_back(known(node));
+        }
         detail::check_number(motet_testkit_partition(kit_.get(), side.data(), side.size()), "partition");
     }
 
@@ -129,6 +138,8 @@ class TestKit {
     void heal_all() { motet_testkit_heal_all(kit_.get()); }
 
   private:
+    static int known(int node) { return detail::check_node(node, 255); }
+
     std::unique_ptr<motet_testkit_t, decltype(&motet_testkit_free)> kit_;
 };
 
