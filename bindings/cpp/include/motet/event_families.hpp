@@ -2,13 +2,25 @@
 //
 //     class Observer {
 //       public:
-//         using Messages = motet::Messages<motet::AnyMemberEvent>;
+//         using Messages = motet::Messages<motet::AnyMemberEvent, motet::ClusterState>;
 //
-//         explicit Observer(motet::Context &context) { context.subscribe<motet::AnyMemberEvent>(); }
+//         explicit Observer(motet::Context &context) {
+//             context.subscribe<motet::AnyMemberEvent>();
+//             context.subscribe<motet::ClusterState>();  // for the members that are up already
+//         }
+//
+//         void receive(motet::Context &, const motet::ClusterState &state) {
+//             for (const motet::Member &member : state.members) {
+//                 if (member.status == "up") { were_up.insert(member.address); }
+//             }
+//         }
 //
 //         void receive(motet::Context &, const motet::AnyMemberEvent &event) {
-//             if (event.is<motet::MemberUp>()) { add(event.member().address); }
+//             if (event.is<motet::MemberUp>()) { were_up.insert(event.member().address); }
 //         }
+//
+//       private:
+//         std::set<std::string> were_up;
 //     };
 //
 // An event of a family is a Message, so it is valid only inside its handler. The first entry of Messages that matches
