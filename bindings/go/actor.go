@@ -272,7 +272,7 @@ func (c *Context) Unwatch(target *Ref) error {
 
 // Stop stops this actor after the current message.
 func (c *Context) Stop() error {
-	return c.cell.self.stop(c.trace)
+	return c.cell.self.StopContext(c)
 }
 
 // Timer starts a timer, which sends this actor a message after a delay. If interval is above 0, it repeats this;

@@ -233,15 +233,16 @@ func (r *Ref) NotifyWritable(message any, actor *Ref) error {
 }
 
 // Stop stops an actor of this node after its current message: first its children, then the actor itself.
-func (r *Ref) Stop() error { return r.stop(nil) }
+func (r *Ref) Stop() error { return r.StopContext(context.Background()) }
 
-func (r *Ref) stop(trace *Trace) error {
+// StopContext is like Stop, but the end of the actor belongs to the trace of ctx. A handler passes its Context.
+func (r *Ref) StopContext(ctx context.Context) error {
 	handle, err := r.use()
 	if err != nil {
 		return err
 	}
 	defer r.release()
-	return codeError(raw.Ref_stop_in_trace(handle, trace.bytes()), func() string { return fmt.Sprintf("stopping %s", r) })
+	return codeError(raw.Ref_stop_in_trace(handle, traceOf(ctx).bytes()), func() string { return fmt.Sprintf("stopping %s", r) })
 }
 
 // readText returns a text of any length that a function of the C interface writes to a buffer.

@@ -60,3 +60,32 @@ func TestBaggageReachesAHandler(t *testing.T) {
 		t.Error(header, err)
 	}
 }
+
+// traceReporter reports the traces of its start and its end.
+type traceReporter chan any
+
+func (r traceReporter) Receive(*Context, any) error { return nil }
+func (r traceReporter) PreStart(ctx *Context) error { return r.PostStop(ctx) }
+func (r traceReporter) PostStop(ctx *Context) error {
+	r <- TraceFrom(ctx)
+	return nil
+}
+
+func TestSpawnAndStopBelongToTheTraceOfTheContext(t *testing.T) {
+	system, traces := local(t), make(chan any, 2)
+	ctx, span, err := system.StartSpan(within(t), "sell")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer span.End(nil)
+	actor, err := system.SpawnContext(ctx, Props{New: func() Actor { return traceReporter(traces) }}, "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	tell(t, ctx, mustSpawn(t, system, "", func(ctx *Context, _ any) error { return actor.StopContext(ctx) }), text{})
+	for _, step := range []string{"start", "stop"} {
+		if got, want := expect[Trace](t, traces), TraceFrom(ctx); string(got[:17]) != string(want[:17]) {
+			t.Errorf("the %s has the trace %q, not %q", step, got, want)
+		}
+	}
+}
