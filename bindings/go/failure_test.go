@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
-	"log"
 	"runtime"
 	"strings"
 	"testing"
@@ -53,7 +51,6 @@ func (f *fragile) Receive(ctx *Context, message any) error {
 }
 
 func TestFailuresAreSupervised(t *testing.T) {
-	log.SetOutput(io.Discard) // the stack of the panic
 	system, ctx := local(t), within(t)
 	life := make(chan any, 64)
 	actor, err := system.Spawn(Props{New: func() Actor { return &fragile{life: life} }}, "fragile")
@@ -288,7 +285,6 @@ func replyAsAsked(ctx *Context, message any) error {
 }
 
 func TestAnAskEndsWithItsReason(t *testing.T) {
-	log.SetOutput(io.Discard)
 	ctx := within(t)
 	remote := map[string]string{"log.level": "off"}
 	here, there := start(t, remote), start(t, remote)
@@ -317,7 +313,6 @@ func TestAnAskEndsWithItsReason(t *testing.T) {
 }
 
 func TestAnActorThatAsksItselfIsRefused(t *testing.T) {
-	log.SetOutput(io.Discard)
 	system, ctx := local(t), within(t)
 	actor := mustSpawn(t, system, "", func(ctx *Context, message any) error {
 		limited, cancel := context.WithTimeout(ctx, patience)

@@ -3,6 +3,7 @@ package motet
 import (
 	"fmt"
 	"log"
+	"runtime/debug"
 	"strings"
 	"time"
 
@@ -37,12 +38,25 @@ type logReader struct {
 	write  func(LogLine)
 	handle uintptr
 	done   chan struct{}
+	// off has the categories of this package whose errors are not logged.
+	off map[string]bool
+}
+
+// logLevel returns the setting for the lowest level of a category.
+func logLevel(settings uintptr, category string) string {
+	if level := raw.Config_get(settings, "log.category."+category); level != "info" { // "info" also if it is not set
+		return level
+	}
+	return raw.Config_get(settings, "log.level")
 }
 
 // readLog passes the log lines of systems that are started with settings to the program. Without a function, they
 // go to standard error.
 func readLog(write func(LogLine), settings uintptr) (*logReader, error) {
-	r := &logReader{write: write}
+	r := &logReader{write: write, off: map[string]bool{}}
+	for _, category := range []string{"actor", "cluster", "system"} {
+		r.off[category] = logLevel(settings, category) == "off"
+	}
 	if write == nil {
 		return r, nil
 	}
@@ -82,14 +96,17 @@ func (r *logReader) close() {
 	}
 }
 
-// log writes a line of this package to the log of the engine.
-func (s *System) log(level LogLevel, format string, values ...any) {
-	text := fmt.Sprintf(format, values...)
+// logPanic logs a panic as an error, with the stack of the calling goroutine.
+func (s *System) logPanic(category string, where, reason any) {
+	if s.logs.off[category] {
+		return
+	}
+	text := fmt.Sprintf("panic in %s: %v\n%s", where, reason, debug.Stack())
 	if s.logs.write == nil {
 		log.Print("motet: " + text)
 		return
 	}
 	_, name, _ := strings.Cut(s.address, "://")
 	name, _, _ = strings.Cut(name, "@")
-	s.logs.write(LogLine{Level: level, Time: time.Now(), System: name, Text: text})
+	s.logs.write(LogLine{Level: LogError, Time: time.Now(), System: name, Category: category, Text: text})
 }

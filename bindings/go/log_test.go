@@ -3,6 +3,7 @@ package motet
 import (
 	"context"
 	"strings"
+	"sync/atomic"
 	"testing"
 )
 
@@ -15,19 +16,42 @@ func TestAProgramTakesTheLog(t *testing.T) {
 	}
 	clerk := mustSpawn(t, system, "clerk", func(*Context, any) error { panic("the till is empty") })
 	tell(t, within(t), clerk, text{})
-	var line LogLine
 	for _, part := range []string{"panic in motet://shop/user/clerk", "is restarted: panic: the till is empty"} {
-		line = expect[LogLine](t, lines)
-		if line.Level != LogError || line.System != "shop" || !strings.Contains(line.Text, part) || line.Time.IsZero() {
+		line := expect[LogLine](t, lines)
+		if line.Level != LogError || line.System != "shop" || line.Category != "actor" || !strings.Contains(line.Text, part) || line.Time.IsZero() {
 			t.Errorf("%+v", line)
 		}
-	}
-	if line.Category != "actor" {
-		t.Errorf("the line about the restart has the category %q", line.Category)
 	}
 	if err := system.Close(within(t)); err != nil {
 		t.Fatal(err)
 	}
 	_, err = Start(context.Background(), Config{Settings: map[string]string{"remote.host": "192.0.2.1"}, Log: func(LogLine) {}})
 	wantCode(t, err, &Error{Code: CodeBadAddress})
+}
+
+func TestTheLevelOfTheCategoryAppliesToPanics(t *testing.T) {
+	for _, test := range []struct {
+		settings map[string]string
+		logged   bool
+	}{
+		{map[string]string{"log.level": "off"}, false},
+		{map[string]string{"log.category.actor": "off"}, false},
+		{map[string]string{"log.level": "off", "log.category.actor": "error"}, true},
+	} {
+		var logged atomic.Bool
+		test.settings["remote.enabled"] = "off"
+		system, err := Start(context.Background(), Config{Settings: test.settings, Log: func(line LogLine) {
+			if strings.HasPrefix(line.Text, "panic in") {
+				logged.Store(true)
+			}
+		}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, err = Ask[any](within(t), mustSpawn(t, system, "", func(*Context, any) error { panic("no stock") }), text{})
+		wantCode(t, err, ErrFailed)
+		if err := system.Close(within(t)); err != nil || logged.Load() != test.logged {
+			t.Error(test.settings, logged.Load(), err)
+		}
+	}
 }

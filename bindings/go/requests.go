@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"reflect"
-	"runtime/debug"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -67,11 +66,11 @@ func (r *requests) takeTask(number uint64) func(ctx context.Context) error {
 
 // begin answers a request.
 func (r *requests) begin(s *System, d *delivery, arena []byte) {
-	answer := r.lookUp
+	answer, category := r.lookUp, "cluster"
 	switch d.kind {
 	case int32(raw.DELIVERY_TASK):
 		task := r.takeTask(d.correlation)
-		answer = func() (string, error) { return "", task(r.ctx) }
+		answer, category = func() (string, error) { return "", task(r.ctx) }, "system"
 	case int32(raw.DELIVERY_LEASE):
 		asked := append([]byte(nil), d.payload(arena)...)
 		operation := int(d.number)
@@ -79,15 +78,15 @@ func (r *requests) begin(s *System, d *delivery, arena []byte) {
 	}
 	number := d.correlation
 	s.world.Go(func() {
-		code, text := s.answerOf(answer)
+		code, text := s.answerOf(category, answer)
 		raw.Dispatcher_answer(s.dispatcher, number, int(code), text)
 	})
 }
 
-func (s *System) answerOf(answer func() (string, error)) (code Code, text string) {
+func (s *System) answerOf(category string, answer func() (string, error)) (code Code, text string) {
 	defer func() {
 		if reason := recover(); reason != nil {
-			s.log(LogError, "panic in a request of the engine: %v\n%s", reason, debug.Stack())
+			s.logPanic(category, "a request of the engine", reason)
 			code, text = CodeFailed, fmt.Sprintf("panic: %v", reason)
 		}
 	}()

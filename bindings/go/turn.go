@@ -2,7 +2,6 @@ package motet
 
 import (
 	"fmt"
-	"runtime/debug"
 
 	"motet.dev/motet/internal/raw"
 	"motet.dev/motet/internal/value"
@@ -238,7 +237,7 @@ func (c *cell) interruption(reason any) (Code, string) {
 	if reason == nil {
 		return CodeFailed, "its handler has ended the goroutine: runtime.Goexit, or FailNow of a test"
 	}
-	c.self.system.log(LogError, "panic in %s: %v\n%s", &c.self, reason, debug.Stack())
+	c.self.system.logPanic("actor", &c.self, reason)
 	if err, ok := reason.(error); ok {
 		return failureOf(err)
 	}

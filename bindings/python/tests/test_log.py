@@ -84,6 +84,13 @@ def test_the_binding_writes_where_the_system_does(caplog):
     assert not caplog.records
 
 
+def test_tracebacks_have_the_category_actor(caplog):
+    asyncio.run(fail_once({"log.category.actor": "off"}))
+    assert not [record for record in caplog.records if record.exc_info]
+    asyncio.run(fail_once({"log.level": "off", "log.category.actor": "error"}))
+    assert [record.category for record in caplog.records if record.exc_info] == ["actor"]
+
+
 async def fails(system):
     with pytest.raises(motet.FailedError):
         await system.spawn(refuse).ask(Pay(3))

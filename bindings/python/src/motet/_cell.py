@@ -227,7 +227,7 @@ class Cell(_native.CellBase):
             return  # cut off
         code = int(error.code if isinstance(error, Error) and error.code < 0 else Code.FAILED)
         text = describe(error)
-        node.log.error("%s failed: %s", ActorRef(node, self), text, exc_info=error)
+        node.actor_log.error("%s failed: %s", ActorRef(node, self), text, exc_info=error)
         if direct:
             self._end_turn()
             _native.direct_fail(node.dispatcher, self.number, index, code, text, context._sender, *self._encoded(context), context._trace)

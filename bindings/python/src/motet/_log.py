@@ -24,12 +24,15 @@ _NAMES = {"debug": logging.DEBUG, "info": logging.INFO, "warning": logging.WARNI
 
 
 class SystemLog(logging.LoggerAdapter[logging.Logger]):
-    """Writes the lines of this binding, such as tracebacks, if log.level allows them."""
+    """Writes the lines of this binding, such as tracebacks, if the level of their category allows them."""
 
-    def __init__(self, logger: logging.Logger | None, config: Any) -> None:
+    def __init__(self, logger: logging.Logger | None, config: Any, category: str) -> None:
         """logger: None for the logger "motet"."""
-        super().__init__(logger or logging.getLogger("motet"), {})
-        self._level = _NAMES.get(_native.config_get(config, "log.level") or "", logging.CRITICAL + 1)
+        super().__init__(logger or logging.getLogger("motet"), {"category": category})
+        level = _native.config_get(config, f"log.category.{category}")
+        if level == "info":  # also if it is not set
+            level = _native.config_get(config, "log.level")
+        self._level = _NAMES.get(level or "", logging.CRITICAL + 1)
 
     def isEnabledFor(self, level: int) -> bool:
         return level >= self._level and super().isEnabledFor(level)

@@ -19,6 +19,7 @@ from typing import TYPE_CHECKING, Any, TypeVar
 from motet import _native
 from motet._codec import Codec
 from motet._codes import Code
+from motet._log import SystemLog
 from motet._requests import Requests
 from motet._runner import ActorRunner
 from motet._scheduler import Scheduler
@@ -37,12 +38,11 @@ _T = TypeVar("_T")
 class Node:
     """One running system. Handlers run on loop; everything else may be called from any thread."""
 
-    def __init__(
-        self, system: System, config: Any, loop: asyncio.AbstractEventLoop, log: logging.LoggerAdapter[logging.Logger]
-    ) -> None:
+    def __init__(self, system: System, config: Any, loop: asyncio.AbstractEventLoop, log: logging.Logger | None) -> None:
         self.system = system
         self.loop = loop
-        self.log = log
+        self.log = SystemLog(log, config, "system")
+        self.actor_log = SystemLog(log, config, "actor")
         #: No handler runs, and none will run.
         self.closed = False
         #: The loop has ended before the system. The system closes for this reason.

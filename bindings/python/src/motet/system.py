@@ -19,7 +19,7 @@ from typing import Any, TypeVar
 
 from motet import _native, _process
 from motet._codes import Code
-from motet._log import LogReader, SystemLog
+from motet._log import LogReader
 from motet._node import Node
 from motet._requests import RequestScope
 from motet._scope import HandlerScope, current
@@ -105,7 +105,7 @@ class System:
             loop = asyncio.new_event_loop()
             self._thread = threading.Thread(target=self._serve, name="motet", daemon=True)
         try:
-            self._node = Node(self, config, loop, SystemLog(log, config))
+            self._node = Node(self, config, loop, log)
         except BaseException:
             if self._thread is not None:
                 loop.close()
