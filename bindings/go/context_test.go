@@ -3,6 +3,7 @@ package motet
 import (
 	"errors"
 	"fmt"
+	"strings"
 	"testing"
 )
 
@@ -116,5 +117,18 @@ func TestSubscribeToTakesTypesOfEngineEvents(t *testing.T) {
 			}
 			return
 		}
+	}
+}
+
+func TestSubscriptionsRejectInterfacesAndNil(t *testing.T) {
+	listener, _ := probe(t, local(t))
+	for _, change := range []func(*Ref) error{SubscribeTo[any], SubscribeTo[error], UnsubscribeFrom[any]} {
+		if err := change(listener); !errors.Is(err, ErrInvalid) || !strings.Contains(err.Error(), "a registered type") {
+			t.Error(err)
+		}
+	}
+	wantCode(t, SubscribeTo[MemberUp](nil), ErrInvalid)
+	if err := SubscribeTo[*DeadLetter](listener); err != nil {
+		t.Error(err)
 	}
 }

@@ -174,7 +174,9 @@ func (s *System) ReportHealth(part, problem string) error {
 func (s *System) Cluster() Cluster { return Cluster{system: s} }
 
 // Spawn creates an actor below /user. name is unique among its siblings; "" stands for a generated one.
-func (s *System) Spawn(props Props, name string) (*Ref, error) { return s.spawn(spawner{}, props, name) }
+func (s *System) Spawn(props Props, name string) (*Ref, error) {
+	return s.spawn(spawner{}, props, name)
+}
 
 // SpawnContext is like Spawn, but the creation of the actor belongs to the trace of ctx.
 func (s *System) SpawnContext(ctx context.Context, props Props, name string) (*Ref, error) {
@@ -340,14 +342,27 @@ func SubscribeTo[Event any](subscriber *Ref) error {
 	return withEvents[Event](subscriber, (*System).Subscribe)
 }
 
-// UnsubscribeFrom ends a subscription of SubscribeTo.
+// UnsubscribeFrom ends a subscription of SubscribeTo. For a family, such as MemberEvent, it also ends the separate
+// subscriptions to its events, such as MemberLeft.
 func UnsubscribeFrom[Event any](subscriber *Ref) error {
 	return withEvents[Event](subscriber, (*System).Unsubscribe)
 }
 
 func withEvents[Event any](subscriber *Ref, change func(*System, *Ref, string) error) error {
-	if name := subscriber.system.eventName(reflect.TypeOf((*Event)(nil)).Elem()); name != "" {
+	if _, err := subscriber.use(); err != nil {
+		return err
+	}
+	defer subscriber.release()
+	goType := reflect.TypeOf((*Event)(nil)).Elem()
+	if goType.Kind() == reflect.Pointer {
+		goType = goType.Elem()
+	}
+	if name := subscriber.system.eventName(goType); name != "" {
 		return change(subscriber.system, subscriber, name)
+	}
+	if goType.Kind() == reflect.Interface {
+		return &Error{Code: CodeInvalid, Message: fmt.Sprintf("%s is not a type of events: use a registered type, "+
+			"an event of the engine, ClusterEvent, MemberEvent or RemotingEvent", goType)}
 	}
 	var event Event
 	number, err := subscriber.system.numberOf(event)
