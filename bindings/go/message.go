@@ -195,8 +195,21 @@ func (s *System) open(message any) (number int, value any, err error) {
 		value, err = s.wrapWithKey(message)
 		return raw.TYPE_CONSISTENT_HASHABLE_ENVELOPE, value, err
 	}
-	number, err = s.numberOf(message)
+	if number, err = s.numberOf(message); err != nil && reflect.TypeOf(message).Kind() == reflect.Pointer {
+		if pointer := reflect.ValueOf(message); isBuiltIn(pointer.Type().Elem()) {
+			if pointer.IsNil() {
+				return s.open(nil)
+			}
+			return s.open(pointer.Elem().Interface())
+		}
+	}
 	return number, message, err
+}
+
+// isBuiltIn returns whether a program can send values of a type without registering it.
+func isBuiltIn(goType reflect.Type) bool {
+	_, ok := sent[goType]
+	return ok || goType == reflect.TypeOf(Message{})
 }
 
 // origin is where a message came from.

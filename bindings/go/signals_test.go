@@ -81,3 +81,19 @@ func TestAllSignalsAreDecoded(t *testing.T) {
 		t.Errorf("only %d vectors", count)
 	}
 }
+
+func TestPointersToBuiltInMessagesAreSent(t *testing.T) {
+	system, ctx := local(t), within(t)
+	target, received := probe(t, system)
+	if identity, err := Ask[ActorIdentity](ctx, target, &Identify{Correlation: "a"}); err != nil || identity.Correlation != "a" {
+		t.Error(identity, err)
+	}
+	tell(t, ctx, target, &Message{Type: "test.Other", Value: "b"})
+	if message := expect[Message](t, received); message.Value != "b" {
+		t.Error(message)
+	}
+	wantCode(t, target.Tell(ctx, (*PoisonPill)(nil)), ErrInvalid)
+	if err := target.GracefulStop(ctx, &PoisonPill{}); err != nil {
+		t.Error(err)
+	}
+}

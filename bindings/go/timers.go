@@ -67,7 +67,7 @@ func asReceived(message any) any {
 	}
 	registry.RLock()
 	defer registry.RUnlock()
-	if _, ok := registry.byType[value.Type().Elem()]; ok {
+	if _, ok := registry.byType[value.Type().Elem()]; ok || isBuiltIn(value.Type().Elem()) {
 		return value.Elem().Interface()
 	}
 	return message
