@@ -30,7 +30,7 @@ func (s *System) RegisterActor(typeName string, factory func(Arguments) (Actor, 
 	if factory == nil {
 		return &Error{Code: CodeInvalid, Message: "an actor type without a function to create actors"}
 	}
-	if err := checkText("the name of an actor type", typeName); err != nil {
+	if err := checkName("the name of an actor type", typeName); err != nil {
 		return err
 	}
 	described := raw.Props_new_polled(s.dispatcher, 0)

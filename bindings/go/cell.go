@@ -138,7 +138,7 @@ func (c *cell) decodeAndReceive(ctx *Context, d *delivery) (Code, string) {
 	message, err := s.decode(int(d.number), ctx, c.deliveries.data())
 	if err != nil {
 		// The actor did not fail: a payload that does not fit its type is an unhandled message.
-		raw.Dispatcher_unhandled(s.dispatcher, c.number, int(d.index), err.Error())
+		raw.Dispatcher_unhandled(s.dispatcher, c.number, int(d.index), escapeNul(err.Error()))
 		return CodeOk, ""
 	}
 	switch signal := message.(type) {

@@ -67,7 +67,7 @@ func (s *System) typeNumber(name string) (int, error) {
 	if number, ok := s.types.numbers.Load(name); ok {
 		return number.(int), nil
 	}
-	if err := checkText("the name of a message type", name); err != nil {
+	if err := checkName("the name of a message type", name); err != nil {
 		return 0, err
 	}
 	number := raw.System_type(s.handle, name)

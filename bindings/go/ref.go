@@ -267,6 +267,17 @@ func callWithText(what, text string, call func() uintptr) error {
 	return takeError(call())
 }
 
+// escapeNul prepares a description for C, where a NUL byte would truncate it.
+func escapeNul(text string) string { return strings.ReplaceAll(text, "\x00", `\0`) }
+
+// checkName rejects what checkText does, and "", which is NULL in C.
+func checkName(what, name string) error {
+	if name == "" {
+		return &Error{Code: CodeInvalid, Message: what + " is empty"}
+	}
+	return checkText(what, name)
+}
+
 // checkText rejects text with a NUL byte, which would truncate it in C.
 func checkText(what, text string) error {
 	if strings.IndexByte(text, 0) >= 0 {

@@ -79,7 +79,7 @@ func (r *requests) begin(s *System, d *delivery, arena []byte) {
 	number := d.correlation
 	s.world.Go(func() {
 		code, text := s.answerOf(category, answer)
-		raw.Dispatcher_answer(s.dispatcher, number, int(code), text)
+		raw.Dispatcher_answer(s.dispatcher, number, int(code), escapeNul(text))
 	})
 }
 

@@ -63,7 +63,7 @@ func (s *System) AddShutdownTask(phase, name string, task func(ctx context.Conte
 	if err := checkText("the name of a phase", phase); err != nil {
 		return nil, err
 	}
-	if err := checkText("the name of a task", name); err != nil {
+	if err := checkName("the name of a task", name); err != nil {
 		return nil, err
 	}
 	var number uint64

@@ -72,10 +72,11 @@ func ParseTrace(traceparent string) (Trace, error) {
 type Span struct{ handle uintptr }
 
 // StartSpan starts a span. Its parent is the trace of ctx; without one, it starts a new trace. Messages that are
-// sent with the returned context belong to the span. Call End when the work is done.
+// sent with the returned context belong to the span. Call End when the work is done. After an error, the span is
+// one that has ended, so its methods can be called.
 func (s *System) StartSpan(ctx context.Context, name string) (context.Context, *Span, error) {
-	if err := checkText("the name of a span", name); err != nil {
-		return ctx, nil, err
+	if err := checkName("the name of a span", name); err != nil {
+		return ctx, &Span{}, err
 	}
 	var parent []byte
 	if trace := TraceFrom(ctx); trace != (Trace{}) {
@@ -83,7 +84,7 @@ func (s *System) StartSpan(ctx context.Context, name string) (context.Context, *
 	}
 	span := &Span{}
 	if err := takeError(raw.Span_start(s.handle, name, parent, &span.handle)); err != nil {
-		return ctx, nil, err
+		return ctx, &Span{}, err
 	}
 	return WithTrace(ctx, span.trace()), span, nil
 }
@@ -132,7 +133,7 @@ func (s *System) BaggageHeader(ctx context.Context) (string, error) {
 // Set adds an attribute, as text.
 func (s *Span) Set(key, value string) {
 	if s.handle != 0 {
-		raw.Span_set(s.handle, key, value)
+		raw.Span_set(s.handle, escapeNul(key), escapeNul(value))
 	}
 }
 
@@ -162,6 +163,6 @@ func (s *Span) End(err error) {
 		return
 	}
 	code, text := failureOf(err)
-	raw.Span_end(s.handle, int(code), text)
+	raw.Span_end(s.handle, int(code), escapeNul(text))
 	s.handle = 0
 }

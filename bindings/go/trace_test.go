@@ -2,6 +2,9 @@ package motet
 
 import (
 	"errors"
+	"os"
+	"path/filepath"
+	"strings"
 	"testing"
 )
 
@@ -88,4 +91,42 @@ func TestSpawnAndStopBelongToTheTraceOfTheContext(t *testing.T) {
 			t.Errorf("the %s has the trace %q, not %q", step, got, want)
 		}
 	}
+}
+
+// wantExported runs a function in a system, and expects texts in the spans that the system has exported.
+func wantExported(t *testing.T, work func(*System), texts ...string) {
+	t.Helper()
+	file := filepath.Join(t.TempDir(), "spans")
+	system := start(t, map[string]string{"remote.enabled": "off", "trace.export": "file", "trace.file": file})
+	work(system)
+	if err := system.Close(within(t)); err != nil {
+		t.Fatal(err)
+	}
+	spans, err := os.ReadFile(file)
+	for _, text := range texts {
+		if !strings.Contains(string(spans), text) {
+			t.Errorf("%s is not in %s (%v)", text, spans, err)
+		}
+	}
+}
+
+func TestNulIsEscapedInSpansAndFailures(t *testing.T) {
+	wantExported(t, func(system *System) {
+		ctx, span, _ := system.StartSpan(within(t), "sell")
+		span.Set("k\x00l", "a\x00b")
+		span.End(errors.New("c\x00d"))
+		failing := mustSpawn(t, system, "", func(*Context, any) error { return errors.New("e\x00f") })
+		if _, err := Ask[any](ctx, failing, text{}); err == nil || !strings.Contains(err.Error(), `e\0f`) {
+			t.Error(err)
+		}
+	}, `k\\0l`, `a\\0b`, `c\\0d`)
+}
+
+func TestASpanThatDidNotStartCanBeEnded(t *testing.T) {
+	_, span, err := local(t).StartSpan(within(t), "")
+	if !errors.Is(err, ErrInvalid) || !strings.Contains(err.Error(), "the name of a span is empty") {
+		t.Error(err)
+	}
+	span.Set("key", "value")
+	span.End(err)
 }

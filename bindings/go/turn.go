@@ -153,7 +153,7 @@ func (c *cell) pause() {
 // complete offers the turn to the engine, with the result of the last delivery.
 func (c *cell) complete(code Code, text string) {
 	handled := c.endTurn()
-	c.hasTurn = raw.Dispatcher_complete(c.self.system.dispatcher, c.number, handled, int(code), text) == 1
+	c.hasTurn = raw.Dispatcher_complete(c.self.system.dispatcher, c.number, handled, int(code), escapeNul(text)) == 1
 }
 
 // endTurn returns the number of deliveries that were handled, and drops all of them.
@@ -266,6 +266,6 @@ func (c *cell) ended(e *executor, code Code, text string) {
 func (c *cell) fail(l *letter, code Code, text string) {
 	handled := c.endTurn()
 	c.encoded(l, func(sender uintptr, number int, data []byte) {
-		raw.Direct_fail(c.self.system.dispatcher, c.number, handled, int(code), text, sender, number, data, l.from.trace.bytes())
+		raw.Direct_fail(c.self.system.dispatcher, c.number, handled, int(code), escapeNul(text), sender, number, data, l.from.trace.bytes())
 	})
 }
