@@ -135,23 +135,19 @@ func (c *cell) handleDelivery(e *executor) (Code, string) {
 
 func (c *cell) decodeAndReceive(ctx *Context, d *delivery) (Code, string) {
 	s := c.self.system
-	message, err := s.decode(int(d.number), ctx, c.deliveries.data())
-	if err != nil {
+	var message any
+	var err error
+	if key, isTick := s.tickKey(d, c.deliveries.data()); isTick {
+		var running bool
+		if message, running = c.extra().timers.take(key); !running {
+			return CodeOk, ""
+		}
+		ctx.letter.message = message
+	} else if message, err = s.decode(int(d.number), ctx, c.deliveries.data()); err != nil {
 		// The actor did not fail: a payload that does not fit its type is an unhandled message.
 		raw.Dispatcher_unhandled(s.dispatcher, c.number, int(d.index), escapeNul(err.Error()))
 		return CodeOk, ""
-	}
-	switch signal := message.(type) {
-	case tick:
-		if d.sender != d.self { // Every actor can send this type.
-			return CodeOk, ""
-		}
-		tick, ok := c.extra().timers.take(signal.Key)
-		if !ok {
-			return CodeOk, ""
-		}
-		message, ctx.letter.message = tick, tick
-	case Terminated:
+	} else if signal, ok := message.(Terminated); ok {
 		if unwatched := c.deliveries.unwatched; len(unwatched) > 0 && unwatched[signal.Ref.String()] {
 			return CodeOk, ""
 		}

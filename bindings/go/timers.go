@@ -1,6 +1,7 @@
 package motet
 
 import (
+	"encoding/binary"
 	"reflect"
 	"time"
 
@@ -17,21 +18,43 @@ type timer struct {
 // time, and delivers nothing for a canceled or replaced timer.
 type timers map[int64]timer
 
-type tick struct {
-	Key int64 `msgpack:"key"`
+// A tick is what the engine sends for a timer. Its payload is tickMark, with which no MessagePack begins, and the key.
+const (
+	tickMark = 0xc1
+	tickSize = 9
+)
+
+// tickType returns the type of the tick for a message. Spans and dead letters name it, so it is the type of the
+// message if possible. The engine would act on its own types, and in another codec any payload can be valid.
+func (s *System) tickType(message any) (int, error) {
+	if number, err := s.numberOf(message); err == nil && s.canBeTick(number) {
+		return number, nil
+	}
+	return s.typeNumber("go.tick")
 }
 
-func init() { Register[tick]("go.tick") }
+func (s *System) canBeTick(number int) bool {
+	return number >= raw.TYPE_FIRST_USER && s.codecOf(number) == ""
+}
+
+// tickKey returns the key of a timer; false if the delivery is not a tick.
+func (s *System) tickKey(d *delivery, data []byte) (int64, bool) {
+	if d.sender != d.self || len(data) != tickSize || data[0] != tickMark || !s.canBeTick(int(d.number)) {
+		return 0, false
+	}
+	return int64(binary.LittleEndian.Uint64(data[1:])), true
+}
 
 func (c *Context) startTimer(key int64, delay, interval time.Duration, fixedRate bool, message any) error {
 	if message == nil {
 		return &Error{Code: CodeInvalid, Message: "nil is not a message for a timer"}
 	}
 	s, actor := c.System(), c.cell.number
-	number, data, err := s.encode(tick{key})
+	number, err := s.tickType(message)
 	if err != nil {
 		return err
 	}
+	data := makePayload(binary.LittleEndian.AppendUint64([]byte{tickMark}, uint64(key)))
 	defer data.free()
 	if fixedRate {
 		err = takeError(raw.Dispatcher_timer_fixed_rate(s.dispatcher, actor, key, int64(delay), int64(interval), number, data.Bytes()))

@@ -130,3 +130,21 @@ func TestASpanThatDidNotStartCanBeEnded(t *testing.T) {
 	span.Set("key", "value")
 	span.End(err)
 }
+
+func TestTheSpanOfATimerNamesItsMessage(t *testing.T) {
+	wantExported(t, func(system *System) {
+		ctx, span, _ := system.StartSpan(within(t), "sell")
+		defer span.End(nil)
+		received := make(chan any, 1)
+		tell(t, ctx, mustSpawn(t, system, "", func(ctx *Context, message any) error {
+			if _, first := message.(text); first {
+				return ctx.Timer(-1, 0, 0, &number{7})
+			}
+			received <- message
+			return nil
+		}), text{})
+		if got := expect[number](t, received); got.Value != 7 {
+			t.Error(got)
+		}
+	}, "process test.Number")
+}
