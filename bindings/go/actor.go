@@ -58,11 +58,17 @@ type Props struct {
 	// defaults are the properties of Pool, Group and ReplicatedMap. Settings override them, and they stay if
 	// Settings is replaced.
 	defaults map[string]string
+	// invalid is the error that Spawn returns for these props.
+	invalid error
 }
 
 // Func describes an actor that is a function.
 func Func(receive func(ctx *Context, message any) error) Props {
-	return Props{New: func() Actor { return ActorFunc(receive) }}
+	props := Props{New: func() Actor { return ActorFunc(receive) }, Settings: map[string]string{}}
+	if receive == nil {
+		props.invalid = errNilFunction("Func")
+	}
+	return props
 }
 
 // Context is what an actor can do while it handles a message.
@@ -221,6 +227,9 @@ const maxBecome = 1000
 // Become replaces the message handler by a function, until Unbecome or a restart. Up to 1,000 functions can be
 // stacked; then it returns ErrInvalidState. Call it only inside a handler.
 func (c *Context) Become(receive func(ctx *Context, message any) error) error {
+	if receive == nil {
+		return errNilFunction("Become")
+	}
 	extras := c.cell.extra()
 	if len(extras.become) == maxBecome {
 		return &Error{Code: CodeInvalidState, Message: fmt.Sprintf("Become: %d functions are stacked: Unbecome first", maxBecome)}

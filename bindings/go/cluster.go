@@ -255,6 +255,9 @@ func (s *subscription) PostStop(*Context) error {
 
 // OnUp calls a function once when this node is up, or soon if it is up already. The function has its own goroutine.
 func (c Cluster) OnUp(call func()) error {
+	if call == nil {
+		return errNilFunction("OnUp")
+	}
 	uid := c.system.UID()
 	return c.once(func(event any) bool {
 		up, ok := event.(MemberUp)
@@ -265,6 +268,9 @@ func (c Cluster) OnUp(call func()) error {
 // OnRemoved calls a function once when this node was removed from its cluster, or its system has ended. The
 // function has its own goroutine.
 func (c Cluster) OnRemoved(call func()) error {
+	if call == nil {
+		return errNilFunction("OnRemoved")
+	}
 	uid := c.system.UID()
 	member, end := context.WithCancel(context.Background())
 	err := c.once(func(event any) bool {

@@ -132,3 +132,22 @@ func TestSubscriptionsRejectInterfacesAndNil(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestNilFunctionsAreRejected(t *testing.T) {
+	system := local(t)
+	_, spawned := system.Spawn(Func(nil), "")
+	_, added := system.AddShutdownTask("service-stop", "flush", nil)
+	_, became := Ask[any](within(t), mustSpawn(t, system, "", func(ctx *Context, _ any) error { return ctx.Become(nil) }), text{})
+	for i, err := range []error{spawned, added, became, system.Cluster().OnUp(nil), system.Cluster().OnRemoved(nil)} {
+		if err == nil || !strings.Contains(err.Error(), "needs a function") {
+			t.Error(i, err)
+		}
+	}
+}
+
+func TestFuncHasSettings(t *testing.T) {
+	props := Func(func(*Context, any) error { return nil })
+	props.Settings["nowhere"] = "1"
+	_, err := local(t).Spawn(props, "")
+	wantCode(t, err, ErrUnknownKey)
+}

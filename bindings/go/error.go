@@ -35,6 +35,10 @@ func (c Code) String() string {
 	return codeNames[CodeInternal]
 }
 
+func errNilFunction(call string) error {
+	return &Error{Code: CodeInvalid, Message: call + " needs a function, not nil"}
+}
+
 // takeError converts an error of the C interface to a Go error, and frees it. NULL becomes nil.
 func takeError(handle uintptr) error {
 	if handle == 0 {

@@ -60,6 +60,9 @@ func (t *ShutdownTask) Cancel() bool {
 // The task has its own goroutine. The tasks of a phase run at the same time. The next phase begins when all of them
 // have ended, or when the time is over. Errors and panics are logged.
 func (s *System) AddShutdownTask(phase, name string, task func(ctx context.Context) error) (*ShutdownTask, error) {
+	if task == nil {
+		return nil, errNilFunction("AddShutdownTask")
+	}
 	if err := checkText("the name of a phase", phase); err != nil {
 		return nil, err
 	}

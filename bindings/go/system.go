@@ -194,6 +194,9 @@ func (s *System) spawn(from spawner, props Props, name string) (*Ref, error) {
 	if err := checkText("the name of an actor", name); err != nil {
 		return nil, err
 	}
+	if props.invalid != nil {
+		return nil, props.invalid
+	}
 	if props.New == nil {
 		return s.spawnOfType(from, props, name)
 	}
