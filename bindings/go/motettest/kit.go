@@ -72,13 +72,13 @@ func (k *Kit) Crash(node int) {
 // Block blocks the network between two nodes. Data that they send waits until Heal.
 func (k *Kit) Block(node, other int) {
 	k.t.Helper()
-	k.check(raw.Testkit_block(k.world.Kit(), node, other), "there are no nodes %d and %d", node, other)
+	k.check(raw.Testkit_block(k.world.Kit(), node, other), "there are no nodes %d and %d; use 1 to 255", node, other)
 }
 
 // Partition creates a network partition: it blocks the network between these nodes and all others.
 func (k *Kit) Partition(nodes ...int) {
 	k.t.Helper()
-	k.check(raw.Testkit_partition(k.world.Kit(), nodeNumbers(nodes)), "there are no nodes %v", nodes)
+	k.check(raw.Testkit_partition(k.world.Kit(), nodeNumbers(nodes)), "there are no nodes %v; use 1 to 255", nodes)
 }
 
 func nodeNumbers(nodes []int) []int32 {
@@ -92,19 +92,21 @@ func nodeNumbers(nodes []int) []int32 {
 // Drop drops a share (0 to 1) of the data between two nodes. As with TCP, it is sent again later.
 func (k *Kit) Drop(node, other int, share float64) {
 	k.t.Helper()
-	k.check(raw.Testkit_drop(k.world.Kit(), node, other, share), "there are no nodes %d and %d, or no share %v", node, other, share)
+	k.check(raw.Testkit_drop(k.world.Kit(), node, other, share),
+		"there are no nodes %d and %d, or no share %v; use nodes from 1 to 255, and a share from 0 to 1", node, other, share)
 }
 
 // Delay delays all data between two nodes by a random time of up to this one.
 func (k *Kit) Delay(node, other int, most time.Duration) {
 	k.t.Helper()
-	k.check(raw.Testkit_delay(k.world.Kit(), node, other, int64(most)), "there are no nodes %d and %d, or no time %v", node, other, most)
+	k.check(raw.Testkit_delay(k.world.Kit(), node, other, int64(most)),
+		"there are no nodes %d and %d, or no time %v; use nodes from 1 to 255, and a time of 0 or more", node, other, most)
 }
 
 // Heal repairs the network between two nodes.
 func (k *Kit) Heal(node, other int) {
 	k.t.Helper()
-	k.check(raw.Testkit_heal(k.world.Kit(), node, other), "there are no nodes %d and %d", node, other)
+	k.check(raw.Testkit_heal(k.world.Kit(), node, other), "there are no nodes %d and %d; use 1 to 255", node, other)
 }
 
 // HealAll repairs the network between all nodes.

@@ -1,6 +1,7 @@
 package motettest
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -27,12 +28,13 @@ func AwaitUntil(t testing.TB, condition func() bool, within time.Duration) {
 type ProcessKit struct {
 	t      testing.TB
 	handle uintptr // 0 after the test
+	size   int
 }
 
 // NewProcessKit creates a kit for the nodes with the numbers from 1 to size. They are killed at the end of the test.
 func NewProcessKit(t testing.TB, size int) *ProcessKit {
 	t.Helper()
-	kit := &ProcessKit{t: t}
+	kit := &ProcessKit{t: t, size: size}
 	var handle uintptr
 	kit.checkError(raw.Process_kit_new(size, &handle))
 	kit.handle = handle
@@ -46,6 +48,9 @@ func NewProcessKit(t testing.TB, size int) *ProcessKit {
 // Start starts the process of a node. The command is quoted as in a shell, but nothing is expanded.
 func (k *ProcessKit) Start(node int, command string) {
 	k.t.Helper()
+	if strings.Contains(command, "\x00") {
+		k.t.Fatalf("the command has a zero byte: %q", command)
+	}
 	k.checkError(raw.Process_kit_start(k.handle, node, command))
 }
 
@@ -90,7 +95,7 @@ func (k *ProcessKit) HealAll() { raw.Process_kit_heal_all(k.handle) }
 func (k *ProcessKit) checkNodes(exist bool, nodes ...int) {
 	k.t.Helper()
 	if !exist {
-		k.t.Fatalf("the kit does not have the nodes %v", nodes)
+		k.t.Fatalf("the kit does not have the nodes %v; use 1 to %d", nodes, k.size)
 	}
 }
 

@@ -57,6 +57,14 @@ func TestAwaitUntilEndsTheTest(t *testing.T) {
 	}
 }
 
+func TestAnUnknownNodeNamesTheRange(t *testing.T) {
+	inner := fatalText{t, make(chan string)}
+	go NewProcessKit(inner, 2).Kill(9)
+	if text := <-inner.text; text != "the kit does not have the nodes [9]; use 1 to 2" {
+		t.Fatal(text)
+	}
+}
+
 func TestMemberEventsAreOneSubscription(t *testing.T) {
 	Run(t, 1, func(ctx context.Context, kit *Kit) {
 		system := node(t, ctx, nil)
