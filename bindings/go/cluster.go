@@ -311,6 +311,9 @@ func (c Cluster) WaitUp(ctx context.Context) error {
 	isUp := func() error { return takeError(raw.Cluster_wait_up(c.system.handle, 0)) }
 	c.system.pollUntil(ctx, func() bool { return !errors.Is(isUp(), ErrTimeout) })
 	err := isUp()
+	if refusal := c.system.refusal.Load(); refusal != nil {
+		return *refusal
+	}
 	if errors.Is(err, ErrTimeout) && ctx.Err() != context.Canceled {
 		return &Error{Code: CodeTimeout, Message: c.system.Address() + " was not Up in time"}
 	} else if errors.Is(err, ErrTimeout) {

@@ -2,6 +2,7 @@ package motet
 
 import (
 	"context"
+	"errors"
 	"sort"
 	"sync/atomic"
 	"unsafe"
@@ -111,6 +112,9 @@ func (p *actorRunner) finish() {
 	s.executors.group.Wait(s.world)
 	s.awaitClosed()
 	s.failure = takeError(raw.System_wait(s.handle, -1))
+	if err := takeError(raw.Cluster_wait_up(s.handle, 0)); errors.Is(err, ErrJoinRefused) {
+		s.refusal.Store(&err)
+	}
 	s.requests.end(s)
 	for len(p.spare) > 0 {
 		raw.Batch_free((<-p.spare).handle)

@@ -31,6 +31,8 @@ type System struct {
 	executors executors
 	// failure is the result of Err after done was closed.
 	failure error
+	// refusal is why the cluster has refused this node. It is set before the handle is freed, which then loses it.
+	refusal atomic.Pointer[error]
 	// endSigterm ends the effect of takeSigterm.
 	endSigterm func()
 	// world is the test kit in which the system was started; nil if there is none.

@@ -249,3 +249,19 @@ func TestAllComesToAnEnd(t *testing.T) {
 		}
 	}
 }
+
+func TestWaitUpReportsARefusalAfterTheEnd(t *testing.T) {
+	Run(t, 1, func(ctx context.Context, kit *Kit) {
+		first := node(t, ctx, map[string]string{"cluster.compatibility.value.schema": "1"})
+		if err := first.Cluster().Join(first.Address()); err != nil {
+			t.Fatal(err)
+		}
+		other := node(t, ctx, map[string]string{"cluster.compatibility.value.schema": "2", "cluster.seed-nodes": first.Address()})
+		if !kit.Await(func() bool { return other.Err() != nil }, time.Minute) {
+			t.Fatal("the node has not ended")
+		}
+		if err := other.Cluster().WaitUp(ctx); !errors.Is(err, motet.ErrJoinRefused) || !strings.Contains(err.Error(), "schema") {
+			t.Error(err)
+		}
+	})
+}
