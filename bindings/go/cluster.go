@@ -22,7 +22,10 @@ type Cluster struct{ system *System }
 // Join joins the cluster of the node at an address. A node that joins its own address starts a new cluster. Join
 // does not wait until the node is up: use WaitUp.
 func (c Cluster) Join(address string) error {
-	return callWithText("an address", address, func() uintptr { return raw.Cluster_join(c.system.handle, address) })
+	if err := checkName("the address to join", address); err != nil {
+		return err
+	}
+	return takeError(raw.Cluster_join(c.system.handle, address))
 }
 
 // JoinSeeds joins a cluster through seed nodes. The first one that is a member admits this node.
@@ -44,7 +47,10 @@ func (c Cluster) Leave(address string) error {
 // Down declares a member down. It is removed as soon as the other members have agreed. Use it only if the member no
 // longer runs.
 func (c Cluster) Down(address string) error {
-	return callWithText("an address", address, func() uintptr { return raw.Cluster_down(c.system.handle, address) })
+	if err := checkName("the address of the member", address); err != nil {
+		return err
+	}
+	return takeError(raw.Cluster_down(c.system.handle, address))
 }
 
 // SetLease sets the lease for cluster.downing.strategy = "lease-majority". It replaces a previous one.

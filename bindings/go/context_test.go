@@ -151,3 +151,12 @@ func TestFuncHasSettings(t *testing.T) {
 	_, err := local(t).Spawn(props, "")
 	wantCode(t, err, ErrUnknownKey)
 }
+
+func TestAnEmptyAddressIsNamed(t *testing.T) {
+	cluster := local(t).Cluster()
+	for _, err := range []error{cluster.Join(""), cluster.Down("")} {
+		if !errors.Is(err, ErrInvalid) || !strings.Contains(err.Error(), "is empty") {
+			t.Error(err)
+		}
+	}
+}
