@@ -1,0 +1,82 @@
+package motet
+
+import (
+	"context"
+	"fmt"
+	"reflect"
+
+	"motet.dev/motet/internal/raw"
+)
+
+// Subscribe subscribes an actor to a topic of the engine: "cluster" (it receives values of ClusterEvent), "members"
+// (MemberEvent), "dead-letters" (DeadLetter), "mailboxes" (MailboxHighWatermark) or "remoting" (RemotingEvent). The
+// subscription ends with the actor. For events of the program, use SubscribeTo.
+func (s *System) Subscribe(subscriber *Ref, topic string) error {
+	return s.subscribe(subscriber, topic, raw.System_subscribe)
+}
+
+// Unsubscribe ends a subscription.
+func (s *System) Unsubscribe(subscriber *Ref, topic string) error {
+	return s.subscribe(subscriber, topic, raw.System_unsubscribe)
+}
+
+func (s *System) subscribe(subscriber *Ref, topic string, call func(system, subscriber uintptr, topic string) uintptr) error {
+	handle, err := subscriber.use()
+	if err != nil {
+		return err
+	}
+	defer subscriber.release()
+	return callWithText("a topic", topic, func() uintptr { return call(s.handle, handle, topic) })
+}
+
+// SubscribeTo subscribes an actor to events of one type. This is a registered type of the program, or an event of
+// the engine, such as DeadLetter or MemberUp. ClusterEvent, MemberEvent and RemotingEvent stand for all their events.
+func SubscribeTo[Event any](subscriber *Ref) error {
+	return withEvents[Event](subscriber, (*System).Subscribe)
+}
+
+// UnsubscribeFrom ends a subscription of SubscribeTo. For a family, such as MemberEvent, it also ends the separate
+// subscriptions to its events, such as MemberLeft.
+func UnsubscribeFrom[Event any](subscriber *Ref) error {
+	return withEvents[Event](subscriber, (*System).Unsubscribe)
+}
+
+func withEvents[Event any](subscriber *Ref, change func(*System, *Ref, string) error) error {
+	if _, err := subscriber.use(); err != nil {
+		return err
+	}
+	defer subscriber.release()
+	goType := reflect.TypeOf((*Event)(nil)).Elem()
+	if goType.Kind() == reflect.Pointer {
+		goType = goType.Elem()
+	}
+	if name := subscriber.system.eventName(goType); name != "" {
+		return change(subscriber.system, subscriber, name)
+	}
+	if goType.Kind() == reflect.Interface {
+		return &Error{Code: CodeInvalid, Message: fmt.Sprintf("%s is not a type of events: use a registered type, "+
+			"an event of the engine, ClusterEvent, MemberEvent or RemotingEvent", goType)}
+	}
+	var event Event
+	number, err := subscriber.system.numberOf(event)
+	if err != nil {
+		return err
+	}
+	return change(subscriber.system, subscriber, subscriber.system.typeName(number))
+}
+
+// Publish sends an event of the program to every actor of this system that subscribes to its type. It returns how
+// many have accepted it. ctx determines the sender and the trace, as for Ref.Tell.
+func (s *System) Publish(ctx context.Context, event any) (int, error) {
+	number, data, err := s.encode(event)
+	if err != nil {
+		return 0, err
+	}
+	defer data.free()
+	var sender uintptr
+	if actor := actorOf(ctx); actor != nil {
+		sender = actor.self.handle
+	}
+	count := int(raw.System_publish(s.handle, sender, number, data.Bytes(), data.trace(ctx)))
+	return count, codeError(count, func() string { return fmt.Sprintf("publishing %T", event) })
+}
