@@ -172,8 +172,10 @@ def test_whole_nodes_under_faults():
                 kit.partition({2})
                 await asyncio.sleep(60.0)
                 assert [member.address[-6] for member in one.cluster.state().members] == ["1", "3"]
-            with pytest.raises(motet.Error):
+            with pytest.raises(motet.Error, match="no node 9 runs"):
                 kit.crash(9)
+            with pytest.raises(motet.InvalidError, match="from 1 to 255"):
+                kit.block(1, 0)
 
     for seed in range(5):
         kit = TestKit(seed)

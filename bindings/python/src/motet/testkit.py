@@ -22,6 +22,8 @@ _T = TypeVar("_T")
 #: How long an expectation waits by default, in seconds. Only a failing one takes so long.
 PATIENCE = 30.0
 
+_NODES = "the nodes of a kit have the numbers from 1 to 255"
+
 
 class TestKit:
     """Runs whole systems in simulated time.
@@ -62,30 +64,30 @@ class TestKit:
 
     def crash(self, node: int) -> None:
         """Ends a system as if its process was killed. Its handlers do not run again."""
-        _check(_native.testkit_crash(self._kit, node))
+        _check(_native.testkit_crash(self._kit, node), f"no node {node} runs")
 
     def block(self, node: int, other: int) -> None:
         """Blocks the network between two nodes. Data that they send waits until `heal`."""
-        _check(_native.testkit_block(self._kit, node, other))
+        _check(_native.testkit_block(self._kit, node, other), _NODES)
 
     def partition(self, nodes: Iterable[int]) -> None:
         """Creates a network partition: blocks the network between these nodes and all others."""
-        _check(_native.testkit_partition(self._kit, nodes))
+        _check(_native.testkit_partition(self._kit, nodes), _NODES)
 
     def drop(self, node: int, other: int, share: float) -> None:
         """Drops a share (0 to 1) of the data between two nodes. As with TCP, it is sent again later."""
-        _check(_native.testkit_drop(self._kit, node, other, share))
+        _check(_native.testkit_drop(self._kit, node, other, share), f"{_NODES}, and a share is from 0 to 1")
 
     def delay(self, node: int, other: int, most: float) -> None:
         """Delays all data between two nodes by a random time of up to `most` seconds."""
-        _check(_native.testkit_delay(self._kit, node, other, round(most * 1e9)))
+        _check(_native.testkit_delay(self._kit, node, other, round(most * 1e9)), f"{_NODES}, and a delay is 0 or more")
 
     def heal(self, node: int | None = None, other: int | None = None) -> None:
         """Repairs the network between two nodes, or between all nodes."""
         if node is None or other is None:
             _native.testkit_heal_all(self._kit)
         else:
-            _check(_native.testkit_heal(self._kit, node, other))
+            _check(_native.testkit_heal(self._kit, node, other), _NODES)
 
 
 class ProcessKit:
@@ -156,13 +158,12 @@ def _of_node(text: str) -> str:
 
 
 def _check_node(code: int) -> None:
-    if code != 0:
-        raise make_error(code, "the kit has no such node; its nodes have the numbers from 1 to its size")
+    _check(code, "the kit has no such node; its nodes have the numbers from 1 to its size")
 
 
-def _check(code: int) -> None:
+def _check(code: int, message: str) -> None:
     if code != 0:
-        raise make_error(code)
+        raise make_error(code, message)
 
 
 async def await_until(condition: Callable[[], Any], within: float = PATIENCE) -> Any:
