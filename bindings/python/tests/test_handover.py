@@ -11,7 +11,7 @@ from motet.testkit import TestKit
 SETTINGS = {"log.level": "off", "cluster.seed-nodes": "motet.tcp://motet@10.0.0.1:2551"}
 
 
-@motet.message("test.Work")
+@motet.message("test.handover.Work")
 class Work:
     key: str
     number: int = 0
