@@ -125,13 +125,13 @@ class Writer {
     template <class Value> void write_map(const Value &value) {
         Nested nested(depth_);
         packer_.pack_map(size(value));
-        for (const auto &[key, item] : value) {
+        for (const auto &entry : value) {
             locate(
                 [&] {
-                    write(key);
-                    write(item);
+                    write(entry.first);
+                    write(entry.second);
                 },
-                [&](Misfit &misfit) { within_key(misfit, key); });
+                [&](Misfit &misfit) { within_key(misfit, entry.first); });
         }
     }
 
