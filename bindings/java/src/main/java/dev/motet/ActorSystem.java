@@ -432,8 +432,8 @@ public final class ActorSystem implements AutoCloseable {
         return runner;
     }
 
-    /** What the present thread does for this system; null if nothing. */
-    Scope scope() {
+    /** The scope of the handler, task or callback that this system runs on the present thread; null if there is none. */
+    private Scope scope() {
         Scope scope = Scope.current();
         return scope == null || scope.system() != this ? null : scope;
     }

@@ -61,7 +61,7 @@ final class Handler {
         slice.tick = null;
         slice.handled = true;
         Scope scope = Scope.current();
-        if (scope == null || scope.context() != context || scope.trace() != message.trace()) {
+        if (scope == null || !scope.isHandler(context, message.trace())) {
             new Scope(context.system(), context, message.trace()).enter();
         }
     }

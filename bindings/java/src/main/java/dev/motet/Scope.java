@@ -1,17 +1,45 @@
 package dev.motet;
 
 /**
- * The work of the present thread for a system: the actor that it runs, if any, and the trace of its messages.
- *
- * @param system the system
- * @param context the context of the actor; null if none runs
- * @param trace the trace context, null for none
+ * The work of the present thread: the system and the actor that it runs for, if any, and the trace of its messages. The
+ * scope of a span replaces only the trace. Any thread can end a scope; all other methods are for its own thread.
  */
-record Scope(ActorSystem system, Context context, byte[] trace) {
+final class Scope {
     private static final ThreadLocal<Scope> CURRENT = new ThreadLocal<>();
 
+    private final ActorSystem system;
+    private final Context context;
+    private byte[] trace;
+    private Scope outer; // Only of a span: the scope that is current after its end.
+    private volatile boolean ended;
+
+    Scope(ActorSystem system, Context context, byte[] trace) {
+        this.system = system;
+        this.context = context;
+        this.trace = trace;
+    }
+
+    /** Returns the innermost scope of the thread that has not ended; null if there is none. */
     static Scope current() {
-        return Thread.currentThread() instanceof Pool.Worker worker ? worker.scope : CURRENT.get();
+        return skipEnded(Thread.currentThread() instanceof Pool.Worker worker ? worker.scope : CURRENT.get());
+    }
+
+    /** Creates the scope of a span, and sets it for the thread. */
+    static Scope enterSpan(byte[] trace) {
+        Scope outer = current();
+        // A thread whose spans overlap, and end on other threads, must not collect them.
+        for (Scope open = outer; open != null; open = open.outer) {
+            open.outer = skipEnded(open.outer);
+        }
+        Scope scope = outer == null ? new Scope(null, null, trace) : new Scope(outer.system, outer.context, trace);
+        scope.outer = outer;
+        restore(scope);
+        return scope;
+    }
+
+    /** Returns the system that has called the running code; null if none has. */
+    ActorSystem system() {
+        return system;
     }
 
     /** Returns the actor; null if none runs. */
@@ -19,19 +47,47 @@ record Scope(ActorSystem system, Context context, byte[] trace) {
         return context == null ? null : context.self();
     }
 
+    /** Returns the trace context; null for none. */
+    byte[] trace() {
+        return trace;
+    }
+
+    void setTrace(byte[] changed) {
+        trace = changed;
+    }
+
+    /** Returns whether this is the scope of a handler with this context and trace, and not of a span in it. */
+    boolean isHandler(Context of, byte[] in) {
+        return context == of && trace == in && outer == null;
+    }
+
+    /** Ends the scope of a span. From now on it is not current on any thread. */
+    void end() {
+        ended = true;
+        restore(current()); // The thread must not keep an ended scope, and its actor, in memory.
+    }
+
     /** Sets this scope for the thread. Returns the previous one, to restore later. */
     Scope enter() {
-        Scope outer = current();
+        Scope previous = current();
         restore(this);
-        return outer;
+        return previous;
     }
 
     /** Restores the previous scope of the thread; null: none. */
-    static void restore(Scope outer) {
+    static void restore(Scope previous) {
         if (Thread.currentThread() instanceof Pool.Worker worker) {
-            worker.scope = outer;
+            worker.scope = previous;
         } else {
-            CURRENT.set(outer);
+            CURRENT.set(previous);
         }
+    }
+
+    private static Scope skipEnded(Scope first) {
+        Scope scope = first;
+        while (scope != null && scope.ended) {
+            scope = scope.outer;
+        }
+        return scope;
     }
 }

@@ -3,10 +3,12 @@ package dev.motet;
 import dev.motet.internal.ffi.Motet;
 import java.nio.charset.StandardCharsets;
 
-/** A step of the work in a trace. Use it in one thread. Until it is closed, it is the current span of this thread. */
+/**
+ * A step of the work in a trace. Until it is closed, it is the current span of the thread that has started it. Any
+ * thread can close it, and spans can be closed in any order.
+ */
 public final class Span implements AutoCloseable {
-    private final Scope outer;
-    private Scope own;
+    private final Scope own;
     private long handle;
     private Code code = Code.OK;
     private String text;
@@ -15,13 +17,11 @@ public final class Span implements AutoCloseable {
         long[] out = new long[1];
         Motet.span_start(system.handle(), name, parent, out);
         handle = out[0];
-        Scope around = system.scope();
-        own = new Scope(system, around == null ? null : around.context(), readTrace());
-        outer = own.enter();
+        own = Scope.enterSpan(readTrace());
     }
 
     /** Adds an attribute. */
-    public Span set(String key, String value) {
+    public synchronized Span set(String key, String value) {
         Motet.span_set(open(), key, value);
         return this;
     }
@@ -37,14 +37,14 @@ public final class Span implements AutoCloseable {
     }
 
     /** Reports that the work of this span has failed. */
-    public Span fail(Throwable error) {
+    public synchronized Span fail(Throwable error) {
         code = error instanceof MotetException told ? told.code() : Code.FAILED;
         text = error.toString().replace('\0', ' ');
         return this;
     }
 
     /** Returns the value of a traceparent header for this span. */
-    public String traceparent() {
+    public synchronized String traceparent() {
         return format(own.trace());
     }
 
@@ -52,7 +52,7 @@ public final class Span implements AutoCloseable {
      * Hands the span off, and returns its ticket. {@link #close} then no longer ends the span. Any node can finish it:
      * ask its actor /system/tickets a {@link FinishSpan} with the ticket.
      */
-    public String handOff() {
+    public synchronized String handOff() {
         long[] out = new long[1];
         Motet.span_hand_off(open(), out);
         return text(out[0]);
@@ -60,9 +60,9 @@ public final class Span implements AutoCloseable {
 
     /** Ends the span. */
     @Override
-    public void close() {
+    public synchronized void close() {
         if (handle != 0) {
-            Scope.restore(outer);
+            own.end();
             Motet.span_end(handle, code.number(), text);
             handle = 0;
         }
@@ -86,14 +86,13 @@ public final class Span implements AutoCloseable {
         return new String(Codecs.take(made), StandardCharsets.UTF_8);
     }
 
-    private Span changeBaggage(Runnable change) {
+    private synchronized Span changeBaggage(Runnable change) {
+        open();
         if (Scope.current() != own) {
             throw new IllegalStateException("only the current span of a thread can change its baggage");
         }
-        open();
         change.run();
-        own = new Scope(own.system(), own.context(), readTrace());
-        own.enter();
+        own.setTrace(readTrace());
         return this;
     }
 

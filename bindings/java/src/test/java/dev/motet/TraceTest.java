@@ -2,10 +2,15 @@ package dev.motet;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.motet.testkit.Await;
+import dev.motet.testkit.Probe;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -57,5 +62,64 @@ class TraceTest {
         ExecutionException second = assertThrows(
                 ExecutionException.class, () -> tickets.ask(new FinishSpan(ticket, null, null), LONG).get());
         assertEquals(Code.INVALID_STATE, ((MotetException) second.getCause()).code());
+    }
+
+    @Test
+    void closeInASpanWaits() {
+        Thread caller = Thread.currentThread();
+        CompletableFuture<Boolean> waited = new CompletableFuture<>();
+        system.shutdown().add("service-stop", "look", () -> {
+            Await.until(() -> caller.getState() == Thread.State.WAITING);
+            waited.complete(true);
+        });
+        Span span = system.span("main");
+        try (span) {
+            system.close();
+        }
+        assertTrue(waited.isDone());
+    }
+
+    @Test
+    void aSpanOfAnotherSystemKeepsTheSender() {
+        try (ActorSystem other = ActorSystem.start(new Config().set("remote.enabled", "off"))) {
+            Probe probe = new Probe(system);
+            Actor echo = (context, message) -> context.reply(message);
+            ActorRef mirror = system.spawn(Props.of(() -> echo));
+            Actor asker = (context, message) -> {
+                if (mirror.equals(context.sender())) {
+                    probe.ref().tell(message);
+                    return;
+                }
+                Span span = other.span("foreign");
+                try (span) {
+                    mirror.tell(message);
+                }
+            };
+            system.spawn(Props.of(() -> asker)).tell(new Note("back"));
+            probe.expect(new Note("back"));
+        }
+    }
+
+    @Test
+    void aSpanClosedByAnotherThreadIsNotCurrent() {
+        try (Span outer = system.span("outer")) {
+            outer.setBaggage("user", "Ada");
+            Span inner = system.span("inner").setBaggage("user", "Bob");
+            assertNull(CompletableFuture.supplyAsync(() -> {
+                inner.close();
+                return system.trace();
+            }, task -> new Thread(task).start()).join());
+            assertEquals("Ada", system.baggage("user"));
+        }
+    }
+
+    @Test
+    void spansCloseInAnyOrder() {
+        Span outer = system.span("outer");
+        Span inner = system.span("inner");
+        outer.close();
+        assertEquals(inner.traceparent(), Span.format(system.trace()));
+        inner.close();
+        assertNull(system.trace());
     }
 }
