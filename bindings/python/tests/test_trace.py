@@ -200,3 +200,48 @@ def test_baggage_goes_down_but_not_up(tmp_path, ratio):
 
     run_local(main, **{"trace.sample-ratio": ratio, "trace.export": "file", "trace.file": str(tmp_path / "trace.jsonl")})
     assert seen == ["plan=gold", "plan=gold,left=2", "plan=gold,left=1"]
+
+
+def test_a_handler_in_a_span_cannot_ask_itself():
+    async def main(system):
+        async def handler(context, message):
+            with system.span("step"):
+                await context.self.ask(message)
+
+        with pytest.raises(motet.Error, match="asks itself"):
+            await system.spawn(handler).ask(Hop(0))
+
+    run_local(main)
+
+
+def test_close_in_a_span_of_a_handler_does_not_wait():
+    async def main(system):
+        returned = asyncio.Event()
+
+        async def handler(context, message):
+            with system.span("step"):
+                await system.close()
+            returned.set()
+
+        system.spawn(handler).tell(Hop(0))
+        await until(returned.is_set, "the return of close")
+
+    run_local(main)
+
+
+def test_spans_end_in_any_order():
+    async def main(system):
+        def steps():
+            with system.span("outer"):
+                yield
+
+        generator = steps()
+        next(generator)
+        with system.span("inner") as inner:
+            generator.close()
+            assert motet.current_traceparent() == inner.traceparent
+            with pytest.raises(motet.Error, match="already in a `with` block"):
+                inner.__enter__()
+        assert motet.current_traceparent() is None
+
+    run_local(main)

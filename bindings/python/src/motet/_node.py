@@ -23,7 +23,7 @@ from motet._log import SystemLog
 from motet._requests import Requests
 from motet._runner import ActorRunner
 from motet._scheduler import Scheduler
-from motet._scope import HandlerScope, current
+from motet._scope import HandlerScope, current, outside_spans
 from motet._simulated import SimulatedLoop
 from motet._timers import TICK
 from motet.errors import Error, describe, make_error
@@ -107,7 +107,7 @@ class Node:
     ) -> Any:
         """Asks an actor. The reply arrives through the dispatcher, and goes to the loop that waits for it."""
         number, data = self.codec.encode(message)
-        scope = current.get()
+        scope = outside_spans()
         if type(scope) is HandlerScope and scope.asks_itself(target):
             raise make_error(
                 Code.INVALID_STATE,

@@ -28,12 +28,6 @@ Function = Callable[[], Awaitable[object] | object]
 _OPERATIONS = {_native.LEASE_ACQUIRE: "acquire", _native.LEASE_CHECK: "check", _native.LEASE_RELEASE: "release"}
 
 
-class RequestScope(Scope):
-    """Messages that are sent while a request is handled have no sender and no trace."""
-
-    __slots__ = ()
-
-
 class Requests:
     """Answers the requests of one system with its waiting tasks, its lease and its discovery."""
 
@@ -76,7 +70,7 @@ class Requests:
         self._node.start_task(self._answer(number, answer), contextvars.Context())
 
     async def _answer(self, number: int, answer: Callable[[], Awaitable[str | None]]) -> None:
-        current.set(RequestScope(self._node, None, None))
+        current.set(Scope(self._node, None, None))
         code, text = Code.OK, None
         try:
             text = await answer()

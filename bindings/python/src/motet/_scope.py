@@ -36,4 +36,36 @@ class HandlerScope(Scope):
         return waiting is not None and waiting[1] is self and _native.ref_equal(target, self.self_handle) == 1
 
 
+class SpanScope(Scope):
+    """The scope of a span. Tasks that were started in it keep it after its end."""
+
+    __slots__ = ("outer",)
+
+    def __init__(self, node: Node, self_handle: Any, trace: bytes | None) -> None:
+        super().__init__(node, self_handle, trace)
+        self.outer: Scope | None = None
+
+    def enter(self) -> None:
+        self.outer = current.get()
+        current.set(self)
+
+    def leave(self) -> None:
+        """Removes it from the scopes of the running code. With generators, it is not always the innermost one."""
+        inner = current.get()
+        if inner is self:
+            current.set(self.outer)
+        while type(inner) is SpanScope:
+            if inner.outer is self:
+                inner.outer = self.outer
+            inner = inner.outer
+
+
+def outside_spans() -> Scope | None:
+    """Returns the scope of the handler or request that runs now; None if there is none."""
+    scope: Scope | None = current.get()
+    while type(scope) is SpanScope:
+        scope = scope.outer
+    return scope
+
+
 current = _native.current_scope

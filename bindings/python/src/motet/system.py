@@ -21,8 +21,7 @@ from motet import _native, _process
 from motet._codes import Code
 from motet._log import LogReader
 from motet._node import Node
-from motet._requests import RequestScope
-from motet._scope import HandlerScope, current
+from motet._scope import current, outside_spans
 from motet.actor import Actor, Handler, Props
 from motet.cluster import Cluster
 from motet.config import make_config
@@ -338,8 +337,8 @@ class System:
         if node.closed and self.uid == 0:
             self._end_log()
             return
-        scope = current.get()
-        if isinstance(scope, (HandlerScope, RequestScope)) and scope.node is node:
+        scope = outside_spans()
+        if scope is not None and scope.node is node:
             contextvars.Context().run(node.submit, self._shut_down(reason, from_phase, timeout))
             return
         milliseconds = -1 if timeout is None else round(timeout * 1000)

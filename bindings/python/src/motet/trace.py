@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-from contextvars import Token
 from types import TracebackType
 from typing import TYPE_CHECKING, Any
 
 from motet import _native
 from motet._codes import Code
-from motet._scope import Scope, current
+from motet._scope import SpanScope, current
 from motet.errors import Error, describe, make_error, sayable
 
 if TYPE_CHECKING:
@@ -34,8 +33,8 @@ class Span:
         if traceparent is not None:
             parent = _native.trace_parse(traceparent)  # a malformed one means: a new trace
         self._handle: Any = _native.span_start(node.handle, name, parent)
-        self._scope = Scope(node, outer.self_handle if outer is not None else None, _native.span_trace(self._span))
-        self._token: Token[Scope | None] | None = None
+        self._scope = SpanScope(node, outer.self_handle if outer is not None else None, _native.span_trace(self._span))
+        self._entered = False
 
     @property
     def _span(self) -> Any:
@@ -71,14 +70,16 @@ class Span:
 
     def __enter__(self) -> Span:
         _ = self._span  # raises if it has ended
-        self._token = current.set(self._scope)
+        if self._entered:
+            raise make_error(Code.INVALID_STATE, "the span is already in a `with` block; start a new one")
+        self._entered = True
+        self._scope.enter()
         return self
 
     def __exit__(
         self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None
     ) -> None:
-        if self._token is not None:
-            current.reset(self._token)
+        self._scope.leave()
         span, self._handle = self._span, None
         if error is None:
             _native.span_finish(span, 0, None)
