@@ -245,3 +245,21 @@ def test_spans_end_in_any_order():
         assert motet.current_traceparent() is None
 
     run_local(main)
+
+
+def test_a_timer_belongs_to_the_current_span():
+    async def main(system):
+        seen = []
+
+        def handler(context, message):
+            if message.left == 0:
+                seen.append(system.baggage("user"))
+                return
+            with system.span("plan") as span:
+                span.set_baggage("user", "Ada")
+                context.timer("key", 0, Hop(0))
+
+        system.spawn(handler).tell(Hop(1))
+        assert await until(lambda: seen, "the message of the timer") == ["Ada"]
+
+    run_local(main)

@@ -149,7 +149,8 @@ class Context(_native.ContextBase):
         """
         if delay < 0 or (interval is not None and interval <= 0):
             raise ValueError(f"timer {key!r}: delay {delay} must not be negative, interval {interval} above 0 or None")
-        self._cell.extras.timers.start(key, delay, message, interval, fixed_rate, self._trace)
+        trace = self._cell.node.trace() or self._trace
+        self._cell.extras.timers.start(key, delay, message, interval, fixed_rate, trace)
 
     def receive_timeout(self, timeout: float | None) -> None:
         """Sends this actor a motet.ReceiveTimeout whenever it has handled no message for timeout seconds.

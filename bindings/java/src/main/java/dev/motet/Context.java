@@ -302,8 +302,8 @@ public final class Context {
     }
 
     private void startTimer(Object key, Object message, Duration delay, Duration interval, boolean fixedRate) {
-        byte[] trace = current().trace();
-        timers().start(key, message, delay, interval, fixedRate, trace);
+        current();
+        timers().start(key, message, delay, interval, fixedRate, system().trace());
     }
 
     private Incoming current() {

@@ -122,4 +122,21 @@ class TraceTest {
         inner.close();
         assertNull(system.trace());
     }
+
+    @Test
+    void aTimerBelongsToTheCurrentSpan() {
+        Probe probe = new Probe(system);
+        Actor actor = (context, message) -> {
+            if (message.equals("due")) {
+                probe.ref().tell(new Note(system.baggage("user")));
+                return;
+            }
+            try (Span span = system.span("plan")) {
+                span.setBaggage("user", "Ada");
+                context.startTimer("key", "due", Duration.ofMillis(1));
+            }
+        };
+        system.spawn(Props.of(() -> actor)).tell(new Note(""));
+        probe.expect(new Note("Ada"));
+    }
 }
