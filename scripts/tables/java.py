@@ -85,7 +85,7 @@ def record(name, meaning, fields, interface, body=" {}", indent=""):
 
 
 def shorter_constructor(message):
-    """A constructor without the code of a failure, or without a last switch, consistency or optional text."""
+    """A constructor without the code of a failure, or without a last switch, consistency, optional text or outcome."""
     fields = message.own_fields
     if fields and fields[0].type == "failure_code":
         given, values, meaning = fields[1:], ["Code.FAILED", *(component(field.name) for field in fields[1:])], "A failure with the code FAILED."
@@ -95,6 +95,9 @@ def shorter_constructor(message):
     elif message.is_sent and len(fields) > 1 and fields[-1].type == "boolean":
         given, values = fields[:-1], [*(component(field.name) for field in fields[:-1]), "false"]
         meaning = f"The same with {component(fields[-1].name)} = false."
+    elif message.is_sent and [field.name for field in fields[1:]] == ["error", "attributes"]:
+        given, values = fields[:1], [component(fields[0].name), '""', "Map.of()"]
+        meaning = "The same without an error and without attributes."
     elif fields and fields[-1].type == "consistency":
         given, values = fields[:-1], [*(component(field.name) for field in fields[:-1]), '"local"']
         meaning = 'The same with consistency = "local".'

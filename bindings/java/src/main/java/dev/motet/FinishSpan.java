@@ -12,4 +12,9 @@ import java.util.Map;
  * @param error a description of the failure of the work; empty: it has succeeded
  * @param attributes further attributes for the span
  */
-public record FinishSpan(String ticket, String error, Map<String, String> attributes) {}
+public record FinishSpan(String ticket, String error, Map<String, String> attributes) {
+    /** The same without an error and without attributes. */
+    public FinishSpan(String ticket) {
+        this(ticket, "", Map.of());
+    }
+}

@@ -20,7 +20,7 @@ public final class Span implements AutoCloseable {
         own = Scope.enterSpan(readTrace());
     }
 
-    /** Adds an attribute. */
+    /** Adds an attribute. It has no effect after {@link #handOff}: use the attributes of {@link FinishSpan}. */
     public synchronized Span set(String key, String value) {
         Motet.span_set(open(), key, value);
         return this;
@@ -36,7 +36,10 @@ public final class Span implements AutoCloseable {
         return changeBaggage(() -> Motet.span_add_baggage(handle, header));
     }
 
-    /** Reports that the work of this span has failed. */
+    /**
+     * Reports that the work of this span has failed. It has no effect after {@link #handOff}: use the error of {@link
+     * FinishSpan}.
+     */
     public synchronized Span fail(Throwable error) {
         code = error instanceof MotetException told ? told.code() : Code.FAILED;
         text = error.toString().replace('\0', ' ');
@@ -51,8 +54,15 @@ public final class Span implements AutoCloseable {
     /**
      * Hands the span off, and returns its ticket. {@link #close} then no longer ends the span. Any node can finish it:
      * ask its actor /system/tickets a {@link FinishSpan} with the ticket.
+     *
+     * @throws IllegalStateException after {@link #fail}, because a ticket cannot carry a failure. The span stays open,
+     *     and {@link #close} ends it as failed
      */
     public synchronized String handOff() {
+        if (text != null) {
+            throw new IllegalStateException("a failed span cannot be handed off; close it, or hand it off without "
+                    + "fail() and put the error into its FinishSpan. The failure is " + text);
+        }
         long[] out = new long[1];
         Motet.span_hand_off(open(), out);
         return text(out[0]);

@@ -65,6 +65,22 @@ class TraceTest {
     }
 
     @Test
+    void theTicketAloneFinishesASpan() {
+        try (Span span = system.span("ship")) {
+            FinishSpan finish = new FinishSpan(span.handOff());
+            assertFalse(system.ref("/system/tickets").ask(finish, LONG, SpanFinished.class).join().orphaned());
+        }
+    }
+
+    @Test
+    void aFailedSpanCannotBeHandedOff() {
+        try (Span span = system.span("ship")) {
+            span.fail(new IllegalArgumentException("no door"));
+            assertTrue(assertThrows(IllegalStateException.class, span::handOff).getMessage().contains("no door"));
+        }
+    }
+
+    @Test
     void closeInASpanWaits() {
         Thread caller = Thread.currentThread();
         CompletableFuture<Boolean> waited = new CompletableFuture<>();
