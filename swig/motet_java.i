@@ -88,6 +88,9 @@ jobject buffer_to_java(JNIEnv *jenv, const uint8_t *data, int64_t size) {
 %include <stdint.i>
 %apply long long { int64_t, uint64_t, size_t };
 
+/* JNI crashes on a null array, so each array that is not optional passes through this check. */
+%define MOTET_REQUIRED "java.util.Objects.requireNonNull($javainput, \"$javainput\")" %enddef
+
 /* Handles: every pointer to an object of the library is a long. */
 %typemap(jni) SWIGTYPE * "jlong"
 %typemap(jtype) SWIGTYPE * "long"
@@ -101,7 +104,7 @@ jobject buffer_to_java(JNIEnv *jenv, const uint8_t *data, int64_t size) {
 %typemap(jni) SWIGTYPE **out "jlongArray"
 %typemap(jtype) SWIGTYPE **out "long[]"
 %typemap(jstype) SWIGTYPE **out "long[]"
-%typemap(javain) SWIGTYPE **out "$javainput"
+%typemap(javain) SWIGTYPE **out MOTET_REQUIRED
 %typemap(in) SWIGTYPE **out ($*1_ltype handle = nullptr) { $1 = &handle; }
 %typemap(argout) SWIGTYPE **out {
     const auto number = static_cast<jlong>(reinterpret_cast<intptr_t>(handle$argnum));
@@ -112,7 +115,7 @@ jobject buffer_to_java(JNIEnv *jenv, const uint8_t *data, int64_t size) {
 %typemap(jni) (motet_ref_t **out, size_t capacity) "jlongArray"
 %typemap(jtype) (motet_ref_t **out, size_t capacity) "long[]"
 %typemap(jstype) (motet_ref_t **out, size_t capacity) "long[]"
-%typemap(javain) (motet_ref_t **out, size_t capacity) "$javainput"
+%typemap(javain) (motet_ref_t **out, size_t capacity) MOTET_REQUIRED
 %typemap(in) (motet_ref_t **out, size_t capacity) (std::vector<motet_ref_t *> handles) {
     handles.resize(static_cast<size_t>(jenv->GetArrayLength($input)));
     $1 = handles.data();
@@ -130,7 +133,7 @@ jobject buffer_to_java(JNIEnv *jenv, const uint8_t *data, int64_t size) {
 %typemap(jni) uint64_t *task "jlongArray"
 %typemap(jtype) uint64_t *task "long[]"
 %typemap(jstype) uint64_t *task "long[]"
-%typemap(javain) uint64_t *task "$javainput"
+%typemap(javain) uint64_t *task MOTET_REQUIRED
 %typemap(in) uint64_t *task (uint64_t number = 0) { $1 = &number; }
 %typemap(argout) uint64_t *task {
     const auto given = static_cast<jlong>(number$argnum);
@@ -171,13 +174,14 @@ MOTET_BYTES(const uint8_t, data, size, ArrayCopy)
 MOTET_BYTES(const uint8_t, trace, trace_size, ArrayCopy)
 MOTET_BYTES(char, buffer, capacity, ArrayRoom)
 MOTET_BYTES(uint8_t, buffer, capacity, ArrayRoom)
+%typemap(javain) (char *buffer, size_t capacity), (uint8_t *buffer, size_t capacity) MOTET_REQUIRED
 %typemap(argout) (char *buffer, size_t capacity), (uint8_t *buffer, size_t capacity) { holder$argnum.put(); }
 
 /* Input numbers. */
 %typemap(jni) (const int32_t *nodes, size_t count) "jintArray"
 %typemap(jtype) (const int32_t *nodes, size_t count) "int[]"
 %typemap(jstype) (const int32_t *nodes, size_t count) "int[]"
-%typemap(javain) (const int32_t *nodes, size_t count) "$javainput"
+%typemap(javain) (const int32_t *nodes, size_t count) MOTET_REQUIRED
 %typemap(in) (const int32_t *nodes, size_t count) (std::vector<int32_t> numbers) {
     numbers.resize(static_cast<size_t>(jenv->GetArrayLength($input)));
     jenv->GetIntArrayRegion($input, 0, static_cast<jsize>(numbers.size()), reinterpret_cast<jint *>(numbers.data()));

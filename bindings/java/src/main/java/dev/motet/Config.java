@@ -11,7 +11,7 @@ import java.nio.file.Path;
  * at a time.
  */
 public final class Config implements AutoCloseable {
-    private final long handle;
+    private long handle; // 0 after close()
     private final Cleaner.Cleanable cleanable;
     private System.Logger logger;
 
@@ -24,26 +24,26 @@ public final class Config implements AutoCloseable {
 
     /** Sets one value. */
     public Config set(String key, String value) {
-        Motet.config_set(handle, key, value);
+        Motet.config_set(handle(), key, value);
         return kept();
     }
 
     /** Returns the value of a key, or its default if it was not set; null for an unknown key. */
     public String get(String key) {
-        String value = Motet.config_get(handle, key);
+        String value = Motet.config_get(handle(), key);
         kept();
         return value;
     }
 
     /** Reads a TOML file. Its values replace the present ones; all others stay. */
     public Config loadFile(Path path) {
-        Motet.config_load_file(handle, path.toString());
+        Motet.config_load_file(handle(), path.toString());
         return kept();
     }
 
     /** Reads the environment variables {@code MOTET_*}. MOTET_CLUSTER__SEED_NODES sets "cluster.seed-nodes". */
     public Config loadEnvironment() {
-        Motet.config_load_environment(handle);
+        Motet.config_load_environment(handle());
         return kept();
     }
 
@@ -76,9 +76,13 @@ public final class Config implements AutoCloseable {
     @Override
     public void close() {
         cleanable.clean();
+        handle = 0;
     }
 
     long handle() {
+        if (handle == 0) {
+            throw new IllegalStateException("the configuration is closed; create a new one");
+        }
         return handle;
     }
 

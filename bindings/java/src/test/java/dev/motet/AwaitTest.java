@@ -43,8 +43,21 @@ class AwaitTest {
             assertEquals("no answer", kit.status(1, 2));
             assertNotEquals(kit.address(1), kit.address(2));
             assertThrows(MotetException.Invalid.class, () -> kit.block(1, 3));
+            CodecTest.assertTells(() -> kit.kill(9), Code.INVALID, "no node 9", "1 to 2");
+            assertThrows(NullPointerException.class, () -> kit.partition((int[]) null));
         }
         assertThrows(MotetException.Invalid.class, () -> kit.address(1));
+        CodecTest.assertTells(() -> kit.start(1, "sleep 600"), Code.INVALID, "is closed");
+    }
+
+    @Test
+    void aTestKitRejectsNullAndUseAfterItsEnd() throws Exception {
+        TestKit[] kept = new TestKit[1];
+        TestKit.run(1, kit -> {
+            kept[0] = kit;
+            assertThrows(NullPointerException.class, () -> kit.partition((int[]) null));
+        });
+        assertThrows(IllegalStateException.class, kept[0]::now);
     }
 
     @Test

@@ -44,4 +44,12 @@ class ConfigTest {
             assertThrows(IllegalArgumentException.class, () -> config.set("remote.host", "a\0b"));
         }
     }
+
+    @Test
+    void aClosedConfigurationCannotBeUsed() {
+        Config config = new Config();
+        config.close();
+        assertThrows(IllegalStateException.class, () -> config.set("system.name", "Shop"));
+        assertThrows(IllegalStateException.class, () -> ActorSystem.start(config));
+    }
 }

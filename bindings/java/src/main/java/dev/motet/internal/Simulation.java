@@ -21,7 +21,7 @@ public final class Simulation implements AutoCloseable, Executor {
     private static final int MOST_AT_ONCE = 1_000_000;
     private static final ThreadLocal<Simulation> CURRENT = new ThreadLocal<>();
 
-    private final long kit;
+    private long kit; // 0 after close()
     private final Simulation outer = CURRENT.get();
     private final List<BooleanSupplier> runners = new CopyOnWriteArrayList<>();
     private final List<Runnable> ready = new ArrayList<>(); // Under itself.
@@ -43,9 +43,13 @@ public final class Simulation implements AutoCloseable, Executor {
     public void close() {
         CURRENT.set(outer);
         Motet.testkit_free(kit);
+        kit = 0;
     }
 
     public long handle() {
+        if (kit == 0) {
+            throw new IllegalStateException("the test kit has ended; use it only inside TestKit.run");
+        }
         return kit;
     }
 

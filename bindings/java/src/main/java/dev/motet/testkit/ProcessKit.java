@@ -3,6 +3,7 @@ package dev.motet.testkit;
 import dev.motet.Code;
 import dev.motet.MotetException;
 import dev.motet.internal.ffi.Motet;
+import java.util.Objects;
 
 /**
  * Runs the nodes of a cluster as real processes, for a test.
@@ -12,6 +13,7 @@ import dev.motet.internal.ffi.Motet;
  * through this process, so it can block them. Systems of the test itself are never blocked.
  */
 public final class ProcessKit implements AutoCloseable {
+    private final int size;
     private long handle; // 0 after close()
 
     /** Creates a kit for the nodes with the numbers from 1 to size. No node runs yet. */
@@ -19,23 +21,22 @@ public final class ProcessKit implements AutoCloseable {
         long[] out = new long[1];
         Motet.process_kit_new(size, out);
         handle = out[0];
+        this.size = size;
     }
 
     /** Starts the process of a node. The command is quoted as in a shell, but nothing is expanded. */
     public synchronized void start(int node, String command) {
-        Motet.process_kit_start(handle, node, command);
+        Motet.process_kit_start(handleFor(node), node, command);
     }
 
     /** Ends the process of a node with SIGKILL. It can start again at the same address. */
     public synchronized void kill(int node) {
-        check(Motet.process_kit_kill(handle, node) == Code.OK.number());
+        TestKit.check(Motet.process_kit_kill(handleFor(node), node));
     }
 
     /** Returns the address of a node, also before its start. */
     public synchronized String address(int node) {
-        String address = Motet.process_kit_address(handle, node);
-        check(!address.isEmpty());
-        return address;
+        return Motet.process_kit_address(handleFor(node), node);
     }
 
     /**
@@ -43,24 +44,22 @@ public final class ProcessKit implements AutoCloseable {
      * member; or "no answer" if the observer does not run.
      */
     public synchronized String status(int observer, int node) {
-        String status = Motet.process_kit_status(handle, observer, node);
-        check(!status.isEmpty());
-        return status;
+        return Motet.process_kit_status(handleFor(observer, node), observer, node);
     }
 
     /** Blocks the network between two nodes. Data that they send waits until {@link #heal}. */
     public synchronized void block(int node, int other) {
-        check(Motet.process_kit_block(handle, node, other) == Code.OK.number());
+        TestKit.check(Motet.process_kit_block(handleFor(node, other), node, other));
     }
 
     /** Creates a network partition: blocks the network between these nodes and all others. */
     public synchronized void partition(int... nodes) {
-        check(Motet.process_kit_partition(handle, nodes) == Code.OK.number());
+        TestKit.check(Motet.process_kit_partition(handleFor(nodes), nodes));
     }
 
     /** Repairs the network between all nodes. */
     public synchronized void heal() {
-        Motet.process_kit_heal_all(handle);
+        Motet.process_kit_heal_all(handleFor());
     }
 
     /** Kills all nodes. */
@@ -70,9 +69,16 @@ public final class ProcessKit implements AutoCloseable {
         handle = 0;
     }
 
-    private static void check(boolean exists) {
-        if (!exists) {
-            throw MotetException.of(Code.INVALID, "the kit has no such node, or is closed");
+    /** Returns the handle, after a check that the kit is open and has these nodes. */
+    private long handleFor(int... nodes) {
+        if (handle == 0) {
+            throw MotetException.of(Code.INVALID, "the process kit is closed; create a new one");
         }
+        for (int node : Objects.requireNonNull(nodes, "nodes")) {
+            if (node < 1 || node > size) {
+                throw MotetException.of(Code.INVALID, "the process kit has no node " + node + "; use 1 to " + size);
+            }
+        }
+        return handle;
     }
 }

@@ -28,10 +28,10 @@ public final class TestKit {
         void tell(TestKit kit) throws Exception;
     }
 
-    private final long handle;
+    private final Simulation simulation;
 
     private TestKit(Simulation simulation) {
-        handle = simulation.handle();
+        this.simulation = simulation;
     }
 
     /** Runs a test in a new kit. Systems that it has not closed end as with {@link #crash}. */
@@ -43,7 +43,7 @@ public final class TestKit {
 
     /** Returns the time that has passed. */
     public Duration now() {
-        return Duration.ofNanos(Motet.testkit_now(handle));
+        return Duration.ofNanos(Motet.testkit_now(simulation.handle()));
     }
 
     /** Passes time, and runs everything that happens meanwhile. */
@@ -53,40 +53,40 @@ public final class TestKit {
 
     /** Ends a system as if its process was killed. Its handlers do not run again. */
     public void crash(int node) {
-        check(Motet.testkit_crash(handle, node));
+        check(Motet.testkit_crash(simulation.handle(), node));
     }
 
     /** Blocks the network between two nodes. Data that they send waits until {@link #heal(int, int)}. */
     public void block(int node, int other) {
-        check(Motet.testkit_block(handle, node, other));
+        check(Motet.testkit_block(simulation.handle(), node, other));
     }
 
     /** Creates a network partition: blocks the network between these nodes and all others. */
     public void partition(int... nodes) {
-        check(Motet.testkit_partition(handle, nodes));
+        check(Motet.testkit_partition(simulation.handle(), nodes));
     }
 
     /** Drops a share (0 to 1) of the data between two nodes. As with TCP, it is sent again later. */
     public void drop(int node, int other, double share) {
-        check(Motet.testkit_drop(handle, node, other, share));
+        check(Motet.testkit_drop(simulation.handle(), node, other, share));
     }
 
     /** Delays all data between two nodes by a random time of up to this one. */
     public void delay(int node, int other, Duration most) {
-        check(Motet.testkit_delay(handle, node, other, most.toNanos()));
+        check(Motet.testkit_delay(simulation.handle(), node, other, most.toNanos()));
     }
 
     /** Repairs the network between two nodes. */
     public void heal(int node, int other) {
-        check(Motet.testkit_heal(handle, node, other));
+        check(Motet.testkit_heal(simulation.handle(), node, other));
     }
 
     /** Repairs the network between all nodes. */
     public void heal() {
-        Motet.testkit_heal_all(handle);
+        Motet.testkit_heal_all(simulation.handle());
     }
 
-    private static void check(int code) {
+    static void check(int code) {
         if (code != Code.OK.number()) {
             throw MotetException.of(Code.of(code), Motet.code_text(code));
         }
