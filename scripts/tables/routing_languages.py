@@ -151,6 +151,7 @@ def java(choices):
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 // {MARK}.
 
@@ -187,7 +188,8 @@ public final class Routing {{
         for (int i = 0; i < pairs.length; i += 2) {{
             Object value = pairs[i + 1];
             if (value != null) {{
-                settings.put((String) pairs[i], value instanceof Duration time ? time.toNanos() + "ns" : value.toString());
+                settings.put((String) pairs[i], value instanceof Duration time
+                        ? TimeUnit.NANOSECONDS.convert(time) + "ns" : value.toString());
             }}
         }}
         return settings;

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -298,7 +299,7 @@ final class ActorRunner {
 
     /** Limits a duration to 292 years. */
     private static long nanos(Duration duration) {
-        return duration.getSeconds() > Long.MAX_VALUE / 1_000_000_000L - 1 ? Long.MAX_VALUE : duration.toNanos();
+        return TimeUnit.NANOSECONDS.convert(duration);
     }
 
     /** Lets the system close though handlers have called {@code System.exit}. */

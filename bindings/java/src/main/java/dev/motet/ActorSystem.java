@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 
@@ -356,7 +357,7 @@ public final class ActorSystem implements AutoCloseable {
      * applies. In a handler or a task of the {@link #shutdown}, it only starts the close.
      */
     public void close(Duration timeout) {
-        shutDown(ShutdownReason.ACTOR_SYSTEM_TERMINATE, null, timeout.toMillis());
+        shutDown(ShutdownReason.ACTOR_SYSTEM_TERMINATE, null, TimeUnit.MILLISECONDS.convert(timeout));
     }
 
     /** A negative timeout means that there is none. */

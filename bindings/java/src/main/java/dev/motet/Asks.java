@@ -10,12 +10,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The open asks of one system, and how their futures are completed. */
 final class Asks {
     /** How long a thread waits for its reply in the engine, where it notices no interrupt. The poll thread takes later ones. */
     private static final int AWAIT_MILLIS = 1;
+    /** The engine rejects timeouts above 146 years. */
+    private static final long LONGEST_MILLIS = Duration.ofDays(146 * 365).toMillis();
 
     private final ActorSystem system;
     private final long dispatcher;
@@ -40,10 +43,11 @@ final class Asks {
     CompletableFuture<Object> ask(ActorRef target, Object message, Duration timeout) {
         Types.Outgoing outgoing = system.types().outgoing(message);
         long number = numbers.incrementAndGet();
+        long millis = Math.min(TimeUnit.MILLISECONDS.convert(timeout), LONGEST_MILLIS);
         byte[] trace = system.trace();
         CompletableFuture<Object> future = expect(number, trace, target);
         int code = Motet.dispatcher_ask(
-                dispatcher, target.handle(), number, outgoing.type(), outgoing.payload(), timeout.toMillis(), trace);
+                dispatcher, target.handle(), number, outgoing.type(), outgoing.payload(), millis, trace);
         Reference.reachabilityFence(target);
         if (code < 0) {
             String why = code == Code.INVALID.number()
@@ -59,11 +63,12 @@ final class Asks {
     CompletableFuture<Object> gracefulStop(ActorRef target, Object message, Duration timeout) {
         Types.Outgoing outgoing = system.types().outgoing(message);
         long number = numbers.incrementAndGet();
+        long millis = Math.min(TimeUnit.MILLISECONDS.convert(timeout), LONGEST_MILLIS);
         byte[] trace = system.trace();
         CompletableFuture<Object> future = expect(number, trace, target);
         try {
             Motet.dispatcher_graceful_stop(
-                    dispatcher, target.handle(), number, outgoing.type(), outgoing.payload(), timeout.toMillis(), trace);
+                    dispatcher, target.handle(), number, outgoing.type(), outgoing.payload(), millis, trace);
         } catch (MotetException refused) {
             future.completeExceptionally(refused);
         }

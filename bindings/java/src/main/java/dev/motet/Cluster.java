@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 
 /**
@@ -70,7 +71,8 @@ public final class Cluster {
      */
     public void awaitUp(Duration timeout) {
         if (!Wait.until(this::isUp, timeout)) {
-            throw MotetException.of(Code.TIMEOUT, system.address() + " was not Up after " + timeout.toMillis() + " ms");
+            long millis = TimeUnit.MILLISECONDS.convert(timeout);
+            throw MotetException.of(Code.TIMEOUT, system.address() + " was not Up after " + millis + " ms");
         }
     }
 

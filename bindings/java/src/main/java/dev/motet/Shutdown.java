@@ -4,6 +4,7 @@ import dev.motet.internal.ffi.Motet;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Ends a system in phases, and runs tasks of the program on the way. docs/shutdown.md lists the phases, such as
@@ -56,12 +57,12 @@ public final class Shutdown {
 
     /** Does the same. timeout is the time for the whole shutdown. */
     public void run(ShutdownReason reason, Duration timeout) {
-        system.shutDown(reason, null, timeout.toMillis());
+        system.shutDown(reason, null, TimeUnit.MILLISECONDS.convert(timeout));
     }
 
     /** Does the same. from is the first phase to run. */
     public void run(ShutdownReason reason, String from, Duration timeout) {
-        system.shutDown(reason, from, timeout.toMillis());
+        system.shutDown(reason, from, TimeUnit.MILLISECONDS.convert(timeout));
     }
 
     /** Returns the reason for the shutdown; null if it has not begun. */

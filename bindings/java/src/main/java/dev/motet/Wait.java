@@ -3,6 +3,7 @@ package dev.motet;
 import dev.motet.internal.Simulation;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
@@ -27,7 +28,7 @@ final class Wait {
         long begin = System.nanoTime();
         while (!condition.getAsBoolean()) {
             long passed = System.nanoTime() - begin;
-            if (within.minusNanos(passed).isNegative() || within.isZero()) {
+            if (passed >= TimeUnit.NANOSECONDS.convert(within)) {
                 return false;
             }
             if (Thread.currentThread().isInterrupted()) {
@@ -44,7 +45,7 @@ final class Wait {
             if (within.isNegative()) {
                 thread.join();
             } else if (!within.isZero()) { // For join(), zero means no limit.
-                thread.join(Math.max(within.toMillis(), 1));
+                thread.join(Math.max(TimeUnit.MILLISECONDS.convert(within), 1));
             }
             return !thread.isAlive();
         } catch (InterruptedException stopped) {

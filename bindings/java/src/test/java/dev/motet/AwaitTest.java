@@ -3,6 +3,7 @@ package dev.motet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.motet.testkit.Await;
@@ -10,6 +11,8 @@ import dev.motet.testkit.Probe;
 import dev.motet.testkit.ProcessKit;
 import dev.motet.testkit.TestKit;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Waiting for conditions, the process kit, and families of events. */
@@ -75,5 +78,30 @@ class AwaitTest {
                 probe.expectNone(Duration.ofMinutes(1));
             }
         });
+    }
+
+    @Test
+    void theLongestDurationIsATimeout() throws Exception {
+        waitWith(ChronoUnit.FOREVER.getDuration());
+        TestKit.run(1, kit -> {
+            kit.advance(Duration.ofSeconds(1));
+            waitWith(ChronoUnit.FOREVER.getDuration());
+        });
+    }
+
+    private static void waitWith(Duration timeout) {
+        AtomicInteger checks = new AtomicInteger();
+        Await.until(() -> checks.incrementAndGet() == 2, timeout);
+        try (ActorSystem system = ActorSystem.start(new Config().set("log.level", "off"))) {
+            system.cluster().join(system.address());
+            system.cluster().awaitUp(timeout);
+            Probe probe = new Probe(system);
+            probe.tell(probe.ref(), new Identify(null));
+            probe.expect(ActorIdentity.class, timeout);
+            system.resolve(probe.ref().path(), timeout).join().gracefulStop(timeout).join();
+            system.close(timeout);
+            system.shutdown().run(ShutdownReason.ACTOR_SYSTEM_TERMINATE, timeout);
+            assertTrue(system.awaitClosed(timeout));
+        }
     }
 }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -75,7 +76,9 @@ public final class Simulation implements AutoCloseable, Executor {
         if (simulation == null) {
             return false;
         }
-        simulation.run(condition, Motet.testkit_now(simulation.kit) + within.toNanos());
+        long now = Motet.testkit_now(simulation.kit);
+        long span = Math.max(TimeUnit.NANOSECONDS.convert(within), 0);
+        simulation.run(condition, now + Math.min(span, Long.MAX_VALUE - now));
         return true;
     }
 

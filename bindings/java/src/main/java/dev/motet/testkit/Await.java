@@ -3,6 +3,7 @@ package dev.motet.testkit;
 import dev.motet.internal.Simulation;
 import dev.motet.internal.ffi.Motet;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
@@ -23,6 +24,7 @@ public final class Await {
      */
     public static void until(BooleanSupplier condition, Duration within) {
         long began = now();
+        long limit = Math.max(TimeUnit.NANOSECONDS.convert(within), 0);
         while (true) {
             AssertionError cause = null;
             try {
@@ -32,9 +34,9 @@ public final class Await {
             } catch (AssertionError failure) {
                 cause = failure;
             }
-            long pause = Math.min(BETWEEN_CHECKS_NS, within.toNanos() - (now() - began));
+            long pause = Math.min(BETWEEN_CHECKS_NS, limit - (now() - began));
             if (pause <= 0 || Thread.currentThread().isInterrupted()) {
-                throw new AssertionError("a condition did not hold within " + within.toMillis() + " ms", cause);
+                throw new AssertionError("a condition did not hold within " + limit / 1_000_000 + " ms", cause);
             }
             if (!Simulation.runUntil(() -> false, Duration.ofNanos(pause))) {
                 LockSupport.parkNanos(pause);

@@ -135,15 +135,17 @@ public final class Probe {
         Received message = poll(during);
         if (message != null) {
             taken.add(message);
-            throw new AssertionError(place(ref) + " expected nothing for " + during.toMillis() + " ms, but there was " + message);
+            long millis = TimeUnit.MILLISECONDS.convert(during);
+            throw new AssertionError(place(ref) + " expected nothing for " + millis + " ms, but there was " + message);
         }
     }
 
     private Received next(String expected, Duration within) {
         Received message = poll(within);
         if (message == null) {
+            long millis = TimeUnit.MILLISECONDS.convert(within);
             throw new AssertionError(
-                    place(ref) + " expected " + expected + " within " + within.toMillis() + " ms, but no message arrived" + story());
+                    place(ref) + " expected " + expected + " within " + millis + " ms, but no message arrived" + story());
         }
         taken.add(message);
         return message;
@@ -152,7 +154,7 @@ public final class Probe {
     private Received poll(Duration within) {
         try {
             boolean simulated = Simulation.runUntil(() -> !waiting.isEmpty(), within);
-            return waiting.poll(simulated ? 0 : within.toNanos(), TimeUnit.NANOSECONDS);
+            return waiting.poll(simulated ? 0 : TimeUnit.NANOSECONDS.convert(within), TimeUnit.NANOSECONDS);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new AssertionError(place(ref) + " was interrupted" + story(), interrupted);

@@ -5,6 +5,7 @@ import dev.motet.MotetException;
 import dev.motet.internal.Simulation;
 import dev.motet.internal.ffi.Motet;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Runs whole systems in simulated time: {@code TestKit.run(seed, kit -> ...)}.
@@ -73,7 +74,7 @@ public final class TestKit {
 
     /** Delays all data between two nodes by a random time of up to this one. */
     public void delay(int node, int other, Duration most) {
-        check(Motet.testkit_delay(simulation.handle(), node, other, most.toNanos()));
+        check(Motet.testkit_delay(simulation.handle(), node, other, TimeUnit.NANOSECONDS.convert(most)));
     }
 
     /** Repairs the network between two nodes. */
