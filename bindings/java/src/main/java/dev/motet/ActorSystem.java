@@ -22,9 +22,10 @@ import java.util.function.Function;
  */
 public final class ActorSystem implements AutoCloseable {
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
-    private static final System.Logger LOG = System.getLogger("dev.motet");
 
     private final LogReader log; // null: standard error
+    private final BindingLog actorLog;
+    private final BindingLog systemLog;
     private final long handle;
     private final String address;
     private final Types types;
@@ -37,6 +38,8 @@ public final class ActorSystem implements AutoCloseable {
 
     private ActorSystem(Config config, Executor executor) {
         Simulation simulation = Simulation.current();
+        actorLog = new BindingLog(config, "actor");
+        systemLog = new BindingLog(config, "system");
         log = config.logger() == null ? null : new LogReader(config.logger());
         handle = start(config, simulation, log);
         address = Buffers.text(buffer -> Motet.system_address(handle, buffer));
@@ -376,7 +379,8 @@ public final class ActorSystem implements AutoCloseable {
             runner.endExiting();
             shutDown(ShutdownReason.PROCESS_EXIT, null, EXIT_TIMEOUT.toMillis());
         } catch (MotetException failed) {
-            LOG.log(System.Logger.Level.WARNING, () -> address + " was closed at the end of the JVM: " + failed.getMessage());
+            systemLog.write(System.Logger.Level.WARNING,
+                    () -> address + " was closed at the end of the JVM: " + failed.getMessage(), null);
         }
     }
 
@@ -423,6 +427,14 @@ public final class ActorSystem implements AutoCloseable {
 
     long handle() {
         return handle;
+    }
+
+    BindingLog actorLog() {
+        return actorLog;
+    }
+
+    BindingLog systemLog() {
+        return systemLog;
     }
 
     Types types() {

@@ -6,8 +6,6 @@ import java.util.concurrent.ExecutionException;
 
 /** Calls the code of an actor for one message: a lifecycle hook or its handler. Turns an exception into a failure. */
 final class Handler {
-    private static final System.Logger LOG = System.getLogger("dev.motet");
-
     /** Why the handler of a message has failed. */
     record Failed(Incoming message, Code code, String text) {}
 
@@ -69,7 +67,7 @@ final class Handler {
     private static Failed failed(Context context, Incoming message, Throwable thrown) {
         String text = describe(thrown);
         try {
-            LOG.log(System.Logger.Level.WARNING, () -> context.self() + " failed: " + text, thrown);
+            context.system().actorLog().write(System.Logger.Level.ERROR, () -> context.self() + " failed: " + text, thrown);
         } catch (Throwable ofLogger) {
             // The supervisor must still decide.
         }

@@ -14,8 +14,6 @@ import java.util.concurrent.CompletionStage;
  * thread.
  */
 final class Requests {
-    private static final System.Logger LOG = System.getLogger("dev.motet");
-
     private final ActorSystem system;
     private final long dispatcher;
     private final Map<Long, Shutdown.AsyncTask> tasks = new HashMap<>();
@@ -122,7 +120,7 @@ final class Requests {
         } else {
             String why = Handler.describe(cause);
             Motet.dispatcher_answer(dispatcher, number, Code.FAILED.number(), why);
-            LOG.log(System.Logger.Level.WARNING, () -> "a request of the engine failed: " + why, cause);
+            system.systemLog().write(System.Logger.Level.ERROR, () -> "a request of the engine failed: " + why, cause);
         }
     }
 }

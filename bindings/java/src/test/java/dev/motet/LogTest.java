@@ -4,11 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.ResourceBundle;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The log lines of the engine, written by a logger of the program. */
 class LogTest {
@@ -52,5 +56,30 @@ class LogTest {
         }
         Config wrong = new Config().set("remote.host", "192.0.2.1").setLogger(logger);
         assertEquals(Code.BAD_ADDRESS, assertThrows(MotetException.class, () -> ActorSystem.start(wrong)).code());
+    }
+
+    /** Lets one handler fail in each of several systems. The message of the exception has the settings. */
+    static final class Failing {
+        public static void main(String[] arguments) {
+            for (String settings : List.of("--log.level=off", "--log.category.actor=off", "--log.level=error",
+                    "--log.level=off --log.category.actor=error")) {
+                Config config = new Config().set("remote.enabled", "off").loadArguments(settings.split(" "));
+                try (ActorSystem system = ActorSystem.start(config)) {
+                    Actor clerk = (context, message) -> {
+                        throw new IllegalStateException(settings);
+                    };
+                    system.spawn(Props.of(() -> clerk)).ask(new ActorTest.Text("money"), Duration.ofSeconds(60))
+                            .exceptionally(failure -> null).join();
+                }
+            }
+        }
+    }
+
+    @Test
+    void stackTracesFollowTheLevelOfActors(@TempDir Path directory) throws Exception {
+        String head = "java.lang.IllegalStateException: ";
+        assertEquals(
+                List.of(head + "--log.level=error", head + "--log.level=off --log.category.actor=error"),
+                Jvm.run(directory, true, Failing.class).stream().filter(line -> line.startsWith(head)).toList());
     }
 }

@@ -1,0 +1,25 @@
+package dev.motet;
+
+import java.lang.System.Logger.Level;
+import java.util.Locale;
+import java.util.function.Supplier;
+
+/** Writes the lines of this binding in one category, such as stack traces, if the settings of its system allow them. */
+final class BindingLog {
+    private static final System.Logger LOGGER = System.getLogger("dev.motet");
+
+    private final Level lowest;
+
+    BindingLog(Config config, String category) {
+        String level = config.get("log.category." + category);
+        // A category that is not set has the value "info".
+        lowest = Level.valueOf((level.equals("info") ? config.get("log.level") : level).toUpperCase(Locale.ROOT));
+    }
+
+    /** thrown: null for a line without a stack trace. */
+    void write(Level level, Supplier<String> text, Throwable thrown) {
+        if (level.getSeverity() >= lowest.getSeverity()) {
+            LOGGER.log(level, text, thrown);
+        }
+    }
+}
