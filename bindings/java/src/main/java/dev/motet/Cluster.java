@@ -82,6 +82,9 @@ public final class Cluster {
             return true;
         } catch (MotetException.Timeout notYet) {
             return false;
+        } catch (MotetException.Closed closed) {
+            system.shutdown().checkRefusal();
+            throw closed;
         }
     }
 

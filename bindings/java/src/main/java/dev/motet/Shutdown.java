@@ -15,6 +15,7 @@ public final class Shutdown {
     private volatile ShutdownReason last;
     private volatile MotetException cause; // Of an end that the program did not ask for.
     private volatile MotetException outcome; // Of the shutdown.
+    private volatile MotetException joining; // Why the node is not up.
 
     /** A task that ends when it returns. */
     @FunctionalInterface
@@ -81,10 +82,18 @@ public final class Shutdown {
         check(outcome);
     }
 
+    /** Fails if a cluster had refused the node whose handle is now freed. */
+    void checkRefusal() {
+        if (joining != null && joining.code() == Code.JOIN_REFUSED) {
+            check(joining);
+        }
+    }
+
     /** Called when the system has closed, before its handle is freed. */
     void remember() {
         last = reason();
         cause = failureOf(() -> Motet.system_wait(system.handle(), 0));
+        joining = failureOf(() -> Motet.cluster_wait_up(system.handle(), 0));
         outcome = failureOf(() -> Motet.shutdown_run(system.handle(), last.number(), null, 0));
     }
 

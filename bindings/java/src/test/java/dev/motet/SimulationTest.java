@@ -145,4 +145,18 @@ class SimulationTest {
             kit.advance(Duration.ofSeconds(1));
         }));
     }
+
+    @Test
+    void anEndedNodeStillReportsItsRefusal() throws Exception {
+        TestKit.run(1, kit -> {
+            try (ActorSystem first = start("cluster.compatibility.value.schema", "1")) {
+                first.cluster().join(first.address());
+                ActorSystem other = start("cluster.compatibility.value.schema", "2", "cluster.seed-nodes", first.address());
+                assertTrue(other.awaitClosed(Duration.ofMinutes(1)));
+                CodecTest.assertTells(() -> other.cluster().awaitUp(Duration.ZERO), Code.JOIN_REFUSED, "schema");
+                other.close();
+                CodecTest.assertTells(() -> other.cluster().awaitUp(Duration.ZERO), Code.JOIN_REFUSED, "schema");
+            }
+        });
+    }
 }
