@@ -42,20 +42,12 @@ type logReader struct {
 	off map[string]bool
 }
 
-// logLevel returns the setting for the lowest level of a category.
-func logLevel(settings uintptr, category string) string {
-	if level := raw.Config_get(settings, "log.category."+category); level != "info" { // "info" also if it is not set
-		return level
-	}
-	return raw.Config_get(settings, "log.level")
-}
-
 // readLog passes the log lines of systems that are started with settings to the program. Without a function, they
 // go to standard error.
 func readLog(write func(LogLine), settings uintptr) (*logReader, error) {
 	r := &logReader{write: write, off: map[string]bool{}}
 	for _, category := range []string{"actor", "cluster", "system"} {
-		r.off[category] = logLevel(settings, category) == "off"
+		r.off[category] = raw.Config_get(settings, "log.category."+category) == "off"
 	}
 	if write == nil {
 		return r, nil

@@ -72,7 +72,11 @@ Result<std::string> Config::get(std::string_view key) const {
         return std::move(found.status());
     }
     auto value = values_.find(found.value().key);
-    return value == values_.end() ? std::string(found.value().setting->standard) : value->second;
+    if (value != values_.end()) {
+        return value->second;
+    }
+    const Setting &setting = *found.value().setting;
+    return setting.key == "log.category.<name>" ? get("log.level") : std::string(setting.standard);
 }
 
 std::string Config::value(const Setting &setting, std::string_view name) const {

@@ -42,8 +42,8 @@ MOTET_API MOTET_OWNED motet_config_t *motet_config_new(void);
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_config_set(motet_config_t *config, const char *key,
                                                                      const char *value);
 
-/* Returns the value of a key as text, or its default if it was not set. Returns NULL for an unknown key. Valid until
- * the next call with this configuration. Since 0.1. */
+/* Returns the value of a key as text, or the one that applies if it was not set. Returns NULL for an unknown key. Valid
+ * until the next call with this configuration. Since 0.1. */
 MOTET_API MOTET_BORROWED MOTET_NULLABLE const char *motet_config_get(motet_config_t *config, const char *key);
 
 /* Returns the value of a duration in nanoseconds. Errors: UNKNOWN_KEY, INVALID (the value is not a duration). Since

@@ -155,6 +155,13 @@ TEST(Config, APartOfAKeyMayBeChosenByTheUser) {
               "cluster.role.backend.min-members: \"");
 }
 
+TEST(Config, LogCategoryFollowsTheLevelUntilItIsSet) {
+    Config config;
+    ASSERT_TRUE(config.set("log.level", "off").ok() && config.set("log.category.actor", "info").ok());
+    EXPECT_EQ(config.get("log.category.actor").value(), "info");
+    EXPECT_EQ(config.get("log.category.remote").value(), "off");
+}
+
 TEST(Key, PartsAreSplitAndJoined) {
     EXPECT_EQ(split_key("a.b-c.\"/d/*.e\".f"), (std::vector<std::string>{"a", "b-c", "/d/*.e", "f"}));
     EXPECT_EQ(join_key({"a", "/d/*.e", "f"}), "a.\"/d/*.e\".f");

@@ -34,7 +34,7 @@ class Config {
     }
     Config set(const std::string &key, const std::string &value) && { return std::move(set(key, value)); }
 
-    // The value of a key, or its default if it was not set; nothing for an unknown key.
+    // The value of a key, or the one that applies if it was not set; nothing for an unknown key.
     [[nodiscard]] std::optional<std::string> get(const std::string &key) const {
         const char *value = motet_config_get(config_.get(), detail::to_text(key));
         return value != nullptr ? std::optional<std::string>(value) : std::nullopt;

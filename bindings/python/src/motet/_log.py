@@ -30,8 +30,6 @@ class SystemLog(logging.LoggerAdapter[logging.Logger]):
         """logger: None for the logger "motet"."""
         super().__init__(logger or logging.getLogger("motet"), {"category": category})
         level = _native.config_get(config, f"log.category.{category}")
-        if level == "info":  # also if it is not set
-            level = _native.config_get(config, "log.level")
         self._level = _NAMES.get(level or "", logging.CRITICAL + 1)
 
     def isEnabledFor(self, level: int) -> bool:

@@ -11,9 +11,7 @@ final class BindingLog {
     private final Level lowest;
 
     BindingLog(Config config, String category) {
-        String level = config.get("log.category." + category);
-        // A category that is not set has the value "info".
-        lowest = Level.valueOf((level.equals("info") ? config.get("log.level") : level).toUpperCase(Locale.ROOT));
+        lowest = Level.valueOf(config.get("log.category." + category).toUpperCase(Locale.ROOT));
     }
 
     /** thrown: null for a line without a stack trace. */
