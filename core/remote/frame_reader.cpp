@@ -95,13 +95,21 @@ Problem FrameReader::read_definition(wire::Lane which, const wire::Record &recor
     return defined == Defined::before ? "definition: of a number that has a meaning already" : nullptr;
 }
 
+// The peer does not know the rules for the names of topics here. An invalid one is a path without an actor.
+static Ref resolve_from_peer(System &system, const ActorPath &path) {
+    Result<Ref> ref = system.resolve(path);
+    if (ref.status().code() == Code::BAD_NAME) {
+        return Ref(make_counted<Selection>(system, path.elements, path.incarnation));
+    }
+    return ref.ok() ? std::move(ref.value()) : Ref();
+}
+
 Ref FrameReader::find_target(std::string_view path) const {
     const Result<ActorPath> parsed = ActorPath::parse(path);
     if (!parsed.ok() || parsed.value().address) {
         return {};
     }
-    Result<Ref> ref = node_.system.resolve(parsed.value());
-    return ref.ok() ? std::move(ref.value()) : Ref();
+    return resolve_from_peer(node_.system, parsed.value());
 }
 
 // Returns the cached actor for a numbered path. A path without an incarnation is resolved again if its actor has
@@ -125,8 +133,7 @@ Ref FrameReader::find_sender(std::string_view path) {
     if (!parsed.value().address) {
         return sink_.actor(parsed.value());
     }
-    Result<Ref> ref = node_.system.resolve(parsed.value());
-    return ref.ok() ? std::move(ref.value()) : Ref();
+    return resolve_from_peer(node_.system, parsed.value());
 }
 
 // Returns the number of a type that the peer names. A name that is unknown here gets a number only if an actor takes

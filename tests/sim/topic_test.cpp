@@ -278,6 +278,12 @@ TEST(Topics, InvalidRequestsFail) {
     EXPECT_EQ(code(1, "/topics/a", types::watch_listing, Topics::request(*actor)), "STOPPED");
 }
 
+TEST(Topics, InvalidPathOfAnotherNodeHasNoActor) {
+    Topics cluster(1);
+    const std::string path = Simulation::address(2, "Sim").text() + "/topics/news;requierd";
+    EXPECT_EQ(cluster.failure(1, path, cluster.text_type, {}).find("STOPPED"), 0u);
+}
+
 TEST(Topics, ClientsPublishAndSubscribe) {
     Topics cluster(1);
     const Reader &member = cluster.subscribe(2, "/topics/news");
