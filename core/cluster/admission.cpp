@@ -95,7 +95,7 @@ void Admission::replace_previous_instance(Now now, const UniqueAddress &node) {
     if (const Member *before = node_.state().living_at(node.address, node.uid)) {
         Member downed = *before;
         downed.status = MemberStatus::down;
-        downed.vote = std::max(downed.vote, was_here ? Vote::successor : Vote::other_side);
+        downed.vote = std::max(downed.vote, was_here ? Vote::successor : Vote::expired);
         node_.state().apply(downed, now.mono);
     }
 }

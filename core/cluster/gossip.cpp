@@ -205,8 +205,18 @@ Gossip compose_welcome(const State &state, const Id128 &cluster, uint64_t joiner
             break;  // one is enough to make the joiner wait
         }
     }
+    // The joiner proves the death of the instance that it replaces, but only while it sees that it has its vote.
+    const auto is_replaced = [&](uint64_t uid) {
+        return state.find(uid)->vote == Vote::successor && state.find(joiner) &&
+               state.find(uid)->node.address == state.find(joiner)->node.address;
+    };
     for (const uint64_t uid : state.members().uids()) {
-        if (uid != state.self() && uid != joiner && !filler.add(state.find(uid)->packed)) {
+        if (is_replaced(uid)) {
+            filler.add(state.find(uid)->packed, kMaxPacket);
+        }
+    }
+    for (const uint64_t uid : state.members().uids()) {
+        if (uid != state.self() && uid != joiner && !is_replaced(uid) && !filler.add(state.find(uid)->packed)) {
             break;
         }
     }
