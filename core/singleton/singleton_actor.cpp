@@ -168,6 +168,7 @@ void SingletonActor::follow(Context &context) {
     } else if (assignment.leaves) {
         target = assignment.successor ? send_on(context, *assignment.successor) : Ref();
         waiting_.reset();  // no other member can run it
+        ahead_.reset();
     } else if (assignment.owner && assignment.reachable) {
         if (!remote_ && !first_.list.empty()) {
             (void)send_on(context, owner_);

@@ -315,6 +315,23 @@ bool moves_from(Bank &bank, uint8_t node, Nanos within) {
     return bank.simulation.scheduler.run_until(end, [&] { return !bank.spread().contains(node); });
 }
 
+// A node can get the messages of one that leaves, and then find that no member is left for them.
+TEST(Partitions, DelayNoCloseWhenAllNodesCloseTogether) {
+    for (uint64_t seed = 1; seed <= 20; ++seed) {
+        Bank bank(seed);
+        bank.pay_in(50 * kMillisecond);
+        bank.run_for(5 * kSecond);
+        for (const auto &[number, node] : bank.nodes) {
+            EXPECT_TRUE(node->begin_shut_down(ShutdownReason::actor_system_terminate, "", 60 * kSecond).ok());
+            bank.run_for(bank.some(kSecond));
+        }
+        bank.close_counters(9 * kSecond);
+        for (const auto &[number, node] : bank.nodes) {
+            EXPECT_TRUE(node->closed()) << "seed " << seed << ", node " << int{number};
+        }
+    }
+}
+
 TEST(Partitions, MoveSoon) {
     for (uint64_t seed = 1; seed <= MOTET_SIM_SEEDS; ++seed) {
         SCOPED_TRACE("seed " + std::to_string(seed));
