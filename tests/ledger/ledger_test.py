@@ -64,7 +64,9 @@ def faults(notes: dict[int, Notes], killed: set[int]) -> list[str]:
             refused = set(each.refused.get(type, ()))
             broken = [number for number, at in sent.items() if at < until and number not in once and number not in refused]
             if broken:
-                found.append(f"promise: {type}: {len(broken)} messages were accepted before a close and not handled, such as {broken[:8]}")
+                causes = [f"{cause.split()[0]} on {number}" for number, node in notes.items() for cause in node.causes if cause.endswith(" " + type)]
+                found.append(f"promise: {type}: {len(broken)} messages were accepted before a close and not handled, such as {broken[:8]}; "
+                             f"the first one {until - sent[broken[0]]:.3f} s before it; dead letters: {causes}")
     return found
 
 
