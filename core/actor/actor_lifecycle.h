@@ -13,6 +13,7 @@
 
 #include <cstdint>
 
+#include "core/message/actor_ref.h"
 #include "core/message/system_message.h"
 
 namespace motet {

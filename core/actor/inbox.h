@@ -13,6 +13,7 @@
 #include <cstdint>
 
 #include "core/actor/mailbox.h"
+#include "core/message/actor_ref.h"
 #include "core/message/message.h"
 #include "core/message/system_message.h"
 

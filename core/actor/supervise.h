@@ -2,6 +2,7 @@
 // children. Knows: parents, children, timers. Must never know: how an actor restarts or stops.
 #pragma once
 
+#include "core/message/actor_ref.h"
 #include "core/message/system_message.h"
 
 namespace motet {

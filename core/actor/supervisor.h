@@ -8,6 +8,7 @@
 
 #include "core/base/clock.h"
 #include "core/base/status.h"
+#include "core/message/actor_ref.h"
 #include "core/message/system_message.h"
 
 namespace motet {

@@ -1,6 +1,7 @@
 #include "core/remote/connection_watch.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace motet {
 

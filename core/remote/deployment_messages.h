@@ -9,6 +9,7 @@
 #include "core/base/byte_buffer.h"
 #include "core/base/clock.h"
 #include "core/base/status.h"
+#include "core/message/actor_ref.h"
 #include "core/message/system_message.h"
 #include "core/message/wire.h"
 
