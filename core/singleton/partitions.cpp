@@ -1,10 +1,13 @@
 #include "core/singleton/partitions.h"
 
 #include <algorithm>
+#include <msgpack.hpp>
 
 #include "core/actor/context.h"
 #include "core/actor/path.h"
 #include "core/actor/system.h"
+#include "core/message/body.h"
+#include "core/message/fields.h"
 #include "core/route/protocol.h"
 #include "core/route/router.h"
 #include "core/singleton/entities.h"
@@ -15,6 +18,14 @@ namespace motet {
 namespace {
 
 // The actor of the router. The parts of this node in the partitions are below it.
+// A request can leave out the preferred partitions, but a reply has all its fields. REQUIRES: the request is valid.
+ByteVector encode_share_reply(const Share &share, Bytes request) {
+    const std::string preferred(find_fields(request, {"preferred"}).value()[0].bytes);
+    return encode_value([&](BodyPacker &packer) {
+        packer.pack_map(2).pack("weight").pack(share.weight).pack("preferred").pack(preferred);
+    });
+}
+
 class PartitionsActor final : public Behavior {
   public:
     PartitionsActor(Ptr<Allocator> allocator, int count, Share share)
@@ -45,7 +56,7 @@ class PartitionsActor final : public Behavior {
             report(context, status);
             context.drop(status.code(), status.message());
         } else if (request.sender() && request.sender()->is_ask()) {
-            (void)context.reply(types::partition_share, request.payload());
+            (void)context.reply(types::partition_share, encode_share_reply(share.value(), request.payload()));
         }
     }
 

@@ -236,6 +236,9 @@ TEST(PartitionParts, AskForAShareGetsItOrTheReason) {
     const Ptr<Cell> shop = cluster.spawn(1, "shop", {}).value();
     const ByteVector valid = share_request(5, "1");
     EXPECT_EQ(cluster.ask(*shop, types::set_partition_share, valid), std::string(valid.begin(), valid.end()));
+    const ByteVector only_weight = encode_value([](BodyPacker &packer) { packer.pack_map(1).pack("weight").pack(5); });
+    const ByteVector whole = share_request(5, "");
+    EXPECT_EQ(cluster.ask(*shop, types::set_partition_share, only_weight), std::string(whole.begin(), whole.end()));
     EXPECT_EQ(cluster.ask(*shop, types::set_partition_share, share_request(5, "12")),
               "ask to " + shop->path() + ": partitions.preferred: there is no partition 12; use 0 to 11");
 }
