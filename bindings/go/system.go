@@ -181,8 +181,7 @@ func (s *System) Spawn(props Props, name string) (*Ref, error) {
 
 // SpawnContext is like Spawn, but the creation of the actor belongs to the trace of ctx.
 func (s *System) SpawnContext(ctx context.Context, props Props, name string) (*Ref, error) {
-	trace := TraceFrom(ctx)
-	return s.spawn(spawner{trace: trace.bytes()}, props, name)
+	return s.spawn(spawner{trace: traceOf(ctx).bytes()}, props, name)
 }
 
 // spawner is the parent of a new actor, and the trace of its creation.

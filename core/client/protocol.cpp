@@ -41,7 +41,7 @@ std::optional<ClientQuestion> decode_question(Bytes bytes) {
 std::optional<ClientAnswer> decode_answer(Bytes bytes) {
     const std::optional<ClientQuestion> head = decode_question(bytes);
     const auto fields = find_fields(bytes, {"state"});
-    if (!head || !fields || (!(*fields)[0].is(Field::Kind::absent) && !(*fields)[0].is(Field::Kind::binary))) {
+    if (!head || !fields || !(*fields)[0].is_optional(Field::Kind::binary)) {
         return std::nullopt;
     }
     const std::string_view state = (*fields)[0].bytes;

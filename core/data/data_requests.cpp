@@ -52,8 +52,6 @@ Result<DataChange> read_change(TypeId type, Bytes body) {
     }
 }
 
-bool is_data_read(TypeId type) { return type == types::get_data || type == types::subscribe_data; }
-
 }  // namespace
 
 DataRequests::DataRequests(Cell &self, const Copies &copies, Replica &replica, Subscribers &subscribers)
@@ -67,7 +65,7 @@ Status DataRequests::serve(Context &context, const Envelope &request) {
         return Status(Code::MALFORMED, name + ": " + field.status().message());
     }
     const std::string_view key = field.value().bytes;
-    if (!Part::is_key(key) && !(key.empty() && is_data_read(request.type()))) {
+    if (!Part::is_key(key) && !(key.empty() && is_read(request.type()))) {
         return Status(Code::INVALID, name + ": the key " + excerpt(key) + " is not 1 to " + std::to_string(kMaxKey) +
                                          " bytes of UTF-8 without a slash at the end");
     }
@@ -77,7 +75,7 @@ Status DataRequests::serve(Context &context, const Envelope &request) {
 
 // A change is applied at once, so the changes of one sender keep their order. Only the reply waits.
 Status DataRequests::run(Context &context, const Envelope &request, std::string_view key) {
-    const bool reads = is_data_read(request.type());
+    const bool reads = is_read(request.type());
     if (reads && !request.sender()) {
         return Status(Code::MALFORMED, "expected a sender");
     }
@@ -124,7 +122,7 @@ Status DataRequests::run(Context &context, const Envelope &request, std::string_
 
 Result<DataRequests::Consistency> DataRequests::read_consistency(Bytes body) const {
     const auto fields = find_fields(body, {"consistency"});
-    if (!fields || !((*fields)[0].is(Field::Kind::text) || (*fields)[0].is(Field::Kind::absent))) {
+    if (!fields || !(*fields)[0].is_optional(Field::Kind::text)) {
         return Status(Code::MALFORMED, "expected a map whose field consistency is a text");
     }
     const std::string_view text = (*fields)[0].bytes;
@@ -193,7 +191,7 @@ void DataRequests::send_pending() {
 // The data can have grown while other copies answered.
 void DataRequests::reply(const Asker &asker) {
     const Entries &entries = replica_.entries();
-    if (!is_data_read(asker.type)) {
+    if (!is_read(asker.type)) {
         (void)Context::answer(self_, asker.ref.get(), types::data_updated, encode_data_updated(asker.key), asker.trace);
     } else if (const Status readable = entries.check_readable(Part::at_and_below(asker.key)); !readable.ok()) {
         fail(asker, readable.code(), readable.message());
@@ -208,7 +206,7 @@ void DataRequests::report_timeout(const Asker &asker, const Quorums::Outcome &ou
     fail(asker, Code::TIMEOUT,
          std::to_string(outcome.answered) + " of the " + std::to_string(outcome.needed) +
              " needed copies have answered within " + std::to_string(Quorums::kMostTicks) + " s" +
-             (is_data_read(asker.type) ? "" : "; the change is not undone, and still spreads"));
+             (is_read(asker.type) ? "" : "; the change is not undone, and still spreads"));
 }
 
 void DataRequests::fail(const Asker &asker, Code code, const std::string &why) {

@@ -16,6 +16,7 @@ class DataRequests {
     DataRequests(Cell &self, const Copies &copies, Replica &replica, Subscribers &subscribers);
 
     static bool handles(TypeId type) { return type >= types::add_to_counter && type <= types::subscribe_data; }
+    static bool is_read(TypeId type) { return type == types::get_data || type == types::subscribe_data; }
 
     // A node that can join a cluster first does so. Otherwise each of its starts would add a generation to a counter.
     bool ready() const { return copies_.is_alone() || (copies_.joined() && replica_.complete()); }

@@ -29,8 +29,7 @@ std::optional<std::string> text_in(Bytes body, std::string_view name) {
 }
 
 bool is_change(TypeId type) {
-    return type == types::put_entry ||
-           (DataRequests::handles(type) && type != types::get_data && type != types::subscribe_data);
+    return type == types::put_entry || (DataRequests::handles(type) && !DataRequests::is_read(type));
 }
 
 class ReplicatedMap final : public Behavior {

@@ -23,6 +23,7 @@ struct Field {
     bool negative = false;     // integer is then the two's complement
 
     bool is(Kind wanted) const { return kind == wanted; }
+    bool is_optional(Kind wanted) const { return is(wanted) || is(Kind::absent); }
 };
 
 // Finds fields in a map by their names. Returns false if the bytes are not a map, or if the read part is malformed.

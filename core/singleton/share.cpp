@@ -124,8 +124,7 @@ Status Share::check(int partitions) const {
 
 Result<Share> Share::from_request(Bytes body, int partitions) {
     const auto fields = find_fields(body, {"weight", "preferred"});
-    if (!fields || !(*fields)[0].is(Field::Kind::integer) ||
-        !((*fields)[1].is(Field::Kind::text) || (*fields)[1].is(Field::Kind::absent))) {
+    if (!fields || !(*fields)[0].is(Field::Kind::integer) || !(*fields)[1].is_optional(Field::Kind::text)) {
         return Status(Code::MALFORMED, "expected a map with the integer \"weight\" and the text \"preferred\"");
     }
     const auto &[weight, preferred] = *fields;

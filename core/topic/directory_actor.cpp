@@ -206,7 +206,7 @@ Status DirectoryActor::change(const std::string &topic, const Envelope &request)
         return std::move(actor.status());
     }
     const auto fields = find_fields(request.payload(), {"group"});
-    if (!fields || !((*fields)[0].is(Field::Kind::text) || (*fields)[0].is(Field::Kind::absent))) {
+    if (!fields || !(*fields)[0].is_optional(Field::Kind::text)) {
         return Status(Code::MALFORMED, "expected a map whose field group is a text");
     }
     const std::string group((*fields)[0].bytes);

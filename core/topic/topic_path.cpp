@@ -7,7 +7,7 @@ namespace motet {
 static constexpr std::string_view kRequiredSuffix = ";required";
 static constexpr std::string_view kLocalSuffix = ";local";
 
-bool TopicPath::is_meant(const ActorPath &path) {
+bool TopicPath::has_prefix(const ActorPath &path) {
     return !path.elements.empty() && (path.elements[0] == kDirectoryElement || path.elements[0] == "services");
 }
 
@@ -45,7 +45,7 @@ std::string TopicPath::text() const {
 
 bool is_topic_name(std::string_view text) {
     const Result<ActorPath> path = ActorPath::parse(text);
-    if (!path.ok() || !TopicPath::is_meant(path.value())) {
+    if (!path.ok() || !TopicPath::has_prefix(path.value())) {
         return false;
     }
     const Result<TopicPath> topic = TopicPath::from(path.value());

@@ -24,9 +24,9 @@ struct TopicPath {
     Option option = Option::none;
 
     // Returns whether a path begins with /topics or /services.
-    static bool is_meant(const ActorPath &path);
+    static bool has_prefix(const ActorPath &path);
 
-    // REQUIRES: is_meant(path). Errors: BAD_NAME.
+    // REQUIRES: has_prefix(path). Errors: BAD_NAME.
     static Result<TopicPath> from(const ActorPath &path);
 
     // Returns the path with its option.

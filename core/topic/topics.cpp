@@ -78,7 +78,7 @@ class Topics final : public PathProvider {
         if (path.elements.size() == 1 && path.elements[0] == kDirectoryElement && path.incarnation == 0) {
             return Ref(directory_actor(system, switchboard_));
         }
-        if (!TopicPath::is_meant(path)) {
+        if (!TopicPath::has_prefix(path)) {
             return Ref();
         }
         Result<TopicPath> topic = TopicPath::from(path);
