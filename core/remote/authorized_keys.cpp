@@ -24,12 +24,12 @@ static std::optional<int64_t> next_warning(const ListValidity &validity) {
                                                                  : std::nullopt;
 }
 
-std::optional<std::string> AuthorizedKeys::take_expiry_warning() {
-    if (!warn_at_ || seconds_since_1970() < *warn_at_) {
+std::optional<std::string> AuthorizedKeys::take_expiry_warning(Nanos wall) {
+    if (!warn_at_ || wall / kSecond < *warn_at_) {
         return std::nullopt;
     }
     warn_at_ = next_warning(validity_);
-    const int64_t left = std::max<int64_t>(validity_.until - seconds_since_1970(), 0);
+    const int64_t left = std::max<int64_t>(validity_.until - wall / kSecond, 0);
     return settings_.list_setting + ": the list in use expires in " +
            (left < 2 * 3600 ? std::to_string(left) + " s" : std::to_string(left / 3600) + " hours") +
            ", and no node is authorized after that; sign a new one";

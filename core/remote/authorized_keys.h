@@ -29,9 +29,8 @@ class AuthorizedKeys {
     // Returns whether to call reload() although no file has changed.
     bool is_due(Nanos now) const;
 
-    // Returns a warning when a quarter of the list's remaining time is left, then when a quarter of that is left, and
-    // so on.
-    std::optional<std::string> take_expiry_warning();
+    // Returns a warning after three quarters of the time until the list expires. It then does the same with the rest.
+    std::optional<std::string> take_expiry_warning(Nanos wall);
 
   private:
     Result<KeyAuthority> read_authority() const;

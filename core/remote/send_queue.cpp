@@ -103,10 +103,13 @@ void SendQueue::set_reason(const std::string &reason) {
 }
 
 std::string SendQueue::explain(Code cause) const {
+    if (cause != Code::GATED && cause != Code::QUARANTINED) {
+        return {};
+    }
     std::string why;
     (void)if_memory_allows([&] {
         const std::lock_guard lock(reason_mutex_);
-        if ((cause == Code::GATED || cause == Code::QUARANTINED) && !reason_.empty()) {
+        if (!reason_.empty()) {
             why = std::string(code_text(cause)) + ": " + reason_;
         }
     });

@@ -45,7 +45,7 @@ class ZmqCurve {
     // Returns whether a file has changed since it was read, or the list has expired. Checks at most once a second.
     bool needs_reload(Nanos now);
 
-    std::optional<std::string> take_expiry_warning() { return authorized_.take_expiry_warning(); }
+    std::optional<std::string> take_expiry_warning(Nanos wall) { return authorized_.take_expiry_warning(wall); }
 
     // Returns when to call needs_reload().
     Nanos watch(IoLoop &loop);

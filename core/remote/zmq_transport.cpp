@@ -110,7 +110,7 @@ Nanos ZmqTransport::turn() {
         if (curve_->needs_reload(begin.mono)) {
             (void)reload_identities();  // the sink receives the result
         }
-        if (const std::optional<std::string> warning = curve_->take_expiry_warning()) {
+        if (const std::optional<std::string> warning = curve_->take_expiry_warning(begin.wall)) {
             sink_->identities_expire(*warning);
         }
     }
