@@ -205,10 +205,11 @@ Gossip compose_welcome(const State &state, const Id128 &cluster, uint64_t joiner
             break;  // one is enough to make the joiner wait
         }
     }
-    // The joiner proves the death of the instance that it replaces, but only while it sees that it has its vote.
+    // The joiner reports the death of the instance that it replaces. It must see that entry before the vote ends.
+    const Member *const newcomer = state.find(joiner);
     const auto is_replaced = [&](uint64_t uid) {
-        return state.find(uid)->vote == Vote::successor && state.find(joiner) &&
-               state.find(uid)->node.address == state.find(joiner)->node.address;
+        const Member &member = *state.find(uid);
+        return newcomer && member.vote == Vote::successor && member.node.address == newcomer->node.address;
     };
     for (const uint64_t uid : state.members().uids()) {
         if (is_replaced(uid)) {

@@ -142,7 +142,7 @@ def test_a_node_that_has_ended_still_says_why_it_was_refused():
             first.cluster.join(first.address)
             settings = {"log.level": "off", "cluster.compatibility.value.schema": "2", "cluster.seed-nodes": first.address}
             other = motet.System(settings)
-            await asyncio.sleep(60)
+            await other.wait_closed()
             with pytest.raises(motet.Error, match="schema"):
                 await other.cluster.wait_up()
 

@@ -58,6 +58,7 @@ TEST(Admission, NewInstanceReplacesThePreviousOne) {
     host.join(next, address_of(2));
     EXPECT_EQ(status_at(host.node, 2), MemberStatus::down);
     EXPECT_EQ(status_at(host.node, 22), MemberStatus::joining);
+    EXPECT_EQ(host.node.state().find(2)->vote, Vote::expired) << "this node has had no quorum";
 }
 
 }  // namespace

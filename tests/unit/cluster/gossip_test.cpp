@@ -136,6 +136,20 @@ TEST(Gossip, JoinerGetsAllMembersDespiteSmallWelcome) {
     EXPECT_LT(packets, 40);
 }
 
+TEST(Gossip, WelcomeOfALargeClusterContainsTheReplacedInstance) {
+    Member replaced = make_member(4000, MemberStatus::down);
+    replaced.vote = Vote::successor;
+    Member joiner = make_member(5000, MemberStatus::joining);
+    joiner.node.address = replaced.node.address;
+    State contact = state_of(1, {make_member(1), replaced, joiner});
+    for (uint64_t number = 2; number <= 1000; ++number) {
+        contact.apply(make_member(number), 0);
+    }
+    const Gossip welcome = compose_welcome(contact, kCluster, 5000);
+    EXPECT_FALSE(member_in(welcome, 1000)) << "not all members fit";
+    EXPECT_TRUE(member_in(welcome, 4000));
+}
+
 TEST(Gossip, WelcomeContainsBothNodesAtAnyEntrySize) {
     const auto make_large = [](uint64_t number, MemberStatus status) {
         Member member = make_member(number, status);
