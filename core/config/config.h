@@ -19,7 +19,7 @@ class Config {
     // Errors: UNKNOWN_KEY with a similar key, if any, or BAD_VALUE with the accepted values. An error changes nothing.
     Status set(std::string_view key, std::string_view value);
 
-    // Returns the value as text, or the default. Errors: UNKNOWN_KEY.
+    // Returns the value as text, or the one that applies if it is not set. Errors: UNKNOWN_KEY.
     Result<std::string> get(std::string_view key) const;
 
     // Reads a TOML file. Its values replace the present ones. Tables form keys with dots, and arrays form lists.

@@ -97,7 +97,7 @@ std::string Allocator::describe_mismatch(const Member &older) const {
            " on " + older.node.address.text() + ", which is older: this node has none until they are the same";
 }
 
-// At the start of a cluster, it is normal for some seconds.
+// While a cluster starts, partitions have no owner for some seconds.
 Nanos Allocator::warn_if_unowned(System &system) {
     constexpr Nanos kUnownedPatience = 10 * kSecond;
     const Nanos now = system.clock().mono();

@@ -28,7 +28,7 @@ public final class Config implements AutoCloseable {
         return kept();
     }
 
-    /** Returns the value of a key, or its default if it was not set; null for an unknown key. */
+    /** Returns the value of a key, or the one that applies if it was not set; null for an unknown key. */
     public String get(String key) {
         String value = Motet.config_get(handle(), key);
         kept();
