@@ -65,22 +65,39 @@ void Guardians::request_close() const {
 }
 
 void Guardians::begin_stop_users(std::function<void()> stopped) {
-    CatchUp::begin(system_, user(), CatchUp::Blocked::skipped, [this, stopped = std::move(stopped)]() mutable {
-        closing_.store(true);
-        Ptr<Cell> user;
-        {
-            std::lock_guard lock(mutex_);
-            if (user_ && !user_->stopped()) {
-                user = user_;
-                users_stopped_ = std::move(stopped);
-            }
+    Ptr<Cell> catching_up;
+    {
+        std::lock_guard lock(mutex_);
+        if (user_ && !user_->stopped()) {
+            users_stopped_ = std::exchange(stopped, nullptr);
+            catching_up = has_failed_ ? nullptr : user_;
         }
-        if (user) {
-            user->deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
-        } else {
-            stopped();
-        }
-    });
+    }
+    CatchUp::begin(system_, std::move(catching_up), CatchUp::Blocked::skipped, [this] { send_stop_to_users(); });
+    if (stopped) {
+        stopped();
+    }
+}
+
+void Guardians::send_stop_to_users() {
+    closing_.store(true);
+    if (const Ptr<Cell> guardian = user()) {
+        guardian->deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
+    }
+}
+
+// The failure suspends all actors, and nothing resumes them. So they can no longer catch up with their messages.
+void Guardians::on_root_failed() {
+    bool is_stopping = false;
+    {
+        std::lock_guard lock(mutex_);
+        has_failed_ = true;
+        is_stopping = users_stopped_ != nullptr;
+    }
+    if (is_stopping) {
+        send_stop_to_users();
+    }
+    patiently([&] { request_close(); });
 }
 
 Status Guardians::stop_users(Nanos timeout) {

@@ -51,11 +51,16 @@ class Guardians {
     // Called for each guardian that has terminated.
     void on_terminated(const Cell &guardian);
 
+    // Called when a failure was escalated to the root. Closes the system.
+    void on_root_failed();
+
   private:
+    void send_stop_to_users();
     bool stop_and_wait(Cell &guardian, Nanos timeout);
 
     System &system_;
     std::atomic<bool> closing_{false};
+    bool has_failed_ MOTET_GUARDED_BY(mutex_) = false;
     std::function<void()> close_request_;
 
     mutable std::mutex mutex_;

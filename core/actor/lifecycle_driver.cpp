@@ -248,7 +248,7 @@ void LifecycleDriver::notify_supervisor(const Failure &failure) {
         system.log().error("closing: a failure was escalated to the root: " +
                            describe_origin(*message, system.types()));
     });
-    patiently([&] { system.guardians().request_close(); });
+    system.guardians().on_root_failed();
     delete message;
 }
 

@@ -191,6 +191,25 @@ TEST(NodeShutdown, FailureAtTheRootStartsShutdown) {
     EXPECT_EQ(node->shutdown().reason(), ShutdownReason::actor_system_terminate);
 }
 
+// The failed actor never reaches the end of its mailbox.
+TEST(NodeShutdown, FailureAtTheRootEndsTheWaitForMessages) {
+    Journal journal;
+    const Ptr<Node> node = start_alone({{"shutdown.phase.actor-system-terminate.recover", "off"}});
+    note_phases(*node, journal);
+    const Ptr<Props> failing = props([&](Context &, const Envelope &envelope) {
+        if (is_signal(envelope.type())) {
+            return Code::OK;
+        }
+        EXPECT_EQ(journal.wait_for(kPhases.size()), kPhases);
+        return Code::FAILED;
+    });
+    failing->supervision.directive = Directive::escalate;
+    const Ptr<Cell> actor = node->system().spawn(*node->system().user_guardian(), failing, {}, false).value();
+    actor->deliver(Envelope::make(node->system().types().intern("test.Word").value(), {}, nullptr, {}));
+    const Status closed = node->close(kPatience);
+    EXPECT_TRUE(closed.ok()) << closed.message();
+}
+
 TEST(NodeShutdown, HangingTaskIsAbandonedAtTheTimeout) {
     const Ptr<Node> node = start_alone();
     for (const char *phase : {"service-unbind", "service-stop"}) {
