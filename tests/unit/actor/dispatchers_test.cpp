@@ -51,7 +51,9 @@ TEST_F(DispatcherThreadsTest, NameTheActorsThatBlockThem) {
         "slow");
     tell(slow, "wait");
     begun.get_future().wait();
-    EXPECT_EQ(system->busy_actors("default"), std::vector<std::string>{"/user/slow with test.Word"});
+    // Another thread can have run its start, and names it until that thread sleeps.
+    const std::vector<std::string> only_slow = {"/user/slow with test.Word"};
+    EXPECT_TRUE(soon([&] { return system->busy_actors("default") == only_slow; }));
     release.set_value();
     EXPECT_TRUE(soon([&] { return system->busy_actors("default").empty(); }));
 }
