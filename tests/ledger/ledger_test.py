@@ -7,7 +7,8 @@ this one. For each sender and target, two rules must hold:
 
   sum      each sent message was handled once or became a dead letter
   promise  each message was handled that was sent before its target's node or its sender's node began to close. For a
-           singleton or a partition, this holds for messages sent long enough before the last node began to close
+           singleton or a partition, this holds for messages sent long enough before the last node began to close. For a
+           sender outside of the cluster, it holds if the sender had closed before its target's node began to
 
 After a kill, the rules hold for all messages except those from or to a killed process, or one that was declared down.
 """
@@ -60,6 +61,8 @@ def faults(notes: dict[int, Notes], killed: set[int]) -> list[str]:
                 lost = sorted(set(sent) - set(once))
                 found.append(f"sum: {type}: {len(sent)} sent, {len(once)} handled, {dead[type]} dead letters; not handled: {lost[:8]}")
             ends = [notes[int(target)].closing if target.isdigit() else agreed, each.closing]
+            if each.left is not None and ends[0] is not None and each.left > ends[0]:
+                continue  # a node cannot wait for a sender that it does not know yet
             until = min((end for end in ends if end is not None), default=float("inf"))
             refused = set(each.refused.get(type, ()))
             broken = [number for number, at in sent.items() if at < until and number not in once and number not in refused]

@@ -33,6 +33,7 @@ class Notes:
         self.dead: Counter[str] = Counter()
         self.causes: Counter[str] = Counter()
         self.closing: float | None = None  # the time at which it began to close
+        self.left: float | None = None  # of a visitor: the time at which it had closed
         self.warnings: list[str] = []
 
     def as_json(self) -> dict[str, Any]:
@@ -113,6 +114,7 @@ class Member:
         for _ in range(chance.randrange(1, 10)):
             visitor.send(others, chance)
         await visitor.close()
+        visitor.notes.left = self._clock()
 
     def all_notes(self) -> dict[int, Notes]:
         """Returns its own records and those of its visitors, by number."""
