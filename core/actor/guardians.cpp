@@ -26,7 +26,7 @@ Guardians::~Guardians() = default;
 void Guardians::start() {
     auto props = make_counted<Props>();
     props->make_behavior = [](Context &) -> Result<std::unique_ptr<Behavior>> {
-        return std::unique_ptr<Behavior>(new Guardian);
+        return patiently([] { return std::unique_ptr<Behavior>(new Guardian); });  // a failure would close the system
     };
     props->supervision.directive = Directive::escalate;
     auto make = [&](Cell *parent, const std::string &name) {

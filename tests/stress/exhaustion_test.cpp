@@ -244,6 +244,27 @@ TEST_F(Exhaustion, OfMemoryForAWhileIsWaitedFor) {
     EXPECT_GT(refuse_each(Refusals::Of::memory, 7, 5 * MOTET_EXHAUSTION_STEP, MOTET_E_NO_MEMORY), 100);
 }
 
+// The guardians have their first turns on a thread of the engine, while the start continues.
+TEST_F(Exhaustion, OfMemoryDoesNotFailAGuardian) {
+    for (int64_t first = 1; first <= 3 && !HasFailure(); ++first) {
+        motet_system_t *system = nullptr;
+        Life life;
+        {
+            const Refusals refusals(Refusals::Of::memory_of_other_threads, first, 1);
+            ASSERT_TRUE(life.codes.add(motet_system_start(config_, &system)));
+            EXPECT_TRUE(soon([&] { return refusals.refused() == 1; }));
+        }
+        life.word = motet_system_type(system, "exhaustion.Word");
+        life.tick = motet_system_type(system, "exhaustion.Tick");
+        motet_ref_t *worker = spawn(life, system, work, "default", "worker");
+        life.tell(worker, life.word);
+        EXPECT_TRUE(life.codes.add(motet_system_close(system, 20'000)));
+        EXPECT_EQ(life.handled, 1) << "request number " << first << " was refused";
+        motet_ref_free(worker);
+        motet_system_free(system);
+    }
+}
+
 TEST_F(Exhaustion, OfThreadsIsAnErrorOfTheCall) {
     EXPECT_GT(refuse_each(Refusals::Of::threads, 1, 1, MOTET_E_NO_THREAD), 3);
 }

@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <cstdlib>
 #include <new>
+#include <thread>
 
 namespace {
 
@@ -19,9 +20,10 @@ struct Gate {
     std::atomic<int64_t> left{0};  // requests until the first refusal; none are refused if 0 or less
     std::atomic<int64_t> to_refuse{0};
     std::atomic<int64_t> refused{0};
+    std::atomic<std::thread::id> spared{};  // its requests do not count
 
     bool refuses() {
-        if (to_refuse.load(std::memory_order_relaxed) == 0) {
+        if (to_refuse.load(std::memory_order_relaxed) == 0 || spared.load() == std::this_thread::get_id()) {
             return false;
         }
         if (left.fetch_sub(1) > 1 || to_refuse.fetch_sub(1) <= 0) {
@@ -127,7 +129,8 @@ int64_t blocks_in_use() { return blocks.load(std::memory_order_relaxed); }
 int64_t objects_in_use() { return objects.load(std::memory_order_relaxed); }
 
 Refusals::Refusals(Of what, int64_t first, int64_t count) {
-    closed = what == Of::memory ? &memory : &threads;
+    closed = what == Of::threads ? &threads : &memory;
+    closed->spared.store(what == Of::memory_of_other_threads ? std::this_thread::get_id() : std::thread::id());
     closed->refused.store(0);
     closed->left.store(first);
     closed->to_refuse.store(count);

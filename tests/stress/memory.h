@@ -16,11 +16,10 @@ int64_t blocks_in_use();
 // Returns the number of objects from operator new that have not been deleted.
 int64_t objects_in_use();
 
-// While it exists, some requests are refused on all threads. first: number of the first refused request, from 1. count:
-// how many.
+// While it exists, some requests are refused. first: number of the first refused request, from 1. count: how many.
 class Refusals {
   public:
-    enum class Of { memory, threads };
+    enum class Of { memory, memory_of_other_threads, threads };  // other: than the one that creates this object
     Refusals(Of what, int64_t first, int64_t count = 1);
     ~Refusals();
     Refusals(const Refusals &) = delete;
