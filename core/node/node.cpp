@@ -38,6 +38,7 @@ Result<Ptr<Node>> Node::start(const Config &config, Seams seams, std::unique_ptr
     }
     node->system_ = std::move(system.value());
     Node *self = node.get();
+    node->begin_waiting();  // a shutdown can begin from here on, but must not end the parts that are still starting
     node->shutdown_ = make_counted<CoordinatedShutdown>(
         std::move(phases.value()), node->system_->timers(), node->system_->log(),
         [self](Status outcome, Nanos deadline) { self->phases_done(std::move(outcome), deadline); });
@@ -49,6 +50,7 @@ Result<Ptr<Node>> Node::start(const Config &config, Seams seams, std::unique_ptr
         node->system_->extensions().add(extensions[next]);
         begun = extensions[next]->start(*node->system_);
     }
+    node->end_waiting();
     if (!begun.ok()) {
         (void)node->close(0);
         return begun;
@@ -248,16 +250,27 @@ Node::~Node() {
 }
 
 Status Node::shut_down(ShutdownReason reason, std::string_view from, Nanos within) {
-    const bool wait = !system_->on_own_thread();
-    {
-        std::lock_guard lock(mutex_);
-        waiting_ += wait ? 1 : 0;
+    if (system_->on_own_thread()) {
+        return begin_shut_down(reason, from, within);
     }
+    begin_waiting();
     Status begun = begin_shut_down(reason, from, within);
-    Status outcome = wait && begun.ok() ? wait_and_end() : std::move(begun);
-    std::lock_guard lock(mutex_);
-    waiting_ -= wait ? 1 : 0;
+    Status outcome = begun.ok() ? wait_and_end() : std::move(begun);
+    end_waiting();
     return outcome;
+}
+
+void Node::begin_waiting() {
+    const std::lock_guard lock(mutex_);
+    ++waiting_;
+}
+
+void Node::end_waiting() {
+    std::unique_lock lock(mutex_);
+    if (--waiting_ == 0 && state_ == State::phases_done) {
+        lock.unlock();
+        end_elsewhere();
+    }
 }
 
 // The other nodes must detect the end by themselves. So nothing is sent from here on: no terminated notice, no leave.
@@ -289,6 +302,10 @@ void Node::phases_done(Status outcome, Nanos deadline) {
             return;
         }
     }
+    end_elsewhere();
+}
+
+void Node::end_elsewhere() {
     Status begun = Status(Code::NO_MEMORY);
     (void)if_memory_allows([&] {
         begun = system_->run_elsewhere("motet-close", [self = Ptr<Node>(this)] { (void)self->wait_and_end(); });

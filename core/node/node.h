@@ -83,7 +83,10 @@ class Node final : public RefCounted {
     void add_cluster_tasks();
     void add_terminate_tasks();
     void add_task(std::string_view phase, const char *name, std::function<void(const Done &)> begin);
+    void begin_waiting();
+    void end_waiting();
     void phases_done(Status outcome, Nanos deadline);
+    void end_elsewhere();
     Status wait_and_end();
     Status end(Nanos deadline);
 
@@ -104,7 +107,7 @@ class Node final : public RefCounted {
     std::condition_variable changed_;
     State state_ MOTET_GUARDED_BY(mutex_) = State::open;
     std::vector<std::function<void()>> before_end_ MOTET_GUARDED_BY(mutex_);
-    int waiting_ MOTET_GUARDED_BY(mutex_) = 0;     // threads that can end the node when the phases are done
+    int waiting_ MOTET_GUARDED_BY(mutex_) = 0;     // threads that start the node, or end it after the phases
     Nanos deadline_ MOTET_GUARDED_BY(mutex_) = 0;  // of the steps after the phases
     Code outcome_ MOTET_GUARDED_BY(mutex_) = Code::OK;
     std::string outcome_text_ MOTET_GUARDED_BY(mutex_);
