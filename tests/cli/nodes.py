@@ -4,6 +4,7 @@ import os
 import pathlib
 import shutil
 import signal
+import socket
 import subprocess
 import sys
 import tempfile
@@ -32,6 +33,16 @@ def stop(process):
     """Stops a process until it gets SIGCONT. On a busy machine, its threads continue for tens of ms after the signal."""
     process.send_signal(signal.SIGSTOP)
     os.waitid(os.P_PID, process.pid, os.WSTOPPED)
+
+
+def reserve_port(test):
+    """Returns a port that stays bound on all interfaces during a test, so that no other test gets it. A server can still
+    listen there."""
+    reserved = socket.socket()
+    test.addCleanup(reserved.close)
+    reserved.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+    reserved.bind(("0.0.0.0", 0))
+    return reserved.getsockname()[1]
 
 
 class Scratch(unittest.TestCase):

@@ -15,7 +15,7 @@ import unittest
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests/cli"))
 
-from nodes import FAST, PATIENCE, Scratch, stop  # noqa: E402
+from nodes import FAST, PATIENCE, Scratch, reserve_port, stop  # noqa: E402
 
 LEASE = {
     "cluster.downing.strategy": "lease-majority",
@@ -28,15 +28,7 @@ LEASE = {
 class LeaseInEtcd(Scratch):
     def setUp(self):
         super().setUp()
-        self.endpoint, self.peers = (f"http://127.0.0.1:{self.reserve_port()}" for _ in range(2))
-
-    def reserve_port(self):
-        """Returns a port that stays bound during the test. A server can still listen there."""
-        reserved = socket.socket()
-        self.addCleanup(reserved.close)
-        reserved.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-        reserved.bind(("127.0.0.1", 0))
-        return reserved.getsockname()[1]
+        self.endpoint, self.peers = (f"http://127.0.0.1:{reserve_port(self)}" for _ in range(2))
 
     def start_etcd(self):
         with open(self.folder / "etcd.log", "w") as log:

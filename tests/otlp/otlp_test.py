@@ -1,15 +1,18 @@
 """The export of spans to a collector: the data that it gets, and the effect of a missing, busy or slow collector."""
 import http.server
 import json
+import pathlib
 import re
-import socket
+import sys
 import threading
 import time
 import unittest
 
 import motet
 
-PATIENCE = 60
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "cli"))
+
+from nodes import PATIENCE, reserve_port  # noqa: E402
 
 
 class Collector(http.server.ThreadingHTTPServer):
@@ -106,9 +109,7 @@ class Otlp(unittest.TestCase):
                 self.assertEqual(self.lost(system), lost)
 
     def test_lost_spans_are_counted(self):
-        with socket.create_server(("127.0.0.1", 0)) as taken:
-            port = taken.getsockname()[1]
-        with self.system(port, **{"trace.otlp.timeout": "300ms"}) as system:
+        with self.system(reserve_port(self), **{"trace.otlp.timeout": "300ms"}) as system:
             with system.span("lost"):
                 pass
             self.wait_for(lambda: self.lost(system) == 1)

@@ -9,7 +9,6 @@ import pathlib
 import re
 import shlex
 import signal
-import socket
 import subprocess
 import sys
 import tempfile
@@ -18,10 +17,11 @@ import unittest
 HERE = pathlib.Path(__file__).resolve().parent
 BUILD = pathlib.Path(sys.argv.pop(1)).resolve()
 sys.dont_write_bytecode = True
-sys.path[:0] = [str(HERE / "python"), str(BUILD / "python")]
+sys.path[:0] = [str(HERE / "python"), str(HERE.parent / "cli"), str(BUILD / "python")]
 os.environ.update(PYTHONPATH=str(BUILD / "python"), PYTHONDONTWRITEBYTECODE="1")
 
 import motet  # noqa: E402
+from nodes import reserve_port  # noqa: E402
 from worker import Request, Worker  # noqa: E402
 
 PATIENCE = 60
@@ -333,8 +333,7 @@ class Surroundings(Fixture):
 class Security(Fixture):
     def with_keys(self):
         """The list has the key of the parent only for the port of the parent."""
-        with socket.create_server(("127.0.0.1", 0)) as listener:
-            port = listener.getsockname()[1]
+        port = reserve_port(self)
         motet.create_keys(self.folder / "key")
         (self.folder / "authorized").write_text(f"{(self.folder / 'key.pub').read_text().strip()} 127.0.0.1:{port}\n")
         (self.folder / "authorized").chmod(0o644)

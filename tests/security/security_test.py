@@ -6,7 +6,6 @@ import base64
 import os
 import pathlib
 import re
-import socket
 import stat
 import subprocess
 import sys
@@ -28,11 +27,6 @@ while [ $# -gt 1 ]; do cp -p "$1" "${to%:}"; shift; done"""
 
 def blocks(language):
     return re.findall(rf"^```{language}\n(.*?)^```", DOCUMENT.read_text(), re.MULTILINE | re.DOTALL)
-
-
-def free_port():
-    with socket.create_server(("127.0.0.1", 0)) as listener:
-        return str(listener.getsockname()[1])
 
 
 class Scratch(nodes.Scratch):
@@ -114,7 +108,7 @@ class Document(Scratch):
 
     def test_its_first_three_commands_start_a_cluster_with_keys(self):
         # Two addresses of this machine stand for the two machines of the document.
-        text = blocks("sh")[0].replace("10.0.0.", "127.0.0.").replace("2552", free_port()).replace("\\\n", "")
+        text = blocks("sh")[0].replace("10.0.0.", "127.0.0.").replace("2552", str(nodes.reserve_port(self))).replace("\\\n", "")
         make, copy, start = text.splitlines()
         self.run_commands(f"{make}\n{copy}")
         first = re.search(r"seed-nodes=(\S+)", start)[1]
@@ -133,7 +127,7 @@ class Document(Scratch):
         for commands in blocks("sh")[1:]:
             self.run_commands(commands)
         addresses = []
-        free = free_port()
+        free = str(nodes.reserve_port(self))
         for settings in blocks("toml"):
             # This machine stands for the machine of the document.
             settings = settings.replace('host = "10.0.0.1"', 'host = "127.0.0.1"').replace("2552", free).replace("2553", "0")
@@ -166,7 +160,7 @@ class Operators(Scratch):
         super().setUp()
         self.run_in(sys.keygen, "--authorized-keys", "peers", "node=*")
         self.run_in(sys.keygen, "--authorized-keys", "operators", "alice=*", "bob=10.0.0.1", "--client", "viewer")
-        self.port = free_port()
+        self.port = str(nodes.reserve_port(self))
         self.keys = {"remote.curve.key-file": "node.key", "remote.curve.authorized-keys-file": "peers", "control.port": self.port}
 
     def call(self, operator, *command, node_key="node.key.pub"):
@@ -212,7 +206,7 @@ class Authority(Scratch):
 
     def setUp(self):
         super().setUp()
-        self.ports = {name: free_port() for name in ("one", "two")}
+        self.ports = {name: str(nodes.reserve_port(self)) for name in ("one", "two")}
         made = self.run_in(sys.keygen, "--authorized-keys", "all", *(f"{name}=127.0.0.1:{port}" for name, port in self.ports.items()))
         self.lines = made.stdout.splitlines(keepends=True)
         for name in "former", "authority", "stranger":
