@@ -60,11 +60,11 @@ class Guardians {
 
     System &system_;
     std::atomic<bool> closing_{false};
-    bool has_failed_ MOTET_GUARDED_BY(mutex_) = false;
     std::function<void()> close_request_;
 
     mutable std::mutex mutex_;
     std::condition_variable terminated_;
+    bool has_failed_ MOTET_GUARDED_BY(mutex_) = false;  // the root
     std::function<void()> users_stopped_ MOTET_GUARDED_BY(mutex_);
     Ptr<Cell> root_ MOTET_GUARDED_BY(mutex_);
     Ptr<Cell> user_ MOTET_GUARDED_BY(mutex_);

@@ -265,6 +265,7 @@ void Node::begin_waiting() {
     ++waiting_;
 }
 
+// If the phases have ended meanwhile and no other thread waits, a new thread does the rest.
 void Node::end_waiting() {
     std::unique_lock lock(mutex_);
     if (--waiting_ == 0 && state_ == State::phases_done) {
