@@ -1,10 +1,12 @@
-# The flat C interface: one source per header, and the one shared library.
-file(GLOB capi_sources CONFIGURE_DEPENDS src/*.cpp)
+# The flat C interface: one source per header, and the one shared library. plugins/ connects a node to etcd, HTTP and OTLP.
+file(GLOB capi_sources CONFIGURE_DEPENDS src/*.cpp plugins/*/*.cpp)
 file(GLOB capi_headers CONFIGURE_DEPENDS include/motet/*.h)
 set(export_map ${CMAKE_CURRENT_BINARY_DIR}/motet.map)
 add_custom_command(OUTPUT ${export_map}
-    COMMAND ${PROJECT_SOURCE_DIR}/scripts/generate-exports ${export_map} ${capi_headers}
-    DEPENDS ${PROJECT_SOURCE_DIR}/scripts/generate-exports ${capi_headers})
+    COMMAND ${PROJECT_SOURCE_DIR}/scripts/lib/generate-exports ${export_map} ${capi_headers}
+    DEPENDS ${PROJECT_SOURCE_DIR}/scripts/lib/generate-exports ${capi_headers})
+
+set(plugin_libraries CURL::libcurl PkgConfig::libmicrohttpd nlohmann_json::nlohmann_json)
 
 # Objects first, so that unit tests reach what the library hides.
 add_library(motet_capi OBJECT ${capi_sources})
@@ -12,18 +14,18 @@ motet_unity(motet_capi src/version.cpp)
 set(MOTET_COMMIT "" CACHE STRING "The commit that is built, for motet_version_commit()")
 set_source_files_properties(src/version.cpp PROPERTIES COMPILE_DEFINITIONS MOTET_COMMIT="${MOTET_COMMIT}")
 target_include_directories(motet_capi PUBLIC ${CMAKE_CURRENT_SOURCE_DIR}/include)
-target_link_libraries(motet_capi PUBLIC motet_core PRIVATE motet_warnings)
+target_link_libraries(motet_capi PUBLIC motet_core PRIVATE motet_warnings ${plugin_libraries})
 
 add_library(motet SHARED $<TARGET_OBJECTS:motet_capi> ${export_map})
 set_target_properties(motet PROPERTIES VERSION ${PROJECT_VERSION} SOVERSION 0 LINK_DEPENDS ${export_map})
 target_include_directories(motet PUBLIC $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/include> $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>)
 target_compile_features(motet INTERFACE $<INSTALL_INTERFACE:cxx_std_20>)  # for the C++ layer; programs in C do not mind
-target_link_libraries(motet PRIVATE motet_core motet_warnings ${CMAKE_DL_LIBS})
+target_link_libraries(motet PRIVATE motet_core motet_warnings ${plugin_libraries} ${CMAKE_DL_LIBS})
 target_link_options(motet PRIVATE -Wl,--version-script=${export_map} -Wl,-z,defs)
 if(MOTET_SANITIZE)
     set_target_properties(motet PROPERTIES LINK_OPTIONS "-Wl,--version-script=${export_map}")
 endif()
 if(MOTET_BUNDLED)  # and an archive, for programs of one file
-    set_target_properties(motet PROPERTIES CXX_LINKER_LAUNCHER "${PROJECT_SOURCE_DIR}/scripts/link-archive;${CMAKE_SYSTEM_PROCESSOR}")
+    set_target_properties(motet PROPERTIES CXX_LINKER_LAUNCHER "${PROJECT_SOURCE_DIR}/scripts/lib/link-archive;${CMAKE_SYSTEM_PROCESSOR}")
     install(FILES ${CMAKE_CURRENT_BINARY_DIR}/libmotet.a DESTINATION ${CMAKE_INSTALL_LIBDIR} COMPONENT development)
 endif()

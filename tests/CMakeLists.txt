@@ -8,30 +8,29 @@ target_link_libraries(test_allocations PRIVATE motet_warnings)
 
 # The thread sanitizer checks only modules with threads. Simulations and decoders are not built with it.
 set(single_threaded ON)
-set(modules_without_threads config detect message)
+set(modules_without_threads base/config remote/detect local/message)
 if(MOTET_SANITIZE STREQUAL "thread")
     set(single_threaded OFF)
 endif()
 
-# Each module has one unit test program, from tests/unit/<module>/*.cpp. It runs in the root of the repository. Tests do
-# little work themselves, so they are built without optimization.
-file(GLOB modules CONFIGURE_DEPENDS LIST_DIRECTORIES true ${CMAKE_CURRENT_SOURCE_DIR}/unit/*)
-foreach(module_dir ${modules})
-    get_filename_component(module ${module_dir} NAME)
-    file(GLOB sources CONFIGURE_DEPENDS ${module_dir}/*.cpp)
-    if(sources AND (single_threaded OR NOT module IN_LIST modules_without_threads))
+# Each folder of tests/unit is one program, which runs in the root of the repository. Tests do little work themselves, so they are
+# built without optimization.
+foreach(module base local remote cluster features node capi)
+    file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/unit/${module}/*.cpp)
+    if(NOT single_threaded)
+        list(JOIN modules_without_threads "|" left_out)
+        list(FILTER sources EXCLUDE REGEX "/unit/(${left_out})/")
+    endif()
+    if(sources)
         add_executable(test_${module} ${sources})
         target_link_libraries(test_${module} PRIVATE motet_core motet_warnings motet_msgpack GTest::gtest_main)
         target_compile_options(test_${module} PRIVATE -O0)
-        motet_unity(test_${module} cluster/membership_test.cpp cluster/join_test.cpp cluster/membership_gossip_test.cpp
-            cluster/membership_merge_test.cpp cluster/local_health_test.cpp cluster/downing_test.cpp cluster/resolver_test.cpp
-            node/shutdown_test.cpp remote/zmq_transport_test.cpp remote/transitions_test.cpp remote/remote_watcher_test.cpp
-            remote/reliable_delivery_test.cpp remote/late_hello_test.cpp message/wire_text_test.cpp)
+        motet_unity(test_${module} membership/membership_test.cpp /join_test.cpp /membership_gossip_test.cpp /membership_merge_test.cpp
+            /local_health_test.cpp /downing_test.cpp /resolver_test.cpp node/shutdown_test.cpp /zmq_transport_test.cpp
+            /transitions_test.cpp /remote_watcher_test.cpp /reliable_delivery_test.cpp /late_hello_test.cpp /wire_text_test.cpp)
         if(module STREQUAL "capi")
             target_link_libraries(test_${module} PRIVATE motet_capi test_allocations)
             target_link_options(test_${module} PRIVATE -Wl,--wrap=_ZN5motet14allocate_blockEm)
-        elseif(module STREQUAL "etcd")
-            target_link_libraries(test_${module} PRIVATE motet_etcd_parts)
         endif()
         gtest_discover_tests(test_${module} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR} TEST_PREFIX "${module}/" DISCOVERY_TIMEOUT 60 PROPERTIES TIMEOUT 600 ENVIRONMENT "TSAN_OPTIONS=suppressions=${CMAKE_CURRENT_SOURCE_DIR}/tsan.suppressions")
     endif()
@@ -40,10 +39,10 @@ endforeach()
 # Checks of the source code, and their own tests. They do not depend on the preset.
 if(NOT MOTET_SANITIZE)
     foreach(check calls format layers locks ownership prose sizes)
-        add_test(NAME source/${check} COMMAND ${PROJECT_SOURCE_DIR}/scripts/check-${check})
+        add_test(NAME source/${check} COMMAND ${PROJECT_SOURCE_DIR}/scripts/check/${check})
     endforeach()
-    add_test(NAME source/tables COMMAND ${PROJECT_SOURCE_DIR}/scripts/generate-tables --check)
-    add_test(NAME source/abi COMMAND ${PROJECT_SOURCE_DIR}/scripts/check-abi $<TARGET_FILE:motet>)
+    add_test(NAME source/tables COMMAND ${PROJECT_SOURCE_DIR}/scripts/generate tables --check)
+    add_test(NAME source/abi COMMAND ${PROJECT_SOURCE_DIR}/scripts/check/abi $<TARGET_FILE:motet>)
     file(GLOB script_tests CONFIGURE_DEPENDS scripts/*_test.py)
     foreach(test ${script_tests})
         get_filename_component(name ${test} NAME_WE)

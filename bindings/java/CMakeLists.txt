@@ -41,7 +41,7 @@ add_custom_command(OUTPUT ${jar}
 # The programs over it, each a script that becomes the JVM.
 set(programs_dir ${java_build}/programs)
 file(GLOB_RECURSE program_sources CONFIGURE_DEPENDS
-    ${PROJECT_SOURCE_DIR}/examples/java/*.java ${PROJECT_SOURCE_DIR}/tests/polyglot/java/*.java)
+    ${PROJECT_SOURCE_DIR}/examples/demo/java/*.java ${PROJECT_SOURCE_DIR}/tests/polyglot/java/*.java)
 add_custom_command(OUTPUT ${programs_dir}/compiled
     COMMAND ${CMAKE_COMMAND} -E rm -rf ${programs_dir}
     COMMAND ${Java_JAVAC_EXECUTABLE} -encoding UTF-8 -Xlint:all -Werror --release 17 -cp "${java_build}/lib/*" -d ${programs_dir} ${program_sources}

@@ -6,7 +6,7 @@
 
 #include "capi/src/behavior.h"
 #include "capi/src/objects.h"
-#include "core/actor/actor_timers.h"
+#include "core/local/actor/actor_timers.h"
 #include "core/node/modules.h"
 
 using motet::ActorRef;

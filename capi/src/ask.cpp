@@ -4,8 +4,8 @@
 #include <optional>
 
 #include "capi/src/behavior.h"
-#include "core/actor/continuations.h"
 #include "core/base/thread.h"
+#include "core/local/actor/continuations.h"
 
 using motet::Code;
 using motet::Envelope;

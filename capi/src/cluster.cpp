@@ -7,10 +7,10 @@
 #include <vector>
 
 #include "capi/src/objects.h"
+#include "core/base/config/value.h"
 #include "core/base/thread.h"
-#include "core/cluster/cluster.h"
-#include "core/cluster/snapshot_json.h"
-#include "core/config/value.h"
+#include "core/cluster/driver/cluster.h"
+#include "core/cluster/state/snapshot_json.h"
 
 using motet::Address;
 using motet::Cluster;

@@ -2,8 +2,8 @@
 
 #include "capi/src/objects.h"
 #include "core/base/json.h"
-#include "core/message/codec.h"
-#include "core/message/value_check.h"
+#include "core/local/message/codec.h"
+#include "core/local/message/value_check.h"
 
 using motet::Result;
 using motet::Status;

@@ -1,7 +1,7 @@
 #include "capi/src/config.h"
 
 #include "capi/src/guard.h"
-#include "core/config/value.h"
+#include "core/base/config/value.h"
 
 using motet::capi::guard;
 using motet::capi::guard_number;

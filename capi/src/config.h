@@ -7,8 +7,8 @@
 
 #include <motet/config.h>
 
+#include "core/base/config/config.h"
 #include "core/base/log_queue.h"
-#include "core/config/config.h"
 
 struct motet_config {
     motet::Config config;

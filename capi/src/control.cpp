@@ -1,7 +1,7 @@
 #include <motet/control.h>
 
 #include "capi/src/objects.h"
-#include "core/manage/remote_control.h"
+#include "core/node/manage/remote_control.h"
 
 using motet::Code;
 using motet::ControlReply;

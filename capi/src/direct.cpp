@@ -1,8 +1,8 @@
 #include <motet/direct.h>
 
 #include "capi/src/objects.h"
-#include "core/actor/cell.h"
-#include "core/actor/polled_actor.h"
+#include "core/local/actor/cell.h"
+#include "core/local/actor/polled/polled_actor.h"
 
 using motet::Code;
 using motet::DirectState;

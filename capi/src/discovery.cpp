@@ -1,9 +1,9 @@
 #include <motet/discovery.h>
 
 #include "capi/src/objects.h"
+#include "core/base/config/value.h"
 #include "core/base/thread.h"
-#include "core/cluster/cluster.h"
-#include "core/config/value.h"
+#include "core/cluster/driver/cluster.h"
 
 using motet::Address;
 using motet::Cluster;

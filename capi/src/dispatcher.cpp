@@ -3,8 +3,8 @@
 #include <cstddef>
 
 #include "capi/src/objects.h"
-#include "core/actor/actor_timers.h"
-#include "core/actor/cell.h"
+#include "core/local/actor/actor_timers.h"
+#include "core/local/actor/cell.h"
 
 using motet::Code;
 using motet::Delivery;

@@ -1,7 +1,7 @@
 #include <motet/keys.h>
 
 #include "capi/src/objects.h"
-#include "core/remote/curve_key.h"
+#include "core/remote/keys/curve_key.h"
 
 using motet::capi::find_node;
 using motet::capi::guard;

@@ -3,8 +3,8 @@
 #include "capi/src/objects.h"
 #include "core/base/text.h"
 #include "core/base/thread.h"
-#include "core/cluster/cluster.h"
-#include "core/message/signals.h"
+#include "core/cluster/driver/cluster.h"
+#include "core/local/message/signals.h"
 
 using motet::Cluster;
 using motet::Code;

@@ -2,8 +2,8 @@
 #include <motet/trace.h>
 
 #include "capi/src/objects.h"
-#include "core/message/fields.h"
-#include "core/message/type_table.h"
+#include "core/local/message/fields.h"
+#include "core/local/message/type_table.h"
 
 using namespace motet::capi;
 

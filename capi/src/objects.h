@@ -12,11 +12,11 @@
 #include "capi/src/guard.h"
 #include "capi/src/handle.h"
 #include "capi/src/handler.h"
-#include "core/actor/cell.h"
-#include "core/actor/context.h"
-#include "core/actor/polled_dispatcher.h"
-#include "core/actor/props.h"
-#include "core/message/actor_ref.h"
+#include "core/local/actor/cell.h"
+#include "core/local/actor/context.h"
+#include "core/local/actor/polled/polled_dispatcher.h"
+#include "core/local/actor/props.h"
+#include "core/local/message/actor_ref.h"
 #include "core/node/node.h"
 
 namespace motet::capi {

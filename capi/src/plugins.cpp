@@ -10,8 +10,8 @@
 #include "core/base/text.h"
 #include "core/base/thread.h"
 
-// The functions of the optional parts, see plugin.h in etcd/src, http/src and otlp/src. Their addresses are null unless
-// the parts are built into this library.
+// The functions of the optional parts, see plugin.h in capi/plugins/etcd, capi/plugins/http and capi/plugins/otlp.
+// Their addresses are null unless the parts are built into this library.
 #define OPTIONAL_PART [[gnu::weak, gnu::visibility("hidden")]]
 extern "C" {
 OPTIONAL_PART int32_t motet_etcd_keep_leases(motet_system_t *system, motet_config_t *config, char *problem,

@@ -4,7 +4,7 @@
 #include <span>
 
 #include "capi/src/objects.h"
-#include "core/testkit/process_kit.h"
+#include "core/node/testkit/process_kit.h"
 
 using motet::ProcessKit;
 using motet::Result;

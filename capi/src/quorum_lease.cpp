@@ -1,7 +1,7 @@
 #include <motet/quorum_lease.h>
 
 #include "capi/src/objects.h"
-#include "core/cluster/cluster.h"
+#include "core/cluster/driver/cluster.h"
 
 using motet::Cluster;
 using motet::Nanos;

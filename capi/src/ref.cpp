@@ -4,10 +4,10 @@
 #include <memory>
 
 #include "capi/src/objects.h"
-#include "core/actor/local_writable.h"
-#include "core/actor/path.h"
-#include "core/message/signals.h"
-#include "core/remote/remote_ref.h"
+#include "core/local/actor/local_writable.h"
+#include "core/local/actor/path.h"
+#include "core/local/message/signals.h"
+#include "core/remote/peer/remote_ref.h"
 
 using motet::ActorRef;
 using motet::Code;

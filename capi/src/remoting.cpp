@@ -1,7 +1,7 @@
 #include <motet/remoting.h>
 
 #include "capi/src/objects.h"
-#include "core/remote/remoting.h"
+#include "core/remote/peer/remoting.h"
 
 using motet::Association;
 using motet::Code;

@@ -7,9 +7,9 @@
 
 #include "capi/src/config.h"
 #include "capi/src/objects.h"
-#include "core/simulate/simulation.h"
-#include "core/testkit/dead_letter_watch.h"
-#include "core/testkit/probe.h"
+#include "core/node/simulate/simulation.h"
+#include "core/node/testkit/dead_letter_watch.h"
+#include "core/node/testkit/probe.h"
 
 using motet::Code;
 using motet::DeadLetterWatch;

@@ -3,9 +3,9 @@
 #include <cstring>
 
 #include "capi/src/objects.h"
-#include "core/ticket/tickets.h"
-#include "core/trace/baggage.h"
-#include "core/trace/context.h"
+#include "core/base/trace/baggage.h"
+#include "core/base/trace/context.h"
+#include "core/features/ticket/tickets.h"
 
 using motet::TraceContext;
 using namespace motet::capi;

@@ -1,7 +1,7 @@
 #include <motet/wire.h>
 
 #include "capi/src/objects.h"
-#include "core/message/wire_text.h"
+#include "core/local/message/wire_text.h"
 
 using namespace motet::capi;
 

@@ -1,4 +1,4 @@
-// Marks for scripts/check-locks, which uses the thread safety analysis of clang. Data that several threads change is
+// Marks for scripts/check/locks, which uses the thread safety analysis of clang. Data that several threads change is
 // used only under its lock. No lock may be held during a call that can come back to the same lock: to the receiver of a
 // message, the log, or a function of the program.
 //

@@ -55,10 +55,12 @@ Logger::Logger(std::string name, LogLevels levels, std::shared_ptr<LogQueue> que
 Logger::~Logger() = default;
 
 size_t Logger::category_of(std::string_view file) {
-    const std::string_view path = file.substr(0, file.rfind('/'));
-    const std::string_view folder = path.substr(path.rfind('/') + 1);
-    return static_cast<size_t>(std::find(kLogCategories.begin(), kLogCategories.end() - 1, folder) -
-                               kLogCategories.begin());
+    auto found = kLogCategories.end() - 1;
+    for (int up = 0; up < 2 && found == kLogCategories.end() - 1; ++up) {
+        file = file.substr(0, file.rfind('/'));
+        found = std::find(kLogCategories.begin(), found, file.substr(file.rfind('/') + 1));
+    }
+    return static_cast<size_t>(found - kLogCategories.begin());
 }
 
 void Logger::log(LogLevel level, std::string_view text, const char *file) {

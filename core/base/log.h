@@ -20,9 +20,10 @@ class LogQueue;
 
 enum class LogLevel { debug, info, warning, error, off };
 
-// The category of a line is the folder of the source file that logs it. The last one stands for all other folders.
-constexpr std::array<std::string_view, 9> kLogCategories = {"actor",  "client", "cluster",   "data",  "process",
-                                                            "remote", "route",  "singleton", "system"};
+// The category of a line is the folder of the source file that logs it, or the folder above that one. The last category
+// stands for all other folders.
+constexpr std::array<std::string_view, 9> kLogCategories = {"actor",  "client", "cluster", "map",   "partition",
+                                                            "remote", "router", "worker",  "system"};
 
 // The lowest level that is written, for each of kLogCategories.
 struct LogLevels : std::array<LogLevel, kLogCategories.size()> {

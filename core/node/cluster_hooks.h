@@ -2,9 +2,9 @@
 // Knows: the cluster's hooks, remoting, the shutdown. Must never know: the protocol of the cluster.
 #pragma once
 
-#include "core/cluster/cluster.h"
-#include "core/remote/remoting.h"
-#include "core/shutdown/coordinated_shutdown.h"
+#include "core/cluster/driver/cluster.h"
+#include "core/local/shutdown/coordinated_shutdown.h"
+#include "core/remote/peer/remoting.h"
 
 namespace motet {
 

@@ -1,14 +1,14 @@
 #include "core/node/modules.h"
 
-#include "core/actor/properties.h"
-#include "core/data/replicated_map.h"
-#include "core/load/load_actor.h"
-#include "core/process/properties.h"
-#include "core/remote/placement.h"
-#include "core/route/properties.h"
-#include "core/singleton/properties.h"
-#include "core/ticket/tickets.h"
-#include "core/topic/topics.h"
+#include "core/features/load/load_actor.h"
+#include "core/features/map/replicated_map.h"
+#include "core/features/partition/properties.h"
+#include "core/features/router/properties.h"
+#include "core/features/ticket/tickets.h"
+#include "core/features/topic/topics.h"
+#include "core/features/worker/properties.h"
+#include "core/local/actor/properties.h"
+#include "core/remote/peer/placement.h"
 
 namespace motet {
 

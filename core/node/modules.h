@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "core/actor/modules.h"
+#include "core/local/actor/modules.h"
 
 namespace motet {
 

@@ -4,13 +4,13 @@
 
 #include <algorithm>
 
-#include "core/client/cluster_client.h"
-#include "core/client/receptionist.h"
-#include "core/config/cluster_use.h"
-#include "core/manage/metrics.h"
+#include "core/base/config/cluster_use.h"
+#include "core/base/trace/span_file.h"
+#include "core/features/client/cluster_client.h"
+#include "core/features/client/receptionist.h"
 #include "core/node/cluster_hooks.h"
+#include "core/node/manage/metrics.h"
 #include "core/node/modules.h"
-#include "core/trace/span_file.h"
 
 namespace motet {
 

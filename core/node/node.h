@@ -10,16 +10,16 @@
 #include <optional>
 #include <vector>
 
-#include "core/actor/system.h"
 #include "core/base/lock_check.h"
-#include "core/cluster/cluster.h"
-#include "core/manage/control.h"
-#include "core/manage/health.h"
+#include "core/base/trace/exporter.h"
+#include "core/cluster/driver/cluster.h"
+#include "core/features/partition/singletons.h"
+#include "core/local/actor/system.h"
+#include "core/local/shutdown/coordinated_shutdown.h"
+#include "core/node/manage/control.h"
+#include "core/node/manage/health.h"
 #include "core/node/termination.h"
-#include "core/remote/remoting.h"
-#include "core/shutdown/coordinated_shutdown.h"
-#include "core/singleton/singletons.h"
-#include "core/trace/exporter.h"
+#include "core/remote/peer/remoting.h"
 
 namespace motet {
 

@@ -39,7 +39,7 @@ def arguments():
                         help="use the build in this folder (default: %(default)s)")
     source.add_argument("--installed", type=pathlib.Path, metavar="FOLDER", nargs="?", const=ROOT / "dist",
                         help="use the packages in this folder (default: dist), which scripts/package makes")
-    parser.add_argument("--text", type=text_file, default=ROOT / "examples/data/new-testament-es-1909.txt",
+    parser.add_argument("--text", type=text_file, default=ROOT / "examples/demo/data/new-testament-es-1909.txt",
                         help="the text, a job for each line (default: %(default)s)")
     parser.add_argument("--rate", type=positive, default=500, help="jobs a second that come in (default: %(default)s)")
     parser.add_argument("--window", type=positive, default=32, help="most unfinished jobs of one backend (default: %(default)s)")

@@ -54,7 +54,7 @@ def library_folder(prefix):
 
 
 def build_c(folder, prefix):
-    c = ROOT / "examples/c"
+    c = ROOT / "examples/demo/c"
     shared = [c / f"{name}.c" for name in ("program", "payload", "membership")]
     frontend = [c / f"{name}.c" for name in ("frontend", "frontend_actor", "pool", "journal")]
     for name, sources in (("seed", [c / "seed.c"]), ("frontend", frontend)):
@@ -70,24 +70,24 @@ def build_cpp(folder, prefix):
     ).returncode:
         print("There is no backend in C++, as c++, msgpack-cxx or libunistring is not installed.", flush=True)
         return
-    source = ROOT / "examples/cpp/backend.cpp"
+    source = ROOT / "examples/demo/cpp/backend.cpp"
     command = [compile_program(["c++", "-std=c++20"], [source], folder / "backend-cpp", prefix, ["-lunistring"])]
     yield "cpp", Program("backend", "cpp", command, {})
 
 
 def build_python(_, prefix):
     environment = {"PYTHONPATH": str(prefix / "python"), "PYTHONDONTWRITEBYTECODE": "1"}
-    yield "python", Program("backend", "python", [sys.executable, ROOT / "examples/python/backend.py"], environment)
+    yield "python", Program("backend", "python", [sys.executable, ROOT / "examples/demo/python/backend.py"], environment)
 
 
 def build_java(folder, prefix):
-    run("javac", "-encoding", "UTF-8", "-cp", f"{prefix}/java/*", "-d", folder / "java", ROOT / "examples/java/Backend.java")
+    run("javac", "-encoding", "UTF-8", "-cp", f"{prefix}/java/*", "-d", folder / "java", ROOT / "examples/demo/java/Backend.java")
     command = ["java", "--enable-native-access=ALL-UNNAMED", "-cp", f"{prefix}/java/*:{folder}/java", "Backend"]
     yield "java", Program("backend", "java", command, {})
 
 
 def build_go(folder, prefix):
-    example, work, library = ROOT / "examples/go", folder / "go.work", library_folder(prefix)
+    example, work, library = ROOT / "examples/demo/go", folder / "go.work", library_folder(prefix)
     work.write_text(f"go 1.19\n\nuse {example}\n\nreplace motet.dev/motet => {(prefix / 'go').resolve()}\n")
     # Where the module contains no library, pkg-config finds the installed one. Go's cache notices another one only by CGO_LDFLAGS.
     environment = {"GOWORK": str(work), "PKG_CONFIG_PATH": f"{library}/pkgconfig", "CGO_LDFLAGS": f"-g -O2 -L{library}"}

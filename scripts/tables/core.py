@@ -36,8 +36,8 @@ def header(messages, structs):
 
 #include <string_view>
 
-#include "core/message/message.h"
-#include "core/message/type_group.h"
+#include "core/local/message/message.h"
+#include "core/local/message/type_group.h"
 
 namespace motet {{
 
@@ -63,4 +63,4 @@ namespace keys {{
 
 
 def outputs():
-    return {"core/message/types.h": header(*types.read())}
+    return {"core/local/message/types.h": header(*types.read())}

@@ -9,12 +9,12 @@ MODULES = {
     "message": ("Actors", "These messages belong to the lifecycle of an actor, or every actor understands them."),
     "cluster": ("Cluster", 'Subscribers of "cluster" receive these events. The first one is a ClusterState.'),
     "remote": ("Remoting", 'Subscribers of "remoting" receive these events.'),
-    "route": ("Routers", "Programs and routers exchange these messages."),
-    "data": ("Replicated maps", "Programs and replicated maps exchange these messages."),
+    "router": ("Routers", "Programs and routers exchange these messages."),
+    "map": ("Replicated maps", "Programs and replicated maps exchange these messages."),
     "topic": ("Topics and services", 'Programs exchange these messages with "/topics/NAME" and "/services/NAME".'),
     "load": ("Load of members", 'Programs exchange these messages with "/system/load".'),
     "ticket": ("Tickets", "Programs finish spans with these messages."),
-    "singleton": ("Partitions", "Programs and partitions exchange these messages."),
+    "partition": ("Partitions", "Programs and partitions exchange these messages."),
 }
 
 #: How the payload represents a field.
@@ -171,7 +171,7 @@ def vectors(messages, structs):
         "# The tests of every language decode them: the number and name of the message, the bytes, what they mean.",
     ]
     for message in messages:
-        if message.is_signal and message.module != "data" and message.keys:
+        if message.is_signal and message.module != "map" and message.keys:
             for zero in (False, True):
                 payload = {field.name: sample(field, structs, zero) for field in message.fields if field.type not in types.OUTSIDE}
                 lines.append(f"{message.number}\t{message.name}\t{pack(payload).hex()}\t{describe(payload)}")

@@ -15,7 +15,7 @@ GROUPS = {
 
 def read():
     """Returns the columns of each row."""
-    tables = "".join(path.read_text() for path in sorted(ROOT.glob("core/*/properties.def")))
+    tables = "".join(path.read_text() for path in sorted(ROOT.glob("core/**/properties.def"), reverse=True))
     return [arguments(text) for text in re.findall(r"^MOTET_PROPERTY\((.*)\)$", tables, re.MULTILINE)]
 
 

@@ -4,7 +4,7 @@ from tables.java import javadoc
 from tables.python import docstring
 from tables.text import camel, lower_first, mark, table, upper_first, wrap
 
-MARK = upper_first(mark("core/route/routing.def"))
+MARK = upper_first(mark("core/features/router/routing.def"))
 CHRONO = {"s": "std::chrono::seconds", "ms": "std::chrono::milliseconds"}
 JAVA_UNITS = {"s": "ofSeconds", "ms": "ofMillis"}
 
@@ -224,7 +224,7 @@ def go_class(choice):
 
 
 def go(choices):
-    return f"""// Code {mark("core/route/routing.def").split(";")[0]}. DO NOT EDIT.
+    return f"""// Code {mark("core/features/router/routing.def").split(";")[0]}. DO NOT EDIT.
 
 package routing
 

@@ -9,7 +9,7 @@ OUTSIDE = ("sender", "optional_sender", "any")
 #: A message within the payload.
 INNER = ("message", "optional_message")
 
-MODULES = "message cluster remote route data topic load ticket singleton client".split()
+MODULES = "message cluster remote router map topic load ticket partition client".split()
 
 
 @dataclass
@@ -72,7 +72,7 @@ def arguments(text):
 
 
 def tables_of(module):
-    return [path for name in ("events", "messages", "signals") if (path := ROOT / "core" / module / f"{name}.def").exists()]
+    return [path for name in ("events", "messages", "signals") for path in ROOT.glob(f"core/**/{module}/**/{name}.def")]
 
 
 def topics():

@@ -111,9 +111,9 @@ TEST(CppSignals, AllVectorsAreDecoded) {
 #define MOTET_FIELD(...)
 #define MOTET_FIELDS_OF(...)
 #define MOTET_TOPIC(...)
-#include "../../core/cluster/events.def"
-#include "../../core/message/signals.def"
-#include "../../core/remote/events.def"
+#include "../../core/cluster/state/events.def"
+#include "../../core/local/message/signals.def"
+#include "../../core/remote/peer/events.def"
     EXPECT_TRUE(vectors.empty()) << vectors.begin()->first;
     system.close(patience);
 }

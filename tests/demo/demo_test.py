@@ -14,7 +14,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 class Demo(unittest.TestCase):
     def test_the_work_is_done_though_a_backend_is_killed(self):
         with tempfile.TemporaryDirectory(prefix="motet-demo-") as logs:
-            text = ROOT / "examples/data/human-rights-7-languages.txt"
+            text = ROOT / "examples/demo/data/human-rights-7-languages.txt"
             run = subprocess.run(
                 [sys.executable, ROOT / "examples/demo/main.py", "--build", sys.build, "--text", text, "--rate", "80",
                  "--window", "8", "--kill", "java", "--logs", logs],

@@ -1,5 +1,5 @@
 // The baggage of a message from another node, or of an HTTP request.
-#include "core/trace/baggage.h"
+#include "core/base/trace/baggage.h"
 
 #include "tests/fuzz/fuzz.h"
 

@@ -1,7 +1,7 @@
 // Packets of the membership protocol.
-#include "core/cluster/codec.h"
-#include "core/singleton/participation.h"
-#include "core/singleton/share.h"
+#include "core/cluster/state/codec.h"
+#include "core/features/partition/participation.h"
+#include "core/features/partition/share.h"
 #include "tests/fuzz/fuzz.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {

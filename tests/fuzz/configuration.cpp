@@ -1,5 +1,5 @@
 // TOML files with settings, and single settings in the format "key=value", as in environment variables.
-#include "core/config/config.h"
+#include "core/base/config/config.h"
 #include "tests/fuzz/fuzz.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {

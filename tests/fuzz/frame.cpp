@@ -2,8 +2,8 @@
 #include <cstring>
 #include <string>
 
-#include "core/message/wire.h"
-#include "core/message/wire_text.h"
+#include "core/local/message/wire.h"
+#include "core/local/message/wire_text.h"
 #include "tests/fuzz/fuzz.h"
 
 namespace motet {

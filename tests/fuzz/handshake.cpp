@@ -1,5 +1,5 @@
 // HELLO, WELCOME and REJECT: the first frames of an unknown peer.
-#include "core/message/handshake.h"
+#include "core/local/message/handshake.h"
 #include "tests/fuzz/fuzz.h"
 
 namespace motet {

@@ -1,5 +1,5 @@
 // Payloads as JSON: text from any author, and MessagePack from any peer.
-#include "core/message/codec.h"
+#include "core/local/message/codec.h"
 #include "tests/fuzz/fuzz.h"
 
 namespace motet {

@@ -1,5 +1,5 @@
 // The file of an authority, and a signed list of keys. The input stands for each of them.
-#include "core/remote/key_authority.h"
+#include "core/remote/keys/key_authority.h"
 #include "tests/fuzz/fuzz.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {

@@ -1,6 +1,6 @@
 // Messages in parts: the records of a large lane, as one instance of a peer sends them. Any other record stands for
 // lost frames.
-#include "core/remote/large_receiver.h"
+#include "core/remote/lane/large_receiver.h"
 #include "tests/fuzz/fuzz.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {

@@ -1,5 +1,5 @@
 // Gossip about the load of members and its effect on a table, and the values that a router receives.
-#include "core/load/load_table.h"
+#include "core/features/load/load_table.h"
 #include "tests/fuzz/fuzz.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {

@@ -1,5 +1,5 @@
 // Messages between the replicas of a replicated map, and their effect on a replica.
-#include "core/data/replica.h"
+#include "core/features/map/replica.h"
 #include "tests/fuzz/fuzz.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {

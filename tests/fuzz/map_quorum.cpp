@@ -1,9 +1,9 @@
 // Messages of reads and writes that wait for other copies, and the parts of counters, sets, flags and registers in
 // them.
 #include "core/base/json.h"
-#include "core/data/crdts.h"
-#include "core/data/parts.h"
-#include "core/data/quorums.h"
+#include "core/features/map/crdts.h"
+#include "core/features/map/parts.h"
+#include "core/features/map/quorums.h"
 #include "tests/fuzz/fuzz.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {

@@ -1,7 +1,7 @@
 // Addresses, paths and other names. An accepted text has only one spelling.
-#include "core/actor/path.h"
-#include "core/message/hop.h"
-#include "core/trace/context.h"
+#include "core/base/trace/context.h"
+#include "core/local/actor/path.h"
+#include "core/local/message/hop.h"
 #include "tests/fuzz/fuzz.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {

@@ -1,5 +1,5 @@
 // The file with the keys of the peers.
-#include "core/remote/peer_keys.h"
+#include "core/remote/keys/peer_keys.h"
 #include "tests/fuzz/fuzz.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {

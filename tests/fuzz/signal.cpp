@@ -1,11 +1,11 @@
 // Bodies of messages that the engine reads: failures, dead letters, requests to routers, and messages of a cluster and
 // its clients.
-#include "core/client/protocol.h"
-#include "core/message/fields.h"
-#include "core/message/signals.h"
-#include "core/route/hash_key.h"
-#include "core/route/protocol.h"
-#include "core/singleton/share.h"
+#include "core/features/client/protocol.h"
+#include "core/features/partition/share.h"
+#include "core/features/router/hash_key.h"
+#include "core/features/router/protocol.h"
+#include "core/local/message/fields.h"
+#include "core/local/message/signals.h"
 #include "tests/fuzz/fuzz.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {

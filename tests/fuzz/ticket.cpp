@@ -1,6 +1,6 @@
 // Tickets, and the messages that finish them.
-#include "core/ticket/end_estimate.h"
-#include "core/ticket/protocol.h"
+#include "core/features/ticket/end_estimate.h"
+#include "core/features/ticket/protocol.h"
 #include "tests/fuzz/fuzz.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {

@@ -1,5 +1,5 @@
 // Updates between the directories of topics, and their effect on a directory.
-#include "core/topic/directory.h"
+#include "core/features/topic/directory.h"
 #include "tests/fuzz/fuzz.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {

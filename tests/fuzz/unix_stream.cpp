@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "core/remote/unix_wire.h"
+#include "core/remote/transport/unix_wire.h"
 #include "tests/fuzz/fuzz.h"
 
 namespace motet {

@@ -10,7 +10,7 @@ from peer import ORDINARY, REJECT, WELCOME, Peer, Refused, envelope
 from samples import CLIENT, ECHO, MEMBER, NOBODY, RECORDS, SELF, SYSTEM
 from world import UNTRUSTED
 
-SOURCE = pathlib.Path(__file__).resolve().parents[2] / "core/message"
+SOURCE = pathlib.Path(__file__).resolve().parents[2] / "core/local/message"
 
 TYPES = {
     CLIENT: """Identify ActorIdentity Failure client.Question client.Answer GetEntry GetEntries SubscribeEntries GetData SubscribeData

@@ -1,9 +1,9 @@
-"""scripts/check-abi with changed interfaces: it must report all that programs notice, and nothing else."""
+"""scripts/check/abi with changed interfaces: it must report all that programs notice, and nothing else."""
 import pathlib
 import runpy
 import unittest
 
-CHECK = runpy.run_path(str(pathlib.Path(__file__).resolve().parents[2] / "scripts/check-abi"))
+CHECK = runpy.run_path(str(pathlib.Path(__file__).resolve().parents[2] / "scripts/check/abi"))
 
 
 class CheckAbi(unittest.TestCase):

@@ -1,4 +1,4 @@
-"""Runs scripts/check-calls on small source trees with and without cycles of calls."""
+"""Runs scripts/check/calls on small source trees with and without cycles of calls."""
 import pathlib
 import subprocess
 import tempfile
@@ -25,7 +25,7 @@ def check(**sources):
         (module / "all.h").write_text(HEADER)
         for name, text in sources.items():
             (module / f"{name}.cpp").write_text(f'#include "core/base/all.h"\n{text}\n')
-        run = subprocess.run([ROOT / "scripts/check-calls", folder], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+        run = subprocess.run([ROOT / "scripts/check/calls", folder], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
         return run.returncode, run.stdout
 
 

@@ -1,4 +1,4 @@
-"""Runs scripts/check-layers on small source trees with and without forbidden includes."""
+"""Runs scripts/check/layers on small source trees with and without forbidden includes."""
 import pathlib
 import subprocess
 import tempfile
@@ -7,15 +7,15 @@ import unittest
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 GOOD = {
     "core/base/clock.h": "#include <cstdint>\n",
-    "core/message/envelope.h": '#include "core/base/clock.h"\n#include "core/trace/context.h"\n',
-    "core/message/types.h": "constexpr TypeId cluster_state = 16;\n",
-    "core/route/router.h": "// in a cluster\n",
-    "core/trace/context.h": '#include "core/base/clock.h"\n',
-    "core/trace/export.cpp": '#include <spdlog/spdlog.h>\n#include "core/trace/context.h"\n#include "context.h"\n',
-    "capi/src/actor.cpp": '#include "core/message/envelope.h"\n#include <motet/actor.h>\n',
+    "core/local/message/envelope.h": '#include "core/base/clock.h"\n#include "core/base/trace/context.h"\n',
+    "core/local/message/types.h": "constexpr TypeId cluster_state = 16;\n",
+    "core/features/router/router.h": "// in a cluster\n",
+    "core/base/trace/context.h": '#include "core/base/clock.h"\n',
+    "core/base/trace/export.cpp": '#include <spdlog/spdlog.h>\n#include "core/base/trace/context.h"\n#include "context.h"\n',
+    "capi/src/actor.cpp": '#include "core/local/message/envelope.h"\n#include <motet/actor.h>\n',
     "capi/include/motet/actor.h": "#include <motet/message.h>\n",
     "bindings/cpp/include/motet/actor.hpp": "#include <motet/actor.h>\n#include <motet/ref.hpp>\n",
-    "examples/cpp/backend.cpp": "#include <motet/motet.hpp>\n",
+    "examples/demo/cpp/backend.cpp": "#include <motet/motet.hpp>\n",
     "tests/unit/base/clock_test.cpp": '#include "core/base/clock.h"\n#include "capi/src/handles.h"\n',
     "tests/capi/life_test.c": "#include <motet/motet.h>\n",
 }
@@ -29,7 +29,7 @@ def check(files):
         for name, text in {**table, **files}.items():
             (root / name).parent.mkdir(parents=True, exist_ok=True)
             (root / name).write_text(text)
-        run = subprocess.run([ROOT / "scripts/check-layers", root], capture_output=True, text=True)
+        run = subprocess.run([ROOT / "scripts/check/layers", root], capture_output=True, text=True)
         return run.returncode, run.stdout
 
 
@@ -38,25 +38,27 @@ class CheckLayers(unittest.TestCase):
         self.assertEqual(check(GOOD), (0, "layers: 16 includes, all allowed\n"))
 
     def test_accepts_this_repository(self):
-        run = subprocess.run([ROOT / "scripts/check-layers"], capture_output=True, text=True)
+        run = subprocess.run([ROOT / "scripts/check/layers"], capture_output=True, text=True)
         self.assertEqual(run.returncode, 0, run.stdout)
 
     def test_reports_every_forbidden_include(self):
         planted = [
-            ("core/base/bad.h", '#include "core/actor/cell.h"\n', "bad.h:1: core/actor/cell.h: layer 0 may not include layer 4"),
-            ("core/actor/bad.cpp", "\n#include <motet/actor.h>\n", "bad.cpp:2: motet/actor.h: layer 4 may not include layer 10"),
-            ("core/trace/bad.cpp", '#  include "core/config/settings.h"\n', "another module of the same layer, 1"),
-            ("core/remote/bad.cpp", '#include "core/data/entries.h"\n', "another module of the same layer, 5"),
-            ("capi/src/bad.cpp", "#include <motet/motet.hpp>\n", "layer 10 may not include layer 11"),
+            ("core/base/bad.h", '#include "core/local/actor/cell.h"\n', "bad.h:1: core/local/actor/cell.h: layer 0 may not include layer 4"),
+            ("core/local/actor/bad.cpp", "\n#include <motet/actor.h>\n", "bad.cpp:2: motet/actor.h: layer 4 may not include layer 19"),
+            ("core/base/trace/bad.cpp", '#  include "core/base/config/settings.h"\n', "another module of the same layer, 1"),
+            ("core/features/topic/bad.cpp", '#include "core/features/map/entries.h"\n', "another module of the same layer, 13"),
+            ("core/remote/keys/bad.h", '#include "core/remote/transport/io_loop.h"\n', "layer 5 may not include layer 6"),
+            ("core/cluster/driver/bad.h", '#include "core/features/map/entries.h"\n', "layer 12 may not include layer 13"),
+            ("capi/src/bad.cpp", "#include <motet/motet.hpp>\n", "layer 19 may not include layer 20"),
             ("bindings/cpp/include/motet/bad.hpp", '#include "core/base/clock.h"\n', "may include only <motet/...>"),
             ("bindings/cpp/include/motet/bad.hpp", '#include "capi/src/handles.h"\n', "may include only <motet/...>"),
-            ("examples/c/bad.c", '#include "../../core/base/clock.h"\n', "may include only <motet/...>"),
+            ("examples/demo/c/bad.c", '#include "../../../core/base/clock.h"\n', "may include only <motet/...>"),
             ("swig/bad.i", '%{\n#include "core/base/clock.h"\n%}\n', "bad.i:2: core/base/clock.h: may include only <motet/...>"),
             ("tests/capi/bad.c", '#include "core/base/clock.h"\n', "this test may include only <motet/...>"),
             ("core/base/bad.h", "#include <spdlog/spdlog.h>\n", "include this large header only in a .cpp file"),
-            ("core/actor/bad.h", "\nclass SingletonProvider;\n", "bad.h:2: Singleton: only higher modules may name this"),
-            ("core/actor/bad.def", 'MOTET_PROPERTY(placement, "partitions")\n', "bad.def:1: partition: only higher modules"),
-            ("core/message/bad.cpp", "// for the cluster\n", "bad.cpp:1: cluster: only higher modules may name this"),
+            ("core/local/actor/bad.h", "\nclass SingletonProvider;\n", "bad.h:2: Singleton: only higher modules may name this"),
+            ("core/local/actor/bad.def", 'MOTET_PROPERTY(placement, "partitions")\n', "bad.def:1: partition: only higher modules"),
+            ("core/local/message/bad.cpp", "// for the cluster\n", "bad.cpp:1: cluster: only higher modules may name this"),
             ("core/attic/bad.h", "#include <cstdint>\n", "core/attic/bad.h: its module is not in the table"),
             ("core/base/bad.cpp", '#include "core/attic/bad.h"\n', "core/attic/bad.h: its module is not in the table"),
         ]

@@ -1,4 +1,4 @@
-"""scripts/check-locks with sources made for the test: it must report forbidden calls under a lock, and
+"""scripts/check/locks with sources made for the test: it must report forbidden calls under a lock, and
 data that is used without its lock, and accept the rest."""
 import pathlib
 import re
@@ -8,7 +8,7 @@ import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 SOURCE = """
-#include "core/actor/system.h"
+#include "core/local/actor/system.h"
 std::mutex mutex;
 void send(motet::ActorRef &ref, motet::Envelope *message, const std::function<void()> &call) {
     {
@@ -42,7 +42,7 @@ class CheckLocks(unittest.TestCase):
         with tempfile.NamedTemporaryFile("w", suffix=".cpp") as source:
             source.write(text)
             source.flush()
-            run = subprocess.run([ROOT / "scripts/check-locks", source.name], capture_output=True, text=True)
+            run = subprocess.run([ROOT / "scripts/check/locks", source.name], capture_output=True, text=True)
         self.assertNotEqual(run.returncode, 0)
         return list(dict.fromkeys(re.findall(r":(\d+):\d+: error: (?:cannot )?(\w+ \w+ '[^']+')", run.stderr)))
 

@@ -1,4 +1,4 @@
-"""scripts/check-ownership with headers made for the test: it must accept correct ones and report errors."""
+"""scripts/check/ownership with headers made for the test: it must accept correct ones and report errors."""
 import pathlib
 import subprocess
 import tempfile
@@ -12,13 +12,13 @@ def check(declaration, comment=RULE):
     with tempfile.NamedTemporaryFile("w", suffix=".h") as header:
         header.write(f"/* {comment} */\nMOTET_API {declaration};\n")
         header.flush()
-        run = subprocess.run([ROOT / "scripts/check-ownership", header.name], capture_output=True, text=True)
+        run = subprocess.run([ROOT / "scripts/check/ownership", header.name], capture_output=True, text=True)
         return run.returncode, run.stdout
 
 
 class CheckOwnership(unittest.TestCase):
     def test_passes_the_headers_of_this_repository(self):
-        run = subprocess.run([ROOT / "scripts/check-ownership"], capture_output=True, text=True)
+        run = subprocess.run([ROOT / "scripts/check/ownership"], capture_output=True, text=True)
         self.assertEqual(run.returncode, 0, run.stdout)
 
     def test_passes_what_is_marked(self):

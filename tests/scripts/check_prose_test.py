@@ -1,4 +1,4 @@
-"""scripts/check-prose with files made for the test: it must accept plain English and report the rest."""
+"""scripts/check/prose with files made for the test: it must accept plain English and report the rest."""
 import pathlib
 import subprocess
 import tempfile
@@ -11,13 +11,13 @@ def check(text, suffix=".md"):
     with tempfile.NamedTemporaryFile("w", suffix=suffix) as file:
         file.write(text)
         file.flush()
-        run = subprocess.run([ROOT / "scripts/check-prose", file.name], capture_output=True, text=True)
+        run = subprocess.run([ROOT / "scripts/check/prose", file.name], capture_output=True, text=True)
         return run.returncode, run.stdout
 
 
 class CheckProse(unittest.TestCase):
     def test_passes_this_repository(self):
-        run = subprocess.run([ROOT / "scripts/check-prose"], capture_output=True, text=True)
+        run = subprocess.run([ROOT / "scripts/check/prose"], capture_output=True, text=True)
         self.assertEqual(run.returncode, 0, run.stdout)
 
     def test_passes_plain_english(self):

@@ -1,11 +1,11 @@
 // Traces and their baggage on simulated nodes.
-#include "core/trace/baggage.h"
+#include "core/base/trace/baggage.h"
 
 #include <gtest/gtest.h>
 
-#include "core/actor/context.h"
-#include "core/simulate/simulation.h"
-#include "tests/unit/actor/fixture.h"
+#include "core/local/actor/context.h"
+#include "core/node/simulate/simulation.h"
+#include "tests/unit/local/actor/fixture.h"
 
 namespace motet {
 namespace {

@@ -1,12 +1,12 @@
 // A node outside of a cluster that uses it: its routers find their routees on the current members.
 #include <gtest/gtest.h>
 
-#include "core/actor/context.h"
-#include "core/client/protocol.h"
-#include "core/message/type_table.h"
+#include "core/features/client/protocol.h"
+#include "core/local/actor/context.h"
+#include "core/local/message/type_table.h"
 #include "core/node/modules.h"
 #include "tests/sim/troubled_cluster.h"
-#include "tests/unit/actor/fixture.h"
+#include "tests/unit/local/actor/fixture.h"
 
 namespace motet {
 namespace {

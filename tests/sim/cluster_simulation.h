@@ -9,10 +9,10 @@
 #include <string>
 #include <vector>
 
-#include "core/cluster/membership.h"
-#include "core/simulate/network.h"
-#include "core/simulate/scheduler.h"
-#include "core/singleton/participation.h"
+#include "core/cluster/membership/membership.h"
+#include "core/features/partition/participation.h"
+#include "core/node/simulate/network.h"
+#include "core/node/simulate/scheduler.h"
 #include "tests/sim/lease.h"
 
 namespace motet {

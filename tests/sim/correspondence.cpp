@@ -5,8 +5,8 @@
 #include <cstring>
 #include <numeric>
 
-#include "core/actor/context.h"
-#include "core/message/fields.h"
+#include "core/local/actor/context.h"
+#include "core/local/message/fields.h"
 
 namespace motet {
 

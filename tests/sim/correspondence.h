@@ -25,7 +25,7 @@
 #include <string>
 #include <vector>
 
-#include "core/simulate/simulation.h"
+#include "core/node/simulate/simulation.h"
 
 namespace motet {
 

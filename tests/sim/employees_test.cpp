@@ -1,12 +1,12 @@
 // Actors that are created on other nodes, while all nodes leave, crash, restart and lose contact.
 #include <gtest/gtest.h>
 
-#include "core/actor/context.h"
-#include "core/message/type_table.h"
+#include "core/features/router/router.h"
+#include "core/local/actor/context.h"
+#include "core/local/message/type_table.h"
 #include "core/node/modules.h"
-#include "core/route/router.h"
 #include "tests/sim/troubled_cluster.h"
-#include "tests/unit/actor/fixture.h"
+#include "tests/unit/local/actor/fixture.h"
 
 namespace motet {
 namespace {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <bit>
 
-#include "core/cluster/reachability.h"
-#include "core/singleton/allocation.h"
+#include "core/cluster/state/reachability.h"
+#include "core/features/partition/allocation.h"
 
 namespace motet {
 

@@ -7,7 +7,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "core/cluster/members.h"
+#include "core/cluster/state/members.h"
 
 namespace motet {
 

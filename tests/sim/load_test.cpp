@@ -3,12 +3,12 @@
 
 #include <msgpack.hpp>
 
-#include "core/load/load_actor.h"
-#include "core/load/load_table.h"
-#include "core/message/body.h"
+#include "core/features/load/load_actor.h"
+#include "core/features/load/load_table.h"
+#include "core/local/message/body.h"
 #include "core/node/modules.h"
 #include "tests/sim/troubled_cluster.h"
-#include "tests/unit/actor/fixture.h"
+#include "tests/unit/local/actor/fixture.h"
 
 namespace motet::load_test {
 

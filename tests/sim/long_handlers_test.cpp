@@ -2,9 +2,9 @@
 // and lose contact.
 #include <gtest/gtest.h>
 
-#include "core/actor/polled_dispatcher.h"
-#include "core/message/fields.h"
-#include "core/message/type_table.h"
+#include "core/local/actor/polled/polled_dispatcher.h"
+#include "core/local/message/fields.h"
+#include "core/local/message/type_table.h"
 #include "core/node/modules.h"
 #include "tests/sim/troubled_cluster.h"
 

@@ -5,13 +5,13 @@
 #include <msgpack.hpp>
 #include <set>
 
-#include "core/actor/context.h"
-#include "core/data/exchange.h"
-#include "core/data/parts.h"
-#include "core/message/body.h"
+#include "core/features/map/exchange.h"
+#include "core/features/map/parts.h"
+#include "core/local/actor/context.h"
+#include "core/local/message/body.h"
 #include "core/node/modules.h"
 #include "tests/sim/troubled_cluster.h"
-#include "tests/unit/actor/fixture.h"
+#include "tests/unit/local/actor/fixture.h"
 
 namespace motet {
 namespace {

@@ -3,12 +3,12 @@
 
 #include <msgpack.hpp>
 
-#include "core/actor/context.h"
-#include "core/message/fields.h"
-#include "core/message/type_table.h"
+#include "core/local/actor/context.h"
+#include "core/local/message/fields.h"
+#include "core/local/message/type_table.h"
 #include "core/node/modules.h"
 #include "tests/sim/troubled_cluster.h"
-#include "tests/unit/actor/fixture.h"
+#include "tests/unit/local/actor/fixture.h"
 
 namespace motet {
 namespace {

@@ -4,11 +4,11 @@
 
 #include <array>
 
-#include "core/actor/context.h"
-#include "core/message/type_table.h"
-#include "core/remote/placement.h"
-#include "core/simulate/simulation.h"
-#include "tests/unit/actor/fixture.h"
+#include "core/local/actor/context.h"
+#include "core/local/message/type_table.h"
+#include "core/node/simulate/simulation.h"
+#include "core/remote/peer/placement.h"
+#include "tests/unit/local/actor/fixture.h"
 
 namespace motet {
 namespace {

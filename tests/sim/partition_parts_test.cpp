@@ -3,15 +3,15 @@
 
 #include <msgpack.hpp>
 
-#include "core/actor/ask.h"
-#include "core/actor/context.h"
-#include "core/actor/inner_message.h"
-#include "core/message/body.h"
+#include "core/local/actor/ask.h"
+#include "core/local/actor/context.h"
+#include "core/local/actor/inner_message.h"
+#include "core/local/message/body.h"
 #include "core/node/modules.h"
-#include "core/simulate/simulation.h"
+#include "core/node/simulate/simulation.h"
 #include "tests/sim/troubled_cluster.h"
-#include "tests/unit/actor/fixture.h"
-#include "tests/unit/singleton/share_request.h"
+#include "tests/unit/features/partition/share_request.h"
+#include "tests/unit/local/actor/fixture.h"
 
 namespace motet {
 namespace {
@@ -174,7 +174,7 @@ TEST(PartitionParts, NodeWithoutAHandlerOnlySends) {
 }
 
 TEST(PartitionParts, WarnsOnceIfNoMemberCanRunThem) {
-    CartCluster cluster(1, {{"log.category.singleton", "warning"}});
+    CartCluster cluster(1, {{"log.category.partition", "warning"}});
     const auto log_after_messages = [&](const char *name, const Properties &properties, bool has_handler) {
         const Ptr<Cell> partitions = cluster.spawn(1, name, properties, has_handler).value();
         testing::internal::CaptureStderr();

@@ -1,16 +1,16 @@
 // Partitions on simulated nodes that leave, crash, restart and lose contact.
 #include <gtest/gtest.h>
 
-#include "core/actor/ask.h"
-#include "core/actor/context.h"
-#include "core/actor/stash.h"
-#include "core/message/fields.h"
-#include "core/message/type_table.h"
+#include "core/features/partition/entities.h"
+#include "core/local/actor/ask.h"
+#include "core/local/actor/context.h"
+#include "core/local/actor/stash.h"
+#include "core/local/message/fields.h"
+#include "core/local/message/type_table.h"
 #include "core/node/modules.h"
-#include "core/singleton/entities.h"
 #include "tests/sim/troubled_cluster.h"
-#include "tests/unit/actor/fixture.h"
-#include "tests/unit/singleton/share_request.h"
+#include "tests/unit/features/partition/share_request.h"
+#include "tests/unit/local/actor/fixture.h"
 
 namespace motet {
 namespace {

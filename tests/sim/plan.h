@@ -9,7 +9,7 @@
 
 #include "core/base/clock.h"
 #include "core/base/status.h"
-#include "core/cluster/downing.h"
+#include "core/cluster/downing/downing.h"
 
 namespace motet {
 

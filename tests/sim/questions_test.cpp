@@ -5,11 +5,11 @@
 #include <deque>
 #include <set>
 
-#include "core/actor/ask.h"
-#include "core/actor/context.h"
-#include "core/message/type_table.h"
+#include "core/local/actor/ask.h"
+#include "core/local/actor/context.h"
+#include "core/local/message/type_table.h"
 #include "tests/sim/troubled_cluster.h"
-#include "tests/unit/actor/fixture.h"
+#include "tests/unit/local/actor/fixture.h"
 
 namespace motet {
 namespace {

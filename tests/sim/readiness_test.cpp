@@ -3,7 +3,7 @@
 
 #include <map>
 
-#include "core/simulate/simulation.h"
+#include "core/node/simulate/simulation.h"
 
 namespace motet {
 namespace {

@@ -1,11 +1,11 @@
 // Routers whose routees are on other simulated nodes: every kind, as a pool and as a group.
 #include <gtest/gtest.h>
 
-#include "core/actor/context.h"
-#include "core/message/type_table.h"
+#include "core/local/actor/context.h"
+#include "core/local/message/type_table.h"
 #include "core/node/modules.h"
-#include "core/simulate/simulation.h"
-#include "tests/unit/actor/fixture.h"
+#include "core/node/simulate/simulation.h"
+#include "tests/unit/local/actor/fixture.h"
 
 namespace motet {
 namespace {

@@ -3,9 +3,9 @@
 
 #include <msgpack.hpp>
 
-#include "core/actor/ask.h"
-#include "core/message/fields.h"
-#include "core/ticket/tickets.h"
+#include "core/features/ticket/tickets.h"
+#include "core/local/actor/ask.h"
+#include "core/local/message/fields.h"
 #include "tests/sim/troubled_cluster.h"
 
 namespace motet {

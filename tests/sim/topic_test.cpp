@@ -3,11 +3,11 @@
 
 #include <msgpack.hpp>
 
-#include "core/actor/ask.h"
-#include "core/message/body.h"
-#include "core/message/fields.h"
+#include "core/local/actor/ask.h"
+#include "core/local/message/body.h"
+#include "core/local/message/fields.h"
 #include "tests/sim/troubled_cluster.h"
-#include "tests/unit/actor/fixture.h"
+#include "tests/unit/local/actor/fixture.h"
 
 namespace motet::topic_test {
 

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "core/base/random.h"
-#include "core/simulate/simulation.h"
+#include "core/node/simulate/simulation.h"
 
 namespace motet {
 

@@ -177,8 +177,8 @@ motet_system_register_actor(motet_system_t *system, const char *type, const mote
  *
  * Kinds:
  *
- *   replicated-map (off)  on: the actor is a replicated map, and needs no handler (motet/map.h). Accepted: on or off
  *   router, router.*      the actor is a router (motet/router.h)
+ *   replicated-map (off)  on: the actor is a replicated map, and needs no handler (motet/map.h). Accepted: on or off
  *
  * Since 0.1.
  */

@@ -22,10 +22,10 @@ TEST(Log, FolderOfTheCallerSelectsTheLevel) {
     LogLevels levels = LogLevel::warning;
     levels.front() = LogLevel::debug;
     Logger log("S", levels, queue);
-    log.info("left out", "core/cluster/cluster.cpp");
+    log.info("left out", "core/cluster/driver/cluster.cpp");
     log.write(
-        LogLevel::debug, [] { return "written"; }, "/src/cluster/core/actor/turn.h");
-    log.error("written", "main.cpp");
+        LogLevel::debug, [] { return "written"; }, "/src/cluster/core/local/actor/polled/batch.h");
+    log.error("written", "/home/worker/capi/src/system.cpp");
     EXPECT_EQ(queue->take(0).value().category, "actor");
     EXPECT_EQ(queue->take(0).value().category, "system");
     EXPECT_FALSE(queue->take(0).ok());

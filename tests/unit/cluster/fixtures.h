@@ -1,7 +1,7 @@
 // Members for tests: number n has uid n and port 1000 + n, in the system Unit.
 #pragma once
 
-#include "core/cluster/state.h"
+#include "core/cluster/state/state.h"
 
 namespace motet {
 

@@ -3,10 +3,10 @@
 
 #include <algorithm>
 
-#include "core/actor/actor_timers.h"
-#include "core/message/type_table.h"
+#include "core/local/actor/actor_timers.h"
+#include "core/local/message/type_table.h"
 #include "core/node/node.h"
-#include "tests/unit/actor/fixture.h"
+#include "tests/unit/local/actor/fixture.h"
 
 namespace motet {
 namespace {

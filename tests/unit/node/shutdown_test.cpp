@@ -4,10 +4,10 @@
 #include <atomic>
 #include <future>
 
-#include "core/actor/context.h"
-#include "core/message/type_table.h"
+#include "core/local/actor/context.h"
+#include "core/local/message/type_table.h"
 #include "core/node/node.h"
-#include "tests/unit/actor/fixture.h"
+#include "tests/unit/local/actor/fixture.h"
 
 namespace motet {
 namespace {

@@ -1,0 +1,49 @@
+// Server answers HTTP requests on its own thread, and closes connections that take too long.
+// Knows: connections and their times. Must never know: the content of the answers.
+#pragma once
+
+#include <microhttpd.h>
+
+#include <chrono>
+#include <functional>
+#include <memory>
+#include <string_view>
+#include <thread>
+#include <unordered_map>
+
+#include "capi/plugins/http/answers.h"
+
+namespace motet::http {
+
+class Server {
+  public:
+    using Answering = std::function<Answer(std::string_view path)>;
+
+    // Takes a listening socket. Returns nullptr if there is no thread or memory.
+    static std::unique_ptr<Server> start(int socket, Answering answering);
+    ~Server();
+
+  private:
+    using Clock = std::chrono::steady_clock;
+
+    explicit Server(Answering answering) : answering_(std::move(answering)) {}
+    bool begin(int socket);
+    void run();
+    int wait_time() const;
+    void close_late();
+
+    static MHD_Result serve(void *server, MHD_Connection *connection, const char *path, const char *method,
+                            const char *version, const char *upload, size_t *size, void **seen);
+    static void connected(void *server, MHD_Connection *connection, void **context,
+                          MHD_ConnectionNotificationCode what);
+    static void answered(void *server, MHD_Connection *connection, void **seen, MHD_RequestTerminationCode how);
+
+    const Answering answering_;
+    MHD_Daemon *daemon_ = nullptr;
+    int wake_ = -1;  // readable when the thread must end
+    std::thread thread_;
+    std::unordered_map<MHD_Connection *, Clock::time_point> since_;  // when each was opened, or got its last answer
+    bool moved_ = false;                                             // a connection was opened or closed
+};
+
+}  // namespace motet::http

@@ -1,0 +1,143 @@
+#include "core/base/config/config.h"
+
+#include <algorithm>
+#include <set>
+
+#include "core/base/config/key.h"
+#include "core/base/config/value.h"
+#include "core/base/text.h"
+
+namespace motet {
+namespace {
+
+// Returns a value of the user for an error message: in quotes, without secrets, and shortened.
+std::string quoted(std::string_view value) {
+    constexpr size_t kReadable = 200;
+    const std::string text = without_secrets(value);
+    return text.size() <= kReadable ? '"' + text + '"' : '"' + text.substr(0, kReadable) + "...\"";
+}
+
+struct Found {
+    const Setting *setting;
+    std::string key;
+};
+
+Result<Found> find(std::string_view key) {
+    auto parts = split_key(key);
+    const Setting *setting = parts ? find_setting(*parts) : nullptr;
+    if (setting == nullptr) {
+        const std::optional<std::string_view> nearest = nearest_key(key);
+        return Status(Code::UNKNOWN_KEY,
+                      "unknown key " + quoted(key) + "; " +
+                          (nearest ? "did you mean " + quoted(*nearest) + "?" : kWhereKeysAreListed));
+    }
+    if (is_open(*setting)) {  // one canonical key, with or without quotes in the input
+        const auto count = static_cast<size_t>(std::count(setting->key.begin(), setting->key.end(), '.')) + 1;
+        for (; parts->size() > count; parts->pop_back()) {
+            const std::string last = "." + parts->back();
+            (*parts)[parts->size() - 2] += last;
+        }
+    }
+    return Found{setting, join_key(*parts)};
+}
+
+// Returns the parts of a key after a prefix; none if the key does not begin with it.
+std::vector<std::string> rest_of(const std::string &key, const std::vector<std::string> &prefix) {
+    std::vector<std::string> parts = *split_key(key);
+    if (parts.size() <= prefix.size() || !std::equal(prefix.begin(), prefix.end(), parts.begin())) {
+        return {};
+    }
+    return {parts.begin() + static_cast<ptrdiff_t>(prefix.size()), parts.end()};
+}
+
+}  // namespace
+
+Status Config::set(std::string_view key, std::string_view value) {
+    auto found = find(key);
+    if (!found.ok()) {
+        return std::move(found.status());
+    }
+    const Setting &setting = *found.value().setting;
+    if (!accepted(setting, trim(value))) {
+        return {Code::BAD_VALUE,
+                found.value().key + ": " + quoted(value) + " is not accepted; expected " + describe_accepted(setting)};
+    }
+    values_[found.value().key] = trim(value);
+    return {};
+}
+
+Result<std::string> Config::get(std::string_view key) const {
+    auto found = find(key);
+    if (!found.ok()) {
+        return std::move(found.status());
+    }
+    auto value = values_.find(found.value().key);
+    if (value != values_.end()) {
+        return value->second;
+    }
+    const Setting &setting = *found.value().setting;
+    return setting.key == "log.category.<name>" ? get("log.level") : std::string(setting.standard);
+}
+
+std::string Config::value(const Setting &setting, std::string_view name) const {
+    std::string key(setting.key);
+    size_t open = key.find('<');
+    if (open != std::string::npos) {
+        key.replace(open, key.find('>') - open + 1, join_key({std::string(name)}));
+    }
+    auto value = values_.find(key);
+    return value == values_.end() ? std::string(setting.standard) : value->second;
+}
+
+// set() accepts only valid values, and a test checks all defaults. So the parsers cannot fail here.
+bool Config::boolean(KeyOf<Kind::boolean> key, std::string_view name) const {
+    return *parse_boolean(value(key.setting(), name));
+}
+int64_t Config::integer(KeyOf<Kind::integer> key, std::string_view name) const {
+    return *parse_integer(value(key.setting(), name));
+}
+double Config::real(KeyOf<Kind::real> key, std::string_view name) const {
+    return *parse_real(value(key.setting(), name));
+}
+Nanos Config::duration(KeyOf<Kind::duration> key, std::string_view name) const {
+    return *parse_duration(value(key.setting(), name));
+}
+int64_t Config::size(KeyOf<Kind::size> key, std::string_view name) const {
+    return *parse_size(value(key.setting(), name));
+}
+std::string Config::text(KeyOf<Kind::text, Kind::choice> key, std::string_view name) const {
+    return value(key.setting(), name);
+}
+std::vector<std::string> Config::list(KeyOf<Kind::list> key, std::string_view name) const {
+    return parse_list(value(key.setting(), name));
+}
+
+std::vector<std::string> Config::names(std::string_view prefix) const {
+    std::set<std::string> found;
+    const std::vector<std::string> start = split_key(prefix).value_or(std::vector<std::string>{});
+    for (const auto &[key, value] : values_) {
+        if (std::vector<std::string> rest = rest_of(key, start); !rest.empty()) {
+            found.insert(rest[0]);
+        }
+    }
+    return {found.begin(), found.end()};
+}
+
+std::map<std::string, std::string> Config::texts(KeyOf<Kind::text> key, std::string_view name) const {
+    std::map<std::string, std::string> found;
+    const std::string_view pattern = key.setting().key;
+    std::vector<std::string> start = *split_key(pattern.substr(0, pattern.find(".<")));
+    start.emplace_back(name);
+    for (const auto &[set, value] : values_) {
+        std::string last;
+        for (const std::string &part : rest_of(set, start)) {
+            last += (last.empty() ? "" : ".") + part;
+        }
+        if (!last.empty()) {
+            found[last] = value;
+        }
+    }
+    return found;
+}
+
+}  // namespace motet

@@ -1,0 +1,59 @@
+// Config holds the settings of one system: the defaults of the table, and the values that the user has set.
+// Knows: present values. Must never know: their readers.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/base/clock.h"
+#include "core/base/config/settings.h"
+#include "core/base/status.h"
+
+namespace motet {
+
+class Config {
+  public:
+    // Errors: UNKNOWN_KEY with a similar key, if any, or BAD_VALUE with the accepted values. An error changes nothing.
+    Status set(std::string_view key, std::string_view value);
+
+    // Returns the value as text, or the one that applies if it is not set. Errors: UNKNOWN_KEY.
+    Result<std::string> get(std::string_view key) const;
+
+    // Reads a TOML file. Its values replace the present ones. Tables form keys with dots, and arrays form lists.
+    // Errors: IO, TOO_LARGE, MALFORMED, UNKNOWN_KEY or BAD_VALUE, with the line. An error changes nothing.
+    Status load_file(const std::string &path);
+
+    // Does the same for the text of such a file. where: a prefix for the line in errors.
+    Status load(std::string_view toml, const std::string &where);
+
+    // Reads the environment: MOTET_CLUSTER__SEED_NODES sets cluster.seed-nodes. Errors: UNKNOWN_KEY or BAD_VALUE, with
+    // the variable. An error changes nothing.
+    Status load_environment();
+
+    // Return values by their kind. name replaces <name> in the key.
+    bool boolean(KeyOf<Kind::boolean> key, std::string_view name = {}) const;
+    int64_t integer(KeyOf<Kind::integer> key, std::string_view name = {}) const;
+    double real(KeyOf<Kind::real> key, std::string_view name = {}) const;
+    Nanos duration(KeyOf<Kind::duration> key, std::string_view name = {}) const;
+    int64_t size(KeyOf<Kind::size> key, std::string_view name = {}) const;
+    std::string text(KeyOf<Kind::text, Kind::choice> key, std::string_view name = {}) const;
+    std::vector<std::string> list(KeyOf<Kind::list> key, std::string_view name = {}) const;
+
+    // Returns the names that the user has chosen after a prefix: "backend" of cluster.role.backend.min-members for
+    // "cluster.role".
+    std::vector<std::string> names(std::string_view prefix) const;
+
+    // Returns all values of a setting whose key ends with a name of the user, by that name without quotes. name
+    // replaces an earlier <name> in the key.
+    std::map<std::string, std::string> texts(KeyOf<Kind::text> key, std::string_view name) const;
+
+  private:
+    std::string value(const Setting &setting, std::string_view name) const;
+
+    std::map<std::string, std::string, std::less<>> values_;  // only what was set
+};
+
+}  // namespace motet

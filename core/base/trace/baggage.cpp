@@ -1,0 +1,126 @@
+#include "core/base/trace/baggage.h"
+
+#include <algorithm>
+#include <charconv>
+#include <vector>
+
+#include "core/base/text.h"
+
+namespace motet {
+
+namespace {
+
+bool is_baggage_value_char(char c) { return c > ' ' && c < 0x7f && c != '"' && c != ',' && c != ';' && c != '\\'; }
+
+bool is_baggage_key(std::string_view key) {
+    return !key.empty() && std::all_of(key.begin(), key.end(), [](char c) {
+        return is_baggage_value_char(c) && std::string_view("()/:<=>?@[]{}").find(c) == std::string_view::npos;
+    });
+}
+
+std::string_view without_blanks(std::string_view text) {
+    text.remove_prefix(std::min(text.find_first_not_of(" \t"), text.size()));
+    return text.substr(0, text.find_last_not_of(" \t") + 1);
+}
+
+// Returns the parts between separators. An empty text has none.
+std::vector<std::string_view> baggage_parts(std::string_view text, char separator) {
+    std::vector<std::string_view> parts;
+    for (size_t begin = 0; !text.empty() && begin <= text.size();) {
+        const size_t end = std::min(text.find(separator, begin), text.size());
+        parts.push_back(text.substr(begin, end - begin));
+        begin = end + 1;
+    }
+    return parts;
+}
+
+std::string_view key_of_member(std::string_view member) { return member.substr(0, member.find('=')); }
+
+// Returns "key=value;property;property=value" without blanks; empty if the member is malformed.
+std::string checked_member(std::string_view member) {
+    std::string result;
+    for (const std::string_view part : baggage_parts(member, ';')) {
+        const size_t sign = part.find('=');
+        const bool has_value = sign != std::string_view::npos;
+        const std::string_view key = without_blanks(part.substr(0, sign));
+        const std::string_view value = has_value ? without_blanks(part.substr(sign + 1)) : "";
+        if (!is_baggage_key(key) || (result.empty() && !has_value) ||
+            !std::all_of(value.begin(), value.end(), is_baggage_value_char)) {
+            return {};
+        }
+        result.append(result.empty() ? "" : ";").append(key).append(has_value ? "=" : "").append(value);
+    }
+    return result;
+}
+
+Status too_much_baggage(const std::string &found) {
+    return {Code::TOO_LARGE, "baggage: " + found + "; at most " + std::to_string(kMaxBaggageMembers) + " members and " +
+                                 std::to_string(kMaxBaggageSize) + " bytes are accepted"};
+}
+
+}  // namespace
+
+Result<std::string> merge_baggage(std::string_view baggage, std::string_view header) {
+    if (header.size() > kMaxBaggageSize) {
+        return too_much_baggage("it would have " + std::to_string(header.size()) + " bytes");
+    }
+    const std::vector<std::string_view> present = baggage_parts(baggage, ',');
+    std::vector<std::string> members(present.begin(), present.end());
+    for (const std::string_view text : baggage_parts(without_blanks(header), ',')) {
+        std::string member = checked_member(text);
+        if (member.empty()) {
+            return Status(Code::MALFORMED, "baggage: " + excerpt(text) +
+                                               " is not a member; use key=value, with %XX for special characters");
+        }
+        std::erase_if(members, [&](const std::string &old) { return key_of_member(old) == key_of_member(member); });
+        members.push_back(std::move(member));
+        if (members.size() > kMaxBaggageMembers) {
+            return too_much_baggage("it would have " + std::to_string(members.size()) + " members or more");
+        }
+    }
+    std::string merged;
+    for (const std::string &member : members) {
+        merged.append(merged.empty() ? "" : ",").append(member);
+    }
+    if (merged.size() > kMaxBaggageSize) {
+        return too_much_baggage("it would have " + std::to_string(merged.size()) + " bytes");
+    }
+    return merged;
+}
+
+Result<std::string> baggage_member(std::string_view key, std::string_view value) {
+    if (!is_baggage_key(key)) {
+        return Status(Code::MALFORMED,
+                      "baggage: " + excerpt(key) + " is not a key; use letters, digits and !#$%&'*+-.^_`|~");
+    }
+    std::string member = std::string(key) + "=";
+    for (const char c : value) {
+        if (is_baggage_value_char(c) && c != '%') {
+            member += c;
+        } else {
+            const auto byte = static_cast<uint8_t>(c);
+            member += {'%', "0123456789ABCDEF"[byte >> 4], "0123456789ABCDEF"[byte & 15]};
+        }
+    }
+    return member;
+}
+
+std::string baggage_value(std::string_view baggage, std::string_view key) {
+    std::string value;
+    for (const std::string_view member : baggage_parts(baggage, ',')) {
+        if (key_of_member(member) != key) {
+            continue;
+        }
+        std::string_view rest = member.substr(0, member.find(';')).substr(key.size() + 1);
+        while (!rest.empty()) {
+            uint8_t byte = 0;
+            const bool is_escape = rest.size() >= 3 && rest[0] == '%' &&
+                                   std::from_chars(rest.data() + 1, rest.data() + 3, byte, 16).ptr == rest.data() + 3;
+            value += is_escape ? static_cast<char>(byte) : rest[0];
+            rest.remove_prefix(is_escape ? 3 : 1);
+        }
+    }
+    return value;
+}
+
+}  // namespace motet

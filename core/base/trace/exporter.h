@@ -1,0 +1,61 @@
+// SpanExporter sends the spans of a recorder to a sink at regular intervals, on its own thread.
+// Knows: the recorder, the size of a request. Must never know: the destination.
+#pragma once
+
+#include <condition_variable>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <thread>
+#include <vector>
+
+#include "core/base/log.h"
+#include "core/base/trace/recorder.h"
+
+namespace motet {
+
+// Accepts spans as OTLP JSON, one ExportTraceServiceRequest at a time.
+class SpanSink {
+  public:
+    virtual ~SpanSink() = default;
+
+    // May block. An error means that the spans are lost, or only some of them if lost is set.
+    virtual Status send(const std::string &request, size_t &lost) = 0;
+
+    // The system ends. All present and later requests together have this time. Can be called from any thread.
+    virtual void hurry(Nanos within) { (void)within; }
+};
+
+class SpanExporter {
+  public:
+    struct Options {
+        Nanos flush_interval;
+        std::vector<Attribute> resource;  // of the process: service.name, service.instance.id, ...
+    };
+
+    // Errors: NO_THREAD. recorder and logger must outlive it.
+    static Result<std::unique_ptr<SpanExporter>> start(SpanRecorder &recorder, Logger &logger, Options options,
+                                                       std::unique_ptr<SpanSink> sink);
+
+    // Sends the remaining spans, and ends the thread. Further calls have no effect.
+    void finish(Nanos within);
+    ~SpanExporter() { finish(0); }
+
+  private:
+    SpanExporter(SpanRecorder &recorder, Logger &logger, Options options, std::unique_ptr<SpanSink> sink);
+
+    void run();
+    void flush();
+
+    SpanRecorder &recorder_;
+    Logger &logger_;
+    const Options options_;
+    const std::unique_ptr<SpanSink> sink_;
+    bool failed_ = false;  // the last spans were lost, and the log contains this
+    std::mutex mutex_;
+    std::condition_variable ending_;
+    bool end_ = false;
+    std::thread thread_;
+};
+
+}  // namespace motet

@@ -1,0 +1,25 @@
+// AvailableMembers follows the events of a cluster, and keeps the members that others can send work to: they are up and
+// reachable.
+// Knows: events. Must never know: the senders of work.
+#pragma once
+
+#include <set>
+
+#include "core/cluster/state/events.h"
+#include "core/local/actor/available_nodes.h"
+
+namespace motet {
+
+class AvailableMembers {
+  public:
+    // Returns whether the nodes have changed.
+    bool update(const ClusterEvent &event);
+
+    const AvailableNodes::Nodes &nodes() const { return nodes_; }
+
+  private:
+    std::set<uint64_t> unreachable_;
+    AvailableNodes::Nodes nodes_;
+};
+
+}  // namespace motet

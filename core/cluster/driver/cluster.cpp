@@ -1,0 +1,378 @@
+#include "core/cluster/driver/cluster.h"
+
+#include <algorithm>
+
+#include "core/base/overloaded.h"
+#include "core/cluster/driver/seed_check.h"
+#include "core/cluster/state/event_body.h"
+#include "core/local/actor/path.h"
+
+namespace motet {
+
+// The actor that receives packets and ticks.
+class Cluster::Daemon final : public Behavior {
+  public:
+    explicit Daemon(Ptr<Cluster> cluster) : cluster_(std::move(cluster)) {}
+
+    Code receive(Context &, const Envelope &envelope) override {
+        if (envelope.type() == types::cluster_tick) {
+            cluster_->feed([this](Membership &machine, Now now) MOTET_REQUIRES(cluster_->mutex_) {
+                cluster_->timer_.arrived();
+                machine.on_timer(now);
+            });
+            return Code::OK;
+        }
+        const bool is_packet = envelope.type() == types::cluster_packet && envelope.sender();
+        const std::optional<Address> from = is_packet ? node_in(envelope.sender()->path()) : std::nullopt;
+        if (!from) {
+            return Code::UNHANDLED;
+        }
+        cluster_->feed([&](Membership &machine, Now now) { machine.on_packet(now, *from, envelope.payload()); });
+        return Code::OK;
+    }
+
+  private:
+    Ptr<Cluster> cluster_;
+};
+
+static std::string lease_name(const System &system) {
+    const std::string name = system.config().text("cluster.downing.lease-name");
+    return name.empty() ? system.name() + "-split-brain-resolver" : name;
+}
+
+Cluster::Cluster(Ptr<System> system, ClusterSettings settings, ClusterHooks hooks)
+    : system_(std::move(system)), hooks_(std::move(hooks)), self_{system_->address(), system_->uid()},
+      lease_(system_, lease_name(*system_), self_.address.text() + "#" + std::to_string(self_.uid)),
+      lookup_(make_counted<Lookup>(system_)), packets_(system_),
+      machine_(self_, std::move(settings), Random::keyed(system_->uid(), 1)), readiness_(machine_),
+      timer_(system_, types::cluster_tick) {}
+
+Result<Ptr<Cluster>> Cluster::create(Ptr<System> system, ClusterHooks hooks) {
+    Result<ClusterSettings> settings = ClusterSettings::from(system->config());
+    if (!settings.ok()) {
+        return std::move(settings.status());
+    }
+    if (Status status = settings.value().check(system->address()); !status.ok()) {
+        return status;
+    }
+    for (const Address &seed : settings.value().seeds) {
+        if (Status status = check_seed(*system, seed); !status.ok()) {
+            return Status(status.code(), "cluster.seed-nodes: " + status.message());
+        }
+    }
+    auto cluster = Ptr<Cluster>::adopt(new Cluster(system, std::move(settings.value()), std::move(hooks)));
+    if (const Config &config = system->config(); config.text("cluster.discovery.method") == "dns") {
+        const auto port = static_cast<uint16_t>(config.integer("cluster.discovery.port"));
+        (void)cluster->set_discovery(
+            Ptr<Discovery>::adopt(new DnsDiscovery(system->name(), config.text("cluster.discovery.dns-name"), port)));
+    }
+    auto props = make_counted<Props>();
+    props->dispatcher = "internal";
+    props->make_behavior = [cluster](Context &) -> Result<std::unique_ptr<Behavior>> {
+        return std::unique_ptr<Behavior>(new Daemon(cluster));
+    };
+    Result<Ptr<Cell>> daemon = system->spawn(*system->guardians().system(), Ptr<const Props>(props), "cluster");
+    if (!daemon.ok()) {
+        return std::move(daemon.status());
+    }
+    cluster->daemon_ = std::move(daemon.value());
+    system->events().set_subscribe_hook(types::cluster_state, [cluster](const Ref &subscriber, TypeRange events) {
+        cluster->send_initial_events(subscriber, events, false);
+    });
+    return cluster;
+}
+
+void Cluster::start() {
+    feed([](Membership &machine, Now now) { machine.start(now); });
+}
+
+template <typename Input> void Cluster::feed(Input input) {
+    std::unique_lock lock(mutex_);
+    if (stopped_) {
+        return;
+    }
+    machine_.set_acts(acts_.load(std::memory_order_relaxed) > 0);
+    const Now now = system_->clock().now();
+    input(machine_, now);
+    fence_.publish(machine_.fence());  // before any packet: a leave notice may report that this node stopped acting
+    bool moved = false;
+    for (Effect &effect : machine_.take_effects()) {
+        readiness_.on_effect(effect);
+        changed_.notify_all();
+        if (const auto *emitted = std::get_if<EmitEvent>(&effect)) {
+            if (std::optional<WriteLog> line = event_log_.line_for(emitted->event, machine_.state(), now.mono)) {
+                work_.emplace_back(Effect(std::move(*line)));
+            }
+            moved = available_.update(emitted->event) || moved;
+        }
+        work_.emplace_back(std::move(effect));
+    }
+    if (moved) {  // routers know it before subscribers, and before other nodes know that this one has seen the change
+        system_->available_nodes().set(available_.nodes());
+    }
+    if (readiness_.update(now.mono, fence() != 0)) {
+        work_.emplace_back(Rise{});
+    }
+    timer_.set(daemon_, machine_.next_deadline());
+    carry_out_all(lock);
+}
+
+std::string Cluster::hindrance() const {
+    const std::lock_guard lock(mutex_);
+    return machine_.hindrance(system_->clock().now());
+}
+
+Result<Nanos> Cluster::takeover_wait(uint64_t uid) const {
+    const std::lock_guard lock(mutex_);
+    return stopped_ ? Status(Code::CLOSED, "the system is closed")
+                    : machine_.takeover_wait(system_->clock().now(), uid);
+}
+
+void Cluster::set_successor_search(FindSuccessors find) {
+    const std::lock_guard lock(mutex_);
+    machine_.set_successor_search(find);
+}
+
+StateVersion Cluster::version() const {
+    const std::lock_guard lock(mutex_);
+    return machine_.state().version();
+}
+
+void Cluster::carry_out_all(std::unique_lock<std::mutex> &lock) {
+    if (working_) {
+        return;
+    }
+    working_ = true;
+    while (!work_.empty()) {
+        Work next = std::move(work_.front());
+        work_.pop_front();
+        lock.unlock();
+        std::visit(Overloaded{
+                       [this](Effect &effect) { carry_out(effect); },
+                       [this](const InitialEvents &initial) { deliver(initial); },
+                       [this](const Rise &) { milestones_.pass(Milestone::up); },
+                   },
+                   next);
+        lock.lock();
+    }
+    working_ = false;
+    changed_.notify_all();
+}
+
+void Cluster::carry_out(Effect &effect) {
+    std::visit(Overloaded{
+                   [this](const SendPacket &packet) { packets_.send(packet.to, packet.bytes, daemon_.get()); },
+                   [this](const EmitEvent &emitted) { emit(emitted.event); },
+                   [this](const WriteLog &line) { system_->log().log(line.level, line.text); },
+                   [this](const LookUp &) { look_up(); },
+                   [this](const AskForSigns &silent) {
+                       if (hooks_.last_received) {
+                           hooks_.last_received(
+                               silent.member, [self = Ptr<Cluster>(this), uid = silent.member.uid](Nanos at) {
+                                   self->feed([&](Membership &machine, Now) { machine.on_traffic(uid, at); });
+                               });
+                       }
+                   },
+                   [this](const AcquireLease &) {
+                       lease_.acquire([self = Ptr<Cluster>(this)](bool granted) {
+                           self->feed([&](Membership &machine, Now now) { machine.on_lease(now, granted); });
+                       });
+                   },
+                   [this](const ReleaseLease &) { lease_.release(); },
+                   [this](const BeginExit &) {
+                       milestones_.pass(Milestone::leaving);
+                       milestones_.pass(Milestone::exiting);
+                       if (hooks_.exiting) {
+                           hooks_.exiting();
+                       }
+                   },
+                   [this](const GiveUpJoining &given_up) {
+                       if (hooks_.gave_up) {
+                           hooks_.gave_up(given_up.incompatible);
+                       }
+                   },
+                   [this](const EndMembership &ended) { end(ended.downed); },
+                   [this](const NotifyModules &) { system_->events().publish(types::check, {}); },
+                   [this](const ReportDeath &death) {
+                       if (hooks_.dead) {
+                           hooks_.dead(death.member);
+                       }
+                   },
+               },
+               effect);
+}
+
+void Cluster::end(bool downed) {
+    system_->log().info(downed ? "this node was declared down and is no longer a member"
+                               : "this node has left the cluster");
+    for (const Milestone passed : {Milestone::leaving, Milestone::exiting, Milestone::ended, Milestone::removed}) {
+        milestones_.pass(passed);
+    }
+    if (hooks_.ended) {
+        hooks_.ended(downed);
+    }
+}
+
+void Cluster::emit(const ClusterEvent &event) {
+    const bool other = event.of_member() && !(event.member.node == self_);
+    if (other && event.kind == ClusterEvent::Kind::member_removed) {
+        packets_.forget(event.member.node.address);
+        if (hooks_.member) {
+            hooks_.member(event.member.node, false);
+        }
+        if (hooks_.node_lost) {
+            hooks_.node_lost(event.member.node, event.previous == MemberStatus::exiting);
+        }
+    } else if (other && !event.previous && hooks_.member) {
+        hooks_.member(event.member.node, true);
+    }
+    system_->events().publish(type_of(event.kind), encode_event(event));
+    if (event.kind == ClusterEvent::Kind::member_left && event.member.node == self_) {
+        milestones_.pass(Milestone::leaving);
+    }
+}
+
+void Cluster::give_lease_back(std::function<void()> done) {
+    const std::vector<Member> members = snapshot().members;
+    const bool last = std::all_of(members.begin(), members.end(),
+                                  [this](const Member &member) { return member.node == self_ || member.gone(); });
+    if (last && lease_.holds()) {
+        lease_.release(std::move(done));
+    } else {
+        done();
+    }
+}
+
+void Cluster::look_up() {
+    lookup_->ask([self = Ptr<Cluster>(this)](std::vector<Address> found) {
+        for (Address &address : found) {
+            if (self->system_->is_own(address)) {
+                address = self->self_.address;
+            }
+        }
+        self->feed([&](Membership &machine, Now now) { machine.discovered(now, std::move(found)); });
+    });
+}
+
+void Cluster::send_initial_events(const Ref &subscriber, TypeRange events, bool as_events) {
+    std::unique_lock lock(mutex_);
+    if (stopped_) {
+        return;
+    }
+    const ClusterSnapshot snapshot = machine_.snapshot(system_->clock().now());
+    work_.emplace_back(InitialEvents{subscriber, events,
+                                     as_events ? encode_events(events_leading_to(snapshot))
+                                               : EncodedEvents{{types::cluster_state, encode_state(snapshot)}}});
+    carry_out_all(lock);
+}
+
+void Cluster::deliver(const InitialEvents &initial) {
+    for (const auto &[type, body] : initial.messages) {
+        Envelope *envelope = Envelope::make(type, body, nullptr, {});
+        if (!envelope) {
+            return;  // the later events make no sense without the earlier ones
+        }
+        initial.subscriber->deliver(envelope);
+    }
+    system_->events().admit(initial.events, *initial.subscriber);
+}
+
+void Cluster::subscribe_with_events(const ActorRef &subscriber) {
+    send_initial_events(hold(&subscriber), {types::cluster_state, types::cluster_shutting_down}, true);
+}
+
+template <typename Command> Status Cluster::command(Command run) {
+    Status status(Code::CLOSED, "the system is closed");
+    feed([&](Membership &machine, Now now) MOTET_REQUIRES(mutex_) { status = run(machine, now); });
+    return status;
+}
+
+Status Cluster::join(const std::vector<Address> &seeds) {
+    for (const Address &seed : seeds) {
+        if (Status named = check_seed(*system_, seed); !named.ok()) {
+            return named;
+        }
+    }
+    if (Status resolves = check_any_resolves(seeds); !resolves.ok()) {
+        return resolves;
+    }
+    return command([&](Membership &machine, Now now) MOTET_REQUIRES(mutex_) {
+        Status status = machine.join(now, seeds);
+        if (status.ok()) {
+            readiness_.on_join();
+        }
+        return status;
+    });
+}
+
+Status Cluster::leave(const Address &address) {
+    return command([&](Membership &machine, Now now) { return machine.leave(now, address); });
+}
+
+Status Cluster::down(const Address &address) {
+    return command([&](Membership &machine, Now now) { return machine.down(now, address); });
+}
+
+Status Cluster::confirm_dead(const UniqueAddress &instance) {
+    return command([&](Membership &machine, Now now) { return machine.confirm_dead(now, instance); });
+}
+
+Status Cluster::set_data(const std::string &key, std::optional<std::string> value) {
+    return command([&](Membership &machine, Now now) { return machine.set_data(now, key, std::move(value)); });
+}
+
+Status Cluster::update_reserved_data(const std::string &key, const DataUpdate &update) {
+    return command([&](Membership &machine, Now now) { return machine.update_reserved_data(now, key, update); });
+}
+
+Status Cluster::prepare_for_shutdown() {
+    return command([](Membership &machine, Now now) { return machine.prepare_for_shutdown(now); });
+}
+
+void Cluster::refused(const Address &by, Code code, const std::string &reason) {
+    feed([&](Membership &machine, Now now) { machine.on_refused(now, by, code, reason); });
+}
+
+Status Cluster::wait_up(Nanos timeout) {
+    std::unique_lock lock(mutex_);
+    system_->await(lock, changed_, timeout,
+                   [this]() MOTET_REQUIRES(mutex_) { return readiness_.outcome(stopped_).has_value(); });
+    if (std::optional<Status> outcome = readiness_.outcome(stopped_)) {
+        return std::move(*outcome);
+    }
+    return Status(Code::TIMEOUT, "this node was not up after " + std::to_string(timeout / kMillisecond) + " ms");
+}
+
+ClusterSnapshot Cluster::snapshot() const {
+    const Now now = system_->clock().now();
+    std::lock_guard lock(mutex_);
+    return machine_.snapshot(now);
+}
+
+double Cluster::phi(const UniqueAddress &node) const {
+    const Now now = system_->clock().now();
+    std::lock_guard lock(mutex_);
+    return machine_.phi(node.uid, now);
+}
+
+void Cluster::confirm_exit() {
+    feed([](Membership &machine, Now now) { machine.confirm_exit(now); });
+}
+
+void Cluster::stop() {
+    system_->events().set_subscribe_hook(types::cluster_state, {});
+    lease_.close();
+    lookup_->close();
+    milestones_.pass(Milestone::removed);
+    std::unique_lock lock(mutex_);
+    changed_.wait(lock, [this]() MOTET_REQUIRES(mutex_) { return !working_; });
+    stopped_ = true;
+    fence_.close();
+    timer_.cancel();
+    changed_.notify_all();
+    milestones_.close();
+    packets_.clear();
+    daemon_ = nullptr;  // the actor holds a reference to this object
+}
+
+}  // namespace motet

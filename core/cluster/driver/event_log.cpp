@@ -1,0 +1,29 @@
+#include "core/cluster/driver/event_log.h"
+
+#include <utility>
+
+#include "core/cluster/state/reachability.h"
+
+namespace motet {
+
+std::optional<WriteLog> EventLog::line_for(const ClusterEvent &event, const State &state, Nanos now) {
+    std::string text = in_words(event);
+    if (text.empty() || (event.member.uid() == state.self() && event.kind != ClusterEvent::Kind::member_up)) {
+        return std::nullopt;
+    }
+    const bool unreachable = event.kind == ClusterEvent::Kind::member_unreachable;
+    const bool bad = unreachable || event.kind == ClusterEvent::Kind::member_downed;
+    const std::optional<std::string> addition = (bad ? problem_lines_ : routine_lines_).admit(now);
+    if (!addition) {
+        return std::nullopt;
+    }
+    if (unreachable) {
+        const char *separator = " for ";
+        for (const uint64_t observer : unrefuted_suspecters_of(event.member.uid(), state)) {
+            text += std::exchange(separator, ", ") + state.find(observer)->node.address.text();
+        }
+    }
+    return WriteLog{bad ? LogLevel::warning : LogLevel::info, text + *addition};
+}
+
+}  // namespace motet

@@ -1,0 +1,118 @@
+#include "core/cluster/membership/admission.h"
+
+#include "core/cluster/membership/gossip.h"
+
+namespace motet {
+
+static std::string protocol_mismatch(uint32_t theirs) {
+    return "it speaks version " + std::to_string(theirs) + " of the cluster protocol, not " +
+           std::to_string(kClusterProtocol);
+}
+
+bool Admission::check_hello(Now now, const Packet &packet, const Address &from, const Hello &hello) {
+    const std::string &system = node_.self().address.system;
+    if (hello.system != system) {
+        refuse(now, packet, from, Code::JOIN_REFUSED, "its system is called " + hello.system + ", not " + system);
+        return false;
+    }
+    if (hello.protocol != kClusterProtocol) {
+        refuse(now, packet, from, Code::VERSION_MISMATCH, protocol_mismatch(hello.protocol));
+        return false;
+    }
+    return true;
+}
+
+void Admission::on_join(Now now, const Packet &packet, const Address &from, const Join &join) {
+    if (!node_.own()) {
+        node_.send(from, packet.from, Offer{false, node_.cluster()});
+        return;
+    }
+    if (join.protocol != kClusterProtocol) {
+        refuse(now, packet, from, Code::VERSION_MISMATCH, protocol_mismatch(join.protocol));
+        return;
+    }
+    if (Status status = check(join.joiner, from); !status.ok()) {
+        refuse(now, packet, from, status.code(), status.message());
+        return;
+    }
+    if (!node_.state().find(packet.from) && !check_configuration(now, packet, from, join)) {
+        return;
+    }
+    add(now, join.joiner);
+    node_.send(from, packet.from,
+               compose_welcome(node_.state(), node_.cluster(), packet.from, takeover_.may_still_act(now)));
+}
+
+Status Admission::check(const Member &joiner, const Address &from) const {
+    const State &state = node_.state();
+    if (!(joiner.node.address == from)) {
+        return Status(Code::JOIN_REFUSED,
+                      "it calls itself " + joiner.node.address.text() + " but speaks from " + from.text());
+    }
+    const Member *known = state.find(joiner.uid());
+    if (state.was_removed(joiner.uid()) || (known && known->gone())) {
+        return Status(Code::QUARANTINED, "this instance of it was declared down or has left; it must be restarted");
+    }
+    if (!known && is_ending(state.members())) {
+        return Status(Code::JOIN_REFUSED, "the whole cluster prepares for its shutdown");
+    }
+    if (!known && state.members().size() >= kMaxMembers) {
+        return Status(Code::JOIN_REFUSED, "the cluster has " + std::to_string(kMaxMembers) + " members, the limit");
+    }
+    return {};
+}
+
+bool Admission::check_configuration(Now now, const Packet &packet, const Address &from, const Join &join) {
+    const Difference differs = difference(join.requirements, node_.settings().requirements);
+    if (!differs.fatal.empty()) {
+        refuse(now, packet, from, Code::INCOMPATIBLE, "its configuration does not fit: " + differs.fatal);
+        return false;
+    }
+    if (!differs.logged.empty()) {
+        warn(now, "the configuration of " + from.text() + " differs: " + differs.logged);
+        node_.send(from, packet.from, Offer{true, node_.cluster(), differs.logged});
+    }
+    return true;
+}
+
+void Admission::add(Now now, const Member &joiner) {
+    if (node_.state().find(joiner.uid())) {
+        return;
+    }
+    replace_previous_instance(now, joiner.node);
+    Member member;
+    member.node = joiner.node;
+    member.roles = joiner.roles;
+    member.version = joiner.version;
+    member.data = joiner.data;
+    member.observed = joiner.observed;
+    node_.state().apply(member, now.mono);
+}
+
+// The previous instance was on this side of a split if no other side can have decided anything yet.
+void Admission::replace_previous_instance(Now now, const UniqueAddress &node) {
+    const bool was_here = takeover_.is_up_to_date(now);
+    if (const Member *before = node_.state().living_at(node.address, node.uid)) {
+        Member downed = *before;
+        downed.status = MemberStatus::down;
+        downed.vote = std::max(downed.vote, was_here ? Vote::successor : Vote::expired);
+        node_.state().apply(downed, now.mono);
+    }
+}
+
+void Admission::warn(Now now, const std::string &text) {
+    if (const std::optional<std::string> more = differences_logged_.admit(now.mono)) {
+        node_.log(LogLevel::warning, text + *more);
+    }
+}
+
+void Admission::refuse(Now now, const Packet &packet, const Address &from, Code code, const std::string &reason) {
+    const std::string text = from.text() + " may not join: " + reason;
+    if (const std::optional<std::string> more = refusals_logged_.admit(now.mono)) {
+        node_.log(LogLevel::warning, text + *more);
+        node_.report_refusal(from, code, text);
+    }
+    node_.send(from, packet.from, Refusal{code, reason});
+}
+
+}  // namespace motet

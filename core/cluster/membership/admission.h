@@ -1,0 +1,38 @@
+// Admission decides which nodes may join the cluster of this node, and adds them.
+// Knows: the rules. Must never know: how this node itself has joined.
+#pragma once
+
+#include "core/base/log_restraint.h"
+#include "core/cluster/membership/takeover.h"
+
+namespace motet {
+
+class Admission {
+  public:
+    Admission(LocalNode &node, const Takeover &takeover) : node_(node), takeover_(takeover) {}
+
+    // Returns whether a node can belong to the same cluster at all. If not, sends it a refusal.
+    bool check_hello(Now now, const Packet &packet, const Address &from, const Hello &hello);
+
+    // Admits the node, or refuses it.
+    void on_join(Now now, const Packet &packet, const Address &from, const Join &join);
+
+    // A new instance at an address proves that the previous one has ended: declares that one down.
+    void replace_previous_instance(Now now, const UniqueAddress &node);
+
+    // Logs a difference to another node, which may occur again and again.
+    void warn(Now now, const std::string &text);
+
+  private:
+    Status check(const Member &joiner, const Address &from) const;
+    bool check_configuration(Now now, const Packet &packet, const Address &from, const Join &join);
+    void add(Now now, const Member &joiner);
+    void refuse(Now now, const Packet &packet, const Address &from, Code code, const std::string &reason);
+
+    LocalNode &node_;
+    const Takeover &takeover_;
+    LogRestraint refusals_logged_{10, 60 * kSecond};
+    LogRestraint differences_logged_{10, 60 * kSecond};
+};
+
+}  // namespace motet

@@ -1,0 +1,103 @@
+#include "core/cluster/membership/cluster_merge.h"
+
+#include "core/cluster/membership/gossip.h"
+
+namespace motet {
+
+namespace {
+
+bool is_older(const Claim &one, const Claim &other) {
+    return one.cluster != other.cluster ? one.cluster < other.cluster : older(one.oldest, other.oldest);
+}
+
+}  // namespace
+
+std::string describe_other_cluster(const Id128 &cluster) { return "it belongs to another cluster, " + cluster.text(); }
+
+// Returns nothing until a member is Up.
+std::optional<Claim> ClusterMerge::own_claim() const {
+    const View view = node_.view();
+    const Member *oldest = nullptr;
+    for (const MemberRef &member : view.state.members()) {
+        if (member->full() && view.reachable(member->uid()) && (!oldest || older(*member, *oldest))) {
+            oldest = member.get();
+        }
+    }
+    if (!oldest) {
+        return std::nullopt;
+    }
+    Claim claim{node_.cluster(), *oldest};
+    claim.oldest.suspicions.clear();
+    return claim;
+}
+
+void ClusterMerge::send_claim(const Packet &packet, const Address &from) {
+    if (const std::optional<Claim> own = own_claim()) {
+        node_.send(from, packet.from, *own);
+    }
+}
+
+void ClusterMerge::on_foreign_hello(Now now, const Packet &packet, const Address &from, const Hello &hello) {
+    node_.ignore(now, IgnoredPackets::Reason::other_cluster, from, describe_other_cluster(hello.cluster));
+    if (seeds_.are_shared_with(from, hello.seeds)) {
+        send_claim(packet, from);
+    }
+}
+
+bool ClusterMerge::check_gossip(Now now, const Packet &packet, const Address &from, const Gossip &gossip) {
+    const State &state = node_.state();
+    if (!(gossip.cluster == node_.cluster())) {
+        node_.ignore(now, IgnoredPackets::Reason::other_cluster, from, describe_other_cluster(gossip.cluster));
+        node_.send(from, packet.from, seeds_.hello(now));  // it wrongly counts this node as a member
+        return false;
+    }
+    if (state.find(packet.from)) {
+        return true;
+    }
+    node_.ignore(now, IgnoredPackets::Reason::not_a_member, from, "it is no longer a member of this cluster");
+    const bool removed = state.was_removed(packet.from);
+    const std::optional<Member> own = member_in(gossip, node_.self().uid);
+    if (removed && gossip.answers == 0) {
+        node_.send(from, packet.from, compose_tombstone(state, node_.cluster(), packet.from));
+    } else if (own && own->removed() && (removed || takeover_.fence().valid_until() > now.mono)) {
+        send_claim(packet, from);  // another side, which may have no members left that this one knows
+    } else if (!removed) {         // the member that admitted it may have ended before any gossip: invite it again
+        node_.send(from, packet.from, seeds_.hello(now));
+    }
+    return false;
+}
+
+void ClusterMerge::on_claim(Now now, const Packet &packet, const Address &from, const Claim &theirs) {
+    constexpr Nanos kStands = 10 * kSecond;
+    const std::optional<Claim> own = own_claim();
+    const State &state = node_.state();
+    if (!own || state.find(theirs.oldest.uid())) {
+        return;
+    }
+    if (own->oldest.uid() != node_.self().uid) {
+        if (!state.find(packet.from)) {  // else two members would send it back and forth until they agree
+            node_.send(own->oldest.uid(), theirs);
+        }
+        return;
+    }
+    const bool is_from_oldest = packet.from == theirs.oldest.uid() && from == theirs.oldest.node.address;
+    const bool stays = is_older(*own, theirs);
+    if (stays || !is_from_oldest) {
+        node_.send(theirs.oldest.node.address, theirs.oldest.uid(), *own);
+    }
+    const std::string met =
+        "cluster " + theirs.cluster.text() + " of " + theirs.oldest.node.address.text() +
+        (theirs.cluster == node_.cluster() ? ", a side of this one: each has removed the other" : "");
+    if (!node_.settings().downing.merge) {
+        node_.ignore(now, IgnoredPackets::Reason::other_cluster, from,
+                     met + "; restart the nodes of one of them, or set cluster.downing.merge");
+    } else if (stays) {
+        claimed_at_ = now.mono;
+    } else if (is_from_oldest && (!claimed_at_ || now.mono - *claimed_at_ >= kStands)) {
+        std::vector<uint64_t> all = state.members().uids();
+        std::erase_if(all, [&state](uint64_t uid) { return state.find(uid)->gone(); });
+        downing_.declare_down(now, all, "found an older one, " + met);
+    }
+}
+
+}  // namespace motet

@@ -1,0 +1,42 @@
+// ClusterMerge unites clusters that have met: two that were founded apart, or two sides of one that have removed each
+// other.
+//
+// The oldest member of each side represents it. When the two have found each other, the older side claims to stay, and
+// the younger side declares itself down. The older side is the one founded earlier, or else the one with the older
+// member. The nodes of the younger side join the older one when they are started again. A side that has recently
+// claimed to stay does not yield: its oldest member may have just left, and one side must survive.
+//
+// Knows: which side is the older one. Must never know: how the two clusters came about.
+#pragma once
+
+#include "core/cluster/membership/downing_actions.h"
+#include "core/cluster/membership/seeds.h"
+
+namespace motet {
+
+std::string describe_other_cluster(const Id128 &cluster);
+
+class ClusterMerge {
+  public:
+    ClusterMerge(LocalNode &node, const Takeover &takeover, const Seeds &seeds, DowningActions &downing)
+        : node_(node), takeover_(takeover), seeds_(seeds), downing_(downing) {}
+
+    // Handles a packet with which a node of another cluster contacts this node.
+    void on_foreign_hello(Now now, const Packet &packet, const Address &from, const Hello &hello);
+    // Returns whether gossip comes from a member of this cluster. If not, notifies the sender of its status here.
+    // REQUIRES: this node is a member.
+    bool check_gossip(Now now, const Packet &packet, const Address &from, const Gossip &gossip);
+    void on_claim(Now now, const Packet &packet, const Address &from, const Claim &theirs);
+
+  private:
+    std::optional<Claim> own_claim() const;
+    void send_claim(const Packet &packet, const Address &from);
+
+    LocalNode &node_;
+    const Takeover &takeover_;
+    const Seeds &seeds_;
+    DowningActions &downing_;
+    std::optional<Nanos> claimed_at_;  // when this side last claimed to stay
+};
+
+}  // namespace motet

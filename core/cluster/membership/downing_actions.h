@@ -1,0 +1,44 @@
+// DowningActions declare members down: those that the split brain resolver chooses, and those that a user or another
+// part names.
+// Knows: the resolver, the lease. Must never know: how the lease is kept.
+#pragma once
+
+#include <string>
+
+#include "core/cluster/downing/resolver.h"
+#include "core/cluster/membership/gossip_scheduler.h"
+
+namespace motet {
+
+class DowningActions {
+  public:
+    DowningActions(LocalNode &node, GossipScheduler &gossip)
+        : node_(node), gossip_(gossip), resolver_(node.settings().downing, node.settings().monitor.interval,
+                                                  node.settings().monitor.phi.acceptable_pause) {}
+
+    // Resolves a split, if there is one. Call it often. found: the view with all unreachable members, also those that
+    // are held back. misses_any: whether a member is silent that is not found yet.
+    void run(Now now, const View &found, bool misses_any);
+    // Whether this node holds the lease now, after AcquireLease.
+    void on_lease(Now now, const View &found, bool granted);
+
+    void declare_down(Now now, const std::vector<uint64_t> &uids, const std::string &why);
+
+    void on_packet_from(uint64_t uid, Now now) { resolver_.on_packet_from(now.mono, uid); }
+    // A node refuses this one. If it is a member here, its side has removed this node.
+    void on_refused(const Address &by, Code code);
+    // This node was paused, and has no valid view until the given time.
+    void restart(Nanos until) { resolver_.restart(until); }
+
+    // The members that seem reachable, but have not confirmed the present state for long.
+    const std::set<uint64_t> &silent() const { return resolver_.silent(); }
+
+  private:
+    void carry_out(Now now, const SplitBrainResolver::Step &step);
+
+    LocalNode &node_;
+    GossipScheduler &gossip_;
+    SplitBrainResolver resolver_;
+};
+
+}  // namespace motet

@@ -1,0 +1,54 @@
+// Effects are what the membership machine wants its driver to do, in their order.
+// Knows: the content of each effect. Must never know: how the driver carries it out.
+#pragma once
+
+#include <string>
+#include <variant>
+
+#include "core/base/log.h"
+#include "core/cluster/state/codec.h"
+#include "core/cluster/state/events.h"
+
+namespace motet {
+
+struct SendPacket {
+    Address to;
+    PacketBytes bytes;
+};
+struct EmitEvent {
+    ClusterEvent event;
+};
+struct WriteLog {
+    LogLevel level;
+    std::string text;
+};
+// Ask the discovery. Its answer goes to Membership::discovered().
+struct LookUp {};
+// A member has been silent for a while. Ask the transport when it last received anything from that member. The answer
+// goes to Membership::on_traffic().
+struct AskForSigns {
+    UniqueAddress member;
+};
+// Ask for the lease, or return it. The answer to the first goes to Membership::on_lease().
+struct AcquireLease {};
+struct ReleaseLease {};
+// The node is Exiting. It stays a member until Membership::confirm_exit().
+struct BeginExit {};
+// The time allowed for joining has passed, or this node's configuration fits no cluster that it could join.
+struct GiveUpJoining {
+    bool incompatible;
+};
+// The node is no longer a member: it left, or it was declared down. The machine does nothing from now on.
+struct EndMembership {
+    bool downed;
+};
+// The reserved data of a member have changed. The modules that read them must look again.
+struct NotifyModules {};
+// The process of a member has certainly ended, and its actors with it.
+struct ReportDeath {
+    UniqueAddress member;
+};
+using Effect = std::variant<SendPacket, EmitEvent, WriteLog, LookUp, AskForSigns, AcquireLease, ReleaseLease, BeginExit,
+                            GiveUpJoining, EndMembership, NotifyModules, ReportDeath>;
+
+}  // namespace motet

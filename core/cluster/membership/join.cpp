@@ -1,0 +1,186 @@
+#include "core/cluster/membership/join.h"
+
+#include <algorithm>
+#include <iterator>
+
+namespace motet {
+
+namespace {
+
+constexpr Nanos kPatience = 10 * kSecond;
+constexpr size_t kMostAskers = 1'000;  // nodes notified when a cluster is founded; others ask again
+constexpr Nanos kBetweenComplaints = 60 * kSecond;
+
+}  // namespace
+
+void JoinProcess::start(const Address &self, const std::vector<Address> &seeds, Now now) {
+    contacts_.clear();
+    for (const Address &seed : seeds) {
+        if (!(seed == self) && !is_contact(seed)) {
+            contacts_.push_back(seed);
+        }
+    }
+    without_cluster_.clear();
+    asked_by_.clear();
+    refused_by_.clear();
+    may_found_ = !seeds.empty() && seeds.front() == self;
+    discovers_ = false;
+    phase_ = seeds.empty() ? Phase::idle : Phase::looking;
+    started_ = found_from_ = next_attempt_ = now.mono;
+    next_complaint_ = now.mono + kPatience;
+}
+
+void JoinProcess::start_discovery(Now now) {
+    contacts_.clear();
+    without_cluster_.clear();
+    asked_by_.clear();
+    refused_by_.clear();
+    may_found_ = false;
+    discovers_ = true;
+    phase_ = Phase::looking;
+    started_ = next_attempt_ = next_look_up_ = now.mono;
+    next_complaint_ = now.mono + kPatience;
+}
+
+void JoinProcess::discovered(const Address &self, std::vector<Address> found, Now now) {
+    if (!discovers_ || phase_ != Phase::looking) {
+        return;
+    }
+    std::sort(found.begin(), found.end());
+    found.erase(std::unique(found.begin(), found.end()), found.end());
+    const bool first = !found.empty() && found.front() == self && found.size() >= settings_.required_contacts;
+    if (first && !may_found_) {
+        found_from_ = now.mono;
+    }
+    may_found_ = first;
+    std::erase(found, self);
+    std::erase_if(without_cluster_, [&](const Address &address) {
+        return std::find(found.begin(), found.end(), address) == found.end();
+    });
+    contacts_ = std::move(found);
+}
+
+JoinProcess::Step JoinProcess::step(Now now) {
+    Step step;
+    if (phase_ == Phase::asking && now.mono - asked_ >= settings_.join_timeout) {
+        phase_ = Phase::looking;
+        next_attempt_ = now.mono;
+    }
+    if (!refused_by_.empty() && now.mono >= forgives_at_) {
+        refused_by_.clear();
+        found_from_ = now.mono;
+    }
+    const Nanos waited = now.mono - found_from_;
+    const bool all_answered = without_cluster_.size() == contacts_.size();
+    // A discovered address proves nothing: the network of this node may not reach the others yet, which have a cluster.
+    const bool enough_answered = !discovers_ || without_cluster_.size() + 1 >= settings_.required_contacts;
+    // A node that was refused by a cluster must not found another one beside it.
+    if (phase_ == Phase::looking && may_found_ && refused_by_.empty() && waited >= settings_.listening &&
+        enough_answered && (all_answered || waited >= settings_.seed_timeout)) {
+        phase_ = Phase::idle;
+        step.found = true;
+        step.hello.assign(asked_by_.begin(), asked_by_.end());
+        return step;
+    }
+    if (active() && settings_.give_up > 0 && now.mono - started_ >= settings_.give_up) {
+        step.given_up = true;
+        return step;
+    }
+    if (active() && now.mono >= next_complaint_) {
+        next_complaint_ = now.mono + kBetweenComplaints;
+        step.takes_long = true;
+    }
+    if (discovers_ && phase_ == Phase::looking && now.mono >= next_look_up_) {
+        next_look_up_ = now.mono + settings_.discovery_interval;
+        step.look_up = true;
+    }
+    if (!active() || now.mono < next_attempt_) {
+        return step;
+    }
+    next_attempt_ = now.mono + settings_.retry_interval;
+    if (phase_ == Phase::looking) {
+        std::copy_if(contacts_.begin(), contacts_.end(), std::back_inserter(step.hello),
+                     [this](const Address &contact) { return !refused_by_.contains(contact); });
+    } else {
+        step.join = contact_;
+    }
+    return step;
+}
+
+std::string JoinProcess::situation() const {
+    std::string text;
+    for (const Address &contact : contacts_) {
+        text += (text.empty() ? "" : ", ") + contact.text() +
+                (awaits(contact)                        ? " has a cluster but has not admitted it"
+                 : refused_by_.count(contact) != 0      ? " has refused it"
+                 : without_cluster_.count(contact) != 0 ? " has no cluster"
+                                                        : " does not answer");
+    }
+    return text.empty() ? "no node is left to ask" : text;
+}
+
+bool JoinProcess::is_contact(const Address &address) const {
+    return std::find(contacts_.begin(), contacts_.end(), address) != contacts_.end();
+}
+
+void JoinProcess::asked(const Address &by) {
+    if (phase_ == Phase::looking && may_found_ && asked_by_.size() < kMostAskers) {
+        asked_by_.insert(by);
+    }
+}
+
+void JoinProcess::has_none(const Address &from) {
+    if (phase_ == Phase::looking && is_contact(from)) {
+        without_cluster_.insert(from);
+    }
+}
+
+void JoinProcess::offered(const Address &from, bool cut_off, Now now) {
+    if (phase_ != Phase::looking || !is_contact(from) || refused_by_.contains(from)) {
+        return;
+    }
+    without_cluster_.erase(from);
+    if (cut_off && now.mono - started_ < settings_.seed_timeout / 2) {
+        return;
+    }
+    phase_ = Phase::asking;
+    contact_ = from;
+    asked_ = now.mono;
+    next_attempt_ = now.mono;
+}
+
+void JoinProcess::invited(const Address &from, bool cut_off, Now now) {
+    if (phase_ == Phase::looking && !is_contact(from)) {
+        contacts_.push_back(from);
+    }
+    offered(from, cut_off, now);
+}
+
+void JoinProcess::remembered(const Address &by, Now now) {
+    if (phase_ == Phase::looking && !is_contact(by)) {
+        contacts_.push_back(by);
+        next_attempt_ = now.mono;
+    }
+}
+
+bool JoinProcess::asks(const Address &address) const { return active() && is_contact(address); }
+
+void JoinProcess::refused(const Address &from, Now now) {
+    if (!asks(from)) {
+        return;
+    }
+    refused_by_.insert(from);
+    without_cluster_.erase(from);
+    forgives_at_ = now.mono + settings_.refusal_pause;
+    if (awaits(from)) {
+        phase_ = Phase::looking;
+    }
+}
+
+bool JoinProcess::refused_by_all() const {
+    return phase_ == Phase::looking && !refused_by_.empty() &&
+           std::all_of(contacts_.begin(), contacts_.end(),
+                       [this](const Address &contact) { return refused_by_.contains(contact); });
+}
+
+}  // namespace motet

@@ -1,0 +1,26 @@
+// LeaderActions move the members on while this node is the leader: from Joining to Up, from Leaving to removed.
+// Knows: when this node leads, and when it may act. Must never know: how its changes reach other members.
+#pragma once
+
+#include "core/cluster/membership/local_node.h"
+
+namespace motet {
+
+class LeaderActions {
+  public:
+    explicit LeaderActions(LocalNode &node) : node_(node) {}
+
+    // Does the actions that are due. Call it often. REQUIRES: this node is a member. silent: see DowningActions.
+    void run(Now now, const std::set<uint64_t> &silent);
+
+  private:
+    std::vector<Member> next_actions(Now now, const std::set<uint64_t> &silent);
+    bool has_just_risen(Now now);
+
+    LocalNode &node_;
+    Nanos next_run_ = 0;
+    std::optional<Nanos> risen_at_;       // when this node became Up; kept until all have seen that
+    std::optional<Nanos> blocked_since_;  // by unreachable members
+};
+
+}  // namespace motet

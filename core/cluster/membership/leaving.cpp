@@ -1,0 +1,100 @@
+#include "core/cluster/membership/leaving.h"
+
+#include <utility>
+
+namespace motet {
+
+void Leaving::request(Now now, uint64_t uid) {
+    requested_.insert(uid);
+    Member own = *node_.own();
+    ++own.observed;  // a new state: a member that has seen it is here
+    node_.state().apply(own, now.mono);
+    run(now);
+}
+
+// A leaving member counts for no side of a split. So it waits until all have shown that they are here. If one is
+// missing, the cluster deals with that first, with the vote of the leaving member.
+void Leaving::run(Now now) {
+    if (requested_.empty() || !converged(node_.view())) {
+        return;
+    }
+    for (const uint64_t uid : std::exchange(requested_, {})) {
+        mark_leaving(now, uid);
+        gossip_.send_to({uid});
+    }
+    gossip_.send_to_some(3);
+}
+
+void Leaving::mark_leaving(Now now, uint64_t uid) {
+    const Member *known = node_.state().find(uid);
+    if (known && known->status < MemberStatus::leaving) {
+        Member member = *known;
+        member.status = MemberStatus::leaving;
+        member.vote = Vote::none;
+        node_.state().apply(member, now.mono);
+    }
+}
+
+// The sender has left, even if its change to Leaving has not arrived here.
+void Leaving::on_leave_notice(Now now, const Packet &packet, const LeaveNotice &notice) {
+    mark_leaving(now, packet.from);
+    node_.add_departed(packet.from);
+    if (!notice.acts) {
+        takeover_.add_inactive(packet.from);
+    }
+}
+
+void Leaving::begin_exit_if_due() {
+    if (node_.own()->status == MemberStatus::exiting && !std::exchange(exiting_, true)) {
+        node_.want(BeginExit{});
+    }
+}
+
+void Leaving::confirm_exit(Now now) {
+    mark_leaving(now, node_.self().uid);
+    end(false);
+}
+
+// The last packets carry this node's state to enough members that it is not lost. One goes to a member that this node
+// cannot reach, because that member may still receive it.
+void Leaving::end(bool downed) {
+    if (!node_.state().was_removed(node_.self().uid)) {
+        gossip_.send_to_some(kLeaveFanout);
+        gossip_.send_to_unreachable();
+        send_leave_notice();
+    }
+    node_.end();
+    if (!acts_) {  // else its quorum lease expires, and the others wait for that
+        takeover_.close_fence();
+    }
+    node_.set_unreachable({});
+    ClusterEvent shutting_down{ClusterEvent::Kind::shutting_down};
+    shutting_down.downed = downed;
+    node_.want(EmitEvent{std::move(shutting_down)});
+    if (const Member *own = node_.own()) {
+        Member removed = *own;
+        const MemberStatus previous = own->status;
+        removed.status = MemberStatus::removed;
+        node_.want(EmitEvent{{ClusterEvent::Kind::member_removed, std::move(removed), previous}});
+    }
+    node_.want(EndMembership{downed});
+}
+
+// Receivers: the leader, which waits for the notice; the members that may lead next; and those that continue what only
+// this node did.
+void Leaving::send_leave_notice() {
+    const View view = node_.view();
+    const std::set<uint64_t> successors =
+        find_successors_ ? find_successors_(own_entry_.newcomer(), view.state) : std::set<uint64_t>();
+    size_t notified[2] = {};  // reachable ones, and others
+    for (const Member *member : view.state.by_address()) {
+        const uint64_t uid = member->uid();
+        const bool may_lead = view.state.any_full() ? member->full() : !member->gone();
+        if (uid != view.self && view.departed.count(uid) == 0 &&
+            ((may_lead && ++notified[view.unreachable.count(uid)] <= kLeaveFanout) || successors.contains(uid))) {
+            node_.send(uid, LeaveNotice{acts_});
+        }
+    }
+}
+
+}  // namespace motet

@@ -1,0 +1,54 @@
+// Leaving takes members out of the cluster in good order: others on request, and this node at its end.
+// Knows: which members want to leave, and what they must send to others. Must never know: the tasks before the end.
+#pragma once
+
+#include "core/cluster/membership/gossip_scheduler.h"
+#include "core/cluster/membership/own_entry.h"
+#include "core/cluster/membership/takeover.h"
+
+namespace motet {
+
+// Returns the members that take over the exclusive work of a node that ends. They receive its leave notice, which
+// shortens their wait. leaver: that node, with its roles and data.
+using FindSuccessors = std::set<uint64_t> (*)(const Member &leaver, const State &state);
+
+class Leaving {
+  public:
+    Leaving(LocalNode &node, GossipScheduler &gossip, const OwnEntry &own_entry, Takeover &takeover)
+        : node_(node), gossip_(gossip), own_entry_(own_entry), takeover_(takeover) {}
+
+    // A member becomes Leaving as soon as all others have shown that they are here.
+    void request(Now now, uint64_t uid);
+    // Makes the requested members Leaving, if that is possible now. Call it often.
+    void run(Now now);
+    void on_leave_notice(Now now, const Packet &packet, const LeaveNotice &notice);
+
+    // Asks for the end of this node's work, once it is Exiting. REQUIRES: this node is a member.
+    void begin_exit_if_due();
+    // Ends the membership of this node at its own request.
+    void confirm_exit(Now now);
+    // Ends the membership of this node, and notifies the others.
+    void end(bool downed);
+
+    // Sets whether this node now does work that no two nodes may do at once. If it still does at the end, others wait
+    // until its quorum lease has expired.
+    void set_acts(bool acts) { acts_ = acts; }
+    void set_successor_search(FindSuccessors find) { find_successors_ = find; }
+
+  private:
+    void mark_leaving(Now now, uint64_t uid);
+    void send_leave_notice();
+
+    static constexpr size_t kLeaveFanout = 16;  // the members that this node itself notifies of its end
+
+    LocalNode &node_;
+    GossipScheduler &gossip_;
+    const OwnEntry &own_entry_;
+    Takeover &takeover_;
+    FindSuccessors find_successors_ = nullptr;
+    std::set<uint64_t> requested_;
+    bool exiting_ = false;  // and has asked for the end of the work
+    bool acts_ = false;
+};
+
+}  // namespace motet

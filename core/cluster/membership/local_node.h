@@ -1,0 +1,84 @@
+// LocalNode is what all parts of a membership share: the identity of this node, its view of the cluster, and the
+// effects that the driver has to carry out.
+// Knows: which members can receive packets. Must never know: the reason for a packet.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <set>
+#include <vector>
+
+#include "core/base/random.h"
+#include "core/cluster/membership/effects.h"
+#include "core/cluster/membership/ignored.h"
+#include "core/cluster/membership/settings.h"
+
+namespace motet {
+
+class LocalNode {
+  public:
+    LocalNode(UniqueAddress self, ClusterSettings settings, Random random,
+              std::shared_ptr<MemberVersions> versions = std::make_shared<MemberVersions>())
+        : self_(std::move(self)), settings_(std::move(settings)), random_(random),
+          state_(self_.uid, std::move(versions)) {}
+    LocalNode(const LocalNode &) = delete;
+    LocalNode &operator=(const LocalNode &) = delete;
+
+    const UniqueAddress &self() const { return self_; }
+    const ClusterSettings &settings() const { return settings_; }
+    Random &random() { return random_; }
+
+    // The view of the cluster.
+    State &state() { return state_; }
+    const State &state() const { return state_; }
+    const Member *own() const { return state_.own(); }  // nullptr: this node is not a member
+    const Id128 &cluster() const { return cluster_; }   // zero: none
+    void set_cluster(const Id128 &cluster) { cluster_ = cluster; }
+    const std::set<uint64_t> &unreachable() const { return unreachable_; }
+    void set_unreachable(std::set<uint64_t> unreachable) { unreachable_ = std::move(unreachable); }
+    void add_departed(uint64_t uid) { departed_.insert(uid); }  // it has sent a leave notice
+    void forget_departed();                                     // those that the state no longer contains
+    View view() const { return view_without(unreachable_); }
+    View view_without(const std::set<uint64_t> &unreachable) const {
+        return {state_, self_.uid, unreachable, departed_};
+    }
+
+    // Returns the uid of the member at an address. Errors: INVALID_STATE (this node is not a member), NOT_FOUND.
+    Result<uint64_t> find_living(const Address &address) const;
+
+    // Whether the membership has ended. Then no part does anything.
+    bool ended() const { return ended_; }
+    void end() { ended_ = true; }
+
+    // Whether this node sends unrequested packets to a member: it is another one, reachable, and has not departed.
+    bool is_target(uint64_t uid) const;
+    std::vector<uint64_t> targets_among(std::vector<uint64_t> members) const;
+    // Returns one of the targets among the members, each with the same probability.
+    std::optional<uint64_t> draw_target(const std::vector<uint64_t> &members);
+
+    // Effects.
+    void send(uint64_t uid, const Body &body);  // to a member; does nothing if it is not one
+    void send(const Address &to, uint64_t uid, const Body &body);
+    void log(LogLevel level, std::string text) { want(WriteLog{level, std::move(text)}); }
+    void want(Effect effect) { effects_.push_back(std::move(effect)); }
+    void report_refusal(const Address &address, Code code, const std::string &text);
+    std::vector<Effect> take_effects() { return std::exchange(effects_, {}); }
+
+    // Counts a packet that has no effect, and logs the reason.
+    void ignore(Now now, IgnoredPackets::Reason reason, const Address &from, const std::string &what);
+    const IgnoredPackets &ignored() const { return ignored_; }
+
+  private:
+    const UniqueAddress self_;
+    const ClusterSettings settings_;
+    Random random_;
+    State state_;
+    Id128 cluster_;
+    std::set<uint64_t> unreachable_;  // see ReachabilityWindow
+    std::set<uint64_t> departed_;
+    bool ended_ = false;
+    std::vector<Effect> effects_;
+    IgnoredPackets ignored_;
+};
+
+}  // namespace motet

@@ -1,0 +1,342 @@
+#include "core/cluster/membership/membership.h"
+
+#include <algorithm>
+
+#include "core/base/overloaded.h"
+#include "core/cluster/membership/gossip.h"
+
+namespace motet {
+
+using Reason = IgnoredPackets::Reason;
+
+Membership::Membership(UniqueAddress self, ClusterSettings settings, Random random,
+                       std::shared_ptr<MemberVersions> versions)
+    : node_(std::move(self), std::move(settings), random, std::move(versions)), gossip_(node_),
+      suspicions_(node_, gossip_), reachability_(node_, suspicions_), events_(node_), own_entry_(node_),
+      takeover_(node_), downing_(node_, gossip_), dead_(node_, gossip_, takeover_, downing_), leader_(node_),
+      leaving_(node_, gossip_, own_entry_, takeover_), seeds_(node_, takeover_), admission_(node_, takeover_),
+      merge_(node_, takeover_, seeds_, downing_), joining_(node_, own_entry_, takeover_, seeds_, admission_, merge_) {}
+
+void Membership::start(Now now) {
+    started_ = true;
+    next_tick_ = now.mono;
+    const auto interval = static_cast<uint64_t>(settings().monitor.interval);
+    next_heartbeat_ = now.mono + static_cast<Nanos>(node_.random().below(interval));
+    joining_.start(now);
+}
+
+Nanos Membership::next_deadline() const {
+    if (!started_ || ended()) {
+        return INT64_MAX;
+    }
+    return node_.own() ? std::min({next_tick_, next_heartbeat_, suspicions_.next_update()}) : next_tick_;
+}
+
+// A node that was paused has missed the packets of others, and must not suspect them for that. It logs the pause once,
+// even if hundreds of packets have waited for it.
+void Membership::notice_stop(Now now) {
+    const Nanos since = std::max(next_deadline(), noticed_stop_);
+    if (node_.own() && now.mono > since + settings().pause_guard) {
+        noticed_stop_ = now.mono;
+        node_.log(LogLevel::warning, "this node was stopped or starved for " +
+                                         std::to_string((now.mono - since) / kMillisecond) +
+                                         " ms: it suspects no other node for now");
+        downing_.restart(suspicions_.restart(now));
+    }
+}
+
+void Membership::on_packet(Now now, const Address &from, std::span<const uint8_t> bytes) {
+    if (!started_ || ended()) {
+        return;
+    }
+    notice_stop(now);
+    const Result<Packet> packet = decode(bytes);
+    if (!packet.ok()) {
+        const Code code = packet.status().code();
+        node_.ignore(now,
+                     code == Code::TOO_LARGE          ? Reason::oversized
+                     : code == Code::VERSION_MISMATCH ? Reason::unknown_kind
+                                                      : Reason::malformed,
+                     from, packet.status().message());
+        return;
+    }
+    if (check_sender(now, packet.value(), from)) {
+        pass_on(now, packet.value(), from);
+    }
+    settle(now);
+}
+
+// Returns the cluster that the sender is a member of; zero: the packet does not contain it.
+static Id128 cluster_of(const Body &body) {
+    return std::visit(
+        Overloaded{[](const Hello &hello) { return hello.cluster; }, [](const Offer &offer) { return offer.cluster; },
+                   [](const Gossip &gossip) { return gossip.cluster; }, [](const auto &) { return Id128(); }},
+        body);
+}
+
+// A member must send from its own address. Other nodes may only try to join, or find out their status here.
+bool Membership::check_sender(Now now, const Packet &packet, const Address &from) {
+    const Member *sender = state().find(packet.from);
+    const bool known = sender && sender->node.address == from;
+    if (sender && !known) {
+        node_.ignore(now, Reason::not_a_member, from, "it speaks for the member at " + sender->node.address.text());
+        return false;
+    }
+    downing_.on_packet_from(packet.from, now);
+    if (packet.to != 0 && packet.to != self().uid) {
+        joining_.on_packet_for_previous_instance(now, from);
+        node_.ignore(now, Reason::not_for_us, from, "a packet for an earlier instance of this node");
+        return false;
+    }
+    const PacketKind kind = kind_of(packet.body);
+    const Id128 theirs = cluster_of(packet.body);
+    if (known && !sender->gone() && !theirs.zero() && !(theirs == cluster())) {
+        // It was admitted, but founded another cluster before the admission arrived. An instance has one cluster at
+        // most.
+        downing_.declare_down(now, {packet.from}, describe_other_cluster(theirs));
+    } else if (known) {
+        if (kind != PacketKind::hello) {  // its sender does not count this node as a member
+            suspicions_.on_traffic(packet.from, now.mono);
+        }
+    } else if (is_for_members_only(kind)) {
+        node_.ignore(now, Reason::not_a_member, from, "it is not a member of this cluster, or not at that address");
+        return false;
+    }
+    return true;
+}
+
+void Membership::pass_on(Now now, const Packet &packet, const Address &from) {
+    std::visit(Overloaded{
+                   [&](const Hello &hello) { joining_.on_hello(now, packet, from, hello); },
+                   [&](const Offer &offer) { joining_.on_offer(now, from, offer); },
+                   [&](const Join &join) { admission_.on_join(now, packet, from, join); },
+                   [&](const Refusal &refusal) {
+                       downing_.on_refused(from, refusal.code);
+                       if (joining_.on_refusal(now, packet, from, refusal)) {
+                           leaving_.end(true);
+                       }
+                   },
+                   [&](const Gossip &gossip) { on_gossip(now, packet, from, gossip); },
+                   [&](const Heartbeat &heartbeat) { suspicions_.on_heartbeat(packet, from, heartbeat); },
+                   [&](const HeartbeatReply &reply) { suspicions_.on_heartbeat_reply(now, packet, reply); },
+                   [&](const ProbeRequest &request) { suspicions_.on_probe_request(packet, request); },
+                   [&](const LeaveNotice &notice) {
+                       leaving_.on_leave_notice(now, packet, notice);
+                       settled_ = {};  // the state may be the same, but the departed member no longer counts
+                   },
+                   [&](const FenceRequest &request) { takeover_.on_fence_request(now, packet, request); },
+                   [&](const FenceReply &reply) { takeover_.on_fence_reply(now, packet, reply); },
+                   [&](const Claim &claim) { merge_.on_claim(now, packet, from, claim); },
+               },
+               packet.body);
+}
+
+void Membership::on_gossip(Now now, const Packet &packet, const Address &from, const Gossip &gossip) {
+    if (node_.own() ? merge_.check_gossip(now, packet, from, gossip)
+                    : joining_.check_welcome(now, packet, from, gossip)) {
+        gossip_.receive(now, packet, from, gossip);
+    }
+}
+
+void Membership::on_timer(Now now) {
+    if (!started_ || ended()) {
+        return;
+    }
+    notice_stop(now);
+    const bool tick = now.mono >= next_tick_;
+    if (tick) {
+        next_tick_ = now.mono + std::min(settings().gossip_interval, settings().leader_interval);
+        joining_.run(now);
+    }
+    if (node_.own()) {
+        suspicions_.update(now);
+        settle(now);
+    }
+    if (tick && node_.own() && !ended()) {
+        run_parts(now);
+    }
+    if (!ended() && now.mono >= next_heartbeat_) {
+        next_heartbeat_ = now.mono + settings().monitor.interval;
+        if (node_.own()) {  // a node that joins later must not seem to be late, see notice_stop()
+            suspicions_.send_heartbeats(now);
+        }
+    }
+    settle(now);
+}
+
+void Membership::run_parts(Now now) {
+    leader_.run(now, downing_.silent());
+    leaving_.run(now);
+    const View found = reachability_.view();
+    downing_.run(now, found,
+                 !SplitBrainResolver::is_whole(found) && reachability_.misses_another(now, downing_.silent()));
+    gossip_.run(now);
+    takeover_.renew_fence(now);
+    seeds_.find_lost_nodes(now);
+    node_.state().retire_tombstones(now.mono);
+    events_.report_convergence(now);
+}
+
+// Works out the consequences of the state, until there are no more.
+void Membership::settle(Now now) {
+    if (!ended() && node_.own() && !node_.own()->gone() && !node_.own()->dead) {
+        dead_.update(now);  // it also depends on which members have seen the state
+    }
+    const bool holds_back = reachability_.holds_back() || events_.holds_back();
+    if (ended() || (settled_ == state().fingerprint() && !holds_back && !state().members().empty())) {
+        return;
+    }
+    const Member *own = node_.own();
+    if (own ? own->gone() || own->dead : state().was_removed(self().uid)) {
+        leaving_.end(true);
+        return;
+    }
+    if (!own) {
+        return;
+    }
+    leaving_.begin_exit_if_due();
+    suspicions_.refute(now);
+    own_entry_.publish(now);
+    admission_.replace_previous_instance(now, self());  // another member may have admitted it
+    if (reachability_.update(now)) {
+        next_tick_ = std::min(next_tick_, gossip_.hurry(now));
+    }
+    reachability_.publish(now, downing_.silent());
+    node_.forget_departed();
+    takeover_.forget_inactive();
+    suspicions_.choose_subjects(now, reachability_.found());
+    suspicions_.update_by(next_tick_);  // the monitored members may be different now
+    settled_ = state().fingerprint();
+    if (events_.report(now)) {
+        next_tick_ = now.mono;  // this node is Up: it requests the quorum lease
+    }
+}
+
+void Membership::on_lease(Now now, bool granted) {
+    if (node_.own() && !ended()) {
+        downing_.on_lease(now, reachability_.view(), granted);
+        settle(now);
+    } else if (granted) {
+        node_.want(ReleaseLease{});
+    }
+}
+
+void Membership::on_refused(Now now, const Address &by, Code code, const std::string &reason) {
+    if (code == Code::UNREACHABLE) {
+        suspicions_.on_link_lost(now, by);
+        return;
+    }
+    downing_.on_refused(by, code);
+    joining_.on_refused(now, by, code, reason);
+}
+
+Status Membership::join(Now now, const std::vector<Address> &seeds) {
+    Status status = joining_.join(now, seeds);
+    next_tick_ = status.ok() ? now.mono : next_tick_;
+    return status;
+}
+
+Status Membership::leave(Now now, const Address &address) {
+    if (address == self().address && !node_.own() && !ended()) {
+        joining_.cancel();
+        leaving_.end(false);
+        return {};
+    }
+    Result<uint64_t> uid = node_.find_living(address);
+    if (!uid.ok()) {
+        return std::move(uid.status());
+    }
+    leaving_.request(now, uid.value());
+    settle(now);
+    return {};
+}
+
+void Membership::confirm_exit(Now now) {
+    if (!ended()) {
+        joining_.cancel();
+        leaving_.confirm_exit(now);
+    }
+}
+
+Status Membership::down(Now now, const Address &address) {
+    Result<uint64_t> uid = node_.find_living(address);
+    if (!uid.ok()) {
+        return std::move(uid.status());
+    }
+    downing_.declare_down(now, {uid.value()}, "this node was told to do so");
+    settle(now);
+    return {};
+}
+
+Status Membership::confirm_dead(Now now, const UniqueAddress &instance) {
+    Status status = dead_.confirm(now, instance);
+    settle(now);
+    return status;
+}
+
+Status Membership::prepare_for_shutdown(Now now) {
+    if (ended() || !node_.own()) {
+        return Status(Code::INVALID_STATE, "this node is not a member of a cluster");
+    }
+    std::vector<Member> up;
+    for (const MemberRef &member : state().members()) {
+        if (member->status == MemberStatus::up) {
+            up.push_back(*member);
+        }
+    }
+    for (Member &member : up) {
+        member.status = MemberStatus::preparing_for_shutdown;
+        node_.state().apply(member, now.mono);
+    }
+    gossip_.send_to_some(3);
+    settle(now);
+    return {};
+}
+
+ClusterSnapshot Membership::snapshot(Now now) const {
+    ClusterSnapshot snapshot = events_.snapshot();
+    snapshot.self = self();
+    snapshot.cluster = cluster();
+    snapshot.joining = node_.own() ? "" : joining_.situation();
+    snapshot.seen = state().seen();
+    snapshot.blockers = convergence_blockers(view());
+    snapshot.local_health = suspicions_.health_score(now);
+    snapshot.ignored = ignored().counts();
+    return snapshot;
+}
+
+std::string Membership::hindrance(Now now) const {
+    if (takeover_.is_cut_off(now)) {
+        return "the node may not act: it has not reached enough members recently, so the others may continue without "
+               "it";
+    }
+    const Monitor::Reach reach = suspicions_.reach();
+    if (node_.own() && node_.own()->full() && 2 * reach.missed > reach.watched) {
+        return "the node does not reach " + std::to_string(reach.missed) + " of " + std::to_string(reach.watched) +
+               " other members, though others do";
+    }
+    return {};
+}
+
+Result<Nanos> Membership::takeover_wait(Now now, uint64_t uid) const {
+    if (ended() || !node_.own()) {
+        return Status(Code::INVALID_STATE, "this node is not a member of a cluster");
+    }
+    return takeover_.wait_for(now, uid);
+}
+
+Status Membership::set_data(Now now, const std::string &key, std::optional<std::string> value) {
+    Status status = own_entry_.set_data(key, std::move(value));
+    own_entry_.publish(now);
+    settle(now);
+    return status;
+}
+
+Status Membership::update_reserved_data(Now now, const std::string &key, const DataUpdate &update) {
+    Status status = own_entry_.update_reserved(key, update);
+    own_entry_.publish(now);
+    settle(now);
+    return status;
+}
+
+}  // namespace motet

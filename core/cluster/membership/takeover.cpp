@@ -1,0 +1,78 @@
+#include "core/cluster/membership/takeover.h"
+
+#include <algorithm>
+
+namespace motet {
+
+void Takeover::renew_fence(Now now) {
+    for (const Fence::Sending &sending : fence_.renew(now.mono, node_.view())) {
+        node_.send(sending.to, sending.body);
+    }
+}
+
+void Takeover::on_fence_request(Now now, const Packet &packet, const FenceRequest &request) {
+    node_.send(packet.from, fence_.answer(packet.from, request, now.mono, node_.view()));
+}
+
+void Takeover::on_fence_reply(Now now, const Packet &packet, const FenceReply &reply) {
+    fence_.answered(packet.from, reply, now.mono);
+}
+
+bool Takeover::is_cut_off(Now now) const {
+    const Member *own = node_.own();
+    return own && own->full() && fence_.valid_until() <= now.mono;
+}
+
+bool Takeover::is_up_to_date(Now now) const {
+    const Nanos quorum_at = fence_.valid_until() - node_.settings().fence.duration;
+    return fence_.valid_until() > 0 && now.mono < quorum_at + node_.settings().soonest_decision();
+}
+
+void Takeover::forget_inactive() {
+    std::erase_if(inactive_, [this](uint64_t uid) { return !node_.state().known(uid); });
+}
+
+Result<Nanos> Takeover::wait_for(Now now, uint64_t uid) const {
+    if (const Member *member = node_.state().find(uid)) {
+        return Status(Code::INVALID_STATE, member->node.address.text() + " has not been removed");
+    }
+    const std::optional<Removal> removal = node_.state().tombstones().removal(uid);
+    if (!removal) {
+        return Status(Code::NOT_FOUND, "no member with uid " + std::to_string(uid) + " has been removed lately");
+    }
+    return wait_for(now, uid, *removal);
+}
+
+// An inactive member had stopped acting before. All others may continue until their quorum lease has expired, and for
+// one more action.
+Nanos Takeover::wait_for(Now now, uint64_t uid, const Removal &removal) const {
+    const FenceSettings &fence = node_.settings().fence;
+    const Nanos wait = inactive_.count(uid) != 0 ? fence.margin : fence.wait();
+    const Nanos left = std::max<Nanos>(removal.at + wait - now.mono, 0);
+    // The epoch that it gave to storage must be lower than the one of this node.
+    return fence_.epoch() < removal.epoch ? std::max(left, node_.settings().gossip_interval) : left;
+}
+
+Nanos Takeover::exclusive_wait(Now now) const {
+    if (!node_.state().is_known_to_all(*node_.own()) || is_ending(node_.state().members()) ||
+        fence_.valid_until() <= now.mono) {
+        return node_.settings().gossip_interval;
+    }
+    Nanos wait = 0;
+    node_.state().tombstones().each([&](const MemberRef &member, const Removal &removal) {
+        wait = std::max(wait, wait_for(now, member->uid(), removal));
+    });
+    return wait;
+}
+
+std::vector<uint64_t> Takeover::may_still_act(Now now) const {
+    std::vector<uint64_t> uids;
+    node_.state().tombstones().each([&](const MemberRef &member, const Removal &removal) {
+        if (wait_for(now, member->uid(), removal) > 0) {
+            uids.push_back(member->uid());
+        }
+    });
+    return uids;
+}
+
+}  // namespace motet

@@ -1,0 +1,53 @@
+// Takeover decides when a node may continue the work of another one. It uses the fence: the quorum lease of a removed
+// member expires after a known time.
+// Knows: the fence, and removed members. Must never know: the work, and which node continues it.
+#pragma once
+
+#include "core/cluster/downing/fence.h"
+#include "core/cluster/membership/local_node.h"
+
+namespace motet {
+
+class Takeover {
+  public:
+    explicit Takeover(LocalNode &node)
+        : node_(node), fence_(node.settings().fence, node.settings().downing, node.settings().soonest_decision()) {}
+
+    const Fence &fence() const { return fence_; }
+    // Renews this node's quorum lease. Call it often.
+    void renew_fence(Now now);
+    void on_fence_request(Now now, const Packet &packet, const FenceRequest &request);
+    void on_fence_reply(Now now, const Packet &packet, const FenceReply &reply);
+    void close_fence() { fence_.close(); }
+
+    // Whether this node reaches too few members for any of them to act. A node that joins does not know that.
+    bool is_cut_off(Now now) const;
+
+    // Whether a quorum was with this node so recently that no other side of a split can have decided anything.
+    bool is_up_to_date(Now now) const;
+
+    // The member had stopped acting before it was removed.
+    void add_inactive(uint64_t uid) { inactive_.insert(uid); }
+    void forget_inactive();  // those that the state no longer contains
+
+    // Returns how long this node must wait until it may continue the work of a removed member. Errors: INVALID_STATE
+    // (it is still a member), NOT_FOUND.
+    Result<Nanos> wait_for(Now now, uint64_t uid) const;
+
+    // Returns the members that were removed too recently. These are the only ones that a joining node has to wait for.
+    std::vector<uint64_t> may_still_act(Now now) const;
+
+    // Returns how long this node must wait until it may begin work that no two nodes may do at once; 0: it may now.
+    // Then no removed member can still act, and all other members that can are known here. Ask again after a wait.
+    // REQUIRES: this node is a member.
+    Nanos exclusive_wait(Now now) const;
+
+  private:
+    Nanos wait_for(Now now, uint64_t uid, const Removal &removal) const;
+
+    LocalNode &node_;
+    Fence fence_;
+    std::set<uint64_t> inactive_;
+};
+
+}  // namespace motet

@@ -1,0 +1,150 @@
+#include "core/cluster/state/compatibility.h"
+
+#include <algorithm>
+#include <set>
+
+#include "core/cluster/state/accepted_values.h"
+
+namespace motet {
+
+namespace {
+
+// The settings that must be equal on all members.
+constexpr const char *kOwnKeys[] = {"cluster.downing.strategy",      "cluster.downing.role",
+                                    "cluster.downing.quorum-size",   "cluster.downing.down-if-alone",
+                                    "cluster.downing.lease-name",    "cluster.downing.merge",
+                                    "cluster.quorum-lease.duration", "cluster.quorum-lease.margin"};
+
+// The rules of the second prefix travel like values, but are not compared.
+constexpr std::string_view kValuePrefix = "cluster.compatibility.value.";
+constexpr std::string_view kAcceptPrefix = "cluster.compatibility.accept.";
+
+// Whether one side has a rule that accepts the value of the other one.
+bool accepts_value_of(const Requirements &side, const Requirements &other, const std::string &key) {
+    if (!key.starts_with(kValuePrefix)) {
+        return false;
+    }
+    const auto rules = side.by_key.find(std::string(kAcceptPrefix) + key.substr(kValuePrefix.size()));
+    const auto theirs = other.by_key.find(key);
+    return rules != side.by_key.end() &&
+           is_accepted_value(rules->second.value, theirs == other.by_key.end() ? "" : theirs->second.value);
+}
+
+// Errors: BAD_VALUE.
+Status add_values_of_program(const Config &config, Requirements &requirements) {
+    for (const std::string &name : config.names("cluster.compatibility.value")) {
+        requirements.by_key[std::string(kValuePrefix) + name] = {
+            config.text("cluster.compatibility.value.<name>", name)};
+    }
+    for (const std::string &name : config.names("cluster.compatibility.accept")) {
+        const std::string key = std::string(kAcceptPrefix) + name;
+        const std::string value_key = std::string(kValuePrefix) + name;
+        const std::string rules = config.text("cluster.compatibility.accept.<name>", name);
+        if (!requirements.by_key.contains(value_key)) {
+            return Status(Code::BAD_VALUE, key + ": this node has no such value; expected " + value_key + " too");
+        }
+        if (Status checked = check_accepted_values(rules); !checked.ok()) {
+            return Status(Code::BAD_VALUE, key + ": " + checked.message());
+        }
+        requirements.by_key[key] = {rules};
+    }
+    return {};
+}
+
+// The settings whose values must never be sent to other nodes.
+bool is_secret(const std::string &key) {
+    return key == "remote.cookie" || key == "trace.otlp.endpoint" || key == "trace.otlp.headers" ||
+           key == "cluster.etcd.endpoints" || key.rfind("remote.curve.", 0) == 0;
+}
+
+std::string told(const Requirements &side, const std::string &key) {
+    const auto found = side.by_key.find(key);
+    return found == side.by_key.end() ? "not set" : "\"" + found->second.value + "\"";
+}
+
+Status check(const Requirements &requirements) {
+    size_t bytes = 0;
+    for (const auto &[key, requirement] : requirements.by_key) {
+        bytes += key.size() + requirement.value.size() + 8;
+        if (key.size() > kMaxRequirementKey || requirement.value.size() > kMaxRequirementValue) {
+            return Status(Code::BAD_VALUE, "cluster.compatibility: key \"" + key.substr(0, kMaxRequirementKey) +
+                                               "\": expected a key of at most " + std::to_string(kMaxRequirementKey) +
+                                               " bytes and a value of at most " + std::to_string(kMaxRequirementValue));
+        }
+    }
+    if (requirements.by_key.size() > kMaxRequirements || bytes > kMaxRequirementBytes) {
+        return Status(Code::BAD_VALUE, "cluster.compatibility: " + std::to_string(requirements.by_key.size()) +
+                                           " keys with " + std::to_string(bytes) + " bytes; expected at most " +
+                                           std::to_string(kMaxRequirements) + " keys with " +
+                                           std::to_string(kMaxRequirementBytes) + " bytes");
+    }
+    return {};
+}
+
+}  // namespace
+
+Result<Requirements> Requirements::from(const Config &config) {
+    Requirements requirements;
+    requirements.enforced = config.boolean("cluster.compatibility.enforce");
+    std::vector<std::string> keys(std::begin(kOwnKeys), std::end(kOwnKeys));
+    for (const std::string &key : config.list("cluster.compatibility.keys")) {
+        if (is_secret(key)) {
+            return Status(Code::BAD_VALUE,
+                          "cluster.compatibility.keys: \"" + key +
+                              "\" is a secret, and would be sent to other nodes; expected another key");
+        }
+        keys.push_back(key);
+    }
+    for (const std::string &key : keys) {
+        Result<std::string> value = config.get(key);
+        if (!value.ok()) {
+            return Status(Code::BAD_VALUE, "cluster.compatibility.keys: " + value.status().message());
+        }
+        requirements.by_key[key] = {std::move(value.value())};
+    }
+    if (Status added = add_values_of_program(config, requirements); !added.ok()) {
+        return added;
+    }
+    for (const std::string &key : config.list("cluster.compatibility.log-only")) {
+        const auto found = requirements.by_key.find(key);
+        if (found == requirements.by_key.end()) {
+            return Status(Code::BAD_VALUE, "cluster.compatibility.log-only: \"" + key +
+                                               "\" is not compared; expected one of the keys that are");
+        }
+        found->second.enforced = false;
+    }
+    if (Status checked = check(requirements); !checked.ok()) {
+        return checked;
+    }
+    return requirements;
+}
+
+Difference difference(const Requirements &joiner, const Requirements &member) {
+    std::set<std::string> keys;
+    for (const Requirements *side : {&joiner, &member}) {
+        for (const auto &[key, requirement] : side->by_key) {
+            keys.insert(key);
+        }
+    }
+    Difference difference;
+    for (const std::string &key : keys) {
+        const std::string theirs = told(joiner, key);
+        const std::string ours = told(member, key);
+        if (theirs == ours || key.starts_with(kAcceptPrefix) || accepts_value_of(joiner, member, key) ||
+            accepts_value_of(member, joiner, key)) {
+            continue;
+        }
+        const auto enforces = [&](const Requirements &side) {
+            const auto found = side.by_key.find(key);
+            return found == side.by_key.end() || found->second.enforced;
+        };
+        const std::string text = key + " is " + theirs + " on the new node and " + ours + " in the cluster";
+        difference.logged += (difference.logged.empty() ? "" : ", ") + text;
+        if (joiner.enforced && enforces(joiner) && enforces(member)) {
+            difference.fatal += (difference.fatal.empty() ? "" : ", ") + text;
+        }
+    }
+    return difference;
+}
+
+}  // namespace motet

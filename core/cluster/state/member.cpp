@@ -1,0 +1,68 @@
+#include "core/cluster/state/member.h"
+
+#include <algorithm>
+#include <array>
+
+namespace motet {
+
+namespace {
+
+constexpr std::array<const char *, 9> kStatusNames = {
+    "joining", "weakly-up", "up",     "preparing-for-shutdown", "ready-for-shutdown", "leaving",
+    "exiting", "down",      "removed"};
+
+}  // namespace
+
+const char *status_name(MemberStatus status) { return kStatusNames[static_cast<size_t>(status)]; }
+
+std::optional<MemberStatus> status_of(std::string_view name) {
+    for (size_t i = 0; i < kStatusNames.size(); ++i) {
+        if (name == kStatusNames[i]) {
+            return static_cast<MemberStatus>(i);
+        }
+    }
+    return std::nullopt;
+}
+
+std::string Id128::text() const {
+    static const char digits[] = "0123456789abcdef";
+    std::string out;
+    for (const uint64_t word : {high, low}) {
+        for (int shift = 60; shift >= 0; shift -= 4) {
+            out += digits[word >> shift & 15];
+        }
+    }
+    return out;
+}
+
+bool Member::has_role(std::string_view role) const {
+    return std::find(roles.begin(), roles.end(), role) != roles.end();
+}
+
+bool older(const Member &a, const Member &b) {
+    const uint32_t number_of_a = a.up_number == 0 ? UINT32_MAX : a.up_number;
+    const uint32_t number_of_b = b.up_number == 0 ? UINT32_MAX : b.up_number;
+    return number_of_a != number_of_b ? number_of_a < number_of_b : a.node < b.node;
+}
+
+Member merge(const Member &left, const Member &right) {
+    Member joined = left.observed >= right.observed ? left : right;
+    const Member &other = left.observed >= right.observed ? right : left;
+    joined.status = std::max(left.status, right.status);
+    joined.incarnation = std::max(left.incarnation, right.incarnation);
+    if (joined.up_number == 0 || (other.up_number != 0 && other.up_number < joined.up_number)) {
+        joined.up_number = other.up_number;
+        joined.elders = other.elders;
+    } else if (other.up_number == joined.up_number) {
+        joined.elders = std::min(joined.elders, other.elders);
+    }
+    joined.vote = std::max(left.vote, right.vote);
+    joined.dead = left.dead || right.dead;
+    if (joined.gone()) {  // its suspicions no longer count: there is nothing to agree on
+        joined.suspicions.clear();
+        joined.data.clear();
+    }
+    return joined;
+}
+
+}  // namespace motet

@@ -1,0 +1,234 @@
+#include "core/features/client/cluster_client.h"
+#include "core/base/lock_check.h"
+
+#include <algorithm>
+
+#include "core/base/config/cluster_use.h"
+#include "core/cluster/state/event_body.h"
+#include "core/features/client/protocol.h"
+#include "core/local/actor/actor_timers.h"
+#include "core/local/actor/context.h"
+#include "core/local/actor/path.h"
+
+namespace motet {
+
+namespace {
+
+// Below /user, because its messages can be large. Messages to /system share a connection with the heartbeats.
+constexpr std::string_view kName = "$cluster-client";
+
+constexpr int64_t kAsk = 1;           // a timer
+constexpr size_t kOtherContacts = 3;  // asked in addition to the initial ones
+
+// The state of the cluster as this node knows it. If a subscriber arrives during a change, it receives the later state
+// last.
+class StatePublisher {
+  public:
+    explicit StatePublisher(System &system) : nodes_(system.available_nodes()), events_(system.events()) {}
+
+    void publish(AvailableNodes::Nodes nodes, ByteVector state) {
+        nodes_.set(std::move(nodes));
+        {
+            const std::lock_guard lock(mutex_);
+            state_ = state;
+            ++version_;
+        }
+        events_.publish(types::cluster_state, state);
+    }
+    void send_initial_state(const ActorRef &subscriber, TypeRange events) {
+        events_.admit(events, subscriber);
+        for (uint64_t sent = 0; sent != version();) {
+            if (Envelope *envelope = read_state(sent)) {
+                hold(&subscriber)->deliver(envelope);
+            }
+        }
+    }
+
+  private:
+    uint64_t version() const {
+        const std::lock_guard lock(mutex_);
+        return version_;
+    }
+    Envelope *read_state(uint64_t &version) const {
+        const std::lock_guard lock(mutex_);
+        version = version_;
+        return Envelope::make(types::cluster_state, state_, nullptr, {});
+    }
+
+    AvailableNodes &nodes_;
+    EventStream &events_;
+    mutable std::mutex mutex_;
+    ByteVector state_ MOTET_GUARDED_BY(mutex_) = encode_state({});
+    uint64_t version_ MOTET_GUARDED_BY(mutex_) = 1;
+};
+
+class ClusterClient final : public Behavior {
+  public:
+    ClusterClient(Cell &self, std::vector<Address> contacts, ExpectNodes expect,
+                  std::shared_ptr<StatePublisher> publisher)
+        : self_(self), system_(self.system()),
+          interval_(system_.config().duration("cluster.client.heartbeat-interval")),
+          pause_(system_.config().duration("cluster.client.acceptable-pause")), initial_(std::move(contacts)),
+          expect_(std::move(expect)), publisher_(std::move(publisher)) {}
+
+    Code receive(Context &context, const Envelope &envelope) override {
+        switch (envelope.type()) {
+        case types::pre_start:
+            lose_contact();
+            return self_.timers().start(kAsk, {interval_, interval_}, types::check, {}, {}).code();
+        case types::check:
+            look();
+            return Code::OK;
+        case types::client_answer:
+            if (!handle_answer(envelope)) {
+                context.drop(Code::MALFORMED);
+            }
+            return Code::OK;
+        default:
+            return Code::UNHANDLED;
+        }
+    }
+
+  private:
+    void look();
+    void lose_contact();
+    void ask(const Address &member);
+    bool handle_answer(const Envelope &envelope);
+
+    Cell &self_;
+    System &system_;
+    const Nanos interval_;
+    const Nanos pause_;
+    const std::vector<Address> initial_;
+    const ExpectNodes expect_;
+    const std::shared_ptr<StatePublisher> publisher_;
+    AvailableNodes::Nodes nodes_;     // from the last answer
+    std::optional<Address> contact_;  // the member that answers; none: several are asked
+    uint64_t search_ = 0;             // identifies valid answers
+    uint64_t change_ = 0;             // the last received one
+    Nanos answered_at_ = 0;           // time of the last answer, or of the start of the search
+    bool warned_ = false;             // a warning that the search takes long was logged
+};
+
+// Asks the contact for an answer, or searches for a new contact.
+void ClusterClient::look() {
+    const bool silent = system_.clock().mono() - answered_at_ >= pause_;
+    if (contact_ && silent) {
+        system_.log().warning("cluster client: " + contact_->text() + " no longer answers, asking others");
+        return lose_contact();
+    }
+    if (contact_) {
+        return ask(*contact_);
+    }
+    if (silent && !std::exchange(warned_, true)) {
+        system_.log().warning("cluster client: no member of the cluster answers; asking those of "
+                              "cluster.client.initial-contacts again and again");
+    }
+    for (const Address &contact : initial_) {
+        ask(contact);
+    }
+    // Asks the nodes after this one in the order of addresses, so that not all clients ask the same.
+    auto next = nodes_.upper_bound({system_.address(), 0});
+    for (size_t i = 0; i < std::min(kOtherContacts, nodes_.size()); ++i) {
+        next = next == nodes_.end() ? nodes_.begin() : next;
+        ask((next++)->first.address);
+    }
+}
+
+void ClusterClient::lose_contact() {
+    contact_.reset();
+    search_ = system_.secret_number();
+    answered_at_ = system_.clock().mono();
+    warned_ = false;
+    look();
+}
+
+void ClusterClient::ask(const Address &member) {
+    if (const Result<Ref> there = system_.resolve(ActorPath{member, {"system", "receptionist"}}); there.ok()) {
+        (void)there.value()->tell(types::client_question, encode_question({search_, change_}), &self_, {});
+    }
+}
+
+// Returns false if the message is not an answer.
+bool ClusterClient::handle_answer(const Envelope &envelope) {
+    const std::optional<ClientAnswer> answer = decode_answer(envelope.payload());
+    const std::optional<Address> from = envelope.sender() ? node_in(envelope.sender()->path()) : std::nullopt;
+    if (!answer || !from) {
+        return false;
+    }
+    const Address &member = *from;
+    if (answer->search != search_ || (contact_ && !(*contact_ == member))) {
+        return true;  // too late: another member was faster
+    }
+    answered_at_ = system_.clock().mono();
+    if (!contact_) {
+        contact_ = member;
+        system_.log().info("cluster client: " + member.text() + " provides the list of members");
+    }
+    if (answer->state.empty()) {
+        return true;
+    }
+    std::optional<AvailableNodes::Nodes> nodes = decode_available(answer->state);
+    if (!nodes) {
+        return false;
+    }
+    change_ = answer->change;
+    std::vector<UniqueAddress> fresh;
+    for (const auto &[node, roles] : *nodes) {
+        if (!nodes_.contains(node)) {
+            fresh.push_back(node);
+        }
+    }
+    nodes_ = std::move(*nodes);
+    expect_(std::move(fresh),
+            [publisher = publisher_, nodes = nodes_, state = ByteVector(answer->state.begin(), answer->state.end())] {
+                publisher->publish(nodes, state);
+            });
+    if (std::none_of(nodes_.begin(), nodes_.end(), [&](const auto &node) { return node.first.address == member; })) {
+        lose_contact();  // it will leave
+    }
+    return true;
+}
+
+}  // namespace
+
+static Status check(const Config &config) {
+    if (!allows_cluster(config)) {
+        return Status(Code::BAD_VALUE, "cluster.client.initial-contacts: a client needs both remote.enabled and "
+                                       "cluster.enabled, and one of them is off");
+    }
+    if (!config.list("cluster.seed-nodes").empty() || config.text("cluster.discovery.method") != "none") {
+        return Status(Code::BAD_VALUE,
+                      "cluster.client.initial-contacts: a client is not a member, but cluster.seed-nodes or "
+                      "cluster.discovery.method would make it one; leave out one of the two");
+    }
+    return {};
+}
+
+Status open_cluster_client(System &system, ExpectNodes expect) {
+    if (Status wrong = check(system.config()); !wrong.ok()) {
+        return wrong;
+    }
+    std::vector<Address> contacts;
+    for (const std::string &text : system.config().list("cluster.client.initial-contacts")) {
+        Result<Address> address = Address::parse(text);
+        if (!address.ok()) {
+            return std::move(address.status());
+        }
+        contacts.push_back(std::move(address.value()));
+    }
+    const auto publisher = std::make_shared<StatePublisher>(system);
+    system.events().set_subscribe_hook(types::cluster_state, [publisher](const Ref &subscriber, TypeRange events) {
+        publisher->send_initial_state(*subscriber, events);
+    });
+    auto props = make_counted<Props>();
+    props->dispatcher = "internal";
+    props->make_behavior = [contacts, expect, publisher](Context &context) -> Result<std::unique_ptr<Behavior>> {
+        return std::unique_ptr<Behavior>(new ClusterClient(context.self(), contacts, expect, publisher));
+    };
+    Result<Ptr<Cell>> made =
+        system.spawner().create(*system.user_guardian(), Ptr<const Props>(props), ActorName::of(kName));
+    return made.ok() ? Status() : std::move(made.status());
+}
+
+}  // namespace motet

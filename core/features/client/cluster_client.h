@@ -1,0 +1,22 @@
+// A cluster client is a node that uses a cluster without being a member. Its actor /user/$cluster-client asks members
+// for the list of members. It uses the first one that answers, as long as that one answers. It passes the list to the
+// routers of this node, which find their routees with it, and to the subscribers of cluster events.
+//
+// Knows: receptionists. Must never know: how members agree on the list.
+#pragma once
+
+#include <functional>
+#include <vector>
+
+#include "core/local/actor/system.h"
+
+namespace motet {
+
+// Prepares the exchange of messages with these instances of nodes. Then calls the function, on any thread, in order.
+using ExpectNodes = std::function<void(std::vector<UniqueAddress>, std::function<void()> then)>;
+
+// Begins to look for the cluster. Errors: BAD_VALUE, if the node is also configured as a member or has no remoting;
+// those of System::spawn().
+Status open_cluster_client(System &system, ExpectNodes expect);
+
+}  // namespace motet

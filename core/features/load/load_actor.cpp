@@ -1,0 +1,247 @@
+#include "core/features/load/load_actor.h"
+
+#include <algorithm>
+
+#include "core/base/config/cluster_use.h"
+#include "core/base/random.h"
+#include "core/base/text.h"
+#include "core/features/load/load_meter.h"
+#include "core/features/load/load_table.h"
+#include "core/local/actor/actor_timers.h"
+#include "core/local/actor/context.h"
+#include "core/local/actor/mailbox_load.h"
+#include "core/local/actor/path.h"
+#include "core/local/message/fields.h"
+
+namespace motet {
+
+namespace {
+
+constexpr int64_t kLoadTimer = 1;
+constexpr size_t kLoadFanOut = 3;  // members that get a message in each interval
+constexpr size_t kMaxLoadWatches = 100'000;
+constexpr int kLoadPatience = 10;  // intervals in which a watched figure must get a value
+constexpr size_t kMaxOwnFigures = kMaxFigures - 3;
+
+class LoadActor final : public Behavior {
+  public:
+    explicit LoadActor(Cell &self)
+        : self_(self), system_(self.system()), is_client_(is_cluster_client(system_.config())),
+          max_size_(std::min<size_t>(kMaxLoadGossip, system_.config().size("remote.max-frame-size") / 2)),
+          random_(system_.secret_number()), table_(system_.uid()) {}
+
+    Code receive(Context &context, const Envelope &envelope) override;
+
+  private:
+    struct Watch {
+        Ptr<Cell> watcher;
+        std::map<std::string, int64_t> sent;
+        int patience = kLoadPatience;  // intervals until a warning; 0: there was one, or the figure has had a value
+    };
+
+    void follow_members();
+    void tick();
+    void send_gossip(const Address &to, Bytes gossip);
+    Status receive_gossip(Context &context, const Envelope &envelope);
+    Status serve(Context &context, const Envelope &request);
+    Status set(const std::string &figure, const Field &value);
+    Status watch(const std::string &figure, const Field &watcher);
+    void notify_watchers();
+    void warn_if_unknown(const std::string &figure, Watch &watch, const FigureValues &values);
+
+    Cell &self_;
+    System &system_;
+    const bool is_client_;
+    const size_t max_size_;  // of a gossip message
+    Random random_;
+    LoadTable table_;
+    LoadMeter meter_;
+    uint64_t nodes_version_ = 0;
+    size_t own_figures_ = 0;
+    std::map<std::string, std::vector<Watch>> watches_;  // by figure
+    size_t watch_count_ = 0;
+};
+
+Code LoadActor::receive(Context &context, const Envelope &envelope) {
+    follow_members();
+    Status done;
+    switch (envelope.type()) {
+    case types::pre_start: {
+        tick();
+        const Nanos interval = system_.config().duration("cluster.load.interval");
+        return self_.timers().start(kLoadTimer, {interval, interval}, types::check, {}, {}).code();
+    }
+    case types::check:
+        tick();
+        break;
+    case types::load_gossip:
+        done = receive_gossip(context, envelope);
+        break;
+    case types::get_loads:
+    case types::watch_loads:
+    case types::set_load:
+        done = serve(context, envelope);
+        break;
+    default:
+        return Code::UNHANDLED;
+    }
+    if (!done.ok()) {
+        context.drop(done.code(), done.message());
+    }
+    return Code::OK;
+}
+
+void LoadActor::follow_members() {
+    const uint64_t version = system_.available_nodes().version();
+    if (version != std::exchange(nodes_version_, version)) {
+        std::map<uint64_t, Address> members;
+        for (const auto &[node, roles] : system_.available_nodes().all()) {
+            members.emplace(node.uid, node.address);
+        }
+        table_.set_members(std::move(members));
+    }
+}
+
+// Members do not know the clients, so a client asks one of them.
+void LoadActor::tick() {
+    for (const auto &[figure, value] : meter_.measure(system_)) {
+        table_.set(figure, value);
+    }
+    std::vector<const Address *> others;
+    for (const auto &[uid, address] : table_.members()) {
+        if (uid != system_.uid()) {
+            others.push_back(&address);
+        }
+    }
+    for (size_t sent = 0; sent < std::min(is_client_ ? 1 : kLoadFanOut, others.size()); ++sent) {
+        std::swap(others[sent], others[sent + random_.below(others.size() - sent)]);
+        send_gossip(*others[sent], encode_load_gossip(is_client_ ? LoadGossip{.wants_reply = true}
+                                                                 : LoadGossip{false, table_.next_samples(max_size_)}));
+    }
+    notify_watchers();
+}
+
+void LoadActor::send_gossip(const Address &to, Bytes gossip) {
+    if (const Result<Ref> there = system_.resolve(to.text() + std::string(kLoadPath)); there.ok()) {
+        (void)there.value()->tell(types::load_gossip, gossip, &self_, {});
+    }
+}
+
+Status LoadActor::receive_gossip(Context &context, const Envelope &envelope) {
+    const std::optional<LoadGossip> gossip = decode_load_gossip(envelope.payload());
+    if (!gossip || !envelope.sender()) {
+        return Status(Code::MALFORMED);
+    }
+    table_.merge(gossip->samples);
+    if (gossip->wants_reply) {
+        (void)context.reply(types::load_gossip, encode_load_gossip({false, table_.next_samples(max_size_)}));
+    }
+    return {};
+}
+
+Status LoadActor::serve(Context &context, const Envelope &request) {
+    const auto fields = find_fields(request.payload(), {"figure", "value", "watcher"});
+    if (!fields || !(*fields)[0].is(Field::Kind::text)) {
+        return Status(Code::MALFORMED, "expected a map with a figure, which is a text");
+    }
+    const std::string figure((*fields)[0].bytes);
+    if (!is_figure_name(figure)) {
+        return Status(Code::INVALID, "the figure " + excerpt(figure) + " is not 1 to 32 letters, digits and -_.");
+    }
+    if (request.type() == types::get_loads) {
+        (void)context.reply(types::loads, encode_loads(table_.values_of(figure)));
+        return {};
+    }
+    return request.type() == types::set_load ? set(figure, (*fields)[1]) : watch(figure, (*fields)[2]);
+}
+
+Status LoadActor::set(const std::string &figure, const Field &value) {
+    if (LoadMeter::measures(figure)) {
+        return Status(Code::INVALID, "the engine measures \"" + figure + "\"; use another name");
+    }
+    if (!value.is(Field::Kind::integer) || value.integer > INT64_MAX) {
+        return Status(Code::INVALID, "the value of \"" + figure + "\" is not a whole number of 0 or more");
+    }
+    if (!table_.own().contains(figure)) {
+        if (own_figures_ == kMaxOwnFigures) {
+            return Status(Code::TOO_LARGE, "\"" + figure + "\": this node has " + std::to_string(kMaxOwnFigures) +
+                                               " figures of the program already");
+        }
+        ++own_figures_;
+    }
+    table_.set(figure, static_cast<int64_t>(value.integer));
+    return {};
+}
+
+Status LoadActor::watch(const std::string &figure, const Field &watcher) {
+    const Result<Ref> found = watcher.is(Field::Kind::ref) ? system_.resolve(watcher.bytes) : Ref();
+    const Ptr<Cell> actor(found.ok() ? Cell::from(found.value().get()) : nullptr);
+    if (!actor) {
+        return Status(Code::INVALID, "the watcher is not a running actor of this node");
+    }
+    if (watch_count_ >= kMaxLoadWatches) {
+        return Status(Code::QUEUE_FULL, "this node has " + std::to_string(kMaxLoadWatches) + " watches already");
+    }
+    FigureValues values = table_.values_of(figure);
+    (void)actor->tell(types::loads, encode_loads(values), &self_, {});
+    std::vector<Watch> &watches = watches_[figure];
+    watch_count_ -= std::erase_if(watches, [&](const Watch &other) { return other.watcher == actor; });
+    watches.push_back({actor, std::move(values.by_address)});
+    ++watch_count_;
+    return {};
+}
+
+// A watcher with a full mailbox gets the values of a later interval.
+void LoadActor::notify_watchers() {
+    for (auto &[figure, watches] : watches_) {
+        watch_count_ -= std::erase_if(watches, [](const Watch &ended) { return ended.watcher->stopped(); });
+        const FigureValues values = table_.values_of(figure);
+        const ByteVector payload = encode_loads(values);
+        for (Watch &one : watches) {
+            warn_if_unknown(figure, one, values);
+            if (one.sent != values.by_address && MailboxLoad(*one.watcher).is_writable(payload.size()) &&
+                one.watcher->tell(types::loads, payload, &self_, {}) == Code::OK) {
+                one.sent = values.by_address;
+            }
+        }
+    }
+    std::erase_if(watches_, [](const auto &entry) { return entry.second.empty(); });
+}
+
+// A program can invent any name, so a wrong one shows only in this way.
+void LoadActor::warn_if_unknown(const std::string &figure, Watch &watch, const FigureValues &values) {
+    if (!values.by_address.empty() || LoadMeter::measures(figure)) {
+        watch.patience = 0;
+    } else if (watch.patience > 0 && !table_.members().empty() && --watch.patience == 0) {
+        if (const std::optional<std::string> more = system_.log().admit("figures", system_.clock().mono())) {
+            system_.log().warning(watch.watcher->path() + " uses the load figure \"" + figure +
+                                  "\", but no member has set it; the engine measures only cpu, memory and waiting" +
+                                  *more);
+        }
+    }
+}
+
+class LoadStarter final : public Extension {
+  public:
+    Status start(System &system) override {
+        if (system.config().duration("cluster.load.interval") == 0) {
+            return {};
+        }
+        auto props = make_counted<Props>();
+        props->dispatcher = "internal";
+        props->supervision.directive = Directive::resume;  // other nodes rely on the numbers of its samples
+        props->make_behavior = [](Context &context) -> Result<std::unique_ptr<Behavior>> {
+            return std::unique_ptr<Behavior>(new LoadActor(context.self()));
+        };
+        Result<Ptr<Cell>> made = system.spawn(*system.guardians().system(), Ptr<const Props>(props), "load");
+        return made.ok() ? Status() : std::move(made.status());
+    }
+};
+
+Result<Ptr<Extension>> extend_with_load(Config &) { return Ptr<Extension>(make_counted<LoadStarter>()); }
+
+}  // namespace
+
+constinit const Module kLoadModule{.extend = extend_with_load, .extends_simulated = true};
+
+}  // namespace motet

@@ -1,0 +1,52 @@
+// Encodes and decodes the messages about the load of members.
+// Knows: the bytes, and their limits. Must never know: when they are sent.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/local/message/signals.h"
+
+namespace motet {
+
+constexpr size_t kMaxFigures = 19;  // of one node: 3 of the engine, and 16 of the program
+constexpr size_t kMaxFigureName = 32;
+constexpr size_t kMaxLoadGossip = 8192;  // bytes
+
+using Figures = std::map<std::string, int64_t>;  // by their names
+
+// Returns whether a text can be the name of a figure.
+bool is_figure_name(std::string_view text);
+
+// The load of one node at one time.
+struct LoadSample {
+    uint64_t uid = 0;
+    uint64_t number = 0;  // rises with each change
+    Figures figures = {};
+
+    // Returns the largest number of bytes that it takes in a LoadGossip.
+    size_t size() const;
+};
+
+struct LoadGossip {
+    bool wants_reply = false;
+    std::vector<LoadSample> samples = {};
+};
+
+// The content of a Loads.
+struct FigureValues {
+    std::string figure;
+    std::map<std::string, int64_t> by_address;
+};
+
+ByteVector encode_load_gossip(const LoadGossip &gossip);
+ByteVector encode_loads(const FigureValues &values);
+ByteVector encode_watch_loads(const std::string &figure, const std::string &watcher);
+
+// These return nothing for other bytes, and for a negative value.
+std::optional<LoadGossip> decode_load_gossip(Bytes bytes);
+std::optional<FigureValues> decode_loads(Bytes bytes);
+
+}  // namespace motet

@@ -1,0 +1,154 @@
+#include "core/features/map/copies.h"
+
+#include <algorithm>
+#include <cstring>
+#include <msgpack.hpp>
+
+#include "core/base/config/cluster_use.h"
+#include "core/local/actor/cell.h"
+#include "core/local/actor/path.h"
+
+namespace motet {
+
+static constexpr int kOftenAsked = 60;  // after this number of questions without an answer, a node has no map
+static constexpr int kPause = 5;        // ticks until the other nodes are asked again
+
+// Returns the uids of unreachable members.
+static std::set<uint64_t> unreachable_in(Bytes cluster_state) {
+    using Map = std::map<std::string, msgpack::object>;
+    const msgpack::object_handle handle =
+        msgpack::unpack(reinterpret_cast<const char *>(cluster_state.data()), cluster_state.size());
+    const Map fields = handle->as<Map>();
+    const auto unreachable = fields.at("unreachable").as<std::set<std::string>>();
+    std::set<uint64_t> nodes;
+    for (const Map &member : fields.at("members").as<std::vector<Map>>()) {
+        if (unreachable.contains(member.at("address").as<std::string>())) {
+            nodes.insert(member.at("uid").as<uint64_t>());
+        }
+    }
+    return nodes;
+}
+
+Copies::Copies(Cell &self, bool is_client)
+    : self_(self), is_client_(is_client), is_alone_(!allows_cluster(self.system().config())),
+      secret_(self.system().secret_number()) {}
+
+bool Copies::follow() {
+    const uint64_t version = self_.system().available_nodes().version();
+    if (version == std::exchange(version_, version)) {
+        return false;
+    }
+    const std::map<Address, uint64_t> before = std::exchange(nodes_, {});
+    const AvailableNodes::Nodes all = self_.system().available_nodes().all();
+    joined_ = !all.empty();
+    has_left_ = !joined_ && was_member_ && (has_left_ || !before.empty() || !cut_off_.empty());
+    for (const auto &[node, roles] : all) {
+        if (node.uid != self_.system().uid()) {
+            nodes_[node.address] = node.uid;
+        } else {
+            was_member_ = true;
+        }
+    }
+    const auto differs = [](const std::map<Address, uint64_t> &nodes, const std::pair<const Address, uint64_t> &node) {
+        const auto found = nodes.find(node.first);
+        return found == nodes.end() || found->second != node.second;
+    };
+    for (const auto &node : before) {
+        if (differs(nodes_, node)) {
+            if (!is_client_ && may_have_one(node.second)) {
+                cut_off_.insert(node.second);
+            }
+            asked_.erase(node.second);
+            refs_.erase(node.second);
+        }
+    }
+    for (const auto &node : nodes_) {
+        if (differs(before, node)) {
+            cut_off_.erase(node.second);
+            ask(node.first, node.second);
+        }
+    }
+    return true;
+}
+
+void Copies::begin(Bytes cluster_state) {
+    if (!std::exchange(begun_, true) && !is_client_) {
+        cut_off_.merge(unreachable_in(cluster_state));
+        cut_off_.erase(self_.system().uid());
+        for (const auto &[address, node] : nodes_) {  // reachable again
+            cut_off_.erase(node);
+        }
+    }
+}
+
+void Copies::ask_again() {
+    begun_ = true;  // the first state of the cluster was lost if it has not arrived by now
+    for (const auto &[address, node] : nodes_) {
+        if (asked_.contains(node)) {
+            ask(address, node);
+        }
+    }
+}
+
+void Copies::ask(const Address &address, uint64_t node) {
+    if (const int times = ++asked_[node]; times > kOftenAsked && times % kPause != 0) {
+        return;
+    }
+    ActorPath path = ActorPath::parse(self_.path()).value();
+    path.address = address;
+    const uint64_t question = node ^ secret_;  // the answer contains it
+    if (const Result<Ref> there = self_.system().resolve(path); there.ok()) {
+        (void)there.value()->tell(types::identify, {reinterpret_cast<const uint8_t *>(&question), sizeof question},
+                                  &self_, {});
+    }
+}
+
+bool Copies::may_have_one(uint64_t node) const {
+    const auto asked = asked_.find(node);
+    return asked == asked_.end() ? refs_.contains(node) : asked->second <= kOftenAsked;
+}
+
+bool Copies::all_known() const {
+    return std::none_of(asked_.begin(), asked_.end(), [this](const auto &node) { return may_have_one(node.first); });
+}
+
+size_t Copies::count() const {
+    const auto unknown =
+        std::count_if(asked_.begin(), asked_.end(), [this](const auto &node) { return may_have_one(node.first); });
+    return 1 + refs_.size() + cut_off_.size() + static_cast<size_t>(unknown);
+}
+
+void Copies::tell(uint64_t node, TypeId type, Bytes payload) const {
+    if (const auto copy = refs_.find(node); copy != refs_.end()) {
+        (void)copy->second->tell(type, payload, &self_, {});
+    }
+}
+
+Ref Copies::handle_identity(const Envelope &identity) {
+    uint64_t node = 0;
+    if (identity.payload().size() == sizeof node) {
+        std::memcpy(&node, identity.payload().data(), sizeof node);
+        node ^= secret_;
+    }
+    const auto asked = asked_.find(node);
+    if (asked == asked_.end()) {
+        return {};
+    }
+    if (!identity.sender()) {  // no actor is there now
+        asked->second = std::max(asked->second, kOftenAsked + 1);
+    }
+    return hold(identity.sender());
+}
+
+uint64_t Copies::sender(const Envelope &envelope) {
+    const std::optional<Address> from = node_in(envelope.sender()->path());
+    const auto node = from ? nodes_.find(*from) : nodes_.end();
+    if (node == nodes_.end()) {
+        return 0;
+    }
+    asked_.erase(node->second);
+    refs_.emplace(node->second, hold(envelope.sender()));
+    return node->second;
+}
+
+}  // namespace motet

@@ -1,0 +1,101 @@
+#include "core/features/map/entries.h"
+
+#include <algorithm>
+
+#include "core/base/hash.h"
+
+namespace motet {
+
+static constexpr size_t kMaxMapSize = size_t{256} << 20;  // of keys and values
+
+static uint64_t sum_of(std::string_view key, const Version &version) {
+    return Random::mix(stable_hash(key) ^ Random::mix(version.time ^ Random::mix(version.node)));
+}
+
+// The parts of one value share a bucket. So a comparison brings them together.
+size_t Entries::bucket_of(std::string_view key) {
+    return stable_hash(is_part(key) ? key.substr(0, key.find(kPartMark, 1)) : key) % kBuckets;
+}
+
+const Entry *Entries::find(std::string_view key) const {
+    const Bucket &bucket = buckets_[bucket_of(key)];
+    const auto found = bucket.find(key);
+    return found == bucket.end() ? nullptr : &found->second;
+}
+
+Entries::Selection Entries::select(std::string_view prefix) const {
+    Selection selection;
+    for (const Bucket &bucket : buckets_) {
+        for (auto at = bucket.lower_bound(prefix);
+             at != bucket.end() && at->first.starts_with(prefix) && !is_part(at->first); ++at) {
+            if (!at->second.removed()) {
+                selection.emplace(at->first, &at->second);
+            }
+        }
+    }
+    return selection;
+}
+
+std::span<const Entries::Bucket> Entries::buckets_of_parts(std::string_view prefix) const {
+    const bool of_one_value = prefix.find(kPartMark, 1) != prefix.npos;
+    return std::span(buckets_).subspan(of_one_value ? bucket_of(prefix) : 0, of_one_value ? 1 : kBuckets);
+}
+
+Entries::Selection Entries::parts(std::string_view prefix, std::string_view from, size_t most) const {
+    Selection selection;
+    for (const Bucket &bucket : buckets_of_parts(prefix)) {
+        for (auto at = bucket.lower_bound(std::max(prefix, from)); at != bucket.end() && at->first.starts_with(prefix);
+             ++at) {
+            selection.emplace_hint(selection.end(), at->first, &at->second);
+            if (selection.size() > most && selection.extract(std::prev(selection.end())).mapped() == &at->second) {
+                break;  // the rest of this bucket comes even later
+            }
+        }
+    }
+    return selection;
+}
+
+Status Entries::check_readable(std::string_view prefix) const {
+    if (size_ <= kMaxSelection) {
+        return {};
+    }
+    size_t size = 0;
+    for (const Bucket &bucket : buckets_of_parts(prefix)) {
+        for (auto at = bucket.lower_bound(prefix); at != bucket.end() && at->first.starts_with(prefix); ++at) {
+            size += at->second.removed() ? 0 : size_of(at->first, at->second);
+            if (size > kMaxSelection) {
+                return Status(Code::TOO_LARGE, "its data is larger than the " + std::to_string(kMaxSelection) +
+                                                   " bytes that can be sent at once; use the keys below it");
+            }
+        }
+    }
+    return {};
+}
+
+Status Entries::check_room(size_t more) const {
+    if (size_ + more > kMaxMapSize) {
+        return Status(Code::TOO_LARGE,
+                      "the map is full: it has " + std::to_string(size_) + " bytes of " + std::to_string(kMaxMapSize));
+    }
+    return {};
+}
+
+void Entries::set(std::string_view key, Entry entry) {
+    erase(key);
+    const size_t number = bucket_of(key);
+    sums_[number] += sum_of(key, entry.version);
+    size_ += size_of(key, entry);
+    buckets_[number].emplace(key, std::move(entry));
+}
+
+void Entries::erase(std::string_view key) {
+    const size_t number = bucket_of(key);
+    const auto found = buckets_[number].find(key);
+    if (found != buckets_[number].end()) {
+        sums_[number] -= sum_of(key, found->second.version);
+        size_ -= size_of(key, found->second);
+        buckets_[number].erase(found);
+    }
+}
+
+}  // namespace motet

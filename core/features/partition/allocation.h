@@ -1,0 +1,94 @@
+// Allocation assigns the partitions with one path to the members that are Up, have a role, and participate in them.
+// Every member computes it by itself from the member data. The results are equal as soon as all know the same state.
+//
+// The layout of the oldest participant counts. A member with another layout gets no partitions.
+//
+// A member gets the partitions that it prefers. A strategy distributes the others by the weights. A singleton is one
+// partition, which the oldest member has. The paths of a family have the same candidates and shares, and so the same
+// owners.
+//
+// Knows: one view of the cluster. Must never know: what a partition is, where its actors still are.
+// See docs/internals/handover.md.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/cluster/membership/membership.h"
+#include "core/features/partition/allocation_strategy.h"
+#include "core/features/partition/participation.h"
+#include "core/features/partition/share.h"
+
+namespace motet {
+
+// Where one partition belongs, and what this node has to do about it.
+struct Assignment {
+    std::optional<UniqueAddress> owner;      // where it runs, or will run
+    bool reachable = false;                  // the owner, from here
+    bool fits = true;                        // this node has the layout of the cluster
+    bool keeps = false;                      // this node continues with the actor, if it runs it
+    bool over = false;                       // the actor has ended by itself on the owner
+    bool leaves = false;                     // this node leaves, and cannot wait for others
+    std::optional<UniqueAddress> successor;  // gets the messages that this node has left; none: none is reachable
+    Nanos wait = 0;                          // on the owner: until it may begin; 0: now. Ask again after a wait
+
+    bool is_owned_by(const UniqueAddress &node) const { return owner && *owner == node; }
+};
+
+class Allocation {
+  public:
+    // partitions: 0 for a singleton. family: the hashes of all its paths, or none.
+    Allocation(Participation participation, std::string role, size_t partitions,
+               const AllocationStrategy &strategy = AllocationStrategy::all()[0], std::vector<uint32_t> family = {})
+        : participation_(participation), role_(std::move(role)), of_singleton_(partitions == 0),
+          partitions_(of_singleton_ ? 1 : partitions), strategy_(strategy), family_(std::move(family)) {}
+
+    // Computes the owners again, if the state has changed.
+    void follow(const State &state);
+
+    // Follows the state of a machine. The result is empty if its node is not a member. The owner may begin only when
+    // all others() have confirmed that they do not run the partition.
+    Assignment assignment(const Membership &machine, Now now, size_t partition);
+
+    // Returns the state that it has followed last.
+    const StateVersion &version() const { return version_; }
+
+    // nullptr: there is no candidate.
+    const UniqueAddress *owner(size_t partition) const {
+        return owners_.empty() ? nullptr : &candidates_[owners_[partition]].node;
+    }
+
+    // Returns the older member with another layout, which counts; nullptr: the layout of this node counts.
+    const Member *overruled_by() const { return overruled_by_ ? &*overruled_by_ : nullptr; }
+
+    // Returns all other members that may run a partition, even if it is no longer theirs.
+    const std::vector<UniqueAddress> &others() const { return others_; }
+
+  private:
+    struct Candidate {
+        UniqueAddress node;
+        Share share;
+
+        bool operator==(const Candidate &) const = default;
+    };
+
+    bool is_candidate(const Member &member) const;
+    void distribute();
+    std::optional<UniqueAddress> any_other_candidate(const View &view) const;
+
+    const Participation participation_;
+    const std::string role_;
+    const bool of_singleton_;
+    const size_t partitions_;
+    const AllocationStrategy &strategy_;
+    const std::vector<uint32_t> family_;
+    std::vector<Participation> family_layouts_;  // each path of the family, as its oldest participant has it
+    StateVersion version_;
+    std::vector<Candidate> candidates_;  // by address
+    std::vector<size_t> owners_;         // of each partition, in candidates_
+    std::vector<UniqueAddress> others_;
+    std::optional<Member> overruled_by_;
+};
+
+}  // namespace motet

@@ -1,0 +1,98 @@
+// Allocator serves the actors of this node that belong to one singleton, or to the partitions with one path. It writes
+// the participation of this node into its member data, keeps the allocation up to date, and asks for handovers.
+//
+// Knows: the allocation. Must never know: the actors.
+#pragma once
+
+#include "core/base/lock_check.h"
+#include "core/features/partition/allocation.h"
+#include "core/features/partition/handover.h"
+#include "core/features/partition/properties.h"
+
+namespace motet {
+
+class Allocator final : public RefCounted {
+  public:
+    // of: the partitions; a count of 0 means a singleton.
+    Allocator(std::string path, Ptr<Cluster> cluster, Ptr<Handover> handover, const PartitionSettings &of);
+
+    const std::string &path() const { return path_; }
+    bool of_singleton() const { return of_singleton_; }
+
+    // An actor of this node takes part from now on, until end(). Logs an error if the node has too many paths.
+    void begin(Logger &log);
+    void end();
+
+    // Sets how many partitions this node wants, and which ones. Errors: BAD_VALUE, TOO_LARGE, CLOSED.
+    Status set_share(const Share &share);
+
+    // Returns the node that must run one of them, and what this node must do.
+    Assignment look(size_t number);
+
+    // Messages wait, and no member can run them. Logs a warning when that lasts. Returns when to call it again; 0: not.
+    Nanos warn_if_unowned(System &system);
+
+    // Returns nothing if this node may not start a partition yet. Otherwise marks it as running here, and returns its
+    // actors that can still run on other nodes. All others may start.
+    std::optional<Handover::Names> ask_for(size_t number);
+
+  private:
+    Status participate(uint32_t layout);
+    Assignment assignment(size_t number) MOTET_REQUIRES(mutex_);
+    std::string describe_mismatch(const Member &older) const;
+    std::string describe_missing_owner() const;
+
+    const std::string path_;
+    const Ptr<Cluster> cluster_;
+    const Ptr<Handover> handover_;
+    const bool of_singleton_;
+    const bool sends_only_;
+    const std::string role_;
+    const std::vector<std::string> family_;
+    const std::string text_;  // the properties that must be equal on all nodes
+    const Participation participation_;
+    std::mutex mutex_;
+    Allocation allocation_ MOTET_GUARDED_BY(mutex_);
+    std::string mismatch_ MOTET_GUARDED_BY(mutex_);                // the last value that handover_ got
+    std::optional<Nanos> unowned_since_ MOTET_GUARDED_BY(mutex_);  // with waiting messages
+    bool has_warned_ MOTET_GUARDED_BY(mutex_) = false;
+};
+
+// One partition, or the singleton, as seen by this node. If a partition moves and some of its actors do not end, only
+// these stay behind. The others can start on the new node, and these follow when they have ended here.
+class LocalPartition final : public RefCounted {
+  public:
+    using Names = Handover::Names;
+
+    explicit LocalPartition(Ptr<Allocator> of, size_t with_number = 0)
+        : allocator(std::move(of)), number(with_number) {}
+
+    const Ptr<Allocator> allocator;
+    const size_t number;
+
+    Assignment look() const { return allocator->look(number); }
+
+    // Returns whether it may start here. elsewhere() then returns the actors that must first end on other nodes.
+    bool is_free();
+    Names elsewhere() const;
+
+    // begin_to_end(): it runs here, and must end. leave(): only these actors of it still run here.
+    void begin_to_end();
+    void leave(Names names);
+
+    // ends(): whether it must end. left(): the actors of it that still run here; nothing: all.
+    bool ends() const;
+    std::optional<Names> left() const;
+
+    // It belongs to this node again, which continues with the remaining actors, or it has ended. Returns false if all
+    // of it was still running.
+    bool take_back();
+
+  private:
+    mutable std::mutex mutex_;
+    Names elsewhere_ MOTET_GUARDED_BY(mutex_);
+    bool ends_ MOTET_GUARDED_BY(mutex_) = false;
+    std::optional<Names> left_ MOTET_GUARDED_BY(mutex_);
+};
+
+}  // namespace motet

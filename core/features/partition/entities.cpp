@@ -1,0 +1,309 @@
+#include "core/features/partition/entities.h"
+
+#include <unordered_map>
+
+#include "core/base/hash.h"
+#include "core/base/text.h"
+#include "core/features/router/hash_key.h"
+#include "core/local/actor/actor_timers.h"
+#include "core/local/actor/context.h"
+#include "core/local/actor/mailbox_load.h"
+#include "core/local/actor/path.h"
+#include "core/local/actor/system.h"
+#include "core/local/message/fields.h"
+
+namespace motet {
+
+namespace {
+
+class Entities final : public Behavior {
+  public:
+    Entities(PartitionSettings settings, Ptr<LocalPartition> local, Ptr<const Props> entity)
+        : settings_(std::move(settings)), partition_(std::move(local)), entity_(std::move(entity)) {}
+
+    Code receive(Context &context, const Envelope &envelope) override;
+    bool takes_poison() const override { return true; }
+
+  private:
+    static constexpr int64_t kSweep = 1;  // timers
+    static constexpr int64_t kLook = 2;
+    static constexpr Nanos kOften = 250 * kMillisecond;
+    static constexpr Nanos kPatience = 5 * kSecond;  // for actors that must end, before the others move without them
+    static constexpr size_t kMostLeft = 100;         // if more actors remain, the whole partition waits for them
+
+    struct Entity {
+        Ptr<Cell> actor;
+        Nanos told_at = 0;
+        int64_t told = 0;       // messages from this actor
+        int64_t told_else = 0;  // other messages, at the last check
+        bool ending = false;
+    };
+
+    void begin(Context &context);
+    void look(Context &context);
+    static void look_again(Context &context);
+    Code pass_on(Context &context, const Envelope &envelope);
+    Ptr<Cell> make(Context &context, std::string_view key, const std::string &name);
+    void refuse(Context &context, std::string_view key, const std::string &name);
+    Code tell_all(Context &context);
+    void sweep(Context &context);
+    void end(Entity &entity);
+    void end_all(Context &context);
+    void leave_behind(Context &context);
+    void ended(Context &context, const ActorRef &gone);
+
+    const PartitionSettings settings_;
+    const Ptr<LocalPartition> partition_;
+    const Ptr<const Props> entity_;
+    std::unordered_map<std::string, Entity> entities_;  // by name
+    LocalPartition::Names elsewhere_;                   // must end on other nodes first
+    std::optional<Nanos> ends_since_;                   // when the last of them began to end
+    bool named_ = false;                                // the log names those that do not end
+};
+
+Code Entities::receive(Context &context, const Envelope &envelope) {
+    switch (envelope.type()) {
+    case types::pre_start:
+    case types::post_restart:
+        begin(context);
+        return Code::OK;
+    case types::check:
+        look(context);
+        return Code::OK;
+    case types::terminated:
+        ended(context, *envelope.sender());
+        return Code::OK;
+    case types::poison_pill:
+        end_all(context);
+        return Code::OK;
+    default:
+        return is_signal(envelope.type()) ? Code::UNHANDLED : pass_on(context, envelope);
+    }
+}
+
+void Entities::begin(Context &context) {
+    if (settings_.passivate_after > 0) {
+        const Nanos often = settings_.passivate_after / 2 + 1;
+        (void)context.self().timers().start(kSweep, {.delay = often, .interval = often}, types::check, {}, {});
+    }
+    elsewhere_ = partition_->elsewhere();
+    if (partition_->ends()) {  // this began before the restart
+        end_all(context);
+    } else if (!elsewhere_.empty()) {
+        look_again(context);
+    }
+}
+
+void Entities::look_again(Context &context) {
+    (void)context.self().timers().start(kLook, {.delay = kOften}, types::check, {}, {});
+}
+
+void Entities::look(Context &context) {
+    sweep(context);
+    if (ends_since_ && !partition_->ends()) {  // the partition belongs to this node again
+        ends_since_.reset();
+        elsewhere_ = partition_->elsewhere();
+        (void)context.unstash_all();
+    } else if (ends_since_) {
+        leave_behind(context);
+    } else if (!elsewhere_.empty() && partition_->is_free()) {
+        LocalPartition::Names still = partition_->elsewhere();
+        if (still != elsewhere_) {
+            elsewhere_ = std::move(still);
+            (void)context.unstash_all();
+        }
+    }
+    if (ends_since_ || !elsewhere_.empty()) {
+        look_again(context);
+    }
+}
+
+Code Entities::pass_on(Context &context, const Envelope &envelope) {
+    const auto fields = find_fields(envelope.payload(), {key_field(envelope.type(), settings_.key)});
+    const std::optional<std::string> key = fields ? text_of_key((*fields)[0]) : std::nullopt;
+    if (!key) {
+        return tell_all(context);
+    }
+    const std::string name = name_of_key(*key);
+    auto found = entities_.find(name);
+    const bool has_to_end = found != entities_.end() && (found->second.ending || found->second.actor->stopped());
+    if (ends_since_ || has_to_end || elsewhere_.contains(name)) {
+        context.stash_or_drop();  // for the next entity of this key, here or on another node
+        return Code::OK;
+    }
+    if (found == entities_.end()) {
+        Ptr<Cell> made = make(context, *key, name);
+        if (!made) {
+            return Code::OK;
+        }
+        found = entities_.emplace(name, Entity{std::move(made)}).first;
+    }
+    found->second.told_at = context.system().clock().mono();
+    ++found->second.told;
+    (void)context.forward(*found->second.actor);
+    return Code::OK;
+}
+
+// Returns nothing for a key of another partition, which a Broadcast can contain. The message is then a dead letter.
+Ptr<Cell> Entities::make(Context &context, std::string_view key, const std::string &name) {
+    if (stable_hash(key) % static_cast<size_t>(settings_.count) != partition_->number) {
+        context.drop(Code::INVALID, "its key belongs to another partition");
+        return {};
+    }
+    if (!check_actor_name(name).ok()) {
+        refuse(context, key, name);
+        return {};
+    }
+    Result<Ptr<Cell>> made =
+        context.system().spawner().spawn_from(SpawnStage::composition, context.self(), entity_, ActorName::of(name));
+    if (!made.ok()) {
+        context.system().log().error(context.self().full_path() + ": " + made.status().message());
+        context.drop(made.status().code(), made.status().message());
+        return {};
+    }
+    context.self().watch(*made.value());
+    return std::move(made.value());
+}
+
+void Entities::refuse(Context &context, std::string_view key, const std::string &name) {
+    const std::string text =
+        context.self().full_path() + ": " +
+        (key.empty() ? "the key is empty, and no actor can be named by it"
+                     : "the key " + excerpt(key) + " takes " + std::to_string(name.size()) +
+                           " characters in the name of its actor, at most " + std::to_string(kMaxNameSize) +
+                           " are accepted: a letter from a to z, a digit and -_@. take one, any other byte takes 3");
+    if (const std::optional<std::string> more =
+            context.system().log().admit("bad keys", context.system().clock().mono())) {
+        context.system().log().error(text + *more);
+    }
+    context.drop(Code::INVALID, text);
+}
+
+// A message without a key goes to all existing entities. One that has ended meanwhile had received it, so no other one
+// gets it.
+Code Entities::tell_all(Context &context) {
+    if (context.has_forwarded()) {
+        context.drop(Code::STOPPED);
+        return Code::OK;
+    }
+    if (ends_since_) {
+        context.stash_or_drop();
+        return Code::OK;
+    }
+    for (auto &[name, entity] : entities_) {
+        if (!entity.ending) {
+            ++entity.told;
+            (void)context.forward(*entity.actor);
+        }
+    }
+    return Code::OK;
+}
+
+// An entity without messages from here can have received some through its own reference or its timers, or can be
+// working.
+void Entities::sweep(Context &context) {
+    if (settings_.passivate_after == 0) {
+        return;
+    }
+    const Nanos now = context.system().clock().mono();
+    for (auto &[name, entity] : entities_) {
+        const int64_t told_else = MailboxLoad(*entity.actor).taken() - entity.told;
+        if (!MailboxLoad(*entity.actor).is_idle()) {
+            entity.told_at = now;
+        } else if (told_else != entity.told_else) {
+            entity.told_else = told_else;
+            entity.told_at = now;
+        } else if (now - entity.told_at >= settings_.passivate_after) {
+            end(entity);
+        }
+    }
+}
+
+// Stops an entity after the messages that it already has.
+void Entities::end(Entity &entity) {
+    if (!std::exchange(entity.ending, true)) {
+        entity.actor->hand_over(false);
+    }
+}
+
+void Entities::end_all(Context &context) {
+    ends_since_ = context.system().clock().mono();
+    named_ = false;
+    partition_->begin_to_end();
+    for (auto &[name, entity] : entities_) {
+        end(entity);
+    }
+    if (entities_.empty()) {
+        context.self().deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
+    } else {
+        look_again(context);
+    }
+}
+
+// The partition does not wait for actors that do not end. They keep only their own keys.
+void Entities::leave_behind(Context &context) {
+    const Nanos now = context.system().clock().mono();
+    if (now - *ends_since_ < kPatience) {
+        return;
+    }
+    const bool named = std::exchange(named_, true);
+    LocalPartition::Names names;
+    for (const auto &[name, entity] : entities_) {
+        names.insert(name);
+        if (named) {
+            continue;
+        }
+        if (const std::optional<std::string> more = context.system().log().admit("actors that do not end", now)) {
+            context.system().log().warning(entity.actor->full_path() +
+                                           " must stop, because its partition moves to another " +
+                                           "node, but still runs after " + std::to_string(kPatience / kSecond) +
+                                           " s: messages for its key wait" + *more);
+        }
+    }
+    if (names.size() <= kMostLeft) {
+        partition_->leave(std::move(names));
+    }
+}
+
+void Entities::ended(Context &context, const ActorRef &gone) {
+    const auto entity = entities_.find(static_cast<const Cell &>(gone).name());
+    if (entity != entities_.end() && entity->second.actor.get() == &gone) {
+        entities_.erase(entity);
+    }
+    if (!ends_since_) {
+        (void)context.unstash_all();
+    } else if (entities_.empty()) {
+        context.self().deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
+    }
+}
+
+}  // namespace
+
+Ptr<const Props> entities_props(const PartitionSettings &settings, Ptr<LocalPartition> local, Ptr<const Props> entity,
+                                int64_t most_waiting) {
+    Ptr<Props> props = entity->for_maker();
+    props->may_act = entity->may_act;
+    props->stash_capacity = most_waiting;
+    props->make_behavior = [settings, local = std::move(local),
+                            entity = std::move(entity)](Context &) -> Result<std::unique_ptr<Behavior>> {
+        return std::unique_ptr<Behavior>(std::make_unique<Entities>(settings, local, entity));
+    };
+    return props;
+}
+
+std::string name_of_key(std::string_view key) {
+    static constexpr char kDigits[] = "0123456789ABCDEF";
+    std::string name;
+    for (const char c : key) {
+        const auto byte = static_cast<uint8_t>(c);
+        const bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
+        if (plain || c == '-' || c == '_' || c == '@' || (c == '.' && !name.empty())) {
+            name += c;
+        } else {
+            name += {'%', kDigits[byte >> 4], kDigits[byte & 15]};
+        }
+    }
+    return name;
+}
+
+}  // namespace motet

@@ -1,0 +1,21 @@
+// Entities are the actors of a partition with one actor per key. The first message for a key creates its entity, and it
+// stops after some time without messages.
+//
+// Knows: the keys of this partition. Must never know: other partitions, and where they run.
+#pragma once
+
+#include "core/features/partition/allocator.h"
+#include "core/local/actor/props.h"
+
+namespace motet {
+
+// Returns props of the actor that creates the entities and forwards messages to them. entity: the props of each entity.
+// most_waiting: the largest number of messages that wait for the end of entities.
+Ptr<const Props> entities_props(const PartitionSettings &settings, Ptr<LocalPartition> local, Ptr<const Props> entity,
+                                int64_t most_waiting);
+
+// Returns the name of the entity of a key: its text, or the digits of its number. Bytes that a name cannot have become
+// %XX. The result is not a valid name if the key is empty or too long.
+std::string name_of_key(std::string_view key);
+
+}  // namespace motet

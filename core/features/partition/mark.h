@@ -1,0 +1,27 @@
+// A Mark is the payload of a question to the part of another node: the uid of a node, and a secret number. The answer
+// contains it, so only the asked node can answer.
+// Knows: its bytes. Must never know: the question.
+#pragma once
+
+#include <cstring>
+
+#include "core/local/message/message.h"
+
+namespace motet {
+
+struct Mark {
+    uint64_t node = 0;
+    uint64_t number = 0;
+
+    static Mark read(Bytes payload) {
+        Mark mark;
+        if (payload.size() == sizeof mark) {
+            std::memcpy(&mark, payload.data(), sizeof mark);
+        }
+        return mark;
+    }
+    Bytes bytes() const { return {reinterpret_cast<const uint8_t *>(this), sizeof *this}; }
+    bool operator==(const Mark &) const = default;
+};
+
+}  // namespace motet

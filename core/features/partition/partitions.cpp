@@ -1,0 +1,118 @@
+#include "core/features/partition/partitions.h"
+
+#include <algorithm>
+#include <msgpack.hpp>
+
+#include "core/features/partition/entities.h"
+#include "core/features/partition/singleton_actor.h"
+#include "core/features/router/protocol.h"
+#include "core/features/router/router.h"
+#include "core/local/actor/context.h"
+#include "core/local/actor/path.h"
+#include "core/local/actor/system.h"
+#include "core/local/message/body.h"
+#include "core/local/message/fields.h"
+
+namespace motet {
+
+namespace {
+
+// The actor of the router. The parts of this node in the partitions are below it.
+// A request can leave out the preferred partitions, but a reply has all its fields. REQUIRES: the request is valid.
+ByteVector encode_share_reply(const Share &share, Bytes request) {
+    const std::string preferred(find_fields(request, {"preferred"}).value()[0].bytes);
+    return encode_value([&](BodyPacker &packer) {
+        packer.pack_map(2).pack("weight").pack(share.weight).pack("preferred").pack(preferred);
+    });
+}
+
+class PartitionsActor final : public Behavior {
+  public:
+    PartitionsActor(Ptr<Allocator> allocator, int count, Share share)
+        : allocator_(std::move(allocator)), count_(count), first_share_(std::move(share)) {}
+
+    Code receive(Context &context, const Envelope &envelope) override {
+        if (envelope.type() == types::pre_start) {
+            report(context, allocator_->set_share(first_share_));  // first, so that no partition moves twice
+            allocator_->begin(context.system().log());
+        } else if (envelope.type() == types::post_stop) {
+            allocator_->end();
+        } else if (envelope.type() == types::set_partition_share) {
+            change_share(context, envelope);
+        } else if (envelope.type() == types::get_routees) {
+            const auto &router = static_cast<const Router &>(*context.self().routing());
+            (void)context.reply(types::routees, encode_routees(router.routees()->list));
+        } else {
+            return Code::UNHANDLED;
+        }
+        return Code::OK;
+    }
+
+  private:
+    void change_share(Context &context, const Envelope &request) {
+        Result<Share> share = Share::from_request(request.payload(), count_);
+        if (const Status status = share.ok() ? allocator_->set_share(share.value()) : std::move(share.status());
+            !status.ok()) {
+            report(context, status);
+            context.drop(status.code(), status.message());
+        } else if (request.sender() && request.sender()->is_ask()) {
+            (void)context.reply(types::partition_share, encode_share_reply(share.value(), request.payload()));
+        }
+    }
+
+    static void report(Context &context, const Status &status) {
+        System &system = context.system();
+        if (status.ok() || status.code() == Code::CLOSED) {
+            return;
+        }
+        if (const std::optional<std::string> more = system.log().admit("shares", system.clock().mono())) {
+            system.log().error(context.self().path() + ": the share of this node was not changed: " + status.message() +
+                               *more);
+        }
+    }
+
+    const Ptr<Allocator> allocator_;
+    const int count_;
+    const Share first_share_;
+};
+
+}  // namespace
+
+Result<Ptr<Cell>> spawn_partitions(Ptr<Singletons> all, Ptr<Cluster> cluster, const Ptr<Allocator> &allocator,
+                                   const PartitionSettings &settings, Cell &parent, const Props &of,
+                                   const Ptr<const Props> &actor, ActorName name) {
+    System &system = parent.system();
+    const std::string path = parent.path() + "/" + name.text();
+    Ptr<Props> props = of.for_maker();
+    props->dispatcher = "internal";
+    props->make_behavior = [allocator, count = settings.count,
+                            share = settings.share](Context &) -> Result<std::unique_ptr<Behavior>> {
+        return std::unique_ptr<Behavior>(std::make_unique<PartitionsActor>(allocator, count, share));
+    };
+    props->make_routing = [key = settings.key, path] {
+        return std::unique_ptr<Routing>(new Router({}, make_partitioning(key), path, nullptr, 0));
+    };
+    Result<Ptr<Cell>> router = system.spawner().create(parent, props, std::move(name));
+    if (!router.ok()) {
+        return router;
+    }
+    const int64_t most_waiting = std::max<int64_t>(kMostWaiting / settings.count, 1000);
+    std::vector<Routee> parts;
+    for (size_t number = 0; number < static_cast<size_t>(settings.count); ++number) {
+        const auto local = make_counted<LocalPartition>(allocator, number);
+        const Ptr<const Props> partition =
+            settings.entities ? entities_props(settings, local, actor, most_waiting) : actor;
+        Result<Ptr<Cell>> made = system.spawner().create(
+            *router.value(), singleton_props(all, cluster, local, *partition, partition, most_waiting),
+            ActorName::of(std::to_string(number)));
+        if (!made.ok()) {
+            router.value()->deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
+            return made;
+        }
+        parts.push_back({.ref = made.value(), .actor = made.value(), .own = true});
+    }
+    static_cast<Router &>(*router.value()->routing()).add(parts);
+    return router;
+}
+
+}  // namespace motet

@@ -1,0 +1,19 @@
+// Partitions are a fixed number of actors that share work by the keys of messages. Each runs on one member. They are
+// distributed evenly, and move when members join or leave.
+//
+// A router on each node sends a message to the node's part of the partition of its key.
+//
+// Knows: which partitions exist. Must never know: how members agree on their owners.
+#pragma once
+
+#include "core/features/partition/singletons.h"
+
+namespace motet {
+
+// Creates the parts of this node in the partitions of some props, below parent. actor: the props of each partition, or
+// of each entity. Errors: those of Spawner::create().
+Result<Ptr<Cell>> spawn_partitions(Ptr<Singletons> all, Ptr<Cluster> cluster, const Ptr<Allocator> &allocator,
+                                   const PartitionSettings &settings, Cell &parent, const Props &of,
+                                   const Ptr<const Props> &actor, ActorName name);
+
+}  // namespace motet

@@ -1,0 +1,19 @@
+// The part of one node in a singleton or partition. On the member that must run it, this actor creates and supervises
+// the actor itself, as its child "singleton". On other nodes, it forwards messages to that actor. Messages wait while
+// it does not know one.
+//
+// Knows: its path, which is equal on all nodes. Must never know: how members agree where it runs.
+#pragma once
+
+#include "core/features/partition/singletons.h"
+#include "core/local/actor/props.h"
+
+namespace motet {
+
+constexpr int64_t kMostWaiting = 100'000;  // messages, while no node runs the actor
+
+// maker: its Props::for_maker() are the props of this part. actor: the props of the actor itself.
+Ptr<const Props> singleton_props(Ptr<Singletons> all, Ptr<Cluster> cluster, Ptr<LocalPartition> local,
+                                 const Props &maker, Ptr<const Props> actor, int64_t most_waiting = kMostWaiting);
+
+}  // namespace motet

@@ -1,0 +1,206 @@
+#include "core/features/partition/singletons.h"
+
+#include <algorithm>
+
+#include "core/features/partition/partitions.h"
+#include "core/features/partition/singleton_actor.h"
+#include "core/local/actor/path.h"
+#include "core/local/actor/system.h"
+
+namespace motet {
+
+Result<Ptr<Singletons>> Singletons::create(Ptr<System> system, Ptr<Cluster> cluster) {
+    cluster->set_successor_search(find_successors);
+    auto singletons = Ptr<Singletons>::adopt(new Singletons(system, std::move(cluster)));
+    Result<Ptr<Handover>> handover =
+        Handover::create(std::move(system), [singletons](std::string_view partitions, std::string_view state) {
+            return singletons->still_has(partitions, state);
+        });
+    if (!handover.ok()) {
+        return std::move(handover.status());
+    }
+    const std::lock_guard lock(singletons->mutex_);
+    singletons->handover_ = std::move(handover.value());
+    return singletons;
+}
+
+Result<Ptr<Cell>> Singletons::spawn(const PartitionSettings &layout, Cell &parent, const Props &props, ActorName name) {
+    System &system = parent.system();
+    Ptr<Cluster> cluster;
+    Ptr<Handover> handover;
+    {
+        const std::lock_guard lock(mutex_);
+        cluster = cluster_;
+        handover = handover_;
+    }
+    if (!cluster) {
+        return Status(Code::CLOSED, "actor \"" + name.text() + "\" was not created: the system is closing");
+    }
+    const auto all = Ptr<Singletons>(this);
+    const Ptr<Props> one = props.for_made();
+    one->strategies[SpawnStage::distribution] = nullptr;
+    one->may_act = [cluster] { return cluster->fence() != 0; };
+    const std::string path = ActorPath::parse(parent.path() + "/" + name.text()).value().local_text();
+    const auto allocator = make_counted<Allocator>(path, cluster, handover, layout);
+    if (layout.count == 0) {
+        return system.spawner().create(
+            parent, singleton_props(all, cluster, make_counted<LocalPartition>(allocator), props, one),
+            std::move(name));
+    }
+    if (const Status wrong = families_.check(path, layout); !wrong.ok()) {
+        return Status(wrong.code(), "actor \"" + name.text() + "\": " + wrong.message());
+    }
+    Result<Ptr<Cell>> made = spawn_partitions(all, cluster, allocator, layout, parent, props, one, std::move(name));
+    if (made.ok()) {
+        families_.add(path, layout, made.value());
+    }
+    return made;
+}
+
+std::unique_ptr<Singletons::Held> Singletons::begin(Ptr<LocalPartition> local) {
+    auto one = std::make_unique<Held>(Ptr<Singletons>(this), std::move(local), true);
+    const std::lock_guard lock(mutex_);
+    if (leaving_ || !cluster_) {
+        return nullptr;
+    }
+    running_.insert(one.get());
+    cluster_->add_acts(1);
+    if (running_.size() == 1) {
+        watch_right();
+    }
+    return one;
+}
+
+std::unique_ptr<Singletons::Held> Singletons::wait(Ptr<LocalPartition> local, bool others_wait) {
+    auto one = std::make_unique<Held>(Ptr<Singletons>(this), std::move(local), others_wait);
+    const std::lock_guard lock(mutex_);
+    waiting_.insert(one.get());
+    return one;
+}
+
+void Singletons::let_go(const Held &one) {
+    std::vector<std::function<void()>> none_left;
+    {
+        const std::lock_guard lock(mutex_);
+        if (running_.erase(&one) > 0 && cluster_) {
+            cluster_->add_acts(-1);
+        }
+        waiting_.erase(&one);
+        if (running_.empty() && waiting_.empty()) {
+            none_left.swap(none_left_);
+        }
+    }
+    for (const std::function<void()> &call : none_left) {
+        call();
+    }
+}
+
+void Singletons::leave(bool now, std::function<void()> none_left) {
+    Ptr<System> system;
+    {
+        const std::lock_guard lock(mutex_);
+        leaving_ = true;
+        hurries_.store(now);
+        if (system_ && (!running_.empty() || !waiting_.empty())) {
+            none_left_.push_back(none_left);
+            system = system_;
+        }
+    }
+    if (system) {
+        system->events().publish(types::check, {});
+    } else {
+        none_left();
+    }
+}
+
+// Checks again when the quorum lease ends, because it usually was renewed. After its end, checks more
+// often, because a handler can have started at the last moment.
+void Singletons::watch_right() {
+    constexpr Nanos kOften = 250 * kMillisecond;
+    const auto look = [](RefCounted &object, int64_t, uint64_t) {
+        auto &all = static_cast<Singletons &>(object);
+        Ptr<System> system;
+        {
+            const std::lock_guard lock(all.mutex_);
+            if (!all.cluster_ || all.running_.empty()) {
+                return;
+            }
+            system = all.cluster_->fence() == 0 ? all.system_ : Ptr<System>();
+            all.watch_right();
+        }
+        if (system) {
+            system->dispatchers().polled().cancel_unlawful();
+        }
+    };
+    const Nanos next = std::max(cluster_->fence_until(), system_->clock().mono() + kOften);
+    system_->timers().cancel(right_timer_);
+    system_->timers().schedule_at(right_timer_, next, {look, Ptr<RefCounted>(this)});
+}
+
+// Reads the state of the cluster first. Everything that starts later reads it again after it was stored here.
+std::optional<Handover::Kept> Singletons::still_has(std::string_view path, std::string_view state) {
+    Ptr<Cluster> cluster;
+    {
+        const std::lock_guard lock(mutex_);
+        cluster = cluster_;
+    }
+    const StateVersion present = cluster ? cluster->version() : StateVersion();
+    std::vector<std::pair<Ptr<LocalPartition>, bool>> partitions;  // and whether it runs there
+    {
+        const std::lock_guard lock(mutex_);
+        for (const auto *some : {&running_, &waiting_}) {
+            for (const Held *one : *some) {
+                if (one->others_wait() && one->partition().allocator->path() == path) {
+                    partitions.emplace_back(&one->partition(), some == &running_);
+                }
+            }
+        }
+    }
+    Handover::Kept kept;
+    for (const auto &[local, runs] : partitions) {
+        const Assignment now = local->look();
+        if (!now.fits) {  // the asking node has another layout, so its numbers have another meaning
+            return std::nullopt;
+        }
+        if (now.is_owned_by(cluster->self())) {
+            continue;
+        }
+        if (std::optional<LocalPartition::Names> left = runs ? local->left() : std::nullopt) {
+            kept.actors[local->number] = std::move(*left);
+        } else {
+            kept.whole.insert(local->number);
+        }
+    }
+    const bool is_present = cluster && present.fingerprint.text() == state && cluster->version() == present;
+    return is_present ? std::optional(std::move(kept)) : std::nullopt;
+}
+
+std::string Singletons::mismatch() {
+    Ptr<Handover> handover;
+    {
+        const std::lock_guard lock(mutex_);
+        handover = handover_;
+    }
+    return handover ? handover->mismatch() : "";
+}
+
+void Singletons::close(Nanos) {
+    Ptr<System> system;  // destroyed after the lock is released
+    Ptr<Cluster> cluster;
+    Ptr<Handover> handover;
+    {
+        const std::lock_guard lock(mutex_);
+        if (system_) {
+            system_->timers().cancel(right_timer_);
+        }
+        system = std::exchange(system_, nullptr);
+        cluster = std::exchange(cluster_, nullptr);
+        handover = std::exchange(handover_, nullptr);
+    }
+    if (handover) {
+        handover->close();
+    }
+    families_.close();
+}
+
+}  // namespace motet

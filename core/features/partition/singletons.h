@@ -1,0 +1,92 @@
+// Singletons manages the singletons and partitions of this node. Every node that uses one spawns it under the same
+// path. It runs on one member, and the other nodes forward messages to it.
+//
+// If the node has lost its quorum lease, this class cancels the handlers that still run for them.
+//
+// Knows: which of them run here, which have waiting messages, and when the last one has ended. Must never know: which
+// member must run one.
+#pragma once
+
+#include <atomic>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <set>
+#include <string_view>
+#include <vector>
+
+#include "core/base/lock_check.h"
+#include "core/features/partition/allocator.h"
+#include "core/features/partition/families.h"
+#include "core/local/actor/extensions.h"
+
+namespace motet {
+
+class Singletons final : public Extension {
+  public:
+    // Errors: those of System::spawn().
+    static Result<Ptr<Singletons>> create(Ptr<System> system, Ptr<Cluster> cluster);
+
+    // Creates the part of this node in some partitions, or in a singleton if their count is 0. Errors: those of
+    // Families::check() and Spawner::create().
+    Result<Ptr<Cell>> spawn(const PartitionSettings &layout, Cell &parent, const Props &props, ActorName name);
+
+    // While this object exists, a singleton or partition runs here, or messages for one wait here.
+    class Held {
+      public:
+        Held(Ptr<Singletons> all, Ptr<LocalPartition> local, bool others_wait)
+            : all_(std::move(all)), partition_(std::move(local)), others_wait_(others_wait) {}
+        ~Held() { all_->let_go(*this); }
+        Held(const Held &) = delete;
+        Held &operator=(const Held &) = delete;
+
+        LocalPartition &partition() const { return *partition_; }
+        // Returns whether no other node may start it while this object exists.
+        bool others_wait() const { return others_wait_; }
+
+      private:
+        const Ptr<Singletons> all_;
+        const Ptr<LocalPartition> partition_;
+        const bool others_wait_;
+    };
+
+    // One starts here. Returns nullptr if this node leaves.
+    std::unique_ptr<Held> begin(Ptr<LocalPartition> local);
+
+    // Messages for one wait here. others_wait: they are older than those that wait on other nodes.
+    std::unique_ptr<Held> wait(Ptr<LocalPartition> local, bool others_wait);
+
+    // This node leaves, so none starts from now on. now: the running ones end after their present message. Calls
+    // none_left once, when none runs here and the waiting messages were forwarded.
+    void leave(bool now, std::function<void()> none_left);
+
+    // Returns whether leave() was called with now = true.
+    bool hurries() const { return hurries_.load(std::memory_order_relaxed); }
+
+    // Returns why this node has no share of some partitions; see Handover.
+    std::string mismatch();
+
+    // Releases the system, which owns this object, and the cluster.
+    void close(Nanos) override;
+
+  private:
+    Singletons(Ptr<System> system, Ptr<Cluster> cluster) : system_(std::move(system)), cluster_(std::move(cluster)) {}
+
+    void let_go(const Held &one);
+    void watch_right() MOTET_REQUIRES(mutex_);
+    std::optional<Handover::Kept> still_has(std::string_view path, std::string_view state);
+
+    std::atomic<bool> hurries_{false};
+    Families families_;
+    std::mutex mutex_;
+    Ptr<System> system_ MOTET_GUARDED_BY(mutex_);
+    Ptr<Cluster> cluster_ MOTET_GUARDED_BY(mutex_);
+    Ptr<Handover> handover_ MOTET_GUARDED_BY(mutex_);
+    std::set<const Held *> running_ MOTET_GUARDED_BY(mutex_);
+    std::set<const Held *> waiting_ MOTET_GUARDED_BY(mutex_);
+    bool leaving_ MOTET_GUARDED_BY(mutex_) = false;
+    std::vector<std::function<void()>> none_left_ MOTET_GUARDED_BY(mutex_);
+    Timer right_timer_ MOTET_GUARDED_BY(mutex_);  // while some run
+};
+
+}  // namespace motet

@@ -1,0 +1,35 @@
+#include "core/features/router/hash_key.h"
+
+#include "core/base/hash.h"
+
+namespace motet {
+
+static std::string digits_of(const Field &key) {
+    return key.negative ? std::to_string(static_cast<int64_t>(key.integer)) : std::to_string(key.integer);
+}
+
+std::optional<uint64_t> hash_of_key(const Field &key) {
+    switch (key.kind) {
+    case Field::Kind::text:
+    case Field::Kind::binary:
+        return stable_hash(key.bytes);
+    case Field::Kind::integer:
+        return stable_hash(digits_of(key));
+    default:
+        return std::nullopt;
+    }
+}
+
+std::optional<std::string> text_of_key(const Field &key) {
+    switch (key.kind) {
+    case Field::Kind::text:
+    case Field::Kind::binary:
+        return std::string(key.bytes);
+    case Field::Kind::integer:
+        return digits_of(key);
+    default:
+        return std::nullopt;
+    }
+}
+
+}  // namespace motet

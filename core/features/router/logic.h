@@ -1,0 +1,49 @@
+// RoutingLogic selects the routees for a message. Each logic has a class, and make_logic() creates the configured one.
+// Knows: a list of routees. Must never know: how messages are sent.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "core/features/router/routees.h"
+#include "core/features/router/settings.h"
+#include "core/local/message/message.h"
+
+namespace motet {
+
+struct Choice {
+    enum class Who {
+        one,           // the routee with the index
+        all,           // each of them
+        first_answer,  // as many as necessary to get a reply
+        first_idle,    // the first idle one
+        none,          // no routee, because the message has no key
+    };
+    Who who;
+    size_t index = 0;
+};
+
+class RoutingLogic {
+  public:
+    virtual ~RoutingLogic() = default;
+
+    // Prepares a new list before it is used.
+    virtual void arrange(Routees &) const {}
+
+    // Selects routees for a message. key: the hash of the key in its envelope. Can be called from any thread. REQUIRES:
+    // there are routees.
+    virtual Choice choose(const Message &message, std::optional<uint64_t> key, const Routees &routees) = 0;
+
+    // Describes what is missing in a message without a routee.
+    virtual std::string lack() const { return {}; }
+};
+
+// seed: for random choices.
+std::unique_ptr<RoutingLogic> make_logic(const RouterSettings &settings, uint64_t seed);
+
+// Returns the logic for numbered routees that never change. Each has an equal share of all keys. key: the field of a
+// message that contains its key. Other messages need a key in their envelope.
+std::unique_ptr<RoutingLogic> make_partitioning(std::string key);
+
+}  // namespace motet

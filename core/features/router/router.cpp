@@ -1,0 +1,256 @@
+#include "core/features/router/router.h"
+
+#include <algorithm>
+
+#include "core/base/random.h"
+#include "core/features/router/protocol.h"
+#include "core/features/router/race.h"
+#include "core/local/actor/ask.h"
+#include "core/local/actor/mailbox_load.h"
+#include "core/local/actor/system.h"
+
+namespace motet {
+
+namespace {
+
+// A message can pass several routers. More than this number is treated as a circle.
+constexpr int kMaxDepth = 32;
+
+class Depth {
+  public:
+    Depth() { ++depth_; }
+    ~Depth() { --depth_; }
+    bool too_deep() const { return depth_ > kMaxDepth; }
+
+  private:
+    static thread_local int depth_;
+};
+thread_local int Depth::depth_ = 0;
+
+}  // namespace
+
+Router::Router(const RouterSettings &settings, std::unique_ptr<RoutingLogic> logic, std::string path,
+               std::shared_ptr<SharedMailbox> mailbox, uint64_t seed)
+    : settings_(settings), hop_(make_counted<Hop>(std::move(path))), seed_(seed), logic_(std::move(logic)),
+      mailbox_(std::move(mailbox)) {}
+
+bool Router::routes(TypeId type) const {
+    return type >= types::first_user || type == types::broadcast || type == types::consistent_hashable_envelope ||
+           type == types::child_envelope;
+}
+
+void Router::close(Cell &router) {
+    routees_.change([this](Routees &) { closed_ = true; });
+    take([](const Routee &) { return true; });
+    if (mailbox_) {
+        mailbox_->close(router);
+    }
+}
+
+void Router::add(const std::vector<Routee> &routees) {
+    routees_.change([&](Routees &all) {
+        if (closed_) {
+            return;
+        }
+        all.list.insert(all.list.end(), routees.begin(), routees.end());
+        all.last_error.clear();
+        logic_->arrange(all);
+    });
+}
+
+void Router::employ(const std::vector<Routee> &routees, Cell &self) {
+    add(routees);
+    for (const Routee &routee : routees) {
+        if (routee.own) {
+            self.watch(*routee.ref);  // after it was added to the list, because it can have ended already
+        }
+    }
+}
+
+std::vector<Routee> Router::take(const std::function<bool(const Routee &)> &leaves) {
+    std::vector<Routee> taken = routees_.change([&](Routees &all) {
+        auto gone = std::stable_partition(all.list.begin(), all.list.end(),
+                                          [&](const Routee &routee) { return !leaves(routee); });
+        std::vector<Routee> leaving(std::make_move_iterator(gone), std::make_move_iterator(all.list.end()));
+        all.list.erase(gone, all.list.end());
+        logic_->arrange(all);
+        return leaving;
+    });
+    for (const Routee &routee : taken) {
+        if (mailbox_ && routee.actor) {
+            mailbox_->leave(*routee.actor);
+        }
+    }
+    return taken;
+}
+
+void Router::note_failure(const std::string &reason) {
+    routees_.change([&](Routees &all) { all.last_error = reason; });
+}
+
+void Router::set_loads(FigureValues values) {
+    if (std::find(settings_.figures.begin(), settings_.figures.end(), values.figure) != settings_.figures.end()) {
+        routees_.change([&](Routees &all) {
+            all.loads[values.figure] = std::move(values.by_address);
+            logic_->arrange(all);
+        });
+    }
+}
+
+void Router::refresh() {
+    std::vector<Routee> list = routees()->list;
+    bool changed = false;
+    for (Routee &routee : list) {
+        changed = routee.refresh() || changed;
+    }
+    if (changed) {
+        routees_.change([&](Routees &all) {
+            all.list = std::move(list);
+            logic_->arrange(all);
+        });
+    }
+}
+
+std::vector<Load> Router::loads() const {
+    std::vector<Load> loads;
+    const int64_t shared = waiting();
+    const Snapshot<Routees>::Reading routees = this->routees();
+    for (const Routee &routee : *routees) {
+        loads.push_back(routee.actor
+                            ? Load{!MailboxLoad(*routee.actor).is_idle(), MailboxLoad(*routee.actor).waiting() + shared}
+                            : Load{});
+    }
+    return loads;
+}
+
+void Router::ask_for_check(Cell &router) {
+    if (!check_pending_.exchange(true)) {
+        Envelope *check = Envelope::make(types::check, {}, nullptr, {});
+        if (!check || router.deliver(check) != Code::OK) {
+            check_pending_.store(false);
+        }
+    }
+}
+
+Code Router::route(Envelope *envelope, Cell &router) {
+    Depth depth;
+    if (depth.too_deep()) {
+        return router.system().dead_letters().take(envelope, Code::INVALID, router);
+    }
+    if (envelope->type() >= types::first_user || envelope->type() == types::child_envelope) [[likely]] {
+        return choose_and_send(envelope, std::nullopt, false, router);
+    }
+    Unwrapped inner;
+    if (Code code = unwrap(*envelope, router.system(), inner); code != Code::OK) {
+        return router.system().dead_letters().take(envelope, code, router);
+    }
+    if (envelope->passed_on()) {
+        inner.envelope->set_hops(envelope->hops());
+    }
+    const bool to_all = envelope->type() == types::broadcast;
+    envelope->destroy();
+    return choose_and_send(inner.envelope, inner.key, to_all, router);
+}
+
+Code Router::choose_and_send(Envelope *envelope, std::optional<uint64_t> key, bool to_all, Cell &router) {
+    if (settings_.resizer.kind != ResizerKind::off &&
+        messages_.fetch_add(1, std::memory_order_relaxed) % settings_.resizer.messages_per_resize == 0) {
+        ask_for_check(router);
+    }
+    std::vector<Ref> racers;
+    {
+        Snapshot<Routees>::Reading routees = this->routees();
+        if (routees->empty()) {
+            return refuse(envelope, router);
+        }
+        const Choice choice = to_all ? Choice{Choice::Who::all} : logic_->choose(envelope->message(), key, *routees);
+        if (choice.who != Choice::Who::none) {
+            envelope->pass(hop_);
+        }
+        switch (choice.who) {
+        case Choice::Who::one:
+            return send(envelope, (*routees)[choice.index], router);
+        case Choice::Who::all:
+            return send_to_all(envelope, *routees, router);
+        case Choice::Who::first_idle:
+            return mailbox_->put(envelope, router);
+        case Choice::Who::none:
+            return refuse_without_key(envelope, router);
+        case Choice::Who::first_answer:
+            break;
+        }
+        if (!if_memory_allows([&] { racers.reserve(routees->size()); })) {
+            return router.system().dead_letters().take(envelope, Code::NO_MEMORY, router);
+        }
+        for (const Routee &routee : *routees) {
+            racers.push_back(hold(&routee.target()));
+        }
+    }
+    const bool in_turn = settings_.logic == Logic::tail_chopping;
+    if (in_turn) {
+        Random random = Random::keyed(seed_, races_.fetch_add(1, std::memory_order_relaxed));
+        for (size_t i = racers.size(); i > 1; --i) {
+            std::swap(racers[i - 1], racers[random.below(i)]);
+        }
+    }
+    return Race::start(envelope, std::move(racers), settings_.within, in_turn ? settings_.interval : 0, hold(&router));
+}
+
+Code Router::send(Envelope *envelope, const Routee &routee, Cell &router) {
+    if (routee.stale()) [[unlikely]] {
+        ask_for_check(router);
+    }
+    return routee.target().deliver(envelope);
+}
+
+Code Router::send_to_all(Envelope *envelope, const Routees &routees, Cell &router) {
+    Code code = Code::OK;
+    for (size_t i = 0; i + 1 < routees.size(); ++i) {
+        Envelope *copy = envelope->copy();
+        const Code sent = copy ? send(copy, routees[i], router) : Code::NO_MEMORY;
+        code = code == Code::OK ? sent : code;
+    }
+    const Code last = send(envelope, routees[routees.size() - 1], router);
+    return code == Code::OK ? last : code;
+}
+
+Code Router::refuse_without_key(Envelope *envelope, Cell &router) const {
+    System &system = router.system();
+    std::string why;
+    (void)if_memory_allows([&] {
+        const char *type = system.types().name(envelope->type());
+        why = "a " + std::string(type ? type : "message") + " without a key: " + logic_->lack();
+    });
+    return system.dead_letters().take(envelope, Code::INVALID, router, 0, why);
+}
+
+// Returns why there are no routees.
+std::string Router::lack(const Cell &router) const {
+    const std::string path = router.path();
+    if (settings_.cluster && router.system().available_nodes().all().empty()) {
+        return path + ": this node is not up in its cluster yet, and knows no routees: wait until it is up";
+    }
+    const std::string last_error = routees()->last_error;
+    return path + ": there are no routees" +
+           (last_error.empty() ? "" : "; the last one could not start: " + last_error);
+}
+
+// Handles a message without routees. An ask fails with the reason. A broadcast to an empty group has no receivers,
+// which is not an error.
+Code Router::refuse(Envelope *envelope, Cell &router) const {
+    if (settings_.group && settings_.paths.empty() && !router.stopped()) {
+        envelope->destroy();
+        return Code::OK;
+    }
+    (void)if_memory_allows([&] {
+        const std::string text = lack(router);
+        if (settings_.logic == Logic::scatter_gather || settings_.logic == Logic::tail_chopping) {
+            Race::fail(*envelope, Code::STOPPED, text, router);
+        } else {
+            Ask::fail(*envelope, Code::STOPPED, text, &router);
+        }
+    });
+    return router.system().dead_letters().take(envelope, Code::STOPPED, router);
+}
+
+}  // namespace motet

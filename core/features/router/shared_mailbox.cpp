@@ -1,0 +1,150 @@
+#include "core/features/router/shared_mailbox.h"
+
+#include <mutex>
+#include <thread>
+
+#include "core/local/actor/system.h"
+
+namespace motet {
+
+// Gives a routee the next message when it has handled one.
+class SharedMailbox::Taker final : public HandlerObserver {
+  public:
+    Taker(std::shared_ptr<SharedMailbox> mailbox, Cell &routee)
+        : mailbox_(std::move(mailbox)), slot_(std::make_shared<RouteeSlot>(routee)) {
+        mailbox_->join(slot_);
+    }
+    ~Taker() override { mailbox_->leave(slot_); }
+
+    void begins(const Envelope &envelope) override {
+        if (envelope.type() == types::pre_restart || envelope.type() == types::post_stop) {
+            mailbox_->leave(slot_);
+        }
+    }
+
+    void ended(const Envelope &envelope, Code code) override {
+        const bool given = slot_->given.load(std::memory_order_relaxed) == &envelope;
+        if (given) {
+            slot_->given.store(nullptr, std::memory_order_relaxed);
+        }
+        const bool well = code == Code::OK || code == Code::UNHANDLED;
+        const bool begun = envelope.type() == types::pre_start || envelope.type() == types::post_restart;
+        // A failed routee gets the next message when it continues: as a new instance, or at once after "resume".
+        const Supervisor supervisor(slot_->cell->props().supervision);
+        if (well ? begun || given : given && supervisor.decide(code, FailedAt::work).directive == Directive::resume) {
+            mailbox_->take_next(slot_);
+        }
+    }
+
+  private:
+    const std::shared_ptr<SharedMailbox> mailbox_;
+    const std::shared_ptr<RouteeSlot> slot_;
+};
+
+Ptr<const Props> SharedMailbox::for_routees(const Props &props) {
+    Ptr<Props> taking = props.copy();
+    taking->make_handler_observer = [mailbox = shared_from_this()](Cell &routee) {
+        return std::make_unique<Taker>(mailbox, routee);
+    };
+    return taking;
+}
+
+void SharedMailbox::join(const std::shared_ptr<RouteeSlot> &slot) {
+    std::lock_guard lock(lock_);
+    slots_.push_back(slot);
+}
+
+void SharedMailbox::leave(const std::shared_ptr<RouteeSlot> &slot) {
+    std::lock_guard lock(lock_);
+    slot->left = true;
+    std::erase(slots_, slot);
+    std::erase(free_, slot);
+}
+
+void SharedMailbox::leave(const Cell &routee) {
+    std::vector<std::shared_ptr<RouteeSlot>> left;
+    {
+        std::lock_guard lock(lock_);
+        for (const std::shared_ptr<RouteeSlot> &slot : slots_) {
+            if (slot->cell == &routee) {
+                slot->left = true;
+                left.push_back(slot);
+            }
+        }
+        std::erase_if(free_, [](const std::shared_ptr<RouteeSlot> &slot) { return slot->left; });
+    }
+    for (const std::shared_ptr<RouteeSlot> &slot : left) {
+        while (slot->in_flight.load(std::memory_order_acquire) != 0) {
+            std::this_thread::yield();
+        }
+    }
+}
+
+Code SharedMailbox::put(Envelope *envelope, Cell &router) {
+    std::shared_ptr<RouteeSlot> slot;
+    Ptr<Cell> routee;
+    Backlog::Pushed pushed;
+    DeadLetters &dead_letters = router.system().dead_letters();
+    if (router.system().mailboxes().crowded(*envelope)) {
+        return dead_letters.take(envelope, Code::MAILBOX_FULL, router);
+    }
+    {
+        std::lock_guard lock(lock_);
+        if (!free_.empty()) {
+            slot = std::move(free_.back());
+            free_.pop_back();
+            slot->in_flight.fetch_add(1, std::memory_order_relaxed);
+            routee = Ptr<Cell>(slot->cell);  // it exists, because its instance has not left
+        } else {
+            pushed = queue_.push(envelope);
+        }
+    }
+    if (slot) {
+        return give(envelope, slot, std::move(routee));
+    }
+    while (Envelope *dropped = pushed.dropped.pop_front()) {
+        dead_letters.take(dropped, Code::MAILBOX_FULL, router);
+    }
+    return pushed.code == Code::OK ? Code::OK : dead_letters.take(envelope, pushed.code, router);
+}
+
+void SharedMailbox::take_next(const std::shared_ptr<RouteeSlot> &slot) {
+    Envelope *next = nullptr;
+    {
+        std::lock_guard lock(lock_);
+        if (slot->left) {
+            return;
+        }
+        next = queue_.pop();
+        if (!next) {
+            free_.push_back(slot);
+            return;
+        }
+        slot->in_flight.fetch_add(1, std::memory_order_relaxed);
+    }
+    give(next, slot, Ptr<Cell>(slot->cell));
+}
+
+Code SharedMailbox::give(Envelope *envelope, const std::shared_ptr<RouteeSlot> &slot, Ptr<Cell> routee) {
+    slot->given.store(envelope, std::memory_order_relaxed);
+    const Code code = routee->deliver(envelope);
+    slot->in_flight.fetch_sub(1, std::memory_order_release);
+    if (code != Code::OK) {  // its own mailbox is full of other messages, or it has stopped
+        std::lock_guard lock(lock_);
+        slot->given.store(nullptr, std::memory_order_relaxed);
+        if (!slot->left) {
+            free_.push_back(slot);
+        }
+    }
+    return code;
+}
+
+void SharedMailbox::close(Cell &router) {
+    EnvelopeList left;
+    queue_.close(left);
+    while (Envelope *envelope = left.pop_front()) {
+        router.system().dead_letters().take(envelope, Code::STOPPED, router);
+    }
+}
+
+}  // namespace motet

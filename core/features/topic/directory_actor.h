@@ -1,0 +1,17 @@
+// The directory actor, /system/topics, handles the requests to all topics and services of its node, and drives the
+// Directory. It is created at the first use, so a node that uses neither has no cost.
+// Knows: the subscribers on this node, the available nodes. Must never know: how members agree on the membership.
+#pragma once
+
+#include "core/features/topic/switchboard.h"
+#include "core/local/actor/cell.h"
+
+namespace motet {
+
+// Returns the actor, and creates it if necessary; nullptr if the system closes.
+Ptr<Cell> directory_actor(System &system, const Ptr<Switchboard> &switchboard);
+
+// Makes the actor look at the queue of its switchboard.
+void wake_directory(Cell &actor);
+
+}  // namespace motet

@@ -1,0 +1,167 @@
+#include "core/features/topic/switchboard.h"
+
+#include <chrono>
+#include <utility>
+
+#include "core/local/actor/system.h"
+
+namespace motet {
+
+static size_t queued_size(const Envelope &letter) {
+    constexpr size_t kAroundLetter = 512;  // its envelope, and the path of its topic
+    return kAroundLetter + letter.payload().size();
+}
+
+static bool closes_switchboard(TypeId type) {
+    return type >= types::first_user || type == types::subscribe || type == types::unsubscribe ||
+           type == types::watch_listing;
+}
+
+bool Switchboard::is_open(const System &system) const {
+    return open_for_.load(std::memory_order_acquire) == system.available_nodes().version();
+}
+
+Code Switchboard::publish(System &system, const TopicPath &topic, Letter letter) {
+    const bool is_local = topic.option == TopicPath::Option::local;
+    Ptr<const Audience> audience;
+    std::string relay;
+    {
+        const std::lock_guard lock(mutex_);
+        if (!is_local && !relay_.empty()) {
+            relay = relay_;
+        } else if (const auto found = audiences_.find(topic.name); found != audiences_.end()) {
+            audience = found->second;
+        }
+    }
+    if (!relay.empty()) {
+        const Result<Ref> there = system.resolve(relay + topic.text());
+        return there.ok() ? there.value()->deliver(letter.release())
+                          : system.dead_letters().take(letter.release(), Code::UNREACHABLE, relay + topic.name);
+    }
+    if (audience) {
+        if (const std::optional<Code> sent = is_local ? audience->publish_here(*letter) : audience->publish(*letter)) {
+            return *sent;
+        }
+    }
+    const bool is_ask = letter->sender() && letter->sender()->awaits_answer();
+    if (is_local || (topic.option == TopicPath::Option::none && !is_service(topic.name) && !is_ask)) {
+        return Code::OK;
+    }
+    const std::string target = system.address().text() + topic.name;
+    return system.dead_letters().take(letter.release(), Code::STOPPED, target, 0, "no actor is subscribed to it");
+}
+
+Code Switchboard::enqueue(const System &system, const TopicPath &topic, Letter &letter, bool &wakes) {
+    const size_t size = queued_size(*letter);
+    const std::lock_guard lock(mutex_);
+    if (closed_) {
+        return Code::CLOSED;
+    }
+    const bool closes = closes_switchboard(letter->type());
+    Queue &queue = closes ? ordered_ : questions_;
+    if (!queue.letters.empty() && queue.bytes + size > static_cast<size_t>(system.mailboxes().size())) {
+        return Code::MAILBOX_FULL;
+    }
+    const bool publishes = letter->type() >= types::first_user;
+    queue.letters.push_back({topic, std::move(letter)});
+    has_unpublished_ = has_unpublished_ || publishes;
+    queue.bytes += size;
+    if (closes) {
+        open_for_.store(kNotOpen, std::memory_order_release);
+    }
+    wakes = !std::exchange(is_woken_, true);
+    return Code::OK;
+}
+
+// The wait has a limit, because the actor could need something that the sender holds.
+void Switchboard::let_actor_catch_up() {
+    constexpr size_t kLongQueue = 256;
+    constexpr std::chrono::milliseconds kLongestWait{10};
+    std::unique_lock lock(mutex_);
+    if (taker_ == std::thread::id() || taker_ == std::this_thread::get_id()) {
+        return;
+    }
+    is_behind_ = is_behind_ || ordered_.letters.size() > kLongQueue;
+    if (is_behind_) {
+        caught_up_.wait_for(lock, kLongestWait);
+    }
+}
+
+void Switchboard::hold_until_published(std::shared_ptr<void> hold) {
+    const std::lock_guard lock(mutex_);
+    if (has_unpublished_ && !hold_ && !closed_) {
+        hold_ = std::move(hold);
+    }
+}
+
+void Switchboard::close(System &system) {
+    std::unordered_map<std::string, Ptr<const Audience>> audiences;  // released after the lock
+    std::shared_ptr<void> hold;                                      // too
+    {
+        const std::lock_guard lock(mutex_);
+        closed_ = true;
+        open_for_.store(kNotOpen, std::memory_order_release);
+        audiences.swap(audiences_);
+        hold.swap(hold_);
+    }
+    for (Queued &left : patiently([this] { return take(SIZE_MAX); })) {
+        system.dead_letters().take(left.letter.release(), Code::CLOSED, left.topic.name);
+    }
+}
+
+bool Switchboard::has_queued() const {
+    const std::lock_guard lock(mutex_);
+    return !ordered_.letters.empty() || !questions_.letters.empty();
+}
+
+std::vector<Switchboard::Queued> Switchboard::take(size_t most) {
+    std::vector<Queued> taken;
+    const std::lock_guard lock(mutex_);
+    is_woken_ = false;
+    taker_ = std::this_thread::get_id();
+    taken.reserve(std::min(most, ordered_.letters.size() + questions_.letters.size()));
+    for (Queue *queue : {&ordered_, &questions_}) {
+        for (; taken.size() < most && !queue->letters.empty(); queue->letters.pop_front()) {
+            queue->bytes -= queued_size(*queue->letters.front().letter);
+            taken.push_back(std::move(queue->letters.front()));
+        }
+    }
+    return taken;
+}
+
+void Switchboard::pause() {
+    const std::lock_guard lock(mutex_);
+    taker_ = {};
+}
+
+bool Switchboard::open(uint64_t nodes_version) {
+    std::shared_ptr<void> hold;  // released after the lock
+    const std::lock_guard lock(mutex_);
+    if (ordered_.letters.empty() && !closed_) {
+        open_for_.store(nodes_version, std::memory_order_release);
+        has_unpublished_ = false;
+        hold.swap(hold_);
+        is_behind_ = false;
+        caught_up_.notify_all();
+    }
+    return ordered_.letters.empty() && questions_.letters.empty();
+}
+
+void Switchboard::set_audience(const std::string &topic, Ptr<const Audience> audience) {
+    const std::lock_guard lock(mutex_);
+    if (closed_) {
+        return;
+    }
+    const bool is_empty = audience->empty();
+    std::swap(audiences_[topic], audience);  // the old one is released after the lock
+    if (is_empty) {
+        audiences_.erase(topic);
+    }
+}
+
+void Switchboard::set_relay(const Address &member) {
+    const std::lock_guard lock(mutex_);
+    relay_ = member.text();
+}
+
+}  // namespace motet

@@ -1,0 +1,102 @@
+// Switchboard is what the senders of a node share with its directory actor: the audiences, and a queue.
+//
+// While it is open, the sender's thread publishes a message by itself. Requests such as Subscribe go to the queue, and
+// close it. Later messages follow them there, which keeps the order of each sender. A change of the members closes it
+// too. The actor opens it again when the queue is empty and the audiences are up to date.
+//
+// To queue a message is much faster than to publish it. So once the queue is long, senders wait for the actor to empty
+// it. Requests that change nothing, such as GetListing, have their own queue, and do not close the switchboard.
+//
+// Knows: audiences, which requests change something. Must never know: how a request is served.
+#pragma once
+
+#include <atomic>
+#include <condition_variable>
+#include <deque>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <thread>
+#include <unordered_map>
+#include <vector>
+
+#include "core/base/lock_check.h"
+#include "core/features/topic/audience.h"
+#include "core/features/topic/topic_path.h"
+
+namespace motet {
+
+class Switchboard final : public RefCounted {
+  public:
+    struct Destroy {
+        void operator()(Envelope *envelope) const { envelope->destroy(); }
+    };
+    using Letter = std::unique_ptr<Envelope, Destroy>;
+
+    struct Queued {
+        TopicPath topic;
+        Letter letter;
+    };
+
+    // ---- From any thread
+
+    bool is_open(const System &system) const;
+
+    // Sends a message of a program to the subscribers. Returns OK, or the cause of a dead letter.
+    Code publish(System &system, const TopicPath &topic, Letter letter) MOTET_OUTWARD;
+
+    // Takes the letter unless it fails. wakes: the caller must wake the actor. Errors: MAILBOX_FULL, CLOSED.
+    Code enqueue(const System &system, const TopicPath &topic, Letter &letter, bool &wakes);
+
+    // Call it after a message was queued. If the actor is behind, it waits a moment for the switchboard to open.
+    void let_actor_catch_up();
+
+    // Keeps the hold until the queued messages are published. If an earlier one has waited in vain, it keeps no other.
+    void hold_until_published(std::shared_ptr<void> hold);
+
+    // Releases all refs, and refuses later letters. The queued ones become dead letters.
+    void close(System &system) MOTET_OUTWARD;
+
+    // ---- For the actor
+
+    bool has_queued() const;
+    std::vector<Queued> take(size_t most);
+
+    // Notes that the actor waits for other nodes. No sender waits for it until the next take().
+    void pause();
+
+    // Opens it for this version of the available nodes, if nothing keeps it closed. Returns false if letters are
+    // queued.
+    bool open(uint64_t nodes_version);
+
+    void set_audience(const std::string &topic, Ptr<const Audience> audience);
+
+    // Sets the member that publishes for this node, which is a client. Only members know the subscribers of all
+    // clients.
+    void set_relay(const Address &member);
+
+  private:
+    struct Queue {
+        std::deque<Queued> letters;
+        size_t bytes = 0;
+    };
+
+    static constexpr uint64_t kNotOpen = UINT64_MAX;
+
+    std::atomic<uint64_t> open_for_{kNotOpen};  // written under mutex_
+    mutable std::mutex mutex_;
+    std::unordered_map<std::string, Ptr<const Audience>> audiences_ MOTET_GUARDED_BY(mutex_);
+    std::string relay_ MOTET_GUARDED_BY(mutex_);  // an address; empty: none
+    Queue ordered_ MOTET_GUARDED_BY(mutex_);
+    Queue questions_ MOTET_GUARDED_BY(mutex_);               // taken after ordered_, so they see earlier changes
+    std::thread::id taker_ MOTET_GUARDED_BY(mutex_);         // the last thread of the actor; none while it pauses
+    bool has_unpublished_ MOTET_GUARDED_BY(mutex_) = false;  // also while the actor handles what it has taken
+    std::shared_ptr<void> hold_ MOTET_GUARDED_BY(mutex_);
+    bool is_behind_ MOTET_GUARDED_BY(mutex_) = false;
+    std::condition_variable caught_up_;
+    bool is_woken_ MOTET_GUARDED_BY(mutex_) = false;
+    bool closed_ MOTET_GUARDED_BY(mutex_) = false;
+};
+
+}  // namespace motet

@@ -1,0 +1,161 @@
+#include "core/features/worker/parent_link.h"
+
+#include <fcntl.h>
+#include <poll.h>
+
+#include <atomic>
+#include <csignal>
+#include <cstdlib>
+#include <thread>
+
+#include "core/base/config/value.h"
+#include "core/base/fork.h"
+#include "core/features/worker/child_process.h"
+#include "core/local/actor/actor_timers.h"
+#include "core/local/actor/context.h"
+#include "core/local/actor/system.h"
+#include "core/remote/peer/remoting.h"
+
+namespace motet {
+
+namespace {
+
+// The actor /system/parent. A Check makes it read the channel. A timer repeats that until the actor is created.
+class ParentAgent final : public Behavior {
+  public:
+    ParentAgent(Ptr<ParentLink> owner, const Channel &channel) : owner_(std::move(owner)), channel_(channel) {}
+
+    Code receive(Context &context, const Envelope &envelope) override {
+        switch (envelope.type()) {
+        case types::pre_start:
+        case types::post_restart:
+            return context.self().timers().start(kLook, {.interval = 10 * kMillisecond}, types::check, {}, {}).code();
+        case types::check:
+            look(context);
+            return Code::OK;
+        case types::terminated:
+            report_end(context.system(), *Cell::from(hold(envelope.sender()).get()));
+            return Code::OK;
+        case types::actor_identity:
+            if (envelope.sender()) {
+                (void)channel_.send({"ready", envelope.sender()->full_path()});
+            }
+            return Code::OK;
+        default:
+            return Code::UNHANDLED;
+        }
+    }
+
+  private:
+    static constexpr int64_t kLook = 1;            // a timer
+    static constexpr size_t kMaxEndReason = 2048;  // bytes
+
+    void look(Context &context) {
+        std::optional<Channel::Packet> packet = channel_.receive();
+        if (!packet) {
+            context.self().timers().cancel(kLook);
+            context.system().guardians().request_close();
+            return;
+        }
+        if (is_packet(*packet, "create", 2)) {
+            request_ = std::move(*packet);
+        }
+        if (const Ptr<const Props> type =
+                request_.empty() ? nullptr : context.system().spawner().types().find(request_[1])) {
+            context.self().timers().cancel(kLook);
+            create(context, *type, std::exchange(request_, {}));
+        }
+    }
+
+    void create(Context &context, const Props &type, const Channel::Packet &request) {
+        System &system = context.system();
+        const Ptr<Props> props = type.copy();
+        props->type = request[1];
+        props->arguments = std::make_shared<const std::vector<uint8_t>>(request[2].begin(), request[2].end());
+        props->strategies[SpawnStage::execution] = nullptr;  // the parent can be the same program, with the same props
+        const Result<Ptr<Cell>> made = system.spawner().spawn_from(SpawnStage::composition, *system.user_guardian(),
+                                                                   props, ActorName::of("$worker"));
+        if (!made.ok()) {
+            (void)channel_.send({"stopped", made.status().message()});
+            return;
+        }
+        context.self().watch(*made.value());
+        (void)context.tell(*made.value(), types::identify, {});  // it answers when it has started
+    }
+
+    void report_end(System &system, const Cell &actor) const {
+        (void)channel_.send(system.guardians().closing()
+                                ? Channel::Packet{"closing"}
+                                : Channel::Packet{"stopped", std::string(actor.end_reason().substr(0, kMaxEndReason))});
+    }
+
+    const Ptr<ParentLink> owner_;  // of the channel
+    const Channel &channel_;
+    Channel::Packet request_;  // to create the actor, while its type is not registered
+};
+
+}  // namespace
+
+Result<Ptr<ParentLink>> ParentLink::claim(Config &config) {
+    static std::atomic<bool> claimed{false};
+    const char *const socket = std::getenv(Channel::kVariable);
+    if (!socket || *socket == '\0' || Channel::identify(ChildProcess::kInherited) != socket || claimed.exchange(true)) {
+        return Ptr<ParentLink>();
+    }
+    (void)fcntl(ChildProcess::kInherited, F_SETFD, FD_CLOEXEC);
+    close_in_child(ChildProcess::kInherited);
+    auto link = make_counted<ParentLink>();
+    link->channel_ = Channel(Descriptor(ChildProcess::kInherited));
+    const Channel::Packet settings = link->channel_.receive().value_or(Channel::Packet());
+    if (settings.size() < 3 || settings[0] != "settings") {  // an earlier program of the same command has read them
+        return Ptr<ParentLink>();
+    }
+    Result<Address> parent = Address::parse(settings[1]);
+    Status applied = parent.ok() ? Status() : std::move(parent.status());
+    for (size_t key = 3; applied.ok() && key + 1 < settings.size(); key += 2) {
+        applied = config.set(settings[key], settings[key + 1]);
+    }
+    if (applied.ok() && config.text("log.level") == "info") {  // the parent logs standard error as warnings
+        applied = config.set("log.level", "warning");
+    }
+    if (!applied.ok()) {
+        return Status(Code::INCOMPATIBLE, "this worker process cannot use the settings of its parent: " +
+                                              applied.message() + "; use the same version of Motet in both");
+    }
+    link->parent_ = std::move(parent.value());
+    link->stop_timeout_ = parse_integer(settings[2]).value_or(0);
+    return link;
+}
+
+Status ParentLink::start(System &system) {
+    if (Status shared = system.extensions().find<Remoting>()->share_key(parent_, true); !shared.ok()) {
+        return shared;
+    }
+    const Ptr<ParentLink> link(this);
+    const auto props = make_counted<Props>();
+    props->dispatcher = "internal";
+    props->make_behavior = [link](Context &) -> Result<std::unique_ptr<Behavior>> {
+        return std::unique_ptr<Behavior>(std::make_unique<ParentAgent>(link, link->channel_));
+    };
+    Result<Ptr<Cell>> agent = system.spawn(*system.guardians().system(), props, "parent");
+    if (!agent.ok()) {
+        return std::move(agent.status());
+    }
+    (void)channel_.send({"listening", system.address().text()});
+    return system.run_elsewhere("motet-parent", [link, agent = agent.value()] {
+        link->wait_for_end();
+        agent->deliver_unbounded(patiently([] { return Envelope::certain(types::check, {}, nullptr, {}); }));
+        // A living parent kills the process first, and logs that.
+        std::this_thread::sleep_for(std::chrono::nanoseconds(link->stop_timeout_));
+        std::this_thread::sleep_for(std::chrono::seconds(1));
+        kill(0, SIGKILL);  // the group that the parent has created
+    });
+}
+
+void ParentLink::wait_for_end() const {
+    pollfd end = {channel_.descriptor(), POLLRDHUP, 0};
+    while (::poll(&end, 1, -1) <= 0) {
+    }
+}
+
+}  // namespace motet

@@ -1,0 +1,36 @@
+// ParentLink is the side of a worker process. It configures the system for its parent node, creates the actor when its
+// type is registered, and reports the end of the actor.
+//
+// When the parent ends the channel or dies, the system closes. If the process does not exit then, it kills itself.
+//
+// Knows: the channel, the actor. Must never know: the proxy, why the parent ends it.
+#pragma once
+
+#include "core/base/clock.h"
+#include "core/base/config/config.h"
+#include "core/base/ref_counted.h"
+#include "core/features/worker/channel.h"
+#include "core/local/message/address.h"
+
+namespace motet {
+
+class System;
+
+class ParentLink final : public RefCounted {
+  public:
+    // In a worker, the first call applies the settings of the parent and returns the link. Every other call returns
+    // nullptr. Errors: INCOMPATIBLE (the parent has another version of the engine).
+    static Result<Ptr<ParentLink>> claim(Config &config);
+
+    // Errors: NO_THREAD, and those of Spawner::spawn().
+    Status start(System &system);
+
+  private:
+    void wait_for_end() const;
+
+    Channel channel_;
+    Address parent_;
+    Nanos stop_timeout_ = 0;
+};
+
+}  // namespace motet

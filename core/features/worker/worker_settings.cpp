@@ -1,0 +1,43 @@
+#include "core/features/worker/worker_settings.h"
+
+#include <filesystem>
+#include <map>
+
+#include "core/base/config/keys.h"
+
+namespace motet {
+
+std::vector<std::string> configuration_for_worker(const Config &parent) {
+    std::map<std::string, std::string> values = {{"system.name", parent.text("system.name")},
+                                                 {"remote.port", "0"},
+                                                 {"remote.bind-port", "-1"},
+                                                 {"remote.ipc.name", ""},
+                                                 {"remote.curve.enabled", uses_keys(parent) ? "on" : "off"},
+                                                 {"remote.creation.deny", "*"},
+                                                 {"cluster.enabled", "off"},
+                                                 {"control.socket", ""},
+                                                 {"control.operators-file", ""},
+                                                 {"http.enabled", "off"}};
+    for (const Setting &setting : kSettings) {
+        if (setting.key.starts_with("remote.")) {
+            values.emplace(setting.key, parent.get(setting.key).value());
+        } else if (setting.key.starts_with("cluster.") && setting.key.find('<') == std::string_view::npos) {
+            values.emplace(setting.key, setting.standard);
+        }
+    }
+    for (const char *key : {"remote.curve.key-file", "remote.curve.authorized-keys-file", "remote.curve.authority-file",
+                            "remote.ipc.directory"}) {
+        if (std::string &path = values[key]; !path.empty()) {
+            std::error_code ignored;
+            path = std::filesystem::absolute(path, ignored).string();  // the worker can have another directory
+        }
+    }
+    std::vector<std::string> words;
+    for (const auto &[key, value] : values) {
+        words.push_back(key);
+        words.push_back(value);
+    }
+    return words;
+}
+
+}  // namespace motet

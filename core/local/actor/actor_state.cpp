@@ -1,0 +1,32 @@
+#include "core/local/actor/actor_state.h"
+
+#include "core/local/actor/actor_timers.h"
+#include "core/local/actor/continuations.h"
+#include "core/local/actor/stash.h"
+#include "core/local/actor/system.h"
+
+namespace motet {
+
+ColdState::ColdState() = default;
+ColdState::~ColdState() { drop_failed_message(); }
+
+void ColdState::drop_failed_message() {
+    if (failed_message) {
+        std::exchange(failed_message, nullptr)->destroy();
+    }
+}
+
+ColdState &ActorState::cold() {
+    if (!cold_) {
+        cold_ = patiently([] { return std::make_unique<ColdState>(); });
+    }
+    return *cold_;
+}
+
+void ActorState::set_cause(const TraceContext &cause) {
+    if (cold_ || !cause.none()) {
+        cold().cause = cause;
+    }
+}
+
+}  // namespace motet

@@ -1,0 +1,85 @@
+// ActorState is the data of an actor that only its turns use: its lifecycle, its behavior, and its cold state.
+// Knows: the data. Must never know: what the actor does with it.
+#pragma once
+
+#include <atomic>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/local/actor/actor_lifecycle.h"
+#include "core/local/actor/backlog.h"
+#include "core/local/actor/props.h"
+#include "core/local/actor/supervisor.h"
+#include "core/local/dispatch/timers.h"
+#include "core/local/message/actor_ref.h"
+
+namespace motet {
+
+class ActorTimers;
+class Continuations;
+class Stash;
+class System;
+
+// What few actors need. A system can have millions of idle actors, so it is created at the first use.
+struct ColdState {
+    ColdState();
+    ~ColdState();
+
+    void drop_failed_message();
+
+    // Set when the cell is created, and constant. Any thread can read them.
+    Ptr<System> system;                // of the root, which keeps it alive for all actors
+    std::unique_ptr<Routing> routing;  // of a router
+    std::unique_ptr<Backlog> backlog;  // of an actor whose mailbox is not plain
+
+    // Of the present instance.
+    std::unique_ptr<HandlerObserver> handler_observer;
+    std::unique_ptr<ActorTimers> timers;
+    std::unique_ptr<Continuations> continuations;
+    std::vector<Ref> open_asks;  // that it has received and can still answer
+
+    std::unique_ptr<Stash> stash;
+    Ptr<const Hop> hop;                   // the actor itself, once it has forwarded a message
+    bool has_addressed_children = false;  // it has passed on a ChildEnvelope since its children have last caught up
+
+    TraceContext cause;                  // of the last failure, restart or stop
+    std::string explanation;             // of the failure that the running handler is about to return
+    Envelope *failed_message = nullptr;  // until the actor is restarted or resumed
+    Status restart_reason;               // of the last restart
+    FailureHistory failures;
+    std::string end_reason;  // describes the failure that stopped the actor; constant once the mailbox is closed
+
+    // An actor that may not act checks again later.
+    Timer retry;
+    std::atomic<bool> retry_is_set{false};
+};
+
+class ActorState {
+  public:
+    explicit ActorState(const Props &props) : lifecycle_(props.run_elsewhere()) {}
+
+    ActorLifecycle &lifecycle() { return lifecycle_; }
+    const ActorLifecycle &lifecycle() const { return lifecycle_; }
+
+    // nullptr while there is no instance, and always for an actor of a polled dispatcher.
+    Behavior *behavior() const { return behavior_.get(); }
+    void set_behavior(std::unique_ptr<Behavior> behavior) { behavior_ = std::move(behavior); }
+
+    // Creates the cold state if needed, and waits for memory.
+    ColdState &cold();
+    ColdState *cold_if_any() const { return cold_.get(); }
+    void set_cold(std::unique_ptr<ColdState> cold) { cold_ = std::move(cold); }
+
+    TraceContext cause() const { return cold_ ? cold_->cause : TraceContext(); }
+    void set_cause(const TraceContext &cause);
+    std::string take_explanation() { return cold_ ? std::exchange(cold_->explanation, {}) : std::string(); }
+
+  private:
+    std::unique_ptr<Behavior> behavior_;
+    std::unique_ptr<ColdState> cold_;
+    ActorLifecycle lifecycle_;
+};
+
+}  // namespace motet

@@ -1,0 +1,32 @@
+#include "core/local/actor/available_nodes.h"
+
+#include <algorithm>
+
+namespace motet {
+
+void AvailableNodes::set(Nodes nodes) {
+    std::lock_guard lock(mutex_);
+    nodes_ = std::move(nodes);
+    version_.fetch_add(1, std::memory_order_release);
+}
+
+AvailableNodes::Nodes AvailableNodes::all() const {
+    std::lock_guard lock(mutex_);
+    return nodes_;
+}
+
+std::set<Address> AvailableNodes::with(const std::vector<std::string> &roles) const {
+    std::set<Address> found;
+    std::lock_guard lock(mutex_);
+    for (const auto &[node, has] : nodes_) {
+        const auto held = [&has = has](const std::string &role) {
+            return std::find(has.begin(), has.end(), role) != has.end();
+        };
+        if (std::all_of(roles.begin(), roles.end(), held)) {
+            found.insert(node.address);
+        }
+    }
+    return found;
+}
+
+}  // namespace motet

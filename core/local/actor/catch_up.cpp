@@ -1,0 +1,83 @@
+#include "core/local/actor/catch_up.h"
+
+#include "core/local/actor/mailbox_load.h"
+#include "core/local/actor/system.h"
+#include "core/local/message/signals.h"
+
+namespace motet {
+
+void CatchUp::begin(System &system, Ptr<Cell> root, Blocked blocked, std::function<void()> done) {
+    const auto all =
+        patiently([&] { return Ptr<CatchUp>::adopt(new CatchUp(system, std::move(root), blocked, std::move(done))); });
+    all->next_round();
+}
+
+Code CatchUp::deliver(Envelope *envelope) {
+    envelope->destroy();
+    return Code::STOPPED;
+}
+
+std::string CatchUp::path() const { return system_.address().text() + "/system/catch-up"; }
+
+static void add_busy(const Ptr<Cell> &cell, CatchUp::Blocked blocked, std::vector<Ptr<Cell>> &busy) {
+    for (const Ptr<Cell> &child : cell->children().all()) {
+        add_busy(child, blocked, busy);
+    }
+    // An idle actor has handled all messages that it may handle, unless it may have got direct ones since the last
+    // round.
+    const bool was_open = cell->polled() && cell->polled()->direct().clear(DirectState::kOpen);
+    const MailboxLoad load(*cell);
+    const bool is_awaited = blocked == CatchUp::Blocked::awaited && load.waiting() > 0;
+    if ((was_open || !load.is_idle() || is_awaited) && !cell->stopped()) {
+        busy.push_back(cell);
+    }
+}
+
+std::vector<Ptr<Cell>> CatchUp::busy_actors() const {
+    std::vector<Ptr<Cell>> busy;
+    if (root_ && !system_.guardians().closing() && round_ < kRounds) {
+        add_busy(root_, blocked_, busy);
+    }
+    return busy;
+}
+
+void CatchUp::next_round() {
+    const std::vector<Ptr<Cell>> busy = patiently([&] { return busy_actors(); });
+    if (busy.empty()) {
+        root_ = nullptr;
+        std::exchange(done_, nullptr)();
+        return;
+    }
+    ++round_;
+    {
+        const std::lock_guard lock(mutex_);
+        patiently([&]() MOTET_REQUIRES(mutex_) {
+            for (const Ptr<Cell> &cell : busy) {
+                behind_.insert(cell.get());
+            }
+        });
+    }
+    for (const Ptr<Cell> &cell : busy) {
+        cell->deliver_system(SystemMessage::certain({SystemKind::watch, hold(this)}));  // it may stop before the mark
+        cell->deliver_unbounded(patiently([&] { return Envelope::certain(types::terminated, {}, this, {}); }));
+    }
+}
+
+// An actor has reached the mark, or has stopped.
+void CatchUp::deliver_system(SystemMessage *message) {
+    const Ref actor = std::move(message->subject);
+    const bool reached = message->kind == SystemKind::unwatch;
+    delete message;
+    if (reached) {
+        actor->deliver_system(SystemMessage::certain({SystemKind::unwatch, hold(this)}));
+    }
+    {
+        const std::lock_guard lock(mutex_);
+        if (behind_.erase(actor.get()) == 0 || !behind_.empty()) {
+            return;
+        }
+    }
+    next_round();
+}
+
+}  // namespace motet

@@ -1,0 +1,53 @@
+// CatchUp lets an actor and all actors below it handle their waiting messages before they are stopped.
+//
+// It puts a mark at the end of each mailbox that is not empty: a Terminated of CatchUp itself. No actor watches it, so
+// an actor that reaches the mark answers with an unwatch. The next round finds the messages that the actors have sent
+// each other meanwhile. The number of rounds is limited, because some actors always have work.
+//
+// Knows: actors, their mailboxes. Must never know: why they stop.
+#pragma once
+
+#include <functional>
+#include <mutex>
+#include <unordered_set>
+#include <vector>
+
+#include "core/base/lock_check.h"
+#include "core/local/actor/cell.h"
+
+namespace motet {
+
+class CatchUp final : public ActorRef {
+  public:
+    // What happens with actors that have messages, but may not handle them now.
+    enum class Blocked { skipped, awaited };
+
+    // Calls done once, on any thread. root can be none.
+    static void begin(System &system, Ptr<Cell> root, Blocked blocked, std::function<void()> done);
+
+    // ActorRef
+    Code deliver(Envelope *envelope) override;
+    void deliver_system(SystemMessage *message) override;
+    System &system() const override { return system_; }
+    std::string path() const override;
+    uint64_t incarnation() const override { return 0; }
+
+  private:
+    static constexpr int kRounds = 8;
+
+    CatchUp(System &system, Ptr<Cell> root, Blocked blocked, std::function<void()> done)
+        : system_(system), root_(std::move(root)), blocked_(blocked), done_(std::move(done)) {}
+    void next_round();
+    std::vector<Ptr<Cell>> busy_actors() const;
+
+    System &system_;
+    Ptr<Cell> root_;  // until it is done, because its watchers can hold this object
+    const Blocked blocked_;
+    std::function<void()> done_;
+    int round_ = 0;
+    std::mutex mutex_;
+    std::unordered_set<const ActorRef *>
+        behind_ MOTET_GUARDED_BY(mutex_);  // the actors that have not reached their mark
+};
+
+}  // namespace motet

@@ -1,0 +1,234 @@
+#include "core/local/actor/cell.h"
+
+#include <algorithm>
+
+#include "core/local/actor/actor_timers.h"
+#include "core/local/actor/context.h"
+#include "core/local/actor/continuations.h"
+#include "core/local/actor/mailbox_load.h"
+#include "core/local/actor/open_asks.h"
+#include "core/local/actor/stash.h"
+#include "core/local/actor/system.h"
+#include "core/local/actor/turn.h"
+#include "core/local/message/inline_envelope.h"
+#include "core/local/message/signals.h"
+
+namespace motet {
+
+namespace {
+
+// A backlog has its own limit, so the mailbox beside it has none.
+Inbox make_inbox(const MailboxSettings &settings, bool is_plain, const Props &props) {
+    const bool is_bounded = is_plain && settings.capacity > 0 && settings.capacity < Mailbox::kNoBound;
+    return {is_bounded ? static_cast<uint32_t>(settings.capacity) : Mailbox::kNoBound, props.make_routing || !is_plain,
+            props.run_elsewhere()};
+}
+
+Code refuse(Cell &cell, Envelope *envelope, Code cause) {
+    // stopped() makes visible what the last turn wrote before it closed the mailbox.
+    const bool has_reason = cause == Code::STOPPED && (cell.stopped() || cell.backlog());
+    return cell.system().dead_letters().take(envelope, cause, cell, 0, has_reason ? cell.end_reason() : "");
+}
+
+// Applies the policy of a backlog that has refused a message.
+void apply_overflow(Cell &cell, const Envelope &envelope) {
+    const Overflow policy = cell.backlog()->settings().overflow;
+    if (policy == Overflow::stop) {
+        cell.deliver_system(new SystemMessage{.kind = SystemKind::stop, .subject = {}, .trace = envelope.trace()});
+    } else if (policy == Overflow::fail_sender) {
+        if (auto *sender = Cell::from(const_cast<ActorRef *>(envelope.sender()))) {
+            sender->deliver_system(new SystemMessage{.kind = SystemKind::fail,
+                                                     .subject = {},
+                                                     .code = Code::MAILBOX_FULL,
+                                                     .text = "the mailbox of " + cell.path() + " refused its message",
+                                                     .trace = envelope.trace()});
+        }
+    }
+}
+
+[[gnu::noinline]] Code push_to_backlog(Cell &cell, Backlog &backlog, Envelope *envelope) {
+    Backlog::Pushed pushed =
+        MailboxLoad(cell).is_crowded(*envelope) ? Backlog::Pushed{Code::MAILBOX_FULL} : backlog.push(envelope);
+    if (pushed.code == Code::MAILBOX_FULL) {
+        (void)if_memory_allows([&] { apply_overflow(cell, *envelope); });  // else the next refused message tries again
+    }
+    if (pushed.code != Code::OK) {
+        return refuse(cell, envelope, pushed.code);
+    }
+    cell.nudge();
+    while (Envelope *dropped = pushed.dropped.pop_front()) {
+        refuse(cell, dropped, Code::MAILBOX_FULL);
+    }
+    if (pushed.high_watermark) {
+        const MailboxSettings &settings = backlog.settings();
+        (void)if_memory_allows([&] {
+            cell.system().events().publish(
+                types::mailbox_high_watermark,
+                encode_high_watermark(cell.path(), settings.high_watermark, settings.capacity));
+        });
+    }
+    return Code::OK;
+}
+
+[[gnu::always_inline]] inline Code accept(Cell &cell, Envelope *envelope) {
+    Inbox &inbox = cell.inbox();
+    hold_ask(*envelope);
+    if (inbox.is_diverted()) [[unlikely]] {
+        if (Routing *routing = cell.routing(); routing && routing->routes(envelope->type())) {
+            return routing->route(envelope, cell);
+        }
+        if (Backlog *backlog = cell.backlog()) {
+            return push_to_backlog(cell, *backlog, envelope);
+        }
+    }
+    if (envelope->heavy() && !inbox.weigh(*envelope, MailboxLoad(cell).byte_limit(*envelope))) [[unlikely]] {
+        return refuse(cell, envelope, Code::MAILBOX_FULL);
+    }
+    const Mailbox::Pushed pushed =
+        inbox.is_polled() ? cell.polled()->push(inbox, envelope, true) : inbox.push(*envelope);
+    if (pushed == Mailbox::Pushed::woken) {
+        cell.dispatcher().schedule(&cell);
+    } else if (pushed != Mailbox::Pushed::queued) [[unlikely]] {
+        inbox.unweigh(*envelope);
+        return refuse(cell, envelope, pushed == Mailbox::Pushed::full ? Code::MAILBOX_FULL : Code::STOPPED);
+    }
+    return Code::OK;
+}
+
+template <typename Part> Part &create_once(std::unique_ptr<Part> &part, Cell &owner) {
+    if (!part) {
+        part = patiently([&] { return std::make_unique<Part>(owner); });
+    }
+    return *part;
+}
+
+}  // namespace
+
+Cell::Cell(System &system, Cell *parent, ActorName name, const Props &props, Dispatcher &dispatcher,
+           const MailboxSettings &mailbox)
+    : dispatcher_(dispatcher), inbox_(make_inbox(mailbox, mailbox.plain(system.mailboxes().size()), props)),
+      system_(system), state_(props), tree_(parent, std::move(name)), incarnation_(system.secret_number()),
+      props_(&props) {
+    if (inbox_.is_diverted() || !parent) [[unlikely]] {
+        auto cold = std::make_unique<ColdState>();
+        cold->system = Ptr<System>(parent ? nullptr : &system);
+        cold->routing = props.make_routing ? props.make_routing() : nullptr;
+        cold->backlog = mailbox.plain(system.mailboxes().size()) ? nullptr : std::make_unique<Backlog>(mailbox);
+        state_.set_cold(std::move(cold));
+    }
+}
+
+// The messages and the state can need the system, which the parent keeps alive. So they end first.
+Cell::~Cell() {
+    inbox_.clear();
+    state_.set_behavior(nullptr);
+    state_.set_cold(nullptr);
+    delete polled();
+}
+
+void Cell::start() {
+    if (const TraceContext trace = CurrentTrace::get(); !trace.none()) [[unlikely]] {
+        deliver_system(SystemMessage::certain({.kind = SystemKind::start, .subject = {}, .trace = trace}));
+    }
+    dispatcher_.schedule(this);
+}
+
+Code Cell::tell(TypeId type, Bytes payload, const ActorRef *sender, const TraceContext &trace) {
+    Envelope *envelope = InlineEnvelope::make(type, payload, sender, trace);
+    return envelope ? accept(*this, envelope) : Code::NO_MEMORY;
+}
+
+Code Cell::deliver(Envelope *envelope) { return accept(*this, envelope); }
+
+void Cell::deliver_unbounded(Envelope *envelope) {
+    if (Backlog *backlog = this->backlog()) [[unlikely]] {
+        backlog->append(envelope);
+        nudge();
+        return;
+    }
+    const Mailbox::Pushed pushed =
+        polled() ? polled()->push(inbox_, envelope, false) : inbox_.push_unbounded(*envelope);
+    if (pushed == Mailbox::Pushed::woken) {
+        dispatcher_.schedule(this);
+    } else if (pushed == Mailbox::Pushed::closed) {
+        envelope->destroy();
+    }
+}
+
+void Cell::deliver_system(SystemMessage *message) {
+    if (inbox_.push_system(message)) {
+        if (polled()) {
+            polled()->direct().set(DirectState::kInterrupted | DirectState::kMail);
+        }
+        nudge();
+        return;
+    }
+    if (message->kind == SystemKind::watch) {
+        message->subject->deliver_system(SystemMessage::certain({.kind = SystemKind::terminated,
+                                                                 .subject = hold(this),
+                                                                 .existence_confirmed = false,
+                                                                 .trace = message->trace}));
+    }
+    delete message;
+}
+
+void Cell::nudge() {
+    if (inbox_.nudge()) {
+        dispatcher_.schedule(this);
+    }
+}
+
+void Cell::hand_over(bool now) {
+    inbox_.set_returns_messages(true);
+    if (now) {
+        deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
+    } else {
+        deliver_unbounded(patiently([] { return Envelope::certain(types::poison_pill, {}, nullptr, {}); }));
+    }
+}
+
+void Cell::watch(ActorRef &target) {
+    if (&target != this) {
+        watches_.get().watch(
+            target, std::make_unique<SystemMessage>(
+                        SystemMessage{.kind = SystemKind::watch, .subject = hold(this), .trace = CurrentTrace::get()}));
+    }
+}
+
+void Cell::unwatch(ActorRef &target) {
+    watches_.get().unwatch(
+        target, std::make_unique<SystemMessage>(
+                    SystemMessage{.kind = SystemKind::unwatch, .subject = hold(this), .trace = CurrentTrace::get()}));
+}
+
+std::string Cell::path() const { return system_.address().text() + tree_.local_path(); }
+
+std::string_view Cell::end_reason() const {
+    const ColdState *cold = state_.cold_if_any();
+    return cold ? std::string_view(cold->end_reason) : std::string_view();
+}
+
+bool Cell::has_forwarded(const Envelope &message) const {
+    if (!message.passed_on()) {
+        return false;
+    }
+    const std::string own = patiently([this] { return tree_.local_path(); });
+    const std::vector<std::string> hops = patiently([&] { return message.hops().first; });
+    return std::any_of(hops.begin(), hops.end(), [&own](const std::string &hop) { return hop.ends_with(own); });
+}
+
+bool Cell::run(int throughput) { return run_turn(*this, throughput); }
+
+ActorTimers &Cell::timers() { return create_once(state_.cold().timers, *this); }
+Continuations &Cell::continuations() { return create_once(state_.cold().continuations, *this); }
+Stash &Cell::stash() { return create_once(state_.cold().stash, *this); }
+
+const Ptr<const Hop> &Cell::hop() {
+    Ptr<const Hop> &hop = state_.cold().hop;
+    if (!hop) {
+        hop = make_counted<Hop>(path());
+    }
+    return hop;
+}
+
+}  // namespace motet

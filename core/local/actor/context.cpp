@@ -1,0 +1,67 @@
+#include "core/local/actor/context.h"
+
+#include "core/local/actor/stash.h"
+#include "core/local/actor/system.h"
+
+namespace motet {
+
+constinit thread_local const TraceContext *CurrentTrace::current_ __attribute__((tls_model("initial-exec"))) = nullptr;
+
+static Code drop_answer(const ActorRef &self, TypeId type, Bytes payload, const TraceContext &trace) {
+    Envelope *envelope = Envelope::make(type, payload, &self, trace);
+    return envelope ? self.system().dead_letters().take(envelope, Code::STOPPED, "no receiver") : Code::NO_MEMORY;
+}
+
+Code Context::answer(const ActorRef &self, const ActorRef *asker, TypeId type, Bytes payload,
+                     const TraceContext &trace) {
+    const Code code = asker ? const_cast<ActorRef *>(asker)->tell(type, payload, &self, trace)
+                            : drop_answer(self, type, payload, trace);
+    switch (code) {
+    case Code::INVALID:
+    case Code::MALFORMED:
+    case Code::TOO_LARGE:
+    case Code::NO_MEMORY:
+        return code;
+    default:
+        return Code::OK;
+    }
+}
+
+Code Context::forward(ActorRef &target) {
+    if (!envelope_) {
+        return Code::INVALID_STATE;
+    }
+    const Ptr<const Hop> &self = cell_.hop();
+    Envelope *copy = envelope_->copy();
+    if (!copy) {
+        return Code::NO_MEMORY;
+    }
+    copy->set_trace(trace_);
+    copy->pass(self);
+    return target.deliver(copy);
+}
+
+Code Context::stash() {
+    return envelope_ && !is_signal(envelope_->type()) ? cell_.stash().push(envelope_->copy()) : Code::INVALID_STATE;
+}
+
+void Context::stash_or_drop() {
+    if (stash() == Code::MAILBOX_FULL) {
+        drop(Code::MAILBOX_FULL);
+    }
+}
+
+void Context::drop(Code cause, std::string_view why) {
+    if (Envelope *copy = envelope_ ? envelope_->copy() : nullptr) {
+        system().dead_letters().take(copy, cause, cell_, 0, why);
+    }
+}
+
+int64_t Context::unstash_all() { return cell_.stash().unstash_all(); }
+
+Code Context::fail(Code code, std::string text) {
+    cell_.state().cold().explanation = std::move(text);
+    return code;
+}
+
+}  // namespace motet

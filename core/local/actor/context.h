@@ -1,0 +1,69 @@
+// Context is what a behavior sees of its actor while it handles one message.
+// Knows: the actor and the message. Must never know: what the behavior does.
+#pragma once
+
+#include <string>
+
+#include "core/local/actor/cell.h"
+
+namespace motet {
+
+// The trace of the handler that runs on this thread, for calls that have no context. Outside of a handler there is
+// none.
+class CurrentTrace {
+  public:
+    explicit CurrentTrace(const TraceContext &trace) : outer_(current_) { current_ = &trace; }
+    ~CurrentTrace() { current_ = outer_; }
+    CurrentTrace(const CurrentTrace &) = delete;
+    CurrentTrace &operator=(const CurrentTrace &) = delete;
+
+    static TraceContext get() { return current_ ? *current_ : TraceContext(); }
+
+  private:
+    static constinit thread_local const TraceContext *current_ __attribute__((tls_model("initial-exec")));
+    const TraceContext *outer_;
+};
+
+class Context {
+  public:
+    Context(Cell &cell, const Envelope *envelope, const TraceContext &trace)
+        : cell_(cell), envelope_(envelope), trace_(trace) {}
+
+    Cell &self() const { return cell_; }
+    System &system() const { return cell_.system(); }
+    const TraceContext &trace() const { return trace_; }
+    const Envelope *envelope() const { return envelope_; }
+
+    // These send with the trace of this handler. The sender is this actor, but forward() keeps the original one.
+    Code tell(ActorRef &target, TypeId type, Bytes payload) { return target.tell(type, payload, &cell_, trace_); }
+    Code reply(TypeId type, Bytes payload) {
+        return answer(cell_, envelope_ ? envelope_->sender() : nullptr, type, payload, trace_);
+    }
+    Code forward(ActorRef &target);
+
+    // Returns whether this actor has forwarded the message before; see Cell::has_forwarded().
+    bool has_forwarded() const { return envelope_ && cell_.has_forwarded(*envelope_); }
+
+    // Does the same as reply(), for any actor. asker can be nullptr. An answer that cannot be delivered is a dead
+    // letter, and the result is OK. Another code means that the answer is invalid, or that there was no memory for it.
+    static Code answer(const ActorRef &self, const ActorRef *asker, TypeId type, Bytes payload,
+                       const TraceContext &trace);
+
+    // Keep the present message for later; see Stash.
+    Code stash();
+    void stash_or_drop();  // it becomes a dead letter if the stash is full
+    int64_t unstash_all();
+
+    // Makes the present message a dead letter. why: for its log line, and for the error of an ask.
+    void drop(Code cause, std::string_view why = {});
+
+    // Describes the failure that the handler is about to return. Returns code.
+    Code fail(Code code, std::string text);
+
+  private:
+    Cell &cell_;
+    const Envelope *envelope_;
+    const TraceContext &trace_;
+};
+
+}  // namespace motet

@@ -1,0 +1,152 @@
+#include "core/local/actor/dead_letters.h"
+
+#include <algorithm>
+
+#include "core/local/actor/ask.h"
+#include "core/local/actor/system.h"
+
+namespace motet {
+
+static std::string reason(Code cause, uint64_t limit, std::string_view why) {
+    return (why.empty() ? code_text(cause) : std::string(why)) +
+           (limit == 0 ? "" : ": " + std::to_string(limit) + " bytes are allowed");
+}
+
+Code DeadLetters::take(Envelope *envelope, Code cause, const ActorRef &target, uint64_t limit, std::string_view why) {
+    std::string path;
+    (void)if_memory_allows([&] { path = target.path(); });
+    if (target.awaits_answer() && envelope->type() != types::failure) {  // the answer is lost, and no other will come
+        (void)if_memory_allows([&] {
+            const char *type = system_.types().name(envelope->type());
+            Ask::fail(&target, envelope->trace(), cause,
+                      "the answer, a " + std::string(type ? type : "message") + " of " +
+                          std::to_string(envelope->payload().size()) + " bytes, was lost: " + reason(cause, limit, why),
+                      envelope->sender());
+        });
+    }
+    return take(envelope, cause, path, limit, why);
+}
+
+// An Identify for a missing or forbidden actor gets an ActorIdentity without a sender. Returns false for other
+// messages.
+static bool answer_identify(const Envelope &question) {
+    if (question.type() != types::identify || !question.sender()) {
+        return false;
+    }
+    if (Envelope *identity = Envelope::make(types::actor_identity, question.payload(), nullptr, question.trace())) {
+        hold(question.sender())->deliver(identity);
+    }
+    return true;
+}
+
+// The protocols of the engine expect that packets are lost. A failure for an ask that has ended is not needed either.
+static bool is_expendable(TypeId type, const char *name) {
+    return type == types::check || type == types::failure || is_protocol(type) ||
+           ((type == 0 || type >= types::first_user) && name && is_engines(name));
+}
+
+Code DeadLetters::take(Envelope *envelope, Code cause, const std::string &target, uint64_t limit, std::string_view why,
+                       const char *type) {
+    if (cause == Code::STOPPED && answer_identify(*envelope)) {
+        envelope->destroy();
+        return Code::OK;
+    }
+    if (cause == Code::UNTRUSTED) {
+        (void)answer_identify(*envelope);
+    }
+    const auto type_name = [&] { return type ? type : system_.types().name(envelope->type()); };
+    if (cause != Code::UNTRUSTED && is_expendable(envelope->type(), type_name())) {
+        envelope->destroy();
+        return cause;
+    }
+    (void)if_memory_allows(
+        [&] { Ask::fail(*envelope, cause, "ask to " + target + ": " + reason(cause, limit, why), nullptr); });
+    if (envelope->type() != types::dead_letter) {  // a stopped subscriber must not cause an endless chain
+        DeadLetterBody body;
+        const bool kept = if_memory_allows([&] {
+            const char *name = type_name();
+            body = {cause,
+                    name ? name : "unknown",
+                    target,
+                    envelope->sender() ? envelope->sender()->path() : "",
+                    envelope->payload().size(),
+                    envelope->trace(),
+                    envelope->hops(),
+                    limit};
+            keep(body);
+        });
+        count(cause, 1);
+        if (kept) {
+            (void)if_memory_allows([&] { publish(body, why); });
+        }
+    }
+    envelope->destroy();
+    return cause;
+}
+
+void DeadLetters::keep(const DeadLetterBody &body) {
+    std::lock_guard lock(mutex_);
+    recent_.push_back(body);
+    if (recent_.size() > static_cast<size_t>(settings_.history_size)) {
+        recent_.pop_front();
+    }
+}
+
+void DeadLetters::publish(const DeadLetterBody &body, std::string_view why) {
+    log(body, why);
+    if (system_.events().has_subscribers(types::dead_letter)) {
+        system_.events().publish(types::dead_letter, encode_dead_letter(body), nullptr, body.trace);
+    }
+}
+
+void DeadLetters::count(Code cause, uint64_t number) {
+    patiently([&] {
+        std::lock_guard lock(mutex_);
+        counts_[cause] += number;
+    });
+}
+
+// ", by way of /user/a, /user/b and 3 more"
+static std::string describe_hops(const Hops &hops) {
+    std::string text;
+    for (const std::string &hop : hops.first) {
+        text += (text.empty() ? ", by way of " : ", ") + hop;
+    }
+    const size_t more = hops.all - std::min<size_t>(hops.all, hops.first.size());
+    return more == 0 ? text : text + (text.empty() ? ", by way of " : " and ") + std::to_string(more) + " more";
+}
+
+void DeadLetters::log(const DeadLetterBody &body, std::string_view why) {
+    std::optional<std::string> addition;
+    {
+        std::lock_guard lock(mutex_);
+        addition = restraint_.admit(system_.clock().now().mono);
+    }
+    if (!addition) {
+        return;
+    }
+    std::string text = "dead letter, cause " + std::string(code_name(body.cause)) + ": " + body.type + " of " +
+                       std::to_string(body.size) + " bytes" +
+                       (body.limit == 0 ? "" : ", of which " + std::to_string(body.limit) + " are allowed,") +
+                       " from " + (body.sender.empty() ? "no sender" : body.sender) + " to " + body.target +
+                       describe_hops(body.hops);
+    if (!body.trace.none()) {
+        text += ", trace " + trace_id_hex(body.trace);
+    }
+    if (!why.empty()) {
+        text += ": " + std::string(why);
+    }
+    system_.log().info(text + *addition);
+}
+
+std::map<Code, uint64_t> DeadLetters::counts() const {
+    std::lock_guard lock(mutex_);
+    return counts_;
+}
+
+std::deque<DeadLetterBody> DeadLetters::recent() const {
+    std::lock_guard lock(mutex_);
+    return recent_;
+}
+
+}  // namespace motet

@@ -1,0 +1,30 @@
+#include "core/local/actor/extensions.h"
+
+#include <algorithm>
+
+namespace motet {
+
+void Extensions::add(Ptr<Extension> extension) {
+    const std::lock_guard lock(mutex_);
+    all_.insert(all_.begin(), std::move(extension));
+}
+
+std::vector<Ptr<Extension>> Extensions::all() const {
+    const std::lock_guard lock(mutex_);
+    return all_;
+}
+
+void Extensions::drain(std::function<void()> done) const {
+    const std::shared_ptr<void> hold(nullptr, [done = std::move(done)](void *) { done(); });
+    for (const Ptr<Extension> &extension : all()) {
+        extension->drain(hold);
+    }
+}
+
+void Extensions::close(const Clock &clock, Nanos deadline) {
+    for (const Ptr<Extension> &extension : all()) {
+        extension->close(std::max<Nanos>(deadline - clock.now().mono, 0));
+    }
+}
+
+}  // namespace motet

@@ -1,0 +1,84 @@
+#include "core/local/actor/inner_message.h"
+
+#include <msgpack.hpp>
+
+#include "core/base/text.h"
+#include "core/local/actor/open_asks.h"
+#include "core/local/actor/path.h"
+#include "core/local/actor/system.h"
+#include "core/local/message/body.h"
+
+namespace motet {
+
+namespace {
+
+struct ChildEnvelopeKeys {
+    static constexpr std::string_view names[] = {"path", "type", "payload"};
+};
+
+Bytes bytes_of_field(const Field &field) {
+    return {reinterpret_cast<const uint8_t *>(field.bytes.data()), field.bytes.size()};
+}
+
+Status send_to_child(Cell &cell, const Envelope &wrapper) {
+    const auto fields = find_fields(wrapper.payload(), ChildEnvelopeKeys::names);
+    if (!fields || !(*fields)[0].is(Field::Kind::text) || (*fields)[0].bytes.size() > kMaxLocalPathSize ||
+        !(*fields)[1].is(Field::Kind::text) || !(*fields)[2].is(Field::Kind::binary)) {
+        return {Code::MALFORMED, "a ChildEnvelope needs a message, and a path of at most " +
+                                     std::to_string(kMaxLocalPathSize) + " bytes"};
+    }
+    const auto &[path, type, payload] = *fields;
+    const size_t slash = path.bytes.find('/');
+    const std::string_view name = path.bytes.substr(0, slash);
+    const Ptr<Cell> child = cell.children().find(name);
+    if (!child) {
+        return {Code::STOPPED, "it has no child \"" + printable(name) + "\""};
+    }
+    Envelope *next = nullptr;
+    if (slash != std::string_view::npos) {
+        const ByteVector rest =
+            encode_body<ChildEnvelopeKeys>(path.bytes.substr(slash + 1), type.bytes, bytes_of_field(payload));
+        next = Envelope::certain(types::child_envelope, rest, wrapper.sender(), wrapper.trace());
+    } else if (const Code code = make_inner(wrapper, type, payload, cell.system(), next); code != Code::OK) {
+        return Status(code);
+    }
+    patiently([&] {
+        next->set_hops(wrapper.hops());
+        next->pass(cell.hop());
+    });
+    cell.state().cold().has_addressed_children = true;
+    (void)child->deliver(next);
+    return {};
+}
+
+}  // namespace
+
+Code make_inner(const Envelope &wrapper, const Field &type, const Field &payload, System &system, Envelope *&inner) {
+    if (!type.is(Field::Kind::text) || !payload.is(Field::Kind::binary)) {
+        return Code::MALFORMED;
+    }
+    Result<TypeId> number = system.types().learn(type.bytes);
+    const bool engines = number.ok() && number.value() >= types::first_user && type.bytes.starts_with("motet.");
+    if (number.ok()) {
+        system.types().release(number.value());
+    }
+    // A protocol trusts the sender of its messages, and the sender of a wrapper is not checked.
+    if (!number.ok() || engines || !is_sendable(number.value()) ||
+        (number.value() < types::first_user && is_protocol(number.value()))) {
+        return Code::MALFORMED;
+    }
+    inner = Envelope::make(number.value(), bytes_of_field(payload), wrapper.sender(), wrapper.trace());
+    return inner ? Code::OK : Code::NO_MEMORY;
+}
+
+void pass_to_child(Cell &cell, Envelope *wrapper) {
+    Status sent(Code::NO_MEMORY);
+    (void)if_memory_allows([&] { sent = send_to_child(cell, *wrapper); });
+    if (sent.ok()) {
+        release_handled(cell, wrapper);
+    } else {
+        cell.system().dead_letters().take(wrapper, sent.code(), cell, 0, sent.message());
+    }
+}
+
+}  // namespace motet

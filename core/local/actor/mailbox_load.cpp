@@ -1,0 +1,37 @@
+#include "core/local/actor/mailbox_load.h"
+
+#include "core/local/actor/system.h"
+
+namespace motet {
+
+bool MailboxLoad::is_writable(size_t size) const {
+    const Mailboxes &limits = cell_.system().mailboxes();
+    if (size >= kHeavy && limits.is_filled(1)) {
+        return false;
+    }
+    if (backlog_) {
+        return backlog_->is_writable(size);
+    }
+    if (cell_.polled() && cell_.polled()->direct().has(DirectState::kFull)) {
+        return false;
+    }
+    return !cell_.inbox().mailbox().full() && (size < kHeavy || cell_.inbox().heavy_bytes() < limits.size());
+}
+
+bool MailboxLoad::is_filled(int part) const {
+    const Mailboxes &limits = cell_.system().mailboxes();
+    const int64_t bytes = backlog_ ? backlog_->bytes() : cell_.inbox().heavy_bytes();
+    const int64_t size = backlog_ ? backlog_->settings().size : limits.size();
+    return bytes >= size / part || limits.is_filled(part);
+}
+
+// System actors are exempt: a node must not look dead because its users send a lot.
+bool MailboxLoad::is_crowded(const Envelope &message) const {
+    return cell_.system().mailboxes().crowded(message) && !cell_.tree().is_system_actor();
+}
+
+int64_t MailboxLoad::byte_limit(const Envelope &message) const {
+    return is_crowded(message) ? INT64_MIN : cell_.system().mailboxes().size();
+}
+
+}  // namespace motet

@@ -1,0 +1,39 @@
+// MailboxLoad shows how much waits for an actor, for routers and for backpressure. Any thread can use it.
+// Knows: both kinds of mailboxes, and the limits of the process. Must never know: what the caller does about the load.
+#pragma once
+
+#include "core/local/actor/cell.h"
+
+namespace motet {
+
+class MailboxLoad {
+  public:
+    explicit MailboxLoad(const Cell &cell) : cell_(cell), backlog_(cell.backlog()) {}
+
+    // Returns about how many messages wait.
+    int64_t waiting() const { return backlog_ ? backlog_->waiting() : cell_.inbox().mailbox().waiting(); }
+
+    // Returns whether the actor neither runs nor is scheduled.
+    bool is_idle() const { return cell_.inbox().mailbox().is_idle(); }
+
+    // Returns how many messages the actor has ever taken, with the ticks of its timers; 0 for a plain mailbox.
+    int64_t taken() const { return backlog_ ? backlog_->taken() : 0; }
+
+    // Returns whether the mailbox would accept a payload of this size now.
+    bool is_writable(size_t size) const;
+
+    // Returns whether heavy messages fill this part (2: a half) of the mailbox, or of the limit of the process.
+    bool is_filled(int part) const;
+
+    // Returns whether the process has no memory left for this message.
+    bool is_crowded(const Envelope &message) const;
+
+    // Returns the limit for Inbox::weigh().
+    int64_t byte_limit(const Envelope &message) const;
+
+  private:
+    const Cell &cell_;
+    const Backlog *const backlog_;
+};
+
+}  // namespace motet

@@ -1,0 +1,25 @@
+// What an actor handles next. On the way, this code starts the actor, processes its system messages, and answers the
+// messages that every actor understands by itself.
+// Knows: the inbox, the lifecycle. Must never know: how a handler runs.
+#pragma once
+
+#include "core/local/message/message.h"
+#include "core/local/message/type_table.h"
+
+namespace motet {
+
+class Cell;
+
+// Takes the next message for the behavior, in a turn of the actor. Returns nullptr if there is none now.
+Envelope *take_next_message(Cell &cell);
+
+// Returns whether take_next_message() must look at a message of this type before a behavior gets it.
+constexpr bool is_intercepted(TypeId type) {
+    return type < types::first_user && (is_signal(type) || type == types::child_envelope);
+}
+
+// Returns whether the actor can handle a message that waits outside of its mailbox. If only Props::may_act prevents
+// that, the actor gets a nudge later.
+bool has_ready_message(Cell &cell);
+
+}  // namespace motet

@@ -1,0 +1,51 @@
+// ActorPath is the parsed name of a receiver: an address, elements, and an incarnation.
+// Knows: which names are valid. Must never know: whether an actor has the name.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/base/status.h"
+#include "core/local/message/address.h"
+
+namespace motet {
+
+constexpr size_t kMaxPathSize = 2048;
+constexpr size_t kMaxLocalPathSize = 1600;  // leaves space for every address and incarnation
+constexpr size_t kMaxNameSize = 255;
+constexpr size_t kMaxPatterns = 8;  // in one path, because each can visit every actor of the node
+
+// Checks a name that a program gives to an actor: letters, digits and -_.*$+:@&=,!~';%, but no '$' at the start.
+// Errors: BAD_NAME.
+Status check_actor_name(std::string_view name);
+
+// Returns the last name of a path. Each %XX becomes its byte, if the result is valid text.
+std::string readable_name(std::string_view path);
+
+// Returns whether an element of a path matches more than its own text.
+bool is_pattern(std::string_view element);
+
+// Returns whether a name matches a pattern with * (any characters) and ? (any one character).
+bool matches(std::string_view pattern, std::string_view name);
+
+struct ActorPath {
+    std::optional<Address> address;  // none: this node
+    std::vector<std::string> elements;
+    uint64_t incarnation = 0;  // 0: any
+
+    // Returns whether the path has no pattern and no "..".
+    bool exact() const;
+    // Returns whether this is the path of an ask, "/temp/...".
+    bool temporary() const;
+    std::string local_text() const;  // "/user/a#17"
+
+    // Parses "motet.tcp://S@host:1/user/a#17" or "/user/a". Errors: BAD_NAME, BAD_ADDRESS.
+    static Result<ActorPath> parse(std::string_view text);
+};
+
+// Returns the address in a path; none for "/user/a", and for an invalid path.
+std::optional<Address> node_in(std::string_view path);
+
+}  // namespace motet

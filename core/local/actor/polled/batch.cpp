@@ -1,0 +1,92 @@
+#include "core/local/actor/polled/batch.h"
+
+#include <algorithm>
+
+#include "core/local/actor/polled/polled_claim.h"
+#include "core/local/actor/polled/polled_dispatcher.h"
+#include "core/local/actor/process_span.h"
+
+namespace motet {
+
+Batch::Batch() = default;
+Batch::~Batch() = default;
+
+void Batch::clear() {
+    records_.clear();
+    if (arena_.capacity() > 2 * kMostBytes) {
+        arena_ = std::vector<uint8_t>();  // a batch is reused, and such large messages are rare
+    }
+    arena_.clear();
+    refs_.clear();
+    actors_.clear();
+}
+
+Delivery &Batch::add(DeliveryKind kind, TypeId type, Bytes payload) {
+    Delivery delivery{};
+    delivery.kind = kind;
+    delivery.type = type;
+    delivery.data_offset = arena_.size();
+    delivery.data_size = payload.size();
+    arena_.insert(arena_.end(), payload.begin(), payload.end());
+    return records_.emplace_back(delivery);
+}
+
+Delivery &Batch::add(DeliveryKind kind, const Envelope &envelope) {
+    Delivery &delivery = add(kind, envelope.type(), envelope.payload());
+    delivery.sender = envelope.sender();
+    envelope.trace().to_bytes(delivery.trace);
+    if (envelope.sender()) {
+        refs_.push_back(hold(envelope.sender()));
+    }
+    return delivery;
+}
+
+std::unique_ptr<Span> Batch::add_claim(Cell &cell) {
+    const uint64_t number = cell.polled()->number();
+    const PolledClaim *claim = cell.polled()->claim();
+    std::unique_ptr<Span> span;
+    for (size_t i = 0; i < std::max<size_t>(claim->messages().size(), 1); ++i) {
+        const Envelope *message = claim->at(i);
+        Delivery &delivery = message ? add(DeliveryKind::message, *message) : add(DeliveryKind::turn, 0, {});
+        delivery.actor = number;
+        delivery.self = &cell;
+        delivery.index = static_cast<int32_t>(i);
+        delivery.arrival = message ? message->arrival() : claim->barrier() ? claim->barrier()->arrival() : 0;
+        span = message ? process_span(cell.system(), *message, cell) : nullptr;
+        if (span) {
+            span->context.to_bytes(delivery.trace);
+        }
+    }
+    refs_.push_back(hold(&cell));
+    actors_.push_back(number);
+    return span;
+}
+
+void Batch::add(PolledReply &reply) {
+    if (reply.router) {
+        Delivery &delivery = add(reply.kind, types::post_stop, {});
+        delivery.actor = reply.number;
+        delivery.self = reply.router.get();
+        refs_.push_back(std::move(reply.router));
+    } else if (reply.envelope) {
+        add(reply.kind, *reply.envelope).correlation = reply.number;
+        std::exchange(reply.envelope, nullptr)->destroy();
+    } else {
+        const std::string &text = reply.status.message();
+        const Bytes payload(reinterpret_cast<const uint8_t *>(text.data()), text.size());
+        add(reply.kind, static_cast<TypeId>(reply.status.code()), payload).correlation = reply.number;
+    }
+}
+
+int64_t Batch::complete() {
+    int64_t completed = 0;
+    for (uint64_t actor : actors_) {
+        if (dispatcher_->complete(actor, INT64_MAX, Code::OK, {}).ok()) {
+            ++completed;
+        }
+    }
+    actors_.clear();
+    return completed;
+}
+
+}  // namespace motet

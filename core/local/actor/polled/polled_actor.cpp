@@ -1,0 +1,48 @@
+#include "core/local/actor/polled/polled_actor.h"
+
+#include "core/local/actor/polled/polled_claim.h"
+#include "core/local/actor/polled/polled_dispatcher.h"
+
+namespace motet {
+
+PolledActor::PolledActor(PolledDispatcher &dispatcher, uint64_t number, bool accepts_direct, bool checks_direct)
+    : dispatcher_(&dispatcher), number_(number), direct_(checks_direct), accepts_direct_(accepts_direct) {}
+
+PolledActor::~PolledActor() = default;
+
+void PolledActor::schedule(Runnable *runnable) { dispatcher_->schedule(runnable); }
+
+void PolledActor::open_direct(Cell &cell) {
+    if (!has_direct_.exchange(true)) {
+        cell.nudge();  // this turn ends with a loan
+    }
+    direct_.set(DirectState::kOpen);
+}
+
+// kMail is set after the push, and cleared before the actor becomes idle. So after push() has returned, the flag is
+// set for as long as the message waits.
+Mailbox::Pushed PolledActor::push(Inbox &inbox, Envelope *&envelope, bool bounded) {
+    if (bounded && direct_.has(DirectState::kFull) && !inbox.mailbox().closed()) {
+        return Mailbox::Pushed::full;
+    }
+    if (has_direct()) {
+        envelope = envelope->numbered(direct_.next_arrival());
+    }
+    const Mailbox::Pushed pushed = bounded ? inbox.push(*envelope) : inbox.push_unbounded(*envelope);
+    if (pushed == Mailbox::Pushed::queued || pushed == Mailbox::Pushed::woken) {
+        direct_.set(DirectState::kMail);
+    }
+    return pushed;
+}
+
+PolledClaim &PolledActor::begin_claim(Cell &cell) {
+    claim_ = patiently([&] { return std::make_unique<PolledClaim>(cell, claim_limit_); });
+    return *claim_;
+}
+
+void PolledActor::end_claim() {
+    claim_limit_ = static_cast<uint8_t>(claim_->limit());
+    claim_.reset();
+}
+
+}  // namespace motet

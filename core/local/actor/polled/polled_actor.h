@@ -1,0 +1,74 @@
+// PolledActor is the part of a cell whose handlers run in another language. It is the dispatcher of this one cell, so
+// other cells need no room for it. The cell owns it.
+// Knows: its number, its claim, the state for direct messages. Must never know: the language.
+#pragma once
+
+#include <atomic>
+#include <memory>
+
+#include "core/base/block_pool.h"
+#include "core/base/ref_counted.h"
+#include "core/local/actor/inbox.h"
+#include "core/local/actor/polled/direct_state.h"
+#include "core/local/dispatch/dispatcher.h"
+
+namespace motet {
+
+class Cell;
+class PolledClaim;
+class PolledDispatcher;
+
+class PolledActor final : public Dispatcher, public Pooled {
+  public:
+    // Whether the language has the turn of the actor without deliveries, to run direct messages.
+    enum class Loan : uint8_t {
+        none,
+        lent,      // the mailbox is idle, or the cell is in the queue of the dispatcher
+        recalled,  // a poll has taken the cell from this queue, and has asked for the turn
+    };
+
+    PolledActor(PolledDispatcher &dispatcher, uint64_t number, bool accepts_direct, bool checks_direct);
+    ~PolledActor() override;
+
+    // Dispatcher
+    void schedule(Runnable *runnable) override;
+    bool shut_down(Nanos) override { return true; }
+
+    // ---- From any thread
+
+    PolledDispatcher &dispatcher() const { return *dispatcher_; }
+    uint64_t number() const { return number_; }
+    DirectState &direct() { return direct_; }
+    bool accepts_direct() const { return accepts_direct_; }
+
+    // Returns whether direct messages were ever sent. open_direct() is called before.
+    bool has_direct() const { return has_direct_.load(); }
+    void open_direct(Cell &cell);
+
+    // Pushes an envelope as Inbox does, and numbers it. This can replace it by another one.
+    Mailbox::Pushed push(Inbox &inbox, Envelope *&envelope, bool bounded);
+
+    // ---- Under the lock of the dispatcher
+
+    Loan loan() const { return loan_; }
+    void set_loan(Loan loan) { loan_ = loan; }
+
+    // ---- In a turn of the actor
+
+    // The claim exists only during a turn, because a system can have millions of idle actors.
+    PolledClaim *claim() const { return claim_.get(); }
+    PolledClaim &begin_claim(Cell &cell);
+    void end_claim();
+
+  private:
+    const Ptr<PolledDispatcher> dispatcher_;
+    const uint64_t number_;
+    std::unique_ptr<PolledClaim> claim_;
+    DirectState direct_;
+    uint8_t claim_limit_ = 16;
+    Loan loan_ = Loan::none;
+    const bool accepts_direct_;
+    std::atomic<bool> has_direct_{false};
+};
+
+}  // namespace motet

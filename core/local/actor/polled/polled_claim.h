@@ -1,0 +1,62 @@
+// PolledClaim holds the messages of one actor that a polled dispatcher has given to another language. It is the record
+// of a turn that polled_turn.h has begun and not yet completed. Knows: envelopes, how long the handlers took. Must
+// never know: how a message is handled.
+#pragma once
+
+#include <vector>
+
+#include "core/local/actor/cell.h"
+
+namespace motet {
+
+class PolledClaim final : public Pooled {
+  public:
+    static constexpr size_t kMost = 64;  // messages
+
+    // limit: that of the last claim of the actor.
+    PolledClaim(Cell &owner, size_t limit) : owner_(owner), limit_(limit) {}
+    ~PolledClaim();
+
+    const std::vector<Envelope *> &messages() const { return messages_; }
+
+    // Returns nullptr if there is no message with this index.
+    const Envelope *at(size_t index) const { return index < messages_.size() ? messages_[index] : nullptr; }
+    Nanos begun_at() const { return begun_at_; }
+    size_t limit() const { return limit_; }
+
+    // A claim without messages gives the turn to the language, for its direct messages up to a barrier: the next
+    // message in the inbox, which the engine handles itself. nullptr: there is none.
+    Envelope *barrier() const { return barrier_; }
+    void set_barrier(Envelope *barrier) { barrier_ = barrier; }
+
+    // Returns how many messages may be added: at most the given number, and about as many as are handled soon.
+    size_t begin(size_t most, Nanos now);
+
+    // Messages behind the first one still count as waiting in the inbox.
+    void add(Envelope *message);
+
+    // Takes the messages that a handler has unstashed. They go before the claimed messages that are not handled.
+    void keep_unstashed(EnvelopeList &messages);
+
+    // Takes the last message out of the claim.
+    Envelope *take_last();
+
+    // Puts all but the first ended messages back into the inbox, and returns these first ones.
+    std::vector<Envelope *> end(size_t ended, Nanos now);
+
+  private:
+    Cell &owner_;
+    std::vector<Envelope *> messages_;
+    EnvelopeList unstashed_;
+    Nanos begun_at_ = 0;
+    Envelope *barrier_ = nullptr;
+    size_t limit_;
+};
+
+// Returns the claim of an actor if it has messages, and nullptr otherwise.
+inline PolledClaim *open_claim(const Cell &cell) {
+    PolledClaim *claim = cell.polled() ? cell.polled()->claim() : nullptr;
+    return claim && !claim->messages().empty() ? claim : nullptr;
+}
+
+}  // namespace motet

@@ -1,0 +1,393 @@
+#include "core/local/actor/polled/polled_dispatcher.h"
+
+#include <algorithm>
+
+#include "core/local/actor/actor_timers.h"
+#include "core/local/actor/cell.h"
+#include "core/local/actor/lifecycle_driver.h"
+#include "core/local/actor/polled/polled_claim.h"
+#include "core/local/actor/polled/polled_turn.h"
+#include "core/local/actor/stash.h"
+#include "core/local/actor/system.h"
+#include "core/local/actor/turn.h"
+
+namespace motet {
+
+PolledDispatcher::PolledDispatcher(System &system)
+    : system_(&system), queue_(system.driver(), system.uid()), replies_(*this, system, queue_),
+      checks_direct_(system.config().boolean("actor.check-messages")) {}
+
+PolledDispatcher::~PolledDispatcher() = default;
+
+void PolledDispatcher::schedule(Runnable *runnable) {
+    if (!queue_.offer(runnable)) {
+        system_->dispatchers().internal().schedule(runnable);  // the actor only has to stop
+    }
+}
+
+bool PolledDispatcher::shut_down(Nanos) {
+    close();
+    return true;
+}
+
+void PolledDispatcher::close() {
+    std::unordered_map<uint64_t, OpenTurn> turns;
+    std::vector<Ptr<Cell>> cells;
+    std::vector<Ptr<const Props>> shared_props;
+    {
+        std::lock_guard lock(mutex_);
+        closed_ = true;
+        turns.swap(turns_);
+        shared_props.swap(shared_props_);
+        cells.assign(cells_.begin(), cells_.end());
+    }
+    queue_.shut_down();
+    for (auto &[number, turn] : turns) {
+        complete_polled_claim(*turn.cell, INT64_MAX, Code::OK, {});
+        end_turn(*turn.cell);
+    }
+    while (Runnable *left = queue_.take()) {
+        if (left != &replies_) {
+            system_->dispatchers().internal().schedule(left);
+        }
+    }
+    for (const Ptr<Cell> &cell : cells) {
+        cell->deliver_system(new SystemMessage{SystemKind::stop, {}});
+        if (cell->polled()) {
+            end_loan(cell->polled()->number());
+        }
+    }
+    replies_.close();
+}
+
+// The engine cannot see whether direct messages wait. So it leaves a recall for no actor, which only a poll removes.
+Nanos PolledDispatcher::stall_time(Nanos now) {
+    const Nanos age = watch_.age(*this, now);
+    if (has_lent_.load() && !progress().working) {
+        (void)if_memory_allows([&] { replies_.add({DeliveryKind::recall, 0}); });
+    }
+    return age;
+}
+
+std::vector<uint64_t> PolledDispatcher::occupations() const {
+    std::vector<std::pair<Nanos, uint64_t>> claims;
+    {
+        const std::lock_guard lock(mutex_);
+        for (const auto &[number, turn] : turns_) {
+            if (const PolledClaim *claim = open_claim(*turn.cell)) {
+                claims.emplace_back(claim->begun_at(), occupation_of(*turn.cell, *claim->at(0)));
+            }
+        }
+    }
+    std::sort(claims.rbegin(), claims.rend());
+    std::vector<uint64_t> occupations;
+    for (const auto &[since, what] : claims) {
+        occupations.push_back(what);
+    }
+    return occupations;
+}
+
+std::unique_ptr<PolledActor> PolledDispatcher::make_actor(Ptr<const Props> &props, bool is_plain) {
+    constexpr size_t kMostShared = 16;
+    auto actor = std::make_unique<PolledActor>(*this, props->polled_number != 0 ? props->polled_number : next_number(),
+                                               is_plain && !props->make_handler_observer && props->polled_props == 0,
+                                               checks_direct_);
+    const Ptr<const Props> own = props;  // freed after the lock is released
+    const std::lock_guard lock(mutex_);
+    const auto equal = std::find_if(shared_props_.begin(), shared_props_.end(),
+                                    [&own](const Ptr<const Props> &each) { return own->differ_only_in_number(*each); });
+    if (equal != shared_props_.end()) {
+        props = *equal;
+    } else if (!closed_ && own->differ_only_in_number(*own)) {  // false for props that cannot be compared
+        shared_props_.insert(shared_props_.begin(), own);
+        shared_props_.resize(std::min(shared_props_.size(), kMostShared));
+    }
+    return actor;
+}
+
+Status PolledDispatcher::add(Cell &cell) {
+    std::lock_guard lock(mutex_);
+    if (closed_) {
+        return Status(Code::CLOSED, "the dispatcher of the actor is closed");
+    }
+    if (!cells_.insert(Ptr<Cell>(&cell)).second) {
+        return Status(Code::INVALID, "actor number " + std::to_string(polled_number_of(cell)) +
+                                         " belongs to another living actor of the dispatcher");
+    }
+    return {};
+}
+
+void PolledDispatcher::remove(const Cell &cell) {
+    const uint64_t number = polled_number_of(cell);
+    Ptr<Cell> removed;  // freed after the lock is released
+    {
+        std::lock_guard lock(mutex_);
+        auto found = cells_.find(number);
+        if (found != cells_.end() && found->get() == &cell) {
+            removed = *found;
+            cells_.erase(found);
+        }
+    }
+    if (removed && !cell.polled()) {
+        patiently([&] { replies_.add({.kind = DeliveryKind::message, .number = number, .router = hold(&cell)}); });
+    }
+}
+
+int64_t PolledDispatcher::poll(Batch &batch, int64_t max, Nanos timeout) {
+    batch.clear();
+    if (max <= 0) {
+        return static_cast<int64_t>(Code::INVALID);
+    }
+    batch.dispatcher_ = Ptr<PolledDispatcher>(this);
+    const size_t most = system_->driver() ? 1 : static_cast<size_t>(max);  // so that the seed chooses what comes next
+    Nanos deadline = timeout > 0 ? system_->clock().now().mono + timeout : 0;
+    for (;;) {
+        if (queue_.closed()) {
+            return static_cast<int64_t>(Code::CLOSED);
+        }
+        while (batch.records_.size() < most && batch.arena_.size() < Batch::kMostBytes) {
+            Runnable *ready = queue_.take();
+            if (!ready) {
+                break;
+            }
+            if (ready == &replies_) {
+                add_replies(batch);
+            } else {
+                add_turn(batch, static_cast<Cell &>(*ready),
+                         std::min(PolledClaim::kMost, most - batch.records_.size()));
+            }
+        }
+        if (!batch.records_.empty()) {
+            return static_cast<int64_t>(batch.records_.size());
+        }
+        const Nanos left = timeout > 0 ? std::max<Nanos>(deadline - system_->clock().now().mono, 0) : timeout;
+        if (queue_.wait(left) || left == 0) {
+            return queue_.closed() ? static_cast<int64_t>(Code::CLOSED) : 0;
+        }
+    }
+}
+
+int64_t PolledDispatcher::await(Batch &batch, uint64_t correlation, Nanos timeout) {
+    batch.clear();
+    std::optional<PolledReply> reply = system_->driver() ? std::nullopt : replies_.await(correlation, timeout);
+    if (reply) {
+        batch.add(*reply);
+    }
+    return reply ? 1 : queue_.closed() ? static_cast<int64_t>(Code::CLOSED) : 0;
+}
+
+void PolledDispatcher::add_turn(Batch &batch, Cell &cell, size_t most) {
+    Ptr<Cell> held(&cell);
+    const uint64_t number = cell.polled()->number();
+    if (cell.polled()->has_direct() && recall(cell)) {
+        batch.add(DeliveryKind::recall, 0, {}).correlation = number;
+        return;
+    }
+    if (!begin_polled_turn(cell, most)) {
+        return;
+    }
+    const size_t before = batch.records_.size();
+    std::unique_ptr<Span> span = batch.add_claim(cell);
+    if (std::lock_guard lock(mutex_); !closed_) {
+        turns_[number] = {std::move(held), std::move(span)};
+        return;
+    }
+    batch.records_.resize(before);  // close() has missed this turn, and the language may never complete it
+    complete_polled_claim(cell, 0, Code::OK, {});
+    end_turn(cell);
+}
+
+Result<bool> PolledDispatcher::complete(uint64_t actor, int64_t handled, Code code, std::string text) {
+    decltype(turns_)::node_type found;
+    {
+        std::lock_guard lock(mutex_);
+        found = turns_.extract(actor);
+    }
+    if (!found) {
+        return end_loan(actor) ? Result<bool>(false) : Status(Code::NOT_FOUND);
+    }
+    OpenTurn &turn = found.mapped();
+    const size_t count = handled < 0 ? 0 : static_cast<size_t>(handled);
+    if (turn.span && !turn.cell->polled()->claim()->at(code == Code::OK ? count : count + 1)) {
+        system_->recorder().finish(std::move(turn.span), system_->clock().now(), code, text);
+    }
+    complete_polled_claim(*turn.cell, count, code, text);
+    if (may_lend_turn(*turn.cell)) {
+        return lend(*turn.cell);
+    }
+    end_turn(*turn.cell);
+    return false;
+}
+
+// Ends the turn of the engine. Returns false if work has just arrived, so that the actor is scheduled instead.
+bool PolledDispatcher::lend(Cell &cell) {
+    {
+        const std::lock_guard lock(mutex_);
+        cell.polled()->direct().clear(DirectState::kMail);
+        if (!closed_ && cell.inbox().mailbox().try_idle()) {
+            cell.polled()->set_loan(PolledActor::Loan::lent);
+            has_lent_.store(true, std::memory_order_relaxed);
+            return true;
+        }
+    }
+    schedule(&cell);
+    return false;
+}
+
+// Returns whether the turn of a scheduled actor is lent. It then begins when the language has returned it.
+bool PolledDispatcher::recall(Cell &cell) {
+    const std::lock_guard lock(mutex_);
+    if (cell.polled()->loan() == PolledActor::Loan::none) {
+        return false;
+    }
+    cell.polled()->set_loan(PolledActor::Loan::recalled);
+    cell.polled()->direct().set(DirectState::kMail);
+    return true;
+}
+
+bool PolledDispatcher::end_loan(uint64_t actor) {
+    std::unique_lock lock(mutex_);
+    const Ptr<Cell> cell(lent(actor));
+    if (!cell) {
+        return false;
+    }
+    const bool is_recalled = cell->polled()->loan() == PolledActor::Loan::recalled;
+    cell->polled()->set_loan(PolledActor::Loan::none);
+    lock.unlock();
+    if (is_recalled) {
+        schedule(cell.get());
+    } else if (cell->inbox().mailbox().is_idle()) {
+        cell->nudge();
+    }
+    return true;
+}
+
+Code PolledDispatcher::refuse_direct(Cell &cell, Envelope *message, Code cause, std::string_view why) {
+    if (cause == Code::MAILBOX_FULL && cell.polled()->direct().set(DirectState::kFull)) {
+        // The actor may have become idle meanwhile, and would then never clear the flag.
+        patiently([&] { replies_.add({DeliveryKind::recall, cell.polled()->number()}); });
+    }
+    return system_->dead_letters().take(message, cause, cell, 0, why);
+}
+
+Code PolledDispatcher::fail_direct(uint64_t actor, int64_t handled, Envelope *message, const Status &reason) {
+    const TraceContext trace = message->trace();
+    Ptr<Cell> cell;
+    {
+        const std::lock_guard lock(mutex_);
+        cell = Ptr<Cell>(running(actor));
+        if (cell) {
+            std::swap(cell->state().cold().failed_message, message);
+        }
+    }
+    if (message) {
+        message->destroy();
+    }
+    if (!cell) {
+        return Code::NOT_FOUND;
+    }
+    cell->deliver_system(patiently([&] {
+        return new SystemMessage{
+            .kind = SystemKind::fail, .subject = {}, .code = reason.code(), .text = reason.message(), .trace = trace};
+    }));
+    return complete(actor, handled, Code::OK, {}).status().code();
+}
+
+Cell *PolledDispatcher::lent(uint64_t actor) const {
+    const auto found = cells_.find(actor);
+    const PolledActor *polled = found == cells_.end() ? nullptr : (*found)->polled();
+    return polled && polled->loan() != PolledActor::Loan::none ? found->get() : nullptr;
+}
+
+Cell *PolledDispatcher::running(uint64_t actor) const {
+    const auto turn = turns_.find(actor);
+    return closed_ ? nullptr : turn != turns_.end() ? turn->second.cell.get() : lent(actor);
+}
+
+ActorTimers *PolledDispatcher::timers_of(uint64_t actor) const {
+    Cell *cell = running(actor);
+    return cell ? &cell->timers() : nullptr;
+}
+
+// Lifecycle hooks are not cancelled, because an actor that ends may still clean up.
+void PolledDispatcher::cancel_unlawful() {
+    std::vector<uint64_t> actors;
+    {
+        std::lock_guard lock(mutex_);
+        for (auto &[number, turn] : turns_) {
+            const Envelope *first = turn.cell->polled()->claim()->at(0);
+            if (!turn.cancelled && first && !is_lifecycle_signal(first->type()) && !turn.cell->may_act()) {
+                turn.cancelled = true;
+                actors.push_back(number);
+            }
+        }
+    }
+    for (const uint64_t number : actors) {
+        replies_.add({DeliveryKind::cancel, number});
+    }
+}
+
+// Returns false if another handler of the actor runs by now.
+bool PolledDispatcher::is_cancelled(uint64_t actor) {
+    const std::lock_guard lock(mutex_);
+    const auto turn = turns_.find(actor);
+    return turn != turns_.end() && turn->second.cancelled;
+}
+
+Code PolledDispatcher::unhandled(uint64_t actor, int32_t index, std::string_view why) {
+    Ptr<Cell> cell;
+    Envelope *letter = nullptr;
+    {
+        std::lock_guard lock(mutex_);
+        auto found = turns_.find(actor);
+        const Envelope *envelope = found == turns_.end() || index < 0
+                                       ? nullptr
+                                       : found->second.cell->polled()->claim()->at(static_cast<size_t>(index));
+        if (!envelope) {
+            return Code::NOT_FOUND;
+        }
+        if (is_signal(envelope->type()) && why.empty()) {
+            return Code::OK;
+        }
+        cell = found->second.cell;
+        letter = envelope->copy();
+    }
+    if (letter) {  // without the lock: the end of an ask comes back to this dispatcher
+        system_->dead_letters().take(letter, Code::UNHANDLED, *cell, 0, why);
+    } else {
+        system_->dead_letters().count(Code::UNHANDLED, 1);
+    }
+    return Code::OK;
+}
+
+Code PolledDispatcher::stash(uint64_t actor, const ActorRef *sender, TypeId type, Bytes payload,
+                             const TraceContext &trace) {
+    std::lock_guard lock(mutex_);
+    Cell *cell = running(actor);
+    if (!cell) {
+        return Code::NOT_FOUND;
+    }
+    Envelope *message = Envelope::make(type, payload, sender, trace);
+    const PolledClaim *claim = open_claim(*cell);
+    const Envelope *handled = claim && !claim->at(1) ? claim->at(0) : nullptr;
+    if (message && handled && handled->type() == type) {  // mostly it is the same message
+        message->set_hops(handled->hops());
+    }
+    return cell->stash().push(message);
+}
+
+int64_t PolledDispatcher::unstash_all(uint64_t actor) {
+    std::lock_guard lock(mutex_);
+    Cell *cell = running(actor);
+    return cell ? cell->stash().unstash_all() : static_cast<int64_t>(Code::NOT_FOUND);
+}
+
+void PolledDispatcher::add_replies(Batch &batch) {
+    for (PolledReply &reply : replies_.take_all()) {
+        if (reply.kind != DeliveryKind::cancel || is_cancelled(reply.number)) {
+            batch.add(reply);
+        }
+    }
+}
+
+}  // namespace motet

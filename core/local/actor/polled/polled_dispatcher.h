@@ -1,0 +1,119 @@
+// PolledDispatcher gives the messages of its actors, in batches, to threads of the program.
+// Knows: claims, which side has the turn of an actor. Must never know: the language on the other side.
+#pragma once
+
+#include <atomic>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include "core/base/lock_check.h"
+#include "core/base/trace/span.h"
+#include "core/local/actor/polled/batch.h"
+#include "core/local/actor/polled/polled_cells.h"
+#include "core/local/actor/polled/polled_replies.h"
+#include "core/local/dispatch/polled_queue.h"
+#include "core/local/message/actor_ref.h"
+
+namespace motet {
+
+class ActorTimers;
+class System;
+
+class PolledDispatcher final : public RefCounted, public Dispatcher {
+  public:
+    explicit PolledDispatcher(System &system);
+    ~PolledDispatcher() override;
+
+    // Dispatcher
+    void schedule(Runnable *runnable) override;
+    bool shut_down(Nanos timeout) override;
+    Progress progress() const override { return queue_.progress(); }
+    std::vector<uint64_t> occupations() const override;  // of the open claims, the latest first
+
+    // Returns how long work has waited without a poll. REQUIRES: one caller at a time.
+    Nanos stall_time(Nanos now);
+
+    // Ends polling. Its actors stop, and none of their handlers runs again. Idempotent.
+    void close();
+
+    // Returns a number for a request, or for an actor that the engine creates by its type or as a routee.
+    uint64_t next_number() { return kMadeHere | made_here_.fetch_add(1, std::memory_order_relaxed); }
+
+    // Creates the part of a new cell that belongs to this dispatcher. Can replace props by those of another actor, to
+    // save memory. is_plain: it has a plain mailbox, and is not a routee.
+    std::unique_ptr<PolledActor> make_actor(Ptr<const Props> &props, bool is_plain);
+
+    // Add and remove an actor, or a router of its props. The language gets post-stop for a router too. Errors: INVALID
+    // (the number is in use), CLOSED.
+    Status add(Cell &cell);
+    void remove(const Cell &cell);
+
+    // See motet/dispatcher.h.
+    int64_t poll(Batch &batch, int64_t max, Nanos timeout);
+    int64_t await(Batch &batch, uint64_t correlation, Nanos timeout);
+    Result<bool> complete(uint64_t actor, int64_t handled, Code code, std::string text);  // true: the turn is lent
+    Code unhandled(uint64_t actor, int32_t index, std::string_view why);
+    Code stash(uint64_t actor, const ActorRef *sender, TypeId type, Bytes payload, const TraceContext &trace);
+    int64_t unstash_all(uint64_t actor);
+    // Changes the timers of an actor for its running handler. change runs under the lock, so that close() cannot end
+    // the actor meanwhile, and must call nothing else. Errors: NOT_FOUND (no handler runs), and those of change.
+    template <typename Change> Status change_timers(uint64_t actor, Change &&change) {
+        std::lock_guard lock(mutex_);
+        ActorTimers *timers = timers_of(actor);
+        return timers
+                   ? change(*timers)
+                   : Status(Code::NOT_FOUND, "timers are set and cancelled by a handler of their actor, while it runs");
+    }
+
+    // See motet/direct.h. Both take the message.
+    Code refuse_direct(Cell &cell, Envelope *message, Code cause, std::string_view why);
+    Code fail_direct(uint64_t actor, int64_t handled, Envelope *message, const Status &reason);
+
+    // Cancels the running handlers of actors that may no longer act; see Props::may_act.
+    void cancel_unlawful();
+
+    PolledReplies &replies() { return replies_; }
+    void wake() { queue_.wake(); }
+    Result<int> descriptor() { return queue_.descriptor(); }
+    System &system() const { return *system_; }
+
+  private:
+    // An actor whose claimed messages are with the language.
+    struct OpenTurn {
+        Ptr<Cell> cell;
+        std::unique_ptr<Span> span;  // of its last message, when that is recorded
+        bool cancelled = false;
+    };
+
+    // Return nullptr unless the language has the turn of the actor: as a loan, or in any way.
+    Cell *lent(uint64_t actor) const MOTET_REQUIRES(mutex_);
+    Cell *running(uint64_t actor) const MOTET_REQUIRES(mutex_);
+    ActorTimers *timers_of(uint64_t actor) const MOTET_REQUIRES(mutex_);
+
+    bool lend(Cell &cell);
+    bool recall(Cell &cell);
+    bool end_loan(uint64_t actor);
+    void add_turn(Batch &batch, Cell &cell, size_t most);
+    void add_replies(Batch &batch);
+    bool is_cancelled(uint64_t actor);
+
+    static constexpr uint64_t kMadeHere = uint64_t{1} << 63;
+
+    Ptr<System> system_;
+    std::atomic<uint64_t> made_here_{0};
+    std::atomic<bool> has_lent_{false};
+    PolledQueue queue_;
+    ProgressWatch watch_;
+    PolledReplies replies_;
+    const bool checks_direct_;
+    mutable std::mutex mutex_;
+    std::unordered_map<uint64_t, OpenTurn> turns_ MOTET_GUARDED_BY(mutex_);
+    PolledCells cells_ MOTET_GUARDED_BY(mutex_);
+    std::vector<Ptr<const Props>> shared_props_ MOTET_GUARDED_BY(mutex_);  // of recent actors
+    bool closed_ MOTET_GUARDED_BY(mutex_) = false;
+};
+
+}  // namespace motet

@@ -1,0 +1,69 @@
+#include "core/local/actor/props.h"
+
+#include <algorithm>
+#include <tuple>
+
+#include "core/local/actor/polled/polled_dispatcher.h"
+
+namespace motet {
+
+// Functions and strategies cannot be compared.
+static bool has_only_values(const Props &props) {
+    const auto has_strategy = [&props](SpawnStage stage) { return props.strategies[stage] != nullptr; };
+    return !props.make_behavior && !props.make_handler_observer && !props.make_routing && !props.may_act &&
+           !props.supervision.elsewhere && std::none_of(std::begin(kSpawnStages), std::end(kSpawnStages), has_strategy);
+}
+
+static auto values_of(const Props &props) {
+    const Supervision &supervision = props.supervision;
+    return std::tie(props.dispatcher, props.mailbox, props.mailbox_capacity, props.stash_capacity, props.type,
+                    props.arguments, props.polled_props, supervision.directive, supervision.by_code,
+                    supervision.all_for_one, supervision.max_retries, supervision.within, supervision.backoff);
+}
+
+Props::Props() = default;
+Props::~Props() = default;
+
+Ptr<Props> Props::copy() const {
+    auto result = make_counted<Props>();
+    result->make_behavior = make_behavior;
+    result->make_handler_observer = make_handler_observer;
+    result->make_routing = make_routing;
+    result->strategies = strategies;
+    result->dispatcher = dispatcher;
+    result->mailbox = mailbox;
+    result->mailbox_capacity = mailbox_capacity;
+    result->supervision = supervision;
+    result->stash_capacity = stash_capacity;
+    result->may_act = may_act;
+    result->type = type;
+    result->arguments = arguments;
+    result->polled = polled;
+    result->polled_number = polled_number;
+    result->polled_props = polled_props;
+    return result;
+}
+
+bool Props::differ_only_in_number(const Props &other) const {
+    return has_only_values(*this) && has_only_values(other) && polled.get() == other.polled.get() &&
+           values_of(*this) == values_of(other);
+}
+
+Ptr<Props> Props::for_maker() const {
+    auto maker = make_counted<Props>();
+    maker->supervision.max_retries = supervision.max_retries;
+    maker->supervision.within = supervision.within;
+    if (polled_number != 0) {
+        maker->polled = polled;
+        maker->polled_number = polled_number;
+    }
+    return maker;
+}
+
+Ptr<Props> Props::for_made() const {
+    Ptr<Props> made = copy();
+    made->polled_props = std::exchange(made->polled_number, 0);
+    return made;
+}
+
+}  // namespace motet

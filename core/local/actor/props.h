@@ -1,0 +1,111 @@
+// Props describe an actor: its behavior, its dispatcher and mailbox, its supervision, and how it is spawned.
+// Knows: the description. Must never know: running actors.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "core/base/block_pool.h"
+#include "core/base/clock.h"
+#include "core/base/ref_counted.h"
+#include "core/base/status.h"
+#include "core/local/actor/spawn_strategy.h"
+#include "core/local/actor/supervisor.h"
+#include "core/local/message/message.h"
+
+namespace motet {
+
+class Cell;
+class Context;
+class PolledDispatcher;
+struct Props;
+
+// What an actor does with its messages. One instance serves one actor between two restarts.
+class Behavior : public Pooled {
+  public:
+    virtual ~Behavior() = default;
+
+    // OK: handled. UNHANDLED: not known here. Anything else: failed.
+    virtual Code receive(Context &context, const Envelope &envelope) = 0;
+
+    // Returns whether it handles a PoisonPill and a ChildEnvelope itself, because it is a proxy for another actor.
+    virtual bool takes_poison() const { return false; }
+};
+
+using BehaviorFactory = std::function<Result<std::unique_ptr<Behavior>>(Context &)>;
+
+// Observes the handlers of one instance of an actor, in any language. core/features/router implements it.
+class HandlerObserver : public Pooled {
+  public:
+    virtual ~HandlerObserver() = default;
+
+    // The instance is about to handle a message.
+    virtual void begins(const Envelope &envelope) = 0;
+
+    // The handler has returned this code. Supervision has not seen it yet.
+    virtual void ended(const Envelope &envelope, Code code) = 0;
+};
+
+// Receives messages instead of the mailbox of an actor, on the threads of the senders. core/features/router implements
+// it.
+class Routing {
+  public:
+    virtual ~Routing() = default;
+
+    // Returns whether it receives messages of this type.
+    virtual bool routes(TypeId type) const = 0;
+
+    // Takes the envelope.
+    virtual Code route(Envelope *envelope, Cell &router) = 0;
+
+    // Returns about how many messages it holds that no routee has taken yet.
+    virtual int64_t waiting() const = 0;
+
+    // The actor has stopped: releases the routees.
+    virtual void close(Cell &router) = 0;
+};
+
+struct Props final : RefCounted {
+    Props();
+    ~Props() override;
+
+    // Actors keep their props, so later changes must go to a copy.
+    Ptr<Props> copy() const;
+
+    // Returns whether an actor of a polled dispatcher can use the other props instead, because only the numbers differ.
+    bool differ_only_in_number(const Props &other) const;
+
+    // for_maker() returns props for an actor that creates children from these, as a router does. for_made() returns the
+    // props of the children. The maker takes over the polled number, and has the same limit of restarts.
+    Ptr<Props> for_maker() const;
+    Ptr<Props> for_made() const;
+
+    // Begins a new cache line, because the reference count changes often.
+    alignas(64) BehaviorFactory make_behavior;  // none for an actor of a polled dispatcher
+    std::function<std::unique_ptr<HandlerObserver>(Cell &)> make_handler_observer;  // optional
+    std::function<std::unique_ptr<Routing>()> make_routing;  // none: it handles its messages itself
+    SpawnStrategies strategies;
+    std::string dispatcher = "default";
+    std::string mailbox;           // a configured name; empty: the default
+    int64_t mailbox_capacity = 0;  // above 0: instead of what is configured
+    Supervision supervision;
+    int64_t stash_capacity = 0;     // above 0: instead of what is configured
+    std::function<bool()> may_act;  // messages wait while it returns false; optional
+
+    std::string type;                                       // the name of a registered type, or empty
+    std::shared_ptr<const std::vector<uint8_t>> arguments;  // for its constructor, in MessagePack; optional
+
+    Ptr<PolledDispatcher> polled;  // runs it instead of `dispatcher`; for a maker, runs its children
+    uint64_t polled_number = 0;    // for PolledActor::number(); 0: each actor gets a new one
+    uint64_t polled_props = 0;     // the polled number of its maker; 0: it is created by its type
+
+    // Returns whether another language runs its handlers.
+    bool run_elsewhere() const { return polled && !make_behavior; }
+
+    // Returns whether another language creates any number of actors from these, by their type or for a maker.
+    bool made_elsewhere() const { return polled && polled_number == 0; }
+};
+
+}  // namespace motet

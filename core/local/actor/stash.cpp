@@ -1,0 +1,61 @@
+#include "core/local/actor/stash.h"
+
+#include "core/local/actor/cell.h"
+#include "core/local/actor/mailbox_load.h"
+#include "core/local/actor/open_asks.h"
+#include "core/local/actor/polled/polled_claim.h"
+#include "core/local/actor/system.h"
+
+namespace motet {
+
+Stash::~Stash() {
+    while (Envelope *message = pop()) {
+        message->destroy();
+    }
+}
+
+Code Stash::push(Envelope *message) {
+    if (!message) {
+        return Code::NO_MEMORY;
+    }
+    const int64_t own_capacity = owner_.props().stash_capacity;
+    if (size_ >= (own_capacity > 0 ? own_capacity : owner_.system().mailboxes().stash_capacity()) ||
+        (message->heavy() && !owner_.inbox().weigh(*message, MailboxLoad(owner_).byte_limit(*message)))) {
+        message->destroy();
+        return Code::MAILBOX_FULL;
+    }
+    hold_ask(*message);
+    messages_.push_back(message);
+    ++size_;
+    return Code::OK;
+}
+
+void Stash::push_front(std::vector<Envelope *> &messages) {
+    size_ += static_cast<int64_t>(messages.size());
+    for (; !messages.empty(); messages.pop_back()) {
+        messages.back()->counted = false;  // another inbox may have counted it
+        messages.back()->weighed = false;
+        messages_.push_front(messages.back());
+    }
+}
+
+Envelope *Stash::pop() {
+    Envelope *oldest = messages_.pop_front();
+    if (oldest) {
+        --size_;
+        owner_.inbox().unweigh(*oldest);
+        oldest->weighed = false;
+    }
+    return oldest;
+}
+
+int64_t Stash::unstash_all() {
+    if (PolledClaim *claim = open_claim(owner_)) {
+        claim->keep_unstashed(messages_);
+    } else {
+        owner_.inbox().push_front(messages_);
+    }
+    return std::exchange(size_, 0);
+}
+
+}  // namespace motet

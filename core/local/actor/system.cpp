@@ -1,0 +1,257 @@
+#include "core/local/actor/system.h"
+
+#include <algorithm>
+#include <thread>
+
+#include "core/base/random.h"
+#include "core/base/thread.h"
+#include "core/local/actor/cell.h"
+#include "core/local/actor/path_provider.h"
+#include "core/local/actor/selection.h"
+
+namespace motet {
+
+namespace {
+
+constexpr size_t kMaxTimerShards = 8;
+
+LogLevel log_level(const std::string &name) {
+    static constexpr std::pair<std::string_view, LogLevel> kLevels[] = {{"debug", LogLevel::debug},
+                                                                        {"info", LogLevel::info},
+                                                                        {"warning", LogLevel::warning},
+                                                                        {"error", LogLevel::error}};
+    for (const auto &[text, level] : kLevels) {
+        if (name == text) {
+            return level;
+        }
+    }
+    return LogLevel::off;
+}
+
+LogLevels log_levels(const Config &config) {
+    LogLevels levels = log_level(config.text("log.level"));
+    for (const std::string &name : config.names("log.category")) {
+        const auto found = std::find(kLogCategories.begin(), kLogCategories.end(), name);
+        if (found != kLogCategories.end()) {
+            levels[static_cast<size_t>(found - kLogCategories.begin())] =
+                log_level(config.text("log.category.<name>", name));
+        }
+    }
+    return levels;
+}
+
+Status check_log_categories(const Config &config) {
+    for (const std::string &name : config.names("log.category")) {
+        if (std::find(kLogCategories.begin(), kLogCategories.end(), name) == kLogCategories.end()) {
+            std::string known;
+            for (const std::string_view category : kLogCategories) {
+                known.append(known.empty() ? "" : ", ").append(category);
+            }
+            return Status(Code::BAD_VALUE, "log.category." + name + ": unknown category; expected one of " + known);
+        }
+    }
+    return {};
+}
+
+size_t timer_shards(const Seams &seams) {
+    return seams.driver ? 1 : std::clamp<size_t>(std::thread::hardware_concurrency(), 1, kMaxTimerShards);
+}
+
+DeadLetters::Settings dead_letter_settings(const Config &config) {
+    return {config.integer("dead-letters.log-count"), config.duration("dead-letters.log-pause"),
+            config.integer("dead-letters.history-size")};
+}
+
+}  // namespace
+
+System::System(const Config &config, Seams seams)
+    : config_(config), seams_(std::move(seams)), clock_(seams_.clock ? seams_.clock : &system_clock_),
+      name_(config.text("system.name")), uid_(seams_.uid != 0 ? seams_.uid : random_number()),
+      log_(name_, log_levels(config), seams_.log), local_address_(Address::local(name_)),
+      timers_(*clock_, timer_shards(seams_)), dead_letters_(*this, dead_letter_settings(config)),
+      recorder_(config.text("trace.export") != "off", config.real("trace.sample-ratio"),
+                static_cast<size_t>(config.integer("trace.queue-size")), uid_,
+                static_cast<size_t>(config.size("trace.baggage-memory"))),
+      spawner_(*this, seams_.modules), dispatchers_(config_, seams_.dispatcher), mailboxes_(config_, types()),
+      guardians_(*this), secret_numbers_(seams_.uid) {}
+
+System::~System() = default;
+
+Result<Ptr<System>> System::start(const Config &config, Seams seams) {
+    if (Status checked = check_log_categories(config); !checked.ok()) {
+        return checked;
+    }
+    auto system = Ptr<System>::adopt(new System(config, std::move(seams)));
+    Status started = Status(Code::NO_MEMORY);
+    (void)if_memory_allows([&] { started = system->begin(); });
+    if (!started.ok()) {
+        (void)patiently([&] { return system->shut_down(kSecond); });
+        return started;
+    }
+    return system;
+}
+
+Status System::begin() {
+    Status begun = spawner_.read_deployments();
+    if (begun.ok()) {
+        begun = dispatchers_.start();
+    }
+    if (begun.ok() && !seams_.driver) {
+        Result<std::unique_ptr<TimerThread>> thread = TimerThread::start(timers_);
+        if (thread.ok()) {
+            timer_thread_ = std::move(thread.value());
+        } else {
+            begun = std::move(thread.status());
+        }
+    }
+    if (begun.ok()) {
+        guardians_.start();
+    }
+    return begun;
+}
+
+void System::plug_in(Ptr<RemoteProvider> remote) {
+    extensions_.add(remote);
+    remote_ = std::move(remote);
+}
+
+bool System::is_own(const Address &address) const {
+    return address == local_address_ || address == this->address() || (remote_ && remote_->is_own(address));
+}
+
+Result<Ref> System::resolve(std::string_view path) {
+    Result<ActorPath> parsed = ActorPath::parse(path);
+    return parsed.ok() ? resolve(parsed.value()) : Result<Ref>(std::move(parsed.status()));
+}
+
+Result<Ref> System::resolve(const ActorPath &path) {
+    if (path.address && !is_own(*path.address)) {
+        if (!remote_) {
+            return Status(Code::BAD_ADDRESS,
+                          "address \"" + path.address->text() + "\" is another node, and remote.enabled is off");
+        }
+        return remote_->ref(path);
+    }
+    if (path.exact()) {
+        if (path.temporary()) {
+            if (Ref ask = asks_.find(path.incarnation)) {
+                return ask;
+            }
+        }
+        std::vector<Ref> found = Selection::lookup(*this, path.elements);
+        if (!found.empty() && (path.incarnation == 0 || found[0]->incarnation() == path.incarnation)) {
+            return std::move(found[0]);
+        }
+    }
+    if (PathProvider *provider = extensions_.find<PathProvider>()) {
+        if (Result<Ref> provided = provider->find(*this, path); !provided.ok() || provided.value()) {
+            return provided;
+        }
+    }
+    return Ref(make_counted<Selection>(*this, path.elements, path.incarnation));
+}
+
+Ptr<Cell> System::user_guardian() const { return guardians_.user(); }
+
+Result<Ptr<Cell>> System::spawn(Cell &parent, Ptr<const Props> props, const std::string &name, bool named) {
+    return spawner_.spawn(parent, std::move(props), name, named);
+}
+
+void System::cell_terminated(const Cell &cell) {
+    spawner_.release(cell.props(), cell.dispatcher(), &cell);
+    if (!cell.parent() || !cell.parent()->parent()) {
+        guardians_.on_terminated(cell);
+    }
+}
+
+Status System::close(Nanos timeout) {
+    const Nanos deadline = system_clock_.now().mono + timeout;
+    Status stopped = guardians_.stop_users(timeout / 2);
+    Status ended = shut_down(std::max<Nanos>(deadline - system_clock_.now().mono, 0));
+    return stopped.ok() ? std::move(ended) : std::move(stopped);
+}
+
+Status System::shut_down(Nanos timeout) {
+    constexpr Nanos kLeastForThreads = kSecond / 2;  // an idle thread can end even if the timeout has passed
+    const Nanos begun = system_clock_.now().mono;
+    dispatchers_.polled().close();
+    guardians_.stop_all(begun + timeout / 2 - system_clock_.now().mono);
+    if (shut_down_.exchange(true)) {
+        return {};
+    }
+    timers_.close();
+    if (timer_thread_) {
+        timer_thread_->stop();
+    }
+    const Nanos deadline = std::max(begun + timeout, system_clock_.now().mono + kLeastForThreads);
+    if (!dispatchers_.shut_down(system_clock_, deadline)) {
+        cut_off_.store(true);
+        retain();  // the running handler still uses the system
+        return Status(Code::TIMEOUT, "system \"" + name_ + "\": a handler has not ended");
+    }
+    guardians_.abandon();
+    spawner_.types().clear();
+    return {};
+}
+
+// Returns the actor of an occupation: top, or an actor below it.
+static Ptr<Cell> find_occupied(const Ptr<Cell> &top, uint64_t occupation) {
+    std::vector<Ptr<Cell>> left = {top};
+    while (!left.empty()) {
+        const Ptr<Cell> next = std::move(left.back());
+        left.pop_back();
+        if (!next || is_occupation_of(*next, occupation)) {
+            return next;
+        }
+        for (Ptr<Cell> &child : next->children().all()) {
+            left.push_back(std::move(child));
+        }
+    }
+    return {};
+}
+
+std::vector<std::string> System::busy_actors(const std::string &dispatcher) const {
+    std::vector<std::string> busy;
+    for (const uint64_t what : dispatchers_.occupations(dispatcher)) {
+        if (const Ptr<Cell> actor = find_occupied(guardians_.root(), what)) {
+            const char *type = TypeTable::of_process().name(static_cast<TypeId>(what));
+            busy.push_back(actor->path().substr(address().text().size()) + " with " + (type ? type : "a message"));
+        }
+    }
+    return busy;
+}
+
+bool System::await(std::unique_lock<std::mutex> &lock, std::condition_variable &changed, Nanos timeout,
+                   const std::function<bool()> &condition) const {
+    if (seams_.driver) {
+        lock.unlock();
+        seams_.driver->run_until(std::max<Nanos>(timeout, 0), [&] {
+            std::lock_guard held(*lock.mutex());
+            return condition();
+        });
+        lock.lock();
+        return condition();
+    }
+    if (timeout < 0) {
+        changed.wait(lock, condition);
+        return true;
+    }
+    return changed.wait_for(lock, std::chrono::nanoseconds(timeout), condition);
+}
+
+bool System::on_own_thread() const { return seams_.driver ? seams_.driver->inside() : on_engine_thread(); }
+
+Status System::run_elsewhere(const std::string &name, std::function<void()> work) {
+    if (seams_.driver) {
+        seams_.driver->later(std::move(work));
+        return {};
+    }
+    Result<std::thread> thread = start_thread(name, std::move(work));
+    if (!thread.ok()) {
+        return std::move(thread.status());
+    }
+    thread.value().detach();
+    return {};
+}
+
+}  // namespace motet

@@ -1,0 +1,192 @@
+#include "core/local/actor/turn.h"
+
+#include "core/local/actor/actor_timers.h"
+#include "core/local/actor/ask.h"
+#include "core/local/actor/context.h"
+#include "core/local/actor/continuations.h"
+#include "core/local/actor/lifecycle_driver.h"
+#include "core/local/actor/next_message.h"
+#include "core/local/actor/open_asks.h"
+#include "core/local/actor/process_span.h"
+#include "core/local/actor/system.h"
+#include "core/local/actor/terminate.h"
+
+namespace motet {
+
+namespace {
+
+// No handler runs after the polled dispatcher of the actor was closed, or after the close of its system has timed out.
+inline bool can_run_handler(const Cell &cell) { return cell.state().behavior() && !cell.system().cut_off(); }
+
+// trace: of the messages that the handler sends.
+template <typename Handler>
+inline Code run_in_trace(Cell &cell, const Envelope &message, const TraceContext &trace, const Handler &handler) {
+    Context context(cell, &message, trace);
+    CurrentTrace current(trace);
+    Occupation::set(occupation_of(cell, message));
+    Code code = Code::NO_MEMORY;
+    (void)if_memory_allows([&] { code = handler(context); });
+    if (ColdState *cold = cell.state().cold_if_any()) [[unlikely]] {
+        if (cold->timers) {
+            cold->timers->handled();
+        }
+        if (code == Code::OK) {
+            cold->explanation.clear();
+        }
+    }
+    return code;
+}
+
+template <typename Handler> [[gnu::noinline]] Code run_in_span(Cell &cell, const Envelope &message, Handler handler) {
+    System &system = cell.system();
+    std::unique_ptr<Span> span = process_span(system, message, cell);
+    const Code code = run_in_trace(cell, message, span->context, handler);
+    const ColdState *cold = cell.state().cold_if_any();
+    system.recorder().finish(std::move(span), system.clock().now(), code, cold ? cold->explanation : "");
+    return code;
+}
+
+// Runs a handler, in a span of its own if the trace of the message is recorded.
+template <typename Handler> inline Code run_handler(Cell &cell, const Envelope &message, const Handler &handler) {
+    if (cell.system().recorder().records(message.trace())) [[unlikely]] {
+        return run_in_span(cell, message, handler);
+    }
+    return run_in_trace(cell, message, message.trace(), handler);
+}
+
+inline Code run_behavior(Cell &cell, const Envelope &message) {
+    const ActorState &state = cell.state();
+    if (const ColdState *cold = state.cold_if_any(); cold && cold->handler_observer) [[unlikely]] {
+        cold->handler_observer->begins(message);
+    }
+    const Code code = run_handler(cell, message, [behavior = state.behavior()](Context &context) {
+        return behavior->receive(context, *context.envelope());
+    });
+    if (const ColdState *cold = state.cold_if_any(); cold && cold->handler_observer) [[unlikely]] {
+        cold->handler_observer->ended(message, code);
+    }
+    return code;
+}
+
+// Keeps the message, because pre-restart shows it.
+void fail_with_message(Cell &cell, Envelope *message, Code code, std::string_view text) {
+    cell.state().set_cause(message->trace());
+    text = text.empty() ? code_text(code) : text;
+    (void)if_memory_allows([&] { Ask::fail(*message, code, text, &cell); });  // else the ask ends by its timeout
+    ColdState &cold = cell.state().cold();
+    cold.drop_failed_message();
+    cold.failed_message = message;
+    LifecycleDriver(cell).fail(code, text, FailedAt::work);
+}
+
+// Continues a handler that has waited for a future.
+void run_continuation(Cell &cell, Envelope *tick) {
+    std::unique_ptr<Continuations::Entry> entry = cell.continuations().take(tick);
+    if (!entry) {
+        return;
+    }
+    Code code = Code::OK;
+    if (can_run_handler(cell)) {
+        code = run_handler(cell, *entry->message,
+                           [&](Context &context) { return entry->continuation->run(context, *entry->future); });
+    }
+    const std::string text = cell.state().take_explanation();
+    Envelope *message = std::exchange(entry->message, nullptr);
+    entry.reset();
+    if (code == Code::UNHANDLED && !is_signal(message->type())) {
+        cell.system().dead_letters().take(message, code, cell, 0, text);
+    } else if (code != Code::OK && code != Code::UNHANDLED) {
+        fail_with_message(cell, message, code, text);
+    } else {
+        message->destroy();
+    }
+    if (cell.state().lifecycle().state() == ActorLifecycle::State::finishing && cell.continuations().empty()) {
+        LifecycleDriver(cell).stop(cell.state().cause());
+    }
+}
+
+[[gnu::noinline]] void handle_message(Cell &cell, Envelope *message) {
+    if (message->type() == types::continuation) {
+        run_continuation(cell, message);
+    } else if (can_run_handler(cell)) {
+        const Code code = run_behavior(cell, *message);
+        apply_outcome(cell, message, code, cell.state().take_explanation());
+    } else if (is_signal(message->type())) {
+        apply_outcome(cell, message, Code::OK, {});
+    } else {
+        cell.system().dead_letters().take(message, Code::STOPPED, cell);
+    }
+}
+
+// The usual case: a message of a user is at the front of the mailbox, and nothing comes before it.
+inline Envelope *usual_message(const Cell &cell) {
+    Envelope *front = cell.state().lifecycle().is_running() ? cell.inbox().front() : nullptr;
+    return front && !is_intercepted(front->type()) && can_run_handler(cell) ? front : nullptr;
+}
+
+// The message stays in the mailbox while its handler runs, so that one atomic step removes it and makes the actor idle.
+// Returns true if the actor has become idle.
+inline bool handle_usual_message(Cell &cell, Envelope &message) {
+    Inbox &inbox = cell.inbox();
+    inbox.count_taken(message);
+    const Code code = run_behavior(cell, message);
+    if (code != Code::OK || !inbox.set_aside().empty() || is_open_ask(message)) [[unlikely]] {
+        inbox.mailbox().remove(message);
+        apply_outcome(cell, &message, code, cell.state().take_explanation());
+        return false;
+    }
+    const bool is_idle = inbox.mailbox().remove_and_idle(message);
+    message.destroy();
+    return is_idle;
+}
+
+}  // namespace
+
+bool run_turn(Cell &cell, int throughput) {
+    for (; throughput > 0; --throughput) {
+        if (Envelope *message = usual_message(cell)) [[likely]] {
+            if (handle_usual_message(cell, *message)) {
+                return false;
+            }
+        } else if (Envelope *next = take_next_message(cell)) {
+            handle_message(cell, next);
+        } else if (cell.state().lifecycle().state() == ActorLifecycle::State::stopped) {
+            terminate_actor(cell);
+            return false;
+        } else if (cell.inbox().mailbox().idle()) {
+            return false;
+        }
+    }
+    return true;
+}
+
+void apply_outcome(Cell &cell, Envelope *message, Code code, std::string_view text) {
+    const TypeId type = message->type();
+    if (is_lifecycle_signal(type)) {
+        LifecycleDriver(cell).signal_handled(*message, code, text);
+        message->destroy();
+    } else if (code == Code::UNHANDLED && type == types::terminated) {
+        const std::string reason = patiently(
+            [&] { return "it watches " + message->sender()->full_path() + " and does not handle Terminated"; });
+        fail_with_message(cell, message, code, reason);
+    } else if (code == Code::UNHANDLED && !is_signal(type)) {
+        cell.system().dead_letters().take(message, code, cell, 0, text);
+    } else if (code != Code::OK && code != Code::UNHANDLED) {
+        fail_with_message(cell, message, code, text);
+    } else {
+        release_handled(cell, message);
+    }
+}
+
+void end_turn(Cell &cell) {
+    const ActorLifecycle &lifecycle = cell.state().lifecycle();
+    Mailbox &mailbox = cell.inbox().mailbox();
+    if (lifecycle.state() == ActorLifecycle::State::stopped) {
+        terminate_actor(cell);
+    } else if (has_ready_message(cell) || lifecycle.signal() != ActorLifecycle::Signal::none || mailbox.front() ||
+               !mailbox.idle()) {
+        cell.dispatcher().schedule(&cell);
+    }
+}
+
+}  // namespace motet

@@ -1,0 +1,18 @@
+#include "core/local/dispatch/dispatcher.h"
+
+#include <chrono>
+
+namespace motet {
+
+constinit thread_local std::atomic<uint64_t> Occupation::current_ __attribute__((tls_model("initial-exec"))){0};
+
+bool Slice::run_timed(Runnable &runnable) const {
+    const auto end = std::chrono::steady_clock::now() + std::chrono::nanoseconds(deadline);
+    bool more = true;
+    for (int n = 0; more && n < throughput && (n == 0 || std::chrono::steady_clock::now() < end); ++n) {
+        more = runnable.run(1);
+    }
+    return more;
+}
+
+}  // namespace motet

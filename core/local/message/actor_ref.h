@@ -1,0 +1,96 @@
+// ActorRef is a receiver of messages: a local or remote actor, a selection, an ask or a router.
+// Knows: how to count references, and how to send. Must never know: the kind of receiver.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <string>
+
+#include "core/base/lock_check.h"
+#include "core/base/ref_counted.h"
+#include "core/base/status.h"
+#include "core/local/message/message.h"
+#include "core/local/message/system_message.h"
+
+namespace motet {
+
+class System;
+
+// An ask is a ref too, to which its reply is sent. Until then, it counts the holders of its message. These are
+// mailboxes in which the message waits, and actors that have handled it and can still reply.
+class ActorRef : public RefCounted {
+  public:
+    // Sends an envelope, and always takes it. OK means that it was accepted. With any other code, the message is a dead
+    // letter with this cause.
+    virtual Code deliver(Envelope *envelope) MOTET_OUTWARD = 0;
+
+    // Sends a message that has no envelope yet; some receivers need none. Keeps a reference to the sender. NO_MEMORY
+    // means that the message is lost.
+    virtual Code tell(TypeId type, Bytes payload, const ActorRef *sender, const TraceContext &trace) MOTET_OUTWARD {
+        Envelope *envelope = Envelope::make(type, payload, sender, trace);
+        return envelope == nullptr ? Code::NO_MEMORY : deliver(envelope);
+    }
+
+    // Sends a message of the engine, and always takes it.
+    virtual void deliver_system(SystemMessage *message) MOTET_OUTWARD = 0;
+
+    // Returns the system in which this ref was created.
+    virtual System &system() const = 0;
+
+    // Returns the path without the incarnation, "motet.tcp://S@host:1/user/a".
+    virtual std::string path() const = 0;
+
+    // Returns a number that is different for each incarnation of a path; 0 if the ref stands for any incarnation.
+    virtual uint64_t incarnation() const = 0;
+
+    // Returns whether it is on a node for which messages are refused now.
+    virtual bool is_cut_off() const { return false; }
+
+    // Returns the path with the incarnation, "motet.tcp://S@host:1/user/a#17". This is the form of a ref in a payload.
+    std::string full_path() const { return incarnation() == 0 ? path() : path() + "#" + std::to_string(incarnation()); }
+
+    // Returns whether both name the same incarnation of the same actor.
+    static bool same(const ActorRef &left, const ActorRef &right) {
+        return &left == &right || (left.incarnation() == right.incarnation() && left.path() == right.path());
+    }
+
+    // Returns whether this ref stands for the given actor: for exactly this incarnation, or for any.
+    bool means(const ActorRef &actor) const {
+        return same(*this, actor) || (incarnation() == 0 && path() == actor.path());
+    }
+
+    bool is_ask() const { return holders_.load(std::memory_order_relaxed) != kNoAsk; }
+    bool awaits_answer() const { return holders_.load(std::memory_order_relaxed) >= kNoHolder; }
+    void add_holder() const { (void)change_holders(1); }
+
+    // Returns the number of remaining holders. 0: no reply can come now. 1: the ask has its reply already, and needs no
+    // holder.
+    uint32_t remove_holder() const { return change_holders(UINT32_MAX); }
+
+  protected:
+    void await_answer() const { holders_.store(kNoHolder, std::memory_order_relaxed); }
+    void answered() const { holders_.store(kAnswered, std::memory_order_relaxed); }
+
+  private:
+    static constexpr uint32_t kNoAsk = 0;
+    static constexpr uint32_t kAnswered = 1;
+    static constexpr uint32_t kNoHolder = 2;  // plus one for each holder
+
+    uint32_t change_holders(uint32_t by) const {
+        uint32_t before = holders_.load(std::memory_order_relaxed);
+        do {
+            if (before < kNoHolder) {
+                return 1;
+            }
+        } while (!holders_.compare_exchange_weak(before, before + by, std::memory_order_acq_rel));
+        return before + by - kNoHolder;
+    }
+
+    mutable std::atomic<uint32_t> holders_{kNoAsk};
+};
+
+using Ref = Ptr<ActorRef>;
+
+inline Ref hold(const ActorRef *ref) { return Ref(const_cast<ActorRef *>(ref)); }
+
+}  // namespace motet

@@ -1,0 +1,156 @@
+#include "core/local/message/message.h"
+
+#include <algorithm>
+#include <limits>
+#include <new>
+#include <utility>
+
+#include "core/base/block_pool.h"
+#include "core/base/patience.h"
+#include "core/base/ref_bank.h"
+#include "core/local/message/actor_ref.h"
+#include "core/local/message/inline_envelope.h"
+
+namespace motet {
+
+// The position of the message in an InlineEnvelope, and in its own block. Both align the payload.
+static constexpr std::size_t kInEnvelope = sizeof(InlineEnvelope) - sizeof(Message);
+static constexpr std::size_t kInBlock = 4;
+static_assert((kInEnvelope + sizeof(Message)) % 8 == 0 && (kInBlock + sizeof(Message)) % 8 == 0);
+
+namespace {
+
+// An envelope in a block of its own. The number is where an InlineEnvelope has the start of its message.
+struct SharingEnvelope final : Envelope {
+    SharingEnvelope(Message &message, const ActorRef *sender, const TraceContext &trace)
+        : Envelope(message, sender, trace) {}
+
+    uint32_t number = 0;
+};
+
+}  // namespace
+
+bool Envelope::contains_message() const {
+    return reinterpret_cast<const char *>(message_) == reinterpret_cast<const char *>(this) + kInEnvelope;
+}
+
+Message *Message::make(TypeId type, Bytes payload) {
+    void *block = allocate_block(kInBlock + sizeof(Message) + payload.size());
+    return block ? new (static_cast<char *>(block) + kInBlock) Message(type, payload, false) : nullptr;
+}
+
+void Message::release() {
+    if (let_go()) {
+        std::size_t before = in_envelope() ? kInEnvelope : kInBlock;
+        free_block(reinterpret_cast<char *>(this) - before, before + sizeof(Message) + size());
+    }
+}
+
+Envelope *Envelope::make(TypeId type, Bytes payload, const ActorRef *sender, const TraceContext &trace) {
+    return InlineEnvelope::make(type, payload, sender, trace);
+}
+
+Envelope *Envelope::make_unfilled(TypeId type, size_t size, const ActorRef *sender, const TraceContext &trace) {
+    return make(type, Bytes(static_cast<const uint8_t *>(nullptr), size), sender, trace);
+}
+
+Envelope *Envelope::certain(TypeId type, Bytes payload, const ActorRef *sender, const TraceContext &trace) {
+    Envelope *envelope = make(type, payload, sender, trace);
+    return envelope ? envelope : throw std::bad_alloc();
+}
+
+Envelope *Envelope::share(Message &message, const ActorRef *sender, const TraceContext &trace) {
+    void *block = allocate_block(sizeof(SharingEnvelope));
+    if (!block) {
+        return nullptr;
+    }
+    message.retain();
+    if (sender) {
+        RefBank::retain(*sender);
+    }
+    return new (block) SharingEnvelope(message, sender, trace);
+}
+
+Envelope *Envelope::copy() const {
+    Envelope *same = share(*message_, sender_, trace_);
+    if (same && hops_) {
+        RefBank::retain(*hops_);
+        same->hops_ = hops_;
+    }
+    if (same) {
+        same->passed_ = passed_;
+    }
+    return same;
+}
+
+uint32_t Envelope::arrival() const {
+    return contains_message() ? 0 : static_cast<const SharingEnvelope *>(this)->number;
+}
+
+Envelope *Envelope::numbered(uint32_t arrival) {
+    Envelope *sharing = this;
+    if (contains_message()) {
+        sharing = patiently([this] {
+            Envelope *same = copy();
+            return same ? same : throw std::bad_alloc();
+        });
+        sharing->question = question;
+        sharing->weighed = weighed;
+        destroy();
+    }
+    static_cast<SharingEnvelope *>(sharing)->number = arrival;
+    return sharing;
+}
+
+void Envelope::clear_arrival() {
+    if (!contains_message()) {
+        static_cast<SharingEnvelope *>(this)->number = 0;
+    }
+}
+
+void Envelope::pass(const Ptr<const Hop> &by) {
+    if (passed_ == 0) {
+        RefBank::retain(*by);
+        hops_ = by.get();
+    } else if (passed_ < Hops::kKept) {
+        try {
+            Ptr<const Hop> longer = make_counted<Hop>(by->who(), Ptr<const Hop>(hops_));
+            RefBank::release(*std::exchange(hops_, longer.detach()));
+        } catch (const std::bad_alloc &) {  // the hop is then only counted
+        }
+    }
+    passed_ += passed_ < kMostPassed ? 1 : 0;
+}
+
+void Envelope::set_hops(const Hops &hops) {
+    for (const std::string &who : hops.first) {
+        pass(make_counted<Hop>(who));
+    }
+    passed_ = std::clamp<uint16_t>(hops.all, passed_, kMostPassed);
+}
+
+Hops Envelope::hops() const {
+    Hops hops{{}, passed_};
+    for (const Hop *hop = hops_; hop; hop = hop->before()) {
+        hops.first.insert(hops.first.begin(), hop->who());
+    }
+    return hops;
+}
+
+void Envelope::destroy() {
+    if (sender_) {
+        RefBank::release(*sender_);
+    }
+    if (hops_) [[unlikely]] {
+        RefBank::release(*hops_);
+    }
+    Message *message = message_;
+    if (!contains_message()) [[unlikely]] {
+        free_block(this, sizeof(SharingEnvelope));
+        message->release();
+    } else if (message->let_go()) {
+        free_block(this, sizeof(InlineEnvelope) + message->size());
+    }
+}
+
+}  // namespace motet

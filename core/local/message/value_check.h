@@ -1,0 +1,17 @@
+// Checks that all languages read a MessagePack value in the same way.
+// Knows: MessagePack, UTF-8. Must never know: the meaning of a value.
+#pragma once
+
+#include "core/base/status.h"
+#include "core/local/message/message.h"
+
+namespace motet {
+
+// How deep arrays and maps can be nested, in every language.
+constexpr size_t kMaxValueDepth = 64;
+
+// Returns MALFORMED with the place if the bytes are not one valid value. A valid value has at most kMaxValueDepth
+// levels, only text in UTF-8, only valid timestamps, and no duplicate keys in a map.
+Status check_value(Bytes value);
+
+}  // namespace motet

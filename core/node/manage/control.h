@@ -1,0 +1,26 @@
+// Control is the access of operators to one node: its ControlSocket and its ControlPort, each if the settings ask for
+// it. Knows: the settings control.*. Must never know: the commands.
+#pragma once
+
+#include <memory>
+
+#include "core/node/manage/control_port.h"
+#include "core/node/manage/control_socket.h"
+
+namespace motet {
+
+class Control {
+  public:
+    // cluster: nullptr if the node cannot be a member. Errors: BAD_VALUE, and those of the socket and the port.
+    Status open(const Config &config, Logger &log, Ptr<Cluster> cluster, const Health &health,
+                ControlService::Metrics metrics);
+
+    // Returns when no command runs.
+    void close();
+
+  private:
+    std::unique_ptr<ControlSocket> socket_;
+    std::unique_ptr<ControlPort> port_;
+};
+
+}  // namespace motet

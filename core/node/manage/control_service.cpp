@@ -1,0 +1,201 @@
+#include "core/node/manage/control_service.h"
+
+#include <algorithm>
+#include <charconv>
+#include <vector>
+
+#include "core/base/config/value.h"
+#include "core/base/json.h"
+#include "core/base/text.h"
+#include "core/cluster/state/snapshot_json.h"
+
+namespace motet {
+
+namespace {
+
+std::string with_commas(const std::vector<std::string> &texts) {
+    std::string out;
+    for (const std::string &text : texts) {
+        out += (out.empty() ? "" : ",") + text;
+    }
+    return out.empty() ? "-" : out;
+}
+
+std::string line_of(const ClusterSnapshot &snapshot, const Member &member) {
+    return member.node.address.text() + "\t" + status_name(member.status) + "\t" +
+           (snapshot.unreachable.count(member.uid()) == 0 ? "reachable" : "unreachable") + "\t" +
+           printable(with_commas(member.roles)) + "\t" + printable(member.version) + "\t" +
+           std::to_string(member.up_number) + "\n";
+}
+
+// Returns all members, or the unreachable ones.
+std::string members_text(const ClusterSnapshot &snapshot, bool all, bool json) {
+    std::string out;
+    for (const Member &member : snapshot.members) {
+        if (!all && snapshot.unreachable.count(member.uid()) == 0) {
+            continue;
+        }
+        out += json ? (out.empty() ? "" : ",") + to_json(snapshot, member) : line_of(snapshot, member);
+    }
+    return json ? "[" + out + "]" : out;
+}
+
+std::string leader_text(const ClusterSnapshot &snapshot, bool json) {
+    if (json) {
+        return "{\"leader\":" + to_json(snapshot.leader) + "}";
+    }
+    return (snapshot.leader ? snapshot.leader->text() : "none") + "\n";
+}
+
+// Returns the status of this node. If it is not a member yet, adds the nodes for which it waits.
+std::string part_text(const ClusterSnapshot &snapshot) {
+    if (!snapshot.joining.empty()) {
+        return "joining\nwaits\t" + snapshot.joining;
+    }
+    const Member *own = snapshot.own();
+    return status_name(own ? own->status : MemberStatus::removed);
+}
+
+std::string status_text(const ClusterSnapshot &snapshot) {
+    return "address\t" + snapshot.self.address.text() + "\nuid\t" + std::to_string(snapshot.self.uid) + "\nstatus\t" +
+           part_text(snapshot) + "\ncluster\t" + (snapshot.cluster.zero() ? "none" : snapshot.cluster.text()) +
+           "\nleader\t" + leader_text(snapshot, false) + "members\t" + std::to_string(snapshot.members.size()) +
+           "\nunreachable\t" + std::to_string(snapshot.unreachable.size()) + "\nconverged\t" +
+           (snapshot.own() && snapshot.blockers.empty() ? "yes" : "no") + "\n";
+}
+
+Result<std::vector<Address>> addresses_of(const std::string &argument) {
+    std::vector<Address> addresses;
+    for (const std::string &text : parse_list(argument)) {
+        Result<Address> address = Address::parse(text);
+        if (!address.ok()) {
+            return std::move(address.status());
+        }
+        addresses.push_back(std::move(address.value()));
+    }
+    if (addresses.empty()) {
+        return Status(Code::INVALID, "an address is missing, such as motet.tcp://System@host:port");
+    }
+    return addresses;
+}
+
+// Parses ADDRESS or ADDRESS#UID.
+Result<UniqueAddress> instance_of(const std::string &argument) {
+    const size_t mark = std::min(argument.find('#'), argument.size());
+    Result<Address> address = Address::parse(std::string_view(argument).substr(0, mark));
+    if (!address.ok()) {
+        return std::move(address.status());
+    }
+    UniqueAddress instance{std::move(address.value())};
+    const char *const end = argument.data() + argument.size();
+    if (mark < argument.size() &&
+        (std::from_chars(argument.data() + mark + 1, end, instance.uid).ptr != end || instance.uid == 0)) {
+        return Status(Code::INVALID, "uid \"" + argument.substr(mark + 1, 64) +
+                                         "\": expected the decimal number that the command status prints");
+    }
+    return instance;
+}
+
+// Takes the next word, up to a space.
+std::string_view take_word(std::string_view &line) {
+    line = trim(line);
+    const size_t space = std::min(line.find(' '), line.size());
+    const std::string_view word = line.substr(0, space);
+    line = trim(line.substr(space));
+    return word;
+}
+
+std::string error_json(const Status &status) {
+    std::string out = "{\"error\":{\"code\":" + std::to_string(static_cast<int32_t>(status.code())) + ",\"name\":";
+    put_json_text(out, code_name(status.code()));
+    out += ",\"message\":";
+    put_json_text(out, status.message());
+    return out + "}}";
+}
+
+}  // namespace
+
+Status check_control_command(std::string_view command) {
+    if (command.size() >= kMaxControlCommand || command.find('\n') != std::string_view::npos) {
+        return {Code::BAD_VALUE, "a command is one line of less than " + std::to_string(kMaxControlCommand) + " bytes"};
+    }
+    return {};
+}
+
+ControlReply ControlService::answer(std::string_view line) const {
+    std::string_view rest = line;
+    std::string_view command = take_word(rest);
+    const bool json = command == "json";
+    if (json) {
+        command = take_word(rest);
+    }
+    Result<std::string> done = carry_out(command, std::string(rest), json);
+    if (done.ok()) {
+        return {Code::OK, std::move(done.value())};
+    }
+    return refusal(line, done.status());
+}
+
+bool ControlService::only_reads(std::string_view line) {
+    constexpr std::string_view kReading[] = {"status",       "members", "leader", "unreachable",
+                                             "is-singleton", "alive",   "ready",  "metrics"};
+    const std::string_view first = take_word(line);
+    return std::count(std::begin(kReading), std::end(kReading), first == "json" ? take_word(line) : first) > 0;
+}
+
+ControlReply ControlService::refusal(std::string_view line, const Status &reason) {
+    return {reason.code(), take_word(line) == "json" ? error_json(reason) : printable(reason.message())};
+}
+
+Result<std::string> ControlService::carry_out(std::string_view command, const std::string &argument, bool json) const {
+    const bool asks = command == "status" || command == "members" || command == "leader" || command == "unreachable";
+    if ((asks || command == "is-singleton") && !argument.empty()) {
+        return Status(Code::INVALID, std::string(command) + " takes no address");
+    }
+    if (asks) {
+        const ClusterSnapshot snapshot = cluster_->snapshot();
+        return command == "status"   ? (json ? to_json(snapshot) : status_text(snapshot))
+               : command == "leader" ? leader_text(snapshot, json)
+                                     : members_text(snapshot, command == "members", json);
+    }
+    if (command == "is-singleton") {
+        const ClusterSnapshot snapshot = cluster_->snapshot();
+        const std::string alone = snapshot.own() && snapshot.members.size() == 1 ? "true" : "false";
+        return json ? "{\"singleton\":" + alone + "}" : alone + "\n";
+    }
+    if (command == "metrics" && argument.empty()) {
+        return json ? Status(Code::INVALID, "metrics have only the text format of Prometheus; leave out json")
+                    : metrics_();
+    }
+    Status status;
+    if ((command == "alive" || command == "ready") && argument.empty()) {
+        status = command == "alive" ? health_.alive() : health_.ready();
+    } else if (command == "prepare-for-full-shutdown" && argument.empty()) {
+        status = cluster_->prepare_for_shutdown();
+    } else if (command == "leave" && argument.empty()) {
+        status = cluster_->leave(cluster_->self().address);
+    } else if (command == "dead") {
+        Result<UniqueAddress> instance = instance_of(argument);
+        status = instance.ok() ? cluster_->confirm_dead(instance.value()) : std::move(instance.status());
+    } else if (command == "join" || command == "leave" || command == "down") {
+        const Result<std::vector<Address>> addresses = addresses_of(argument);
+        if (!addresses.ok()) {
+            return Status(addresses.status().code(), addresses.status().message());
+        }
+        const Address &first = addresses.value().front();
+        status = command == "join"    ? cluster_->join(addresses.value())
+                 : command == "leave" ? cluster_->leave(first)
+                                      : cluster_->down(first);
+    } else {
+        return Status(Code::INVALID,
+                      "command \"" + std::string(command.substr(0, 64)) +
+                          "\": expected status, members, leader, unreachable, is-singleton, alive, ready, metrics, "
+                          "join, leave, down, dead or prepare-for-full-shutdown");
+    }
+    if (!status.ok()) {
+        return status;
+    }
+    return json ? std::string("{\"ok\":true}") : std::string();
+}
+
+}  // namespace motet

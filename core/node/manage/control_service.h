@@ -1,0 +1,53 @@
+// ControlService executes the commands of operators for one node. It gets a line of text, and returns a code and a
+// text.
+// Knows: the commands, the cluster, the health of the node. Must never know: the source of a command.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <string_view>
+
+#include "core/cluster/driver/cluster.h"
+#include "core/node/manage/health.h"
+
+namespace motet {
+
+// The longest command, with its line feed.
+constexpr size_t kMaxControlCommand = 4096;
+
+// Errors: BAD_VALUE (too long, or not one line).
+Status check_control_command(std::string_view command);
+
+struct ControlReply {
+    Code code = Code::OK;
+    std::string text;  // the result, or the reason for the refusal
+};
+
+class ControlService {
+  public:
+    using Metrics = std::function<Result<std::string>()>;
+
+    ControlService(Ptr<Cluster> cluster, const Health &health, Metrics metrics)
+        : cluster_(std::move(cluster)), health_(health), metrics_(std::move(metrics)) {}
+
+    // Executes "[json] COMMAND [ADDRESS]". COMMAND is status, members, leader, unreachable, is-singleton, alive, ready,
+    // metrics, join, leave, down, dead or prepare-for-full-shutdown. With "json", the text is JSON, and {"error":
+    // {code, name, message}} after a failure. Errors: INVALID (no such command; metrics have no JSON), and those of
+    // Cluster and Health.
+    ControlReply answer(std::string_view line) const;
+
+    // Returns whether a line is a command that changes nothing.
+    static bool only_reads(std::string_view line);
+
+    // Returns the reply to a line that has failed, in the format that the line asks for.
+    static ControlReply refusal(std::string_view line, const Status &reason);
+
+  private:
+    Result<std::string> carry_out(std::string_view command, const std::string &argument, bool json) const;
+
+    Ptr<Cluster> cluster_;
+    const Health &health_;
+    Metrics metrics_;
+};
+
+}  // namespace motet

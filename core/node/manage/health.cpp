@@ -1,0 +1,81 @@
+#include "core/node/manage/health.h"
+
+#include <algorithm>
+
+namespace motet {
+
+namespace {
+
+constexpr size_t kMostProblems = 100;
+constexpr size_t kMostNamed = 3;
+constexpr size_t kMaxPart = 64;
+constexpr size_t kMaxProblem = 1024;
+
+// Returns whether a text is one line.
+bool is_text(const std::string &text, size_t max) {
+    return text.size() <= max && std::none_of(text.begin(), text.end(), [](char c) { return c >= 0 && c < ' '; });
+}
+
+// Lists the actors that block a dispatcher.
+std::string name_busy(const std::vector<std::string> &actors) {
+    std::string text;
+    for (size_t i = 0; i < std::min(actors.size(), kMostNamed); ++i) {
+        text += (i == 0 ? ": " : ", ") + actors[i];
+    }
+    return actors.size() <= kMostNamed ? text : text + " and " + std::to_string(actors.size() - kMostNamed) + " more";
+}
+
+}  // namespace
+
+Status Health::alive() const {
+    const Nanos longest = system_.config().duration("health.stalled-after");
+    for (const auto &[name, age] : system_.dispatchers().stall_times(system_.clock().now().mono)) {
+        if (longest > 0 && age >= longest && name != "blocking" && name != "pinned") {
+            return {Code::INVALID_STATE, "dispatcher \"" + name + "\" has work and has finished none for " +
+                                             std::to_string(age / kSecond) + " s, because its handlers block" +
+                                             name_busy(system_.busy_actors(name))};
+        }
+    }
+    return {};
+}
+
+Status Health::ready() const {
+    if (shutdown_.reason()) {
+        return {Code::INVALID_STATE, "the node shuts down"};
+    }
+    const AvailableNodes::Nodes nodes = system_.available_nodes().all();
+    if (part_ == Part::member && !nodes.contains({system_.address(), system_.uid()})) {
+        return {Code::INVALID_STATE, "the node is not up in a cluster; set cluster.enabled = off if it needs none"};
+    }
+    if (part_ == Part::client && nodes.empty()) {
+        return {Code::INVALID_STATE, "no member of the cluster that this node is a client of has answered"};
+    }
+    if (std::string hindrance = hindrance_(); !hindrance.empty()) {
+        return {Code::INVALID_STATE, std::move(hindrance)};
+    }
+    const std::lock_guard lock(mutex_);
+    if (!problems_.empty()) {
+        const auto &[part, problem] = *problems_.begin();
+        return {Code::INVALID_STATE, part + ": " + problem};
+    }
+    return {};
+}
+
+Status Health::report(const std::string &part, const std::string &problem) {
+    if (part.empty() || !is_text(part, kMaxPart) || !is_text(problem, kMaxProblem)) {
+        return {Code::INVALID, "health: a part is named in one line of 1 to " + std::to_string(kMaxPart) +
+                                   " bytes, and its problem is one of up to " + std::to_string(kMaxProblem)};
+    }
+    const std::lock_guard lock(mutex_);
+    if (problem.empty()) {
+        problems_.erase(part);
+    } else if (problems_.size() < kMostProblems || problems_.contains(part)) {
+        problems_[part] = problem;
+    } else {
+        return {Code::QUEUE_FULL,
+                "health: " + std::to_string(kMostProblems) + " parts have a problem already; no more are kept"};
+    }
+    return {};
+}
+
+}  // namespace motet

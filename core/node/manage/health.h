@@ -1,0 +1,47 @@
+// Health reports whether a node is alive, and whether it is ready for work. An orchestrator asks this before it
+// restarts a process or sends work to it.
+//
+// Knows: dispatchers, available nodes, reports of the program. Must never know: its callers.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <mutex>
+#include <string>
+
+#include "core/base/lock_check.h"
+#include "core/local/actor/system.h"
+#include "core/local/shutdown/coordinated_shutdown.h"
+
+namespace motet {
+
+class Health {
+  public:
+    // The role of a node in its cluster.
+    enum class Part { none, member, client };
+
+    // hindrance: returns why the node cannot work with the other members now; empty: it can.
+    Health(System &system, const CoordinatedShutdown &shutdown, Part part, std::function<std::string()> hindrance)
+        : system_(system), shutdown_(shutdown), part_(part), hindrance_(std::move(hindrance)) {}
+
+    // Returns INVALID_STATE if only a restart can help: handlers have blocked a dispatcher for health.stalled-after.
+    // "blocking" and "pinned" do not count, because their actors may block.
+    Status alive() const;
+
+    // Returns INVALID_STATE if the node should get no work. It shuts down, is not an up member, may not act, does not
+    // reach half of the members, has divided the partitions in another way than the others, or has a problem.
+    Status ready() const;
+
+    // Stores a problem of a part of the program; empty: removes it. Errors: INVALID, QUEUE_FULL.
+    Status report(const std::string &part, const std::string &problem);
+
+  private:
+    System &system_;
+    const CoordinatedShutdown &shutdown_;
+    const Part part_;
+    const std::function<std::string()> hindrance_;
+    mutable std::mutex mutex_;
+    std::map<std::string, std::string> problems_ MOTET_GUARDED_BY(mutex_);  // by part
+};
+
+}  // namespace motet

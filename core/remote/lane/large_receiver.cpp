@@ -1,0 +1,95 @@
+#include "core/remote/lane/large_receiver.h"
+
+#include <cstring>
+#include <utility>
+
+namespace motet {
+
+LargeReceiver::~LargeReceiver() {
+    for (auto &[number, partial] : partial_) {
+        partial.message.envelope->destroy();
+    }
+    for (Whole &whole : whole_) {
+        whole.message.envelope->destroy();
+    }
+}
+
+void LargeReceiver::discount(size_t announced, size_t buffered) {
+    announced_ -= announced;
+    buffered_.resize(buffered_.size() - buffered);
+}
+
+Code LargeReceiver::admits(size_t size) const {
+    return size > settings_.max_message                  ? Code::TOO_LARGE
+           : announced_ + size > settings_.max_announced ? Code::QUEUE_FULL
+                                                         : Code::OK;
+}
+
+wire::Problem LargeReceiver::begin(Now now, const wire::Large &large, Arrived message) {
+    const bool too_many = partial_.size() >= wire::kMaxOpenLarge;
+    if (too_many || partial_.count(large.number) > 0) {
+        message.envelope->destroy();
+        return too_many ? "large message: more at a time than there may be"
+                        : "large message: with the number of another";
+    }
+    announced_ += large.size;
+    const auto [partial, fresh] = partial_.emplace(large.number, Partial{std::move(message), large.after, large.size});
+    return fill(now, partial, large.envelope.payload);
+}
+
+wire::Problem LargeReceiver::add(Now now, const wire::Piece &piece) {
+    const auto partial = partial_.find(piece.number);
+    return partial == partial_.end() ? nullptr : fill(now, partial, piece.bytes);
+}
+
+wire::Problem LargeReceiver::fill(Now now, std::map<uint32_t, Partial>::iterator found, Bytes bytes) {
+    Partial &partial = found->second;
+    last_piece_ = now.mono;
+    if (bytes.size() > partial.size - partial.filled) {
+        discount(partial.size, partial.filled);
+        partial.message.envelope->destroy();
+        partial_.erase(found);
+        return "large message: more pieces than it has bytes";
+    }
+    if (!bytes.empty()) {
+        std::memcpy(partial.message.envelope->unfilled() + partial.filled, bytes.data(), bytes.size());
+    }
+    partial.filled += bytes.size();
+    buffered_.resize(buffered_.size() + bytes.size());
+    if (partial.filled == partial.size) {
+        whole_.push_back({std::move(partial.message), partial.after, now.mono + settings_.max_delay});
+        partial_.erase(found);
+    }
+    return nullptr;
+}
+
+std::optional<LargeReceiver::Arrived> LargeReceiver::next(Now now, uint64_t ordinary) {
+    if (whole_.empty() || (whole_.front().after > ordinary && now.mono < whole_.front().deadline)) {
+        return std::nullopt;
+    }
+    Arrived message = std::move(whole_.front().message);
+    whole_.pop_front();
+    const size_t size = message.envelope->payload().size();
+    discount(size, size);
+    return message;
+}
+
+std::vector<LargeReceiver::Arrived> LargeReceiver::incomplete() {
+    std::vector<Arrived> lost;
+    for (auto &[number, partial] : std::exchange(partial_, {})) {
+        discount(partial.size, partial.filled);
+        lost.push_back(std::move(partial.message));
+    }
+    return lost;
+}
+
+std::vector<LargeReceiver::Arrived> LargeReceiver::take_all() {
+    std::vector<Arrived> lost = incomplete();
+    for (Whole &whole : std::exchange(whole_, {})) {
+        lost.push_back(std::move(whole.message));
+    }
+    discount(announced_, buffered_.size());
+    return lost;
+}
+
+}  // namespace motet

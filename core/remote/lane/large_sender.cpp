@@ -1,0 +1,257 @@
+#include "core/remote/lane/large_sender.h"
+
+#include "core/base/trace/wire_context.h"
+
+#include <algorithm>
+
+namespace motet {
+
+namespace {
+
+constexpr size_t kPiece = 192 * 1024;                 // of a message in one frame, so that messages can take turns
+constexpr size_t kMaxHeldNames = size_t{256} * 1024;  // bytes of names; beyond it, hold() has no effect
+constexpr std::string_view kTemporary = "/temp/";     // asks: no message follows the reply
+
+}  // namespace
+
+LargeSender::~LargeSender() {
+    drop([](Envelope *envelope, const ActorRef &) { envelope->destroy(); });
+}
+
+bool LargeSender::look_up(std::string_view path, TargetCache &cache) const {
+    const std::lock_guard lock(mutex_);
+    const bool large = full_ || targets_.count(std::string(path)) > 0;
+    cache.store(version_.load(std::memory_order_relaxed) << 1 | (large ? 1 : 0), std::memory_order_relaxed);
+    return large;
+}
+
+Code LargeSender::append(const Ref &target, std::string_view path, const OutboundMessage &message, Envelope *envelope) {
+    const size_t size = message.payload.size();
+    if (size > settings_.max_message) {
+        return Code::TOO_LARGE;
+    }
+    Item item{
+        target, path, envelope, message, message.type_name, std::string(message.hops), std::string(message.baggage), 0};
+    uint8_t trace[wire::kTraceSize];
+    std::string sender;
+    if (wire::envelope_size(describe(item, trace, sender)) - size + wire::kLargeHeaderSize > settings_.max_frame) {
+        return Code::TOO_LARGE;  // its names alone do not fit in a frame
+    }
+    const size_t bytes = size + item.baggage.size();
+    const std::lock_guard lock(mutex_);
+    const auto known = targets_.find(std::string(path));
+    if (!motet::has_space(queue_.size(), bytes, settings_.max_queued, known == targets_.end() ? 0 : known->second) ||
+        !queue_.admits(queue_.size() + bytes)) {
+        return Code::QUEUE_FULL;
+    }
+    add_target(path);
+    count(path, bytes);
+    item.count = ++appended_;
+    waiting_.push_back(std::move(item));
+    return Code::OK;
+}
+
+// Adds an actor that gets large messages. An ask gets only one reply, so it is not added.
+void LargeSender::add_target(std::string_view path) {
+    if (path.starts_with(kTemporary) || full_ || targets_.contains(std::string(path))) {
+        return;
+    }
+    full_ = targets_.size() >= kMaxLargeTargets || names_ + path.size() > kMaxNames;
+    if (!full_) {
+        targets_.emplace(path, 0);
+        names_ += path.size();
+    }
+    version_.fetch_add(1, std::memory_order_release);
+}
+
+size_t LargeSender::queued() const {
+    const std::lock_guard lock(mutex_);
+    return queue_.size();
+}
+
+bool LargeSender::has_space(size_t size) const {
+    const std::lock_guard lock(mutex_);
+    return has_common_space(queue_.size(), size, settings_.max_queued) && queue_.admits(queue_.size() + size);
+}
+
+// Counts bytes that wait, or no longer wait.
+void LargeSender::count(std::string_view path, size_t size, bool more) {
+    queue_.resize(queue_.size() + (more ? size : -size));
+    if (const auto target = targets_.find(std::string(path)); target != targets_.end()) {
+        target->second += more ? size : -size;
+    }
+}
+
+void LargeSender::hold(std::string_view path, Nanos until) {
+    const std::lock_guard lock(mutex_);
+    const auto found = held_.find(path);
+    if (until == 0) {
+        if (found != held_.end()) {
+            release(found);
+        }
+    } else if (found != held_.end()) {
+        found->second.until = until;
+    } else if (!full_ && names_ + path.size() <= kMaxHeldNames && !path.starts_with(kTemporary)) {
+        add_target(path);  // so that all later messages to it use this lane
+        held_[std::string(path)].until = until;
+    }
+}
+
+// Messages that were held back are sent before all later ones.
+void LargeSender::release(std::map<std::string, Held, std::less<>>::iterator held) {
+    waiting_.splice(waiting_.begin(), held->second.items);
+    held_.erase(held);
+}
+
+Nanos LargeSender::release(Nanos now) {
+    const std::lock_guard lock(mutex_);
+    Nanos next = INT64_MAX;
+    for (auto each = held_.begin(); each != held_.end();) {
+        const auto held = each++;
+        if (held->second.until <= now) {
+            release(held);
+        } else {
+            next = std::min(next, held->second.until);
+        }
+    }
+    return next;
+}
+
+uint64_t LargeSender::appended() const {
+    const std::lock_guard lock(mutex_);
+    return appended_;
+}
+
+bool LargeSender::finished(uint64_t appended) const {
+    const auto later = [&](const Item &item) { return item.count > appended; };
+    const std::lock_guard lock(mutex_);
+    return std::all_of(open_.begin(), open_.end(), later) && (waiting_.empty() || later(waiting_.front()));
+}
+
+bool LargeSender::may_begin(const Item &item) const {
+    return std::none_of(open_.begin(), open_.end(), [&](const Item &open) { return open.path == item.path; });
+}
+
+// Begins as many messages as may be in flight. If a message to an actor is in flight, later ones to the same actor
+// wait.
+void LargeSender::begin_more() {
+    constexpr int kPassedOver = 64;
+    const std::lock_guard lock(mutex_);
+    int passed_over = 0;
+    for (auto item = waiting_.begin();
+         item != waiting_.end() && passed_over < kPassedOver && open_.size() < wire::kMaxOpenLarge;) {
+        if (const auto held = held_.empty() ? held_.end() : held_.find(item->path); held != held_.end()) {
+            held->second.items.splice(held->second.items.end(), waiting_, item++);
+            continue;
+        }
+        const size_t size = item->message.payload.size();
+        if (!open_.empty() && open_bytes_ + size > settings_.max_queued) {
+            return;
+        }
+        if (!may_begin(*item)) {
+            ++passed_over;
+            ++item;
+            continue;
+        }
+        open_bytes_ += size;
+        open_.push_back(std::move(*item));
+        item = waiting_.erase(item);
+    }
+}
+
+wire::Envelope LargeSender::describe(const Item &item, uint8_t *trace, std::string &sender) const {
+    const OutboundMessage &message = item.message;
+    wire::Envelope envelope;
+    envelope.target = wire::Name::of(message.target);
+    envelope.type = wire::Name::of(item.type);
+    if (message.sender != nullptr) {
+        sender = message.sender->full_path();
+        const bool own = sender.size() > own_.size() && sender[own_.size()] == '/' && sender.starts_with(own_);
+        envelope.has_sender = true;
+        envelope.sender = wire::Name::of(std::string_view(sender).substr(own ? own_.size() : 0));
+    }
+    if (message.trace != nullptr && !message.trace->none()) {
+        write_wire_context(*message.trace, trace);
+        envelope.trace = Bytes(trace, wire::kTraceSize);
+        envelope.baggage = item.baggage;
+    }
+    envelope.selection = message.selection;
+    envelope.hops = item.hops;
+    envelope.payload = message.payload;
+    return envelope;
+}
+
+bool LargeSender::take(uint64_t after, OutboundLane::Frame &frame) {
+    begin_more();
+    if (open_.empty()) {
+        return false;
+    }
+    turn_ = (turn_ + 1) % open_.size();
+    frame.bytes = ByteBuffer::recycled();
+    wire::begin_frame(frame.bytes);
+    frame.epoch = 1;  // names are in full, without tables
+    frame.messages = open_[turn_].number == 0 ? 1 : 0;
+    write(open_[turn_], after, frame.bytes);
+    return true;
+}
+
+// Writes the next piece of a message. The first piece describes the message.
+void LargeSender::write(Item &item, uint64_t after, ByteBuffer &out) {
+    const Bytes payload = item.message.payload;
+    const size_t most = std::min(settings_.max_frame, kPiece);
+    if (item.number == 0) {
+        uint8_t trace[wire::kTraceSize];
+        std::string sender;
+        wire::Large large{++last_number_, static_cast<uint32_t>(payload.size()), after, describe(item, trace, sender)};
+        const size_t head = wire::envelope_size(large.envelope) - payload.size() + wire::kLargeHeaderSize;
+        item.number = large.number;
+        item.sent = std::min(payload.size(), most - std::min(most, head));
+        large.envelope.payload = payload.first(item.sent);
+        wire::write_large(out, large);
+        return;
+    }
+    const size_t size = std::min(payload.size() - item.sent, most - wire::kRecordHeaderSize - sizeof(item.number));
+    wire::write_piece(out, {item.number, payload.subspan(item.sent, size)});
+    item.sent += size;
+}
+
+void LargeSender::sent() {
+    Item &item = open_[turn_];
+    const size_t size = item.message.payload.size();
+    if (item.sent < size) {
+        return;
+    }
+    {
+        const std::lock_guard lock(mutex_);
+        count(item.path, size + item.baggage.size(), false);
+    }
+    item.envelope->destroy();
+    open_bytes_ -= size;
+    open_.erase(open_.begin() + static_cast<ptrdiff_t>(turn_));
+}
+
+void LargeSender::drop(const std::function<void(Envelope *, const ActorRef &)> &each) {
+    std::list<Item> waiting;
+    const std::vector<Item> open = std::exchange(open_, {});
+    open_bytes_ = 0;
+    {
+        const std::lock_guard lock(mutex_);
+        while (!held_.empty()) {
+            release(held_.begin());
+        }
+        waiting.swap(waiting_);
+        targets_.clear();
+        names_ = 0;
+        full_ = false;
+        version_.fetch_add(1, std::memory_order_release);
+        queue_.resize(0);
+    }
+    for (const Item &item : open) {
+        each(item.envelope, *item.target);
+    }
+    for (const Item &item : waiting) {
+        each(item.envelope, *item.target);
+    }
+}
+
+}  // namespace motet

@@ -1,0 +1,138 @@
+// LargeSender is the queue of the large lane to one peer. It cuts messages into pieces only when they are sent, so they
+// need no memory twice. Up to eight messages are in flight at the same time, and take turns with their pieces. Messages
+// to the same actor are sent one after the other.
+//
+// After a large message to an actor, all later messages to it use this lane too, which preserves their order.
+// Knows: the wire grammar, bytes that wait. Must never know: connections, whether the peer can be reached.
+#pragma once
+
+#include <atomic>
+#include <functional>
+#include <list>
+#include <map>
+#include <mutex>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include "core/base/clock.h"
+#include "core/base/lock_check.h"
+#include "core/remote/lane/outbound_lane.h"
+
+namespace motet {
+
+class LargeSender {
+  public:
+    struct Settings {
+        size_t large;                                    // larger payloads use this lane
+        size_t max_message;                              // larger ones are refused
+        size_t max_queued;                               // bytes that wait, and of those in flight
+        size_t max_frame;                                // of bytes after the header
+        std::shared_ptr<SharedBuffer> buffer = nullptr;  // for what waits for all peers; nullptr: no limit
+    };
+
+    // own: the text of this node's address, with which the paths of its actors begin.
+    LargeSender(const Settings &settings, std::string own)
+        : settings_(settings), own_(std::move(own)), queue_(settings.buffer) {}
+    ~LargeSender();
+    LargeSender(const LargeSender &) = delete;
+    LargeSender &operator=(const LargeSender &) = delete;
+
+    // Any thread.
+
+    // A sender caches here whether its target uses this lane. It is valid for one target and one LargeSender.
+    using TargetCache = std::atomic<uint64_t>;
+
+    // Returns whether a message to the actor with this path, without incarnation, must use this lane.
+    bool wants(std::string_view path, size_t payload, TargetCache &cache) const {
+        if (payload > settings_.large) {
+            return true;
+        }
+        const uint64_t version = version_.load(std::memory_order_acquire);
+        const uint64_t cached = cache.load(std::memory_order_relaxed);
+        return version != 0 && (cached >> 1 == version ? (cached & 1) != 0 : look_up(path, cache));
+    }
+
+    // Takes the envelope if the result is OK. Other results: TOO_LARGE, QUEUE_FULL. message: as for OutboundLane. The
+    // memory of message and path belongs to target or to the envelope, except for the hops and the baggage.
+    Code append(const Ref &target, std::string_view path, const OutboundMessage &message, Envelope *envelope);
+    const Settings &settings() const { return settings_; }
+    size_t queued() const;  // bytes of payload and baggage that wait or are in flight
+
+    // Returns whether a message of this size fits, whichever actor it is for.
+    bool has_space(size_t size) const;
+
+    // One thread.
+
+    // Takes the next piece as a frame. Returns false if none waits. after: the frame of the ordinary lane with the last
+    // message that was sent before. No other piece can be taken until sent() or drop().
+    bool take(uint64_t after, OutboundLane::Frame &frame);
+    void sent();
+
+    // The actor with this path, without incarnation, takes no heavy messages until then; 0: it does again. Meanwhile,
+    // the messages to others pass those to this actor.
+    void hold(std::string_view path, Nanos until);
+
+    // Ends each hold() that has expired. Returns when to call it again.
+    Nanos release(Nanos now);
+
+    // Returns how many messages were ever appended, and whether all up to that one were sent, held back or dropped.
+    uint64_t appended() const;
+    bool finished(uint64_t appended) const;
+
+    // Removes everything that waits, and forgets which actors get large messages.
+    void drop(const std::function<void(Envelope *, const ActorRef &target)> &each);
+
+  private:
+    struct Item {
+        Ref target;
+        std::string_view path;
+        Envelope *envelope;
+        OutboundMessage message;
+        std::string type;
+        std::string hops;
+        std::string baggage;
+        uint64_t count;       // of append()
+        uint32_t number = 0;  // on the wire; 0: has not begun
+        size_t sent = 0;
+    };
+
+    struct Held {
+        Nanos until = 0;
+        std::list<Item> items;
+    };
+
+    bool look_up(std::string_view path, TargetCache &cache) const;
+    void add_target(std::string_view path) MOTET_REQUIRES(mutex_);
+    void count(std::string_view path, size_t size, bool more = true) MOTET_REQUIRES(mutex_);
+    void release(std::map<std::string, Held, std::less<>>::iterator held) MOTET_REQUIRES(mutex_);
+    void begin_more();
+    bool may_begin(const Item &item) const;
+    void write(Item &item, uint64_t after, ByteBuffer &out);
+    wire::Envelope describe(const Item &item, uint8_t *trace, std::string &sender) const;
+
+    static constexpr size_t kMaxLargeTargets = 65'536;    // kept by name; if there are more, every actor is one
+    static constexpr size_t kMaxNames = size_t{4} << 20;  // bytes of their names, with the same effect
+
+    const Settings settings_;
+    const std::string own_;
+
+    mutable std::mutex mutex_;
+    std::list<Item> waiting_ MOTET_GUARDED_BY(mutex_);
+    std::map<std::string, Held, std::less<>> held_ MOTET_GUARDED_BY(mutex_);  // by path
+    std::unordered_map<std::string, size_t>
+        targets_ MOTET_GUARDED_BY(mutex_);        // actors with large messages; the bytes that wait
+    size_t names_ MOTET_GUARDED_BY(mutex_) = 0;   // bytes of their names
+    bool full_ MOTET_GUARDED_BY(mutex_) = false;  // there are more than are kept
+    uint64_t appended_ MOTET_GUARDED_BY(mutex_) = 0;
+    std::atomic<uint64_t> version_{0};                   // of targets_; changed under mutex_
+    SharedBuffer::Part queue_ MOTET_GUARDED_BY(mutex_);  // the size of what waits or is in flight
+
+    // One thread.
+    std::vector<Item> open_;  // in flight
+    size_t open_bytes_ = 0;
+    size_t turn_ = 0;
+    uint32_t last_number_ = 0;
+};
+
+}  // namespace motet

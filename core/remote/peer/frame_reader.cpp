@@ -1,0 +1,393 @@
+#include "core/remote/peer/frame_reader.h"
+
+#include "core/local/actor/cell.h"
+#include "core/local/actor/selection.h"
+#include "core/remote/peer/hold_requests.h"
+#include "core/remote/peer/remoting_node.h"
+
+namespace motet {
+
+using wire::Problem;
+using wire::RecordKind;
+
+FrameReader::FrameReader(RemotingNode &node, const Address &address, const std::string &text,
+                         const PeerSettings &settings, Sink &sink)
+    : node_(node), address_(address), text_(text), sink_(sink),
+      hop_(make_counted<Hop>(text)), lanes_{InboundLane(settings.names), InboundLane(settings.names),
+                                            InboundLane(settings.names)},
+      learned_types_(node.system.types()), large_(settings.large_in) {}
+
+InboundLane::Arrival FrameReader::arrive(const wire::FrameHeader &header) {
+    const InboundLane::Arrival arrival = at(header.lane).arrived(header);
+    const bool is_read = arrival == InboundLane::Arrival::in_order || arrival == InboundLane::Arrival::gap;
+    if (is_read && header.reset && header.lane == wire::Lane::large) {
+        drop_incomplete();
+    }
+    return arrival;
+}
+
+void FrameReader::restart() {
+    drop_incomplete();
+    for (InboundLane &lane : lanes_) {
+        lane.restart();
+    }
+}
+
+Problem FrameReader::read(Now now, wire::Lane lane, Bytes records) {
+    wire::RecordReader reader(records);
+    wire::Record record;
+    Problem problem = nullptr;
+    while (problem == nullptr && reader.next(record)) {
+        problem = read_record(now, lane, record);
+    }
+    deliver_large(now);
+    return problem != nullptr ? problem : reader.problem();
+}
+
+Problem FrameReader::read_record(Now now, wire::Lane lane, const wire::Record &record) {
+    switch (static_cast<RecordKind>(record.kind)) {
+    case RecordKind::envelope:
+    case RecordKind::resend:
+        return read_envelope(lane, record);
+    case RecordKind::define_type:
+    case RecordKind::define_target:
+    case RecordKind::define_sender:
+        return read_definition(lane, record);
+    case RecordKind::large:
+        return lane == wire::Lane::large ? read_large(now, record.body) : "large message: not on the large lane";
+    case RecordKind::piece:
+        return lane == wire::Lane::large ? read_piece(now, record.body) : "piece: not on the large lane";
+    case RecordKind::heartbeat:
+    case RecordKind::heartbeat_ack:
+    case RecordKind::ack:
+    case RecordKind::reset_tables:
+    case RecordKind::shutdown_notice:
+    case RecordKind::hold:
+    case RecordKind::system:
+        return sink_.on_record(now, lane, record);
+    }
+    return record.kind >= wire::kMustUnderstand ? "record: of an unknown kind that must be understood" : nullptr;
+}
+
+Problem FrameReader::read_definition(wire::Lane which, const wire::Record &record) {
+    using Defined = InboundLane::Defined;
+    InboundLane &lane = at(which);
+    const bool is_type = record.kind == static_cast<uint8_t>(RecordKind::define_type);
+    wire::Define define;
+    if (const Problem problem = wire::read_define(record.body, is_type ? wire::kMaxTypeName : wire::kMaxPath, define)) {
+        return problem;
+    }
+    Defined defined = Defined::yes;
+    if (is_type) {
+        defined = lane.define_type(define.number, define.text);
+    } else if (record.kind == static_cast<uint8_t>(RecordKind::define_target)) {
+        defined = lane.define_target(define.number, define.text);
+    } else {
+        Ref sender = find_sender(define.text);
+        if (!sender) {
+            return "definition: a sender that is not a path";
+        }
+        defined = lane.define_sender(define.number, std::move(sender), define.text.size());
+    }
+    if (defined == Defined::refused || lane.is_crowded()) {
+        request_tables(which);
+    }
+    return defined == Defined::before ? "definition: of a number that has a meaning already" : nullptr;
+}
+
+// The peer does not know the rules for the names of topics here. An invalid one is a path without an actor.
+static Ref resolve_from_peer(System &system, const ActorPath &path) {
+    Result<Ref> ref = system.resolve(path);
+    if (ref.status().code() == Code::BAD_NAME) {
+        return Ref(make_counted<Selection>(system, path.elements, path.incarnation));
+    }
+    return ref.ok() ? std::move(ref.value()) : Ref();
+}
+
+Ref FrameReader::find_target(std::string_view path) const {
+    const Result<ActorPath> parsed = ActorPath::parse(path);
+    if (!parsed.ok() || parsed.value().address) {
+        return {};
+    }
+    return resolve_from_peer(node_.system, parsed.value());
+}
+
+// Returns the cached actor for a numbered path. A path without an incarnation is resolved again if its actor has
+// stopped or did not exist.
+const Ref &FrameReader::find_target(InboundLane::Target &target) const {
+    const Cell *known = Cell::from(target.ref.get());
+    if (known == nullptr || (known->stopped() && target.path.find('#') == std::string::npos)) {
+        target.ref = find_target(target.path);
+    }
+    return target.ref;
+}
+
+Ref FrameReader::find_sender(std::string_view path) {
+    Result<ActorPath> parsed = ActorPath::parse(path);
+    if (!parsed.ok()) {
+        return {};
+    }
+    if (parsed.value().address && rights_ == Rights::client && !node_.trust.may_name(address_, path)) {
+        parsed = ActorPath();  // the node itself, which why_untrusted() refuses
+    }
+    if (!parsed.value().address) {
+        return sink_.actor(parsed.value());
+    }
+    return resolve_from_peer(node_.system, parsed.value());
+}
+
+// Returns the number of a type that the peer names. A name that is unknown here gets a number only if an actor takes
+// the message.
+Result<TypeId> FrameReader::learn_type(std::string_view name, const Ref &target, const std::string &path) {
+    if (node_.system.types().find(name)) {
+        return learned_types_.learn(name);
+    }
+    if (!target) {
+        return Status(Code::MALFORMED, "");
+    }
+    if (rights_ == Rights::client && !node_.trust.is_open(path)) {
+        node_.counters.untrusted.fetch_add(1, std::memory_order_relaxed);
+        return Status(Code::UNTRUSTED, "");
+    }
+    const Cell *cell = Cell::from(target.get());
+    const auto *selection = dynamic_cast<const Selection *>(target.get());
+    if ((cell != nullptr && cell->stopped()) || (selection != nullptr && selection->receivers().empty())) {
+        return Status(Code::STOPPED, "");
+    }
+    return learned_types_.learn(name);
+}
+
+Problem FrameReader::read_envelope(wire::Lane which, const wire::Record &record) {
+    InboundLane &lane = at(which);
+    if (const Problem problem = lane.envelopes().read(record)) {
+        return problem;
+    }
+    const wire::Envelope &read = lane.envelopes().envelope();
+    lane.message_read();
+    const std::optional<TraceContext> trace = lane.trace(read);
+    if (!trace) {
+        return "envelope: with the trace context of one before it, but none has one";
+    }
+    InboundLane::Type *const known_type = read.type.literal() ? nullptr : lane.type(read.type.number());
+    InboundLane::Target *const known = read.target.literal() ? nullptr : lane.target(read.target.number());
+    Ref resolved;
+    const ActorRef *sender = nullptr;
+    if (read.has_sender && read.sender.literal()) {
+        resolved = find_sender(read.sender.text());
+        sender = resolved.get();
+    } else if (read.has_sender) {
+        sender = lane.sender(read.sender.number());
+    }
+    if ((!read.type.literal() && known_type == nullptr) || (!read.target.literal() && known == nullptr) ||
+        (read.has_sender && sender == nullptr)) {
+        drop_unknown(which, read);
+        return nullptr;
+    }
+    const bool numbered = known != nullptr && read.selection.empty();
+    const std::string text = numbered                 ? std::string()
+                             : read.selection.empty() ? std::string(read.target.text())
+                                                      : "/" + std::string(read.selection);
+    const Ref found = numbered ? Ref() : find_target(text);
+    const std::string &path = numbered ? known->path : text;
+    const Ref &target = numbered ? find_target(*known) : found;
+    TypeId type = known_type != nullptr ? known_type->id : 0;
+    if (type >= TypeTable::kFirstLearned && !learned_types_.holds(type)) [[unlikely]] {
+        type = 0;
+    }
+    std::string type_name;  // of a type without a number
+    Status refused;
+    if (type == 0) [[unlikely]] {
+        type_name = known_type != nullptr ? known_type->name : read.type.text();
+        const Result<TypeId> number = learn_type(type_name, target, path);
+        type = number.ok() ? number.value() : 0;
+        refused = number.ok() ? Status() : Status(number.status().code(), number.status().message());
+        if (known_type != nullptr) {
+            known_type->id = type;
+        }
+    }
+    Envelope *envelope = Envelope::make(type, read.payload, sender, *trace);
+    if (envelope == nullptr) {
+        node_.system.dead_letters().count(Code::NO_MEMORY, 1);
+        return nullptr;
+    }
+    set_hops(*envelope, read.hops);
+    if (type == 0) [[unlikely]] {
+        node_.system.dead_letters().take(envelope, refused.code(), node_.text + path, 0, refused.message(),
+                                         type_name.c_str());
+    } else {
+        deliver(envelope, target, path, &lane);
+    }
+    return nullptr;
+}
+
+// Notes the nodes that have forwarded a message. A client may not name any but itself, because some receivers prefer
+// forwarded messages.
+void FrameReader::set_hops(Envelope &envelope, std::string_view hops) const {
+    if (!hops.empty() && rights_ == Rights::member) {
+        envelope.set_hops(Hops::from_text(hops));
+    }
+    envelope.pass(hop_);
+}
+
+// Delivers a message if the peer may send it. path: of the target. lane: has its baggage; none for a large message.
+void FrameReader::deliver(Envelope *envelope, const Ref &target, const std::string &path, InboundLane *lane) {
+    // Only this thread writes the counter. An atomic addition would wait until the envelope has reached the cache.
+    std::atomic<uint64_t> &count = node_.counters.envelopes_in;
+    count.store(count.load(std::memory_order_relaxed) + 1, std::memory_order_relaxed);
+    if (!target || !is_sendable(envelope->type())) {
+        node_.system.dead_letters().take(envelope, Code::MALFORMED, node_.text + path);
+    } else if (const std::string_view why = why_untrusted(*envelope, target, path); !why.empty()) {
+        const bool for_members = is_protocol(envelope->type()) && rights_needed(envelope->type()) > rights_;
+        node_.counters.untrusted.fetch_add(1, std::memory_order_relaxed);
+        node_.system.dead_letters().take(envelope, Code::UNTRUSTED, node_.text + path, 0, why);
+        if (for_members) {
+            sink_.refuse_client();
+        }
+    } else {
+        if (lane != nullptr && lane->has_waiting_baggage() && !envelope->trace().none()) [[unlikely]] {
+            envelope->set_trace(lane->store_baggage(node_.system.recorder().baggage()));
+        }
+        const bool heavy = envelope->heavy();
+        target->deliver(envelope);
+        if (heavy) [[unlikely]] {
+            Cell *actor = Cell::from(target.get());
+            if (actor != nullptr && HoldRequests::is_needed(*actor)) {
+                sink_.hold_back(*actor, path);
+            }
+        }
+    }
+}
+
+// Returns why the peer may not send a message; empty: it may.
+std::string_view FrameReader::why_untrusted(const Envelope &envelope, const Ref &target,
+                                            const std::string &path) const {
+    const TypeId type = envelope.type();
+    const ActorRef *sender = envelope.sender();
+    if (type < types::first_user && is_protocol(type) && sender && !sender->path().starts_with(text_ + "/")) {
+        return "its sender is an actor of another node than the one that sent it";
+    }
+    if (rights_ != Rights::client) {
+        return {};
+    }
+    if (!node_.trust.admits(type, path)) {
+        return "a client sent it, and its type or its target is not open to clients";
+    }
+    if (sender && (sender == target.get() || sender->path() == text_ + "/")) {
+        return "a client sent it in the name of an actor that is not open to clients";
+    }
+    return node_.trust.may_name_all(address_, node_.system.types().name(type), envelope.payload())
+               ? std::string_view()
+               : "a client sent it with a reference to an actor that is not open to clients";
+}
+
+// The frame that defined a number of this message was lost.
+void FrameReader::drop_unknown(wire::Lane lane, const wire::Envelope &envelope) {
+    if (Envelope *lost = Envelope::make(0, envelope.payload, nullptr, {})) {
+        const std::string target = envelope.target.literal() ? std::string(envelope.target.text())
+                                                             : "/number-" + std::to_string(envelope.target.number());
+        node_.system.dead_letters().take(lost, Code::TRANSPORT, node_.text + target);
+    }
+    request_tables(lane);
+}
+
+void FrameReader::request_tables(wire::Lane lane) {
+    if (at(lane).ask_for_tables()) {
+        sink_.request_tables({lane, at(lane).epoch()});
+    }
+}
+
+// Large messages.
+
+Problem FrameReader::read_large(Now now, Bytes body) {
+    wire::Large large;
+    if (const Problem problem = wire::read_large(body, large)) {
+        return problem;
+    }
+    at(wire::Lane::large).message_read();
+    const wire::Envelope &read = large.envelope;
+    const std::string path =
+        read.selection.empty() ? std::string(read.target.text()) : "/" + std::string(read.selection);
+    const std::string type_name(read.type.text());
+    const Ref target = find_target(path);
+    const Result<TypeId> type = learn_type(type_name, target, path);
+    const Code size_admitted = large_.admits(large.size);
+    const bool untrusted = type.ok() && rights_ == Rights::client && !node_.trust.admits(type.value(), path);
+    const Code refused = size_admitted != Code::OK ? size_admitted : untrusted ? Code::UNTRUSTED : type.status().code();
+    const Ref sender = read.has_sender ? find_sender(read.sender.text()) : Ref();
+    const TraceContext trace = TraceContext::from_bytes(read.trace.data(), read.trace.size());
+    LargeReceiver::Arrived message{Envelope::make_unfilled(type.ok() ? type.value() : 0,
+                                                           refused == Code::OK ? large.size : 0, sender.get(), trace),
+                                   path};
+    if (message.envelope == nullptr) {
+        node_.system.dead_letters().count(Code::NO_MEMORY, 1);
+        return nullptr;
+    }
+    set_hops(*message.envelope, read.hops);
+    if (size_admitted != Code::OK) {
+        refuse_large(message, large.size, size_admitted, type.ok() ? target : Ref(), type_name.c_str());
+        return nullptr;
+    }
+    if (refused != Code::OK) {
+        node_.counters.untrusted.fetch_add(untrusted ? 1 : 0, std::memory_order_relaxed);
+        node_.system.dead_letters().take(message.envelope, refused, node_.text + path, 0, type.status().message(),
+                                         type_name.c_str());
+        return nullptr;
+    }
+    if (target) {
+        message.envelope->set_trace(node_.system.recorder().baggage().receive(trace, read.baggage));
+    }
+    make_space(read.payload.size());
+    return large_.begin(now, large, std::move(message));
+}
+
+// target: none if the type of the message has no number.
+void FrameReader::refuse_large(const LargeReceiver::Arrived &message, size_t size, Code cause, const Ref &target,
+                               const char *type_name) {
+    const LargeReceiver::Settings &settings = node_.peers.settings().large_in;
+    node_.log.warn("refused large messages",
+                   "a message of " + std::to_string(size) + " bytes from " + text_ + " to " + message.target +
+                       " was dropped: at most " + std::to_string(settings.max_message) + " are taken, and " +
+                       std::to_string(settings.max_announced) + " of all that are in flight from one node");
+    const uint64_t limit = cause == Code::TOO_LARGE ? settings.max_message : 0;
+    if (target) {
+        node_.system.dead_letters().take(message.envelope, cause, *target, limit);
+    } else {
+        node_.system.dead_letters().take(message.envelope, cause, node_.text + message.target, limit, {}, type_name);
+    }
+}
+
+Problem FrameReader::read_piece(Now now, Bytes body) {
+    wire::Piece piece;
+    if (const Problem problem = wire::read_piece(body, piece)) {
+        return problem;
+    }
+    make_space(piece.bytes.size());
+    return large_.add(now, piece);
+}
+
+void FrameReader::make_space(size_t size) {
+    while (!large_.has_space(size) && node_.peers.drop_large_messages()) {
+    }
+}
+
+void FrameReader::deliver_large(Now now) {
+    const uint64_t ordinary = last_sequence(wire::Lane::ordinary);
+    while (const std::optional<LargeReceiver::Arrived> message = large_.next(now, ordinary)) {
+        deliver(message->envelope, find_target(message->target), message->target, nullptr);
+    }
+    node_.work.scan_by(large_.deadline());
+}
+
+void FrameReader::drop_incomplete() {
+    for (const LargeReceiver::Arrived &message : large_.incomplete()) {
+        node_.system.dead_letters().take(message.envelope, Code::TRANSPORT, node_.text + message.target);
+    }
+}
+
+void FrameReader::drop_large(Code cause) {
+    for (const LargeReceiver::Arrived &message : large_.take_all()) {
+        node_.system.dead_letters().take(message.envelope, cause, node_.text + message.target);
+    }
+}
+
+}  // namespace motet

@@ -1,0 +1,115 @@
+// FrameReader reads the frames of one peer: records, and the messages in them, which it delivers. It holds what earlier
+// frames have defined, and the large messages that are not complete.
+//
+// Thread of the transport. Knows: the names that the peer uses, what it may send. Must never know: connections,
+// associations, how anything is sent.
+#pragma once
+
+#include <array>
+#include <string>
+
+#include "core/local/message/address.h"
+#include "core/local/message/rights.h"
+#include "core/remote/lane/inbound_lane.h"
+#include "core/remote/lane/large_receiver.h"
+#include "core/remote/peer/learned_types.h"
+#include "core/remote/peer/peer_settings.h"
+
+namespace motet {
+
+class Cell;
+struct ActorPath;
+struct RemotingNode;
+
+class FrameReader {
+  public:
+    // The events that the owner handles. An ordinary message causes none of them.
+    class Sink {
+      public:
+        // A record is neither a message nor a definition for messages.
+        virtual wire::Problem on_record(Now now, wire::Lane lane, const wire::Record &record) = 0;
+
+        // Definitions are missing. The owner must ask the peer for new tables.
+        virtual void request_tables(const wire::ResetTables &request) = 0;
+
+        // The peer is a client, and has sent what only members may send.
+        virtual void refuse_client() = 0;
+
+        // A heavy message was delivered to a mailbox that is filling up.
+        virtual void hold_back(Cell &actor, std::string_view path) = 0;
+
+        // Returns a ref to an actor of the peer.
+        virtual Ref actor(const ActorPath &path) = 0;
+
+      protected:
+        ~Sink() = default;
+    };
+
+    // address, text: of the peer.
+    FrameReader(RemotingNode &node, const Address &address, const std::string &text, const PeerSettings &settings,
+                Sink &sink);
+
+    // Notes the arrival of a frame. The caller may read it only if it is in order, or follows a gap.
+    InboundLane::Arrival arrive(const wire::FrameHeader &header);
+    uint64_t last_sequence(wire::Lane lane) const { return lanes_[static_cast<size_t>(lane)].last_sequence(); }
+
+    wire::Problem read(Now now, wire::Lane lane, Bytes records);
+
+    // Delivers the large messages that are complete, if the messages before them have arrived.
+    void deliver_large(Now now);
+
+    // Returns when to call deliver_large(), if no frame arrives before.
+    Nanos deadline() const { return large_.deadline(); }
+
+    // The peer is another instance, or is known to have forgotten everything.
+    void restart();
+
+    // The rest of large messages will not arrive.
+    void drop_incomplete();
+    void drop_large(Code cause);  // also those that are complete, but wait
+    bool has_given_up(Now now) const { return large_.given_up(now); }
+    size_t buffered() const { return large_.buffered(); }
+
+    // Returns how many messages of a lane are lost. sent: how many the peer has sent on its earlier connections.
+    uint64_t count_lost(wire::Lane lane, uint64_t sent) { return at(lane).lost_of(sent); }
+
+    void set_rights(Rights rights) { rights_ = rights; }
+    Rights rights() const { return rights_; }
+    void forget_types() { learned_types_.clear(); }
+
+    // Returns the actor of this node that a path names; none if it is not a path from "/".
+    Ref find_target(std::string_view path) const;
+
+    // Returns the actor that the peer names as a sender. A path from "/" belongs to the peer; a full path, to any node.
+    Ref find_sender(std::string_view path);
+
+  private:
+    InboundLane &at(wire::Lane lane) { return lanes_[static_cast<size_t>(lane)]; }
+    wire::Problem read_record(Now now, wire::Lane lane, const wire::Record &record);
+    wire::Problem read_definition(wire::Lane lane, const wire::Record &record);
+    wire::Problem read_envelope(wire::Lane lane, const wire::Record &record);
+    wire::Problem read_large(Now now, Bytes body);
+    wire::Problem read_piece(Now now, Bytes body);
+    void refuse_large(const LargeReceiver::Arrived &message, size_t size, Code cause, const Ref &target,
+                      const char *type_name);
+    void make_space(size_t size);
+    const Ref &find_target(InboundLane::Target &target) const;
+    Result<TypeId> learn_type(std::string_view name, const Ref &target, const std::string &path);
+    void set_hops(Envelope &envelope, std::string_view hops) const;
+    void deliver(Envelope *envelope, const Ref &target, const std::string &path, InboundLane *lane);
+    std::string_view why_untrusted(const Envelope &envelope, const Ref &target, const std::string &path) const;
+    void drop_unknown(wire::Lane lane, const wire::Envelope &envelope);
+    void request_tables(wire::Lane lane);
+
+    RemotingNode &node_;
+    const Address &address_;
+    const std::string &text_;
+    Sink &sink_;
+    const Ptr<const Hop> hop_;  // the peer, as a node that forwards messages
+    std::array<InboundLane, wire::kLanes> lanes_;
+    LearnedTypes learned_types_;
+    LargeReceiver large_;
+    Rights rights_ = Rights::client;
+};
+
+}  // namespace motet

@@ -1,0 +1,384 @@
+#include "core/remote/peer/peer.h"
+
+#include <algorithm>
+
+#include "core/local/actor/system.h"
+
+namespace motet {
+
+using EffectKind = Association::Effect::Kind;
+using State = Association::State;
+using wire::Lane;
+
+namespace {
+
+void publish(const Peer &peer, const Association::Effect &effect) {
+    const RemotingEvent event{{}, peer.text, peer.association.uid(), effect.inbound, effect.reason};
+    RemotingLog &log = peer.node.log;
+    switch (effect.kind) {
+    case EffectKind::associated:
+        return log.publish(LogLevel::info, types::associated,
+                           "associated with " + peer.text + (effect.inbound ? ", which began" : ""), event);
+    case EffectKind::disassociated:
+        return log.publish(LogLevel::info, types::disassociated,
+                           "no longer associated with " + peer.text + ": " + effect.reason, event);
+    case EffectKind::association_error:
+        return log.publish(LogLevel::warning, types::association_error,
+                           "cannot associate with " + peer.text + ": " + effect.reason, event);
+    case EffectKind::quarantined:
+        return log.publish(LogLevel::warning, types::quarantined, "quarantined " + peer.text + ": " + effect.reason,
+                           event);
+    default:
+        return log.publish(LogLevel::warning, types::this_system_quarantined,
+                           "quarantined by " + peer.text + ": " + effect.reason, event);
+    }
+}
+
+}  // namespace
+
+Peer::Peer(RemotingNode &its_node, const Address &its_address, const PeerSettings &settings,
+           uint64_t its_session_generation)
+    : system(&its_node.system), node(its_node), address(its_address), text(its_address.text()),
+      secret(system->secret_number()), session_generation(its_session_generation), association(settings.association),
+      queue(*this, settings), messenger(*this, settings),
+      connection(*this, association, queue, messenger.unacknowledged(), settings), receiver(*this, settings) {}
+
+Peer::~Peer() = default;
+
+Code Peer::send(Lane lane, const OutboundMessage &message) {
+    bool first = false;
+    const Code code = queue.append(lane, message, first);
+    if (first && !connection.send_at_once(lane)) {
+        message.of_ask ? node.work.send_later(*this) : node.work.send_soon(*this);
+    }
+    return code;
+}
+
+// Association.
+
+// This is the only loop that carries out effects. Sending can cause further effects, which the next round carries out.
+void Peer::apply(Now now, Association::Effects effects, const Cause &hello) {
+    while (!effects.empty()) {
+        carry_out(now, effects, hello);
+        effects = connection.send_waiting(now);
+        node.work.scan_by(deadline(now));
+    }
+    messenger.send_notices(now);
+    queue.notify_waiters();
+}
+
+void Peer::carry_out(Now now, const Association::Effects &effects, const Cause &hello) {
+    bool new_instance = false;
+    bool restarted = false;
+    std::vector<ByteBuffer> unreceived;  // system messages that the previous instance has not acknowledged
+    for (const Association::Effect &effect : effects) {
+        switch (effect.kind) {
+        case EffectKind::connect:
+            connection.open();
+            break;
+        case EffectKind::send_hello:
+            connection.expect_hello();
+            break;
+        case EffectKind::ask:
+            connection.challenge(hello.secret);
+            break;
+        case EffectKind::send_welcome:
+            node.transport->reply(hello.connection,
+                                  wire::write_welcome({node.id(), node.address, wire::kVersion, session_generation},
+                                                      Lane::control, association.uid()));
+            break;
+        case EffectKind::send_reject:
+            node.transport->reply(hello.connection, wire::write_reject({node.id(), node.address,
+                                                                        wire::RejectCode::quarantined, effect.reason},
+                                                                       Lane::control, 0));
+            break;
+        case EffectKind::renew:
+            connection.renew();
+            break;
+        case EffectKind::close:
+            connection.close();
+            queue.reset_tables();  // the next node that answers may be another instance
+            break;
+        case EffectKind::reset:
+            reset(effect.reason);
+            break;
+        case EffectKind::new_instance:
+            new_instance = true;
+            restarted = node.peers.with_uid(association.uid()) == nullptr;  // otherwise it has only forgotten this node
+            unreceived = end_instance(now);
+            break;
+        case EffectKind::new_session:
+            begin_session();
+            break;
+        case EffectKind::associated:
+        case EffectKind::disassociated:
+        case EffectKind::association_error:
+        case EffectKind::quarantined:
+        case EffectKind::quarantined_by_peer:
+            publish(*this, effect);
+            break;
+        }
+    }
+    connection.refuse_messages();
+    if (association.state() == State::quarantined && new_instance) {
+        activity.begin(now.mono);
+        messenger.lose_actors(now);
+    } else if (association.state() == State::active) {
+        node.peers.set_uid(association.uid(), *this);
+        activity.begin(now.mono);
+        messenger.unacknowledged().link_renewed();
+        if (new_instance) {
+            messenger.restart(now, unreceived, restarted);
+        }
+    }
+}
+
+// The messages in flight to the peer are lost, and it cannot reply to asks. If it has shut down, replies that it has
+// sent before may still arrive.
+void Peer::reset(const std::string &reason) {
+    constexpr Nanos kLastReplies = 2 * kSecond;
+    connection.close();
+    receiver.reader().drop_incomplete();
+    queue.set_reason(reason);
+    connection.refuse_messages();
+    const Code refusal = queue.refusal();
+    connection.drop(refusal == Code::OK ? Code::UNREACHABLE : refusal);
+    const uint64_t time = times_lost.fetch_add(1);
+    if (!association.is_over()) {
+        system->asks().node_lost(*this, time, text + " was lost: " + reason);
+        return;
+    }
+    const auto end = [](RefCounted &object, int64_t, uint64_t until) {
+        auto &closed = static_cast<Peer &>(object);
+        closed.system->asks().node_lost(closed, until, closed.text + " has closed");
+    };
+    system->timers().cancel(last_replies_);
+    system->timers().schedule(last_replies_, kLastReplies, {end, Ptr<RefCounted>(this), 0, time});
+}
+
+// This node has forgotten the numbers of frames and system messages, but the peer has not. A greater generation in the
+// next HELLO or WELCOME makes the peer restart them too.
+void Peer::begin_session() {
+    if (connection.frames() > 0 || activity.last_received() > 0) {  // otherwise no number was used
+        session_generation = node.peers.next_session_generation();
+        connection.expect_hello();
+    }
+}
+
+std::vector<ByteBuffer> Peer::end_instance(Now now) {
+    node.peers.forget_uid(*this);
+    forget_received(now);
+    connection.restart();
+    return messenger.unacknowledged().restart();
+}
+
+void Peer::forget_received(Now now) {
+    node.holds.forget(*this);
+    resets_ = 0;
+    messenger.forget_received(now);
+    receiver.restart();
+}
+
+void Peer::lose(Now now, uint64_t uid, const std::string &reason) {
+    const uint64_t current = association.uid();
+    const uint64_t lost = uid != 0 ? uid : current;
+    apply(now, association.quarantine(lost, reason));
+    if (current == 0 || lost == current) {
+        // This is also needed if no instance is known, so that the association has quarantined none.
+        messenger.unacknowledged().restart();
+        messenger.lose_actors(now);
+    }
+}
+
+void Peer::expect(uint64_t uid) {
+    if (association.expect(uid)) {
+        connection.close();
+        session_generation = node.peers.next_session_generation();
+    }
+    connection.refuse_messages();
+}
+
+void Peer::on_ack(Now now, Lane lane, uint64_t sequence) {
+    activity.on_ack(now.mono);
+    connection.probe().on_frame_received();
+    if (connection.on_ack(lane, sequence)) {
+        pump(now);
+    }
+}
+
+void Peer::on_link_lost(Now now, Lane lane, const std::string &reason) {
+    connection.on_link_lost(lane);
+    apply(now, association.link_lost(now, reason));
+    if (association.state() == State::handshaking) {  // messages wait for the node to start, asks do not
+        absent = true;
+        system->asks().node_lost(*this, times_lost, "no node answers at " + text + ": " + reason);
+    }
+}
+
+// Handshake.
+
+void Peer::on_hello(Now now, Lane lane, const wire::Hello &hello, const Caller &caller) {
+    InboundConnections &inbound = receiver.connections();
+    const bool known = association.uid() == hello.from.uid;
+    const Association::Caller sender{hello.secret, hello.echo == secret};
+    const bool replaced =
+        known ? inbound.has_replaced(lane, caller.connection) : inbound.has_replaced(caller.connection);
+    if (replaced && (association.is_proved() || !sender.there)) {
+        return;  // it is from a connection that the peer has replaced, or of an earlier instance
+    }
+    const uint64_t last_secret = association.secret();
+    Association::Effects effects = association.hello(now, hello.from.uid, hello.session_generation, sender);
+    const bool accepted = !effects.empty() && effects.back().kind == EffectKind::send_welcome;
+    connection.set_identity(caller.identity, accepted);
+    apply(now, std::move(effects), {caller.connection, hello.secret});
+    if (!accepted || hello.resets < resets_) {  // from before the peer gave up all its connections
+        return;
+    }
+    const bool same_sender = hello.secret == last_secret;
+    if (known && last_secret != 0 && !same_sender) {  // the previous sender was an impostor
+        forget_received(now);
+        node.hosted.stop_all(*this);
+    }
+    const bool same_identity = inbound.identity() == caller.identity;
+    inbound.set_identity(caller.identity);
+    receiver.reader().set_rights(caller.rights);
+    if (std::exchange(resets_, hello.resets) != hello.resets || !same_sender || !same_identity) {
+        // Frames in flight on other lanes are older than the next frames on this lane, but could arrive after them. Or
+        // they are from another sender.
+        inbound.drop_all();
+    }
+    const bool new_connection = inbound.accept(lane, caller.connection);
+    if (known && new_connection && lane == Lane::control) {
+        connection.probe_link(now.mono);
+    }
+    if (known && hello.known_peer_uid == system->uid()) {
+        count_lost(lane, hello.sent);
+    }
+    // The peer needs a HELLO if it has the secret of an impostor, or may have ignored a HELLO that had no proof.
+    const bool mistaken = hello.echo != 0 && !sender.there;
+    const bool unanswered = !same_sender && !association.is_confirmed() && connection.is_connected();
+    if (mistaken || unanswered) {
+        connection.resend_hello();
+    }
+}
+
+// Messages of earlier connections that have not arrived by now are lost.
+void Peer::count_lost(Lane lane, uint64_t sent) {
+    const uint64_t lost = receiver.reader().count_lost(lane, sent);
+    if (lost > 0 && lane != Lane::control) {  // the control lane has only messages of the engine, and may lose them
+        system->dead_letters().count(Code::TRANSPORT, lost);
+        node.log.warn("lost messages", std::to_string(lost) + " messages of " + text +
+                                           " were lost with the connection on which they came");
+    }
+}
+
+void Peer::on_welcome(Now now, const wire::Welcome &welcome) {
+    if (welcome.from.uid == association.uid()) {
+        connection.set_identity(receiver.connections().identity(), false);
+    }
+    connection.probe().answered();
+    messenger.unacknowledged().link_renewed();
+    apply(now, association.welcome(now, welcome.from.uid, welcome.session_generation));
+    pump(now);  // sends the messages that have waited for the WELCOME
+}
+
+std::optional<Code> Peer::on_reject(Now now, const wire::Reject &reject) {
+    const std::optional<Code> refusal = Handshake::refusal(reject.code, association.state() == State::active);
+    if (reject.code != wire::RejectCode::client) {  // that code does not affect the association
+        apply(now, association.rejected(now, reject.code, reject.reason));
+    }
+    return refusal;
+}
+
+void Peer::set_rights(Now now, std::optional<Rights> rights) {
+    receiver.reader().set_rights(rights.value_or(Rights::client));
+    if (!receiver.connections().identity().empty() && !rights) {
+        receiver.connections().drop_all();
+        apply(now, association.link_lost(now, "its key was removed from remote.curve.authorized-keys-file"));
+    }
+}
+
+// Time.
+
+void Peer::scan(Now now) {
+    apply(now, association.tick(now));
+    connection.refuse_messages();  // the end of a gate has no other effect
+    if (const std::string reason = messenger.unacknowledged().give_up_reason(now); !reason.empty()) {
+        lose(now, 0, reason);
+    }
+    if (receiver.reader().has_given_up(now)) {
+        receiver.reader().drop_incomplete();
+    }
+    receiver.reader().deliver_large(now);
+    messenger.deliver_notices(now);
+    node.work.scan_by(queue.large().release(now.mono));
+    if (connection.unacknowledged() > 0) {
+        connection.check_silence(now.mono);
+    }
+    pump(now);
+    if (node.hosted.forget_stopped(*this)) {
+        messenger.update_heartbeats(now);
+    }
+}
+
+Nanos Peer::deadline(Now now) const {
+    constexpr Nanos kWritableCheck = 100 * kMillisecond;  // the queues to other peers may free shared memory
+    const Nanos idle_timeout = node.peers.settings().idle_timeout;
+    Nanos next = std::min(receiver.reader().deadline(), association.deadline().value_or(INT64_MAX));
+    if (association.state() == State::active) {
+        next = std::min(next, idle_timeout == 0 ? INT64_MAX : activity.unused_since() + idle_timeout);
+        next = std::min(next,
+                        std::max(messenger.unacknowledged().deadline().value_or(INT64_MAX), now.mono + kMillisecond));
+    }
+    next = std::min(next, connection.unacknowledged() > 0 ? now.mono + kSecond : INT64_MAX);
+    return std::min(next, queue.has_waiters() ? now.mono + kWritableCheck : INT64_MAX);
+}
+
+// Shutdown. A node that closes sends what waits, then a notice as the last message on the ordinary lane. The notice
+// contains the last frames that the node has read, and the node reads no further ones. So the peer knows which messages
+// are lost. It acknowledges the notice at once.
+
+bool Peer::flush(Now now) {
+    const State state = association.state();
+    const bool others_wait = !messenger.is_flushed() || !connection.is_flushed(Lane::large);
+    const bool waits = others_wait || !connection.is_flushed(Lane::ordinary);
+    if (state == State::handshaking) {
+        return connection.is_unreachable() || !waits;
+    }
+    if (state != State::active || queue.refusal() == Code::CLOSED || others_wait) {
+        return state != State::active || !waits;
+    }
+    ByteBuffer notice;
+    wire::write_shutdown_notice(notice, {receiver.reader().last_sequence(Lane::ordinary),
+                                         receiver.reader().last_sequence(Lane::large), "the system there closes"});
+    if (queue.append_record(Lane::ordinary, notice.view())) {
+        queue.refuse(Code::CLOSED);
+        receiver.acknowledge(Lane::ordinary);  // the notice may never leave, if the peer closes too
+        receiver.acknowledge(Lane::large);
+        pump(now);
+    }
+    return false;
+}
+
+// Unacknowledged messages become dead letters, although the peer may still handle them.
+void Peer::close(bool has_waited) {
+    queue.refuse(Code::CLOSED);
+    const uint64_t messages = connection.unacknowledged_messages();
+    if (has_waited && messages > 0) {
+        system->log().warning(std::to_string(messages) + " messages to " + text +
+                              " are dead letters: it had not acknowledged them when this system closed");
+    }
+    connection.drop(Code::CLOSED);
+    queue.notify_waiters();
+    messenger.close();
+    receiver.restart();  // it holds refs to this peer
+}
+
+void Peer::on_shutdown(Now now, const wire::ShutdownNotice &notice) {
+    (void)connection.on_ack(Lane::ordinary, notice.ordinary);
+    (void)connection.on_ack(Lane::large, notice.large);
+    apply(now, association.on_shutdown_notice(now, std::string(notice.reason)));
+    messenger.lose_actors(now);
+}
+
+}  // namespace motet

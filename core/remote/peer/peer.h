@@ -1,0 +1,114 @@
+// Peer is this node's view of another node: an address, and the last instance that was known there. It consists of
+// parts, and carries out what the association decides for all of them.
+//
+// Any thread appends to the queue and sends. Everything else belongs to the thread of the transport. A node may have
+// thousands of idle peers, so queues are lists, which take no memory when they are empty.
+//
+// Knows: its parts. Must never know: which peers there are, sockets.
+#pragma once
+
+#include <atomic>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/local/actor/system.h"
+#include "core/remote/peer/association.h"
+#include "core/remote/peer/peer_activity.h"
+#include "core/remote/peer/peer_connection.h"
+#include "core/remote/peer/peer_receiver.h"
+#include "core/remote/peer/remoting_node.h"
+#include "core/remote/peer/send_queue.h"
+#include "core/remote/peer/system_messenger.h"
+
+namespace motet {
+
+class Peer final : public RefCounted {
+  public:
+    Peer(RemotingNode &its_node, const Address &its_address, const PeerSettings &settings,
+         uint64_t its_session_generation);
+    ~Peer() override;
+
+    // Any thread. Sends a message that fits in a frame.
+    Code send(wire::Lane lane, const OutboundMessage &message);
+
+    // Thread of the transport.
+
+    // The HELLO that has caused effects.
+    struct Cause {
+        InboundId connection;  // for the reply
+        uint64_t secret;
+    };
+
+    // Carries out what the association decides, until nothing is left to do.
+    void apply(Now now, Association::Effects effects, const Cause &hello = {});
+
+    // Sends what waits.
+    void pump(Now now) { apply(now, connection.send_waiting(now)); }
+
+    // Handles all timeouts that are due.
+    void scan(Now now);
+
+    // Returns when to call scan(), if nothing arrives before.
+    Nanos deadline(Now now) const;
+
+    // Events.
+    struct Caller {
+        InboundId connection;
+        std::string identity;  // that it has proved; empty: none
+        Rights rights;
+    };
+    void on_hello(Now now, wire::Lane lane, const wire::Hello &hello, const Caller &caller);
+    void on_welcome(Now now, const wire::Welcome &welcome);
+    std::optional<Code> on_reject(Now now, const wire::Reject &reject);  // returns the code if the peer will not accept
+    void on_ack(Now now, wire::Lane lane, uint64_t sequence);
+    void on_link_lost(Now now, wire::Lane lane, const std::string &reason);
+    void on_shutdown(Now now, const wire::ShutdownNotice &notice);
+
+    // The keys were read again. rights: of the identity that the peer has proved; nothing: its key was removed.
+    void set_rights(Now now, std::optional<Rights> rights);
+
+    // The instance with this uid is permanently gone; 0: the current one.
+    void lose(Now now, uint64_t uid, const std::string &reason);
+
+    // The instance with this uid runs. Ends its quarantine, and the gate of the address.
+    void expect(uint64_t uid);
+
+    // Forgets the session with an instance that has ended. Returns the system messages that the instance has not
+    // acknowledged.
+    std::vector<ByteBuffer> end_instance(Now now);
+
+    // This node shuts down. flush(): returns whether the peer has received everything. close(): the rest becomes dead
+    // letters. has_waited: this node has waited for the peer, so it logs a warning.
+    bool flush(Now now);
+    void close(bool has_waited);
+
+    const Ptr<System> system;  // which keeps remoting alive
+    RemotingNode &node;        // this one
+    const Address address;
+    const std::string text;               // of the address
+    std::atomic<bool> ready{false};       // waits in the work queue
+    std::atomic<bool> absent{false};      // connections fail, and no node has answered since this one began to try
+    std::atomic<uint64_t> times_lost{0};  // how often all messages in flight to it were given up
+
+    const uint64_t secret;        // see wire::Hello
+    uint64_t session_generation;  // grows when this node forgets the peer; see wire::Hello
+    PeerActivity activity;
+    Association association;
+    SendQueue queue;
+    SystemMessenger messenger;
+    PeerConnection connection;
+    PeerReceiver receiver;
+
+  private:
+    void carry_out(Now now, const Association::Effects &effects, const Cause &hello);
+    void reset(const std::string &reason);
+    void begin_session();
+    void forget_received(Now now);
+    void count_lost(wire::Lane lane, uint64_t sent);
+
+    uint64_t resets_ = 0;  // of the peer's last HELLO; see wire::Hello
+    Timer last_replies_;   // until it fires, replies of a peer that has shut down may still arrive
+};
+
+}  // namespace motet

@@ -1,0 +1,136 @@
+#include "core/remote/peer/remote_ref.h"
+
+#include "core/local/actor/ask.h"
+#include "core/remote/peer/remoting_node.h"
+
+namespace motet {
+
+namespace {
+
+std::string without_incarnation(ActorPath path) {
+    path.incarnation = 0;
+    return path.local_text();
+}
+
+wire::Lane lane_of(const ActorPath &path) {
+    return !path.elements.empty() && path.elements[0] == "system" ? wire::Lane::control : wire::Lane::ordinary;
+}
+
+}  // namespace
+
+RemoteRef::RemoteRef(Ptr<Peer> peer, const ActorPath &path)
+    : peer_(std::move(peer)), incarnation_(path.incarnation), path_(without_incarnation(path)),
+      local_path_(path.local_text()), selection_(!path.exact()), lane_(lane_of(path)) {
+    if (path.temporary()) {
+        await_answer();
+    }
+}
+
+OutboundMessage RemoteRef::describe(TypeId type, Bytes payload, const ActorRef *sender, const TraceContext &trace) {
+    OutboundMessage message;
+    if (selection_) {
+        message.target = "/";
+        message.selection = std::string_view(path_).substr(1);
+    } else {
+        message.target = local_path_;
+    }
+    message.target_number = &number_;
+    message.sender = sender;
+    message.type = type;
+    message.type_name = peer_->system->types().name(type);
+    message.trace = &trace;
+    message.payload = payload;
+    message.of_ask = is_ask() || (sender != nullptr && sender->is_ask());
+    return message;
+}
+
+bool RemoteRef::goes_in_pieces(size_t size) {
+    return lane_ == wire::Lane::ordinary && peer_->queue.large().wants(path_, size, large_);
+}
+
+Code RemoteRef::give_up(Envelope *envelope, Code cause) {
+    const uint64_t limit = cause == Code::TOO_LARGE ? peer_->queue.large().settings().max_message : 0;
+    std::string why = peer_->queue.explain(cause);
+    if (cause == Code::UNREACHABLE) {
+        (void)if_memory_allows([&] { why = "no node answers at " + peer_->text; });
+    }
+    return peer_->system->dead_letters().take(envelope, cause, *this, limit, why);
+}
+
+// Records that the reply to an ask may come from this peer. Returns false if the peer is absent, so that the ask fails
+// at once. counted: the ask has already counted the message.
+bool RemoteRef::may_answer(const ActorRef *sender, bool counted) const {
+    if (!sender || !sender->awaits_answer()) [[likely]] {
+        return true;
+    }
+    if (!counted) {
+        sender->add_holder();
+    }
+    Ask *ask = Ask::from(sender);
+    if (ask) {
+        ask->sent_to(*peer_, peer_->times_lost, peer_->node.transport->shared_io());
+    }
+    return !ask || !peer_->absent;
+}
+
+Code RemoteRef::deliver(Envelope *envelope) {
+    if (!may_answer(envelope->sender(), envelope->question)) {
+        return give_up(envelope, Code::UNREACHABLE);
+    }
+    OutboundMessage message = describe(envelope->type(), envelope->payload(), envelope->sender(), envelope->trace());
+    std::string hops;
+    if (envelope->passed_on()) {
+        hops = envelope->hops().to_text(wire::kMaxHops);
+        message.hops = wire::is_printable(hops) ? hops : std::string_view();
+    }
+    const std::string baggage = peer_->system->recorder().baggage().get(envelope->trace());
+    message.baggage = baggage;
+    const bool large = goes_in_pieces(message.payload.size() + baggage.size());
+    const Code code =
+        large ? peer_->queue.append_large(Ref(this), path_, message, envelope) : peer_->send(lane_, message);
+    if (code != Code::OK) {
+        return give_up(envelope, code);
+    }
+    if (is_ask()) {
+        answered();
+    }
+    if (!large) {
+        envelope->destroy();
+    }
+    return Code::OK;
+}
+
+// A message that fits in a frame and has no baggage is written into it without an envelope.
+Code RemoteRef::tell(TypeId type, Bytes payload, const ActorRef *sender, const TraceContext &trace) {
+    if (trace.baggage() != 0 || goes_in_pieces(payload.size())) {
+        return ActorRef::tell(type, payload, sender, trace);
+    }
+    const Code code =
+        may_answer(sender, false) ? peer_->send(lane_, describe(type, payload, sender, trace)) : Code::UNREACHABLE;
+    if (code == Code::OK) {
+        if (is_ask()) {
+            answered();
+        }
+        return code;
+    }
+    Envelope *lost = Envelope::make(type, payload, sender, trace);
+    return lost == nullptr ? Code::NO_MEMORY : give_up(lost, code);
+}
+
+void RemoteRef::notify_writable(size_t bytes, WritableWaiters::Callback callback, const void *token) {
+    peer_->queue.notify_writable(
+        {path_, bytes, [self = Ptr<RemoteRef>(this), callback = std::move(callback)](Code code) { callback(code); },
+         token});
+}
+
+// Waits for memory, because a system message must be sent.
+void RemoteRef::deliver_system(SystemMessage *message) {
+    std::unique_ptr<SystemMessage> owned(message);
+    const auto shared = patiently([&] { return std::shared_ptr<SystemMessage>(std::move(owned)); });
+    patiently([&] {
+        peer_->node.work.post(
+            [self = Ptr<RemoteRef>(this), shared](Now now) { self->peer().messenger.send(now, *self, *shared); });
+    });
+}
+
+}  // namespace motet

@@ -1,0 +1,62 @@
+// RemoteRef is an actor, or a selection of actors, on another node.
+// Knows: the peer and the path there. Must never know: whether the actor exists.
+#pragma once
+
+#include <string>
+
+#include "core/local/actor/path.h"
+#include "core/remote/peer/peer.h"
+
+namespace motet {
+
+class RemoteRef final : public ActorRef {
+  public:
+    RemoteRef(Ptr<Peer> peer, const ActorPath &path);
+
+    Code deliver(Envelope *envelope) MOTET_OUTWARD override;
+    Code tell(TypeId type, Bytes payload, const ActorRef *sender, const TraceContext &trace) MOTET_OUTWARD override;
+    void deliver_system(SystemMessage *message) MOTET_OUTWARD override;
+    System &system() const override { return *peer_->system; }
+    std::string path() const override { return peer_->text + path_; }
+    uint64_t incarnation() const override { return incarnation_; }
+    bool is_cut_off() const override { return peer_->queue.refusal() != Code::OK; }
+
+    Peer &peer() const { return *peer_; }
+
+    // Returns the path on its own node, without the incarnation.
+    const std::string &name() const { return path_; }
+
+    // Returns whether a message with this many bytes of payload would be refused with QUEUE_FULL now.
+    bool is_full(size_t bytes) const { return peer_->queue.writable({path_, bytes, {}, nullptr}) == Code::QUEUE_FULL; }
+
+    // Calls callback once: with OK when a message with this many bytes of payload fits, or with the reason why it will
+    // not. Reasons: TOO_LARGE, QUEUE_FULL (too many senders wait), GATED, QUARANTINED, CLOSED. The call is on the
+    // thread of the transport, or on this one. token: identifies the request for withdraw(), which returns false if
+    // callback was called.
+    void notify_writable(size_t bytes, WritableWaiters::Callback callback, const void *token = nullptr);
+    bool withdraw(const void *token) { return peer_->queue.withdraw(token); }
+
+    // Returns the path on its own node, with the incarnation: "/user/a#17".
+    const std::string &local_path() const { return local_path_; }
+
+    // Returns the lane for small messages. Actors below "/system" belong to the engine: messages of users never delay
+    // messages to them.
+    wire::Lane lane() const { return lane_; }
+
+  private:
+    OutboundMessage describe(TypeId type, Bytes payload, const ActorRef *sender, const TraceContext &trace);
+    bool goes_in_pieces(size_t size);
+    Code give_up(Envelope *envelope, Code cause);
+    bool may_answer(const ActorRef *sender, bool counted) const;
+
+    const Ptr<Peer> peer_;
+    const uint64_t incarnation_;
+    const std::string path_;        // without the incarnation
+    const std::string local_path_;  // with it
+    const bool selection_;
+    const wire::Lane lane_;
+    NumberCache number_;
+    LargeSender::TargetCache large_{0};
+};
+
+}  // namespace motet

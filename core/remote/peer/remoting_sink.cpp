@@ -1,0 +1,200 @@
+#include "core/remote/peer/remoting_sink.h"
+
+#include <algorithm>
+
+#include "core/remote/peer/peer.h"
+#include "core/remote/peer/remoting_node.h"
+
+namespace motet {
+
+void RemotingSink::received(Bytes frame, InboundId inbound, ConnectionId connection) {
+    if (scheduler_.has_flushed()) {
+        return;  // a peer that connects now would send messages that this node neither acknowledges nor counts
+    }
+    node_.counters.frames_in.fetch_add(1, std::memory_order_relaxed);
+    if (scheduler_.is_flushing()) {
+        node_.transport->wake();  // the close may wait for this frame
+    }
+    wire::FrameHeader header;
+    Bytes body;
+    if (const wire::Problem problem = wire::read_frame(frame, header, body)) {
+        node_.report_malformed("", problem);
+        return;
+    }
+    if (header.kind == wire::FrameKind::records) {
+        on_records(header, body, inbound);
+        return;
+    }
+    if (header.kind == wire::FrameKind::hello) {
+        on_hello(header, body, inbound);
+        return;
+    }
+    const auto [peer, lane] = node_.peers.connection(connection);
+    if (peer == nullptr) {
+        return;  // the reply is for a connection that is already closed
+    }
+    if (header.kind == wire::FrameKind::welcome) {
+        on_welcome(header, body, *peer);
+    } else if (header.kind == wire::FrameKind::reject) {
+        on_reject(header, body, *peer);
+    } else if (header.from == peer->association.uid() && header.to == node_.system.uid()) {
+        peer->on_ack(node_.system.clock().now(), lane, header.sequence);
+    }  // otherwise it is for another node that shares the link
+}
+
+// Only the connection on which the peer has sent a HELLO may send its frames, because a uid is not secret.
+void RemotingSink::on_records(const wire::FrameHeader &header, Bytes records, InboundId inbound) {
+    Peer *const peer = node_.peers.with_uid(header.from);
+    const bool is_accepted = peer != nullptr && inbound != 0 && peer->receiver.connections().of(header.lane) == inbound;
+    if (header.to != node_.system.uid()) {
+        node_.request_hello(header, inbound, "the node there was restarted");
+    } else if (!is_accepted) {
+        node_.request_hello(header, inbound, "no HELLO has arrived from this instance of the node on the connection");
+    } else {
+        peer->receiver.on_records(node_.system.clock().now(), header, records);
+    }
+}
+
+void RemotingSink::on_hello(const wire::FrameHeader &header, Bytes body, InboundId inbound) {
+    constexpr uint64_t kNewCallers = 256;  // between two scans, which forget the callers that have departed
+    const Result<wire::Hello> read = wire::read_hello(header, body);
+    if (!read.ok()) {
+        node_.report_malformed("", read.status().message());
+        return;
+    }
+    if (inbound == 0) {
+        node_.report_malformed("", "hello: on a connection that allows no reply");
+        return;
+    }
+    const wire::Hello &hello = read.value();
+    const std::string identity = node_.transport->identity();
+    const std::optional<Rights> rights = rights_of(identity, hello.from.address);
+    const Peer *const instance = node_.peers.with_uid(hello.from.uid);
+    const Handshake::Caller caller{identity, rights.has_value(), instance != nullptr ? &instance->address : nullptr,
+                                   node_.peers.caller(inbound)};
+    if (const std::optional<wire::Reject> reject = node_.handshake.check(hello, caller)) {
+        refuse(hello, *reject);
+        node_.transport->reply(inbound, wire::write_reject(*reject, header.lane, header.from));
+        return;
+    }
+    const Result<Ptr<Peer>> found = node_.peers.at(hello.from.address);
+    if (!found.ok()) {
+        const wire::Reject reject{node_.id(), hello.to, wire::RejectCode::no_new_peers, found.status().message()};
+        node_.transport->reply(inbound, wire::write_reject(reject, header.lane, header.from));
+        return;
+    }
+    Peer &peer = *found.value();
+    node_.peers.set_caller(inbound, peer.address);
+    if (peer.association.uid() != hello.from.uid && ++new_callers_ % kNewCallers == 0) {
+        node_.work.scan_by(0);
+    }
+    peer.on_hello(node_.system.clock().now(), header.lane, hello, {inbound, identity, *rights});
+}
+
+// Logs a HELLO that is rejected. If there are many, they are only counted.
+void RemotingSink::refuse(const wire::Hello &hello, const wire::Reject &reject) {
+    node_.counters.refused_hellos.fetch_add(1, std::memory_order_relaxed);
+    if (const std::optional<std::string> addition = node_.log.admit("refused nodes")) {
+        const std::string from = hello.from.address.text();
+        node_.log.publish(LogLevel::warning, types::association_error,
+                          "refused " + from + ": " + reject.reason + *addition,
+                          {{}, from, hello.from.uid, true, reject.reason});
+    }
+}
+
+std::optional<Rights> RemotingSink::rights_of(const std::string &identity, const Address &peer) const {
+    return node_.transport->rights(identity, peer, node_.trust.of_unauthenticated());
+}
+
+void RemotingSink::on_welcome(const wire::FrameHeader &header, Bytes body, Peer &peer) {
+    const Result<wire::Welcome> welcome = wire::read_welcome(header, body);
+    if (!welcome.ok()) {
+        node_.report_malformed(peer.text, welcome.status().message());
+    } else if (welcome.value().called == peer.address) {  // otherwise it is for another peer that shares the link
+        peer.on_welcome(node_.system.clock().now(), welcome.value());
+    }
+}
+
+void RemotingSink::on_reject(const wire::FrameHeader &header, Bytes body, Peer &peer) {
+    const Result<wire::Reject> read = wire::read_reject(header, body);
+    if (!read.ok()) {
+        node_.report_malformed(peer.text, read.status().message());
+        return;
+    }
+    const wire::Reject &reject = read.value();
+    if (reject.called && !(*reject.called == peer.address)) {
+        return;  // it is for another peer that shares the link
+    }
+    const std::optional<Code> refusal = peer.on_reject(node_.system.clock().now(), reject);
+    if (refusal && has_refused_.load()) {
+        refused_(peer.address, *refusal, reject.reason);
+    }
+}
+
+void RemotingSink::link_lost(ConnectionId connection, const std::string &reason) {
+    const auto [peer, lane] = node_.peers.connection(connection);
+    if (peer != nullptr) {
+        peer->on_link_lost(node_.system.clock().now(), lane, reason);
+        if (scheduler_.is_flushing()) {
+            node_.transport->wake();
+        }
+        if (has_refused_.load()) {
+            refused_(peer->address, Code::UNREACHABLE, reason);
+        }
+    }
+}
+
+// The end of the process has the effects of a shutdown notice that acknowledges nothing.
+void RemotingSink::process_ended(const Address &peer, uint64_t uid) {
+    if (Peer *const known = node_.peers.with_uid(uid); known != nullptr && known->address == peer) {
+        if (known->association.is_over()) {
+            return;
+        }
+        known->on_shutdown(node_.system.clock().now(), {0, 0, "its process has ended"});
+        node_.transport->wake();  // a close may wait for this peer
+    }
+    if (has_ended_.load()) {
+        ended_({peer, uid});
+    }
+}
+
+void RemotingSink::link_refused(ConnectionId connection, const std::string &reason) {
+    const Peer *const peer = node_.peers.connection(connection).peer;
+    if (peer != nullptr && has_refused_.load()) {
+        refused_(peer->address, Code::REFUSED, reason);
+    }
+}
+
+void RemotingSink::inbound_refused(const std::string &description) {
+    node_.counters.refused_connections.fetch_add(1, std::memory_order_relaxed);
+    node_.log.warn("refused connections", "refused " + description);
+}
+
+bool RemotingSink::has_hello(InboundId inbound) const {
+    const auto &peers = node_.peers.by_uid();
+    return std::any_of(peers.begin(), peers.end(),
+                       [inbound](const auto &entry) { return entry.second->receiver.connections().includes(inbound); });
+}
+
+void RemotingSink::connections_refused(const std::string &reason) {
+    if (const auto more = node_.system.log().admit("connections", node_.system.clock().mono(), 1)) {
+        node_.system.log().warning("connections of other nodes are closed at once: " + reason +
+                                   "; raise the limit of the process (ulimit -n)" + *more);
+    }
+}
+
+void RemotingSink::identities_read(const Status &status) {
+    if (!status.ok()) {
+        const std::string cause = "reading the keys again: " + status.message();
+        node_.log.publish(LogLevel::error, types::remoting_error, cause, {.cause = cause});
+    } else {
+        node_.system.log().info("the keys were read again");
+    }
+    for (const Ptr<Peer> &peer : node_.peers.all()) {
+        peer->set_rights(node_.system.clock().now(), rights_of(peer->receiver.connections().identity(), peer->address));
+    }
+}
+
+void RemotingSink::identities_expire(const std::string &warning) { node_.system.log().warning(warning); }
+
+}  // namespace motet

@@ -1,0 +1,161 @@
+#include "core/remote/peer/send_queue.h"
+
+#include "core/remote/peer/peer.h"
+
+namespace motet {
+
+SendQueue::SendQueue(Peer &peer, const PeerSettings &settings)
+    : peer_(peer), lanes_{OutboundLane(settings.lane, peer.node.text), OutboundLane(settings.lane, peer.node.text),
+                          OutboundLane(settings.lane, peer.node.text)},
+      large_(settings.large_out, peer.node.text) {}
+
+// Every message needs a peer that accepts messages, and a type with a name.
+Code SendQueue::admit(const OutboundMessage &message) {
+    const Code refusal = refusal_.load(std::memory_order_acquire);
+    if (refusal != Code::OK) {
+        if (refusal != Code::CLOSED && !wanted_.exchange(true)) {
+            peer_.node.work.send_soon(peer_);
+        }
+        return refusal;
+    }
+    return message.type_name == nullptr ? Code::INVALID : Code::OK;
+}
+
+Code SendQueue::append(wire::Lane which, const OutboundMessage &message, bool &first) {
+    const Code code = admit(message);
+    return code == Code::OK ? lane(which).append(message, first) : code;
+}
+
+Code SendQueue::append_large(const Ref &target, std::string_view path, const OutboundMessage &message,
+                             Envelope *envelope) {
+    Code code = admit(message);
+    if (code == Code::OK) {
+        code = large_.append(target, path, message, envelope);
+    }
+    if (code == Code::OK) {
+        peer_.node.work.send_soon(peer_);
+    }
+    return code;
+}
+
+bool SendQueue::append_record(wire::Lane which, Bytes record) {
+    bool first = false;
+    if (lane(which).append_record(record, first) != Code::OK) {
+        return false;
+    }
+    if (first) {
+        peer_.node.work.send_soon(peer_);
+    }
+    return true;
+}
+
+Code SendQueue::writable(const WritableWaiters::Waiter &waiter) const {
+    const Code refusal = refusal_.load(std::memory_order_acquire);
+    LargeSender::TargetCache looked_up{0};
+    const bool is_large = large_.wants(waiter.target, waiter.bytes, looked_up);
+    const bool has_space =
+        is_large ? large_.has_space(waiter.bytes) : lane(wire::Lane::ordinary).has_space(waiter.bytes);
+    return refusal != Code::OK                            ? refusal
+           : waiter.bytes > large_.settings().max_message ? Code::TOO_LARGE
+           : has_space                                    ? Code::OK
+                                                          : Code::QUEUE_FULL;
+}
+
+void SendQueue::notify_writable(const WritableWaiters::Waiter &waiter) {
+    if (!waiters_.add(waiter)) {
+        waiter.callback(Code::QUEUE_FULL);
+        return;
+    }
+    notify_waiters();
+    if (waiters_.any()) {
+        peer_.node.work.send_soon(peer_);
+    }
+}
+
+void SendQueue::notify_waiters() {
+    if (waiters_.any()) {
+        waiters_.notify([this](const WritableWaiters::Waiter &waiter) { return writable(waiter); });
+    }
+}
+
+size_t SendQueue::queued() const {
+    size_t queued = large_.queued();
+    for (const OutboundLane &lane : lanes_) {
+        queued += lane.queued();
+    }
+    return queued;
+}
+
+bool SendQueue::has_frames() const {
+    return std::any_of(lanes_.begin(), lanes_.end(), [](const OutboundLane &lane) { return lane.queued() > 0; });
+}
+
+void SendQueue::refuse(Code refusal) {
+    refusal_ = refusal;
+    if (refusal == Code::OK) {
+        wanted_ = false;
+    }
+}
+
+void SendQueue::set_reason(const std::string &reason) {
+    const std::lock_guard lock(reason_mutex_);
+    reason_ = reason;
+}
+
+std::string SendQueue::explain(Code cause) const {
+    if (cause != Code::GATED && cause != Code::QUARANTINED) {
+        return {};
+    }
+    std::string why;
+    (void)if_memory_allows([&] {
+        const std::lock_guard lock(reason_mutex_);
+        if (!reason_.empty()) {
+            why = std::string(code_text(cause)) + ": " + reason_;
+        }
+    });
+    return why;
+}
+
+void SendQueue::reset_tables() {
+    for (OutboundLane &lane : lanes_) {
+        lane.reset_tables();
+    }
+}
+
+void SendQueue::drop(wire::Lane which, const OutboundLane::Frame *taken, Code cause) {
+    lane(which).drop(taken, [&](const OutboundLane::Dropped &message) { drop_message(message, cause); });
+}
+
+void SendQueue::drop_large(Code cause) {
+    large_.drop([&](Envelope *envelope, const ActorRef &target) {
+        peer_.system->dead_letters().take(envelope, cause, target, 0, explain(cause));
+    });
+}
+
+void SendQueue::drop_sent(wire::Lane which, const SentFrames::Frame &frame, Code cause) {
+    uint64_t in_pieces = frame.messages;
+    lane(which).read(frame.bytes->view(), [&](const OutboundLane::Dropped &message) {
+        drop_message(message, cause);
+        --in_pieces;
+    });
+    if (in_pieces > 0) {
+        peer_.system->dead_letters().count(cause, in_pieces);
+    }
+}
+
+void SendQueue::drop_message(const OutboundLane::Dropped &message, Code cause) {
+    System &system = *peer_.system;
+    const Result<TypeId> type = system.types().intern_any(message.type);
+    const Result<Ref> sender = message.sender.empty() ? Result<Ref>(Ref()) : system.resolve(message.sender);
+    Envelope *envelope =
+        Envelope::make(type.ok() ? type.value() : 0, message.payload, sender.ok() ? sender.value().get() : nullptr,
+                       TraceContext::from_bytes(message.trace.data(), message.trace.size()));
+    if (envelope != nullptr) {
+        envelope->set_hops(Hops::from_text(message.hops));
+        system.dead_letters().take(envelope, cause, peer_.text + message.target, 0, explain(cause));
+    } else {
+        system.dead_letters().count(cause, 1);
+    }
+}
+
+}  // namespace motet

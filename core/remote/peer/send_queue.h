@@ -1,0 +1,89 @@
+// SendQueue holds the outgoing data for one peer: frames for each lane, and large messages. It also has the senders
+// that wait until it is writable. While the peer cannot be reached, it refuses messages at once.
+//
+// Any thread, unless stated otherwise. Knows: limits, whether messages are refused. Must never know: connections.
+#pragma once
+
+#include <array>
+#include <atomic>
+#include <mutex>
+
+#include "core/base/lock_check.h"
+#include "core/remote/lane/large_sender.h"
+#include "core/remote/lane/outbound_lane.h"
+#include "core/remote/lane/sent_frames.h"
+#include "core/remote/peer/peer_settings.h"
+#include "core/remote/peer/writable_waiters.h"
+
+namespace motet {
+
+class Peer;
+
+class SendQueue {
+  public:
+    SendQueue(Peer &peer, const PeerSettings &settings);
+
+    // Appends a message to a lane, or returns why it is refused. first: the queue of the lane was empty, so the caller
+    // must start the sending.
+    Code append(wire::Lane lane, const OutboundMessage &message, bool &first);
+
+    // Appends a message that is sent in pieces, and wakes the transport. Takes the envelope if the result is OK. path:
+    // of the target, without incarnation.
+    Code append_large(const Ref &target, std::string_view path, const OutboundMessage &message, Envelope *envelope);
+
+    // Appends an encoded record, and wakes the transport. Returns false if the queue is full.
+    bool append_record(wire::Lane lane, Bytes record);
+
+    // Notifies a sender once, when its message fits or cannot be sent. See RemoteRef::notify_writable().
+    void notify_writable(const WritableWaiters::Waiter &waiter);
+    bool withdraw(const void *token) { return waiters_.remove(token); }
+    Code writable(const WritableWaiters::Waiter &waiter) const;  // what the waiter would get now, or QUEUE_FULL
+    bool has_waiters() const { return waiters_.any(); }
+    void notify_waiters();
+
+    OutboundLane &lane(wire::Lane which) { return lanes_[static_cast<size_t>(which)]; }
+    const OutboundLane &lane(wire::Lane which) const { return lanes_[static_cast<size_t>(which)]; }
+    LargeSender &large() { return large_; }
+    const LargeSender &large() const { return large_; }
+    size_t queued() const;    // bytes
+    bool has_frames() const;  // whether anything waits that is not large
+
+    // Thread of the transport.
+
+    // Sets why messages are refused; OK: they are accepted.
+    void refuse(Code refusal);
+    Code refusal() const { return refusal_; }
+
+    // Notes why the association has ended. explain() returns more detail than the cause of a dead letter, or nothing.
+    void set_reason(const std::string &reason);
+    std::string explain(Code cause) const;
+
+    // Whether a message was refused, so that the association must probe for the peer.
+    bool is_wanted() const { return wanted_; }
+    void clear_wanted() { wanted_ = false; }
+
+    // The next frames define all names again.
+    void reset_tables();
+
+    // Makes dead letters of what waits. taken: a frame of the lane that was taken, but not sent; nullptr: none.
+    void drop(wire::Lane lane, const OutboundLane::Frame *taken, Code cause);
+    void drop_large(Code cause);
+
+    // Makes dead letters of a frame that was sent, but will not be acknowledged.
+    void drop_sent(wire::Lane lane, const SentFrames::Frame &frame, Code cause);
+
+  private:
+    Code admit(const OutboundMessage &message);
+    void drop_message(const OutboundLane::Dropped &message, Code cause);
+
+    Peer &peer_;
+    std::array<OutboundLane, wire::kLanes> lanes_;
+    LargeSender large_;
+    WritableWaiters waiters_;
+    std::atomic<Code> refusal_{Code::OK};
+    std::atomic<bool> wanted_{false};
+    mutable std::mutex reason_mutex_;
+    std::string reason_ MOTET_GUARDED_BY(reason_mutex_);
+};
+
+}  // namespace motet

@@ -1,0 +1,44 @@
+// Trust decides what clients may do on this node. A client is a peer that is not a member. They may send messages of
+// open types to open actors. An actor is open if the client has its full reference, or if the settings list its path.
+// Knows: settings, types, paths. Must never know: senders, connections.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <unordered_set>
+
+#include "core/base/config/config.h"
+#include "core/local/message/address.h"
+#include "core/local/message/type_table.h"
+
+namespace motet {
+
+class Trust {
+  public:
+    Trust(const Config &config, TypeTable &types);
+
+    // Returns the rights of peers that have proved no identity.
+    Rights of_unauthenticated() const { return untrusted_ ? Rights::client : Rights::member; }
+
+    // Returns whether clients may send to a path at all.
+    bool is_open(std::string_view path) const;
+
+    // Returns whether a message from a client may be delivered. path: of its target, "/user/a#17". Without the
+    // incarnation, or with a pattern, it is only a name.
+    bool admits(TypeId type, std::string_view path) const;
+
+    // Returns whether a client may name an actor as the sender of a message, or in its payload: its own, or an open
+    // one. Otherwise, other actors would send there for the client, with their own rights. A path without an address
+    // belongs to this node.
+    bool may_name(const Address &client, std::string_view path) const;
+
+    // Applies may_name() to all references in a payload. A payload that is neither MessagePack nor JSON has none.
+    bool may_name_all(const Address &client, std::string_view type_name, Bytes payload) const;
+
+  private:
+    const bool untrusted_;
+    std::unordered_set<TypeId> harmful_;
+    std::unordered_set<std::string> trusted_paths_;
+};
+
+}  // namespace motet

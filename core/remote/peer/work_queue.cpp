@@ -1,0 +1,90 @@
+#include "core/remote/peer/work_queue.h"
+
+#include <condition_variable>
+#include <memory>
+
+#include "core/local/actor/system.h"
+#include "core/remote/peer/peer.h"
+#include "core/remote/transport/transport.h"
+
+namespace motet {
+
+WorkQueue::WorkQueue(System &system, Transport &transport) : system_(system), transport_(transport) {}
+
+WorkQueue::~WorkQueue() = default;
+
+bool WorkQueue::post(Job job) {
+    {
+        const std::lock_guard lock(mutex_);
+        if (closed_) {
+            return false;
+        }
+        jobs_.push_back(std::move(job));
+    }
+    transport_.wake();
+    return true;
+}
+
+Status WorkQueue::run(Job job) {
+    constexpr Nanos kTimeout = 10 * kSecond;
+    struct Shared {
+        std::mutex mutex;
+        std::condition_variable changed;
+        bool done = false;
+        bool over = false;
+    };
+    const auto shared = std::make_shared<Shared>();
+    // The wait is over when the job is destroyed: after it has run, or when a stopping transport drops it.
+    std::shared_ptr<void> end(nullptr, [shared](void *) {
+        const std::lock_guard lock(shared->mutex);
+        shared->over = true;
+        shared->changed.notify_all();
+    });
+    post([shared, job = std::move(job), end = std::move(end)](Now now) {
+        job(now);
+        const std::lock_guard lock(shared->mutex);
+        shared->done = true;
+    });
+    std::unique_lock lock(shared->mutex);
+    if (!system_.await(lock, shared->changed, kTimeout, [&] { return shared->over; })) {
+        return Status(Code::TIMEOUT, "remoting is too busy to answer");
+    }
+    return shared->done ? Status() : Status(Code::CLOSED, "remoting has ended");
+}
+
+void WorkQueue::add_ready(Peer &peer) {
+    if (!peer.ready.exchange(true)) {
+        const std::lock_guard lock(mutex_);
+        if (!closed_) {
+            ready_.push_back(Ptr<Peer>(&peer));
+        }
+    }
+}
+
+void WorkQueue::send_soon(Peer &peer) {
+    add_ready(peer);
+    transport_.wake();
+}
+
+void WorkQueue::send_later(Peer &peer) {
+    add_ready(peer);
+    transport_.wake_later();
+}
+
+void WorkQueue::close() {
+    Waiting dropped;  // destroyed without the lock
+    const std::lock_guard lock(mutex_);
+    closed_ = true;
+    dropped.jobs.swap(jobs_);
+    dropped.peers.swap(ready_);
+}
+
+WorkQueue::Waiting WorkQueue::take() {
+    Waiting waiting;
+    const std::lock_guard lock(mutex_);
+    waiting.jobs.swap(jobs_);
+    waiting.peers.swap(ready_);
+    return waiting;
+}
+
+}  // namespace motet

@@ -1,0 +1,46 @@
+// ActivitySignal wakes an IoLoop when bytes arrive on any of a set of connections. ZeroMQ itself signals only whole
+// messages, so a ConnectionWatch needs this to notice a message that does not end.
+//
+// Thread of the transport. Knows: descriptors. Must never know: ZeroMQ, what arrives.
+#pragma once
+
+#include <sys/epoll.h>
+#include <unistd.h>
+#include <utility>
+
+#include "core/remote/transport/io_loop.h"
+
+namespace motet {
+
+class ActivitySignal {
+  public:
+    ActivitySignal() : epoll_(epoll_create1(EPOLL_CLOEXEC)) {}
+    ~ActivitySignal() {
+        if (is_valid()) {
+            ::close(epoll_);
+        }
+    }
+    ActivitySignal(const ActivitySignal &) = delete;
+    ActivitySignal &operator=(const ActivitySignal &) = delete;
+
+    // False: the constructor has failed, and has set errno.
+    bool is_valid() const { return epoll_ >= 0; }
+
+    // The connection stays in the set until its file is closed.
+    void add(int file) const {
+        epoll_event readable{};
+        readable.events = EPOLLIN;
+        epoll_ctl(epoll_, EPOLL_CTL_ADD, file, &readable);
+    }
+
+    void watch(IoLoop &loop) { loop.watch(epoll_, signaled_); }
+
+    // Returns whether bytes have arrived during the last wait.
+    bool take() { return std::exchange(signaled_, false); }
+
+  private:
+    const int epoll_;
+    bool signaled_ = false;
+};
+
+}  // namespace motet

@@ -1,0 +1,113 @@
+#include "core/remote/transport/connection_watch.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace motet {
+
+void ConnectionWatch::opened(Now now, int file, bool inbound) {
+    connections_.insert_or_assign(file, Connection{inbound, now.mono, now.mono + settings_.hello_timeout, now.mono});
+    last_file_ = -1;
+    on_activity(now);
+}
+
+// A socket returns the frames of its connections in turn. So after as many frames as there are connections, each had
+// its turn.
+void ConnectionWatch::on_frame(int file) {
+    if (file != last_file_) {  // in a stream of frames, the first is enough
+        last_file_ = file;
+        if (const auto found = connections_.find(file); found != connections_.end()) {
+            found->second.has_frame = true;
+        }
+    }
+    if (++frames_ > connections_.size()) {
+        frames_ = 0;
+        on_drained();
+    }
+}
+
+// Returns the time between two checks. Few bytes can arrive in it, and the checks take at most 1 % of the time.
+Nanos ConnectionWatch::pause() const {
+    constexpr Nanos kShortest = 10 * kMillisecond;
+    constexpr Nanos kOfOne = 100 * kMicrosecond;
+    return std::max(kShortest, static_cast<Nanos>(connections_.size()) * settings_.watches * kOfOne);
+}
+
+void ConnectionWatch::on_activity(Now now) {
+    quiet_ = false;
+    next_check_ = std::min(next_check_, now.mono + pause());
+}
+
+std::optional<std::string> ConnectionWatch::find_violation(Now now, int file, Connection &connection,
+                                                           const Queries &queries) {
+    if (connection.inbound && now.mono >= connection.deadline) {
+        connection.has_hello = queries.has_hello(file);
+        connection.deadline = now.mono + settings_.hello_timeout;
+        if (!connection.has_hello) {
+            return "no HELLO has arrived within " + std::to_string(settings_.hello_timeout / kMillisecond) + " ms";
+        }
+    }
+    const uint64_t received = queries.received(file).value_or(connection.received);
+    quiet_ = quiet_ && received == connection.received;
+    connection.received = received;
+    if (std::exchange(connection.has_frame, false)) {
+        connection.whole = received;
+        connection.whole_at = now.mono;
+        connection.suspect = 0;
+        return std::nullopt;
+    }
+    // The heartbeats of ZeroMQ add a few bytes in a minute, which belong to no frame.
+    constexpr uint64_t kHeartbeats = 2;  // bytes in a second
+    const auto idle = static_cast<uint64_t>((now.mono - connection.whole_at) / kSecond);
+    const uint64_t most = connection.whole + kHeartbeats * idle;
+    if (received <= most + kMaxBeforeHello) {
+        return std::nullopt;
+    }
+    connection.has_hello = connection.has_hello || !connection.inbound || queries.has_hello(file);
+    if (connection.has_hello && received <= most + 2 * settings_.max_frame) {
+        return std::nullopt;
+    }
+    if (connection.suspect == 0) {
+        connection.suspect = round_;  // a frame may have arrived that was not read yet
+        connection.suspected_at = now.mono;
+        return std::nullopt;
+    }
+    constexpr Nanos kReadDelay = 500 * kMillisecond;
+    const bool may_be_late =
+        !connection.has_hello && received <= most + kMuchBeforeHello && now.mono - connection.suspected_at < kReadDelay;
+    quiet_ = false;  // so check() is called again soon
+    return may_be_late || connection.suspect == round_
+               ? std::nullopt
+               : std::optional<std::string>("it sends a message that does not end");
+}
+
+std::vector<ConnectionWatch::Violation> ConnectionWatch::check(Now now, const Queries &queries) {
+    constexpr Nanos kAtLeast = 1 * kSecond;
+    std::vector<Violation> violations;
+    quiet_ = true;
+    last_file_ = -1;
+    for (auto each = connections_.begin(); each != connections_.end();) {
+        if (std::optional<std::string> reason = find_violation(now, each->first, each->second, queries)) {
+            violations.push_back({each->first, std::move(*reason)});
+            each = connections_.erase(each);
+        } else {
+            ++each;
+        }
+    }
+    next_check_ = now.mono + (quiet_ ? kAtLeast : pause());
+    return violations;
+}
+
+std::optional<int> ConnectionWatch::oldest_without_hello(const Queries &queries) const {
+    std::optional<int> oldest;
+    Nanos since = INT64_MAX;
+    for (const auto &[file, connection] : connections_) {
+        if (connection.inbound && !connection.has_hello && connection.since < since && !queries.has_hello(file)) {
+            oldest = file;
+            since = connection.since;
+        }
+    }
+    return oldest;
+}
+
+}  // namespace motet

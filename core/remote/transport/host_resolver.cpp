@@ -1,0 +1,50 @@
+#include "core/remote/transport/host_resolver.h"
+
+#include <algorithm>
+
+namespace motet {
+
+void HostResolver::cancel(ConnectionId connection) {
+    const auto found = std::find_if(requests_.begin(), requests_.end(),
+                                    [connection](const Request &each) { return each.connection == connection; });
+    if (found != requests_.end()) {
+        if (found->lookup) {
+            canceled_.push_back(std::move(*found->lookup));
+        }
+        requests_.erase(found);
+    }
+}
+
+std::vector<HostResolver::Answer> HostResolver::poll() {
+    std::erase_if(canceled_, [](NameLookup &lookup) { return lookup.answer().has_value(); });
+    std::vector<Answer> answers;
+    size_t running = canceled_.size();
+    for (auto each = requests_.begin(); each != requests_.end() && running < kMaxLookups;) {
+        if (!each->lookup) {
+            each->lookup.emplace(each->name, resolver_);
+        }
+        std::optional<Result<std::vector<std::string>>> answer = each->lookup->answer();
+        if (!answer) {
+            ++running;
+            ++each;
+            continue;
+        }
+        if (const auto first = preferred_.find(each->name); answer->ok() && first != preferred_.end()) {
+            std::vector<std::string> &addresses = answer->value();
+            std::rotate(addresses.begin(), std::find(addresses.begin(), addresses.end(), first->second),
+                        addresses.end());
+        }
+        answers.push_back({each->connection, std::move(*answer)});
+        each = requests_.erase(each);
+    }
+    return answers;
+}
+
+void HostResolver::prefer(const std::string &name, const std::string &address) {
+    if (preferred_.size() >= kMaxPreferred) {
+        preferred_.clear();
+    }
+    preferred_[name] = address;
+}
+
+}  // namespace motet

@@ -1,0 +1,187 @@
+#include "core/remote/transport/io_loop.h"
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <cstring>
+#include <sys/epoll.h>
+#include <sys/eventfd.h>
+#include <utility>
+
+#include "core/base/thread.h"
+
+namespace motet {
+
+IoLoop::IoLoop(const Clock &clock, bool is_shared) : clock_(clock), is_shared_(is_shared) { owner_.lock(); }
+
+IoLoop::~IoLoop() { stop(); }
+
+Status IoLoop::open() {
+    wakeups_ = Descriptor(eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC));
+    interrupts_ = Descriptor(eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC));
+    inputs_ = Descriptor(epoll_create1(EPOLL_CLOEXEC));
+    gate_ = Descriptor(epoll_create1(EPOLL_CLOEXEC));
+    epoll_event readable{};
+    readable.events = EPOLLIN;
+    if (std::min({wakeups_.get(), interrupts_.get(), inputs_.get(), gate_.get()}) < 0 ||
+        epoll_ctl(gate_.get(), EPOLL_CTL_ADD, inputs_.get(), &readable) != 0) {
+        return Status(Code::TRANSPORT, std::string("no descriptor for wake-ups: ") + std::strerror(errno));
+    }
+    return {};
+}
+
+Status IoLoop::start(const std::string &thread_name, Turn turn) {
+    turn_ = std::move(turn);
+    Result<std::thread> thread = start_thread(thread_name, [this] { run(); });
+    if (!thread.ok()) {
+        return std::move(thread.status());
+    }
+    thread_ = std::move(thread.value());
+    return {};
+}
+
+// The thread ends as the owner, so no other thread can take its place.
+void IoLoop::stop() {
+    stopping_ = true;
+    if (thread_.joinable()) {
+        signaled_ = false;
+        wake();
+        thread_.join();
+        interrupt();
+    }
+}
+
+bool IoLoop::add(int descriptor, uint32_t events, Handler handler) {
+    epoll_event event{};
+    event.events = events;
+    event.data.fd = descriptor;
+    const int change = handlers_.contains(descriptor) ? EPOLL_CTL_MOD : EPOLL_CTL_ADD;
+    if (epoll_ctl(inputs_.get(), change, descriptor, &event) != 0) {
+        return false;
+    }
+    handlers_[descriptor] = std::move(handler);
+    return true;
+}
+
+void IoLoop::remove(int descriptor) {
+    if (handlers_.erase(descriptor) > 0) {
+        epoll_ctl(inputs_.get(), EPOLL_CTL_DEL, descriptor, nullptr);
+    }
+}
+
+// The thread.
+
+void IoLoop::run() {
+    while (!stopping_.load(std::memory_order_acquire)) {
+        wait();
+        if (delay_.load() != kNoDelay) {
+            --delay_;
+        }
+        wait_ends_ = run_turn();
+        if (delay_.load() != kNoDelay) {
+            wait_ends_ = std::min(wait_ends_, clock_.mono() + kMillisecond);
+        }
+    }
+}
+
+void IoLoop::wait() {
+    constexpr Nanos kLongest = 3600 * kSecond;
+    awaited_ = watched_;
+    polled_.clear();
+    for (const Watch &each : awaited_) {
+        polled_.push_back({each.descriptor, POLLIN, 0});
+    }
+    polled_.push_back({gate_.get(), POLLIN, 0});
+    polled_.push_back({wakeups_.get(), POLLIN, 0});
+    const Nanos left = std::clamp<Nanos>(wait_ends_ - clock_.mono(), 0, kLongest);
+    owner_.unlock();
+    ::poll(polled_.data(), polled_.size(), static_cast<int>((left + kMillisecond - 1) / kMillisecond));
+    owner_.lock();
+    for (size_t i = 0; i < awaited_.size(); ++i) {
+        *awaited_[i].ready = *awaited_[i].ready || polled_[i].revents != 0;
+    }
+    if (polled_.back().revents != 0) {
+        eventfd_t count;
+        eventfd_read(wakeups_.get(), &count);
+        signaled_.exchange(false, std::memory_order_acq_rel);
+    }
+}
+
+// Returns the deadline for the next turn. REQUIRES: the caller is the owner.
+Nanos IoLoop::run_turn() {
+    SharedIo *const outer = std::exchange(current_, is_shared_ ? this : nullptr);
+    std::array<epoll_event, 64> events;
+    const int count = epoll_wait(inputs_.get(), events.data(), static_cast<int>(events.size()), 0);
+    for (int i = 0; i < count; ++i) {
+        const int descriptor = events[static_cast<size_t>(i)].data.fd;
+        if (const auto found = handlers_.find(descriptor); found != handlers_.end()) {
+            const Handler handler = found->second;  // a copy, because it may remove itself
+            handler();
+        }
+    }
+    watched_.clear();
+    const Nanos deadline = turn_();
+    current_ = outer;
+    return std::any_of(watched_.begin(), watched_.end(), [](const Watch &each) { return *each.ready; }) ? 0 : deadline;
+}
+
+// Other threads.
+
+void IoLoop::wake() {
+    if (!signaled_.exchange(true, std::memory_order_acq_rel)) {
+        eventfd_write(wakeups_.get(), 1);  // fails only if the counter is full, and then the descriptor is readable
+    }
+}
+
+// The worker calls flush() when it has nothing more to run. Its handler may block before that. So the thread waits for
+// only a millisecond at a time, as long as workers make such requests.
+void IoLoop::wake_later() {
+    if (!LateFlush::request(*this) || delay_.exchange(kRequested) == kNoDelay) {
+        wake();
+    }
+}
+
+void IoLoop::flush() {
+    if (!try_turn()) {
+        wake();
+    }
+}
+
+bool IoLoop::read(Nanos timeout) {
+    set_gate(false);
+    std::array<pollfd, 2> files = {{{inputs_.get(), POLLIN, 0}, {interrupts_.get(), POLLIN, 0}}};
+    const timespec most = {timeout / kSecond, timeout % kSecond};
+    ppoll(files.data(), files.size(), timeout < 0 ? nullptr : &most, nullptr);
+    const bool handled = files[0].revents == 0 || try_turn();
+    if (files[1].revents != 0) {
+        eventfd_t count;
+        eventfd_read(interrupts_.get(), &count);
+    }
+    set_gate(true);
+    claimed_.store(false);
+    return handled;
+}
+
+void IoLoop::interrupt() { eventfd_write(interrupts_.get(), 1); }
+
+void IoLoop::set_gate(bool open) const {
+    epoll_event event{};
+    event.events = open ? uint32_t{EPOLLIN} : 0;
+    epoll_ctl(gate_.get(), EPOLL_CTL_MOD, inputs_.get(), &event);
+}
+
+// Runs a turn in place of the thread, and wakes the thread if it must wait for other things than before.
+bool IoLoop::try_turn() noexcept {
+    if (!owner_.try_lock()) {
+        return false;
+    }
+    const AsEngineThread engine;
+    const bool has_changed = run_turn() < wait_ends_ || watched_ != awaited_;
+    owner_.unlock();
+    if (has_changed) {
+        wake();
+    }
+    return true;
+}
+
+}  // namespace motet

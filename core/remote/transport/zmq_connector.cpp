@@ -1,0 +1,186 @@
+#include "core/remote/transport/zmq_connector.h"
+
+#include <algorithm>
+#include <utility>
+#include <zmq.hpp>
+
+#include "core/base/host.h"
+#include "core/remote/transport/ipc_place.h"
+
+namespace motet {
+
+ConnectionId ZmqConnector::connect(const Address &peer, wire::Lane lane, const std::string &identity) {
+    const ConnectionId id = ++last_connection_;
+    Connection &connection = connections_.emplace(id, Connection{lane, peer, identity}).first->second;
+    if (is_numeric_host(peer.host) || peer.protocol == kIpcProtocol) {
+        connection.hosts = {peer.host};
+        attach(id, connection);
+    } else {
+        resolver_.request(id, peer.host);
+    }
+    return id;
+}
+
+void ZmqConnector::disconnect(ConnectionId id) {
+    const auto found = connections_.find(id);
+    if (found == connections_.end()) {
+        return;
+    }
+    Connection &connection = found->second;
+    if (connection.hosts.empty()) {
+        resolver_.cancel(id);
+    } else if (connection.hosts.size() > 1 && connection.has_sent && !connection.has_received) {
+        // The sink replaces a connection that stays silent. The new one must not try the same address again.
+        resolver_.prefer(connection.peer.host, connection.hosts[1]);
+    }
+    detach(id, connection);
+    connections_.erase(found);
+}
+
+Transport::Sent ZmqConnector::send(ConnectionId id, const Ptr<SharedBytes> &frame) {
+    const auto found = connections_.find(id);
+    if (found == connections_.end()) {
+        return Transport::Sent::gone;
+    }
+    Connection &connection = found->second;
+    if (connection.link == nullptr) {
+        return Transport::Sent::full;  // its host is not resolved yet, or the connection has failed
+    }
+    connection.has_sent = true;
+    return links(connection)->send(*connection.link, frame, losses_);
+}
+
+std::optional<CurveKey> ZmqConnector::expected_key(const Connection &connection) const {
+    return curve_ != nullptr ? curve_->key_of(connection.peer, connection.identity) : std::nullopt;
+}
+
+void ZmqConnector::attach(ConnectionId id, Connection &connection) {
+    const Address &peer = connection.peer;
+    const std::string &host = connection.hosts.front();
+    const ZmqLinks::Destination destination{peer,
+                                            peer.protocol == kIpcProtocol
+                                                ? IpcPlace::endpoint(settings_.ipc_directory, host)
+                                                : tcp_endpoint(host, peer.port),
+                                            is_ipv6(host), expected_key(connection)};
+    if (curve_ != nullptr && !destination.key) {
+        return fail(id, "no line of remote.curve.authorized-keys-file has a key for " + peer.text());
+    }
+    try {
+        if (!links(connection)) {
+            links(connection)
+                .emplace(contexts_.for_lane(connection.lane), connection.lane, settings_, curve_, loop_, processes_);
+        }
+    } catch (const zmq::error_t &error) {
+        return fail(id, std::string("cannot create a socket for connections: ") + error.what());
+    }
+    const Result<ZmqLinks::Link *> link = links(connection)->attach(id, destination);
+    if (!link.ok()) {
+        return fail(id, link.status().message());
+    }
+    connection.link = link.value();
+}
+
+void ZmqConnector::detach(ConnectionId id, Connection &connection) {
+    if (ZmqLinks::Link *link = std::exchange(connection.link, nullptr)) {
+        links(connection)->detach(id, *link);
+    }
+}
+
+void ZmqConnector::fail(ConnectionId id, const std::string &reason) {
+    losses_.push_back({{id}, reason, ZmqLinks::Loss::Cause::broken});
+}
+
+void ZmqConnector::try_next_host(ConnectionId id, Connection &connection) {
+    if (connection.hosts.size() > 1) {
+        detach(id, connection);
+        std::rotate(connection.hosts.begin(), connection.hosts.begin() + 1, connection.hosts.end());
+        resolver_.prefer(connection.peer.host, connection.hosts.front());
+        connection.has_sent = connection.has_received = false;
+        attach(id, connection);
+    }
+}
+
+void ZmqConnector::check_keys() {
+    for (auto &[id, connection] : connections_) {
+        if (connection.link != nullptr && connection.link->destination.key != expected_key(connection)) {
+            detach(id, connection);  // otherwise ZeroMQ connects again with the previous key
+            fail(id, "its key was changed or removed in remote.curve.authorized-keys-file");
+        }
+    }
+}
+
+void ZmqConnector::receive(Now now, TransportSink &sink) {
+    const std::function<void(ConnectionId, Bytes)> deliver = [this, &sink](ConnectionId id, Bytes frame) {
+        if (const auto found = connections_.find(id); found != connections_.end()) {
+            found->second.has_received = true;
+        }
+        sink.received(frame, 0, id);
+    };
+    for (std::optional<ZmqLinks> &lane : lanes_) {
+        if (lane) {
+            lane->receive(now, deliver, losses_);
+        }
+    }
+    if (resolver_.is_busy()) {
+        take_answers();
+    }
+    report_losses(sink);
+}
+
+void ZmqConnector::take_answers() {
+    for (auto &[id, addresses] : resolver_.poll()) {
+        if (addresses.ok()) {
+            Connection &connection = connections_.at(id);
+            connection.hosts = std::move(addresses.value());
+            attach(id, connection);
+        } else {
+            fail(id, addresses.status().message());
+        }
+    }
+}
+
+void ZmqConnector::report_losses(TransportSink &sink) {
+    for (const auto &[users, reason, cause] : std::exchange(losses_, {})) {
+        for (const ConnectionId id : users) {
+            const auto found = connections_.find(id);
+            if (found == connections_.end()) {
+                continue;  // the sink has closed it
+            }
+            if (cause == ZmqLinks::Loss::Cause::unreachable) {
+                try_next_host(id, found->second);
+            }
+            if (!reason.empty()) {
+                if (cause == ZmqLinks::Loss::Cause::refused) {
+                    sink.link_refused(id, reason);
+                }
+                sink.link_lost(id, reason);
+            }
+        }
+    }
+}
+
+bool ZmqConnector::has_frames() {
+    return std::any_of(lanes_.begin(), lanes_.end(),
+                       [](std::optional<ZmqLinks> &lane) { return lane && lane->has_frames(); });
+}
+
+Nanos ZmqConnector::watch(Now now) {
+    constexpr Nanos kLookupPoll = 5 * kMillisecond;
+    Nanos deadline = !losses_.empty() ? 0 : resolver_.is_busy() ? now.mono + kLookupPoll : INT64_MAX;
+    for (std::optional<ZmqLinks> &lane : lanes_) {
+        if (lane) {
+            deadline = std::min(deadline, lane->watch());
+        }
+    }
+    return deadline;
+}
+
+void ZmqConnector::close() {
+    connections_.clear();
+    for (std::optional<ZmqLinks> &lane : lanes_) {
+        lane.reset();
+    }
+    curve_ = nullptr;
+}
+
+}  // namespace motet

@@ -1,0 +1,89 @@
+// ZmqCurve encrypts the sockets of a ZmqTransport, and admits only peers with an authorized key. It has the keys of
+// this node, those of the peers, and the handler that ZeroMQ asks about each connection (ZAP, RFC 27).
+//
+// The files are reloaded if one of them has changed, or on request.
+// Thread of the transport. Knows: keys, the options of ZeroMQ. Must never know: frames, connections.
+#pragma once
+
+#include <array>
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "core/base/clock.h"
+#include "core/remote/keys/authorized_keys.h"
+#include "core/remote/transport/io_loop.h"
+#include "core/remote/transport/zmq_settings.h"
+
+namespace zmq {
+class context_t;
+class socket_t;
+}  // namespace zmq
+
+namespace motet {
+
+class ZmqCurve {
+  public:
+    // Reads the files. Errors: BAD_VALUE, IO, TRANSPORT, each with the setting.
+    static Result<std::unique_ptr<ZmqCurve>> open(const CurveSettings &settings);
+    ~ZmqCurve();
+
+    // Creates the ZAP handler. It must be the first socket of the context.
+    void bind(zmq::context_t &context);
+
+    // Must be called before the socket binds or connects.
+    void secure_listener(zmq::socket_t &socket) const;
+    void secure_client(zmq::socket_t &socket) const;
+
+    // Returns the key that the node at an address must have. identity: that it has proved before; empty: none.
+    std::optional<CurveKey> key_of(const Address &peer, const std::string &identity) const;
+
+    // Replies to the ZAP requests that wait. Returns a description of each connection that it refuses.
+    std::vector<std::string> authenticate();
+
+    // Returns whether a file has changed since it was read, or the list has expired. Checks at most once a second.
+    bool needs_reload(Nanos now);
+
+    std::optional<std::string> take_expiry_warning(Nanos wall) { return authorized_.take_expiry_warning(wall); }
+
+    // Returns when to call needs_reload().
+    Nanos watch(IoLoop &loop);
+
+    // Reads the files again. A valid list of authorized keys takes effect even if this node's own key causes an error.
+    // Errors: those of open(), and INVALID_STATE if this node's own key has changed.
+    Status reload();
+
+    // Returns the rights of a key as the node at an address; nothing: it may not be that node.
+    std::optional<Rights> rights(const CurveKey &key, const Address &peer) const;
+
+    // See Transport::share_identity().
+    void share(const Address &peer, bool shared);
+
+  private:
+    // Identifies one version of a file.
+    struct Stamp {
+        uint64_t device = 0;
+        uint64_t inode = 0;
+        int64_t size = 0;
+        int64_t changed = 0;
+        bool operator==(const Stamp &) const = default;
+    };
+    using Stamps = std::array<Stamp, 3>;
+    static Stamps stamps(const CurveSettings &settings);
+
+    static Result<CurveKeyPair> read_keys(const CurveSettings &settings);
+
+    ZmqCurve(const CurveSettings &settings, Stamps read, const CurveKeyPair &keys);
+
+    const CurveSettings settings_;
+    Stamps read_;
+    Nanos next_check_ = 0;  // of the files
+    const CurveKeyPair keys_;
+    AuthorizedKeys authorized_;
+    std::set<Address> sharing_;  // the nodes that have the key of this one
+    std::unique_ptr<zmq::socket_t> handler_;
+    bool has_requests_ = true;
+};
+
+}  // namespace motet

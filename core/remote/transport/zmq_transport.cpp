@@ -1,0 +1,172 @@
+#include "core/remote/transport/zmq_transport.h"
+
+#include <algorithm>
+#include <cerrno>
+#include <sys/stat.h>
+#include <zmq.hpp>
+
+#include "core/base/host.h"
+
+namespace motet {
+
+ZmqTransport::ZmqTransport(const ZmqTransportSettings &settings, const Clock &clock)
+    : settings_(settings), clock_(clock), loop_(make_counted<IoLoop>(clock, settings.shares_thread)),
+      processes_(*loop_), unix_(*loop_, settings.max_frame), listener_(settings_, *loop_, unix_),
+      connector_(settings_, contexts_, *loop_, processes_) {}
+
+ZmqTransport::~ZmqTransport() { stop(); }
+
+Result<uint16_t> ZmqTransport::listen(const std::string &host, uint16_t port) {
+    const bool numeric = is_numeric_host(host) || host == "*";
+    const Result<std::vector<std::string>> found =
+        numeric ? Result<std::vector<std::string>>({host}) : settings_.resolver(host);
+    if (!found.ok()) {
+        return Status(found.status().code(), found.status().message());
+    }
+    const std::string &first = found.value().front();
+    // "::" means both families, and "*" all families that the machine has.
+    const Result<std::string> bound = bind(tcp_endpoint(first, port), is_ipv6(first) || first == "*");
+    if (!bound.ok()) {
+        return Status(bound.status().code(), bound.status().message());
+    }
+    hosts_ = is_wildcard_host(first) ? interface_hosts() : std::vector<std::string>{first};
+    if (first == "0.0.0.0") {
+        std::erase_if(hosts_, is_ipv6);
+    }
+    return static_cast<uint16_t>(std::stoi(bound.value().substr(bound.value().rfind(':') + 1)));
+}
+
+Result<uint16_t> ZmqTransport::listen_locally(const std::string &name) {
+    Result<IpcPlace> place = IpcPlace::take(settings_.ipc_directory, name);
+    if (!place.ok()) {
+        return std::move(place.status());
+    }
+    place_ = std::move(place.value());
+    const Result<std::string> bound = bind(IpcPlace::endpoint(settings_.ipc_directory, name), false);
+    if (!bound.ok()) {
+        return Status(bound.status().code(), bound.status().message());
+    }
+    chmod((settings_.ipc_directory + "/" + name).c_str(), 0600);
+    return uint16_t{0};
+}
+
+// Returns the endpoint with the port that was bound.
+Result<std::string> ZmqTransport::bind(const std::string &endpoint, bool both_families) {
+    if (Status opened = loop_->open(); !opened.ok()) {
+        return opened;
+    }
+    if (settings_.curve.enabled) {
+        Result<std::unique_ptr<ZmqCurve>> curve = ZmqCurve::open(settings_.curve);
+        if (!curve.ok()) {
+            return std::move(curve.status());
+        }
+        curve_ = std::move(curve.value());
+        connector_.encrypt_with(*curve_);
+    }
+    try {
+        const Result<zmq::context_t *> context = contexts_.open();
+        if (!context.ok()) {
+            return Status(context.status().code(), "cannot listen on " + endpoint + ": " + context.status().message());
+        }
+        if (curve_) {
+            curve_->bind(*context.value());
+        }
+        return listener_.bind(*context.value(), curve_.get(), endpoint, both_families);
+    } catch (const zmq::error_t &error) {
+        const Code code = error.num() == EADDRINUSE                               ? Code::ADDRESS_IN_USE
+                          : error.num() == EADDRNOTAVAIL || error.num() == ENODEV ? Code::BAD_ADDRESS
+                                                                                  : Code::TRANSPORT;
+        return Status(code, "cannot listen on " + endpoint + ": " + error.what());
+    }
+}
+
+Status ZmqTransport::start(TransportSink &sink) {
+    sink_ = &sink;
+    if (settings_.unix_uid != 0) {
+        unix_.open(settings_.unix_uid, sink);
+    }
+    return loop_->start(settings_.thread_name, [this] { return turn(); });
+}
+
+void ZmqTransport::stop() {
+    loop_->stop();
+    connector_.close();
+    listener_.close();
+    curve_.reset();
+    contexts_.close();
+    unix_.close();
+    processes_.close();
+    place_.reset();
+}
+
+// Receives, lets the sink work and send, and prepares the next wait. Returns the deadline of that wait.
+Nanos ZmqTransport::turn() {
+    const Now begin = clock_.now();
+    listener_.receive(begin, *sink_);
+    if (curve_) {
+        for (const std::string &refused : curve_->authenticate()) {
+            sink_->inbound_refused(refused);
+        }
+        if (curve_->needs_reload(begin.mono)) {
+            (void)reload_identities();  // the sink receives the result
+        }
+        if (const std::optional<std::string> warning = curve_->take_expiry_warning(begin.wall)) {
+            sink_->identities_expire(*warning);
+        }
+    }
+    connector_.receive(begin, *sink_);
+    report_ended_processes(begin);
+    const Now now = clock_.now();
+    const Nanos next_work = sink_->work(now);
+    return std::min({next_work, listener_.watch(), connector_.watch(now), processes_.deadline(),
+                     curve_ ? curve_->watch(*loop_) : INT64_MAX});
+}
+
+void ZmqTransport::report_ended_processes(Now now) {
+    const std::vector<UniqueAddress> ended = processes_.take_ended(now.mono);
+    if (!ended.empty()) {
+        unix_.drain();  // their last frames come first
+    }
+    for (const UniqueAddress &instance : ended) {
+        sink_->process_ended(instance.address, instance.uid);
+    }
+}
+
+void ZmqTransport::leave() {
+    const bool has_frames = connector_.has_frames();
+    loop_->leave();
+    if (has_frames) {
+        loop_->wake();
+    }
+}
+
+std::string ZmqTransport::expected(const Address &peer, const std::string &identity) const {
+    const std::optional<CurveKey> key = curve_ ? curve_->key_of(peer, identity) : std::nullopt;
+    return key ? key_text(*key) : std::string();
+}
+
+std::optional<Rights> ZmqTransport::rights(const std::string &identity, const Address &peer, Rights unproved) const {
+    if (!curve_) {
+        return unproved;
+    }
+    const std::optional<CurveKey> key = parse_key(identity);
+    return key ? curve_->rights(*key, peer) : std::nullopt;
+}
+
+void ZmqTransport::share_identity(const Address &peer, bool shared) {
+    if (curve_) {
+        curve_->share(peer, shared);
+    }
+}
+
+Status ZmqTransport::reload_identities() {
+    if (!curve_) {
+        return Status(Code::INVALID_STATE, "this system has no keys: remote.curve.enabled is off");
+    }
+    Status read = curve_->reload();
+    connector_.check_keys();
+    sink_->identities_read(read);
+    return read;
+}
+
+}  // namespace motet

@@ -1,0 +1,87 @@
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+#include <sstream>
+
+#include <gtest/gtest.h>
+
+#include "core/base/config/value.h"
+
+namespace motet {
+namespace {
+
+const char *const kPath = "docs/configuration.md";  // tests run in the root of the repository
+
+const char *const kIntroduction = R"(# Configuration
+
+Generated from core/base/config/settings.def by scripts/generate; do not edit.
+
+This page lists all settings of a system. A setting is a key and a value as text. The program reads them from these sources, and
+later ones override earlier ones:
+
+| source | settings |
+|---|---|
+| `motet_config_new()` | the defaults below |
+| `motet_config_load_file()` | a TOML file. Tables form keys with dots, and arrays form lists: `[cluster]` with `seed-nodes = ["motet.tcp://shop@10.0.0.1:7355"]` sets `cluster.seed-nodes` |
+| `motet_config_load_environment()` | variables `MOTET_*`. Write a dot as two underscores and a dash as one: `MOTET_CLUSTER__SEED_NODES` sets `cluster.seed-nodes`. Names that you choose become lower case |
+| `motet_config_set()` | one key |
+
+- Durations and sizes have a unit: `500ms`, `1.5s`, `64KiB`, `10MB`. Lists are separated by commas.
+- `<name>` in a key stands for a name that you choose. Put it in double quotes if it has other characters than letters, digits, `-`
+  and `_`.
+- An unknown key and an invalid value are errors. So is a variable `MOTET_*` that is not a setting, except `MOTET_TEST_*`.
+
+| key | default | accepted | meaning |
+|---|---|---|---|
+)";
+
+std::string escaped(std::string_view text) {
+    std::string result;
+    for (char c : text) {
+        result += c == '|' ? std::string("\\|") : std::string(1, c);
+    }
+    return result;
+}
+
+std::string document() {
+    std::string text = kIntroduction;
+    for (const Setting &setting : kSettings) {
+        std::string standard = setting.standard.empty() ? "(empty)" : "`" + std::string(setting.standard) + "`";
+        text += "| `" + std::string(setting.key) + "` | " + standard + " | " + escaped(describe_accepted(setting)) +
+                " | " + escaped(setting.meaning) + " |\n";
+    }
+    return text;
+}
+
+// With MOTET_TEST_WRITE set, this writes the page first. scripts/generate uses that.
+TEST(Documentation, ListsTheTableOfSettings) {
+    if (std::getenv("MOTET_TEST_WRITE") != nullptr) {
+        std::ofstream(kPath) << document();
+    }
+    std::ostringstream committed;
+    committed << std::ifstream(kPath).rdbuf();
+    EXPECT_EQ(committed.str(), document()) << "docs/configuration.md is out of date, run scripts/generate";
+}
+
+// Returns the text of all source files of the library.
+std::string engine_sources() {
+    std::ostringstream text;
+    for (const char *folder : {"core", "capi/src", "capi/plugins"}) {
+        for (const auto &entry : std::filesystem::recursive_directory_iterator(folder)) {
+            if (entry.path().extension() == ".cpp" || entry.path().extension() == ".h") {
+                text << std::ifstream(entry.path()).rdbuf();
+            }
+        }
+    }
+    return text.str();
+}
+
+TEST(Settings, EachIsReadByTheEngine) {
+    const std::string sources = engine_sources();
+    for (const Setting &setting : kSettings) {
+        EXPECT_NE(sources.find('"' + std::string(setting.key) + '"'), std::string::npos) << setting.key;
+    }
+}
+
+}  // namespace
+}  // namespace motet

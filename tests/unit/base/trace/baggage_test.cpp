@@ -1,0 +1,94 @@
+// The grammar of baggage, and the table of a node.
+#include "core/base/trace/baggage.h"
+
+#include <gtest/gtest.h>
+
+#include "core/base/trace/recorder.h"
+#include "core/base/trace/wire_context.h"
+
+namespace motet {
+namespace {
+
+TEST(Baggage, HeaderReplacesMembersAndLosesItsBlanks) {
+    EXPECT_EQ(merge_baggage("a=1,b=2", " a = x=y ;p ;\tq = 3, c=").value(), "b=2,a=x=y;p;q=3,c=");
+    EXPECT_EQ(merge_baggage("a=1", " ").value(), "a=1");
+    EXPECT_EQ(baggage_value("ab=1,a=x%20%c3%A4%2;p=4", "a"), "x \xc3\xa4%2");
+    EXPECT_EQ(baggage_value("ab=1", "a"), "");
+}
+
+TEST(Baggage, MalformedHeadersAreRejected) {
+    for (const char *header :
+         {"a", "=1", "a=1,", "a=1,,b=2", "a b=1", "a=1 2", "a=\"1\"", "a=1;", "a=\xc3\xa4", "a;b=1"}) {
+        EXPECT_EQ(merge_baggage("", header).status().code(), Code::MALFORMED) << header;
+    }
+}
+
+TEST(Baggage, HasTheLimitsOfW3c) {
+    std::string header = "k0=";
+    for (size_t i = 1; i < kMaxBaggageMembers; ++i) {
+        header += ",k" + std::to_string(i) + "=";
+    }
+    header.resize(kMaxBaggageSize, 'x');
+    EXPECT_EQ(merge_baggage("", header).value(), header);
+    EXPECT_EQ(merge_baggage(header, "k0=1").status().code(), Code::TOO_LARGE);
+    EXPECT_EQ(merge_baggage(header, "k63=,k64=").status().code(), Code::TOO_LARGE);
+}
+
+TEST(BaggageTable, KeepsEachBaggageOfATraceApart) {
+    BaggageTable table(BaggageTable::kDefaultSize);
+    const TraceContext plain{1, 2, 3, TraceContext::kSampled};
+    std::vector<TraceContext> contexts;
+    for (size_t i = 0; i < TraceContext::kMaxBaggageNumber; ++i) {
+        contexts.push_back(table.add(plain, "n=" + std::to_string(i)).value());
+    }
+    for (size_t i = 0; i < contexts.size(); ++i) {
+        EXPECT_EQ(table.get(contexts[i]), "n=" + std::to_string(i));
+        EXPECT_EQ(contexts[i].to_traceparent(), plain.to_traceparent());
+    }
+    EXPECT_EQ(table.receive(plain, "n=7"), contexts[7]);
+    EXPECT_EQ(table.add(plain, "n=99").status().code(), Code::QUEUE_FULL);
+    EXPECT_EQ(table.receive(plain, "n=99"), plain);
+    EXPECT_EQ(table.lost(), 1u);
+}
+
+TEST(BaggageTable, ForgetsTheTracesThatAreNotUsed) {
+    BaggageTable table(10'000);
+    const TraceContext used = table.add({1, 1, 1, 0}, "a=1").value();
+    const TraceContext unused = table.add({1, 2, 1, 0}, "a=2").value();
+    for (uint64_t trace = 3; trace < 100; ++trace) {
+        ASSERT_TRUE(table.add({1, trace, 1, 0}, "a=3").ok());
+        ASSERT_EQ(table.get(used), "a=1");
+    }
+    EXPECT_EQ(table.get(unused), "");
+    EXPECT_EQ(table.lost(), 1u);
+}
+
+TEST(BaggageTable, NumberOfAnotherNodeIsIgnored) {
+    const TraceContext context{1, 2, 3, 0xff};
+    uint8_t bytes[TraceContext::kSize];
+    context.to_bytes(bytes);
+    EXPECT_EQ(TraceContext::from_local_bytes(bytes, sizeof bytes), context);
+    EXPECT_EQ(TraceContext::from_bytes(bytes, sizeof bytes).baggage(), 0);
+}
+
+TEST(BaggageTable, BaggageSurvivesALongChainOfHandlers) {
+    SpanRecorder recorder(true, 1, 10, 1);
+    const TraceContext first = recorder.baggage().add(recorder.root(), "a=1").value();
+    TraceContext context = first;
+    for (uint64_t i = 0; i <= SpanRecorder::kMaxDepth; ++i) {
+        context = recorder.start_handler("tick", context, {})->context;
+    }
+    EXPECT_NE(context.trace_low, first.trace_low);
+    EXPECT_EQ(recorder.baggage().get(context), "a=1");
+}
+
+TEST(WireContext, HasNoNumberOfBaggage) {
+    TraceContext context{1, 2, 3, TraceContext::kSampled};
+    context.set_baggage(5);
+    uint8_t bytes[TraceContext::kSize];
+    write_wire_context(context, bytes);
+    EXPECT_EQ(bytes[TraceContext::kSize - 1], 1);
+}
+
+}  // namespace
+}  // namespace motet

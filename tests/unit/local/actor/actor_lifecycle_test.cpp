@@ -1,0 +1,172 @@
+#include "core/local/actor/actor_lifecycle.h"
+
+#include <gtest/gtest.h>
+
+namespace motet {
+namespace lifecycle_test {
+
+using State = ActorLifecycle::State;
+using Signal = ActorLifecycle::Signal;
+using Effects = LifecycleEffects;
+
+constexpr Effects kFailure{.suspend_children = true, .notify_supervisor = true};
+constexpr Effects kRestart{.queue_signal = true, .drop_failed_message = true, .refuse_children = true};
+constexpr Effects kRecreate{
+    .drop_instance = true, .unstash_all = true, .accept_children = true, .create_instance = true};
+constexpr Effects kStop{.refuse_children = true, .stop_children = true};
+
+// Handles the queued signal, which must be the expected one.
+Effects handle(ActorLifecycle &actor, Signal expected, bool ok = true) {
+    EXPECT_EQ(actor.signal(), expected);
+    actor.signal_taken();
+    return actor.signal_handled(expected, ok);
+}
+
+ActorLifecycle created() {
+    ActorLifecycle actor(false);
+    EXPECT_EQ(actor.start(), Effects{.create_instance = true});
+    EXPECT_EQ(actor.created(), Effects{.queue_signal = true});
+    return actor;
+}
+
+ActorLifecycle running() {
+    ActorLifecycle actor = created();
+    EXPECT_EQ(handle(actor, Signal::pre_start), Effects());
+    EXPECT_TRUE(actor.is_running());
+    return actor;
+}
+
+// Restarts the actor until it needs its next instance.
+void restart(ActorLifecycle &actor) {
+    EXPECT_EQ(actor.restart(), kRestart);
+    EXPECT_EQ(handle(actor, Signal::pre_restart), Effects{.stop_children = true});
+    EXPECT_EQ(actor.children_stopped(), kRecreate);
+}
+
+TEST(ActorLifecycle, PostStopComesAfterTheChildren) {
+    ActorLifecycle actor = running();
+    EXPECT_EQ(actor.stop(), kStop);
+    EXPECT_FALSE(actor.is_active());
+    EXPECT_EQ(actor.signal(), Signal::none);
+    EXPECT_EQ(actor.children_stopped(), Effects{.queue_signal = true});
+    EXPECT_EQ(actor.children_stopped(), Effects());
+    EXPECT_EQ(handle(actor, Signal::post_stop), Effects());
+    EXPECT_EQ(actor.state(), State::stopped);
+}
+
+TEST(ActorLifecycle, StoppingActorIgnoresOtherInputs) {
+    ActorLifecycle actor = running();
+    (void)actor.stop();
+    EXPECT_EQ(actor.start(), Effects());
+    EXPECT_EQ(actor.stop(), Effects());
+    EXPECT_EQ(actor.restart(), Effects());
+    EXPECT_EQ(actor.resume(), Effects());
+    EXPECT_EQ(actor.fail(FailedAt::work), Effects{.log_late_failure = true});
+    EXPECT_EQ(actor.state(), State::stopping);
+}
+
+TEST(ActorLifecycle, StopBeforePreStartSkipsPostStop) {
+    ActorLifecycle actor = created();
+    EXPECT_EQ(actor.stop(),
+              (Effects{.drop_instance = true, .drop_signal = true, .refuse_children = true, .stop_children = true}));
+    EXPECT_EQ(actor.children_stopped(), Effects());
+    EXPECT_EQ(actor.state(), State::stopped);
+}
+
+TEST(ActorLifecycle, PolledActorGetsPostStopWithoutAStart) {
+    ActorLifecycle actor(true);
+    EXPECT_EQ(actor.stop(), kStop);
+    (void)actor.children_stopped();
+    EXPECT_EQ(actor.signal(), Signal::post_stop);
+}
+
+TEST(ActorLifecycle, ResumeKeepsTheInstance) {
+    ActorLifecycle actor = running();
+    EXPECT_EQ(actor.fail(FailedAt::work), kFailure);
+    EXPECT_FALSE(actor.is_active());
+    EXPECT_EQ(actor.fail(FailedAt::kill), Effects{.log_late_failure = true});
+    EXPECT_EQ(actor.resume(), (Effects{.drop_failed_message = true, .resume_children = true}));
+    EXPECT_TRUE(actor.is_running());
+}
+
+TEST(ActorLifecycle, EachSuspensionNeedsAResume) {
+    ActorLifecycle actor = running();
+    (void)actor.fail(FailedAt::work);
+    EXPECT_EQ(actor.suspend(), Effects{.suspend_children = true});
+    (void)actor.suspend();
+    for (int left = 2; left > 0; --left) {
+        EXPECT_EQ(actor.resume(), Effects{.resume_children = true});
+        EXPECT_FALSE(actor.is_active());
+    }
+    (void)actor.resume();
+    EXPECT_TRUE(actor.is_running());
+}
+
+TEST(ActorLifecycle, RestartEndsAllSuspensions) {
+    ActorLifecycle actor = running();
+    (void)actor.suspend();
+    restart(actor);
+    (void)actor.created();
+    EXPECT_EQ(handle(actor, Signal::post_restart), Effects());
+    EXPECT_TRUE(actor.is_running());
+}
+
+TEST(ActorLifecycle, RestartWaitsForPreRestart) {
+    ActorLifecycle actor = running();
+    (void)actor.restart();
+    EXPECT_EQ(actor.children_stopped(), Effects());
+    EXPECT_EQ(actor.restart(), Effects());
+    EXPECT_EQ(actor.signal(), Signal::pre_restart);
+}
+
+TEST(ActorLifecycle, NewInstanceIsNotRestarted) {
+    ActorLifecycle actor = created();
+    EXPECT_EQ(actor.restart(), Effects());
+    EXPECT_EQ(actor.signal(), Signal::pre_start);
+}
+
+TEST(ActorLifecycle, RestartAfterAFailedStartSendsPreStart) {
+    ActorLifecycle actor = created();
+    EXPECT_EQ(handle(actor, Signal::pre_start, false), kFailure);
+    EXPECT_EQ(actor.failed_at(), FailedAt::start);
+    restart(actor);
+    (void)actor.created();
+    EXPECT_EQ(actor.signal(), Signal::pre_start);
+}
+
+TEST(ActorLifecycle, ResumeAfterFailedRestartRestartsAgain) {
+    ActorLifecycle actor = running();
+    restart(actor);
+    EXPECT_EQ(actor.creation_failed(), kFailure);
+    EXPECT_EQ(actor.failed_at(), FailedAt::restart);
+    EXPECT_EQ(actor.resume(), kRestart);
+}
+
+TEST(ActorLifecycle, StopAfterFailedCreationSkipsPostStop) {
+    ActorLifecycle actor = running();
+    restart(actor);
+    (void)actor.creation_failed();
+    EXPECT_TRUE(actor.stop().drop_instance);
+    (void)actor.children_stopped();
+    EXPECT_EQ(actor.state(), State::stopped);
+}
+
+TEST(ActorLifecycle, StopReplacesPreRestart) {
+    ActorLifecycle actor = running();
+    (void)actor.restart();
+    EXPECT_EQ(actor.stop(), (Effects{.drop_signal = true, .refuse_children = true, .stop_children = true}));
+    (void)actor.children_stopped();
+    EXPECT_EQ(actor.signal(), Signal::post_stop);
+}
+
+TEST(ActorLifecycle, FailureWhileFinishingStops) {
+    ActorLifecycle actor = running();
+    actor.finish();
+    EXPECT_TRUE(actor.is_active());
+    EXPECT_FALSE(actor.is_running());
+    EXPECT_EQ(actor.fail(FailedAt::work),
+              (Effects{.log_late_failure = true, .refuse_children = true, .stop_children = true}));
+}
+
+}  // namespace lifecycle_test
+}  // namespace motet

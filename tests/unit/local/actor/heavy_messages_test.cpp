@@ -1,0 +1,148 @@
+// Each mailbox and the process limit messages of 1 KiB and more by their bytes.
+#include <future>
+
+#include "core/base/block_pool.h"
+#include "core/local/actor/mailbox_load.h"
+#include "core/local/actor/polled/polled_dispatcher.h"
+#include "core/local/actor/stash.h"
+#include "tests/unit/local/actor/fixture.h"
+
+namespace motet {
+namespace {
+
+constexpr size_t kKiB = 1024;
+
+class HeavyMessages : public ActorTest {
+  protected:
+    void SetUp() override {
+        ASSERT_TRUE(config.set("log.level", "off").ok());
+        ASSERT_TRUE(config.set("actor.mailbox-size", "64KiB").ok());
+        ASSERT_TRUE(config.set("actor.mailbox.other.size", "32KiB").ok());
+    }
+
+    // Returns how many messages of this size an actor accepts until it refuses one.
+    int fill(const Ptr<Cell> &actor, size_t size) {
+        int taken = 0;
+        Code code = Code::OK;
+        while ((code = tell(actor, std::string(size, 'x'))) == Code::OK && taken < 1000) {
+            ++taken;
+        }
+        EXPECT_EQ(code, Code::MAILBOX_FULL);
+        return taken;
+    }
+
+    // Spawns an actor that handles one message until a test lets it continue.
+    Ptr<Cell> spawn_busy(Ptr<Props> description) {
+        const Ptr<Cell> actor = ActorTest::spawn(std::move(description));
+        tell(actor, "first");
+        begun.get_future().wait();
+        return actor;
+    }
+
+    Ptr<Props> busy() {
+        return props([this](Context &, const Envelope &envelope) {
+            if (envelope.type() == word && text(envelope.payload()) == "first") {
+                begun.set_value();
+                released.wait();
+            }
+            journal.add("done");
+            return Code::OK;
+        });
+    }
+
+    std::promise<void> begun;
+    std::promise<void> release;
+    std::shared_future<void> released = release.get_future().share();
+    Journal journal;
+    HandClock clock;
+};
+
+TEST_F(HeavyMessages, MessageThatLeavesTheStashIsNotCounted) {
+    start();
+    const Ptr<Cell> actor = spawn([this](Context &context, const Envelope &envelope) {
+        if (envelope.type() == word) {
+            EXPECT_EQ(context.stash(), Code::OK);
+            journal.add(std::to_string(context.self().inbox().heavy_bytes()));
+            context.self().stash().pop()->destroy();
+            journal.add(std::to_string(context.self().inbox().heavy_bytes()));
+        }
+        return Code::OK;
+    });
+    ASSERT_EQ(tell(actor, std::string(kHeavy, 'x')), Code::OK);
+    EXPECT_EQ(journal.wait_for(2), (std::vector<std::string>{std::to_string(kHeavy), "0"}));
+}
+
+TEST_F(HeavyMessages, FillAMailboxByTheirBytes) {
+    start();
+    const Ptr<Cell> actor = spawn_busy(busy());
+    EXPECT_EQ(fill(actor, 16 * kKiB), 4);
+    EXPECT_EQ(tell(actor, "small"), Code::OK);
+    EXPECT_EQ(system->dead_letters().counts()[Code::MAILBOX_FULL], 1u);
+    release.set_value();
+    journal.wait_for(7);  // including pre-start
+    EXPECT_TRUE(soon([&] { return tell(actor, std::string(16 * kKiB, 'x')) == Code::OK; }));
+}
+
+TEST_F(HeavyMessages, FillAMailboxWithItsOwnByteLimit) {
+    start();
+    const Ptr<Props> description = busy();
+    description->mailbox = "other";
+    const Ptr<Cell> actor = spawn_busy(description);
+    EXPECT_EQ(fill(actor, 16 * kKiB), 2);
+    release.set_value();
+}
+
+TEST_F(HeavyMessages, AreBoundedInTheWholeProcess) {
+    const size_t before = large_blocks_in_use() / kKiB;
+    ASSERT_TRUE(config.set("actor.total-mailbox-size", std::to_string(before + 70) + "KiB").ok());
+    start();
+    const Ptr<Cell> first = spawn_busy(busy());
+    EXPECT_EQ(fill(first, 32 * kKiB), 2);
+    const Ptr<Cell> second = spawn([this](Context &, const Envelope &) {
+        released.wait();
+        return Code::OK;
+    });
+    EXPECT_EQ(fill(second, 32 * kKiB), 1);
+    release.set_value();
+    EXPECT_TRUE(soon([&] { return tell(second, std::string(32 * kKiB, 'x')) == Code::OK; }));
+}
+
+TEST_F(HeavyMessages, CountInTheStashToo) {
+    start();
+    const Ptr<Cell> actor = spawn([this](Context &context, const Envelope &envelope) {
+        if (envelope.type() == word) {
+            journal.add(code_name(context.stash()));
+        }
+        return Code::OK;
+    });
+    for (size_t i = 1; i <= 4; ++i) {
+        EXPECT_EQ(tell(actor, std::string(16 * kKiB, 'x')), Code::OK);
+        EXPECT_EQ(journal.wait_for(i).back(), "OK");
+    }
+    EXPECT_EQ(tell(actor, std::string(16 * kKiB, 'x')), Code::MAILBOX_FULL);
+    EXPECT_EQ(tell(actor, "small"), Code::OK);
+}
+
+// Messages that another language has received but not yet handled.
+TEST_F(HeavyMessages, CountUntilTheyAreHandledElsewhere) {
+    start({.clock = &clock});  // A slow actor would get fewer messages at once.
+    auto dispatcher = make_counted<PolledDispatcher>(*system);
+    ASSERT_TRUE(system->dispatchers().polled().add(*dispatcher).ok());
+    auto description = make_counted<Props>();
+    description->polled = dispatcher;
+    description->polled_number = 1;
+    const Ptr<Cell> actor = ActorTest::spawn(description);
+    Batch batch;
+    ASSERT_EQ(dispatcher->poll(batch, 10, 10 * kSecond), 1);  // pre-start
+    ASSERT_EQ(batch.complete(), 1);
+    EXPECT_EQ(fill(actor, 16 * kKiB), 4);
+    ASSERT_EQ(dispatcher->poll(batch, 10, 10 * kSecond), 4);
+    EXPECT_EQ(MailboxLoad(*actor).waiting(), 3);
+    EXPECT_EQ(fill(actor, 16 * kKiB), 1) << "the first is being handled";
+    EXPECT_EQ(batch.complete(), 1);
+    EXPECT_EQ(fill(actor, 16 * kKiB), 3);
+    dispatcher->close();
+}
+
+}  // namespace
+}  // namespace motet

@@ -1,0 +1,142 @@
+#include "core/local/message/fields.h"
+
+#include <gtest/gtest.h>
+
+#include <msgpack.hpp>
+
+#include "core/base/random.h"
+
+namespace motet {
+namespace {
+
+Bytes bytes(const msgpack::sbuffer &buffer) {
+    return {reinterpret_cast<const uint8_t *>(buffer.data()), buffer.size()};
+}
+
+// {a: {b: 1, "deep": [2, {"b": 3}]}, [1]: 4, b: "text", c: bin, d: -5, e: ref, f: 1.5}
+msgpack::sbuffer sample() {
+    msgpack::sbuffer buffer;
+    msgpack::packer<msgpack::sbuffer> packer(buffer);
+    packer.pack_map(7);
+    packer.pack("a");
+    packer.pack_map(2);
+    packer.pack("b");
+    packer.pack(1);
+    packer.pack("deep");
+    packer.pack_array(2);
+    packer.pack(2);
+    packer.pack(std::map<std::string, int>{{"b", 3}});
+    packer.pack(std::vector<std::string>{"b"});
+    packer.pack(4);
+    packer.pack("b");
+    packer.pack("text");
+    packer.pack("c");
+    packer.pack(std::vector<unsigned char>{7, 8});
+    packer.pack("d");
+    packer.pack(-5);
+    packer.pack("e");
+    packer.pack_ext(2, kRefExtension);
+    packer.pack_ext_body("/x", 2);
+    packer.pack("f");
+    packer.pack(1.5);
+    return buffer;
+}
+
+TEST(FieldsTest, FindsTopLevelFields) {
+    const msgpack::sbuffer map = sample();
+    const auto found = find_fields(bytes(map), {"f", "e", "d", "c", "b", "a", "nothing"});
+    ASSERT_TRUE(found);
+    const auto &[f, e, d, c, b, a, nothing] = *found;
+    EXPECT_EQ(f.kind, Field::Kind::other);
+    EXPECT_EQ(e.kind, Field::Kind::ref);
+    EXPECT_EQ(e.bytes, "/x");
+    EXPECT_EQ(d.kind, Field::Kind::integer);
+    EXPECT_TRUE(d.negative);
+    EXPECT_EQ(static_cast<int64_t>(d.integer), -5);
+    EXPECT_EQ(c.kind, Field::Kind::binary);
+    EXPECT_EQ(c.bytes, "\x07\x08");
+    EXPECT_EQ(b.kind, Field::Kind::text);
+    EXPECT_EQ(b.bytes, "text");
+    EXPECT_EQ(a.kind, Field::Kind::other);
+    EXPECT_EQ(nothing.kind, Field::Kind::absent);
+}
+
+TEST(FieldsTest, RefusesAllButMaps) {
+    const uint8_t number[] = {7};
+    const uint8_t array[] = {0x91, 0x81, 0xa1, 'a', 1};
+    const uint8_t cut_off[] = {0x82, 0xa1, 'a', 1, 0xa1};
+    EXPECT_FALSE(find_fields({}, {"a"}));
+    EXPECT_FALSE(find_fields(number, {"a"}));
+    EXPECT_FALSE(find_fields(array, {"a"}));
+    EXPECT_FALSE(find_fields(cut_off, {"b"}));
+    EXPECT_TRUE(find_fields(cut_off, {"a"})) << "what comes later is not read";
+}
+
+TEST(FieldsTest, AllRefsAreSeenHoweverDeep) {
+    const auto refs_in = [](Bytes value) {
+        std::vector<std::string> refs;
+        EXPECT_TRUE(all_refs(value, [&](std::string_view path) {
+            refs.emplace_back(path);
+            return true;
+        }));
+        return refs;
+    };
+    EXPECT_EQ(refs_in(bytes(sample())), std::vector<std::string>{"/x"});
+    EXPECT_FALSE(all_refs(bytes(sample()), [](std::string_view path) { return path != "/x"; }));
+
+    // These bytes follow a value of each format whose content looks like a ref.
+    const std::string fake("\xd4\x01/", 3);
+    msgpack::sbuffer buffer;
+    msgpack::packer<msgpack::sbuffer> packer(buffer);
+    packer.pack_array(100'000);
+    for (const size_t size : {3, 40, 300, 70'000}) {
+        const std::string content = fake + std::string(size - fake.size(), '/');
+        packer.pack(content);
+        packer.pack_bin(static_cast<uint32_t>(size));
+        packer.pack_bin_body(content.data(), static_cast<uint32_t>(size));
+        packer.pack_ext(size, 2);
+        packer.pack_ext_body(content.data(), static_cast<uint32_t>(size));
+    }
+    for (const int64_t number :
+         std::vector<int64_t>{1, -1, 200, -100, 60'000, -30'000, 4'000'000'000, -2'000'000'000}) {
+        packer.pack(number);
+    }
+    packer.pack(INT64_MIN).pack(UINT64_MAX).pack(1.5).pack(1.5F).pack(true).pack_nil();
+    packer.pack_map(20).pack(1).pack_map(70'000).pack_array(20);
+    std::vector<std::string> expected;
+    for (const size_t size : {1, 2, 4, 8, 16, 5, 300, 2'000}) {
+        expected.emplace_back(size, '/');
+        packer.pack_ext(size, kRefExtension);
+        packer.pack_ext_body(expected.back().data(), static_cast<uint32_t>(size));
+    }
+    EXPECT_EQ(refs_in(bytes(buffer)), expected);
+    for (size_t size = 0; size < 2'000; ++size) {
+        (void)refs_in(bytes(buffer).first(size));  // must not read beyond the end
+    }
+}
+
+TEST(FieldsTest, DeepNestingIsRefused) {
+    std::vector<uint8_t> deep{0x81, 0xa1, 'a'};
+    deep.resize(deep.size() + 100'000, 0x91);
+    EXPECT_FALSE(find_fields(deep, {"b"}));
+}
+
+TEST(FieldsTest, SurvivesDamagedAndRandomInput) {
+    Random random(1);
+    const msgpack::sbuffer map = sample();
+    for (int round = 0; round < 20'000; ++round) {
+        std::vector<uint8_t> damaged(bytes(map).begin(), bytes(map).end());
+        for (uint64_t i = random.below(4) + 1; i > 0; --i) {
+            damaged[random.below(damaged.size())] = static_cast<uint8_t>(random.next());
+        }
+        damaged.resize(random.below(damaged.size()) + 1);
+        if (const auto found = find_fields(damaged, {"b", "c"})) {
+            for (const Field &field : *found) {
+                EXPECT_LE(field.bytes.size(), damaged.size());
+            }
+        }
+    }
+}
+
+}  // namespace
+}  // namespace motet

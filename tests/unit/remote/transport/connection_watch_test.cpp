@@ -1,0 +1,136 @@
+#include "core/remote/transport/connection_watch.h"
+
+#include <gtest/gtest.h>
+
+#include <map>
+#include <set>
+
+namespace motet {
+namespace {
+
+constexpr size_t kFrame = 100'000;
+constexpr Nanos kTimeout = 5 * kSecond;
+
+// Connections by file descriptor, with the number of bytes received.
+class ConnectionWatchTest : public testing::Test {
+  protected:
+    // Advances the time to the next check and runs it, after all frames were read. Returns the closed connections.
+    std::set<int> check() {
+        now_.mono = std::max(now_.mono + 1, watch_.deadline());
+        watch_.on_drained();
+        std::set<int> closed;
+        for (const ConnectionWatch::Violation &violation : watch_.check(now_, queries_)) {
+            closed.insert(violation.file);
+        }
+        return closed;
+    }
+
+    Now now_{1, 1};
+    std::map<int, uint64_t> received_;
+    std::set<int> has_hello_;
+    ConnectionWatch watch_{{kTimeout, kFrame}};
+    const ConnectionWatch::Queries queries_{
+        [this](int file) { return std::optional<uint64_t>(received_[file]); },
+        [this](int file) { return has_hello_.contains(file); },
+    };
+};
+
+TEST_F(ConnectionWatchTest, ClosesAConnectionWithoutAHelloInTime) {
+    for (const int file : {1, 2}) {
+        watch_.opened(now_, file, true);
+    }
+    watch_.opened(now_, 3, false);  // opened by this node
+    has_hello_ = {2};
+    const Nanos opened = now_.mono;
+    std::set<int> closed;
+    while (closed.empty()) {
+        ASSERT_LE(now_.mono, opened + 2 * kTimeout);
+        closed = check();
+    }
+    EXPECT_EQ(closed, std::set<int>{1});
+    EXPECT_GE(now_.mono, opened + kTimeout);
+    has_hello_.clear();  // the peer now uses another connection
+    while ((closed = check()).empty()) {
+        ASSERT_LE(now_.mono, opened + 4 * kTimeout);
+    }
+    EXPECT_EQ(closed, std::set<int>{2});
+}
+
+TEST_F(ConnectionWatchTest, ClosesAConnectionWithAMessageWithoutEnd) {
+    for (const int file : {1, 2, 3}) {
+        watch_.opened(now_, file, file != 3);
+    }
+    has_hello_ = {2};
+    received_ = {{1, 2 * ConnectionWatch::kMuchBeforeHello}, {2, 2 * kFrame}, {3, 2 * kFrame}};
+    EXPECT_TRUE(check().empty()) << "a frame may have come just now";
+    EXPECT_EQ(check(), std::set<int>{1});
+    received_[2] = received_[3] = 3 * kFrame;
+    EXPECT_TRUE(check().empty());
+    EXPECT_EQ(check(), (std::set<int>{2, 3}));
+    EXPECT_EQ(watch_.deadline(), INT64_MAX) << "nothing is left to look at";
+}
+
+TEST_F(ConnectionWatchTest, GivesFramesBeforeAHelloTimeToArrive) {
+    watch_.opened(now_, 1, true);
+    received_[1] = ConnectionWatch::kMaxBeforeHello + 1;
+    EXPECT_TRUE(check().empty());
+    const Nanos suspected = now_.mono;
+    EXPECT_TRUE(check().empty());
+    watch_.on_frame(1);
+    EXPECT_TRUE(check().empty()) << "they were whole";
+    received_[1] += ConnectionWatch::kMaxBeforeHello + 1;
+    std::set<int> closed;
+    while (closed.empty()) {
+        ASSERT_LE(now_.mono, suspected + kTimeout);
+        closed = check();
+    }
+    EXPECT_GE(now_.mono, suspected + kSecond / 2);
+}
+
+TEST_F(ConnectionWatchTest, KeepsAConnectionWithWholeFrames) {
+    watch_.opened(now_, 1, true);
+    has_hello_ = {1};
+    for (int i = 0; i < 100; ++i) {
+        received_[1] += 10 * kFrame;
+        watch_.on_frame(1);
+        EXPECT_TRUE(check().empty());
+        EXPECT_TRUE(check().empty());
+    }
+}
+
+TEST_F(ConnectionWatchTest, KeepsAnIdleConnectionWithHeartbeats) {
+    watch_.opened(now_, 1, true);
+    has_hello_ = {1};
+    for (int minute = 0; minute < 100'000; ++minute) {
+        now_.mono += 60 * kSecond;
+        received_[1] += 20;
+        ASSERT_TRUE(check().empty());
+    }
+}
+
+TEST_F(ConnectionWatchTest, ChecksOftenWhileBytesArrive) {
+    watch_.opened(now_, 1, true);
+    check();
+    EXPECT_TRUE(watch_.is_quiet());
+    const Nanos seldom = watch_.deadline() - now_.mono;
+    watch_.on_activity(now_);
+    EXPECT_FALSE(watch_.is_quiet());
+    EXPECT_LT(watch_.deadline() - now_.mono, seldom / 10);
+    received_[1] = 100;
+    check();
+    EXPECT_FALSE(watch_.is_quiet());
+    check();
+    EXPECT_TRUE(watch_.is_quiet());
+}
+
+TEST_F(ConnectionWatchTest, FindsTheOldestConnectionWithoutHello) {
+    EXPECT_FALSE(watch_.oldest_without_hello(queries_).has_value());
+    for (const int file : {4, 3, 2, 1}) {
+        watch_.opened({now_.mono - file, 1}, file, file != 4);
+    }
+    has_hello_ = {3};
+    EXPECT_EQ(watch_.oldest_without_hello(queries_), 2);
+}
+
+}  // namespace
+}  // namespace motet
