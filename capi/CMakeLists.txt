@@ -20,7 +20,7 @@ add_library(motet SHARED $<TARGET_OBJECTS:motet_capi> ${export_map})
 set_target_properties(motet PROPERTIES VERSION ${PROJECT_VERSION} SOVERSION 0 LINK_DEPENDS ${export_map})
 target_include_directories(motet PUBLIC $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/include> $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>)
 target_compile_features(motet INTERFACE $<INSTALL_INTERFACE:cxx_std_20>)  # for the C++ layer; programs in C do not mind
-target_link_libraries(motet PRIVATE motet_core motet_warnings ${plugin_libraries} ${CMAKE_DL_LIBS})
+target_link_libraries(motet PRIVATE motet_core motet_warnings ${plugin_libraries})
 target_link_options(motet PRIVATE -Wl,--version-script=${export_map} -Wl,-z,defs)
 if(MOTET_SANITIZE)
     set_target_properties(motet PROPERTIES LINK_OPTIONS "-Wl,--version-script=${export_map}")

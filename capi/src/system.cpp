@@ -138,8 +138,8 @@ motet_error_t *motet_system_start(const motet_config_t *config, motet_system_t *
             return std::move(node.status());
         }
         std::unique_ptr<motet_system_t, EndSystem> system(publish(std::move(node.value())));
-        if (Status loaded = load_plugins(system.get(), config); !loaded.ok()) {
-            return loaded;
+        if (Status started = start_plugins(system.get()); !started.ok()) {
+            return started;
         }
         *out = system.release();
         return {};

@@ -1,15 +1,16 @@
 #include "capi/plugins/etcd/plugin.h"
 
 #include <curl/curl.h>
+#include <motet/lease.h>
 #include <unistd.h>
 
 #include <condition_variable>
-#include <cstdio>
 #include <deque>
 #include <mutex>
 #include <thread>
 
 #include "capi/plugins/etcd/keeper.h"
+#include "core/base/text.h"
 
 namespace motet::etcd {
 namespace {
@@ -122,34 +123,21 @@ void end(void *argument) {
     }
 }
 
-std::vector<std::string> list_of(const std::string &text) {
-    std::vector<std::string> items;
-    for (size_t at = 0; at < text.size();) {
-        const size_t comma = std::min(text.find(',', at), text.size());
-        const size_t first = text.find_first_not_of(' ', at);
-        items.push_back(first < comma ? text.substr(first, text.find_last_not_of(' ', comma - 1) + 1 - first) : "");
-        at = comma + 1;
-    }
-    return items;
-}
-
 // Reads the settings. Returns the problem with an invalid one.
-std::string read_settings(motet_config_t *config, KeeperSettings &settings) {
+std::string read_settings(const Config &config, KeeperSettings &settings) {
     using std::chrono::duration_cast;
-    const auto text = [&](const char *key) {
-        const char *value = motet_config_get(config, key);
-        return std::string(value == nullptr ? "" : value);
-    };
-    const auto time = [&](const char *key) { return std::chrono::nanoseconds(motet_config_duration(config, key)); };
-    settings.client.endpoints = list_of(text("cluster.etcd.endpoints"));
-    settings.client.timeout = duration_cast<std::chrono::milliseconds>(time("cluster.etcd.request-timeout"));
-    settings.client.ca_file = text("cluster.etcd.ca-file");
-    settings.client.certificate_file = text("cluster.etcd.certificate-file");
-    settings.client.key_file = text("cluster.etcd.key-file");
-    settings.client.user = text("cluster.etcd.user");
-    settings.client.password_file = text("cluster.etcd.password-file");
-    settings.prefix = text("cluster.etcd.prefix");
-    settings.time_to_live = duration_cast<std::chrono::seconds>(time("cluster.etcd.time-to-live"));
+    using std::chrono::nanoseconds;
+    settings.client.endpoints = config.list("cluster.etcd.endpoints");
+    settings.client.timeout =
+        duration_cast<std::chrono::milliseconds>(nanoseconds(config.duration("cluster.etcd.request-timeout")));
+    settings.client.ca_file = config.text("cluster.etcd.ca-file");
+    settings.client.certificate_file = config.text("cluster.etcd.certificate-file");
+    settings.client.key_file = config.text("cluster.etcd.key-file");
+    settings.client.user = config.text("cluster.etcd.user");
+    settings.client.password_file = config.text("cluster.etcd.password-file");
+    settings.prefix = config.text("cluster.etcd.prefix");
+    settings.time_to_live =
+        duration_cast<std::chrono::seconds>(nanoseconds(config.duration("cluster.etcd.time-to-live")));
     if (settings.client.endpoints.empty()) {
         return "cluster.etcd.endpoints is empty: it lists where etcd is, such as http://10.0.0.9:2379";
     }
@@ -166,47 +154,39 @@ std::string read_settings(motet_config_t *config, KeeperSettings &settings) {
     if (settings.client.user.empty() != settings.client.password_file.empty()) {
         return "cluster.etcd.user and cluster.etcd.password-file go together: set both or none";
     }
-    for (const char *key : {"cluster.etcd.ca-file", "cluster.etcd.certificate-file", "cluster.etcd.key-file",
-                            "cluster.etcd.password-file"}) {
-        if (const std::string file = text(key); !file.empty() && access(file.c_str(), R_OK) != 0) {
-            return std::string(key) + ": the file " + file + " cannot be read";
+    for (const auto &[key, file] : {std::pair{"ca-file", settings.client.ca_file},
+                                    {"certificate-file", settings.client.certificate_file},
+                                    {"key-file", settings.client.key_file},
+                                    {"password-file", settings.client.password_file}}) {
+        if (!file.empty() && access(file.c_str(), R_OK) != 0) {
+            return std::string("cluster.etcd.") + key + ": the file " + file + " cannot be read";
         }
     }
-    if (time("cluster.etcd.time-to-live") <= time("cluster.downing.lease-release-after")) {
-        return "cluster.etcd.time-to-live (" + text("cluster.etcd.time-to-live") +
+    if (config.duration("cluster.etcd.time-to-live") <= config.duration("cluster.downing.lease-release-after")) {
+        return "cluster.etcd.time-to-live (" + config.get("cluster.etcd.time-to-live").value() +
                ") must be longer than cluster.downing.lease-release-after (" +
-               text("cluster.downing.lease-release-after") + "): else the lease of a node that ends may be granted " +
+               config.get("cluster.downing.lease-release-after").value() +
+               "): else the lease of a node that ends may be granted " +
                "to the other side while this side still counts on it";
     }
     return "";
 }
 
-int32_t keep_leases(motet_system_t *system, motet_config_t *config, std::string &problem) {
-    KeeperSettings settings;
-    problem = read_settings(config, settings);
-    if (!problem.empty()) {
-        return MOTET_E_BAD_VALUE;
-    }
-    motet_error_t *error = motet_lease_set(system, begin, new Service(settings), end);
-    const int32_t code = motet_error_code(error);
-    problem = motet_error_message(error);
-    motet_error_free(error);
-    return code;
-}
-
 }  // namespace
-}  // namespace motet::etcd
 
-int32_t motet_etcd_keep_leases(motet_system_t *system, motet_config_t *config, char *problem, size_t capacity) {
+Status keep_leases(motet_system_t *system, const Config &config) {
     static const CURLcode ready = curl_global_init(CURL_GLOBAL_DEFAULT);
-    std::string sentence = "libcurl cannot be used";
-    int32_t code = MOTET_E_INTERNAL;
-    try {
-        code = ready == CURLE_OK ? motet::etcd::keep_leases(system, config, sentence) : MOTET_E_NO_MEMORY;
-    } catch (const std::exception &exception) {
-        sentence = exception.what();
-        code = MOTET_E_NO_MEMORY;  // no memory or thread
+    if (ready != CURLE_OK) {
+        return {Code::NO_MEMORY, "libcurl cannot be used"};
     }
-    std::snprintf(problem, capacity, "%s", sentence.c_str());
-    return code;
+    KeeperSettings settings;
+    if (const std::string problem = read_settings(config, settings); !problem.empty()) {
+        return {Code::BAD_VALUE, without_secrets(problem)};
+    }
+    const std::unique_ptr<motet_error_t, decltype(&motet_error_free)> error(
+        motet_lease_set(system, begin, new Service(settings), end), motet_error_free);
+    return error ? Status(static_cast<Code>(motet_error_code(error.get())), motet_error_message(error.get()))
+                 : Status();
 }
+
+}  // namespace motet::etcd

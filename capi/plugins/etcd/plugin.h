@@ -1,18 +1,15 @@
-// The functions that the engine calls in this library if cluster.downing.lease is "etcd".
+// Keeps the leases of a cluster in etcd, on a thread of its own.
+// Knows: the settings cluster.etcd.*, the requests of motet/lease.h. Must never know: the purpose of a lease.
 #pragma once
 
-#include <motet/config.h>
-#include <motet/lease.h>
+#include <motet/system.h>
 
-#ifdef __cplusplus
-extern "C" {
-#endif
+#include "core/base/config/config.h"
+#include "core/base/status.h"
 
-/* Has the cluster of a system keep its leases in etcd, as the settings cluster.etcd.* say. Returns MOTET_OK, or a code
- * and writes a sentence for it. */
-__attribute__((visibility("default"))) int32_t motet_etcd_keep_leases(motet_system_t *system, motet_config_t *config,
-                                                                      char *problem, size_t capacity);
+namespace motet::etcd {
 
-#ifdef __cplusplus
-}
-#endif
+// Errors: BAD_VALUE (a setting), NO_MEMORY, and those of motet_lease_set().
+Status keep_leases(motet_system_t *system, const Config &config);
+
+}  // namespace motet::etcd

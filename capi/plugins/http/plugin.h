@@ -1,21 +1,14 @@
-// The functions that the engine calls in this library if http.enabled is on.
+// Serves the health, metrics and members of a node over HTTP, until the node ends.
+// Knows: the settings http.*, the listening socket. Must never know: the content of the answers.
 #pragma once
 
-#include <motet/config.h>
 #include <motet/system.h>
 
-#ifdef __cplusplus
-extern "C" {
-#endif
+#include "core/node/node.h"
 
-/* Begins to answer for a system over HTTP, as the settings http.* say. Returns MOTET_OK, and writes where it listens;
- * or a code, and writes a sentence for it. The server is for motet_http_end(). */
-__attribute__((visibility("default"))) int32_t motet_http_begin(motet_system_t *system, motet_config_t *config,
-                                                                void **server, char *text, size_t capacity);
+namespace motet::http {
 
-/* Ends it, after the answers that are under way. */
-__attribute__((visibility("default"))) void motet_http_end(void *server);
+// system: the handle of the node. Errors: BAD_ADDRESS, ADDRESS_IN_USE, IO, NO_THREAD.
+Status serve(motet_system_t *system, Node &node);
 
-#ifdef __cplusplus
-}
-#endif
+}  // namespace motet::http

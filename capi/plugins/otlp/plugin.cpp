@@ -3,15 +3,14 @@
 #include <curl/curl.h>
 #include <unistd.h>
 
-#include <cstdio>
 #include <exception>
 
 #include "capi/plugins/otlp/sender.h"
+#include "core/base/text.h"
+#include "core/base/trace/exporter.h"
 
 namespace motet::otlp {
 namespace {
-
-std::string text_of(motet_config_t *config, const char *key) { return motet_config_get(config, key); }
 
 // Converts "name=value,..." to HTTP headers. Returns the problem with invalid text.
 std::string read_headers(const std::string &text, std::vector<std::string> &headers) {
@@ -28,58 +27,57 @@ std::string read_headers(const std::string &text, std::vector<std::string> &head
     return "";
 }
 
-Outcome open(motet_config_t *config, void **sender) {
-    SenderSettings settings;
-    settings.endpoint = text_of(config, "trace.otlp.endpoint");
-    settings.ca_file = text_of(config, "trace.otlp.ca-file");
+Status read_settings(const Config &config, SenderSettings &settings) {
+    settings.endpoint = config.text("trace.otlp.endpoint");
+    settings.ca_file = config.text("trace.otlp.ca-file");
     settings.timeout = std::chrono::duration_cast<std::chrono::milliseconds>(
-        std::chrono::nanoseconds(motet_config_duration(config, "trace.otlp.timeout")));
+        std::chrono::nanoseconds(config.duration("trace.otlp.timeout")));
     if (settings.endpoint.rfind("http://", 0) != 0 && settings.endpoint.rfind("https://", 0) != 0) {
         const bool secret = settings.endpoint.find('@') != std::string::npos;  // it can contain a password
-        return {MOTET_E_BAD_VALUE, "trace.otlp.endpoint: " + (secret ? "the value" : "\"" + settings.endpoint + "\"") +
-                                       " does not begin with http:// or https://, as "
-                                       "http://127.0.0.1:4318/v1/traces does"};
+        return {Code::BAD_VALUE, "trace.otlp.endpoint: " + (secret ? "the value" : "\"" + settings.endpoint + "\"") +
+                                     " does not begin with http:// or https://, as "
+                                     "http://127.0.0.1:4318/v1/traces does"};
     }
-    if (std::string wrong = read_headers(text_of(config, "trace.otlp.headers"), settings.headers); !wrong.empty()) {
-        return {MOTET_E_BAD_VALUE, std::move(wrong)};
+    if (std::string wrong = read_headers(config.text("trace.otlp.headers"), settings.headers); !wrong.empty()) {
+        return {Code::BAD_VALUE, std::move(wrong)};
     }
     if (!settings.ca_file.empty() && access(settings.ca_file.c_str(), R_OK) != 0) {
-        return {MOTET_E_BAD_VALUE, "trace.otlp.ca-file: the file " + settings.ca_file + " cannot be read"};
+        return {Code::BAD_VALUE, "trace.otlp.ca-file: the file " + settings.ca_file + " cannot be read"};
     }
-    *sender = new Sender(std::move(settings));
     return {};
 }
 
-// Returns the result of body, and copies its message.
-template <typename Body> int32_t told(char *problem, size_t capacity, Body &&body) {
-    Outcome outcome{MOTET_E_NO_MEMORY, ""};
-    try {
-        outcome = body();
-    } catch (const std::exception &exception) {
-        outcome.message = exception.what();
+class Collector final : public SpanSink {
+  public:
+    explicit Collector(SenderSettings settings) : sender_(std::move(settings)) {}
+
+    Status send(const std::string &request, size_t &lost) override {
+        try {
+            const Outcome outcome = sender_.send(request.data(), request.size(), lost);
+            return outcome.ok() ? Status() : Status(static_cast<Code>(outcome.code), without_secrets(outcome.message));
+        } catch (const std::exception &exception) {
+            return {Code::NO_MEMORY, exception.what()};
+        }
     }
-    std::snprintf(problem, capacity, "%s", outcome.message.c_str());
-    return outcome.code;
-}
+
+    void hurry(Nanos within) override { sender_.hurry(std::chrono::nanoseconds(within)); }
+
+  private:
+    Sender sender_;
+};
 
 }  // namespace
-}  // namespace motet::otlp
 
-int32_t motet_otlp_open(motet_config_t *config, void **sender, char *problem, size_t capacity) {
+Status export_spans(Node &node) {
     static const CURLcode ready = curl_global_init(CURL_GLOBAL_DEFAULT);
-    return motet::otlp::told(problem, capacity, [&]() -> motet::otlp::Outcome {
-        return ready == CURLE_OK ? motet::otlp::open(config, sender)
-                                 : motet::otlp::Outcome{MOTET_E_NO_MEMORY, "libcurl cannot be used"};
-    });
+    if (ready != CURLE_OK) {
+        return {Code::NO_MEMORY, "libcurl cannot be used"};
+    }
+    SenderSettings settings;
+    if (const Status read = read_settings(node.system().config(), settings); !read.ok()) {
+        return {read.code(), without_secrets(read.message())};
+    }
+    return node.export_spans(std::make_unique<Collector>(std::move(settings)));
 }
 
-int32_t motet_otlp_send(void *sender, const char *request, size_t size, size_t *lost, char *problem, size_t capacity) {
-    return motet::otlp::told(problem, capacity,
-                             [&] { return static_cast<motet::otlp::Sender *>(sender)->send(request, size, *lost); });
-}
-
-void motet_otlp_hurry(void *sender, int64_t within) {
-    static_cast<motet::otlp::Sender *>(sender)->hurry(std::chrono::nanoseconds(within));
-}
-
-void motet_otlp_close(void *sender) { delete static_cast<motet::otlp::Sender *>(sender); }
+}  // namespace motet::otlp

@@ -1,28 +1,12 @@
-// The functions that the engine calls in this library if trace.export is "otlp".
+// Sends the spans of a node to a collector.
+// Knows: the settings trace.otlp.*. Must never know: the content of spans.
 #pragma once
 
-#include <motet/config.h>
+#include "core/node/node.h"
 
-#define MOTET_OTLP_API __attribute__((visibility("default")))
+namespace motet::otlp {
 
-#ifdef __cplusplus
-extern "C" {
-#endif
+// Errors: BAD_VALUE (a setting), NO_MEMORY, NO_THREAD.
+Status export_spans(Node &node);
 
-/* Reads the settings trace.otlp.*. Returns MOTET_OK and the sender, for the functions below and, last, for
- * motet_otlp_close(); or a code, and writes a sentence for it. */
-MOTET_OTLP_API int32_t motet_otlp_open(motet_config_t *config, void **sender, char *problem, size_t capacity);
-
-/* Sends an ExportTraceServiceRequest in JSON to the collector, and waits until it has taken it, trying again for as
- * long as trace.otlp.timeout. Returns MOTET_OK; or a code, and writes a sentence for it: then it is lost. */
-MOTET_OTLP_API int32_t motet_otlp_send(void *sender, const char *request, size_t size, size_t *lost, char *problem,
-                                       size_t capacity);
-
-/* Has what is under way, and all that follows it, take no longer than so many nanoseconds in all. From any thread. */
-MOTET_OTLP_API void motet_otlp_hurry(void *sender, int64_t within);
-
-MOTET_OTLP_API void motet_otlp_close(void *sender);
-
-#ifdef __cplusplus
-}
-#endif
+}  // namespace motet::otlp
