@@ -1,7 +1,4 @@
-// motet-keygen: creates the keys of nodes, and the list of authorized keys.
-//
-//   motet-keygen FILE                                                                 a pair of keys
-//   motet-keygen --authorized-keys LIST NAME=ADDRESS... [--client NAME[=ADDRESS]...]  keys, and their lines in the list
+// `motet keygen`: creates the keys of nodes, and the list of authorized keys.
 #include <motet/keys.hpp>
 
 #include <algorithm>
@@ -16,25 +13,10 @@
 #include <unistd.h>
 #include <vector>
 
+#include "commands.h"
+
+namespace motet::cli {
 namespace {
-
-constexpr const char *kUsage =
-    "usage: motet-keygen FILE\n"
-    "       motet-keygen --authorized-keys LIST NAME=ADDRESS... [--client NAME[=ADDRESS]...]\n"
-    "\n"
-    "Creates keys for remote.curve. Only the owner can read the file of a secret key. Existing keys are\n"
-    "never overwritten.\n"
-    "\n"
-    "FILE                    writes the secret key to FILE and the public key to FILE.pub, and prints the public key\n"
-    "--authorized-keys LIST  adds the nodes to this list of public keys, or replaces their lines, and prints these\n"
-    "NAME=ADDRESS            a node: its key is in NAME.key, and is made if NAME.key.pub does not exist. ADDRESS is\n"
-    "                        host:port, host, or several of them with commas\n"
-    "--client NAME           the same for a program that uses the cluster, but is not a member of it. Without an\n"
-    "                        address, its key is valid for every address that no other line has\n";
-
-struct UsageError : std::runtime_error {
-    using std::runtime_error::runtime_error;
-};
 
 // A node or client, with the addresses for its key.
 struct Owner {
@@ -50,15 +32,6 @@ std::vector<std::string> split(const std::string &text, char separator) {
         parts.push_back(part);
     }
     return parts;
-}
-
-std::string read_file(const std::string &path) {
-    std::ifstream in(path);
-    std::ostringstream text;
-    if (!in || (in.peek() != EOF && !(text << in.rdbuf()))) {
-        throw std::runtime_error("cannot read \"" + path + "\": " + std::strerror(errno));
-    }
-    return text.str();
 }
 
 std::string read_public_key(const std::string &secret_file) {
@@ -92,17 +65,16 @@ Owner parse_owner(const std::string &argument, bool client) {
     return owner;
 }
 
-std::vector<Owner> parse_owners(const std::vector<std::string> &arguments) {
+std::vector<Owner> parse_owners(const KeygenOptions &options) {
     std::vector<Owner> owners;
-    for (size_t i = 2; i < arguments.size(); ++i) {
-        const bool client = arguments[i] == "--client";
-        if (client && ++i == arguments.size()) {
-            throw UsageError("--client needs a name");
-        }
-        owners.push_back(parse_owner(arguments[i], client));
+    for (const std::string &node : options.names) {
+        owners.push_back(parse_owner(node, false));
+    }
+    for (const std::string &client : options.clients) {
+        owners.push_back(parse_owner(client, true));
     }
     if (owners.empty()) {
-        throw UsageError("--authorized-keys needs a list, and at least one node or client");
+        throw UsageError("--authorized-keys needs at least one node or client");
     }
     return owners;
 }
@@ -111,7 +83,7 @@ std::vector<Owner> parse_owners(const std::vector<std::string> &arguments) {
 std::string make_line(const Owner &owner) {
     const std::string file = owner.name + ".key";
     if (access((file + ".pub").c_str(), F_OK) != 0) {
-        motet::create_keys(file);
+        create_keys(file);
     }
     return read_public_key(file) + (owner.client ? " client" : "") + (owner.addresses.empty() ? " *" : owner.addresses);
 }
@@ -144,9 +116,9 @@ void replace_list(const std::string &path, const std::vector<std::string> &list)
     }
 }
 
-void make_list(const std::vector<std::string> &arguments) {
-    const std::vector<Owner> owners = parse_owners(arguments);
-    const std::string &path = arguments[1];
+void make_list(const KeygenOptions &options) {
+    const std::vector<Owner> owners = parse_owners(options);
+    const std::string &path = options.authorized_keys;
     std::vector<std::string> list;
     if (access(path.c_str(), F_OK) == 0) {
         list = split(read_file(path), '\n');
@@ -161,33 +133,18 @@ void make_list(const std::vector<std::string> &arguments) {
     std::cout << lines;
 }
 
-void run(const std::vector<std::string> &arguments) {
-    if (arguments.size() == 1 && arguments[0] == "--help") {
-        std::cout << kUsage;
-    } else if (!arguments.empty() && arguments[0] == "--authorized-keys") {
-        make_list(arguments);
-    } else if (arguments.size() == 1 && !arguments[0].empty() && arguments[0][0] != '-') {
-        motet::create_keys(arguments[0]);
-        std::cout << read_public_key(arguments[0]) << '\n';
-    } else {
-        throw UsageError("a file is missing, or an argument is not known");
-    }
-    if (!std::cout.flush()) {
-        throw std::runtime_error("cannot write to standard output; the keys are made");
-    }
-}
-
 }  // namespace
 
-int main(int argc, char **argv) {
-    try {
-        run({argv + 1, argv + argc});
-        return 0;
-    } catch (const UsageError &error) {
-        std::cerr << "motet-keygen: " << error.what() << "\n\n" << kUsage;
-        return 2;
-    } catch (const std::exception &error) {
-        std::cerr << "motet-keygen: " << error.what() << '\n';
-        return 1;
+ExitCode make_keys(const KeygenOptions &options) {
+    if (!options.authorized_keys.empty()) {
+        make_list(options);
+    } else if (options.names.size() == 1) {
+        create_keys(options.names[0]);
+        std::cout << read_public_key(options.names[0]) << '\n';
+    } else {
+        throw UsageError("expected one file for the secret key, or --authorized-keys");
     }
+    return kDone;
 }
+
+}  // namespace motet::cli

@@ -36,11 +36,12 @@ endforeach()
 
 set(headers ${CMAKE_BINARY_DIR}/headers)
 file(MAKE_DIRECTORY ${headers})
-foreach(header zmq.hpp msgpack.hpp msgpack toml++ spdlog nlohmann)
+foreach(header zmq.hpp msgpack.hpp msgpack toml++ spdlog nlohmann CLI)
     find_path(found_${header} ${header} PATHS /usr/include /usr/local/include NO_DEFAULT_PATH REQUIRED)
     file(CREATE_LINK ${found_${header}}/${header} ${headers}/${header} SYMBOLIC)
 endforeach()
 set(CPPZMQ_INCLUDE_DIR ${headers})
+set(CLI11_INCLUDE_DIR ${headers})
 set(MSGPACK_INCLUDE_DIR ${headers})
 set(TOMLPLUSPLUS_INCLUDE_DIR ${headers})
 
@@ -156,7 +157,7 @@ set_target_properties(libcurl_static PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH
 # What libmotet contains: for people with all licenses, and for programs as an SBOM in the format CycloneDX 1.6. Every package has
 # the licenses. The version of a library comes from the address of its source, or from the package with its headers.
 set(licenses ${CMAKE_BINARY_DIR}/LICENSES-OF-LIBRARIES)
-file(WRITE ${licenses} "libmotet contains these libraries.\n")
+file(WRITE ${licenses} "libmotet and the command motet contain these libraries.\n")
 set_property(GLOBAL PROPERTY motet_contents "")
 function(list_content name version license details)  # and files with the license
     file(APPEND ${licenses} "\n\n==== ${name} ${version}: ${license} ====\n")
@@ -197,6 +198,7 @@ function(list_headers package license)
     list_content(${package} ${version} ${license} "\"purl\": \"pkg:deb/${distribution}/${package}@${encoded}\"" /usr/share/doc/${package}/copyright)
 endfunction()
 list_headers(cppzmq-dev MIT)
+list_headers(libcli11-dev BSD-3-Clause)
 list_headers(libmsgpack-cxx-dev BSL-1.0)
 list_headers(libspdlog-dev MIT)
 list_headers(libtomlplusplus-dev MIT)

@@ -9,7 +9,7 @@ set(CPACK_COMPONENTS_GROUPING IGNORE)
 set(CPACK_STRIP_FILES ON)
 set(CPACK_COMPONENT_LIBRARY_DESCRIPTION "The library, for programs that need it.")
 set(CPACK_COMPONENT_DEVELOPMENT_DESCRIPTION "Headers for C and C++, an archive for static programs, and files for pkg-config and CMake.")
-set(CPACK_COMPONENT_COMMAND_DESCRIPTION "The commands motet, motet-keygen and motet-wire.")
+set(CPACK_COMPONENT_COMMAND_DESCRIPTION "The command motet.")
 
 set(CPACK_DEB_COMPONENT_INSTALL ON)
 string(REPLACE x86_64 amd64 CPACK_DEBIAN_PACKAGE_ARCHITECTURE ${CMAKE_SYSTEM_PROCESSOR})

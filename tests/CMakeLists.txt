@@ -127,7 +127,7 @@ add_subdirectory(http)
 add_subdirectory(otlp)
 
 # What nodes send each other, in words.
-add_test(NAME wire COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/wire/wire_test.py $<TARGET_FILE:motet-wire>)
+add_test(NAME wire COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/wire/wire_test.py $<TARGET_FILE:motet-command>)
 add_test(NAME wire/membership COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/wire/membership_test.py)
 
 # Nodes whose network fails.

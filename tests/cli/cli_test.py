@@ -20,24 +20,28 @@ class Usage(Scratch):
     def test_says_how_it_is_used(self):
         done = self.run_motet("--help")
         self.assertEqual(done.returncode, 0)
-        self.assertIn("usage: motet COMMAND", done.stdout)
-        self.assertEqual(self.run_motet("node", "--help").stdout, done.stdout)
+        self.assertIn("usage: motet [OPTIONS] [COMMAND]", done.stdout)
+        self.assertIn("usage: motet node", self.run_motet("node", "--help").stdout)
         self.assertRegex(self.run_motet("--version").stdout, r"\A\d+\.\d+\.\d+\n\Z")
         for wrong, named in (
             ([], "a command is missing"),
             (["dance"], "dance"),
             (["status"], "--socket PATH"),
             (["status", "--socket"], "--socket"),
-            (["status", "--socket", "s", "x"], '"x"'),
-            (["join", "--socket", "s"], "an address is missing"),
+            (["status", "--socket", "s", "surplus"], "surplus"),
+            (["join", "--socket", "s"], "ADDRESS is required"),
             (["status", "--timeout", "soon"], "soon"),
+            (["status", "--timeout", "0"], "3600"),
+            (["status", "--socket", ""], "--socket: the value is empty"),
+            (["status", "--node", "h:1", "--key", "k"], "--node requires --node-key"),
+            (["status", "--socket", "s", "--key", "k"], "--key requires --node"),
             (["status", "--config", "f"], "--config"),
             (["node", "--set", "nonsense"], "KEY=VALUE"),
             (["status", "--events"], "--events"),
         ):
             done = self.run_motet(*wrong)
             self.assertEqual((done.returncode, done.stdout), (2, ""), wrong)
-            self.assertIn(named, done.stderr)
+            self.assertIn(named, done.stderr.splitlines()[0])
             self.assertIn("usage:", done.stderr)
 
     def test_without_a_node_it_says_so(self):
@@ -240,7 +244,7 @@ class Nodes(Scratch):
 
     def test_the_document_names_every_command_and_code(self):
         text = DOCUMENT.read_text()
-        usage = self.run_motet("--help").stdout
+        usage = "".join(self.run_motet(*command, "--help").stdout for command in ([], ["node"], ["status"]))
         for word in ("status", "members", "leader", "unreachable", "metrics", "join", "leave", "down", "dead", "is-singleton",
                      "prepare-for-full-shutdown", "--json", "--socket", "--config", "--set", "--events", "--timeout"):
             self.assertIn(f"`{word}", text)

@@ -104,9 +104,9 @@ class World(unittest.TestCase):
             time.sleep(0.01)
 
     def make_keys(self, *owners, peers="peers"):
-        """Runs motet-keygen with the list of these owners. Returns the settings of each owner, by name."""
+        """Runs motet keygen with the list of these owners. Returns the settings of each owner, by name."""
         subprocess.run(
-            [f"{sys.build}/cli/motet-keygen", "--authorized-keys", peers, *owners], cwd=self.folder, check=True, capture_output=True
+            [f"{sys.build}/cli/motet", "keygen", "--authorized-keys", peers, *owners], cwd=self.folder, check=True, capture_output=True
         )
         names = [owner.partition("=")[0] for owner in owners if owner != "--client"]
         return {name: {"remote.curve.key-file": f"{self.folder}/{name}.key", "remote.curve.authorized-keys-file": f"{self.folder}/{peers}"}

@@ -1,6 +1,6 @@
-"""The program motet-keygen, and the steps for operators in docs/security.md.
+"""The command motet keygen, and the steps for operators in docs/security.md.
 
-  security_test.py MOTET_KEYGEN START MOTET
+  security_test.py START MOTET
 """
 import base64
 import os
@@ -39,7 +39,7 @@ class Scratch(nodes.Scratch):
 
 class Keygen(Scratch):
     def test_makes_a_pair_that_only_its_owner_reads(self):
-        done = self.run_in(sys.keygen, "node", umask=0)
+        done = self.run_in(sys.motet, "keygen", "node", umask=0)
         self.assertEqual((done.returncode, done.stderr), (0, ""))
         self.assertRegex(done.stdout, r"\A[0-9a-f]{64}\n\Z")
         self.assertEqual((self.folder / "node.pub").read_text(), done.stdout)
@@ -47,23 +47,23 @@ class Keygen(Scratch):
         self.assertEqual((self.mode("node"), self.mode("node.pub")), (0o600, 0o644))
 
     def test_never_overwrites(self):
-        first = self.run_in(sys.keygen, "node").stdout
-        again = self.run_in(sys.keygen, "node")
+        first = self.run_in(sys.motet, "keygen", "node").stdout
+        again = self.run_in(sys.motet, "keygen", "node")
         self.assertEqual((again.returncode, again.stdout), (1, ""))
         self.assertIn('"node.pub" exists already', again.stderr)
         self.assertEqual((self.folder / "node.pub").read_text(), first)
 
     def test_says_how_it_is_used(self):
-        self.assertEqual(self.run_in(sys.keygen, "--help").returncode, 0)
+        self.assertEqual(self.run_in(sys.motet, "keygen", "--help").returncode, 0)
         for wrong in ([], [""], ["-x"], ["a", "b"], ["--authorized-keys"], ["--authorized-keys", "p"],
                       ["--authorized-keys", "p", "a"], ["--authorized-keys", "p", "a="],
                       ["--authorized-keys", "p", "a=h", "b=motet.tcp://S@h:1"], ["--authorized-keys", "p", "a=h:0"],
                       ["--authorized-keys", "p", "a=h:65536"],
                       ["--authorized-keys", "p", "a=h", "--client"], ["--authorized-keys", "p", "=h"],
                       ["--authorized-keys", "p", "a=:1"]):
-            done = self.run_in(sys.keygen, *wrong)
+            done = self.run_in(sys.motet, "keygen", *wrong)
             self.assertEqual((done.returncode, done.stdout), (2, ""), wrong)
-            self.assertIn("usage: motet-keygen FILE", done.stderr)
+            self.assertIn("usage: motet keygen", done.stderr)
         self.assertEqual(list(self.folder.iterdir()), [])
 
     def read_key(self, name):
@@ -71,7 +71,7 @@ class Keygen(Scratch):
 
     def test_makes_the_list_and_all_keys_in_it(self):
         done = self.run_in(
-            sys.keygen, "--authorized-keys", "peers", "a=10.0.0.1:2552", "b=[::1]:7,b.example", "--client", "web", umask=0
+            sys.motet, "keygen", "--authorized-keys", "peers", "a=10.0.0.1:2552", "b=[::1]:7,b.example", "--client", "web", umask=0
         )
         self.assertEqual((done.returncode, done.stderr), (0, ""))
         a, b, web = (self.read_key(name) for name in ("a", "b", "web"))
@@ -82,12 +82,12 @@ class Keygen(Scratch):
         self.assertEqual(len(list(self.folder.iterdir())), 7)
 
     def test_changes_only_the_lines_that_it_is_told(self):
-        self.run_in(sys.keygen, "--authorized-keys", "peers", "a=10.0.0.1", "b=10.0.0.2")
+        self.run_in(sys.motet, "keygen", "--authorized-keys", "peers", "a=10.0.0.1", "b=10.0.0.2")
         a, b = self.read_key("a"), self.read_key("b")
         (self.folder / "peers").write_text("# ours\n" + (self.folder / "peers").read_text().rstrip())
         before = (self.folder / "peers").open()
         self.addCleanup(before.close)
-        done = self.run_in(sys.keygen, "--authorized-keys", "peers", "a=10.0.0.9", "c=10.0.0.3")
+        done = self.run_in(sys.motet, "keygen", "--authorized-keys", "peers", "a=10.0.0.9", "c=10.0.0.3")
         c = self.read_key("c")
         self.assertEqual(done.stdout, f"{a} 10.0.0.9\n{c} 10.0.0.3\n")
         self.assertEqual((self.folder / "peers").read_text(), f"# ours\n{a} 10.0.0.9\n{b} 10.0.0.2\n{c} 10.0.0.3\n")
@@ -100,7 +100,7 @@ class Document(Scratch):
         (self.folder / "bin").mkdir()
         (self.folder / "bin/scp").write_text(SCP)
         (self.folder / "bin/scp").chmod(0o755)
-        self.path = f"{self.folder}/bin:{pathlib.Path(sys.keygen).parent}:{os.environ['PATH']}"
+        self.path = f"{self.folder}/bin:{pathlib.Path(sys.motet).parent}:{os.environ['PATH']}"
 
     def run_commands(self, commands):
         done = self.run_in("sh", "-euc", commands, env={**os.environ, "PATH": self.path})
@@ -140,7 +140,7 @@ class Document(Scratch):
         self.assertIn("motet.ipc://motet@node-1", addresses)
 
     def test_a_key_that_others_can_read_is_refused_with_the_cure(self):
-        self.run_in(sys.keygen, "node")
+        self.run_in(sys.motet, "keygen", "node")
         (self.folder / "peers").write_text("")
         (self.folder / "node").chmod(0o644)
         (self.folder / "motet.toml").write_text(
@@ -158,8 +158,8 @@ class Operators(Scratch):
 
     def setUp(self):
         super().setUp()
-        self.run_in(sys.keygen, "--authorized-keys", "peers", "node=*")
-        self.run_in(sys.keygen, "--authorized-keys", "operators", "alice=*", "bob=10.0.0.1", "--client", "viewer")
+        self.run_in(sys.motet, "keygen", "--authorized-keys", "peers", "node=*")
+        self.run_in(sys.motet, "keygen", "--authorized-keys", "operators", "alice=*", "bob=10.0.0.1", "--client", "viewer")
         self.port = str(nodes.reserve_port(self))
         self.keys = {"remote.curve.key-file": "node.key", "remote.curve.authorized-keys-file": "peers", "control.port": self.port}
 
@@ -207,7 +207,7 @@ class Authority(Scratch):
     def setUp(self):
         super().setUp()
         self.ports = {name: str(nodes.reserve_port(self)) for name in ("one", "two")}
-        made = self.run_in(sys.keygen, "--authorized-keys", "all", *(f"{name}=127.0.0.1:{port}" for name, port in self.ports.items()))
+        made = self.run_in(sys.motet, "keygen", "--authorized-keys", "all", *(f"{name}=127.0.0.1:{port}" for name, port in self.ports.items()))
         self.lines = made.stdout.splitlines(keepends=True)
         for name in "former", "authority", "stranger":
             self.run_in("openssl", "genpkey", "-algorithm", "ed25519", "-out", name)
@@ -289,5 +289,5 @@ class Authority(Scratch):
 
 
 if __name__ == "__main__":
-    sys.keygen, sys.start, sys.motet = (os.path.abspath(argument) for argument in sys.argv[1:4])
+    sys.start, sys.motet = (os.path.abspath(argument) for argument in sys.argv[1:3])
     unittest.main(argv=sys.argv[:1])

@@ -1,4 +1,4 @@
-"""The output of motet-wire: wire_test.py <motet-wire>"""
+"""The output of motet wire: wire_test.py MOTET"""
 import json
 import pathlib
 import subprocess
@@ -11,7 +11,7 @@ FIRST = {"hello": "HELLO", "welcome": "WELCOME", "reject": "REJECT", "records": 
 
 
 def run(*arguments, text=None):
-    return subprocess.run([sys.argv[1], *arguments], input=text, capture_output=True, text=True, timeout=60)
+    return subprocess.run([sys.argv[1], "wire", *arguments], input=text, capture_output=True, text=True, timeout=60)
 
 
 def main():
@@ -30,7 +30,7 @@ def main():
         capture.flush()
         printed = run("--capture", capture.name)
         assert printed.returncode == 0 and printed.stdout.count("byte ") == len(good), printed.stdout
-    for arguments in (["nonsense"], ["abc"], ["--help"]):
+    for arguments in (["nonsense"], ["abc"], ["--capture"], ["--capture", "file", "00"]):
         assert run(*arguments).returncode == 2, arguments
     assert "no/such/file" in run("--capture", "no/such/file").stderr
     print(f"{len(VECTORS)} frames")

@@ -1,5 +1,5 @@
 /* Keys: prove the identity of a node, and encrypt its connections, if remote.curve.enabled is on. docs/security.md
- * describes how to set them up. The program motet-keygen creates keys too.
+ * describes how to set them up. The command `motet keygen` creates keys too.
  *
  *     motet_error_t *error = motet_keys_create("node-1.key"); // writes node-1.key and node-1.key.pub
  *

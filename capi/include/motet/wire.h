@@ -1,4 +1,4 @@
-/* Wire: describes frames, the units that nodes send each other, as text. For debugging; the program motet-wire prints
+/* Wire: describes frames, the units that nodes send each other, as text. For debugging; the command `motet wire` prints
  * it.
  *
  *     char text[4096];

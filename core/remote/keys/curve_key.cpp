@@ -90,7 +90,7 @@ Result<CurveKey> read_public_key(const std::string &path) {
 
 Result<CurveKeyPair> CurveKeyPair::read(const std::string &path) {
     Result<CurveKey> secret =
-        read_key_file(path, true, "holds no secret key; make one with: motet-keygen <another file>");
+        read_key_file(path, true, "holds no secret key; make one with: motet keygen <another file>");
     if (!secret.ok()) {
         return std::move(secret.status());
     }

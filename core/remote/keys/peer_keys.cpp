@@ -73,7 +73,7 @@ Result<PeerKeys> PeerKeys::parse(std::string_view text) {
         const std::optional<CurveKey> key = parse_key(words[0]);
         if (!key) {
             return bad("\"" + std::string(words[0].substr(0, 80)) +
-                       "\" is not a public key; expected the 64 digits of a file that motet-keygen has made");
+                       "\" is not a public key; expected the 64 digits of a file that motet keygen has made");
         }
         const bool client = words.size() > 1 && words[1] == "client";
         if (words.size() == 1) {

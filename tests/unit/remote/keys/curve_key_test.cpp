@@ -107,7 +107,7 @@ TEST(CurveKeyPair, ReadErrorNamesItsReason) {
     files.write("public", "not a key\n", 0600);
     for (const char *name : {"empty", "public"}) {
         EXPECT_EQ(CurveKeyPair::read(files.path(name)).status().message(),
-                  "\"" + files.path(name) + "\" holds no secret key; make one with: motet-keygen <another file>");
+                  "\"" + files.path(name) + "\" holds no secret key; make one with: motet keygen <another file>");
     }
     files.write("large", std::string((1 << 20) + 1, '0'), 0600);
     EXPECT_EQ(CurveKeyPair::read(files.path("large")).status().message(),

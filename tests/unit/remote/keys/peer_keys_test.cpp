@@ -69,7 +69,7 @@ TEST(PeerKeys, ErrorNamesTheInvalidLine) {
         EXPECT_EQ(read.status().message(), reason);
     };
     refused("\nabc one\n",
-            "line 2: \"abc\" is not a public key; expected the 64 digits of a file that motet-keygen has "
+            "line 2: \"abc\" is not a public key; expected the 64 digits of a file that motet keygen has "
             "made");
     refused(digits('1') + "\n", "line 1: no address follows the key; expected host:port, host, or * for every node");
     for (const std::string place : {"one:", "one:0", "one:65536", "one:1x", ":1", "[::1", "[]:1", "[one]:1", "a:b:c",

@@ -1,0 +1,64 @@
+// The commands of the program `motet`; docs/command-line.md describes them. Each returns its exit code. It throws
+// UsageError for wrong arguments, and another exception if it fails.
+// Knows: the values of the arguments. Must never know: how they are written.
+#pragma once
+
+#include <motet/error.h>
+
+#include <stdexcept>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace motet::cli {
+
+enum ExitCode { kDone = 0, kRefused = 1, kUsage = 2, kNoNode = 3, kTooLate = 4, kDowned = 5, kNotAccepted = 6 };
+
+struct UsageError : std::runtime_error {
+    using std::runtime_error::runtime_error;
+};
+
+struct NodeOptions {
+    std::string config;
+    std::vector<std::string> settings;  // KEY=VALUE
+    std::string socket;
+    bool events = false;
+    bool json = false;
+};
+ExitCode run_node(const NodeOptions &options);
+
+struct ControlOptions {
+    std::string address;  // the argument of the command, if any
+    std::string socket;
+    std::string node;  // with the next two, instead of the socket
+    std::string key;
+    std::string node_key;
+    int timeout = 10;  // seconds
+    bool json = false;
+};
+// Sends a command to a running node, and prints the reply.
+ExitCode control_node(const std::string &command, const ControlOptions &options);
+
+struct KeygenOptions {
+    std::string authorized_keys;
+    std::vector<std::string> names;    // with authorized_keys: NAME=ADDRESS of nodes. Otherwise one file
+    std::vector<std::string> clients;  // NAME or NAME=ADDRESS
+};
+ExitCode make_keys(const KeygenOptions &options);
+
+struct WireOptions {
+    std::vector<std::string> frames;  // hexadecimal digits
+    std::string capture;
+};
+ExitCode print_frames(const WireOptions &options);
+
+// Prints an error and frees it. Returns exit_code.
+ExitCode report(motet_error_t *error, bool json, ExitCode exit_code);
+
+// Returns a text as a string of JSON.
+std::string json_string(std::string_view text);
+
+// Throws if the file cannot be read.
+std::string read_file(const std::string &path);
+
+}  // namespace motet::cli

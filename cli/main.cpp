@@ -1,0 +1,166 @@
+// The program `motet`: reads the arguments, and runs one of the commands in commands.h.
+#include <motet/version.h>
+
+#include <CLI/CLI.hpp>
+
+#include <iostream>
+
+#include "commands.h"
+
+namespace motet::cli {
+namespace {
+
+enum class Address { none, optional, required };
+
+struct ControlCommand {
+    const char *name;
+    Address address;
+    const char *meaning;
+};
+
+constexpr ControlCommand kControlCommands[] = {
+    {"status", Address::none, "what a node is, and knows about its cluster"},
+    {"members", Address::none, "all members: address, status, reachable or not, roles, version, age"},
+    {"leader", Address::none, "the leader"},
+    {"unreachable", Address::none, "the members that cannot be reached"},
+    {"is-singleton", Address::none, "true if the node is the only member of its cluster, else false"},
+    {"alive", Address::none, "whether the node works"},
+    {"ready", Address::none, "whether the node can receive work"},
+    {"metrics", Address::none, "the metrics of a node, for Prometheus"},
+    {"join", Address::required, "the node joins through the seeds ADDRESS[,...]; its own address starts a cluster"},
+    {"leave", Address::optional, "a member leaves, by default the node itself"},
+    {"down", Address::required, "declare a member down"},
+    {"dead", Address::required, "the process of the member ADDRESS[#UID] has certainly ended: remove it at once"},
+    {"prepare-for-full-shutdown", Address::none, "prepare the end of the whole cluster"},
+};
+
+constexpr const char *kJson = "JSON on standard output, errors included";
+constexpr const char *kExitCodes =
+    "exit codes: 0 done; 1 refused, or could not start; 2 wrong usage; 3 no node listens; 4 no answer in time;\n"
+    "            5 the node was declared down; 6 no cluster accepted the node";
+
+// Adds an option whose value must not be empty. If value is a list, each use of the option adds one item.
+template <typename Value>
+CLI::Option *add_option(CLI::App *command, const char *name, const char *kind, Value &value, const char *meaning) {
+    const auto not_empty = [](const std::string &text) {
+        return std::string(text.empty() ? "the value is empty" : "");
+    };
+    CLI::Option *option = command->add_option(name, value, meaning)->type_name(kind)->check(not_empty);
+    return option->get_positional() ? option : option->allow_extra_args(false);
+}
+
+void add_node(CLI::App &program, NodeOptions &options) {
+    CLI::App *command = program.add_subcommand("node", "run a member without actors, until SIGTERM or until it leaves");
+    add_option(command, "--config", "FILE", options.config, "settings, in TOML");
+    add_option(command, "--set", "KEY=VALUE", options.settings,
+               "a setting; overrides the file and the variables MOTET_*; can be repeated");
+    add_option(command, "--socket", "PATH", options.socket,
+               "local socket for the other commands (setting control.socket)");
+    command->add_flag("--events", options.events, "also print the events of the cluster, one per line");
+    command->add_flag("--json", options.json, kJson);
+}
+
+void add_control(CLI::App &program, const ControlCommand &row, ControlOptions &options) {
+    CLI::App *command = program.add_subcommand(row.name, row.meaning);
+    if (row.address != Address::none) {
+        add_option(command, "ADDRESS", "", options.address, "motet.tcp://SYSTEM@HOST:PORT")
+            ->required(row.address == Address::required);
+    }
+    add_option(command, "--socket", "PATH", options.socket, "the control socket of the node")
+        ->envname("MOTET_CONTROL__SOCKET");
+    CLI::Option *node =
+        add_option(command, "--node", "HOST:PORT", options.node, "instead, the control.port of a node on any machine");
+    node->needs(add_option(command, "--key", "FILE", options.key, "your secret key")->needs(node));
+    node->needs(add_option(command, "--node-key", "FILE", options.node_key, "the public key of the node")->needs(node));
+    command->add_option("--timeout", options.timeout, "how long to wait for the answer; default: 10")
+        ->type_name("SECONDS")
+        ->check(CLI::Range(1, 3600));
+    command->add_flag("--json", options.json, kJson);
+}
+
+void add_keygen(CLI::App &program, KeygenOptions &options) {
+    CLI::App *command =
+        program.add_subcommand("keygen", "create keys for remote.curve, and the list of authorized keys");
+    add_option(command, "NAME", "", options.names,
+               "alone: the file for a new secret key; the public key is printed, and written to NAME.pub.\n"
+               "With --authorized-keys: nodes, each as NAME=ADDRESS. ADDRESS is host:port, host, or several\n"
+               "of them with commas. The key is in NAME.key, and is made if NAME.key.pub does not exist");
+    CLI::Option *list =
+        add_option(command, "--authorized-keys", "LIST", options.authorized_keys,
+                   "add the nodes to this list of public keys, or replace their lines, and print these");
+    add_option(command, "--client", "NAME[=ADDRESS]", options.clients,
+               "a program that uses the cluster, but is not a member. Without an address, its key is\n"
+               "valid for every address that no other line has")
+        ->needs(list);
+    command->footer("Only its owner can read the file of a secret key. Existing keys are never overwritten.");
+}
+
+void add_wire(CLI::App &program, WireOptions &options) {
+    CLI::App *command = program.add_subcommand("wire", "print frames of the wire protocol as text");
+    CLI::Option *frames = add_option(command, "HEX", "", options.frames,
+                                     "frames as hexadecimal digits; default: one on each line of standard input");
+    add_option(command, "--capture", "FILE", options.capture,
+               "every frame in a file, such as one of tcpdump -w, unless it was split among packets")
+        ->excludes(frames);
+}
+
+std::string version() {
+    const std::string commit = motet_version_commit();
+    return motet_version_string() + (commit.empty() ? "" : " (" + commit + ")");
+}
+
+ExitCode run(CLI::App &program, int argc, char **argv) {
+    NodeOptions node;
+    ControlOptions control;
+    KeygenOptions keygen;
+    WireOptions wire;
+    program.get_formatter()->label("Usage", "usage");
+    program.get_formatter()->label("SUBCOMMAND", "COMMAND");
+    program.require_subcommand(0, 1)->footer(kExitCodes)->group("Commands");
+    program.set_version_flag("--version", version(), "print the version");
+    add_node(program, node);
+    for (const ControlCommand &row : kControlCommands) {
+        add_control(program, row, control);
+    }
+    add_keygen(program, keygen);
+    add_wire(program, wire);
+
+    program.parse(argc, argv);
+    if (program.get_subcommands().empty()) {
+        throw UsageError("a command is missing");
+    }
+    const std::string command = program.get_subcommands().front()->get_name();
+    const ExitCode code = command == "node"     ? run_node(node)
+                          : command == "keygen" ? make_keys(keygen)
+                          : command == "wire"   ? print_frames(wire)
+                                                : control_node(command, control);
+    if (!std::cout.flush()) {
+        throw std::runtime_error("the command has run, but standard output cannot be written");
+    }
+    return code;
+}
+
+ExitCode report_usage(const CLI::App &program, const std::exception &error) {
+    std::cerr << "motet: " << error.what() << "\n\n" << program.help();
+    return kUsage;
+}
+
+}  // namespace
+}  // namespace motet::cli
+
+int main(int argc, char **argv) {
+    CLI::App program("Runs a node of Motet, and controls running nodes. `motet COMMAND --help` lists the options.",
+                     "motet");
+    try {
+        return motet::cli::run(program, argc, argv);
+    } catch (const CLI::Success &help_or_version) {
+        return program.exit(help_or_version);
+    } catch (const CLI::ParseError &error) {
+        return motet::cli::report_usage(program, error);
+    } catch (const motet::cli::UsageError &error) {
+        return motet::cli::report_usage(program, error);
+    } catch (const std::exception &error) {
+        std::cerr << "motet: " << error.what() << '\n';
+        return motet::cli::kRefused;
+    }
+}
