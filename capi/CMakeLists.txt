@@ -10,7 +10,7 @@ set(plugin_libraries CURL::libcurl PkgConfig::libmicrohttpd nlohmann_json::nlohm
 
 # Objects first, so that unit tests reach what the library hides.
 add_library(motet_capi OBJECT ${capi_sources})
-motet_unity(motet_capi src/version.cpp)
+motet_unity(motet_capi)
 set(MOTET_COMMIT "" CACHE STRING "The commit that is built, for motet_version_commit()")
 set_source_files_properties(src/version.cpp PROPERTIES COMPILE_DEFINITIONS MOTET_COMMIT="${MOTET_COMMIT}")
 target_include_directories(motet_capi PUBLIC ${CMAKE_CURRENT_SOURCE_DIR}/include)

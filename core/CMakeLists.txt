@@ -1,11 +1,16 @@
 # The engine. Each module is a folder. This library is static and exports all symbols, for unit tests. capi builds the
 # shared library from it.
-file(GLOB_RECURSE core_sources CONFIGURE_DEPENDS *.cpp)
+file(GLOB_RECURSE core_sources RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *.cpp)
 add_library(motet_core STATIC ${core_sources})
 target_include_directories(motet_core PUBLIC ${PROJECT_SOURCE_DIR})
 target_link_libraries(motet_core PUBLIC Threads::Threads PRIVATE motet_warnings motet_msgpack PkgConfig::libzmq PkgConfig::libsodium spdlog::spdlog nlohmann_json::nlohmann_json motet_toml resolv)
-motet_unity(motet_core local/message/fields.cpp local/message/signals.cpp features/map/exchange.cpp remote/lane/outbound_lane.cpp
-    cluster/state/event_body.cpp cluster/state/events.cpp cluster/downing/lease.cpp cluster/state/snapshot_json.cpp node/testkit/probe.cpp)
+
+# One unit for each of the six folders.
+set_target_properties(motet_core PROPERTIES UNITY_BUILD ${MOTET_UNITY} UNITY_BUILD_MODE GROUP)
+foreach(source ${core_sources})
+    string(REGEX MATCH "^[a-z]+" folder ${source})
+    set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${folder})
+endforeach()
 
 # toml++ asks whether a character that is not ASCII is a space by a function that reaches an unreachable place for most of
 # them; what it answers then leads to an error in any case.

@@ -5,7 +5,7 @@
 
 namespace {
 
-struct Job {
+struct RoutedJob {
     std::string customer;
     std::int64_t number = 0;
     MSGPACK_DEFINE_MAP(customer, number)
@@ -19,16 +19,16 @@ struct Done {
 
 }  // namespace
 
-MOTET_MESSAGE(Job, "test.Job");
+MOTET_MESSAGE(RoutedJob, "test.Job");
 MOTET_MESSAGE(Done, "test.Done");
 
 namespace {
 
 motet::Props worker() {
-    return motet::actor([](motet::Context &context, const Job &) { context.reply(Done{context.self().path()}); });
+    return motet::actor([](motet::Context &context, const RoutedJob &) { context.reply(Done{context.self().path()}); });
 }
 
-std::string done_by(const motet::System &system, const motet::Ref &router, const Job &job) {
+std::string done_by(const motet::System &system, const motet::Ref &router, const RoutedJob &job) {
     return system.ask<Done>(router, job, patience).get().routee;
 }
 
@@ -37,7 +37,7 @@ TEST(CppRouter, APoolDealsInTurn) {
     motet::Ref pool = system.spawn(motet::pool(worker(), motet::routing::RoundRobin{}, 3), "pool");
     std::map<std::string, int> jobs;
     for (int i = 0; i < 9; ++i) {
-        ++jobs[done_by(system, pool, Job{})];
+        ++jobs[done_by(system, pool, RoutedJob{})];
     }
     EXPECT_EQ(jobs.size(), 3u);
     for (const auto &[routee, count] : jobs) {
@@ -50,7 +50,7 @@ TEST(CppRouter, EveryLogicAnswers) {
     motet::System system(quiet());
     auto answers = [&](const motet::Props &props) {
         motet::Ref router = system.spawn(props);
-        EXPECT_FALSE(done_by(system, router, Job{"ada"}).empty());
+        EXPECT_FALSE(done_by(system, router, RoutedJob{"ada"}).empty());
     };
     std::string worker_path = system.spawn(worker(), "worker").path();
     auto both = [&](const auto &logic) {
@@ -72,7 +72,7 @@ TEST(CppRouter, APoolResizesItself) {
     motet::System system(quiet());
     auto routees = [&](const motet::Props &props) {
         motet::Ref pool = system.spawn(props);
-        EXPECT_FALSE(done_by(system, pool, Job{}).empty());
+        EXPECT_FALSE(done_by(system, pool, RoutedJob{}).empty());
         return system.ask<motet::Routees>(pool, motet::GetRoutees{}, patience).get().routees.size();
     };
     EXPECT_EQ(routees(motet::pool(worker(), motet::routing::Balancing{},
@@ -86,12 +86,12 @@ TEST(CppRouter, AKeyStaysWithItsRoutee) {
     motet::System system(quiet());
     motet::Ref pool = system.spawn(motet::pool(worker(), motet::routing::ConsistentHashing{"customer"}, 5));
     auto enveloped = [&](const auto &key) {
-        return system.ask<Done>(pool, motet::ConsistentHashableEnvelope(key, Job{"any"}), patience).get().routee;
+        return system.ask<Done>(pool, motet::ConsistentHashableEnvelope(key, RoutedJob{"any"}), patience).get().routee;
     };
     std::set<std::string> used;
     for (std::string customer : {"ada", "grace", "edsger", "barbara", "donald", "alan", "john", "leslie"}) {
-        std::string routee = done_by(system, pool, Job{customer, 1});
-        EXPECT_EQ(done_by(system, pool, Job{customer, 2}), routee);
+        std::string routee = done_by(system, pool, RoutedJob{customer, 1});
+        EXPECT_EQ(done_by(system, pool, RoutedJob{customer, 2}), routee);
         EXPECT_EQ(enveloped(customer), routee);
         EXPECT_EQ(enveloped(customer.c_str()), routee);
         used.insert(routee);
@@ -104,7 +104,7 @@ TEST(CppRouter, AKeyStaysWithItsRoutee) {
 
 TEST(CppRouter, IsManagedByMessages) {
     motet::System system(quiet());
-    auto [box, props] = collector<Job>();
+    auto [box, props] = collector<RoutedJob>();
     motet::Ref guest = system.spawn(props, "guest");
     motet::Ref pool = system.spawn(motet::pool(std::move(props), motet::routing::Random{}, 1), "pool");
     auto routees = [&] { return system.ask<motet::Routees>(pool, motet::GetRoutees{}, patience).get().routees; };
@@ -113,14 +113,14 @@ TEST(CppRouter, IsManagedByMessages) {
     system.tell(pool, motet::AddRoutee{guest});
     EXPECT_EQ(routees().size(), 4u);
     EXPECT_EQ(routees().back(), guest);
-    EXPECT_EQ(system.tell(pool, motet::Broadcast(Job{"ada", 7})), motet::Code::ok);
-    for (const Job &job : box->take(4)) {
+    EXPECT_EQ(system.tell(pool, motet::Broadcast(RoutedJob{"ada", 7})), motet::Code::ok);
+    for (const RoutedJob &job : box->take(4)) {
         EXPECT_EQ(job.number, 7);
     }
     system.tell(pool, motet::RemoveRoutee{guest});
     system.tell(pool, motet::AdjustPoolSize{-5});
     EXPECT_EQ(routees().size(), 1u);
-    EXPECT_EQ(system.tell(guest, Job{}), motet::Code::ok) << "who only was a guest lives on";
+    EXPECT_EQ(system.tell(guest, RoutedJob{}), motet::Code::ok) << "who only was a guest lives on";
 
     auto ends = std::make_shared<Box<motet::Ref>>();
     system.spawn(

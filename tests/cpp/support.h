@@ -15,6 +15,8 @@
 
 using namespace std::chrono_literals;
 
+inline bool contains(const std::string &text, const std::string &part) { return text.find(part) != std::string::npos; }
+
 // The timeout of a test for expected events.
 inline constexpr auto patience = 60s;
 

@@ -17,9 +17,7 @@ template <class Expectation> std::string thrown(Expectation &&expectation) {
     return "nothing";
 }
 
-bool contains(const std::string &text, const std::string &part) { return text.find(part) != std::string::npos; }
-
-motet::Props echo() {
+motet::Props echo_props() {
     return motet::actor([](motet::Context &context, const Text &text) { context.reply(text); });
 }
 
@@ -70,7 +68,7 @@ TEST(CppTestKit, UnmetExpectationsTellTheStory) {
 TEST(CppTestKit, ProbesTakePart) {
     motet::TestKit kit(7);
     motet::System system = kit.start(quiet());
-    motet::Ref actor = system.spawn(echo());
+    motet::Ref actor = system.spawn(echo_props());
     motet::Probe probe(system);
     motet::Probe other(system);
     EXPECT_EQ(probe.tell(actor, Text{"la"}), motet::Code::ok);
@@ -111,7 +109,7 @@ TEST(CppTestKit, AutoPilotsAnswer) {
 TEST(CppTestKit, DeadLettersAreExpected) {
     motet::TestKit kit;
     motet::System system = kit.start(quiet());
-    motet::Ref actor = system.spawn(echo());
+    motet::Ref actor = system.spawn(echo_props());
     motet::DeadLetterWatch letters(system);
     system.tell(actor, Ping{});
     system.tell(actor, Number{});
@@ -190,7 +188,7 @@ TEST(CppTestKit, NodesCrashAndAreCutOff) {
     auto config = quiet().set("remote.enabled", "on").set("log.level", "off").set("cluster.enabled", "off");
     motet::System here = kit.start(config, 1);
     motet::System there = kit.start(config, 2);
-    there.spawn(echo(), "echo");
+    there.spawn(echo_props(), "echo");
     motet::Probe probe(here);
     motet::Ref actor = here.ref(there.address() + "/user/echo");
     probe.tell(actor, Text{"la"});
@@ -243,7 +241,7 @@ TEST(CppTestKit, WholeNodesAreTestedUnderFaults) {
         EXPECT_TRUE(until([&] { return up(3); })) << "seed " << seed;
         kit.heal_all();
 
-        systems[2]->spawn(echo(), "echo");
+        systems[2]->spawn(echo_props(), "echo");
         motet::Probe probe(*systems[0]);
         motet::Ref echo_there = systems[0]->ref(systems[2]->address() + "/user/echo");
         int questions = 0;
@@ -267,7 +265,7 @@ TEST(CppTestKit, WholeNodesAreTestedUnderFaults) {
         kit.crash(3);
         EXPECT_FALSE(answered());
         systems[2].reset(new motet::System(start(3)));
-        systems[2]->spawn(echo(), "echo");
+        systems[2]->spawn(echo_props(), "echo");
         EXPECT_TRUE(until([&] { return up(3); })) << "seed " << seed;
         EXPECT_TRUE(until(answered)) << "seed " << seed;
     }
@@ -275,7 +273,7 @@ TEST(CppTestKit, WholeNodesAreTestedUnderFaults) {
 
 TEST(CppTestKit, ProbesWaitInRealTimeElsewhere) {
     motet::System system(quiet());
-    motet::Ref actor = system.spawn(echo());
+    motet::Ref actor = system.spawn(echo_props());
     motet::Probe probe(system);
     motet::DeadLetterWatch letters(system);
     probe.tell(actor, Text{"la"});

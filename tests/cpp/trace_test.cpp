@@ -21,8 +21,6 @@ template <class Work> std::string exported(Work work) {
     return spans.str();
 }
 
-bool contains(const std::string &text, const std::string &part) { return text.find(part) != std::string::npos; }
-
 TEST(CppSpan, ExceptionEndsItAsFailed) {
     const std::string spans = exported([](motet::System &system) {
         const auto sell = [&] {

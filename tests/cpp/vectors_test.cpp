@@ -33,7 +33,7 @@ struct Sample {
 struct SampleJson : Sample {};
 
 // A message with one field. The number distinguishes types with equal fields.
-template <class Content, int = 0> struct Holder {
+template <class Content, int = 0> struct VectorOf {
     Content content{};
     MOTET_FIELDS(content)
 };
@@ -41,44 +41,44 @@ template <class Content, int = 0> struct Holder {
 enum class Color { RED, GREEN };
 MOTET_ENUM(Color, RED, GREEN)
 
-using Map = Holder<std::map<std::string, std::int64_t>>;
-using Names = Holder<std::map<std::int32_t, std::string>>;
-using Id = Holder<std::string, 1>;
-using Decimal = Holder<std::string, 2>;
+using Map = VectorOf<std::map<std::string, std::int64_t>>;
+using Names = VectorOf<std::map<std::int32_t, std::string>>;
+using Id = VectorOf<std::string, 1>;
+using Decimal = VectorOf<std::string, 2>;
 
-struct Line {
+struct VectorLine {
     std::string text;
     MOTET_FIELDS(text)
 };
 
-struct Blob {
+struct VectorBlob {
     std::vector<std::uint8_t> data;
     MOTET_FIELDS(data)
 };
 
 }  // namespace
 
-MOTET_MESSAGE(Holder<std::int8_t>, "vector.Int8");
-MOTET_MESSAGE(Holder<std::int32_t>, "vector.Int32");
-MOTET_MESSAGE(Holder<std::int64_t>, "vector.Int64");
-MOTET_MESSAGE(Holder<std::uint64_t>, "vector.Uint64");
-MOTET_MESSAGE(Holder<float>, "vector.Float32");
-MOTET_MESSAGE(Holder<double>, "vector.Float64");
-MOTET_MESSAGE(Holder<std::string>, "vector.Text");
-MOTET_MESSAGE(Holder<std::vector<std::uint8_t>>, "vector.Bytes");
-MOTET_MESSAGE(Holder<std::vector<std::int64_t>>, "vector.List");
+MOTET_MESSAGE(VectorOf<std::int8_t>, "vector.Int8");
+MOTET_MESSAGE(VectorOf<std::int32_t>, "vector.Int32");
+MOTET_MESSAGE(VectorOf<std::int64_t>, "vector.Int64");
+MOTET_MESSAGE(VectorOf<std::uint64_t>, "vector.Uint64");
+MOTET_MESSAGE(VectorOf<float>, "vector.Float32");
+MOTET_MESSAGE(VectorOf<double>, "vector.Float64");
+MOTET_MESSAGE(VectorOf<std::string>, "vector.Text");
+MOTET_MESSAGE(VectorOf<std::vector<std::uint8_t>>, "vector.Bytes");
+MOTET_MESSAGE(VectorOf<std::vector<std::int64_t>>, "vector.List");
 MOTET_MESSAGE(Map, "vector.Map");
 MOTET_MESSAGE(Names, "vector.Names");
-MOTET_MESSAGE(Holder<std::chrono::system_clock::time_point>, "vector.Time");
-MOTET_MESSAGE(Holder<std::chrono::nanoseconds>, "vector.Duration");
+MOTET_MESSAGE(VectorOf<std::chrono::system_clock::time_point>, "vector.Time");
+MOTET_MESSAGE(VectorOf<std::chrono::nanoseconds>, "vector.Duration");
 MOTET_MESSAGE(Id, "vector.Id");
 MOTET_MESSAGE(Decimal, "vector.Decimal");
-MOTET_MESSAGE(Holder<std::optional<std::int64_t>>, "vector.Maybe");
-MOTET_MESSAGE(Holder<Color>, "vector.Color");
+MOTET_MESSAGE(VectorOf<std::optional<std::int64_t>>, "vector.Maybe");
+MOTET_MESSAGE(VectorOf<Color>, "vector.Color");
 MOTET_MESSAGE(Sample, "vector.Sample");
 MOTET_MESSAGE(SampleJson, "vector.Sample+json");
-MOTET_MESSAGE(Line, "vector.Line+utf8");
-MOTET_MESSAGE(Blob, "vector.Blob+raw");
+MOTET_MESSAGE(VectorLine, "vector.Line+utf8");
+MOTET_MESSAGE(VectorBlob, "vector.Blob+raw");
 
 namespace {
 
@@ -100,18 +100,18 @@ std::vector<std::uint8_t> bytes_of(const std::string &hex) {
     return bytes;
 }
 
-std::string describe(const std::string &value) { return "'" + value + "'"; }
-std::string describe(const std::vector<std::uint8_t> &value) { return "x" + hex(value); }
-std::string describe(Color value) { return value == Color::RED ? "'RED'" : "'GREEN'"; }
-std::string describe(std::chrono::nanoseconds value) { return std::to_string(value.count()) + " ns"; }
+std::string describe_value(const std::string &value) { return "'" + value + "'"; }
+std::string describe_value(const std::vector<std::uint8_t> &value) { return "x" + hex(value); }
+std::string describe_value(Color value) { return value == Color::RED ? "'RED'" : "'GREEN'"; }
+std::string describe_value(std::chrono::nanoseconds value) { return std::to_string(value.count()) + " ns"; }
 
-std::string describe(double value) {
+std::string describe_value(double value) {
     char digits[64];
     std::snprintf(digits, sizeof digits, "%.4f", value);
     return digits;
 }
 
-std::string describe(std::chrono::system_clock::time_point value) {
+std::string describe_value(std::chrono::system_clock::time_point value) {
     const auto seconds = std::chrono::floor<std::chrono::seconds>(value);
     char digits[64];
     std::snprintf(digits, sizeof digits, "@%lld.%09lld", static_cast<long long>(seconds.time_since_epoch().count()),
@@ -120,46 +120,46 @@ std::string describe(std::chrono::system_clock::time_point value) {
 }
 
 template <class Number>
-requires std::is_integral_v<Number> std::string describe(Number value) { return std::to_string(value); }
+requires std::is_integral_v<Number> std::string describe_value(Number value) { return std::to_string(value); }
 
-std::string describe(const std::optional<std::int64_t> &value) { return value ? describe(*value) : "nil"; }
+std::string describe_value(const std::optional<std::int64_t> &value) { return value ? describe_value(*value) : "nil"; }
 
-std::string describe(const std::vector<std::int64_t> &value) {
+std::string describe_value(const std::vector<std::int64_t> &value) {
     std::string items;
     for (const std::int64_t item : value) {
-        items += (items.empty() ? "" : ", ") + describe(item);
+        items += (items.empty() ? "" : ", ") + describe_value(item);
     }
     return "[" + items + "]";
 }
 
-template <class Key, class Item> std::string describe(const std::map<Key, Item> &value) {
+template <class Key, class Item> std::string describe_value(const std::map<Key, Item> &value) {
     std::string items;
     for (const auto &[key, item] : value) {
-        items += (items.empty() ? "" : ", ") + describe(key) + ": " + describe(item);
+        items += (items.empty() ? "" : ", ") + describe_value(key) + ": " + describe_value(item);
     }
     return "{" + items + "}";
 }
 
-template <class Content, int tag> std::string describe(const Holder<Content, tag> &value) {
-    return "{'content': " + describe(value.content) + "}";
+template <class Content, int tag> std::string describe_value(const VectorOf<Content, tag> &value) {
+    return "{'content': " + describe_value(value.content) + "}";
 }
 
-std::string describe(const Inner &value) {
-    return "{'name': " + describe(value.name) + ", 'count': " + describe(value.count) + "}";
+std::string describe_value(const Inner &value) {
+    return "{'name': " + describe_value(value.name) + ", 'count': " + describe_value(value.count) + "}";
 }
-std::string describe(const Line &value) { return "{'text': " + describe(value.text) + "}"; }
-std::string describe(const Blob &value) { return "{'data': " + describe(value.data) + "}"; }
+std::string describe_value(const VectorLine &value) { return "{'text': " + describe_value(value.text) + "}"; }
+std::string describe_value(const VectorBlob &value) { return "{'data': " + describe_value(value.data) + "}"; }
 
-std::string describe(const Sample &value) {
-    return std::string("{'flag': ") + (value.flag ? "true" : "false") + ", 'small': " + describe(value.small) +
-           ", 'large': " + describe(value.large) + ", 'ratio': " + describe(value.ratio) +
-           ", 'text': " + describe(value.text) + ", 'numbers': " + describe(value.numbers) +
-           ", 'inner': " + describe(value.inner) +
-           ", 'nothing': " + (value.nothing ? describe(*value.nothing) : "nil") +
-           ", 'pages': " + describe(value.pages) + ", 'who': <" + value.who.path() + ">}";
+std::string describe_value(const Sample &value) {
+    return std::string("{'flag': ") + (value.flag ? "true" : "false") + ", 'small': " + describe_value(value.small) +
+           ", 'large': " + describe_value(value.large) + ", 'ratio': " + describe_value(value.ratio) +
+           ", 'text': " + describe_value(value.text) + ", 'numbers': " + describe_value(value.numbers) +
+           ", 'inner': " + describe_value(value.inner) +
+           ", 'nothing': " + (value.nothing ? describe_value(*value.nothing) : "nil") +
+           ", 'pages': " + describe_value(value.pages) + ", 'who': <" + value.who.path() + ">}";
 }
 
-struct Vector {
+struct PayloadVector {
     std::string type, payload, meaning, notes;
 
     // Whether the fourth column contains a word.
@@ -167,14 +167,14 @@ struct Vector {
 };
 
 // Reads and writes the payload if it is of this type.
-template <class T> bool check(const motet::System &system, const Vector &vector) {
+template <class T> bool check(const motet::System &system, const PayloadVector &vector) {
     if (vector.type != motet::message_name<T>::value) {
         return false;
     }
     try {
         const T message = motet::detail::decode_message<T>(system.get(), bytes_of(vector.payload));
         EXPECT_FALSE(vector.says("cpp")) << vector.type << " " << vector.payload;
-        EXPECT_EQ(describe(message), vector.meaning);
+        EXPECT_EQ(describe_value(message), vector.meaning);
         motet::detail::encode_message(message, [&](motet::Bytes bytes) {
             EXPECT_TRUE(hex(bytes) == vector.payload || vector.says("rewritten"))
                 << vector.payload << " " << hex(bytes);
@@ -187,7 +187,7 @@ template <class T> bool check(const motet::System &system, const Vector &vector)
     return true;
 }
 
-template <class... T> int check_one_of(const motet::System &system, const Vector &vector) {
+template <class... T> int check_one_of(const motet::System &system, const PayloadVector &vector) {
     return (check<T>(system, vector) || ...) ? 1 : 0;
 }
 
@@ -200,16 +200,16 @@ TEST(CppVectors, AreReadAndWrittenAlike) {
     int count = 0;
     while (std::getline(file, line)) {
         std::istringstream parts(line);
-        Vector vector;
+        PayloadVector vector;
         for (std::string *part : {&vector.type, &vector.payload, &vector.meaning, &vector.notes}) {
             std::getline(parts, *part, '\t');
         }
-        count +=
-            check_one_of<Holder<std::int8_t>, Holder<std::int32_t>, Holder<std::int64_t>, Holder<std::uint64_t>,
-                         Holder<float>, Holder<double>, Holder<std::string>, Holder<std::vector<std::uint8_t>>,
-                         Holder<std::vector<std::int64_t>>, Map, Names, Holder<std::chrono::system_clock::time_point>,
-                         Holder<std::chrono::nanoseconds>, Id, Decimal, Holder<std::optional<std::int64_t>>,
-                         Holder<Color>, Sample, SampleJson, Line, Blob>(system, vector);
+        count += check_one_of<VectorOf<std::int8_t>, VectorOf<std::int32_t>, VectorOf<std::int64_t>,
+                              VectorOf<std::uint64_t>, VectorOf<float>, VectorOf<double>, VectorOf<std::string>,
+                              VectorOf<std::vector<std::uint8_t>>, VectorOf<std::vector<std::int64_t>>, Map, Names,
+                              VectorOf<std::chrono::system_clock::time_point>, VectorOf<std::chrono::nanoseconds>, Id,
+                              Decimal, VectorOf<std::optional<std::int64_t>>, VectorOf<Color>, Sample, SampleJson,
+                              VectorLine, VectorBlob>(system, vector);
     }
     EXPECT_GT(count, 80);
     system.close(patience);

@@ -17,14 +17,15 @@ template <typename Call> void repeat(Call call) { call(); }
 
 
 def check(**sources):
-    """Runs the script on a module of these sources; alone.cpp compiles alone. Returns the exit code and the output."""
+    """Runs the script on a module of these sources; alone.cpp is in another one. Returns the exit code and the output."""
     with tempfile.TemporaryDirectory() as folder:
         module = pathlib.Path(folder, "core/base")
         module.mkdir(parents=True)
-        (module.parent / "CMakeLists.txt").write_text("motet_unity(motet_core base/alone.cpp)\n")
+        other = module.parent / "local"
+        other.mkdir()
         (module / "all.h").write_text(HEADER)
         for name, text in sources.items():
-            (module / f"{name}.cpp").write_text(f'#include "core/base/all.h"\n{text}\n')
+            ((other if name == "alone" else module) / f"{name}.cpp").write_text(f'#include "core/base/all.h"\n{text}\n')
         run = subprocess.run([ROOT / "scripts/check/calls", folder], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
         return run.returncode, run.stdout
 
@@ -37,7 +38,7 @@ class CheckCalls(unittest.TestCase):
     def test_follows_templates_constructors_and_units(self):
         code, output = check(a="void first() { repeat([] { Part part; }); }", alone="static void help() { first(); }\nPart::Part() { help(); }")
         self.assertEqual(code, 1)
-        self.assertIn("calls core/base/alone.cpp: help", output)
+        self.assertIn("calls core/local/alone.cpp: help", output)
 
     def test_accepts_calls_that_are_not_such_a_cycle(self):
         code, output = check(

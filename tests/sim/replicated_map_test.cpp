@@ -268,17 +268,17 @@ TEST(ReplicatedMap, WhatCannotBeSentIsRefusedAndStopsNothing) {
 }
 
 TEST(ReplicatedMap, AClientOfTheClusterHasACopyToo) {
-    constexpr uint8_t kClient = 99;
+    constexpr uint8_t kOutsider = 99;
     Board board(1);
     board.put(1, "a", "of a member");
-    board.start_client(kClient);
+    board.start_client(kOutsider);
     board.run_for(10 * kSecond);
-    board.put(kClient, "b", "of the client");
+    board.put(kOutsider, "b", "of the client");
     board.put(3, "c", "of a member");
     board.run_for(10 * kSecond);
-    EXPECT_EQ(board.seen(kClient), board.seen(1));
+    EXPECT_EQ(board.seen(kOutsider), board.seen(1));
     EXPECT_EQ(board.seen(1).size(), Board::kNodes + 3u) << "who is there, but not the client, and what was put";
-    board.simulation.crash(kClient);
+    board.simulation.crash(kOutsider);
 }
 
 }  // namespace

@@ -82,7 +82,7 @@ int32_t work(motet_context_t *context, const motet_message_t *message, void *sta
     return MOTET_OK;
 }
 
-int32_t watch(motet_context_t *, const motet_message_t *message, void *state) {
+int32_t count_terminated(motet_context_t *, const motet_message_t *message, void *state) {
     static_cast<Life *>(state)->terminated += motet_message_type(message) == MOTET_TYPE_TERMINATED;
     return MOTET_OK;
 }
@@ -102,7 +102,7 @@ motet_ref_t *spawn(Life &life, motet_system_t *system, motet_receive_fn receive,
     return ref;
 }
 
-void ask(Life &life, const motet_ref_t *target) {
+void ask_and_wait(Life &life, const motet_ref_t *target) {
     motet_future_t *future = nullptr;
     if (life.codes.add(motet_ref_ask(target, life.word, nullptr, 0, 5, nullptr, 0, &future))) {
         ++life.told;
@@ -120,13 +120,13 @@ bool live(Life &life, motet_system_t *system) {
         return false;
     }
     motet_ref_t *worker = spawn(life, system, work, "default", "a-worker-with-a-name-of-some-length");
-    life.watcher = spawn(life, system, watch, "pinned", "watcher");
+    life.watcher = spawn(life, system, count_terminated, "pinned", "watcher");
     motet_ref_t *child = nullptr;
     bool owed = false;
     if (worker) {
         life.tell(worker, life.word);
         life.tell(worker, life.fall);
-        ask(life, worker);
+        ask_and_wait(life, worker);
         motet_props_t *props = motet_props_new(work, &life);
         if (props && life.codes.add(motet_ref_spawn(worker, props, nullptr, &child))) {
             life.tell(child, life.fall);

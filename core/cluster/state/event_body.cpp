@@ -11,7 +11,7 @@ namespace motet {
 
 namespace {
 
-using Kind = ClusterEvent::Kind;
+using EventKind = ClusterEvent::Kind;
 
 std::optional<std::string> text_of(const std::optional<Address> &address) {
     return address ? std::optional(address->text()) : std::nullopt;
@@ -28,26 +28,26 @@ auto packs(const Member &member, std::optional<MemberStatus> previous = std::nul
 
 }  // namespace
 
-TypeId type_of(Kind kind) {
-    static_assert(types::member_joined + static_cast<int>(Kind::member_removed) == types::member_removed);
-    static_assert(types::member_joined + static_cast<int>(Kind::join_refused) == types::join_refused);
-    static_assert(types::member_joined + static_cast<int>(Kind::shutting_down) == types::cluster_shutting_down);
+TypeId type_of(EventKind kind) {
+    static_assert(types::member_joined + static_cast<int>(EventKind::member_removed) == types::member_removed);
+    static_assert(types::member_joined + static_cast<int>(EventKind::join_refused) == types::join_refused);
+    static_assert(types::member_joined + static_cast<int>(EventKind::shutting_down) == types::cluster_shutting_down);
     return types::member_joined + static_cast<TypeId>(kind);
 }
 
 ByteVector encode_event(const ClusterEvent &event) {
     switch (event.kind) {
-    case Kind::leader_changed:
+    case EventKind::leader_changed:
         return encode_body<keys::LeaderChanged>(text_of(event.address));
-    case Kind::role_leader_changed:
+    case EventKind::role_leader_changed:
         return encode_body<keys::RoleLeaderChanged>(event.role, text_of(event.address));
-    case Kind::join_refused:
+    case EventKind::join_refused:
         return encode_body<keys::JoinRefused>(text_of(event.address), event.code, event.error);
-    case Kind::member_data_changed:
+    case EventKind::member_data_changed:
         return encode_body<keys::MemberDataChanged>(event.member.node.address.text(), event.member.uid(), event.keys);
-    case Kind::shutting_down:
+    case EventKind::shutting_down:
         return encode_body<keys::ClusterShuttingDown>(event.downed);
-    case Kind::convergence_blocked: {
+    case EventKind::convergence_blocked: {
         std::vector<std::string> members;
         std::ranges::transform(event.blockers, std::back_inserter(members), &Address::text);
         return encode_body<keys::ConvergenceBlocked>(members);

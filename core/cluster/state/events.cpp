@@ -8,30 +8,30 @@ namespace motet {
 
 namespace {
 
-using Kind = ClusterEvent::Kind;
+using EventKind = ClusterEvent::Kind;
 
-Kind kind_of(MemberStatus status) {
+EventKind kind_of(MemberStatus status) {
     switch (status) {
     case MemberStatus::joining:
-        return Kind::member_joined;
+        return EventKind::member_joined;
     case MemberStatus::weakly_up:
-        return Kind::member_weakly_up;
+        return EventKind::member_weakly_up;
     case MemberStatus::up:
-        return Kind::member_up;
+        return EventKind::member_up;
     case MemberStatus::preparing_for_shutdown:
-        return Kind::member_preparing_for_shutdown;
+        return EventKind::member_preparing_for_shutdown;
     case MemberStatus::ready_for_shutdown:
-        return Kind::member_ready_for_shutdown;
+        return EventKind::member_ready_for_shutdown;
     case MemberStatus::leaving:
-        return Kind::member_left;
+        return EventKind::member_left;
     case MemberStatus::exiting:
-        return Kind::member_exited;
+        return EventKind::member_exited;
     case MemberStatus::down:
-        return Kind::member_downed;
+        return EventKind::member_downed;
     case MemberStatus::removed:
         break;
     }
-    return Kind::member_removed;
+    return EventKind::member_removed;
 }
 
 void sort_by_address(std::vector<MemberRef> &members) {
@@ -39,20 +39,20 @@ void sort_by_address(std::vector<MemberRef> &members) {
 }
 
 ClusterEvent leader_event(const std::optional<Address> &leader) {
-    ClusterEvent event{Kind::leader_changed};
+    ClusterEvent event{EventKind::leader_changed};
     event.address = leader;
     return event;
 }
 
 ClusterEvent role_leader_event(const std::string &role, const std::optional<Address> &leader) {
-    ClusterEvent event{Kind::role_leader_changed};
+    ClusterEvent event{EventKind::role_leader_changed};
     event.role = role;
     event.address = leader;
     return event;
 }
 
 ClusterEvent data_event(const Member &member, std::vector<std::string> keys) {
-    ClusterEvent event{Kind::member_data_changed, member};
+    ClusterEvent event{EventKind::member_data_changed, member};
     event.keys = std::move(keys);
     return event;
 }
@@ -116,7 +116,7 @@ void EventSource::report_removed(const std::vector<MemberRef> &changed, std::vec
         }
         Member member = *before;
         member.status = MemberStatus::removed;
-        events.push_back({Kind::member_removed, std::move(member), before->status});
+        events.push_back({EventKind::member_removed, std::move(member), before->status});
         unreachable_.erase(now->uid());
         reported_.erase(now->uid());
     }
@@ -153,7 +153,7 @@ void EventSource::report_data(const Member *before, const Member &member, std::v
 }
 
 void EventSource::report_reachability(const std::set<uint64_t> &unreachable, std::vector<ClusterEvent> &events) {
-    const auto report = [&](const std::set<uint64_t> &now, const std::set<uint64_t> &before, Kind kind) {
+    const auto report = [&](const std::set<uint64_t> &now, const std::set<uint64_t> &before, EventKind kind) {
         std::vector<MemberRef> changed;
         for (const MemberRef &member : reported_) {
             if (now.count(member->uid()) != 0 && before.count(member->uid()) == 0) {
@@ -166,8 +166,8 @@ void EventSource::report_reachability(const std::set<uint64_t> &unreachable, std
         }
     };
     if (unreachable_ != unreachable) {
-        report(unreachable, unreachable_, Kind::member_unreachable);
-        report(unreachable_, unreachable, Kind::member_reachable);
+        report(unreachable, unreachable_, EventKind::member_unreachable);
+        report(unreachable_, unreachable, EventKind::member_reachable);
         unreachable_ = unreachable;
     }
 }
@@ -189,19 +189,19 @@ ClusterSnapshot EventSource::snapshot() const {
 std::string in_words(const ClusterEvent &event) {
     const std::string who = event.member.node.address.text();
     switch (event.kind) {
-    case Kind::member_joined:
+    case EventKind::member_joined:
         return who + " joins the cluster";
-    case Kind::member_up:
+    case EventKind::member_up:
         return who + " is up";
-    case Kind::member_left:
+    case EventKind::member_left:
         return who + " leaves the cluster";
-    case Kind::member_downed:
+    case EventKind::member_downed:
         return who + " was declared down";
-    case Kind::member_removed:
+    case EventKind::member_removed:
         return who + (event.previous == MemberStatus::exiting ? " has left the cluster" : " was removed");
-    case Kind::member_unreachable:
+    case EventKind::member_unreachable:
         return who + " cannot be reached";
-    case Kind::member_reachable:
+    case EventKind::member_reachable:
         return who + " can be reached again";
     default:
         return "";
@@ -255,7 +255,7 @@ std::vector<ClusterEvent> events_leading_to(const ClusterSnapshot &snapshot) {
     }
     for (const Member &member : snapshot.members) {
         if (snapshot.unreachable.count(member.uid()) != 0) {
-            events.push_back({Kind::member_unreachable, member, member.status});
+            events.push_back({EventKind::member_unreachable, member, member.status});
         }
     }
     if (snapshot.leader) {
@@ -285,7 +285,7 @@ std::optional<ClusterEvent> ConvergenceWatch::update(Nanos now, const View &view
         return std::nullopt;
     }
     named_ = blockers;
-    ClusterEvent event{Kind::convergence_blocked};
+    ClusterEvent event{EventKind::convergence_blocked};
     event.blockers = std::move(blockers);
     return event;
 }

@@ -8,7 +8,7 @@ namespace motet {
 
 namespace {
 
-std::string quoted(std::string_view text) {
+std::string in_quotes(std::string_view text) {
     std::string out;
     put_json_text(out, text);
     return out;
@@ -28,7 +28,7 @@ template <typename Elements, typename ToText> std::string array(const Elements &
 template <typename Map, typename ToText> std::string object(const Map &entries, ToText to_text) {
     std::string out = "{";
     for (const auto &[key, value] : entries) {
-        out += (out.size() == 1 ? "" : ",") + quoted(key) + ":" + to_text(value);
+        out += (out.size() == 1 ? "" : ",") + in_quotes(key) + ":" + to_text(value);
     }
     return out + "}";
 }
@@ -36,23 +36,24 @@ template <typename Map, typename ToText> std::string object(const Map &entries, 
 std::string address_of(const ClusterSnapshot &snapshot, uint64_t uid) {
     const auto found = std::find_if(snapshot.members.begin(), snapshot.members.end(),
                                     [uid](const Member &m) { return m.uid() == uid; });
-    return quoted(found == snapshot.members.end() ? "" : found->node.address.text());
+    return in_quotes(found == snapshot.members.end() ? "" : found->node.address.text());
 }
 
 std::string to_json(const Suspicion &suspicion) {
-    return "{\"monitor\":" + quoted(suspicion.observer.text()) + ",\"subject\":" + quoted(suspicion.subject.text()) +
-           ",\"silence_ms\":" + std::to_string(suspicion.silence_ms) + ",\"reason\":" + quoted(suspicion.reason()) +
+    return "{\"monitor\":" + in_quotes(suspicion.observer.text()) +
+           ",\"subject\":" + in_quotes(suspicion.subject.text()) +
+           ",\"silence_ms\":" + std::to_string(suspicion.silence_ms) + ",\"reason\":" + in_quotes(suspicion.reason()) +
            "}";
 }
 
 }  // namespace
 
-std::string to_json(const std::optional<Address> &address) { return address ? quoted(address->text()) : "null"; }
+std::string to_json(const std::optional<Address> &address) { return address ? in_quotes(address->text()) : "null"; }
 
 std::string to_json(const ClusterSnapshot &snapshot, const Member &member) {
-    return "{\"address\":" + quoted(member.node.address.text()) + ",\"uid\":\"" + std::to_string(member.uid()) +
-           "\",\"status\":" + quoted(status_name(member.status)) + ",\"roles\":" + array(member.roles, quoted) +
-           ",\"version\":" + quoted(member.version) + ",\"up_number\":" + std::to_string(member.up_number) +
+    return "{\"address\":" + in_quotes(member.node.address.text()) + ",\"uid\":\"" + std::to_string(member.uid()) +
+           "\",\"status\":" + in_quotes(status_name(member.status)) + ",\"roles\":" + array(member.roles, in_quotes) +
+           ",\"version\":" + in_quotes(member.version) + ",\"up_number\":" + std::to_string(member.up_number) +
            ",\"incarnation\":" + std::to_string(member.incarnation) +
            ",\"reachable\":" + truth(snapshot.unreachable.count(member.uid()) == 0) +
            ",\"seen\":" + truth(snapshot.seen.count(member.uid()) != 0) +
@@ -63,13 +64,13 @@ std::string to_json(const ClusterSnapshot &snapshot, const Member &member) {
 std::string to_json(const ClusterSnapshot &snapshot) {
     const Member *own = snapshot.own();
     const auto uid_to_address = [&](uint64_t uid) { return address_of(snapshot, uid); };
-    std::string out = "{\"self\":" + quoted(snapshot.self.address.text()) + ",\"uid\":\"" +
+    std::string out = "{\"self\":" + in_quotes(snapshot.self.address.text()) + ",\"uid\":\"" +
                       std::to_string(snapshot.self.uid) +
-                      "\",\"status\":" + quoted(status_name(own ? own->status : MemberStatus::removed)) +
-                      ",\"cluster\":" + (snapshot.cluster.zero() ? "null" : quoted(snapshot.cluster.text())) +
-                      ",\"joining\":" + (snapshot.joining.empty() ? "null" : quoted(snapshot.joining));
+                      "\",\"status\":" + in_quotes(status_name(own ? own->status : MemberStatus::removed)) +
+                      ",\"cluster\":" + (snapshot.cluster.zero() ? "null" : in_quotes(snapshot.cluster.text())) +
+                      ",\"joining\":" + (snapshot.joining.empty() ? "null" : in_quotes(snapshot.joining));
     out += ",\"leader\":" + to_json(snapshot.leader) + ",\"role_leaders\":" +
-           object(snapshot.role_leaders, [](const Address &leader) { return quoted(leader.text()); });
+           object(snapshot.role_leaders, [](const Address &leader) { return in_quotes(leader.text()); });
     out += ",\"converged\":" + truth(own && snapshot.blockers.empty()) +
            ",\"blockers\":" + array(snapshot.blockers, uid_to_address);
     out += ",\"members\":" + array(snapshot.members, [&](const Member &member) { return to_json(snapshot, member); });

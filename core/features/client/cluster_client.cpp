@@ -15,7 +15,7 @@ namespace motet {
 namespace {
 
 // Below /user, because its messages can be large. Messages to /system share a connection with the heartbeats.
-constexpr std::string_view kName = "$cluster-client";
+constexpr std::string_view kClientName = "$cluster-client";
 
 constexpr int64_t kAsk = 1;           // a timer
 constexpr size_t kOtherContacts = 3;  // asked in addition to the initial ones
@@ -227,7 +227,7 @@ Status open_cluster_client(System &system, ExpectNodes expect) {
         return std::unique_ptr<Behavior>(new ClusterClient(context.self(), contacts, expect, publisher));
     };
     Result<Ptr<Cell>> made =
-        system.spawner().create(*system.user_guardian(), Ptr<const Props>(props), ActorName::of(kName));
+        system.spawner().create(*system.user_guardian(), Ptr<const Props>(props), ActorName::of(kClientName));
     return made.ok() ? Status() : std::move(made.status());
 }
 

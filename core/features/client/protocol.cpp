@@ -10,12 +10,14 @@ namespace motet {
 
 using Packer = msgpack::packer<msgpack::sbuffer>;
 
-static ByteVector bytes_of(const msgpack::sbuffer &buffer) { return {buffer.data(), buffer.data() + buffer.size()}; }
+static ByteVector packed_bytes(const msgpack::sbuffer &buffer) {
+    return {buffer.data(), buffer.data() + buffer.size()};
+}
 
 ByteVector encode_question(const ClientQuestion &question) {
     msgpack::sbuffer buffer;
     Packer(buffer).pack_map(2).pack("search").pack(question.search).pack("change").pack(question.change);
-    return bytes_of(buffer);
+    return packed_bytes(buffer);
 }
 
 ByteVector encode_answer(const ClientAnswer &answer) {
@@ -27,7 +29,7 @@ ByteVector encode_answer(const ClientAnswer &answer) {
         packer.pack_bin_body(reinterpret_cast<const char *>(answer.state.data()),
                              static_cast<uint32_t>(answer.state.size()));
     }
-    return bytes_of(buffer);
+    return packed_bytes(buffer);
 }
 
 std::optional<ClientQuestion> decode_question(Bytes bytes) {

@@ -10,8 +10,8 @@
 
 namespace motet {
 
-static constexpr int kOftenAsked = 60;  // after this number of questions without an answer, a node has no map
-static constexpr int kPause = 5;        // ticks until the other nodes are asked again
+static constexpr int kOftenAsked = 60;       // after this number of questions without an answer, a node has no map
+static constexpr int kTicksBetweenAsks = 5;  // ticks until the other nodes are asked again
 
 // Returns the uids of unreachable members.
 static std::set<uint64_t> unreachable_in(Bytes cluster_state) {
@@ -91,7 +91,7 @@ void Copies::ask_again() {
 }
 
 void Copies::ask(const Address &address, uint64_t node) {
-    if (const int times = ++asked_[node]; times > kOftenAsked && times % kPause != 0) {
+    if (const int times = ++asked_[node]; times > kOftenAsked && times % kTicksBetweenAsks != 0) {
         return;
     }
     ActorPath path = ActorPath::parse(self_.path()).value();

@@ -18,9 +18,9 @@ struct Sink {
     ByteVector &bytes;
     void write(const char *data, size_t size) { bytes.insert(bytes.end(), data, data + size); }
 };
-using Packer = msgpack::packer<Sink>;
+using SinkPacker = msgpack::packer<Sink>;
 
-void pack_bytes(Packer &packer, Bytes bytes) {
+void pack_bytes(SinkPacker &packer, Bytes bytes) {
     packer.pack_bin(static_cast<uint32_t>(bytes.size()));
     packer.pack_bin_body(reinterpret_cast<const char *>(bytes.data()), static_cast<uint32_t>(bytes.size()));
 }
@@ -47,7 +47,7 @@ bool is_valid_entry(const std::string &key, const Entry &entry) {
 ByteVector encode_exchange(const Exchange &exchange) {
     ByteVector bytes;
     Sink sink{bytes};
-    Packer packer(sink);
+    SinkPacker packer(sink);
     packer.pack_map(3).pack("kind").pack(static_cast<uint8_t>(exchange.kind)).pack("number").pack(exchange.number);
     packer.pack("data");
     pack_bytes(packer, exchange.data);
@@ -72,7 +72,7 @@ std::optional<Exchange> decode_exchange(Bytes bytes) {
 
 void append_entry(ByteVector &entries, std::string_view key, const Entry &entry) {
     Sink sink{entries};
-    Packer packer(sink);
+    SinkPacker packer(sink);
     packer.pack_array(kEntryElements + (entry.trace.none() ? 0 : 1)).pack(key).pack(entry.type);
     pack_bytes(packer, entry.payload);
     packer.pack(entry.ephemeral).pack(entry.version.time).pack(entry.version.node);

@@ -19,8 +19,9 @@ namespace motet {
 
 namespace {
 
-constexpr int64_t kTick = 1;               // a timer
-constexpr int64_t kMostWaiting = 100'000;  // messages until the map is complete, or writes until all nodes have them
+constexpr int64_t kTick = 1;  // a timer
+constexpr int64_t kMostWaitingForMap =
+    100'000;  // messages until the map is complete, or writes until all nodes have them
 
 // Returns a text field of a body; nothing if it is missing.
 std::optional<std::string> text_in(Bytes body, std::string_view name) {
@@ -324,7 +325,7 @@ Result<Entry> ReplicatedMap::read_value(Bytes body) const {
     if (Status room = replica_.entries().check_room(payload.bytes.size()); !room.ok()) {
         return room;
     }
-    if (askers_.size() >= kMostWaiting) {
+    if (askers_.size() >= kMostWaitingForMap) {
         return Status(Code::QUEUE_FULL, std::to_string(askers_.size()) + " entries are being sent to other nodes");
     }
     if (ephemeral.integer != 0 && copies_.is_client()) {
@@ -342,7 +343,7 @@ class MapStrategy final : public SpawnStrategy {
   public:
     Result<Ptr<Cell>> spawn(Cell &parent, const Props &props, ActorName name) const override {
         const Ptr<Props> map = props.for_maker();
-        map->stash_capacity = kMostWaiting;
+        map->stash_capacity = kMostWaitingForMap;
         map->make_behavior = [](Context &context) -> Result<std::unique_ptr<Behavior>> {
             return std::unique_ptr<Behavior>(std::make_unique<ReplicatedMap>(context.self()));
         };

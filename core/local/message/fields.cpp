@@ -8,7 +8,7 @@ namespace motet {
 
 namespace {
 
-constexpr int kMaxDepth = 256;  // deeper values are rejected
+constexpr int kMaxFieldDepth = 256;  // deeper values are rejected
 
 // Keeps the values of the wanted keys at the top level of a map, while the parser reads it.
 class Finder : public msgpack::null_visitor {
@@ -72,7 +72,7 @@ class Finder : public msgpack::null_visitor {
         return depth_ > 0;
     }
 
-    bool enter() { return keep({Field::Kind::other}), is_map_ && ++depth_ < kMaxDepth; }
+    bool enter() { return keep({Field::Kind::other}), is_map_ && ++depth_ < kMaxFieldDepth; }
     bool leave() {
         --depth_;
         return true;

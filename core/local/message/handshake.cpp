@@ -8,7 +8,7 @@ namespace {
 
 constexpr size_t kMaxKeys = 32;
 constexpr size_t kMaxText = 2048;
-constexpr size_t kMaxDepth = 4;
+constexpr size_t kMaxHandshakeDepth = 4;
 
 struct BufferStream {
     ByteBuffer &out;
@@ -44,7 +44,7 @@ class Map {
         Map map;
         try {
             size_t used = 0;
-            const msgpack::unpack_limit limit(kMaxKeys, kMaxKeys, kMaxText, kMaxText, kMaxText, kMaxDepth);
+            const msgpack::unpack_limit limit(kMaxKeys, kMaxKeys, kMaxText, kMaxText, kMaxText, kMaxHandshakeDepth);
             map.handle_ = msgpack::unpack(reinterpret_cast<const char *>(body.data()), body.size(), used, nullptr,
                                           nullptr, limit);
             if (used != body.size()) {

@@ -7,7 +7,7 @@
 
 namespace motet {
 
-static constexpr size_t kMaxDepth = 16;  // of decoded bodies
+static constexpr size_t kMaxSignalDepth = 16;  // of decoded bodies
 
 // The three forms of a request to a polled dispatcher.
 struct TypedPreStart {
@@ -69,7 +69,7 @@ Result<DeadLetterBody> decode_dead_letter(Bytes bytes) {
     try {
         const auto *data = reinterpret_cast<const char *>(bytes.data());
         const size_t most = bytes.size();  // no part is larger than the whole
-        const msgpack::unpack_limit limit(most, most, most, most, most, kMaxDepth);
+        const msgpack::unpack_limit limit(most, most, most, most, most, kMaxSignalDepth);
         const msgpack::object_handle handle = msgpack::unpack(data, bytes.size(), nullptr, nullptr, limit);
         for (const auto &[key, value] : handle.get().as<std::map<std::string, msgpack::object>>()) {
             if (key == "cause") {

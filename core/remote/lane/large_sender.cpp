@@ -10,7 +10,7 @@ namespace {
 
 constexpr size_t kPiece = 192 * 1024;                 // of a message in one frame, so that messages can take turns
 constexpr size_t kMaxHeldNames = size_t{256} * 1024;  // bytes of names; beyond it, hold() has no effect
-constexpr std::string_view kTemporary = "/temp/";     // asks: no message follows the reply
+constexpr std::string_view kAskPath = "/temp/";       // asks: no message follows the reply
 
 }  // namespace
 
@@ -53,7 +53,7 @@ Code LargeSender::append(const Ref &target, std::string_view path, const Outboun
 
 // Adds an actor that gets large messages. An ask gets only one reply, so it is not added.
 void LargeSender::add_target(std::string_view path) {
-    if (path.starts_with(kTemporary) || full_ || targets_.contains(std::string(path))) {
+    if (path.starts_with(kAskPath) || full_ || targets_.contains(std::string(path))) {
         return;
     }
     full_ = targets_.size() >= kMaxLargeTargets || names_ + path.size() > kMaxNames;
@@ -91,7 +91,7 @@ void LargeSender::hold(std::string_view path, Nanos until) {
         }
     } else if (found != held_.end()) {
         found->second.until = until;
-    } else if (!full_ && names_ + path.size() <= kMaxHeldNames && !path.starts_with(kTemporary)) {
+    } else if (!full_ && names_ + path.size() <= kMaxHeldNames && !path.starts_with(kAskPath)) {
         add_target(path);  // so that all later messages to it use this lane
         held_[std::string(path)].until = until;
     }

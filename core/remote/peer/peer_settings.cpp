@@ -25,9 +25,9 @@ size_t size_of(const Config &config, KeyOf<Kind::size> key) { return static_cast
 }  // namespace
 
 PeerSettings PeerSettings::of(const Config &config) {
-    constexpr size_t kPeersAtOnce = 4;              // peers that can have full queues at the same time
-    constexpr size_t kMaxNames = size_t{16} << 20;  // bytes that the names of all peers take
-    constexpr size_t kMaxSent = size_t{16} << 20;   // bytes of frames that peers have not acknowledged
+    constexpr size_t kPeersAtOnce = 4;                        // peers that can have full queues at the same time
+    constexpr size_t kMaxNamesOfAllPeers = size_t{16} << 20;  // bytes that the names of all peers take
+    constexpr size_t kMaxSent = size_t{16} << 20;             // bytes of frames that peers have not acknowledged
     const size_t max_frame = size_of(config, "remote.max-frame-size");
     const size_t max_message = size_of(config, "remote.max-message-size");
     const size_t queue = size_of(config, "remote.queue-size");
@@ -42,7 +42,7 @@ PeerSettings PeerSettings::of(const Config &config) {
         {max_message, large_queue},
         config.duration("remote.idle-timeout"),
         static_cast<size_t>(config.integer("remote.watch.max-watchers")),
-        std::make_shared<SharedBuffer>(kMaxNames),
+        std::make_shared<SharedBuffer>(kMaxNamesOfAllPeers),
         std::make_shared<SharedBuffer>(kMaxSent)};
     settings.large_in.buffer = std::make_shared<SharedBuffer>(kPeersAtOnce * large_queue);
     return settings;

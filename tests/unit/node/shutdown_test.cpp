@@ -10,7 +10,7 @@
 #include "tests/unit/local/actor/fixture.h"
 
 namespace motet {
-namespace {
+namespace shutdown_test {
 
 constexpr Nanos kPatience = 60 * kSecond;
 
@@ -367,5 +367,5 @@ TEST(NodeShutdown, JoinTimeoutStartsShutdown) {
     EXPECT_EQ(node->shutdown().reason(), ShutdownReason::cluster_join_unsuccessful);
 }
 
-}  // namespace
+}  // namespace shutdown_test
 }  // namespace motet

@@ -8,7 +8,7 @@
 #include "tests/unit/cluster/fixtures.h"
 
 namespace motet {
-namespace {
+namespace downing_test {
 
 using Uids = std::vector<uint64_t>;
 
@@ -510,5 +510,5 @@ TEST(MinimumCover, OfMoreThanTwentyIsStillACover) {
     EXPECT_EQ(minimum_cover(links, make_members(30)), (std::set<uint64_t>{1}));
 }
 
-}  // namespace
+}  // namespace downing_test
 }  // namespace motet

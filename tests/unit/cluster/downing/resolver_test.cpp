@@ -6,7 +6,7 @@
 #include "tests/unit/cluster/fixtures.h"
 
 namespace motet {
-namespace {
+namespace resolver_test {
 
 using Uids = std::vector<uint64_t>;
 
@@ -476,5 +476,5 @@ TEST(InProcessLease, HasOneOwnerAtATime) {
     EXPECT_EQ(ask(Lease::Operation::acquire, "b"), Code::OK);
 }
 
-}  // namespace
+}  // namespace resolver_test
 }  // namespace motet

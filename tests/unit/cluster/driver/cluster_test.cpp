@@ -14,12 +14,12 @@
 namespace motet {
 namespace {
 
-class Wire;
+class DirectWire;
 
 // An actor on another system of the same wire.
 class FarRef final : public ActorRef {
   public:
-    FarRef(Wire &wire, System &system, ActorPath path) : wire_(wire), system_(system), path_(std::move(path)) {}
+    FarRef(DirectWire &wire, System &system, ActorPath path) : wire_(wire), system_(system), path_(std::move(path)) {}
     Code deliver(Envelope *envelope) override;
     void deliver_system(SystemMessage *message) override { delete message; }
     System &system() const override { return system_; }
@@ -33,12 +33,12 @@ class FarRef final : public ActorRef {
     uint64_t incarnation() const override { return path_.incarnation; }
 
   private:
-    Wire &wire_;
+    DirectWire &wire_;
     System &system_;
     const ActorPath path_;
 };
 
-class Wire {
+class DirectWire {
   public:
     void join(System &system) {
         std::lock_guard lock(mutex_);
@@ -76,13 +76,14 @@ Code FarRef::deliver(Envelope *envelope) { return wire_.carry(system_.address().
 // The end of the wire in one system.
 class Uplink final : public RemoteProvider {
   public:
-    Uplink(Wire &wire, System &system, Address address) : wire_(wire), system_(system), address_(std::move(address)) {}
+    Uplink(DirectWire &wire, System &system, Address address)
+        : wire_(wire), system_(system), address_(std::move(address)) {}
     const Address &address() const override { return address_; }
     bool is_own(const Address &address) const override { return address == address_; }
     Result<Ref> ref(const ActorPath &path) override { return Ref(make_counted<FarRef>(wire_, system_, path)); }
 
   private:
-    Wire &wire_;
+    DirectWire &wire_;
     System &system_;
     const Address address_;
 };
@@ -90,7 +91,7 @@ class Uplink final : public RemoteProvider {
 // One node: a system, its end of the wire, and its membership.
 class WiredNode final {
   public:
-    WiredNode(Wire &wire, uint16_t port, std::vector<std::pair<std::string, std::string>> settings)
+    WiredNode(DirectWire &wire, uint16_t port, std::vector<std::pair<std::string, std::string>> settings)
         : wire_(wire), address_(Address::tcp("Unit", "10.0.0.1", port)) {
         Config config;
         settings.insert(settings.begin(), {{"system.name", "Unit"},
@@ -161,7 +162,7 @@ class WiredNode final {
         }
     }
 
-    Wire &wire_;
+    DirectWire &wire_;
     const Address address_;
     Ptr<System> system_;
 };
@@ -173,7 +174,7 @@ const std::string kTwo = "motet.tcp://Unit@10.0.0.1:1002";
 std::string event(TypeId type, const std::string &address) { return std::to_string(type) + " " + address; }
 
 TEST(Cluster, SystemsJoinAndSubscribersSeeIt) {
-    Wire wire;
+    DirectWire wire;
     WiredNode one(wire, 1001, {kSeed});
     one.subscribe();
     EXPECT_TRUE(one.cluster->wait_up(60 * kSecond).ok());
@@ -193,7 +194,7 @@ TEST(Cluster, SystemsJoinAndSubscribersSeeIt) {
 }
 
 TEST(Cluster, AMemberThatIsCutOffIsRemovedAndItsNodeLost) {
-    Wire wire;
+    DirectWire wire;
     WiredNode one(wire, 1001, {kSeed});
     WiredNode two(wire, 1002, {kSeed});
     WiredNode three(wire, 1003, {kSeed});
@@ -215,7 +216,7 @@ TEST(Cluster, AMemberThatIsCutOffIsRemovedAndItsNodeLost) {
 }
 
 TEST(Cluster, LeavesBeforeItEnds) {
-    Wire wire;
+    DirectWire wire;
     WiredNode one(wire, 1001, {kSeed});
     WiredNode two(wire, 1002, {kSeed});
     ASSERT_TRUE(two.cluster->wait_up(60 * kSecond).ok());
@@ -233,7 +234,7 @@ TEST(Cluster, LeavesBeforeItEnds) {
 }
 
 TEST(Cluster, JoinByCodeWorksAndNamesErrors) {
-    Wire wire;
+    DirectWire wire;
     WiredNode one(wire, 1001, {});
     EXPECT_EQ(one.cluster->wait_up(0).code(), Code::TIMEOUT);
     EXPECT_EQ(one.cluster->down(one.address()).code(), Code::INVALID_STATE);
@@ -244,7 +245,7 @@ TEST(Cluster, JoinByCodeWorksAndNamesErrors) {
 }
 
 TEST(Cluster, ARefusalReachesWaitingCalls) {
-    Wire wire;
+    DirectWire wire;
     WiredNode one(wire, 1001, {{"cluster.seed-nodes", kTwo}});
     one.subscribe();
     one.cluster->refused(Address::parse(kTwo).value(), Code::VERSION_MISMATCH, "it speaks version 9");
@@ -256,7 +257,7 @@ TEST(Cluster, ARefusalReachesWaitingCalls) {
 
 // A node that was refused permanently shuts down, perhaps before a call waits for the result.
 TEST(Cluster, ARefusalIsTheReasonAfterTheEndToo) {
-    Wire wire;
+    DirectWire wire;
     WiredNode one(wire, 1001, {{"cluster.seed-nodes", kTwo}});
     one.cluster->refused(Address::parse(kTwo).value(), Code::INCOMPATIBLE, "its configuration does not fit");
     EXPECT_TRUE(one.cluster->leave(one.address()).ok());
@@ -269,7 +270,7 @@ TEST(Cluster, ARefusalIsTheReasonAfterTheEndToo) {
 }
 
 TEST(Cluster, ANodeWithoutAClusterLeavesAtOnce) {
-    Wire wire;
+    DirectWire wire;
     WiredNode one(wire, 1001, {{"cluster.seed-nodes", kTwo}});
     EXPECT_TRUE(one.cluster->leave(one.address()).ok());
     one.cluster->when(Milestone::exiting, [&] { one.journal.add("exiting"); });
@@ -283,7 +284,7 @@ TEST(Cluster, ANodeWithoutAClusterLeavesAtOnce) {
 }
 
 TEST(Cluster, GivingUpToJoinIsReported) {
-    Wire wire;
+    DirectWire wire;
     WiredNode one(wire, 1001, {{"cluster.seed-nodes", kTwo}, {"cluster.join-timeout", "50ms"}});
     EXPECT_TRUE(one.journal.wait_for_line("gave up"));
 }

@@ -5,7 +5,7 @@
 #include "tests/unit/cluster/fixtures.h"
 
 namespace motet {
-namespace {
+namespace join_test {
 
 const Address kSelf = address_of(1);
 const Address kOne = address_of(2);
@@ -215,5 +215,5 @@ TEST(JoinProcess, AClusterThatAsksByItselfIsJoined) {
     EXPECT_FALSE(step.found);
 }
 
-}  // namespace
+}  // namespace join_test
 }  // namespace motet

@@ -5,7 +5,7 @@
 #include "tests/unit/cluster/membership/wire.h"
 
 namespace motet {
-namespace {
+namespace local_health_test {
 
 TEST(LocalHealth, CountsRefutingPeersOfAMinuteExceptOne) {
     LocalHealth health;
@@ -56,5 +56,5 @@ TEST(LocalHealth, SeveralRefutationsExtendTheTimeout) {
     EXPECT_FALSE(suspects_5(one));
 }
 
-}  // namespace
+}  // namespace local_health_test
 }  // namespace motet

@@ -7,7 +7,7 @@
 #include "tests/unit/cluster/membership/wire.h"
 
 namespace motet {
-namespace {
+namespace membership_gossip_test {
 
 // Returns the number of packets that a member sends to an address within a time, without replies.
 size_t sent_to(Membership &machine, Now &now, const Address &address, Nanos time) {
@@ -198,5 +198,5 @@ TEST(MembershipGossip, ASeedThatLooksForAClusterIsFoundByIt) {
     EXPECT_EQ(status_at(one, 2), MemberStatus::up);
 }
 
-}  // namespace
+}  // namespace membership_gossip_test
 }  // namespace motet

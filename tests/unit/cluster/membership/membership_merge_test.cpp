@@ -3,7 +3,7 @@
 #include "tests/unit/cluster/membership/wire.h"
 
 namespace motet {
-namespace {
+namespace membership_merge_test {
 
 using Reason = IgnoredPackets::Reason;
 
@@ -166,5 +166,5 @@ TEST(MembershipMerge, SidesThatHaveRemovedEachOtherStayApart) {
     EXPECT_TRUE(one.state().was_removed(2) && two.state().was_removed(1));
 }
 
-}  // namespace
+}  // namespace membership_merge_test
 }  // namespace motet

@@ -8,7 +8,7 @@
 #include "tests/unit/cluster/membership/wire.h"
 
 namespace motet {
-namespace {
+namespace membership_test {
 
 using Reason = IgnoredPackets::Reason;
 
@@ -446,5 +446,5 @@ TEST(Membership, LateLeaseIsReleased) {
     EXPECT_EQ(wire.count<AcquireLease>(one), 0u);
 }
 
-}  // namespace
+}  // namespace membership_test
 }  // namespace motet

@@ -8,7 +8,7 @@
 #include "tests/unit/cluster/fixtures.h"
 
 namespace motet {
-namespace {
+namespace events_test {
 
 using Kind = ClusterEvent::Kind;
 
@@ -237,5 +237,5 @@ TEST(SnapshotJson, MatchesTheSnapshot) {
     EXPECT_EQ(alone["status"], "removed");
 }
 
-}  // namespace
+}  // namespace events_test
 }  // namespace motet

@@ -10,7 +10,7 @@
 #include "core/base/random.h"
 
 namespace motet {
-namespace {
+namespace timers_test {
 
 class HandClock final : public Clock {
   public:
@@ -221,5 +221,5 @@ TEST(TimerThread, RunsUncanceledTimersWhileThreadsSchedule) {
     thread.value()->stop();
 }
 
-}  // namespace
+}  // namespace timers_test
 }  // namespace motet

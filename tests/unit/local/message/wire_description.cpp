@@ -271,7 +271,7 @@ std::vector<uint8_t> from_hex(const std::string &hex) {
     return bytes;
 }
 
-Json describe(Bytes frame) {
+Json describe_as_json(Bytes frame) {
     static const char *const kinds[] = {"", "hello", "welcome", "reject", "records", "ack"};
     FrameHeader header;
     Bytes body;

@@ -15,7 +15,7 @@ std::string to_hex(Bytes bytes);
 std::vector<uint8_t> from_hex(const std::string &hex);
 
 // Returns the content of a frame, or {"problem": text} if the frame is malformed.
-Json describe(Bytes frame);
+Json describe_as_json(Bytes frame);
 
 // Returns the frame for a description without a problem.
 ByteBuffer build(const Json &description);

@@ -10,7 +10,7 @@ namespace motet::wire {
 namespace {
 
 using testing::build;
-using testing::describe;
+using testing::describe_as_json;
 using testing::from_hex;
 using testing::Json;
 using testing::to_hex;
@@ -35,7 +35,7 @@ TEST(WireVectors, AreReadAsDescribed) {
     ASSERT_GE(all.size(), 20u);
     for (const Json &one : all) {
         const std::vector<uint8_t> frame = from_hex(one.at("hex"));
-        EXPECT_EQ(describe({frame.data(), frame.size()}), one.at("means")) << one.at("name");
+        EXPECT_EQ(describe_as_json({frame.data(), frame.size()}), one.at("means")) << one.at("name");
     }
 }
 
@@ -57,7 +57,8 @@ TEST(Wire, EveryCutOfEveryFrameIsRefused) {
         }
         const std::vector<uint8_t> frame = from_hex(one.at("hex"));
         for (size_t size = 0; size < frame.size(); ++size) {
-            EXPECT_TRUE(describe({frame.data(), size}).contains("problem")) << one.at("name") << " cut to " << size;
+            EXPECT_TRUE(describe_as_json({frame.data(), size}).contains("problem"))
+                << one.at("name") << " cut to " << size;
         }
     }
 }
@@ -93,7 +94,7 @@ void read_anything(const std::vector<uint8_t> &frame) {
     // A buffer of exactly the frame's size, so that a read of one byte too many is found.
     const std::unique_ptr<uint8_t[]> exact(new uint8_t[frame.size()]);
     std::copy(frame.begin(), frame.end(), exact.get());
-    const Json json = describe({exact.get(), frame.size()});
+    const Json json = describe_as_json({exact.get(), frame.size()});
     EXPECT_TRUE(json.contains("problem") || json.contains("frame"));
 }
 

@@ -6,7 +6,7 @@
 #include "tests/unit/local/message/wire_description.h"
 
 namespace motet::wire {
-namespace {
+namespace wire_text_test {
 
 using testing::from_hex;
 using testing::Json;
@@ -57,5 +57,5 @@ TEST(WireText, HasALineForEveryFrameAndEveryCutOfIt) {
     }
 }
 
-}  // namespace
+}  // namespace wire_text_test
 }  // namespace motet::wire

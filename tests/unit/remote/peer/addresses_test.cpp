@@ -5,9 +5,7 @@
 namespace motet {
 namespace {
 
-using Node = LoopbackNode;
-
-void talk(Node &a, Node &b) {
+void talk(LoopbackNode &a, LoopbackNode &b) {
     const Ptr<Cell> on_a = a.spawn_echo("of-" + std::to_string(b.port()));
     const Ptr<Cell> on_b = b.spawn_echo("of-" + std::to_string(a.port()));
     std::string answer;
@@ -18,32 +16,32 @@ void talk(Node &a, Node &b) {
 }
 
 TEST(Addresses, Ipv6NodesReachIpv6AndIpv4Nodes) {
-    Node a("S", 0, {{"remote.host", "0:0::1"}});
-    Node b("S", 0, {{"remote.host", "::1"}});
+    LoopbackNode a("S", 0, {{"remote.host", "0:0::1"}});
+    LoopbackNode b("S", 0, {{"remote.host", "::1"}});
     EXPECT_EQ(a.remoting->address().text(), "motet.tcp://S@[::1]:" + std::to_string(a.port()));
     talk(a, b);
-    Node four("S", 0, {{"remote.host", "127.0.0.1"}, {"remote.bind-host", "*"}});
+    LoopbackNode four("S", 0, {{"remote.host", "127.0.0.1"}, {"remote.bind-host", "*"}});
     talk(four, b);
 }
 
 TEST(Addresses, HostNamesAreResolved) {
-    Node a("S", 0, {{"remote.host", "localhost"}});
-    Node b("S", 0, {{"remote.host", "localhost"}, {"remote.bind-host", "0.0.0.0"}});
+    LoopbackNode a("S", 0, {{"remote.host", "localhost"}});
+    LoopbackNode b("S", 0, {{"remote.host", "localhost"}, {"remote.bind-host", "0.0.0.0"}});
     talk(a, b);
 }
 
 TEST(Addresses, PublicAddressLeadsToBoundAddress) {
     PortForwarder outside;
-    Node a;
+    LoopbackNode a;
     const uint16_t inside = PortForwarder::free_port();
-    Node b("S", outside.port, {{"remote.bind-port", std::to_string(inside)}});
+    LoopbackNode b("S", outside.port, {{"remote.bind-port", std::to_string(inside)}});
     outside.lead_to(inside);
     EXPECT_EQ(b.port(), outside.port);
     talk(a, b);
 }
 
 TEST(Addresses, OwnAddressBypassesTheNetwork) {
-    Node a("S", 0, {{"remote.host", "no-such-host.invalid"}, {"remote.bind-host", "*"}});
+    LoopbackNode a("S", 0, {{"remote.host", "no-such-host.invalid"}, {"remote.bind-host", "*"}});
     a.spawn_noting("here");
     const std::string port = ":" + std::to_string(a.port());
     for (const std::string host : {"no-such-host.invalid", "No-Such-Host.INVALID", "localhost", "127.0.0.1", "[::1]"}) {
@@ -54,8 +52,8 @@ TEST(Addresses, OwnAddressBypassesTheNetwork) {
 }
 
 TEST(Addresses, WrongHostIsRejectedWithTheRightOne) {
-    Node a;
-    Node b;
+    LoopbackNode a;
+    LoopbackNode b;
     const std::string other = "motet.tcp://S@localhost:" + std::to_string(b.port());
     a.tell(a.system->resolve(other + "/user/x").value(), "hi");
     EXPECT_EQ(a.refusals.wait_for(1).at(0),

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 namespace motet {
-namespace {
+namespace association_test {
 
 using Kind = Association::Effect::Kind;
 using State = Association::State;
@@ -368,5 +368,5 @@ TEST(Association, NoHandshakeRejectRenewsConnections) {
     EXPECT_EQ(association.state(), State::active);
 }
 
-}  // namespace
+}  // namespace association_test
 }  // namespace motet

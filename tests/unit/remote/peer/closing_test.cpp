@@ -7,11 +7,9 @@
 namespace motet {
 namespace {
 
-using Node = LoopbackNode;
-
 constexpr Nanos kPatience = 3600 * kSecond;  // longer than any close
 
-uint64_t all_dead(const Node &node) {
+uint64_t all_dead(const LoopbackNode &node) {
     uint64_t all = 0;
     for (const auto &[cause, count] : node.system->dead_letters().counts()) {
         all += count;
@@ -20,7 +18,7 @@ uint64_t all_dead(const Node &node) {
 }
 
 // Spawns an actor that counts its messages.
-Ptr<Cell> spawn_counting(Node &node, const std::string &name, std::atomic<uint64_t> &count) {
+Ptr<Cell> spawn_counting(LoopbackNode &node, const std::string &name, std::atomic<uint64_t> &count) {
     return node.spawn(name, [&node, &count](Context &, const Envelope &envelope) {
         count += envelope.type() == node.word ? 1 : 0;
         return Code::OK;
@@ -28,11 +26,11 @@ Ptr<Cell> spawn_counting(Node &node, const std::string &name, std::atomic<uint64
 }
 
 TEST(RemotingClose, FirstMessageJustBeforeTheCloseArrives) {
-    Node receiver;
+    LoopbackNode receiver;
     std::atomic<uint64_t> received{0};
     spawn_counting(receiver, "actor", received);
     for (uint64_t round = 1; round <= 20; ++round) {
-        Node sender;
+        LoopbackNode sender;
         EXPECT_EQ(sender.tell(sender.ref(receiver, "/user/actor"), "first and last"), Code::OK);
         sender.close(kPatience);
         EXPECT_TRUE(soon([&] { return received == round; })) << received << " of " << round;
@@ -41,11 +39,11 @@ TEST(RemotingClose, FirstMessageJustBeforeTheCloseArrives) {
 }
 
 TEST(RemotingClose, LargeAndSmallMessagesOfAllActorsArrive) {
-    Node receiver;
+    LoopbackNode receiver;
     std::atomic<uint64_t> received{0};
     spawn_counting(receiver, "small", received);
     spawn_counting(receiver, "large", received);
-    Node sender;
+    LoopbackNode sender;
     constexpr uint64_t kEach = 200;
     const std::string large(300'000, 'x');
     for (uint64_t i = 0; i < kEach; ++i) {
@@ -59,8 +57,8 @@ TEST(RemotingClose, LargeAndSmallMessagesOfAllActorsArrive) {
 // Each message is handled, or becomes a dead letter on one of the nodes.
 TEST(RemotingClose, UnreadMessagesAreDeadLettersOfTheSender) {
     for (int round = 0; round < 5; ++round) {
-        Node sender;
-        auto closing = std::make_unique<Node>();
+        LoopbackNode sender;
+        auto closing = std::make_unique<LoopbackNode>();
         std::atomic<uint64_t> received{0};
         spawn_counting(*closing, "actor", received);
         const Ref actor = sender.ref(*closing, "/user/actor");
@@ -88,8 +86,8 @@ TEST(RemotingClose, UnreadMessagesAreDeadLettersOfTheSender) {
 
 TEST(RemotingClose, TwoNodesThatCloseAtOnceDoNotWaitForEachOther) {
     for (int round = 0; round < 5; ++round) {
-        Node a;
-        Node b;
+        LoopbackNode a;
+        LoopbackNode b;
         std::atomic<uint64_t> received{0};
         spawn_counting(a, "actor", received);
         spawn_counting(b, "actor", received);
@@ -110,7 +108,7 @@ TEST(RemotingClose, TwoNodesThatCloseAtOnceDoNotWaitForEachOther) {
 }
 
 TEST(RemotingClose, PeerWithoutAListenerDelaysNothing) {
-    Node a;
+    LoopbackNode a;
     const Ref nowhere = a.system->resolve("motet.tcp://S@127.0.0.1:1/user/x").value();
     EXPECT_EQ(a.tell(nowhere, "lost"), Code::OK);
     const Ptr<System> system = a.system;
@@ -119,8 +117,8 @@ TEST(RemotingClose, PeerWithoutAListenerDelaysNothing) {
 }
 
 TEST(RemotingClose, WatchersReceiveTerminated) {
-    Node watcher("S", 0, {{"remote.watch.acceptable-pause", "1h"}});
-    Node closing;
+    LoopbackNode watcher("S", 0, {{"remote.watch.acceptable-pause", "1h"}});
+    LoopbackNode closing;
     const Ptr<Cell> watched = closing.spawn_noting("watched");
     watcher.spawn_noting("watcher")->watch(*watcher.ref(closing, "/user/watched"));
     EXPECT_TRUE(soon([&] { return closing.remoting->counters().frames_in >= 2; }));

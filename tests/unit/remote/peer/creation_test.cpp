@@ -8,11 +8,9 @@
 namespace motet {
 namespace {
 
-using Node = LoopbackNode;
-
 // Registers a worker that records its lifecycle and arguments in the journal of its node. It replies to words, and
 // fails on "fail ...".
-void register_worker(Node &node, const std::string &type = "test.Worker") {
+void register_worker(LoopbackNode &node, const std::string &type = "test.Worker") {
     auto props = make_counted<Props>();
     props->make_behavior = [&node](Context &context) -> Result<std::unique_ptr<Behavior>> {
         const auto &arguments = context.self().props().arguments;
@@ -23,7 +21,7 @@ void register_worker(Node &node, const std::string &type = "test.Worker") {
         node.journal.add("made with " + with);
         class Worker final : public Behavior {
           public:
-            explicit Worker(Node &of) : node_(of) {}
+            explicit Worker(LoopbackNode &of) : node_(of) {}
             Code receive(Context &context, const Envelope &envelope) override {
                 if (envelope.type() == node_.word) {
                     const std::string word = text(envelope.payload());
@@ -42,7 +40,7 @@ void register_worker(Node &node, const std::string &type = "test.Worker") {
             }
 
           private:
-            Node &node_;
+            LoopbackNode &node_;
             int count_ = 0;
         };
         return std::unique_ptr<Behavior>(std::make_unique<Worker>(node));
@@ -50,7 +48,8 @@ void register_worker(Node &node, const std::string &type = "test.Worker") {
     ASSERT_TRUE(node.system->spawner().types().add(type, props).ok());
 }
 
-Ptr<Props> worker_at(const Node &node, const std::string &arguments = "", const std::string &type = "test.Worker") {
+Ptr<Props> worker_at(const LoopbackNode &node, const std::string &arguments = "",
+                     const std::string &type = "test.Worker") {
     auto props = make_counted<Props>();
     props->type = type;
     props->arguments = std::make_shared<const std::vector<uint8_t>>(arguments.begin(), arguments.end());
@@ -58,12 +57,12 @@ Ptr<Props> worker_at(const Node &node, const std::string &arguments = "", const 
     return props;
 }
 
-Result<Ptr<Cell>> spawn(Node &node, const Ptr<const Props> &props, const std::string &name) {
+Result<Ptr<Cell>> spawn(LoopbackNode &node, const Ptr<const Props> &props, const std::string &name) {
     return node.system->spawn(*node.system->user_guardian(), props, name);
 }
 
 // Spawns a parent that spawns a child from props and passes messages on to it.
-Ptr<Cell> spawn_parent(Node &node, const Ptr<const Props> &child, const std::string &name = "parent") {
+Ptr<Cell> spawn_parent(LoopbackNode &node, const Ptr<const Props> &child, const std::string &name = "parent") {
     return node.spawn(name, [&node, child](Context &context, const Envelope &envelope) {
         if (envelope.type() == types::pre_start) {
             const Result<Ptr<Cell>> made = node.system->spawn(context.self(), child, "child");
@@ -82,8 +81,8 @@ Ref child_of(const Ptr<Cell> &parent) {
 }
 
 TEST(Creation, LifecycleKeepsItsTracesAcrossNodes) {
-    Node a;
-    Node b;
+    LoopbackNode a;
+    LoopbackNode b;
     auto traced = make_counted<Props>();
     traced->make_behavior = [&b](Context &creation) -> Result<std::unique_ptr<Behavior>> {
         b.journal.add("factory " + std::to_string(creation.trace().trace_low));
@@ -107,8 +106,8 @@ TEST(Creation, LifecycleKeepsItsTracesAcrossNodes) {
 }
 
 TEST(Creation, ChildGetsArgumentsAndEarlyMessages) {
-    Node a;
-    Node b;
+    LoopbackNode a;
+    LoopbackNode b;
     register_worker(b);
     const Result<Ptr<Cell>> worker = spawn(a, worker_at(b, "forty-two"), "worker");
     ASSERT_TRUE(worker.ok()) << worker.status().message();
@@ -127,8 +126,8 @@ TEST(Creation, ChildGetsArgumentsAndEarlyMessages) {
 TEST(Creation, ParentSupervisesRemoteChild) {
     for (const auto &[directive, after] : std::vector<std::pair<Directive, std::string>>{
              {Directive::restart, "x 1"}, {Directive::resume, "x 2"}, {Directive::stop, ""}}) {
-        Node a;
-        Node b;
+        LoopbackNode a;
+        LoopbackNode b;
         register_worker(b);
         const Ptr<Props> props = worker_at(b);
         props->supervision.directive = directive;
@@ -151,8 +150,8 @@ TEST(Creation, ParentSupervisesRemoteChild) {
 }
 
 TEST(Creation, ChildStopsAtTheRestartLimit) {
-    Node a;
-    Node b;
+    LoopbackNode a;
+    LoopbackNode b;
     register_worker(b);
     const Ptr<Props> props = worker_at(b);
     props->supervision.max_retries = 2;
@@ -170,8 +169,8 @@ TEST(Creation, ChildStopsAtTheRestartLimit) {
 }
 
 TEST(Creation, RefusalNamesItsReason) {
-    Node a;
-    Node b("S", 0, {{"remote.creation.deny", "test.Secret*"}});
+    LoopbackNode a;
+    LoopbackNode b("S", 0, {{"remote.creation.deny", "test.Secret*"}});
     register_worker(b);
     register_worker(b, "test.SecretWorker");
     const std::pair<Ptr<Props>, Code> refused[] = {{worker_at(b, "", "test.Nobody"), Code::NOT_FOUND},
@@ -181,12 +180,12 @@ TEST(Creation, RefusalNamesItsReason) {
         const Ptr<Cell> parent = spawn_parent(a, props, code_name(code));
         EXPECT_TRUE(a.journal.wait_for_line("parent: terminated " + parent->path() + "/child"));
     }
-    Node c("S", 0, {{"remote.untrusted-mode", "on"}});
+    LoopbackNode c("S", 0, {{"remote.untrusted-mode", "on"}});
     register_worker(c);
     const Ptr<Cell> parent = spawn_parent(a, worker_at(c), "untrusted");
     EXPECT_TRUE(a.journal.wait_for_line("parent: terminated " + parent->path() + "/child"));
     EXPECT_TRUE(c.journal.lines().empty());
-    Node d("S", 0, {{"remote.creation.allow", ""}});
+    LoopbackNode d("S", 0, {{"remote.creation.allow", ""}});
     register_worker(d);
     const Result<Ptr<Cell>> forbidden = spawn(a, worker_at(d), "worker");
     ASSERT_TRUE(forbidden.ok());
@@ -198,8 +197,8 @@ TEST(Creation, RefusalNamesItsReason) {
 }
 
 TEST(Creation, InvalidPropsAreRefusedAtOnce) {
-    Node a;
-    Node b;
+    LoopbackNode a;
+    LoopbackNode b;
     const auto nameless = make_counted<Props>();
     place_on(*nameless, b.remoting->address());
     EXPECT_EQ(spawn(a, nameless, "w").status().code(), Code::INVALID);
@@ -217,8 +216,8 @@ TEST(Creation, InvalidPropsAreRefusedAtOnce) {
 }
 
 TEST(Creation, UntrustingParentNodeCanCreate) {
-    Node a("S", 0, {{"remote.untrusted-mode", "on"}});
-    Node b;
+    LoopbackNode a("S", 0, {{"remote.untrusted-mode", "on"}});
+    LoopbackNode b;
     register_worker(b);
     const Result<Ptr<Cell>> worker = spawn(a, worker_at(b), "worker");
     ASSERT_TRUE(worker.ok()) << worker.status().message();
@@ -227,11 +226,11 @@ TEST(Creation, UntrustingParentNodeCanCreate) {
 }
 
 TEST(Creation, ConfigurationChoosesTheNode) {
-    Node b;
+    LoopbackNode b;
     register_worker(b);
-    Node a("S", 0,
-           {{"actor.deployment.\"/service/*\".remote", b.remoting->address().text()},
-            {"actor.deployment.\"/service/near\".remote", "local"}});
+    LoopbackNode a("S", 0,
+                   {{"actor.deployment.\"/service/*\".remote", b.remoting->address().text()},
+                    {"actor.deployment.\"/service/near\".remote", "local"}});
     register_worker(a);
     const Ptr<Cell> service = a.spawn("service", [](Context &, const Envelope &) { return Code::OK; });
     for (const std::string name : {"far", "near"}) {
@@ -248,8 +247,8 @@ TEST(Creation, ConfigurationChoosesTheNode) {
 }
 
 TEST(Creation, SilentlyRestartedNodeCreatesTheChild) {
-    Node a("S", 0, {{"remote.idle-timeout", "1s"}});
-    auto b = std::make_unique<Node>();
+    LoopbackNode a("S", 0, {{"remote.idle-timeout", "1s"}});
+    auto b = std::make_unique<LoopbackNode>();
     const uint16_t port = b->port();
     register_worker(*b);
     std::string answer;
@@ -258,7 +257,7 @@ TEST(Creation, SilentlyRestartedNodeCreatesTheChild) {
     ASSERT_TRUE(b->journal.wait_for_line("stopped"));
     ASSERT_TRUE(soon([&] { return a.remoting->peers().value().at(0).state == Association::State::idle; }));
     b->kill();
-    b = std::make_unique<Node>("S", port);
+    b = std::make_unique<LoopbackNode>("S", port);
     register_worker(*b);
     const Ptr<Cell> second = spawn(a, worker_at(*b), "second").value();
     ASSERT_TRUE(a.ask(Ref(second), "y", &answer).ok());
@@ -266,8 +265,8 @@ TEST(Creation, SilentlyRestartedNodeCreatesTheChild) {
 }
 
 TEST(Creation, PoisonPillFollowsEarlierMessages) {
-    Node a;
-    Node b;
+    LoopbackNode a;
+    LoopbackNode b;
     register_worker(b);
     const Ref asker = Ref(a.spawn("asker", [&a](Context &, const Envelope &envelope) {
         if (envelope.type() == a.word) {
@@ -287,10 +286,10 @@ TEST(Creation, PoisonPillFollowsEarlierMessages) {
 }
 
 TEST(Creation, LostParentNodeStopsTheChild) {
-    Node b;
+    LoopbackNode b;
     register_worker(b);
     {
-        Node a;
+        LoopbackNode a;
         const Result<Ptr<Cell>> worker = spawn(a, worker_at(b), "worker");
         std::string answer;
         ASSERT_TRUE(a.ask(Ref(worker.value()), "x", &answer).ok());
@@ -300,8 +299,8 @@ TEST(Creation, LostParentNodeStopsTheChild) {
 }
 
 TEST(Creation, LostChildNodeNotifiesTheParent) {
-    Node a;
-    Node b;
+    LoopbackNode a;
+    LoopbackNode b;
     register_worker(b);
     const Ptr<Cell> parent = spawn_parent(a, worker_at(b));
     const Ref child = child_of(parent);
@@ -312,8 +311,8 @@ TEST(Creation, LostChildNodeNotifiesTheParent) {
 }
 
 TEST(Creation, FailureWithLongMessageRestartsTheChild) {
-    Node here;
-    Node there;
+    LoopbackNode here;
+    LoopbackNode there;
     register_worker(there);
     const Ptr<Cell> proxy = spawn(here, worker_at(there), "worker").value();
     ASSERT_TRUE(there.journal.wait_for_line("made with "));
@@ -325,8 +324,8 @@ TEST(Creation, FailureWithLongMessageRestartsTheChild) {
 }
 
 TEST(Creation, StoppedChildLeavesNoState) {
-    Node here;
-    Node there;
+    LoopbackNode here;
+    LoopbackNode there;
     ASSERT_TRUE(there.system->spawner()
                     .types()
                     .add("test.Brief", props([](Context &context, const Envelope &envelope) {

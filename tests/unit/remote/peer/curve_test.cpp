@@ -7,8 +7,6 @@
 namespace motet {
 namespace {
 
-using Node = LoopbackNode;
-
 class Curve : public testing::Test {
   protected:
     std::map<std::string, std::string> with(const std::string &name,
@@ -31,15 +29,15 @@ class Curve : public testing::Test {
         return Status(started.status().code(), started.status().message());
     }
 
-    static std::string place(const Node &node) { return "127.0.0.1:" + std::to_string(node.port()); }
+    static std::string place(const LoopbackNode &node) { return "127.0.0.1:" + std::to_string(node.port()); }
 
     const KeyFiles files;
 };
 
 TEST_F(Curve, NodesWithOwnKeysUseEveryLane) {
     files.write("peers", files.make("one") + " 127.0.0.1\n" + files.make("two") + " localhost\n");
-    Node a("S", 0, with("one"));
-    Node b("S", 0, with("two", {{"remote.host", "localhost"}}));
+    LoopbackNode a("S", 0, with("one"));
+    LoopbackNode b("S", 0, with("two", {{"remote.host", "localhost"}}));
     a.spawn_echo("echo");
     b.spawn_echo("echo");
     std::string answer;
@@ -56,8 +54,8 @@ TEST_F(Curve, NodesWithOwnKeysUseEveryLane) {
 
 TEST_F(Curve, NodesMayShareOneKey) {
     files.write("peers", files.make("all") + " *\n");
-    Node a("S", 0, with("all"));
-    Node b("S", 0, with("all"));
+    LoopbackNode a("S", 0, with("all"));
+    LoopbackNode b("S", 0, with("all"));
     b.spawn_echo("echo");
     std::string answer;
     EXPECT_TRUE(a.ask(a.ref(b, "/user/echo"), "hi", &answer).ok());
@@ -67,13 +65,13 @@ TEST_F(Curve, UnlistedKeyIsRefused) {
     const std::string good = files.make("good");
     files.write("peers", good + " *\n");
     files.write("wide", good + " *\n" + files.make("bad") + " 127.0.0.9\n");
-    Node b("S", 0, with("good"));
+    LoopbackNode b("S", 0, with("good"));
     b.spawn_noting("actor");
-    Node stranger("S", 0,
-                  {{"remote.curve.enabled", "on"},
-                   {"remote.curve.key-file", files.path("bad")},
-                   {"remote.curve.authorized-keys-file", files.path("wide")},
-                   {"remote.handshake-timeout", "8s"}});
+    LoopbackNode stranger("S", 0,
+                          {{"remote.curve.enabled", "on"},
+                           {"remote.curve.key-file", files.path("bad")},
+                           {"remote.curve.authorized-keys-file", files.path("wide")},
+                           {"remote.handshake-timeout", "8s"}});
     const Ptr<Cell> events = stranger.spawn_noting("events");
     stranger.system->events().subscribe({types::associated, types::remoting_shut_down}, *events);
     EXPECT_EQ(stranger.tell(stranger.ref(b, "/user/actor"), "let me in"), Code::OK);
@@ -86,8 +84,8 @@ TEST_F(Curve, UnlistedKeyIsRefused) {
 
 TEST_F(Curve, PeerWithoutEncryptionIsRefused) {
     files.write("peers", files.make("good") + " *\n");
-    Node b("S", 0, with("good"));
-    Node plain("S", 0, {{"remote.handshake-timeout", "3s"}});
+    LoopbackNode b("S", 0, with("good"));
+    LoopbackNode plain("S", 0, {{"remote.handshake-timeout", "3s"}});
     const Ref actor = plain.ref(b, "/user/actor");
     uint64_t sent = 0;
     ASSERT_TRUE(soon([&] {  // a connection may be reset before the reason arrives; then the next one delivers it
@@ -106,7 +104,7 @@ TEST_F(Curve, PeerWithoutEncryptionIsRefused) {
     stranger.set(zmq::sockopt::linger, 0);
     stranger.connect("tcp://" + place(b));
     stranger.send(zmq::str_buffer("garbage"), zmq::send_flags::none);
-    Node a("S", 0, with("good"));
+    LoopbackNode a("S", 0, with("good"));
     b.spawn_echo("echo");
     std::string answer;
     EXPECT_TRUE(a.ask(a.ref(b, "/user/echo"), "hi", &answer).ok());
@@ -115,8 +113,8 @@ TEST_F(Curve, PeerWithoutEncryptionIsRefused) {
 
 TEST_F(Curve, AKeyOfAnotherAddressIsRefused) {
     files.write("peers", files.make("one") + " 127.0.0.1\n" + files.make("two") + " 127.0.0.2\n");
-    Node a("S", 0, with("one"));
-    Node liar("S", 0, with("two"));  // at 127.0.0.1, with the key of 127.0.0.2
+    LoopbackNode a("S", 0, with("one"));
+    LoopbackNode liar("S", 0, with("two"));  // at 127.0.0.1, with the key of 127.0.0.2
     liar.tell(liar.ref(a, "/user/actor"), "hi");
     const std::string reason = liar.refusals.wait_for(1).at(0);
     EXPECT_NE(reason.find(" is not the one that remote.curve.authorized-keys-file of "), std::string::npos) << reason;
@@ -129,13 +127,13 @@ TEST_F(Curve, AKeyOfAnotherAddressIsRefused) {
 TEST_F(Curve, TheListNamesMembersAndClients) {
     files.write("peers", files.make("first") + " 127.0.0.1\n" + files.make("second") + " 127.0.0.1\n" +
                              files.make("one") + " client\n" + files.make("two") + " client\n");
-    Node first("S", 0, with("first", {{"remote.untrusted-mode", "on"}}));
-    Node second("S", 0, with("second"));
-    Node one("S", 0, with("one", {{"remote.host", "localhost"}}));
-    Node two("S", 0, with("two", {{"remote.host", "localhost"}}));
+    LoopbackNode first("S", 0, with("first", {{"remote.untrusted-mode", "on"}}));
+    LoopbackNode second("S", 0, with("second"));
+    LoopbackNode one("S", 0, with("one", {{"remote.host", "localhost"}}));
+    LoopbackNode two("S", 0, with("two", {{"remote.host", "localhost"}}));
     const Ptr<Cell> actor = first.spawn_echo("actor");
     first.tell(first.ref(two, "/user/actor"), "too early: until it calls, another client is expected there");
-    for (Node *const node : {&one, &two, &second}) {
+    for (LoopbackNode *const node : {&one, &two, &second}) {
         const Ref known = node->system->resolve(actor->full_path()).value();
         std::string answer;
         EXPECT_TRUE(node->ask(known, "hi", &answer).ok()) << "the answer needs the key of the one who asked";
@@ -154,13 +152,13 @@ TEST_F(Curve, ChangedListIsReloaded) {
     const std::string two = files.make("two");
     files.write("peers", one + " 127.0.0.1\n");
     files.write("both", one + " 127.0.0.1\n" + two + " localhost\n");
-    Node a("S", 0, with("one"));
-    Node b("S", 0,
-           {{"remote.host", "localhost"},
-            {"remote.curve.enabled", "on"},
-            {"remote.curve.key-file", files.path("two")},
-            {"remote.curve.authorized-keys-file", files.path("both")},
-            {"remote.handshake-timeout", "2s"}});
+    LoopbackNode a("S", 0, with("one"));
+    LoopbackNode b("S", 0,
+                   {{"remote.host", "localhost"},
+                    {"remote.curve.enabled", "on"},
+                    {"remote.curve.key-file", files.path("two")},
+                    {"remote.curve.authorized-keys-file", files.path("both")},
+                    {"remote.handshake-timeout", "2s"}});
     a.spawn_noting("actor");
     const Ref actor = b.ref(a, "/user/actor");
     ASSERT_TRUE(soon([&] {
@@ -196,12 +194,12 @@ TEST_F(Curve, ChangedListIsReloaded) {
 TEST_F(Curve, ValidListAppliesDespiteInvalidOwnKey) {
     const std::string one = files.make("one");
     files.write("peers", one + " 127.0.0.1\n");
-    Node a("S", 0, with("one"));
+    LoopbackNode a("S", 0, with("one"));
     a.spawn_noting("actor");
     chmod(files.path("one").c_str(), 0644);
     files.write("peers", one + " 127.0.0.1\n" + files.make("two") + " localhost\n");
     EXPECT_EQ(a.remoting->reload_keys().code(), Code::BAD_VALUE);
-    Node b("S", 0, with("two", {{"remote.host", "localhost"}, {"remote.handshake-timeout", "2s"}}));
+    LoopbackNode b("S", 0, with("two", {{"remote.host", "localhost"}, {"remote.handshake-timeout", "2s"}}));
     ASSERT_TRUE(soon([&] {
         b.tell(b.ref(a, "/user/actor"), "in");
         return !a.journal.lines().empty();

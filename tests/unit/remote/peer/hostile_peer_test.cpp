@@ -11,11 +11,9 @@
 namespace motet {
 namespace {
 
-using Node = LoopbackNode;
-
 TEST(Remoting, RefusesAWrongNameOnBothSidesWithTheReason) {
-    Node a("A");
-    Node b("B");
+    LoopbackNode a("A");
+    LoopbackNode b("B");
     const Ptr<Cell> on_a = a.spawn_noting("events");
     const Ptr<Cell> on_b = b.spawn_noting("events");
     a.system->events().subscribe({types::associated, types::remoting_shut_down}, *on_a);
@@ -30,8 +28,8 @@ TEST(Remoting, RefusesAWrongNameOnBothSidesWithTheReason) {
 }
 
 TEST(Remoting, RefusesAnotherCookie) {
-    Node a("S", 0, {{"remote.cookie", "one"}});
-    Node b("S", 0, {{"remote.cookie", "two"}});
+    LoopbackNode a("S", 0, {{"remote.cookie", "one"}});
+    LoopbackNode b("S", 0, {{"remote.cookie", "two"}});
     a.tell(a.ref(b, "/user/x"), "hi");
     const std::string other = b.remoting->address().text();
     EXPECT_EQ(a.refusals.wait_for(1).at(0), other + " REFUSED the settings remote.cookie of " +
@@ -39,8 +37,8 @@ TEST(Remoting, RefusesAnotherCookie) {
 }
 
 TEST(Remoting, SurvivesMalformedFrames) {
-    Node a;
-    Node b;
+    LoopbackNode a;
+    LoopbackNode b;
     b.spawn_echo("echo");
     zmq::context_t context;
     zmq::socket_t stranger(context, zmq::socket_type::dealer);
@@ -60,7 +58,7 @@ TEST(Remoting, SurvivesMalformedFrames) {
 }
 
 TEST(Remoting, RefusesRecordsBeforeTheHandshake) {
-    Node b;
+    LoopbackNode b;
     zmq::context_t context;
     zmq::socket_t stranger(context, zmq::socket_type::dealer);
     stranger.set(zmq::sockopt::linger, 0);
@@ -85,7 +83,7 @@ TEST(Remoting, RefusesRecordsBeforeTheHandshake) {
 // A peer that sends any frames that a test wants.
 class ForgedNode {
   public:
-    explicit ForgedNode(const Node &to, uint64_t uid = 4711)
+    explicit ForgedNode(const LoopbackNode &to, uint64_t uid = 4711)
         : to_(to), uid_(uid), in_(context_, zmq::socket_type::router) {
         in_.set(zmq::sockopt::linger, 0);
         in_.set(zmq::sockopt::rcvtimeo, 60'000);
@@ -194,7 +192,7 @@ class ForgedNode {
         wire::finish_frame(frame, header);
     }
 
-    const Node &to_;
+    const LoopbackNode &to_;
     const uint64_t uid_;
     wire::Hello hello_;
     zmq::context_t context_;
@@ -203,7 +201,7 @@ class ForgedNode {
 };
 
 TEST(Remoting, DropsReplaysAndRequestsLostDefinitions) {
-    Node b;
+    LoopbackNode b;
     b.spawn_noting("actor");
     ForgedNode forged(b);
     forged.send(forged.frame(1, true, "one"));
@@ -216,7 +214,7 @@ TEST(Remoting, DropsReplaysAndRequestsLostDefinitions) {
     EXPECT_EQ(b.remoting->counters().stale_frames, 2u);
     EXPECT_EQ(b.remoting->counters().gaps, 1u);
 
-    Node c;
+    LoopbackNode c;
     c.spawn_noting("actor");
     ForgedNode forgetful(c);
     forgetful.send(forgetful.frame(2, false, "unknown", true));
@@ -226,7 +224,7 @@ TEST(Remoting, DropsReplaysAndRequestsLostDefinitions) {
 }
 
 TEST(Remoting, RegistersTypeOnlyForDeliverableMessage) {
-    Node b;
+    LoopbackNode b;
     std::atomic<int> taken{0};
     b.spawn("actor", [&](Context &, const Envelope &envelope) {
         const char *type = b.system->types().name(envelope.type());
@@ -244,7 +242,7 @@ TEST(Remoting, RegistersTypeOnlyForDeliverableMessage) {
 
 TEST(Remoting, EvictedTypeIsRegisteredAgain) {
     constexpr int kMany = 2 * static_cast<int>(TypeTable::kMaxReleased);
-    Node b;
+    LoopbackNode b;
     std::atomic<int> taken{0};
     std::atomic<int> unnamed{0};
     b.spawn("actor", [&](Context &, const Envelope &envelope) {
@@ -266,7 +264,7 @@ TEST(Remoting, EvictedTypeIsRegisteredAgain) {
 }
 
 TEST(Remoting, IgnoresFramesOnReplacedConnection) {
-    Node b;
+    LoopbackNode b;
     b.spawn_noting("actor");
     ForgedNode forged(b);
     ASSERT_TRUE(forged.answered());
@@ -281,7 +279,7 @@ TEST(Remoting, IgnoresFramesOnReplacedConnection) {
 }
 
 TEST(Remoting, DropsFramesOfUnsupportedVersion) {
-    Node b;
+    LoopbackNode b;
     b.spawn_noting("actor");
     ForgedNode forged(b);
     forged.send(forged.frame(1, true, "one"));
@@ -319,8 +317,8 @@ void come_and_go(uint16_t port, int turn) {
 }
 
 TEST(Remoting, SurvivesTenThousandShortConnections) {
-    Node a("S", 0, {{"remote.unix-socket", "off"}});  // the move to it opens files after the first reply
-    Node b;
+    LoopbackNode a("S", 0, {{"remote.unix-socket", "off"}});  // the move to it opens files after the first reply
+    LoopbackNode b;
     b.spawn_echo("echo");
     std::string answer;
     ASSERT_TRUE(a.ask(a.ref(b, "/user/echo"), "before", &answer).ok());
@@ -334,7 +332,7 @@ TEST(Remoting, SurvivesTenThousandShortConnections) {
 }
 
 TEST(Remoting, AcceptsFramesOnlyOnConnectionsWithHello) {
-    Node b;
+    LoopbackNode b;
     b.spawn_noting("actor");
     ForgedNode peer(b);
     peer.send(peer.frame(1, true, "one"));
@@ -355,7 +353,7 @@ TEST(Remoting, AcceptsFramesOnlyOnConnectionsWithHello) {
 }
 
 TEST(Remoting, RefusesAnInstanceThatIsKnownUnderAnotherAddress) {
-    Node b;
+    LoopbackNode b;
     b.spawn_noting("actor");
     ForgedNode first(b);
     first.send(first.frame(1, true, "one"));
@@ -367,7 +365,7 @@ TEST(Remoting, RefusesAnInstanceThatIsKnownUnderAnotherAddress) {
 }
 
 TEST(Remoting, RejectedPeersLeaveNoState) {
-    Node b("S", 0, {{"remote.cookie", "secret"}});
+    LoopbackNode b("S", 0, {{"remote.cookie", "secret"}});
     zmq::context_t context;
     constexpr uint64_t kConnections = 30;  // each sends less than the limit before the handshake
     constexpr uint64_t kHellos = 100;
@@ -391,7 +389,7 @@ TEST(Remoting, RejectedPeersLeaveNoState) {
 }
 
 TEST(Remoting, IgnoresHelloThatAllowsNoReply) {
-    Node b;
+    LoopbackNode b;
     zmq::context_t context;
     zmq::socket_t stranger(context, zmq::socket_type::dealer);
     stranger.set(zmq::sockopt::linger, 0);
@@ -407,8 +405,8 @@ TEST(Remoting, IgnoresHelloThatAllowsNoReply) {
 }
 
 TEST(Remoting, RefusesTypesThatOnlyTheEngineSends) {
-    Node a;
-    Node b;
+    LoopbackNode a;
+    LoopbackNode b;
     const Ptr<Cell> actor = b.spawn_noting("actor");
     a.ref(b, "/user/actor")->deliver(Envelope::make(types::terminated, {}, nullptr, {}));
     a.tell(a.ref(b, "/user/actor"), "after it");

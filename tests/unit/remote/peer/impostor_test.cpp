@@ -7,12 +7,10 @@
 namespace motet {
 namespace {
 
-using Node = LoopbackNode;
-
 // A connection that sends anything.
 class Impostor {
   public:
-    explicit Impostor(const Node &to) : to_(to), out_(context_, zmq::socket_type::dealer) {
+    explicit Impostor(const LoopbackNode &to) : to_(to), out_(context_, zmq::socket_type::dealer) {
         out_.set(zmq::sockopt::linger, 0);
         out_.set(zmq::sockopt::rcvtimeo, 60'000);
         out_.connect("tcp://127.0.0.1:" + std::to_string(to.port()));
@@ -62,15 +60,15 @@ class Impostor {
   private:
     void send(const ByteBuffer &frame) { out_.send(zmq::buffer(frame.data(), frame.size()), zmq::send_flags::none); }
 
-    const Node &to_;
+    const LoopbackNode &to_;
     zmq::context_t context_;
     zmq::socket_t out_;
     uint64_t sequence_ = 0;
 };
 
 TEST(Impostor, ChangesNothingForANodeThatHasAnswered) {
-    Node a;
-    Node b;
+    LoopbackNode a;
+    LoopbackNode b;
     const Ptr<Cell> watched = b.spawn_echo("echo");
     const Ptr<Cell> watcher = a.spawn_noting("watcher");
     const Ref echo = a.ref(b, "/user/echo");
@@ -93,8 +91,8 @@ TEST(Impostor, ChangesNothingForANodeThatHasAnswered) {
 }
 
 TEST(Impostor, IsReplacedWhenTheRealNodeAnswers) {
-    Node a;
-    Node b;
+    LoopbackNode a;
+    LoopbackNode b;
     b.spawn_echo("echo");
     Impostor impostor(a);
     impostor.hello(b.remoting->address(), b.system->uid());
@@ -113,7 +111,7 @@ TEST(Impostor, IsReplacedWhenTheRealNodeAnswers) {
 }
 
 TEST(Impostor, HasOneAddressOnAConnection) {
-    Node a;
+    LoopbackNode a;
     Impostor impostor(a);
     impostor.hello(Address::tcp("S", "one", 1), 1);
     EXPECT_EQ(impostor.answer(), wire::FrameKind::welcome);
@@ -125,7 +123,7 @@ TEST(Impostor, HasOneAddressOnAConnection) {
 }
 
 TEST(Impostor, CannotSendEngineMessagesForAnotherNode) {
-    Node a;
+    LoopbackNode a;
     a.spawn_noting("actor");
     Impostor impostor(a);
     const Address own = Address::tcp("S", "one", 1);

@@ -286,16 +286,14 @@ TEST(LargeMessages, InvalidPieceDropsItsMessage) {
     EXPECT_STREQ(begin(10), "large message: more at a time than there may be");
 }
 
-using Node = LoopbackNode;
-
 const std::map<std::string, std::string> kSmall = {{"remote.max-frame-size", "16KiB"},
                                                    {"remote.large-message-size", "4KiB"},
                                                    {"remote.max-message-size", "3MiB"},
                                                    {"remote.large-queue-size", "6MiB"}};
 
 TEST(LargeMessages, CrossNodesInOrderWithSmallOnes) {
-    Node a("S", 0, kSmall);
-    Node b("S", 0, kSmall);
+    LoopbackNode a("S", 0, kSmall);
+    LoopbackNode b("S", 0, kSmall);
     std::vector<size_t> sizes;
     std::atomic<size_t> received{0};
     b.spawn("actor", [&](Context &, const Envelope &envelope) {
@@ -316,8 +314,8 @@ TEST(LargeMessages, CrossNodesInOrderWithSmallOnes) {
 }
 
 TEST(LargeMessages, ArriveBeforeTerminatedOfTheirSender) {
-    Node a("S", 0, kSmall);
-    Node b("S", 0, kSmall);
+    LoopbackNode a("S", 0, kSmall);
+    LoopbackNode b("S", 0, kSmall);
     b.spawn("talker", [&](Context &context, const Envelope &envelope) {
         if (envelope.type() == b.word) {
             context.reply(b.word, bytes(noise(2'000'000)));
@@ -342,8 +340,8 @@ TEST(LargeMessages, ArriveBeforeTerminatedOfTheirSender) {
 }
 
 TEST(LargeMessages, OversizedOnesAreDeadLettersWithTheLimit) {
-    Node a("S", 0, kSmall);
-    Node b("S", 0, kSmall);
+    LoopbackNode a("S", 0, kSmall);
+    LoopbackNode b("S", 0, kSmall);
     const std::string payload = noise(3 * 1024 * 1024 + 1);
     EXPECT_EQ(a.tell(a.ref(b, "/user/actor"), payload), Code::TOO_LARGE);
     const std::deque<DeadLetterBody> recent = a.system->dead_letters().recent();
@@ -352,7 +350,7 @@ TEST(LargeMessages, OversizedOnesAreDeadLettersWithTheLimit) {
     EXPECT_EQ(recent[0].size, payload.size());
     EXPECT_EQ(recent[0].limit, 3u * 1024 * 1024);
     // The receiver has a lower limit and reports it itself.
-    Node c("S", 0, {{"remote.max-message-size", "1MiB"}, {"remote.max-frame-size", "16KiB"}});
+    LoopbackNode c("S", 0, {{"remote.max-message-size", "1MiB"}, {"remote.max-frame-size", "16KiB"}});
     const Ptr<Cell> actor = c.spawn_noting("actor");
     EXPECT_EQ(a.tell(a.ref(c, "/user/actor"), noise(2'000'000)), Code::OK);
     a.tell(a.ref(c, "/user/actor"), "after it");
@@ -362,7 +360,7 @@ TEST(LargeMessages, OversizedOnesAreDeadLettersWithTheLimit) {
 }
 
 TEST(LargeMessages, QueuedOnesAreDeadLettersIfNodeIsLost) {
-    Node a("S", 0, kSmall);
+    LoopbackNode a("S", 0, kSmall);
     const Ref nobody = a.system->resolve("motet.tcp://S@127.0.0.1:1/user/x").value();
     EXPECT_EQ(a.tell(nobody, noise(1'000'000)), Code::OK);
     EXPECT_EQ(a.tell(nobody, noise(1'000'000)), Code::OK);
@@ -371,8 +369,8 @@ TEST(LargeMessages, QueuedOnesAreDeadLettersIfNodeIsLost) {
 }
 
 TEST(Writable, SenderIsNotifiedWhenQueueDrains) {
-    Node a("S", 0, kSmall);
-    Node b("S", 0, kSmall);
+    LoopbackNode a("S", 0, kSmall);
+    LoopbackNode b("S", 0, kSmall);
     b.spawn_noting("actor");
     const Ref ref = a.ref(b, "/user/actor");
     auto &remote = static_cast<RemoteRef &>(*ref);
@@ -399,7 +397,7 @@ TEST(Writable, SenderIsNotifiedWhenQueueDrains) {
 }
 
 TEST(Writable, WaitFailsAtOnceIfMessageCannotBeSent) {
-    Node a("S", 0, {{"remote.handshake-timeout", "100ms"}, {"remote.reconnect-backoff", "1h"}});
+    LoopbackNode a("S", 0, {{"remote.handshake-timeout", "100ms"}, {"remote.reconnect-backoff", "1h"}});
     const Ref nobody = a.system->resolve("motet.tcp://S@127.0.0.1:1/user/x").value();
     auto &remote = static_cast<RemoteRef &>(*nobody);
     while (a.tell(nobody, noise(10'000)) == Code::OK) {

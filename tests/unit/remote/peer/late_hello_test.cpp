@@ -5,7 +5,7 @@
 #include "tests/unit/local/actor/fixture.h"
 
 namespace motet {
-namespace {
+namespace late_hello_test {
 
 // An instance of node 2 that sends only the frames that a test chooses.
 class EndedInstance final : public TransportSink {
@@ -164,5 +164,5 @@ TEST(LateHello, ReplacedInstanceChangesNothing) {
     }
 }
 
-}  // namespace
+}  // namespace late_hello_test
 }  // namespace motet

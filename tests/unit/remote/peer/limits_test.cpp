@@ -10,8 +10,6 @@
 namespace motet {
 namespace {
 
-using Node = LoopbackNode;
-
 // The sanitizer for undefined behavior checks objects through a pipe. Without one, it reports them as broken.
 #ifdef __SANITIZE_ADDRESS__
 constexpr bool kSanitizerNeedsFiles = true;
@@ -23,8 +21,8 @@ TEST(Limits, FullRemoteMailboxBlocksTheSender) {
     std::promise<void> release;
     const std::shared_future<void> released = release.get_future().share();
     std::atomic<uint64_t> handled{0};
-    Node a("S", 0, {{"remote.max-message-size", "100KiB"}, {"remote.large-queue-size", "1MiB"}});
-    Node b("S", 0, {{"actor.mailbox-size", "8MiB"}});
+    LoopbackNode a("S", 0, {{"remote.max-message-size", "100KiB"}, {"remote.large-queue-size", "1MiB"}});
+    LoopbackNode b("S", 0, {{"actor.mailbox-size", "8MiB"}});
     b.spawn("slow", [&](Context &, const Envelope &envelope) {
         released.wait();
         handled += envelope.type() == b.word ? 1 : 0;
@@ -59,7 +57,7 @@ TEST(Limits, ConnectionsAreClosedWhenNoFileIsLeft) {
     }
     testing::internal::CaptureStderr();
     {
-        Node node("S", 0, {{"log.level", "warning"}});
+        LoopbackNode node("S", 0, {{"log.level", "warning"}});
         std::vector<int> clients;
         for (int i = 0; i < 60; ++i) {
             clients.push_back(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
@@ -78,7 +76,7 @@ TEST(Limits, ConnectionsAreClosedWhenNoFileIsLeft) {
         for (const int client : clients) {
             close(client);
         }
-        Node other;
+        LoopbackNode other;
         other.spawn_echo("echo");
         std::string answer;
         EXPECT_TRUE(node.ask(node.ref(other, "/user/echo"), "still there", &answer).ok());
@@ -92,7 +90,7 @@ TEST(Limits, ConnectionsAreClosedWhenNoFileIsLeft) {
 // A connection on which a test sends ZMTP byte by byte.
 class RawConnection {
   public:
-    explicit RawConnection(const Node &node) : socket_(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)) {
+    explicit RawConnection(const LoopbackNode &node) : socket_(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)) {
         EXPECT_EQ(connect_to(node.port(), socket_), 0);
     }
     ~RawConnection() { close(socket_); }
@@ -128,8 +126,8 @@ class RawConnection {
 };
 
 TEST(Limits, AConnectionWithoutAHelloIsClosed) {
-    Node node("S", 0, {{"remote.handshake-timeout", "1s"}});
-    Node other;
+    LoopbackNode node("S", 0, {{"remote.handshake-timeout", "1s"}});
+    LoopbackNode other;
     other.spawn_echo("echo");
     std::string answer;
     ASSERT_TRUE(node.ask(node.ref(other, "/user/echo"), "before", &answer).ok());
@@ -143,7 +141,7 @@ TEST(Limits, AConnectionWithoutAHelloIsClosed) {
 }
 
 TEST(Limits, EndlessMessageClosesItsConnection) {
-    Node node;
+    LoopbackNode node;
     RawConnection endless(node);
     endless.greet();
     const std::string part = std::string("\1\x64", 2) + std::string(100, 'x');  // another part follows
@@ -178,7 +176,7 @@ TEST(Limits, FailedStartNamesItsReason) {
 std::string warnings_of(std::map<std::string, std::string> settings) {
     testing::internal::CaptureStderr();
     settings["log.level"] = "warning";
-    { const Node node("S", 0, settings); }
+    { const LoopbackNode node("S", 0, settings); }
     return testing::internal::GetCapturedStderr();
 }
 

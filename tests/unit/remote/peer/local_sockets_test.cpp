@@ -10,8 +10,6 @@ extern "C" __attribute__((visibility("default"))) const char *__lsan_default_sup
 namespace motet {
 namespace {
 
-using Node = LoopbackNode;
-
 class LocalSockets : public testing::Test {
   protected:
     LocalSockets() {
@@ -23,7 +21,7 @@ class LocalSockets : public testing::Test {
         return {{"remote.tcp", "off"}, {"remote.ipc.directory", directory}, {"remote.ipc.name", name}};
     }
 
-    static void ask(Node &from, const Node &to) {
+    static void ask(LoopbackNode &from, const LoopbackNode &to) {
         std::string answer;
         EXPECT_TRUE(from.ask(from.ref(to, "/user/echo"), "hi", &answer).ok());
         EXPECT_EQ(answer, "hi");
@@ -34,12 +32,12 @@ class LocalSockets : public testing::Test {
 };
 
 TEST_F(LocalSockets, ReachLocalAndTcpNodes) {
-    Node a("S", 0, named("a"));
-    Node b("S", 0, named(""));
-    Node c("S", 0, {{"remote.ipc.directory", directory}});
+    LoopbackNode a("S", 0, named("a"));
+    LoopbackNode b("S", 0, named(""));
+    LoopbackNode c("S", 0, {{"remote.ipc.directory", directory}});
     EXPECT_EQ(a.remoting->address().text(), "motet.ipc://S@a");
     EXPECT_EQ(b.remoting->address().text(), "motet.ipc://S@node-" + std::to_string(b.system->uid()));
-    for (Node *node : {&a, &b, &c}) {
+    for (LoopbackNode *node : {&a, &b, &c}) {
         node->spawn_echo("echo");
     }
     ask(a, b);
@@ -56,16 +54,16 @@ TEST_F(LocalSockets, ReachLocalAndTcpNodes) {
 }
 
 TEST_F(LocalSockets, BelongToOneNodeUntilItEnds) {
-    auto first = std::make_unique<Node>("S", 0, named("a"));
+    auto first = std::make_unique<LoopbackNode>("S", 0, named("a"));
     const Result<IpcPlace> second = IpcPlace::take(directory, "a");
     ASSERT_FALSE(second.ok());
     EXPECT_EQ(second.status().code(), Code::ADDRESS_IN_USE);
     EXPECT_EQ(second.status().message(), "another node listens at the local socket \"" + directory + "/a\"");
-    Node other("S", 0, named("b"));
+    LoopbackNode other("S", 0, named("b"));
     first->spawn_echo("echo");
     ask(other, *first);
     first->kill();
-    first = std::make_unique<Node>("S", 0, named("a"));
+    first = std::make_unique<LoopbackNode>("S", 0, named("a"));
     first->spawn_echo("echo");
     other.spawn_echo("echo");
     ask(*first, other);
@@ -73,7 +71,7 @@ TEST_F(LocalSockets, BelongToOneNodeUntilItEnds) {
 }
 
 TEST_F(LocalSockets, OwnSocketBypassesTheNetwork) {
-    Node a("S", 0, named("a"));
+    LoopbackNode a("S", 0, named("a"));
     a.spawn_noting("here");
     a.tell(a.system->resolve("motet.ipc://S@a/user/here").value(), "hi");
     EXPECT_TRUE(a.journal.wait_for_line("here: hi"));
@@ -86,8 +84,8 @@ TEST_F(LocalSockets, SupportEncryption) {
     auto b_settings = files.settings("two");
     a_settings.merge(named("a"));
     b_settings.merge(named("b"));
-    Node a("S", 0, a_settings);
-    Node b("S", 0, b_settings);
+    LoopbackNode a("S", 0, a_settings);
+    LoopbackNode b("S", 0, b_settings);
     b.spawn_echo("echo");
     ask(a, b);
 }

@@ -7,13 +7,12 @@
 #include "tests/unit/remote/peer/loopback_node.h"
 
 namespace motet {
-namespace {
+namespace peers_test {
 
-using Node = LoopbackNode;
 using State = Association::State;
 
 // Records every event of remoting as "type remote inbound cause".
-void note_events(Node &node, const std::string &topic = "remoting") {
+void note_events(LoopbackNode &node, const std::string &topic = "remoting") {
     const Ptr<Cell> actor = node.spawn("events-" + topic, [&node](Context &, const Envelope &envelope) {
         if (envelope.type() >= types::remoting_error && envelope.type() <= types::remoting_shut_down) {
             const auto fields = *find_fields(envelope.payload(), {"local", "remote", "cause", "uid"});
@@ -27,7 +26,7 @@ void note_events(Node &node, const std::string &topic = "remoting") {
 }
 
 TEST(RemotingEvents, ALaterSubscriberGetsTheListeningAddress) {
-    Node a;
+    LoopbackNode a;
     const std::string line = "motet.remote.Listening|" + a.remoting->address().text() + "||";
     note_events(a, "motet.remote.Listening");
     EXPECT_TRUE(a.journal.wait_for_line(line));
@@ -40,8 +39,8 @@ TEST(RemotingEvents, ALaterSubscriberGetsTheListeningAddress) {
 }
 
 TEST(Peers, ReportHasTheirCurrentState) {
-    Node a;
-    Node b;
+    LoopbackNode a;
+    LoopbackNode b;
     b.spawn_echo("echo");
     EXPECT_TRUE(a.remoting->peers().value().empty());
     std::string answer;
@@ -66,8 +65,8 @@ size_t open_sockets() {
 
 // Both ends of both connections are in this process.
 TEST(Peers, AsksNeedOneConnectionEachWay) {
-    Node a("S", 0, {{"remote.unix-socket", "off"}});
-    Node b;
+    LoopbackNode a("S", 0, {{"remote.unix-socket", "off"}});
+    LoopbackNode b;
     b.spawn_echo("echo");
     const size_t before = open_sockets();
     std::string answer;
@@ -76,13 +75,13 @@ TEST(Peers, AsksNeedOneConnectionEachWay) {
 }
 
 TEST(Peers, AreSuspectedMoreTheLongerTheyAreSilent) {
-    Node a("S", 0, {{"remote.watch.acceptable-pause", "1h"}});
-    Node b;
+    LoopbackNode a("S", 0, {{"remote.watch.acceptable-pause", "1h"}});
+    LoopbackNode b;
     b.spawn_noting("watched");
     a.spawn_noting("watcher")->watch(*a.ref(b, "/user/watched"));
     ASSERT_TRUE(soon([&] { return b.remoting->counters().frames_in >= 8; }));
     EXPECT_LT(a.remoting->peers().value().at(0).phi, 1.0);
-    Node c("S", 0, {{"remote.watch.acceptable-pause", "200ms"}, {"remote.watch.threshold", "1000"}});
+    LoopbackNode c("S", 0, {{"remote.watch.acceptable-pause", "200ms"}, {"remote.watch.threshold", "1000"}});
     c.spawn_noting("watcher")->watch(*c.ref(b, "/user/watched"));
     ASSERT_TRUE(soon([&] { return c.remoting->counters().frames_in >= 8; }));
     b.kill();
@@ -90,8 +89,8 @@ TEST(Peers, AreSuspectedMoreTheLongerTheyAreSilent) {
 }
 
 TEST(Peers, UnusedPeerDisconnectsAndReconnects) {
-    Node a("S", 0, {{"remote.idle-timeout", "2s"}});
-    Node b("S", 0, {{"remote.idle-timeout", "2s"}});
+    LoopbackNode a("S", 0, {{"remote.idle-timeout", "2s"}});
+    LoopbackNode b("S", 0, {{"remote.idle-timeout", "2s"}});
     b.spawn_echo("echo");
     note_events(a);
     const Ref echo = a.ref(b, "/user/echo");
@@ -112,8 +111,8 @@ TEST(Peers, UnusedPeerDisconnectsAndReconnects) {
 
 // The numbers for names on the old connections have no meaning for the new instance.
 TEST(Peers, SilentlyRestartedPeerGetsNextMessage) {
-    Node a("S", 0, {{"remote.idle-timeout", "1s"}});
-    auto b = std::make_unique<Node>("S", 0, std::map<std::string, std::string>{{"remote.idle-timeout", "1s"}});
+    LoopbackNode a("S", 0, {{"remote.idle-timeout", "1s"}});
+    auto b = std::make_unique<LoopbackNode>("S", 0, std::map<std::string, std::string>{{"remote.idle-timeout", "1s"}});
     const uint16_t port = b->port();
     b->spawn_noting("actor");
     const Ref actor = a.ref(*b, "/user/actor");
@@ -122,17 +121,17 @@ TEST(Peers, SilentlyRestartedPeerGetsNextMessage) {
     ASSERT_TRUE(soon([&] { return a.remoting->peers().value().at(0).state == State::idle; }));
     ASSERT_TRUE(soon([&] { return b->remoting->peers().value().at(0).state == State::idle; }));
     b = nullptr;
-    b = std::make_unique<Node>("S", port);
+    b = std::make_unique<LoopbackNode>("S", port);
     b->spawn_noting("actor");
     a.tell(actor, "two");
     EXPECT_TRUE(b->journal.wait_for_line("actor: two"));
 }
 
 TEST(Peers, EndedPeerIsForgotten) {
-    Node a;
+    LoopbackNode a;
     a.spawn_echo("echo");
     for (int i = 0; i < 5; ++i) {
-        Node b;
+        LoopbackNode b;
         std::string answer;
         ASSERT_TRUE(b.ask(b.ref(a, "/user/echo"), "x", &answer).ok());
         const Ptr<Cell> actor = b.spawn_noting("actor");
@@ -144,11 +143,11 @@ TEST(Peers, EndedPeerIsForgotten) {
 
 // The machine may have run for longer than the timeout. That must not affect a new association.
 TEST(Peers, NewPeerIsNotIdle) {
-    Node a("S", 0, {{"remote.idle-timeout", "60s"}});
+    LoopbackNode a("S", 0, {{"remote.idle-timeout", "60s"}});
     a.spawn_noting("actor");
     note_events(a);
     for (int i = 0; i < 10; ++i) {
-        Node b;
+        LoopbackNode b;
         b.tell(b.ref(a, "/user/actor"), std::to_string(i));
         ASSERT_TRUE(a.journal.wait_for_line("actor: " + std::to_string(i)));
         for (const std::string &line : a.journal.lines()) {
@@ -158,8 +157,8 @@ TEST(Peers, NewPeerIsNotIdle) {
 }
 
 TEST(Peers, WatchedPeerIsNotIdle) {
-    Node a("S", 0, {{"remote.idle-timeout", "6s"}});
-    Node b("S", 0, {{"remote.idle-timeout", "6s"}});
+    LoopbackNode a("S", 0, {{"remote.idle-timeout", "6s"}});
+    LoopbackNode b("S", 0, {{"remote.idle-timeout", "6s"}});
     b.spawn_noting("watched");
     note_events(a);
     a.spawn_noting("watcher")->watch(*a.ref(b, "/user/watched"));
@@ -171,11 +170,11 @@ TEST(Peers, WatchedPeerIsNotIdle) {
 }
 
 TEST(RemotingEvents, EveryEventHasItsCause) {
-    Node a;
+    LoopbackNode a;
     note_events(a);
     const std::string own = a.remoting->address().text();
     {
-        Node b;
+        LoopbackNode b;
         b.spawn_noting("actor");
         a.tell(a.ref(b, "/user/actor"), "hi");
         ASSERT_TRUE(b.journal.wait_for_line("actor: hi"));
@@ -204,5 +203,5 @@ TEST(RemotingEvents, EveryEventHasItsCause) {
                                         "||an unknown sender has sent: frame: shorter than a header"));
 }
 
-}  // namespace
+}  // namespace peers_test
 }  // namespace motet

@@ -6,7 +6,7 @@
 #include "core/base/random.h"
 
 namespace motet {
-namespace {
+namespace reliable_delivery_test {
 
 Now at(Nanos mono) { return {mono, mono}; }
 
@@ -169,5 +169,5 @@ TEST(ReliableDelivery, IsInOrderAndExactlyOnceOverABadLink) {
     }
 }
 
-}  // namespace
+}  // namespace reliable_delivery_test
 }  // namespace motet

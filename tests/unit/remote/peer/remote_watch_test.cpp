@@ -4,11 +4,9 @@
 namespace motet {
 namespace {
 
-using Node = LoopbackNode;
-
 TEST(RemoteWatch, StoppedActorNotifiesWatcher) {
-    Node a;
-    Node b;
+    LoopbackNode a;
+    LoopbackNode b;
     const Ptr<Cell> watched = b.spawn_noting("watched");
     const Ptr<Cell> watcher = a.spawn_noting("watcher");
     const Ref remote = a.ref(b, "/user/watched");
@@ -20,8 +18,8 @@ TEST(RemoteWatch, StoppedActorNotifiesWatcher) {
 }
 
 TEST(RemoteWatch, TerminatedFollowsTheLastMessage) {
-    Node a;
-    Node b;
+    LoopbackNode a;
+    LoopbackNode b;
     const Ptr<Cell> watcher = a.spawn_noting("watcher");
     const Ptr<Cell> talker = b.spawn("talker", [&](Context &context, const Envelope &envelope) {
         if (envelope.type() == b.word) {
@@ -41,8 +39,8 @@ TEST(RemoteWatch, TerminatedFollowsTheLastMessage) {
 }
 
 TEST(RemoteWatch, MissingActorNotifiesWatcher) {
-    Node a;
-    Node b;
+    LoopbackNode a;
+    LoopbackNode b;
     const Ptr<Cell> watcher = a.spawn_noting("watcher");
     const Ref remote = a.ref(b, "/user/nobody");
     watcher->watch(*remote);
@@ -50,8 +48,8 @@ TEST(RemoteWatch, MissingActorNotifiesWatcher) {
 }
 
 TEST(RemoteWatch, IsEndedByUnwatch) {
-    Node a;
-    Node b;
+    LoopbackNode a;
+    LoopbackNode b;
     const Ptr<Cell> first = b.spawn_noting("first");
     const Ptr<Cell> second = b.spawn_noting("second");
     const Ptr<Cell> watcher = a.spawn_noting("watcher");
@@ -69,8 +67,8 @@ TEST(RemoteWatch, IsEndedByUnwatch) {
 }
 
 TEST(RemoteWatch, WatchersOfOneNodeAreLimited) {
-    Node a;
-    Node b("S", 0, {{"remote.watch.max-watchers", "2"}});
+    LoopbackNode a;
+    LoopbackNode b("S", 0, {{"remote.watch.max-watchers", "2"}});
     const Ptr<Cell> watched = b.spawn_noting("watched");
     const Ref there = a.ref(b, "/user/watched");
     const auto spawn_watcher = [&](const std::string &name) {
@@ -98,8 +96,8 @@ TEST(RemoteWatch, WatchersOfOneNodeAreLimited) {
 }
 
 TEST(RemoteWatch, KilledOrMissingNodeNotifiesWatcher) {
-    Node a;
-    Node b;
+    LoopbackNode a;
+    LoopbackNode b;
     b.spawn_noting("watched");
     const Ptr<Cell> watcher = a.spawn_noting("watcher");
     const Ref remote = a.ref(b, "/user/watched");
@@ -113,8 +111,8 @@ TEST(RemoteWatch, KilledOrMissingNodeNotifiesWatcher) {
 }
 
 TEST(RemoteWatch, NodeLostByClusterNotifiesWatcher) {
-    Node a;
-    Node b;
+    LoopbackNode a;
+    LoopbackNode b;
     b.spawn_noting("watched");
     const Ptr<Cell> watcher = a.spawn_noting("watcher");
     a.remoting->set_member({b.remoting->address(), b.system->uid()}, true);
@@ -131,8 +129,8 @@ TEST(RemoteWatch, NodeLostByClusterNotifiesWatcher) {
 // Watches more actors than the limit of unacknowledged messages. Some are watched by a path without a uid.
 TEST(RemoteWatch, RestartedNodeNotifiesAllWatchers) {
     constexpr int kWatched = 200;
-    Node a("S", 0, {{"remote.system-message-buffer", "50"}});
-    auto b = std::make_unique<Node>();
+    LoopbackNode a("S", 0, {{"remote.system-message-buffer", "50"}});
+    auto b = std::make_unique<LoopbackNode>();
     const uint16_t port = b->port();
     const Ptr<Cell> watcher = a.spawn_noting("watcher");
     const auto name = [](int i) { return "watched-" + std::to_string(i); };
@@ -150,7 +148,7 @@ TEST(RemoteWatch, RestartedNodeNotifiesAllWatchers) {
     }
     const size_t before = a.journal.lines().size();
     b->kill();
-    b = std::make_unique<Node>("S", port);
+    b = std::make_unique<LoopbackNode>("S", port);
     for (int i = 0; i < kWatched; ++i) {
         b->spawn_noting(name(i));
     }

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 namespace motet {
-namespace {
+namespace remote_watcher_test {
 
 const Address kNode = Address::tcp("S", "h", 1);
 const Address kOther = Address::tcp("S", "h", 2);
@@ -81,5 +81,5 @@ TEST(RemoteWatcher, RestartedNodeIsStillAMember) {
     EXPECT_FALSE(watcher.is_member(kNode));
 }
 
-}  // namespace
+}  // namespace remote_watcher_test
 }  // namespace motet

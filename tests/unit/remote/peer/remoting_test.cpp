@@ -5,11 +5,9 @@
 namespace motet {
 namespace {
 
-using Node = LoopbackNode;
-
 TEST(Remoting, TellsAndRepliesInOrder) {
-    Node a;
-    Node b;
+    LoopbackNode a;
+    LoopbackNode b;
     b.spawn_echo("echo");
     const Ptr<Cell> noting = a.spawn_noting("noting");
     const Ref echo = a.ref(b, "/user/echo");
@@ -25,8 +23,8 @@ TEST(Remoting, TellsAndRepliesInOrder) {
 }
 
 TEST(Remoting, SendsManyEnvelopesInOneFrame) {
-    Node a;
-    Node b;
+    LoopbackNode a;
+    LoopbackNode b;
     b.spawn_noting("noting");
     const Ref noting = a.ref(b, "/user/noting");
     size_t sent = 0;
@@ -41,8 +39,8 @@ TEST(Remoting, SendsManyEnvelopesInOneFrame) {
 }
 
 TEST(Remoting, AnswersAsksAndCarriesTraces) {
-    Node a;
-    Node b;
+    LoopbackNode a;
+    LoopbackNode b;
     b.spawn_echo("echo");
     std::string answer;
     const Status status = a.ask(a.ref(b, "/user/echo"), "question", &answer);
@@ -63,9 +61,9 @@ TEST(Remoting, AnswersAsksAndCarriesTraces) {
 }
 
 TEST(Remoting, ReachesSelectionsAndThirdParties) {
-    Node a;
-    Node b;
-    Node c;
+    LoopbackNode a;
+    LoopbackNode b;
+    LoopbackNode c;
     b.spawn_noting("worker-1");
     b.spawn_noting("worker-2");
     b.spawn_noting("other");
@@ -82,8 +80,8 @@ TEST(Remoting, ReachesSelectionsAndThirdParties) {
 }
 
 TEST(Remoting, DeadLetterNamesItsHops) {
-    Node a;
-    Node b;
+    LoopbackNode a;
+    LoopbackNode b;
     const Ref gone = a.ref(b, "/user/gone");
     const Ptr<Cell> forwarder = a.spawn("forwarder", [&a, gone](Context &context, const Envelope &envelope) {
         return envelope.type() == a.word ? context.forward(*gone) : Code::OK;
@@ -100,8 +98,8 @@ TEST(Remoting, DeadLetterNamesItsHops) {
 }
 
 TEST(Remoting, IdentifyFindsRemoteActorOrNone) {
-    Node a;
-    Node b;
+    LoopbackNode a;
+    LoopbackNode b;
     const Ptr<Cell> actor = b.spawn_noting("present");
     const auto identify = [&](const std::string &path) {
         std::promise<std::string> found;
@@ -122,7 +120,7 @@ TEST(Remoting, IdentifyFindsRemoteActorOrNone) {
 }
 
 TEST(Remoting, NeverTouchesTheNetworkForItsOwnAddress) {
-    Node a;
+    LoopbackNode a;
     a.spawn_noting("here");
     EXPECT_EQ(a.tell(a.ref(a, "/user/here"), "hi"), Code::OK);
     const std::string by_other_name = "motet.tcp://S@localhost:" + std::to_string(a.port()) + "/user/here";
@@ -132,15 +130,15 @@ TEST(Remoting, NeverTouchesTheNetworkForItsOwnAddress) {
 }
 
 TEST(Remoting, RestartedNodeIsReachedAtOnce) {
-    Node a;
-    auto b = std::make_unique<Node>();
+    LoopbackNode a;
+    auto b = std::make_unique<LoopbackNode>();
     const uint16_t port = b->port();
     b->spawn_echo("echo");
     const Ref echo = a.ref(*b, "/user/echo");
     std::string answer;
     ASSERT_TRUE(a.ask(echo, "first", &answer).ok());
     b->kill();
-    b = std::make_unique<Node>("S", port);
+    b = std::make_unique<LoopbackNode>("S", port);
     b->spawn_echo("echo");
     // The new instance sends first, which ends the gated state.
     a.spawn_echo("echo");
@@ -150,8 +148,8 @@ TEST(Remoting, RestartedNodeIsReachedAtOnce) {
 }
 
 TEST(Remoting, FindsANewInstanceAfterTheReconnectBackoff) {
-    Node a;
-    auto b = std::make_unique<Node>();
+    LoopbackNode a;
+    auto b = std::make_unique<LoopbackNode>();
     const uint16_t port = b->port();
     b->spawn_noting("actor");
     const Ref actor = a.ref(*b, "/user/actor");
@@ -159,15 +157,15 @@ TEST(Remoting, FindsANewInstanceAfterTheReconnectBackoff) {
     ASSERT_TRUE(b->journal.wait_for_line("actor: first"));
     b->kill();
     EXPECT_TRUE(soon([&] { return a.tell(actor, "while it is gone") == Code::GATED; }));
-    b = std::make_unique<Node>("S", port);
+    b = std::make_unique<LoopbackNode>("S", port);
     b->spawn_noting("actor");
     EXPECT_TRUE(soon([&] { return a.tell(actor, "second") == Code::OK; }));
     EXPECT_TRUE(b->journal.wait_for_line("actor: second"));
 }
 
 TEST(Remoting, NeverMistakesANewActorForAnOldOne) {
-    Node a;
-    Node b;
+    LoopbackNode a;
+    LoopbackNode b;
     const Ptr<Cell> old = b.spawn_noting("actor");
     const Ref remote = a.system->resolve(old->full_path()).value();
     a.tell(remote, "old");
@@ -182,8 +180,8 @@ TEST(Remoting, NeverMistakesANewActorForAnOldOne) {
 }
 
 TEST(Remoting, NameReachesTheCurrentIncarnation) {
-    Node a;
-    Node b;
+    LoopbackNode a;
+    LoopbackNode b;
     const Ref whoever = a.ref(b, "/user/actor");
     a.tell(whoever, "before there is one");
     ASSERT_TRUE(soon([&] { return b.dead(Code::STOPPED) == 1; }));
@@ -199,8 +197,8 @@ TEST(Remoting, NameReachesTheCurrentIncarnation) {
 }
 
 TEST(Remoting, OversizedMessageIsADeadLetter) {
-    Node a("S", 0, {{"remote.max-frame-size", "8KiB"}, {"remote.max-message-size", "8100"}});
-    Node b;
+    LoopbackNode a("S", 0, {{"remote.max-frame-size", "8KiB"}, {"remote.max-message-size", "8100"}});
+    LoopbackNode b;
     b.spawn_noting("actor");
     const Ref actor = a.ref(b, "/user/actor");
     EXPECT_EQ(a.tell(actor, std::string(8192, 'x')), Code::TOO_LARGE);
@@ -211,7 +209,7 @@ TEST(Remoting, OversizedMessageIsADeadLetter) {
 }
 
 TEST(Remoting, FullQueueReportsEveryRefusedMessage) {
-    Node a("S", 0, {{"remote.queue-size", "64KiB"}});
+    LoopbackNode a("S", 0, {{"remote.queue-size", "64KiB"}});
     const Ref nowhere = a.system->resolve("motet.tcp://S@127.0.0.1:1/user/x").value();
     int taken = 0;
     Code code = Code::OK;
@@ -241,8 +239,8 @@ struct Divided {
     }
 
     PortForwarder between;
-    Node a;
-    Node b;
+    LoopbackNode a;
+    LoopbackNode b;
 };
 
 TEST(Remoting, BrokenConnectionLosesNoMessage) {
@@ -325,8 +323,8 @@ TEST(Remoting, ConnectsAgainIfItsMessagesDoNotArrive) {
 }
 
 TEST(Remoting, SendsShutdownNotice) {
-    Node a;
-    auto b = std::make_unique<Node>();
+    LoopbackNode a;
+    auto b = std::make_unique<LoopbackNode>();
     const Ptr<Cell> events = a.spawn_noting("events");
     a.system->events().subscribe({types::associated, types::remoting_shut_down}, *events);
     b->spawn_noting("actor");

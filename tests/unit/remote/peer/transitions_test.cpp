@@ -7,7 +7,7 @@
 #include "core/remote/peer/association.h"
 
 namespace motet {
-namespace {
+namespace transitions_test {
 
 constexpr uint64_t kUid = 7;
 constexpr Nanos kLater = kSecond * 1'000;
@@ -117,5 +117,5 @@ TEST(Transitions, DisassociatedNamesTheSideThatBegan) {
     }
 }
 
-}  // namespace
+}  // namespace transitions_test
 }  // namespace motet

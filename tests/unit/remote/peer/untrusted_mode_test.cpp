@@ -7,8 +7,6 @@
 namespace motet {
 namespace {
 
-using Node = LoopbackNode;
-
 Trust trust(TypeTable &types, const std::map<std::string, std::string> &settings) {
     Config config;
     for (const auto &[key, value] : settings) {
@@ -92,12 +90,12 @@ TEST(Trust, AcceptsOnlyPathsThatMeanOneActor) {
 
 class UntrustedMode : public testing::Test {
   protected:
-    Node client{"S"};
-    Node node{"S",
-              0,
-              {{"remote.untrusted-mode", "on"},
-               {"remote.trusted-selection-paths", "/user/door"},
-               {"remote.possibly-harmful-types", "test.Harm"}}};
+    LoopbackNode client{"S"};
+    LoopbackNode node{"S",
+                      0,
+                      {{"remote.untrusted-mode", "on"},
+                       {"remote.trusted-selection-paths", "/user/door"},
+                       {"remote.possibly-harmful-types", "test.Harm"}}};
 
     // Returns a ref that the client could have got in a message, in contrast to one made from a name.
     Ref known(const Ptr<Cell> &actor) { return client.system->resolve(actor->full_path()).value(); }

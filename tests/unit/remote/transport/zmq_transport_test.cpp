@@ -17,7 +17,7 @@
 #include <zmq.hpp>
 
 namespace motet {
-namespace {
+namespace zmq_transport_test {
 
 using wire::Lane;
 
@@ -476,5 +476,5 @@ TEST(ZmqTransport, StopIsIdempotentEvenWithoutStart) {
     a.connect(Address::tcp("S", "127.0.0.1", 1));
 }
 
-}  // namespace
+}  // namespace zmq_transport_test
 }  // namespace motet
