@@ -3,7 +3,7 @@
 
 #include "tests/fuzz/fuzz.h"
 
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
+MOTET_FUZZER(baggage, data, size) {
     using namespace motet;
     using fuzz::require;
     const std::string_view text = fuzz::as_text(data, size);
@@ -13,5 +13,4 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         (void)baggage_value(baggage.value(), "user");
     }
     require(baggage_value(baggage_member("key", text).value(), "key") == text, "every value can be read again");
-    return 0;
 }

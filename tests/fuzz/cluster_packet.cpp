@@ -4,13 +4,13 @@
 #include "core/features/partition/share.h"
 #include "tests/fuzz/fuzz.h"
 
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
+MOTET_FUZZER(cluster_packet, data, size) {
     using namespace motet;
     using fuzz::require;
     const Result<Packet> packet = decode({data, size});
     if (!packet.ok()) {
         require(!packet.status().message().empty(), "a refusal says why");
-        return 0;
+        return;
     }
     const PacketBytes written = encode(packet.value());
     const Result<Packet> again = decode(written);
@@ -27,5 +27,4 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
             }
         }
     }
-    return 0;
 }

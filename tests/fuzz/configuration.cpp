@@ -2,7 +2,7 @@
 #include "core/base/config/config.h"
 #include "tests/fuzz/fuzz.h"
 
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
+MOTET_FUZZER(configuration, data, size) {
     using namespace motet;
     const std::string_view text = fuzz::as_text(data, size);
     Config config;
@@ -17,5 +17,4 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     } else {
         fuzz::require(!set.message().empty(), "a refusal says why");
     }
-    return 0;
 }

@@ -1,12 +1,10 @@
-// Runs a fuzzer without libFuzzer: first with the corpus, then with mutations of it. A number of mutations or a time
-// ends the run.
+// Runs a fuzzer without libFuzzer: first with the corpus, then with mutations of it.
 //
-//   fuzz_<decoder> <folder of the corpus> [<mutations>] [<seconds>] [<seed>]
-//   fuzz_<decoder> <file>                                                  one input, to repeat a finding
+//   MOTET_FUZZER=<decoder> motet_fuzz <folder of the corpus> [<mutations>] [<seed>]
+//   MOTET_FUZZER=<decoder> motet_fuzz <file>                    one input, to repeat a finding
 //
 // An input that ends the process is left in the working directory as finding-<decoder>.
 #include <algorithm>
-#include <chrono>
 #include <filesystem>
 #include <fstream>
 #include <iterator>
@@ -64,12 +62,11 @@ int main(int count, char **arguments) {
         return index < count ? std::strtoull(arguments[index], nullptr, 10) : otherwise;
     };
     if (count < 2) {
-        std::fprintf(stderr, "usage: %s <folder of the corpus or file> [<mutations>] [<seconds>] [<seed>]\n",
-                     arguments[0]);
+        std::fprintf(stderr, "usage: %s <folder of the corpus or file> [<mutations>] [<seed>]\n", arguments[0]);
         return 2;
     }
     const std::filesystem::path place = arguments[1];
-    const std::string decoder = std::filesystem::path(arguments[0]).filename().string().substr(sizeof("fuzz_") - 1);
+    const std::string decoder(motet::fuzz::selected().first);
     if (std::filesystem::is_regular_file(place)) {
         const Input input = read_file(place);
         Runner("seen-" + decoder).run(input);
@@ -89,11 +86,10 @@ int main(int count, char **arguments) {
     for (const Input &input : corpus) {
         runner.run(input);
     }
-    const uint64_t seed = argument(4, 20261126);
+    const uint64_t seed = argument(3, 20261126);
     motet::fuzz::Mutator mutator(corpus, seed);
-    const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(argument(3, 60));
     uint64_t mutations = 0;
-    for (; mutations < argument(2, 10'000) && std::chrono::steady_clock::now() < end; ++mutations) {
+    for (; mutations < argument(2, 10'000); ++mutations) {
         runner.run(mutator.next());
     }
     std::printf("%zu inputs of the corpus and %llu mutations of them from seed %llu\n", corpus.size(),

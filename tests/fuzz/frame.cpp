@@ -6,7 +6,7 @@
 #include "core/local/message/wire_text.h"
 #include "tests/fuzz/fuzz.h"
 
-namespace motet {
+namespace motet::frames {
 namespace {
 
 using fuzz::require;
@@ -107,17 +107,16 @@ void frame(Bytes bytes) {
 }
 
 }  // namespace
-}  // namespace motet
+}  // namespace motet::frames
 
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
-    motet::frame({data, size});
+MOTET_FUZZER(frame, data, size) {
+    motet::frames::frame({data, size});
     motet::fuzz::require(!motet::wire::describe({data, size}).empty(), "there is something to say of a frame");
-    motet::any_record({data, size});
+    motet::frames::any_record({data, size});
     if (size >= motet::wire::kHeaderSize) {  // with a matching size, so that the records are also read
         std::string mended(motet::fuzz::as_text(data, size));
         const auto rest = static_cast<uint32_t>(size - motet::wire::kHeaderSize);
         std::memcpy(mended.data() + motet::wire::kHeaderSize - sizeof(rest), &rest, sizeof(rest));
-        motet::frame({reinterpret_cast<const uint8_t *>(mended.data()), size});
+        motet::frames::frame({reinterpret_cast<const uint8_t *>(mended.data()), size});
     }
-    return 0;
 }

@@ -25,7 +25,7 @@ template <typename Read, typename Write> void come_back(Read read, Write write, 
 }  // namespace
 }  // namespace motet
 
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
+MOTET_FUZZER(handshake, data, size) {
     using namespace motet::wire;
     const motet::Bytes body(data, std::min(size, kMaxHandshake));
     motet::come_back(
@@ -34,5 +34,4 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         read_welcome, [](const Welcome &welcome) { return write_welcome(welcome, Lane::control, 2); }, body);
     motet::come_back(
         read_reject, [](const Reject &reject) { return write_reject(reject, Lane::control, 2); }, body);
-    return 0;
 }

@@ -20,7 +20,7 @@ void come_back(const std::string &json) {
 }  // namespace
 }  // namespace motet
 
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
+MOTET_FUZZER(json, data, size) {
     const auto written = motet::json_from_msgpack({data, size});
     if (written.ok()) {
         motet::come_back(written.value());
@@ -33,5 +33,4 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     }
     motet::fuzz::require(written.ok() || !written.status().message().empty(), "a refusal says why");
     motet::fuzz::require(read.ok() || !read.status().message().empty(), "a refusal says why");
-    return 0;
 }

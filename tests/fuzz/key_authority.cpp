@@ -2,7 +2,7 @@
 #include "core/remote/keys/key_authority.h"
 #include "tests/fuzz/fuzz.h"
 
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
+MOTET_FUZZER(key_authority, data, size) {
     using namespace motet;
     const std::string_view text = fuzz::as_text(data, size);
     if (const Result<KeyAuthority> own = KeyAuthority::parse(text); own.ok()) {
@@ -13,5 +13,4 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         KeyAuthority::parse(
             "-----BEGIN PUBLIC KEY-----\nMCowBQYDK2VwAyEAGb9ECWmEzf6FQbrBZ9w7lshQhqowtrbLDFw4rXAxZuE=\n-");
     fuzz::require(other.ok() && !other.value().verify(text, "shop", 1).ok(), "another authority has signed nothing");
-    return 0;
 }

@@ -3,7 +3,7 @@
 #include "core/remote/lane/large_receiver.h"
 #include "tests/fuzz/fuzz.h"
 
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
+MOTET_FUZZER(large_message, data, size) {
     using namespace motet;
     using fuzz::require;
     constexpr size_t kMost = 10'000;
@@ -32,5 +32,4 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
             end(*message);
         }
     }
-    return 0;
 }

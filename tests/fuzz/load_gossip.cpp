@@ -2,7 +2,7 @@
 #include "core/features/load/load_table.h"
 #include "tests/fuzz/fuzz.h"
 
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
+MOTET_FUZZER(load_gossip, data, size) {
     using namespace motet;
     using fuzz::require;
     if (const std::optional<FigureValues> values = decode_loads({data, size})) {
@@ -18,5 +18,4 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
                 "what is passed on is well formed");
         require(decode_loads(encode_loads(table.values_of("cpu"))).has_value(), "a router accepts the values");
     }
-    return 0;
 }

@@ -2,7 +2,7 @@
 #include "core/features/map/replica.h"
 #include "tests/fuzz/fuzz.h"
 
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
+MOTET_FUZZER(map_exchange, data, size) {
     using namespace motet;
     using fuzz::require;
     constexpr Nanos kWall = 1'800'000'000 * kSecond;
@@ -22,5 +22,4 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         const auto again = decode_entries(written);
         require(again && again->size() == entries->size(), "entries that were written can be read");
     }
-    return 0;
 }

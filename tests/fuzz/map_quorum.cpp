@@ -6,7 +6,7 @@
 #include "core/features/map/quorums.h"
 #include "tests/fuzz/fuzz.h"
 
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
+MOTET_FUZZER(map_quorum, data, size) {
     using namespace motet;
     using fuzz::require;
     constexpr Nanos kWall = 1'800'000'000 * kSecond;
@@ -37,5 +37,4 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         crdts.tick(kWall, true, true);
     }
     require(DataValues::read(replica.entries(), "") == values, "a compaction changes no value");
-    return 0;
 }

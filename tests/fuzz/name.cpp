@@ -4,7 +4,7 @@
 #include "core/local/message/hop.h"
 #include "tests/fuzz/fuzz.h"
 
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
+MOTET_FUZZER(name, data, size) {
     using namespace motet;
     using fuzz::require;
     const std::string_view text = fuzz::as_text(data, size);
@@ -34,5 +34,4 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     const std::string_view pattern = text.substr(0, std::min(middle, size_t{40}));
     require(is_pattern(pattern) || !matches(pattern, text.substr(middle)) || pattern == text.substr(middle),
             "a name matches itself alone");
-    return 0;
 }

@@ -2,7 +2,7 @@
 #include "core/remote/keys/peer_keys.h"
 #include "tests/fuzz/fuzz.h"
 
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
+MOTET_FUZZER(peer_keys, data, size) {
     using namespace motet;
     const std::string_view text = fuzz::as_text(data, size);
     const Result<PeerKeys> keys = PeerKeys::parse(text);
@@ -14,5 +14,4 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
                           "the node that is expected at an address may be there");
         }
     }
-    return 0;
 }

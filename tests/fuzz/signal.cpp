@@ -8,7 +8,7 @@
 #include "core/local/message/signals.h"
 #include "tests/fuzz/fuzz.h"
 
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
+MOTET_FUZZER(signal, data, size) {
     using namespace motet;
     using fuzz::require;
     const Bytes body(data, size);
@@ -44,5 +44,4 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         decode_available(answer->state);
     }
     decode_available(body);
-    return 0;
 }

@@ -3,7 +3,7 @@
 #include "core/features/ticket/protocol.h"
 #include "tests/fuzz/fuzz.h"
 
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
+MOTET_FUZZER(ticket, data, size) {
     using namespace motet;
     using fuzz::require;
     if (const std::optional<Ticket> ticket = Ticket::parse(fuzz::as_text(data, size))) {
@@ -21,5 +21,4 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
             require(estimate.duration() >= 0 && estimate.uncertainty() >= 0, "no time is negative");
         }
     }
-    return 0;
 }

@@ -2,12 +2,12 @@
 #include "core/features/topic/directory.h"
 #include "tests/fuzz/fuzz.h"
 
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
+MOTET_FUZZER(topic_update, data, size) {
     using namespace motet;
     using fuzz::require;
     const std::optional<TopicUpdate> update = decode_topic_update({data, size});
     if (!update) {
-        return 0;
+        return;
     }
     const ByteVector written = encode_topic_update(*update);
     require(encode_topic_update(decode_topic_update(written).value()) == written, "a written update can be read");
@@ -22,5 +22,4 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         require(decode_topic_update(encode_topic_update(sending.update)).has_value(), "a reply is well formed");
     }
     require(directory.own().by_topic().size() == 1, "no peer changes the subscriptions of this node");
-    return 0;
 }

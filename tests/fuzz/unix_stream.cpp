@@ -30,7 +30,7 @@ std::vector<std::string> split(Bytes stream, size_t piece) {
 }  // namespace
 }  // namespace motet
 
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
+MOTET_FUZZER(unix_stream, data, size) {
     using namespace motet;
     const Bytes bytes(data, size);
     if (const std::optional<UnixNotice> notice = UnixNotice::read(bytes)) {
@@ -41,5 +41,4 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     for (const size_t piece : {size_t{1}, size_t{7}}) {
         fuzz::require(split(bytes, piece) == split(bytes, size), "the pieces do not change the frames");
     }
-    return 0;
 }
