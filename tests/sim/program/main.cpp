@@ -1,9 +1,11 @@
 // scripts/sim: runs plans of simulated clusters.
+#include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
 #include <ctime>
+#include <filesystem>
 #include <fstream>
 #include <iostream>
 #include <mutex>
@@ -22,7 +24,7 @@ namespace {
 constexpr const char *kUsage = R"(Runs simulated clusters under faults and checks that nothing forbidden happens.
 
   scripts/sim [--plans N] [--seed S] [--nodes N | --nodes LEAST-MOST] [--faults MOST] [--time SECONDS] [--jobs N]
-              [--coverage]
+              [--coverage] [--keep FOLDER]
   scripts/sim --all [--seed S] [--up-to NODES]
                                  runs 2,000 plans of 3 to 9 nodes, 100 of 50, 4 of 1,000 and 1 of 2,400, without those
                                  of more nodes; they must cover four fifths of all pairs of a fault and the status of
@@ -36,7 +38,8 @@ constexpr const char *kUsage = R"(Runs simulated clusters under faults and check
                                  cluster of 1,000 with 5 % loss are simulated (0.02 unless told otherwise)
 
 A plan is made from each seed, from S on; "--seed fresh" draws S, and prints it. For the first that fails, the shortest
-plan that still fails is printed.
+plan that still fails is printed. With --keep, each plan is in FOLDER as NAME.running while it runs, so a crash does not
+lose it. If it fails, it stays there as NAME.plan.
 Exit code: 0 nothing was violated, 1 something was, 2 the command line or a plan is wrong.
 )";
 
@@ -55,6 +58,7 @@ struct Options {
     double loss = 0;
     double hours = 0.02;
     std::vector<std::string> files;
+    std::string keep;  // the folder for plans that fail; empty: none
 };
 
 [[noreturn]] void refuse(const std::string &what) {
@@ -118,6 +122,8 @@ Options options_of(const std::vector<std::string> &words) {
             options.jobs = 1;
         } else if (option == "--plan") {
             options.files.push_back(value());
+        } else if (option == "--keep") {
+            options.keep = value();
         } else if (option == "--measures") {
             options.measures = true;
         } else if (option == "--all") {
@@ -214,6 +220,27 @@ struct Tally {
         }
     }
 };
+
+// Runs a plan. See --keep for the files.
+Outcome run_and_keep(const NamedPlan &plan, const Options &options) {
+    const Preparation preparation = options.log ? kLogged : Preparation();
+    if (options.keep.empty()) {
+        return run(plan.plan, preparation);
+    }
+    std::string name = std::filesystem::path(plan.name).stem();
+    std::replace(name.begin(), name.end(), ' ', '-');
+    const std::string file = options.keep + "/" + name;
+    if (!(std::ofstream(file + ".running") << plan.plan.text() << std::flush)) {
+        refuse("--keep: cannot write " + file + ".running");
+    }
+    Outcome outcome = run(plan.plan, preparation);
+    if (outcome.violations.empty()) {
+        std::filesystem::remove(file + ".running");
+    } else {
+        std::filesystem::rename(file + ".running", file + ".plan");
+    }
+    return outcome;
+}
 
 // Runs a function for each number below count on several threads. Each run is independent.
 void run_all(uint64_t count, unsigned jobs, const std::function<void(uint64_t)> &one) {
@@ -339,7 +366,7 @@ int main(const std::vector<std::string> &words) {
     const auto begun = std::chrono::steady_clock::now();
     run_all(plans.size(), options.jobs, [&](uint64_t index) {
         const double before = processor_seconds();
-        const Outcome outcome = run(plans[index].plan, options.log ? kLogged : Preparation());
+        const Outcome outcome = run_and_keep(plans[index], options);
         tally.add(plans[index], outcome, processor_seconds() - before);
     });
     const std::chrono::duration<double> taken = std::chrono::steady_clock::now() - begun;

@@ -9,6 +9,9 @@ import sys
 import tempfile
 import unittest
 
+# No cluster agrees immediately after a crash.
+FAILING = "nodes 4\nheal 20s\ndeadline 0s\nat 0s start nodes=0-3\nat 3s pause nodes=1 for=100ms\nat 19s crash nodes=2\n"
+
 
 class Program(unittest.TestCase):
     def run_program(self, code, *arguments):
@@ -29,10 +32,9 @@ class Program(unittest.TestCase):
         self.assertIn("plans with a violation: 0", output)
         self.assertRegex(output, "(?m)^ +deafen +[0-9]")
 
-    def test_a_fresh_seed_is_printed_and_can_be_repeated(self):
-        first = self.run_program(0, "--plans", "3", "--seed", "fresh")
-        seed = re.search("plans are made from seed ([0-9]+) on", first)[1]
-        again = self.run_program(0, "--plans", "3", "--seed", seed)
+    def test_a_seed_is_printed_and_can_be_repeated(self):
+        self.assertRegex(self.run_program(0, "--plans", "0", "--seed", "fresh"), "plans are made from seed [0-9]+ on")
+        first, again = (self.run_program(0, "--plans", "3", "--seed", "3000000019") for _ in range(2))
         packets = "packets [0-9]+"
         self.assertEqual(re.search(packets, again)[0], re.search(packets, first)[0])
 
@@ -42,12 +44,25 @@ class Program(unittest.TestCase):
         self.assertIn("plans 1, node-hours", self.run_program(0, "--plan", self.plan(plan)))
 
     def test_of_a_failure_the_shortest_plan_is_printed(self):
-        # No cluster agrees immediately after a crash.
-        text = "nodes 4\nheal 20s\ndeadline 0s\nat 0s start nodes=0-3\nat 3s pause nodes=1 for=100ms\nat 19s crash nodes=2\n"
-        output = self.run_program(1, "--plan", self.plan(text))
+        output = self.run_program(1, "--plan", self.plan(FAILING))
         self.assertIn("plans with a violation: 1", output)
         self.assertIn("at the end all members agree", output)
         self.assertNotIn("pause", output)
+
+    def test_only_a_plan_that_fails_is_kept(self):
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.run_program(0, "--plans", "3", "--keep", folder)
+        self.run_program(1, "--plan", self.plan(FAILING), "--keep", folder)
+        self.assertEqual([file.name for file in folder.iterdir()], ["some.plan"])
+        self.assertIn("at the end all members agree", self.run_program(1, "--plan", folder / "some.plan"))
+        self.assertIn("--keep: cannot write", self.run_program(2, "--plans", "1", "--keep", folder / "missing"))
+
+    def test_a_crash_does_not_lose_the_plan(self):
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        with subprocess.Popen([sys.program, "--plans", "1", "--nodes", "50", "--keep", folder, "--log"], stdout=subprocess.PIPE) as program:
+            next(line for line in program.stdout if b" s node " in line)  # the plan runs, and stops when the pipe is full
+            program.kill()
+        self.assertEqual((folder / "seed-1-of-50-nodes.running").read_text(), self.run_program(0, "--show", "1", "--nodes", "50"))
 
     def test_what_is_wrong_is_named(self):
         self.assertIn('there is no option "--plan-all"', self.run_program(2, "--plan-all"))
