@@ -1,5 +1,23 @@
 find_package(GTest REQUIRED)
-include(GoogleTest)
+
+# A test without a label belongs to the gate. A label names its suite of scripts/test: network, etcd, long or install.
+
+add_compile_options(-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)  # so that other clones can use the compiler's cache
+
+# add_google_tests(TARGET [PROPERTY VALUE ...]): each test of the program becomes one of CTest, after the build.
+function(add_google_tests target)
+    set(list ${CMAKE_CURRENT_BINARY_DIR}/${target}.cmake)
+    add_custom_command(TARGET ${target} POST_BUILD BYPRODUCTS ${list} VERBATIM
+        COMMAND ${PROJECT_SOURCE_DIR}/tests/list_tests.py $<TARGET_FILE:${target}> ${list} ${ARGN})
+    file(CONFIGURE OUTPUT ${list}.include CONTENT "include(\"${list}\" OPTIONAL RESULT_VARIABLE found)
+if(NOT found)
+    add_test(${target}_is_not_built ${target}_is_not_built)
+endif()
+" @ONLY)
+    set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${list}.include)
+endfunction()
+
+set(with_etcd ENVIRONMENT_MODIFICATION PATH=path_list_append:${PROJECT_SOURCE_DIR}/build/tools/usr/bin)  # see scripts/lib/setup
 
 # Counts the allocations of a program.
 add_library(test_allocations OBJECT allocations.cpp)
@@ -15,26 +33,27 @@ endif()
 
 # Each folder of tests/unit is one program, which runs in the root of the repository. Tests do little work themselves, so they are
 # built without optimization.
+function(add_unit_tests target)
+    add_executable(${target} ${ARGN})
+    motet_unity(${target})
+    target_link_libraries(${target} PRIVATE motet_core motet_warnings motet_msgpack GTest::gtest_main)
+    target_compile_options(${target} PRIVATE -O0)
+endfunction()
 foreach(module base local remote cluster features node capi)
     file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/unit/${module}/*.cpp)
     if(NOT single_threaded)
         list(JOIN modules_without_threads "|" left_out)
         list(FILTER sources EXCLUDE REGEX "/unit/(${left_out})/")
     endif()
-    if(sources)
-        add_executable(test_${module} ${sources})
-        target_link_libraries(test_${module} PRIVATE motet_core motet_warnings motet_msgpack GTest::gtest_main)
-        target_compile_options(test_${module} PRIVATE -O0)
-        motet_unity(test_${module} membership/membership_test.cpp /join_test.cpp /membership_gossip_test.cpp /membership_merge_test.cpp
-            /local_health_test.cpp /downing_test.cpp /resolver_test.cpp node/shutdown_test.cpp /zmq_transport_test.cpp
-            /transitions_test.cpp /remote_watcher_test.cpp /reliable_delivery_test.cpp /late_hello_test.cpp /wire_text_test.cpp)
-        if(module STREQUAL "capi")
-            target_link_libraries(test_${module} PRIVATE motet_capi test_allocations)
-            target_link_options(test_${module} PRIVATE -Wl,--wrap=_ZN5motet14allocate_blockEm)
-        endif()
-        gtest_discover_tests(test_${module} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR} TEST_PREFIX "${module}/" DISCOVERY_TIMEOUT 60 PROPERTIES TIMEOUT 600 ENVIRONMENT "TSAN_OPTIONS=suppressions=${CMAKE_CURRENT_SOURCE_DIR}/tsan.suppressions")
-    endif()
+    list(FILTER sources EXCLUDE REGEX "/unit/capi/etcd/")
+    add_unit_tests(test_${module} ${sources})
+    add_google_tests(test_${module})
 endforeach()
+target_link_libraries(test_capi PRIVATE motet_capi test_allocations)
+target_link_options(test_capi PRIVATE -Wl,--wrap=_ZN5motet14allocate_blockEm)
+add_unit_tests(test_etcd unit/capi/etcd/keeper_test.cpp)
+target_link_libraries(test_etcd PRIVATE motet_capi)
+add_google_tests(test_etcd LABELS etcd ${with_etcd})
 
 # Checks of the source code, and their own tests. They do not depend on the preset.
 if(NOT MOTET_SANITIZE)
@@ -52,7 +71,7 @@ if(NOT MOTET_SANITIZE)
 
     # Programs that use an installed Motet.
     add_test(NAME consumer COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/consumer/consumer_test.py ${PROJECT_BINARY_DIR})
-    set_tests_properties(consumer PROPERTIES TIMEOUT 600)
+    set_tests_properties(consumer PROPERTIES LABELS install)
 endif()
 
 # All languages together.
@@ -61,12 +80,12 @@ if(MOTET_BINDINGS)
         add_test(NAME ${test} COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/${test}/${test}_test.py ${PROJECT_BINARY_DIR})
         set_tests_properties(${test} PROPERTIES TIMEOUT 600 RUN_SERIAL ON)
     endforeach()
-    # Clusters whose nodes join and leave, with new seeds in each run. The last argument is the time in seconds.
-    foreach(mode simulated processes)
-        add_test(NAME ledger/${mode}
-            COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/ledger/ledger_test.py ${PROJECT_BINARY_DIR} ${mode} 40)
-        set_tests_properties(ledger/${mode} PROPERTIES TIMEOUT 600 ENVIRONMENT "PYTHONDONTWRITEBYTECODE=1")
-    endforeach()
+    set_tests_properties(readme PROPERTIES LABELS install)
+    # Clusters whose nodes join and leave. The last arguments are the first seed and the number of seeds.
+    set(ledger /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/ledger/ledger_test.py ${PROJECT_BINARY_DIR})
+    add_test(NAME ledger/simulated COMMAND ${ledger} simulated 1 12)
+    add_test(NAME ledger/processes COMMAND ${ledger} processes 1 3)
+    set_tests_properties(ledger/processes PROPERTIES LABELS network)
 endif()
 
 # Simulations: whole clusters under faults, from seeds and plans. They are compiled to run fast.
@@ -78,28 +97,29 @@ if(single_threaded)
     motet_unity(motet_sim_parts)
     target_link_libraries(motet_sim_parts PUBLIC motet_core motet_warnings motet_msgpack)
     add_executable(test_sim ${test_sources})
-    motet_unity(test_sim sim/node_test.cpp sim/replicated_map_test.cpp sim/merging_data_test.cpp)
+    motet_unity(test_sim)
     target_link_libraries(test_sim PRIVATE motet_sim_parts GTest::gtest_main)
     add_executable(motet_sim ${CMAKE_CURRENT_SOURCE_DIR}/sim/program/main.cpp)
     target_link_libraries(motet_sim PRIVATE motet_sim_parts)
     if(NOT MOTET_SANITIZE)
         add_test(NAME sim/program COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/sim/program/program_test.py $<TARGET_FILE:motet_sim>)
         set_tests_properties(sim/program PROPERTIES TIMEOUT 600)
-        add_test(NAME sim/swarm COMMAND motet_sim --all --seed fresh)
-        set_tests_properties(sim/swarm PROPERTIES TIMEOUT 1800 PROCESSORS 2)
+        add_test(NAME sim/swarm COMMAND motet_sim --plans 300 --time 120 --faults 16 --jobs 1)
+        add_test(NAME sim/swarm/all COMMAND motet_sim --all)
+        set_tests_properties(sim/swarm/all PROPERTIES TIMEOUT 1800 PROCESSORS 2 LABELS long)
     endif()
     set(seeds 15)
     if(MOTET_SANITIZE)
         set(seeds 1)  # the sanitizers slow a simulation down a lot
     endif()
-    target_compile_definitions(test_sim PRIVATE MOTET_SIM_SEEDS=${seeds} MOTET_SIM_CORPUS="${CMAKE_CURRENT_SOURCE_DIR}/sim/corpus")
-    gtest_discover_tests(test_sim TEST_PREFIX "sim/" DISCOVERY_TIMEOUT 60 PROPERTIES TIMEOUT 600 ENVIRONMENT "TSAN_OPTIONS=suppressions=${CMAKE_CURRENT_SOURCE_DIR}/tsan.suppressions")
+    target_compile_definitions(test_sim PRIVATE MOTET_SIM_SEEDS=${seeds})
+    add_google_tests(test_sim)
 endif()
 
 # One scenario of actors that do everything at once: on threads, and on the deterministic dispatcher from seeds.
 file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/stress/*.cpp)
 add_executable(test_stress ${sources})
-motet_unity(test_stress stress/exhaustion_test.cpp stress/memory.cpp)
+motet_unity(test_stress)
 target_link_libraries(test_stress PRIVATE motet_core motet_capi motet_warnings GTest::gtest_main ${CMAKE_DL_LIBS})
 target_include_directories(test_stress PRIVATE ${PROJECT_SOURCE_DIR})
 foreach(function 14allocate_blockEm 10free_blockEPvm 6PoolednwEm)
@@ -114,7 +134,7 @@ if(MOTET_SANITIZE)
     set(step 17)
 endif()
 target_compile_definitions(test_stress PRIVATE MOTET_STRESS_SEEDS=${seeds} MOTET_STRESS_ROUNDS=${rounds} MOTET_EXHAUSTION_STEP=${step})
-gtest_discover_tests(test_stress TEST_PREFIX "stress/" NO_PRETTY_VALUES DISCOVERY_TIMEOUT 60 PROPERTIES RUN_SERIAL ON TIMEOUT 600 ENVIRONMENT "TSAN_OPTIONS=suppressions=${CMAKE_CURRENT_SOURCE_DIR}/tsan.suppressions")
+add_google_tests(test_stress RUN_SERIAL ON)
 
 # The library from outside: in C, in C++, and as a peer of other languages.
 add_subdirectory(capi)

@@ -26,8 +26,5 @@ add_go_test(vet ${GO} vet -unsafeptr=false ./...)
 add_go_test(package ${GO} test -count=1 ./...)
 add_go_test(race env ${strict_pointers} ${GO} test -count=1 -race ./...)
 
-# What is committed is what SWIG makes of the headers. Another version of SWIG makes another text, so only 4.1 can tell.
-execute_process(COMMAND swig -version OUTPUT_VARIABLE swig_version COMMAND_ERROR_IS_FATAL ANY)
-if(swig_version MATCHES "Version 4\\.1\\.")
-    add_go_test(generated ${PROJECT_SOURCE_DIR}/scripts/generate go --check)
-endif()
+# What is committed is what SWIG makes of the headers.
+add_go_test(generated ${PROJECT_SOURCE_DIR}/scripts/generate go --check)

@@ -1,10 +1,10 @@
 # The C++ layer over the shared library.
 file(GLOB sources CONFIGURE_DEPENDS *_test.cpp)
 add_executable(test_cpp ${sources})
+motet_unity(test_cpp)
 target_link_libraries(test_cpp PRIVATE motet_cpp motet_warnings test_allocations GTest::gtest_main)
 target_compile_options(test_cpp PRIVATE -O0)
-gtest_discover_tests(test_cpp WORKING_DIRECTORY ${PROJECT_SOURCE_DIR} TEST_PREFIX "cpp/" DISCOVERY_TIMEOUT 60 PROPERTIES TIMEOUT 600
-    ENVIRONMENT "TSAN_OPTIONS=suppressions=${PROJECT_SOURCE_DIR}/tests/tsan.suppressions")
+add_google_tests(test_cpp)
 
 # The program of the layer's description, taken out and run; what it prints stands there too.
 set(readme ${PROJECT_SOURCE_DIR}/bindings/cpp/README.md)

@@ -1,15 +1,13 @@
-"""Sends changed sessions to a node: fuzz_test.py BUILD SECONDS
+"""Sends changed sessions to a node: fuzz_test.py BUILD FIRST_SEED SESSIONS
 
 A session has valid frames of all kinds, some of which are changed. The node must continue and answer other nodes. Each
-run prints its random seed. MOTET_HOSTILE_SEED repeats one.
+session is made from its own seed.
 """
-import os
 import pathlib
 import random
 import re
 import struct
 import sys
-import time
 
 import msgpack
 import samples
@@ -100,24 +98,24 @@ class Fuzz(world.World):
     def test_a_node_survives_mutated_sessions(self):
         node, other = self.start("node", **{"log.level": "error"}), self.start("other")
         self.assertEqual(other.ask(node.address + ECHO), "answered")
-        seeds, number, end = read_seeds(), sys.seed, time.monotonic() + sys.seconds
+        seeds = read_seeds()
         with world.Asker(other, node.address + ECHO) as asker:
-            while time.monotonic() < end and node.process.poll() is None:
-                number += 1
+            for number in sys.seeds:
                 try:
                     with Peer(node.address, f"motet.tcp://motet@127.0.4.{number % 200 + 1}:9", patience=1) as peer:
                         run_session(peer, seeds, random.Random(number))
                 except (Refused, OSError):
                     pass  # the node may close the connection or ignore a HELLO
-        print(f"{number - sys.seed} sessions, {sum(asker.answers.values())} answers")
-        again = f"again: MOTET_HOSTILE_SEED={sys.seed}; the last session was {number}\n{node.log()[-20_000:]}"
+                if node.process.poll() is not None:
+                    break
+        print(f"{len(sys.seeds)} sessions, {sum(asker.answers.values())} answers")
+        again = f"the seed of the last session was {number}\n{node.log()[-20_000:]}"
         self.assertIsNone(node.process.poll(), again)
         self.assertEqual(set(asker.answers), {"answered"}, again)
         self.assertEqual(node.close(), 0, again)
 
 
 if __name__ == "__main__":
-    sys.seconds = float(sys.argv.pop(2))
-    sys.seed = int(os.environ.get("MOTET_HOSTILE_SEED") or random.SystemRandom().getrandbits(40))
-    print(f"MOTET_HOSTILE_SEED={sys.seed}", flush=True)
+    first, count = int(sys.argv.pop(2)), int(sys.argv.pop(2))
+    sys.seeds = range(first, first + count)
     world.main()

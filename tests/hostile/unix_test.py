@@ -1,6 +1,7 @@
 """A peer that takes the steps to the Unix socket of a node by hand, and wrong ones: unix_test.py BUILD"""
 import contextlib
 import os
+import random
 import socket
 import struct
 import unittest
@@ -153,7 +154,7 @@ class UnixSocket(world.World):
             silent = [self.connect(peer) for _ in range(200)]
             self.assertTrue(all(map(is_closed, silent[:-32])))
             for size in range(1000):
-                connection.sendall(sized(b"MOTT" + os.urandom(size)))
+                connection.sendall(sized(b"MOTT" + random.Random(size).randbytes(size)))
             self.wait_for(lambda: "dropped what" in node.log() and asker.answers, node.log)
         self.assertEqual(set(asker.answers), {"answered"})
         self.assertEqual(node.close(), 0)

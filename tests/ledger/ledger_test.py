@@ -1,9 +1,8 @@
 """Every message is handled or becomes a dead letter, while nodes join, close, restart and are killed.
 
-  ledger_test.py BUILD simulated|processes [SECONDS]
+  ledger_test.py BUILD simulated|processes FIRST_SEED COUNT
 
-Runs one cluster after another for this time. Each has a new random seed, which is printed. MOTET_LEDGER_SEED=17 runs only
-this one. For each sender and target, two rules must hold:
+Runs one cluster for each seed. For each sender and target, two rules must hold:
 
   sum      each sent message was handled once or became a dead letter
   promise  each message was handled that was sent before its target's node or its sender's node began to close. For a
@@ -244,17 +243,11 @@ def run(mode: str, seed: int) -> list[str]:
 
 
 def main() -> None:
-    mode = sys.argv[2]
-    seconds = float(sys.argv[3]) if len(sys.argv) > 3 else 30.0
-    wanted = os.environ.get("MOTET_LEDGER_SEED")
-    begin = time.monotonic()
-    while True:
-        seed = int(wanted) if wanted else random.SystemRandom().randrange(1_000_000)
+    mode, first, count = sys.argv[2], int(sys.argv[3]), int(sys.argv[4])
+    for seed in range(first, first + count):
         if found := run(mode, seed):
             print("\n".join(found))
-            sys.exit(f"again: MOTET_LEDGER_SEED={seed} {sys.executable} {' '.join(sys.argv)}")
-        if wanted or time.monotonic() - begin > seconds:
-            break
+            sys.exit(f"again: {sys.executable} {' '.join(sys.argv[:3])} {seed} 1")
 
 
 if __name__ == "__main__":

@@ -1,13 +1,13 @@
-# Real processes in network namespaces, with networks that fail. Skipped where that is not allowed.
+# Real processes in network namespaces, with networks that fail. They need root.
 add_executable(multinode_node node.c)
 target_link_libraries(multinode_node PRIVATE motet motet_warnings Threads::Threads)
 set_target_properties(multinode_node PROPERTIES C_STANDARD 11)
 add_test(NAME multinode COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/network_test.py ${PROJECT_BINARY_DIR})
-set_tests_properties(multinode PROPERTIES TIMEOUT 600 RUN_SERIAL ON SKIP_RETURN_CODE 77
+set_tests_properties(multinode PROPERTIES TIMEOUT 600 RUN_SERIAL ON LABELS network
     ENVIRONMENT "TSAN_OPTIONS=suppressions=${PROJECT_SOURCE_DIR}/tests/tsan.suppressions")
 # Seventy nodes at once: too many for two processors when a sanitizer slows them down.
 if(NOT MOTET_SANITIZE)
     add_test(NAME multinode/cluster
         COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/cluster_test.py ${PROJECT_BINARY_DIR})
-    set_tests_properties(multinode/cluster PROPERTIES TIMEOUT 600 RUN_SERIAL ON SKIP_RETURN_CODE 77)
+    set_tests_properties(multinode/cluster PROPERTIES TIMEOUT 600 RUN_SERIAL ON LABELS network)
 endif()

@@ -3,7 +3,7 @@ reported as unreachable, which nodes end, and that the others agree.
 
   cluster_test.py <folder of the build> [<name of a scenario>]...
 
-Requires root, ip and nft. Without them, the test is skipped (exit code 77). Scenarios with DNS also require dnsmasq.
+Requires root, ip and nft. Scenarios with DNS also require dnsmasq.
 All scenarios run at the same time, each in its own network, because they mostly wait.
 """
 import concurrent.futures
@@ -278,8 +278,7 @@ def run(name):
 
 def main():
     if missing := Network.missing():
-        print(f"skipped: {missing}")
-        return 77
+        return missing
     names = [name for name in SCENARIOS if not sys.argv[2:] or name in sys.argv[2:]]
     with concurrent.futures.ThreadPoolExecutor(len(names)) as pool:
         results = []

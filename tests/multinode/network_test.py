@@ -3,7 +3,7 @@ order of the others.
 
   network_test.py <folder of the build> [<name of a scenario>]...
 
-Requires root, ip and nft. Without them, the test is skipped (exit code 77).
+Requires root, ip and nft.
 """
 import concurrent.futures
 import contextlib
@@ -313,8 +313,7 @@ def play(program, name):
 
 def main():
     if missing := Network.missing():
-        print(f"skipped: {missing}")
-        return 77
+        return missing
     program = os.path.join(sys.argv[1], "tests/multinode/multinode_node")
     chosen = sys.argv[2:] or list(SCENARIOS)
     with concurrent.futures.ThreadPoolExecutor(len(BESIDE)) as beside:

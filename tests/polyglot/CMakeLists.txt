@@ -1,4 +1,5 @@
 # The C and C++ peers of the polyglot test. The C one stands on what the C examples share.
+add_compile_options(-O0)
 set(shared ${PROJECT_SOURCE_DIR}/examples/demo/c)
 add_executable(peer_c c/peer.c c/payload.c ${shared}/program.c)
 target_include_directories(peer_c PRIVATE ${shared})

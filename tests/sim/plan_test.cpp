@@ -54,7 +54,7 @@ TEST(Plan, TheSwarmViolatesNothing) {
 
 TEST(Plan, WhatOnceFailedDoesNotFailAgain) {
     size_t plans = 0;
-    for (const auto &entry : std::filesystem::directory_iterator(MOTET_SIM_CORPUS)) {
+    for (const auto &entry : std::filesystem::directory_iterator("tests/sim/corpus")) {
         std::ifstream stream(entry.path());
         std::stringstream text;
         text << stream.rdbuf();

@@ -2,7 +2,6 @@
 
 import locale
 import re
-import shutil
 import subprocess
 import threading
 import time
@@ -58,11 +57,9 @@ def test_a_blocked_event_loop_is_noticed():
     run_local(main, **{"health.stalled-after": "50ms"})
 
 
-@pytest.mark.skipif(shutil.which("localedef") is None, reason="locales cannot be made here")
 def test_metrics_have_a_point_in_every_locale(tmp_path, monkeypatch):
     made = subprocess.run(["localedef", "-i", "de_DE", "-f", "UTF-8", tmp_path / "de_DE.UTF-8"], capture_output=True, text=True)
-    if made.returncode != 0:
-        pytest.skip(made.stderr)
+    assert made.returncode == 0, made.stderr
     monkeypatch.setenv("LOCPATH", str(tmp_path))
     before = locale.setlocale(locale.LC_ALL)
     locale.setlocale(locale.LC_ALL, "de_DE.UTF-8")
