@@ -29,7 +29,7 @@ target_compile_definitions(motet_toml INTERFACE TOML_HEADER_ONLY=1 TOML_EXCEPTIO
 
 # MessagePack for C, in the example programs and tests. Its pkg-config file has another name in each release of Debian, and in
 # Debian 13 an include folder that does not exist.
-if(NOT MOTET_BUNDLED)
+if(MOTET_TESTS)
     find_path(MSGPACK_C_INCLUDE_DIR msgpack.h REQUIRED)
     find_library(MSGPACK_C_LIBRARY NAMES msgpack-c msgpackc REQUIRED)
     add_library(motet_msgpack_c INTERFACE)

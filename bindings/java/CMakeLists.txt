@@ -37,6 +37,7 @@ set(jar ${java_build}/lib/motet-${PROJECT_VERSION}.jar)
 add_custom_command(OUTPUT ${jar}
     COMMAND ${maven} -Dmaven.test.skip=true package
     DEPENDS pom.xml ${java_sources} ${generated} motet_java)
+add_custom_target(motet_jar DEPENDS ${jar})
 
 # The programs over it, each a script that becomes the JVM.
 set(programs_dir ${java_build}/programs)
@@ -46,7 +47,7 @@ add_custom_command(OUTPUT ${programs_dir}/compiled
     COMMAND ${CMAKE_COMMAND} -E rm -rf ${programs_dir}
     COMMAND ${Java_JAVAC_EXECUTABLE} -encoding UTF-8 -Xlint:all -Werror --release 17 -cp "${java_build}/lib/*" -d ${programs_dir} ${program_sources}
     COMMAND ${CMAKE_COMMAND} -E touch ${programs_dir}/compiled
-    DEPENDS ${jar} ${program_sources} VERBATIM)
+    DEPENDS motet_jar ${jar} ${program_sources} VERBATIM)
 add_custom_target(motet_java_programs ALL DEPENDS ${programs_dir}/compiled)
 foreach(program Backend Peer Worker)
     string(TOLOWER ${program} name)

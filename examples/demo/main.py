@@ -35,7 +35,7 @@ def text_file(text):
 def arguments():
     parser = argparse.ArgumentParser(prog="scripts/demo", description=__doc__.split("\n")[0])
     source = parser.add_mutually_exclusive_group()
-    source.add_argument("--build", type=pathlib.Path, metavar="FOLDER", default=ROOT / "build/dev",
+    source.add_argument("--build", type=pathlib.Path, metavar="FOLDER", default=ROOT / "build/demo",
                         help="use the build in this folder (default: %(default)s)")
     source.add_argument("--installed", type=pathlib.Path, metavar="FOLDER", nargs="?", const=ROOT / "dist",
                         help="use the packages in this folder (default: dist), which scripts/package makes")
@@ -67,7 +67,7 @@ def build_programs(chosen, folder):
 
 def main():
     chosen = arguments()
-    made = (ROOT / "build" if chosen.installed else chosen.build.resolve()) / "demo"
+    made = (ROOT / "build/installed" if chosen.installed else chosen.build.resolve()) / "demo"
     folder = chosen.logs or made / "run"
     shutil.rmtree(folder, ignore_errors=True)
     folder.mkdir(parents=True)

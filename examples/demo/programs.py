@@ -45,7 +45,7 @@ def compile_program(compiler, sources, output, prefix, libraries=()):
     if not output.exists() or output.stat().st_mtime < newest:
         folder = library_folder(prefix)
         flags = [f"-I{prefix}/include", f"-L{folder}", f"-Wl,-rpath,{folder}", "-lmotet", *libraries]
-        run(*compiler, "-O2", "-Wall", "-Wextra", "-Werror", *sources, "-o", output, *flags)
+        run(*compiler, "-Wall", "-Wextra", "-Werror", *sources, "-o", output, *flags)
     return output
 
 
