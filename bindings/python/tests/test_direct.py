@@ -678,3 +678,18 @@ def test_no_direct_message_is_handled_after_a_crash():
 
     kit = TestKit()
     kit.run(story())
+
+
+@pytest.mark.parametrize("size", [10_000_000, 60_000_000])
+@pytest.mark.parametrize("remote", [False, True])
+def test_a_large_message_reaches_its_handler(size, remote):
+    async def main():
+        async with motet.System({"log.level": "off"}) as system, motet.System({"log.level": "off"}) as other:
+            sizes = []
+            target = system.spawn(lambda context, note: sizes.append(len(note.padding)), "target")
+            target = other.ref(system.address + "/user/target") if remote else target
+            assert [target.tell(Note(padding=bytes(each))) for each in (size, 2000)] == [Code.OK, Code.OK]
+            await until(lambda: len(sizes) == 2, "the delivery of both messages")
+            assert sizes == [size, 2000]
+
+    asyncio.run(main())

@@ -87,9 +87,7 @@ class ActorRunner:
 
     def run_batch(self) -> None:
         """Runs one batch of what waits. The descriptor stays readable while there is more."""
-        scheduler = self._node.scheduler
-        scheduler.start_clock()
-        if self._poll() and not scheduler.is_late():
+        if self._poll() and not self._node.scheduler.is_late():
             self._poll()
 
     def _poll(self) -> bool:
@@ -99,6 +97,7 @@ class ActorRunner:
         if taken is None:
             node.finish()
             return False
+        node.scheduler.start_clock()  # not before: the copy of a large payload can take all the time
         claims, answers, requests = taken
         for answer in answers:
             node.answer(*answer)
@@ -118,12 +117,16 @@ class ActorRunner:
         return recalled
 
     def _run_claims(self, claims: list[Claim]) -> None:
-        """When the handlers take long, the remaining deliveries go back, so that the loop runs other tasks."""
-        scheduler = self._node.scheduler
-        for number, deliveries in claims:
+        """When the handlers take long, the remaining deliveries go back, so that the loop runs other tasks.
+
+        The first actor always runs, so each poll makes progress.
+        """
+        is_late = self._node.scheduler.is_late
+        for index, (number, deliveries) in enumerate(claims):
             cell = self._cells.get(number)
+            in_time = index == 0 or not is_late()
             if cell is None:
-                if not scheduler.is_late() or _native.dispatcher_complete(self._node.dispatcher, number, 0, Code.OK, None) != 0:
+                if in_time or _native.dispatcher_complete(self._node.dispatcher, number, 0, Code.OK, None) != 0:
                     self._made(number, deliveries)
-            elif not scheduler.is_late() or not cell.complete():  # the end of a router cannot go back
+            elif in_time or not cell.complete():  # the end of a router cannot go back
                 cell.run(deliveries)
