@@ -109,21 +109,40 @@ func (p *actorRunner) finish() {
 	for _, c := range s.allCells() {
 		c.recall()
 	}
-	s.executors.group.Wait(s.world)
 	s.awaitClosed()
 	s.failure = takeError(raw.System_wait(s.handle, -1))
 	if err := takeError(raw.Cluster_wait_up(s.handle, 0)); errors.Is(err, ErrJoinRefused) {
 		s.refusal.Store(&err)
 	}
 	s.requests.end(s)
+	if p.awaitHandlers() {
+		p.free()
+	} else {
+		defer p.free()
+	}
+	s.endSigterm()
+	s.logs.close()
+	close(s.done)
+}
+
+// awaitHandlers returns whether all handlers have returned within leastEnd. Go cannot end one that is stuck.
+func (p *actorRunner) awaitHandlers() bool {
+	returned := func() bool { return p.system.executors.group.Count() == 0 }
+	ctx, cancel := context.WithTimeout(context.Background(), leastEnd)
+	defer cancel()
+	p.system.pollUntil(ctx, returned)
+	return returned()
+}
+
+// free releases the objects of the engine when no handler can use them.
+func (p *actorRunner) free() {
+	s := p.system
+	s.executors.group.Wait(s.world)
 	for len(p.spare) > 0 {
 		raw.Batch_free((<-p.spare).handle)
 	}
 	raw.Dispatcher_free(s.dispatcher)
 	raw.System_free(s.handle)
-	s.endSigterm()
-	s.logs.close()
-	close(s.done)
 }
 
 // allCells returns the cells in the order of their numbers, so that a test kit repeats its run.

@@ -117,7 +117,8 @@ func (s *System) Shutdown(ctx context.Context, reason ShutdownReason, from strin
 		defer cancel()
 		ctx = waiting
 	}
-	if !s.awaitDone(ctx) && s.executors.group.Count() > 0 {
+	s.awaitDone(ctx)
+	if s.executors.group.Count() > 0 {
 		return &Error{Code: CodeTimeout, Message: "a handler of " + s.address + " is still running"}
 	}
 	return nil

@@ -21,7 +21,7 @@ type System struct {
 	// ctx is the parent of every actor's context. It is canceled before the system stops its actors.
 	ctx    cancelable
 	cancel context.CancelFunc
-	// done is closed when the system has closed and no handler runs.
+	// done is the result of Done.
 	done chan struct{}
 	// closed is true when the dispatcher is closed. No handler begins afterwards.
 	closed atomic.Bool
@@ -331,7 +331,8 @@ func (s *System) Close(ctx context.Context) error {
 
 func isClosed(err error) bool { return err.(*Error).Code == CodeClosed }
 
-// Done returns a channel that is closed when the system has closed, for any reason, and no handler runs.
+// Done returns a channel that is closed when the system has closed, for any reason, and its handlers have
+// returned. It does not wait for a handler that still runs 2 s after the close has cut it off.
 func (s *System) Done() <-chan struct{} { return s.done }
 
 // Err returns why the cluster ended the system; nil in all other cases, and until Done is closed. With

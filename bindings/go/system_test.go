@@ -83,7 +83,7 @@ func TestTheEndOfTheContextCloses(t *testing.T) {
 
 type valueKey struct{}
 
-func TestAHandlerThatDoesNotEndIsATimeout(t *testing.T) {
+func TestAStuckHandlerIsATimeoutAndTheSystemEnds(t *testing.T) {
 	system, err := Start(context.Background(), Config{Settings: map[string]string{"remote.enabled": "off", "log.level": "off"}})
 	if err != nil {
 		t.Fatal(err)
@@ -98,8 +98,8 @@ func TestAHandlerThatDoesNotEndIsATimeout(t *testing.T) {
 	<-began
 	limited, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
+	defer close(end)
 	wantCode(t, system.Close(limited), ErrTimeout)
-	close(end)
 	select {
 	case <-system.Done():
 	case <-time.After(patience):
