@@ -21,6 +21,19 @@ static std::atomic<std::size_t> large_blocks{0};    // their bytes
 
 std::size_t large_blocks_in_use() noexcept { return large_blocks.load(std::memory_order_relaxed); }
 
+static std::atomic<std::size_t> reserved_blocks{0};  // their bytes
+
+ReservedBlock::ReservedBlock(std::size_t size) noexcept : size_(size > kLargestBlock ? size : 0) {
+    reserved_blocks.fetch_add(size_, std::memory_order_relaxed);
+}
+
+ReservedBlock::~ReservedBlock() { reserved_blocks.fetch_sub(size_, std::memory_order_relaxed); }
+
+std::size_t large_blocks_unreserved() noexcept {
+    const std::size_t all = large_blocks_in_use();
+    return all - std::min(all, reserved_blocks.load(std::memory_order_relaxed));  // a block can end before its mark
+}
+
 static void *count_large(void *block, std::size_t size) {
     large_blocks.fetch_add(block ? size : 0, std::memory_order_relaxed);
     return block;

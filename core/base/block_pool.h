@@ -9,6 +9,7 @@
 #pragma once
 
 #include <cstddef>
+#include <utility>
 
 namespace motet {
 
@@ -20,6 +21,21 @@ void free_block(void *block, std::size_t size) noexcept;
 
 // Returns the bytes of all blocks of more than 1 KiB that are not freed.
 std::size_t large_blocks_in_use() noexcept;
+
+// While it exists, one block of this size is left out of large_blocks_unreserved(), because another limit applies to
+// it.
+class ReservedBlock {
+  public:
+    explicit ReservedBlock(std::size_t size) noexcept;
+    ReservedBlock(ReservedBlock &&other) noexcept : size_(std::exchange(other.size_, 0)) {}
+    ~ReservedBlock();
+
+  private:
+    std::size_t size_;
+};
+
+// Returns large_blocks_in_use() without the reserved blocks.
+std::size_t large_blocks_unreserved() noexcept;
 
 // Base of classes whose objects come from the pool.
 struct Pooled {

@@ -40,10 +40,12 @@ Mailboxes::Mailboxes(const Config &config, TypeTable &types)
       stash_capacity_(config.integer("actor.stash-capacity")) {}
 
 bool Mailboxes::crowded(const Envelope &message) const {
-    return message.heavy() && large_blocks_in_use() >= size_of_all_ + message.payload().size();
+    return message.heavy() && large_blocks_unreserved() >= size_of_all_ + message.payload().size();
 }
 
-bool Mailboxes::is_filled(int part) const { return large_blocks_in_use() >= size_of_all_ / static_cast<size_t>(part); }
+bool Mailboxes::is_filled(int part) const {
+    return large_blocks_unreserved() >= size_of_all_ / static_cast<size_t>(part);
+}
 
 Result<MailboxSettings> Mailboxes::of(const Props &props) const {
     MailboxSettings settings;

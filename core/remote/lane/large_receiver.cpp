@@ -33,7 +33,8 @@ wire::Problem LargeReceiver::begin(Now now, const wire::Large &large, Arrived me
                         : "large message: with the number of another";
     }
     announced_ += large.size;
-    const auto [partial, fresh] = partial_.emplace(large.number, Partial{std::move(message), large.after, large.size});
+    const auto [partial, fresh] =
+        partial_.emplace(large.number, Partial{std::move(message), large.after, large.size, ReservedBlock(large.size)});
     return fill(now, partial, large.envelope.payload);
 }
 
@@ -57,7 +58,8 @@ wire::Problem LargeReceiver::fill(Now now, std::map<uint32_t, Partial>::iterator
     partial.filled += bytes.size();
     buffered_.resize(buffered_.size() + bytes.size());
     if (partial.filled == partial.size) {
-        whole_.push_back({std::move(partial.message), partial.after, now.mono + settings_.max_delay});
+        whole_.push_back(
+            {std::move(partial.message), partial.after, now.mono + settings_.max_delay, std::move(partial.memory)});
         partial_.erase(found);
     }
     return nullptr;

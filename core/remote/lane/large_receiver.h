@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "core/base/block_pool.h"
 #include "core/base/clock.h"
 #include "core/base/status.h"
 #include "core/local/message/message.h"
@@ -74,12 +75,14 @@ class LargeReceiver {
         Arrived message;
         uint64_t after;
         size_t size;
+        ReservedBlock memory;  // so that what a peer announces does not fill the limit of all mailboxes
         size_t filled = 0;
     };
     struct Whole {
         Arrived message;
         uint64_t after;
         Nanos deadline;
+        ReservedBlock memory;
     };
 
     void discount(size_t announced, size_t buffered);

@@ -93,6 +93,29 @@ struct Lane {
 
 using Lines = std::vector<std::string>;
 
+TEST(LargeMessages, AnnouncedBytesDoNotFillAllMailboxes) {
+    LoopbackNode node("S", 0, {{"actor.total-mailbox-size", "1MiB"}});
+    const auto is_filled = [&] { return node.system->mailboxes().is_filled(1); };
+    constexpr uint32_t kSize = 8 << 20;
+    LargeReceiver receiver({kSize, kSize});
+    wire::Large large;
+    large.number = 1;
+    large.size = kSize;
+    ASSERT_EQ(receiver.begin(kNow, large, {Envelope::make_unfilled(64, kSize, nullptr, {}), "/user/a"}), nullptr);
+    EXPECT_FALSE(is_filled());
+
+    const std::string payload(kSize, 'x');
+    wire::Piece piece;
+    piece.number = 1;
+    piece.bytes = bytes(payload);
+    ASSERT_EQ(receiver.add(kNow, piece), nullptr);
+    EXPECT_FALSE(is_filled());
+    Envelope *delivered = receiver.next(kNow, 0).value().envelope;
+    EXPECT_TRUE(is_filled());
+    delivered->destroy();
+    EXPECT_FALSE(is_filled());
+}
+
 std::string noise(size_t size) {
     Random random(size);
     std::string text(size, '\0');
