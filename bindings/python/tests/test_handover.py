@@ -283,3 +283,26 @@ def test_node_that_only_sends_needs_no_handler():
         assert await one.ask(Work("a"), timeout=20) == Work("a")
 
     TestKit(1).run(story())
+
+
+def test_an_envelope_never_reaches_the_entities_of_other_keys():
+    handled = []
+
+    def customer(context, message):
+        handled.append((context.self.name, message.type_name))
+        context.reply(motet.Message("envelope.Done"))
+
+    async def main():
+        async with motet.System({"log.level": "off"}) as system:
+            system.cluster.join(system.address)
+            await system.cluster.wait_up()
+            props = motet.Props(customer).with_setting("partitions", "1").with_setting("partitions.key", "customer")
+            customers = system.spawn(props.with_setting("partitions.entities", "on"), "customers")
+            ping = motet.Message("envelope.Ping", {"customer": "bob"})
+            await customers.ask(ping, 60)
+            with pytest.raises(motet.Error, match='the field "customer".*ConsistentHashableEnvelope is not enough'):
+                await customers.ask(motet.ConsistentHashableEnvelope("ada", motet.Message("envelope.Order+json", {})), 60)
+            await customers.ask(motet.ConsistentHashableEnvelope("bob", ping), 60)
+
+    asyncio.run(main())
+    assert handled == [("bob", "envelope.Ping")] * 2

@@ -175,19 +175,29 @@ class ConsistentHashing final : public ByKey {
 
 class Partitioning final : public ByKey {
   public:
-    using ByKey::ByKey;
+    Partitioning(std::string field, bool needs_field) : ByKey(std::move(field)), needs_field_(needs_field) {}
+
+    std::string lack() const override {
+        return !needs_field_ ? ByKey::lack()
+                             : "it is not a MessagePack map with the field \"" + field_ +
+                                   "\", whose value is a text, bytes or a whole number; for entities, the key of a "
+                                   "ConsistentHashableEnvelope is not enough";
+    }
 
     Choice choose(const Message &message, std::optional<uint64_t> given, const Routees &routees) override {
         const std::optional<uint64_t> found = find_key(message, field_);
-        const std::optional<uint64_t> key = found ? found : given;
+        const std::optional<uint64_t> key = found || needs_field_ ? found : given;
         return key ? Choice{Choice::Who::one, *key % routees.size()} : Choice{Choice::Who::none};
     }
+
+  private:
+    const bool needs_field_;
 };
 
 }  // namespace
 
-std::unique_ptr<RoutingLogic> make_partitioning(std::string key) {
-    return std::make_unique<Partitioning>(std::move(key));
+std::unique_ptr<RoutingLogic> make_partitioning(std::string key, bool needs_field) {
+    return std::make_unique<Partitioning>(std::move(key), needs_field);
 }
 
 std::unique_ptr<RoutingLogic> make_logic(const RouterSettings &settings, uint64_t seed) {

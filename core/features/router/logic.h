@@ -43,7 +43,7 @@ class RoutingLogic {
 std::unique_ptr<RoutingLogic> make_logic(const RouterSettings &settings, uint64_t seed);
 
 // Returns the logic for numbered routees that never change. Each has an equal share of all keys. key: the field of a
-// message that contains its key. Other messages need a key in their envelope.
-std::unique_ptr<RoutingLogic> make_partitioning(std::string key);
+// message that contains its key. Other messages need a key in their envelope, and are refused with needs_field.
+std::unique_ptr<RoutingLogic> make_partitioning(std::string key, bool needs_field);
 
 }  // namespace motet
