@@ -138,11 +138,12 @@ void make_list(const KeygenOptions &options) {
 ExitCode make_keys(const KeygenOptions &options) {
     if (!options.authorized_keys.empty()) {
         make_list(options);
-    } else if (options.names.size() == 1) {
+    } else if (options.names.size() == 1 && options.names[0][0] != '-' &&
+               options.names[0].find('=') == std::string::npos) {
         create_keys(options.names[0]);
         std::cout << read_public_key(options.names[0]) << '\n';
     } else {
-        throw UsageError("expected one file for the secret key, or --authorized-keys");
+        throw UsageError("expected one file for the secret key, or --authorized-keys LIST with NAME=ADDRESS");
     }
     return kDone;
 }

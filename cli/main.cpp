@@ -3,6 +3,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include <algorithm>
 #include <iostream>
 
 #include "commands.h"
@@ -102,6 +103,17 @@ void add_wire(CLI::App &program, WireOptions &options) {
     add_option(command, "--capture", "FILE", options.capture,
                "every frame in a file, such as one of tcpdump -w, unless it was split among packets")
         ->excludes(frames);
+    command->footer("");
+}
+
+// CLI11 takes the next argument for the value of "--option=", and reads "[a,b]" as a list. Both would name other files.
+void refuse_ambiguous(const std::string &argument) {
+    if (argument.starts_with("--") && argument.find('=') == argument.size() - 1) {
+        throw UsageError(argument + ": the value is empty");
+    }
+    if (argument.starts_with('[') && argument.ends_with(']')) {
+        throw UsageError("\"" + argument + "\": an argument cannot be in brackets; for a file, write ./" + argument);
+    }
 }
 
 std::string version() {
@@ -125,6 +137,7 @@ ExitCode run(CLI::App &program, int argc, char **argv) {
     add_keygen(program, keygen);
     add_wire(program, wire);
 
+    std::for_each(argv + 1, argv + argc, refuse_ambiguous);
     program.parse(argc, argv);
     if (program.get_subcommands().empty()) {
         throw UsageError("a command is missing");
@@ -140,8 +153,8 @@ ExitCode run(CLI::App &program, int argc, char **argv) {
     return code;
 }
 
-ExitCode report_usage(const CLI::App &program, const std::exception &error) {
-    std::cerr << "motet: " << error.what() << "\n\n" << program.help();
+ExitCode report_usage(const CLI::App &program, const std::string &problem) {
+    std::cerr << "motet: " << problem << "\n\n" << program.help();
     return kUsage;
 }
 
@@ -155,10 +168,13 @@ int main(int argc, char **argv) {
         return motet::cli::run(program, argc, argv);
     } catch (const CLI::Success &help_or_version) {
         return program.exit(help_or_version);
+    } catch (const CLI::ExtrasError &) {
+        const char *kind = program.get_subcommands().empty() ? "unknown command" : "unexpected argument";
+        return motet::cli::report_usage(program, std::string(kind) + " \"" + program.remaining(true).front() + "\"");
     } catch (const CLI::ParseError &error) {
-        return motet::cli::report_usage(program, error);
+        return motet::cli::report_usage(program, error.what());
     } catch (const motet::cli::UsageError &error) {
-        return motet::cli::report_usage(program, error);
+        return motet::cli::report_usage(program, error.what());
     } catch (const std::exception &error) {
         std::cerr << "motet: " << error.what() << '\n';
         return motet::cli::kRefused;

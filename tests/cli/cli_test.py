@@ -25,10 +25,13 @@ class Usage(Scratch):
         self.assertRegex(self.run_motet("--version").stdout, r"\A\d+\.\d+\.\d+\n\Z")
         for wrong, named in (
             ([], "a command is missing"),
-            (["dance"], "dance"),
+            (["dance", "--socket", "s"], 'unknown command "dance"'),
+            (["keygen", "[k]"], "cannot be in brackets"),
+            (["keygen", "--authorized-keys=", "a=h", "b=h"], "the value is empty"),
+            (["status", "--socket=", "--json"], "--socket=: the value is empty"),
             (["status"], "--socket PATH"),
             (["status", "--socket"], "--socket"),
-            (["status", "--socket", "s", "surplus"], "surplus"),
+            (["status", "--socket", "s", "x", "y"], 'unexpected argument "x"'),
             (["join", "--socket", "s"], "ADDRESS is required"),
             (["status", "--timeout", "soon"], "soon"),
             (["status", "--timeout", "0"], "3600"),

@@ -55,7 +55,7 @@ class Keygen(Scratch):
 
     def test_says_how_it_is_used(self):
         self.assertEqual(self.run_in(sys.motet, "keygen", "--help").returncode, 0)
-        for wrong in ([], [""], ["-x"], ["a", "b"], ["--authorized-keys"], ["--authorized-keys", "p"],
+        for wrong in ([], [""], ["-x"], ["-"], ["-1"], ["a=h"], ["a", "b"], ["--authorized-keys"], ["--authorized-keys", "p"],
                       ["--authorized-keys", "p", "a"], ["--authorized-keys", "p", "a="],
                       ["--authorized-keys", "p", "a=h", "b=motet.tcp://S@h:1"], ["--authorized-keys", "p", "a=h:0"],
                       ["--authorized-keys", "p", "a=h:65536"],
