@@ -50,7 +50,7 @@ void tell_actors(System &system, std::string &out) {
         dead_letters.add(static_cast<double>(count), code_name(cause));
     }
     Family(out, "gauge", "motet_message_memory_bytes", "Memory that messages of 1 KiB and more take in the process.")
-        .add(static_cast<double>(large_blocks_in_use()));
+        .add(static_cast<double>(large_blocks_unreserved()));
     Family stalled(out, "gauge", "motet_dispatcher_stalled_seconds",
                    "How long a dispatcher has had work without finishing any.", "dispatcher");
     for (const auto &[name, age] : system.dispatchers().stall_times(system.clock().now().mono)) {
