@@ -84,7 +84,7 @@ if(MOTET_BINDINGS)
     # Clusters whose nodes join and leave. The last arguments are the first seed and the number of seeds.
     set(ledger /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/ledger/ledger_test.py ${PROJECT_BINARY_DIR})
     add_test(NAME ledger/simulated COMMAND ${ledger} simulated 1 12)
-    add_test(NAME ledger/processes COMMAND ${ledger} processes 1 3)
+    add_test(NAME ledger/processes COMMAND ${ledger} processes 1 8)
     set_tests_properties(ledger/processes PROPERTIES LABELS network)
 endif()
 
