@@ -4,6 +4,10 @@
 #include <motet/process_kit.h>
 #include <motet/testkit.h>
 
+#include <arpa/inet.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
 static char node_command[1024];
 
 static int run_node(void) {
@@ -87,6 +91,18 @@ static void a_killed_node_starts_again_at_its_address(void) {
     motet_process_kit_free(kit);
 }
 
+static void no_other_socket_gets_the_port_of_a_node(void) {
+    motet_process_kit_t *kit = NULL;
+    CHECK_OK(motet_process_kit_new(1, &kit));
+    const uint16_t port = (uint16_t)atoi(strrchr(motet_process_kit_address(kit, 1), ':') + 1);
+    const struct sockaddr_in place = {
+        .sin_family = AF_INET, .sin_port = htons(port), .sin_addr = {inet_addr("127.0.0.2")}};
+    const int other = socket(AF_INET, SOCK_STREAM, 0);
+    CHECK_CODE(-1, bind(other, (const struct sockaddr *)&place, sizeof place));
+    close(other);
+    motet_process_kit_free(kit);
+}
+
 static void wrong_nodes_and_commands_are_refused(void) {
     motet_process_kit_t *kit = NULL;
     CHECK_ERROR(MOTET_E_INVALID, "1 to 32 nodes, not 33", motet_process_kit_new(33, &kit));
@@ -122,9 +138,8 @@ int main(int argc, char **argv) {
     }
     snprintf(node_command, sizeof node_command, "'%s' node", argv[0]);
     static const test_t tests[] = {
-        TEST(a_partition_separates_only_its_sides),
-        TEST(a_killed_node_starts_again_at_its_address),
-        TEST(wrong_nodes_and_commands_are_refused),
+        TEST(a_partition_separates_only_its_sides),    TEST(a_killed_node_starts_again_at_its_address),
+        TEST(no_other_socket_gets_the_port_of_a_node), TEST(wrong_nodes_and_commands_are_refused),
         TEST(await_until_passes_the_time_of_a_kit),
     };
     return run_tests(tests, sizeof tests / sizeof *tests, argc, argv);

@@ -32,6 +32,16 @@ Descriptor new_relay_socket() {
     return made;
 }
 
+// Returns a socket that keeps a port for a node, which can still listen there. Returns none if the port is in use.
+Descriptor reserve_node_port(uint16_t port) {
+    Descriptor socket = new_relay_socket();
+    sockaddr_in place = loopback_place(Relay::kNodeHost, port);
+    const int on = 1;  // after the bind, so that no other socket has the port
+    const bool reserved = bind(socket.get(), generic_place(place), sizeof place) == 0 &&
+                          setsockopt(socket.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on) == 0;
+    return reserved ? std::move(socket) : Descriptor(-1);
+}
+
 bool is_closed_by_peer(int socket) {
     pollfd state = {socket, POLLRDHUP, 0};
     return poll(&state, 1, 0) > 0;
@@ -42,7 +52,9 @@ bool is_closed_by_peer(int socket) {
 Result<std::unique_ptr<Relay>> Relay::open(size_t count) {
     std::unique_ptr<Relay> relay(new Relay());
     relay->wake_ = Descriptor(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
-    for (size_t node = 1; node <= count; ++node) {
+    constexpr int kMostAttempts = 100;  // to find ports that are free at both hosts
+    for (int failed = 0; relay->listeners_.size() < count;) {
+        const size_t node = relay->listeners_.size() + 1;
         Descriptor socket = new_relay_socket();
         sockaddr_in place = loopback_place(kRelayHost, 0);
         socklen_t size = sizeof place;
@@ -50,7 +62,14 @@ Result<std::unique_ptr<Relay>> Relay::open(size_t count) {
             listen(socket.get(), SOMAXCONN) != 0 || getsockname(socket.get(), generic_place(place), &size) != 0) {
             return io_error("cannot open a port for node " + std::to_string(node), errno);
         }
-        relay->listeners_.push_back({std::move(socket), ntohs(place.sin_port)});
+        Descriptor reserved = reserve_node_port(ntohs(place.sin_port));
+        if (const int error = errno; reserved.get() < 0) {
+            if (++failed == kMostAttempts) {
+                return io_error("cannot reserve a port for node " + std::to_string(node), error);
+            }
+            continue;
+        }
+        relay->listeners_.push_back({std::move(socket), ntohs(place.sin_port), std::move(reserved)});
         relay->set_group(node, 0);
     }
     Result<std::thread> thread = start_thread("motet-relay", [running = relay.get()] { running->run(); });

@@ -45,6 +45,7 @@ class Relay {
     struct Listener {
         Descriptor socket;
         uint16_t port = 0;
+        Descriptor reserved;  // the same port at kNodeHost
     };
 
     // One direction of a connection.
