@@ -55,9 +55,16 @@ add_unit_tests(test_etcd unit/capi/etcd/keeper_test.cpp)
 target_link_libraries(test_etcd PRIVATE motet_capi)
 add_google_tests(test_etcd LABELS etcd ${with_etcd})
 
-# Checks of the source code, and their own tests. They do not depend on the preset.
+# These two read the whole engine with clang, which takes minutes. They run with the thread sanitizer, and so in each run of CI.
+if(MOTET_SANITIZE STREQUAL "thread")
+    foreach(check calls locks)
+        add_test(NAME source/${check} COMMAND ${PROJECT_SOURCE_DIR}/scripts/check/${check})
+    endforeach()
+endif()
+
+# The other checks of the source code, and their own tests. They do not depend on the preset.
 if(NOT MOTET_SANITIZE)
-    foreach(check calls format layers locks ownership prose sizes)
+    foreach(check format layers ownership prose sizes)
         add_test(NAME source/${check} COMMAND ${PROJECT_SOURCE_DIR}/scripts/check/${check})
     endforeach()
     add_test(NAME source/tables COMMAND ${PROJECT_SOURCE_DIR}/scripts/generate tables --check)
