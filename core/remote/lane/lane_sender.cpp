@@ -8,6 +8,7 @@ ConnectionId LaneSender::close() {
     if (connection_ != 0) {
         needs_hello_ = false;
         sent_.begin_again();
+        oldest_ = 0;
     }
     return std::exchange(connection_, 0);
 }
@@ -57,7 +58,21 @@ bool LaneSender::resend(Transport &transport) {
 bool LaneSender::acknowledge(uint64_t sequence) {
     const bool was_full = is_full();
     settled_messages_ += sent_.acknowledged(sequence);
+    patience_ = kPatience;
     return was_full;
+}
+
+bool LaneSender::is_stalled(Nanos now) {
+    const uint64_t oldest = connection_ == 0 || sent_.empty() ? 0 : sent_.frames().front().sequence;
+    if (std::exchange(oldest_, oldest) != oldest) {
+        oldest_since_ = now;
+    }
+    if (oldest == 0 || now - oldest_since_ < patience_) {
+        return false;
+    }
+    oldest_since_ = now;
+    patience_ *= 2;
+    return true;
 }
 
 uint64_t LaneSender::last_sequence(size_t waiting) const {

@@ -58,6 +58,10 @@ class LaneSender {
     bool is_full() const { return sent_.is_full(kWindow); }
     const std::list<SentFrames::Frame> &sent() const { return sent_.frames(); }
 
+    // Returns whether the oldest frame has not been acknowledged for so long that the connection must be replaced. The
+    // time doubles while no frame arrives, because the link may be slow. Call it about once a second while frames wait.
+    bool is_stalled(Nanos now);
+
     // Returns how many messages were in frames that will not be sent again.
     uint64_t settled_messages() const { return settled_messages_; }
 
@@ -76,6 +80,7 @@ class LaneSender {
 
   private:
     static constexpr size_t kWindow = size_t{16} * 1024 * 1024;  // bytes that are not acknowledged
+    static constexpr Nanos kPatience = 5 * kSecond;
 
     const wire::Lane lane_;
     std::atomic<Nanos> last_frame_{0};
@@ -86,6 +91,9 @@ class LaneSender {
     uint64_t settled_messages_ = 0;
     bool reset_ = false;  // frames were given up, and the next frame must have the reset flag
     std::optional<Frame> taken_;
+    uint64_t oldest_ = 0;  // the frame that is_stalled() has found first; 0: none on this connection
+    Nanos oldest_since_ = 0;
+    Nanos patience_ = kPatience;
 };
 
 }  // namespace motet

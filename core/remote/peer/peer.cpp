@@ -315,6 +315,9 @@ void Peer::scan(Now now) {
     if (connection.unacknowledged() > 0) {
         connection.check_silence(now.mono);
     }
+    if (connection.has_stalled_lane(now.mono)) {
+        apply(now, association.link_silent(now));
+    }
     pump(now);
     if (node.hosted.forget_stopped(*this)) {
         messenger.update_heartbeats(now);

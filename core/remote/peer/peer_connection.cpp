@@ -236,6 +236,11 @@ void PeerConnection::probe_link(Nanos now) {
     }
 }
 
+bool PeerConnection::has_stalled_lane(Nanos now) {
+    return association_.state() == State::active && association_.is_confirmed() &&
+           std::any_of(lanes_.begin(), lanes_.end(), [now](LaneSender &sender) { return sender.is_stalled(now); });
+}
+
 // Connections.
 
 // Returns a lane that is needed anyway, so that a peer with few messages has few connections.

@@ -60,6 +60,8 @@ class PeerConnection {
     LinkProbe &probe() { return probe_; }
     void check_silence(Nanos now);
     void probe_link(Nanos now);
+    // Whether the frames of a lane do not arrive, although the peer may answer on the other lanes.
+    bool has_stalled_lane(Nanos now);
 
     // New connections expect this identity. accepted: the HELLO with this identity was accepted, so connections that
     // expect another one are closed.

@@ -37,8 +37,9 @@ class PortForwarder {
 
     // Drops all data from now on, but keeps the connections open.
     void swallow() { swallows_ = true; }
-    // Drops all data of the existing connections, but forwards new ones.
-    void clog() {
+    // Drops all data of the existing connections, but forwards new ones. spared: so many of the oldest still work.
+    void clog(size_t spared = 0) {
+        spared_ = 2 * spared;
         clogs_ = true;
         clogs_.wait(true);
     }
@@ -102,7 +103,7 @@ class PortForwarder {
                 char bytes[65536];
                 const ssize_t got =
                     (polled[i].revents & POLLIN) != 0 ? recv(polled[i].fd, bytes, sizeof(bytes), 0) : -1;
-                if (got > 0 && (swallows_ || i <= clogged_)) {
+                if (got > 0 && (swallows_ || (i > spared_ && i <= clogged_))) {
                     continue;
                 }
                 if (got > 0) {
@@ -127,7 +128,8 @@ class PortForwarder {
     std::atomic<bool> clogs_{false};
     std::atomic<bool> cuts_{false};
     std::atomic<bool> stays_off_{false};
-    size_t clogged_ = 0;  // the number of blocked entries of fds_
+    std::atomic<size_t> spared_{0};
+    size_t clogged_ = 0;  // the entries of fds_ from spared_ up to this number are blocked
     std::thread thread_;
 };
 

@@ -322,6 +322,22 @@ TEST(Remoting, ConnectsAgainIfItsMessagesDoNotArrive) {
     EXPECT_EQ(b.journal.lines().size(), 2u);
 }
 
+TEST(Remoting, ConnectsAgainIfTheMessagesOfOneLaneDoNotArrive) {
+    Divided nodes;
+    auto &[between, a, b] = nodes;
+    const std::string much(100'000, 'x');
+    b.spawn_noting("little");
+    b.spawn_noting("much");
+    a.tell(a.ref(b, "/user/little"), "first");
+    ASSERT_TRUE(b.journal.wait_for_line("little: first"));
+    a.tell(a.ref(b, "/user/much"), much);
+    ASSERT_TRUE(b.journal.wait_for_line("much: " + much));
+    between.clog(1);  // the peer still answers on the ordinary lane
+    a.tell(a.ref(b, "/user/much"), much + "!");
+    EXPECT_TRUE(b.journal.wait_for_line("much: " + much + "!"));
+    EXPECT_EQ(b.journal.lines().size(), 3u);
+}
+
 TEST(Remoting, SendsShutdownNotice) {
     LoopbackNode a;
     auto b = std::make_unique<LoopbackNode>();
