@@ -5,6 +5,7 @@ import (
 	"log"
 	"runtime/debug"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"motet.dev/motet/internal/raw"
@@ -40,7 +41,14 @@ type logReader struct {
 	done   chan struct{}
 	// off has the categories of this package whose errors are not logged.
 	off map[string]bool
+	// stuck counts the lines of this package that were not written within logPatience, and still are not.
+	stuck    atomic.Int32
+	dropped  atomic.Int64
+	released atomic.Int32
 }
+
+// logPatience is the longest wait for the logger of the program.
+const logPatience = time.Second
 
 // readLog passes the log lines of systems that are started with settings to the program. Without a function, they
 // go to standard error.
@@ -62,6 +70,7 @@ func readLog(write func(LogLine), settings uintptr) (*logReader, error) {
 
 func (r *logReader) read() {
 	defer close(r.done)
+	defer r.release()
 	for {
 		var line uintptr
 		if takeError(raw.Log_take(r.handle, -1, &line)) != nil {
@@ -79,12 +88,56 @@ func (r *logReader) read() {
 	}
 }
 
-// close returns when the last line was written.
+// close returns when the last line was written, unless the logger is blocked.
 func (r *logReader) close() {
 	if r.handle != 0 {
 		raw.Log_close(r.handle)
-		<-r.done
+		r.release()
+		awaitLogger(r.done)
+	}
+}
+
+// release frees the log when both close and read are done with it.
+func (r *logReader) release() {
+	if r.released.Add(1) == 2 {
 		raw.Log_free(r.handle)
+	}
+}
+
+func awaitLogger(done <-chan struct{}) bool {
+	select {
+	case <-done:
+		return true
+	case <-time.After(logPatience):
+		return false
+	}
+}
+
+// writeOwn writes a line of this package. While the logger is blocked, lines are dropped and counted.
+func (r *logReader) writeOwn(line LogLine) {
+	if r.stuck.Load() > 0 {
+		r.dropped.Add(1)
+		return
+	}
+	write := r.write
+	if write == nil {
+		write = func(line LogLine) { log.Print("motet: " + line.Text) }
+	}
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		if dropped := r.dropped.Swap(0); dropped > 0 {
+			text := fmt.Sprintf("%d lines of the log were dropped: the logger was blocked", dropped)
+			write(LogLine{Level: LogWarning, Time: line.Time, System: line.System, Category: "system", Text: text})
+		}
+		write(line)
+	}()
+	if !awaitLogger(done) {
+		r.stuck.Add(1)
+		go func() {
+			<-done
+			r.stuck.Add(-1)
+		}()
 	}
 }
 
@@ -94,11 +147,7 @@ func (s *System) logPanic(category string, where, reason any) {
 		return
 	}
 	text := fmt.Sprintf("panic in %s: %v\n%s", where, reason, debug.Stack())
-	if s.logs.write == nil {
-		log.Print("motet: " + text)
-		return
-	}
 	_, name, _ := strings.Cut(s.address, "://")
 	name, _, _ = strings.Cut(name, "@")
-	s.logs.write(LogLine{Level: LogError, Time: time.Now(), System: name, Category: category, Text: text})
+	s.logs.writeOwn(LogLine{Level: LogError, Time: time.Now(), System: name, Category: category, Text: text})
 }

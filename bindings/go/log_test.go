@@ -55,3 +55,20 @@ func TestTheLevelOfTheCategoryAppliesToPanics(t *testing.T) {
 		}
 	}
 }
+
+func TestALoggerThatBlocksStopsNeitherActorsNorTheClose(t *testing.T) {
+	blocked := make(chan struct{})
+	defer close(blocked)
+	settings := map[string]string{"remote.enabled": "off"}
+	system, err := Start(context.Background(), Config{Settings: settings, Log: func(LogLine) { <-blocked }})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i := 0; i < 100; i++ {
+		_, err = Ask[any](within(t), mustSpawn(t, system, "", func(*Context, any) error { panic("no stock") }), text{})
+		wantCode(t, err, ErrFailed)
+	}
+	if err := system.Close(within(t)); err != nil || system.logs.dropped.Load() != 99 {
+		t.Error(err, system.logs.dropped.Load())
+	}
+}

@@ -1,21 +1,32 @@
 #include "core/base/log.h"
 #include "core/base/lock_check.h"
 
-#include <spdlog/details/console_globals.h>
 #include <spdlog/logger.h>
-#include <spdlog/sinks/ansicolor_sink.h>
-#include <spdlog/sinks/stdout_sinks.h>
+#include <spdlog/sinks/base_sink.h>
 
 #include <algorithm>
 #include <map>
 #include <mutex>
 
-#include "core/base/fork.h"
 #include "core/base/log_queue.h"
 #include "core/base/log_restraint.h"
+#include "core/base/standard_error.h"
 #include "core/base/text.h"
 
 namespace motet {
+
+namespace {
+
+class StandardErrorSink final : public spdlog::sinks::base_sink<std::mutex> {
+    void sink_it_(const spdlog::details::log_msg &message) override {
+        spdlog::memory_buf_t line;
+        formatter_->format(message, line);
+        write_to_standard_error({line.data(), line.size()});
+    }
+    void flush_() override {}
+};
+
+}  // namespace
 
 // A private logger without the registry and thread pool of spdlog, so that nothing outlives the system.
 struct Logger::Sink {
@@ -44,10 +55,8 @@ static spdlog::level::level_enum spdlog_level(LogLevel level) {
 
 Logger::Logger(std::string name, LogLevels levels, std::shared_ptr<LogQueue> queue)
     : levels_(levels), lowest_(*std::min_element(levels.begin(), levels.end())), queue_(std::move(queue)) {
-    // All loggers of the process that write to a console share this mutex.
-    [[maybe_unused]] static const bool held = (hold_at_fork(spdlog::details::console_mutex::mutex()), true);
-    auto sink = std::make_shared<spdlog::sinks::stderr_sink_mt>();
-    sink_ = std::make_unique<Sink>(spdlog::logger(std::move(name), std::move(sink)));
+    sink_ = std::make_unique<Sink>(spdlog::logger(std::move(name), std::make_shared<StandardErrorSink>()));
+    sink_->logger.set_error_handler([](const std::string &) { count_dropped_log_line(); });  // there was no memory
     sink_->logger.set_level(spdlog_level(lowest_));
     sink_->logger.set_pattern("%Y-%m-%dT%H:%M:%S.%e %l %n %v");
 }

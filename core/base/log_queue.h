@@ -18,6 +18,12 @@
 
 namespace motet {
 
+constexpr size_t kMostLogBytes = size_t{4} << 20;  // of the lines that wait for one destination
+
+// The number of lines that this process has dropped, because their destination did not take them in time.
+void count_dropped_log_line();
+uint64_t dropped_log_lines();
+
 struct LogLine {
     LogLevel level = LogLevel::info;
     int64_t time = 0;  // nanoseconds since 1970
@@ -46,6 +52,7 @@ class LogQueue {
     std::mutex mutex_;
     std::condition_variable changed_;
     std::deque<LogLine> lines_ MOTET_GUARDED_BY(mutex_);
+    size_t size_ MOTET_GUARDED_BY(mutex_) = 0;  // of their texts, in bytes
     bool closed_ MOTET_GUARDED_BY(mutex_) = false;
 };
 

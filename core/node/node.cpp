@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "core/base/config/cluster_use.h"
+#include "core/base/standard_error.h"
 #include "core/base/trace/span_file.h"
 #include "core/features/client/cluster_client.h"
 #include "core/features/client/receptionist.h"
@@ -371,6 +372,7 @@ Status Node::end(Nanos deadline) {
         exporter_->finish(std::clamp(left(), kLeastExporting, kMostExporting));
         exporter_.reset();
     }
+    flush_standard_error();
     return stopped.ok() ? std::move(ended) : std::move(stopped);
 }
 

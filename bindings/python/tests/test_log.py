@@ -104,3 +104,43 @@ system = motet.System({"remote.host": "127.0.0.1"}, log=logging.getLogger("engin
     ended = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True, timeout=PATIENCE)
     assert ended.returncode == 0
     assert "INFO motet: listening at motet.tcp://motet@127.0.0.1:" in ended.stderr
+
+
+def test_a_logger_that_blocks_stops_no_actor():
+    released, lines = threading.Event(), []
+
+    class Blocked(logging.Handler):
+        def emit(self, record):
+            released.wait()
+            lines.append(record.getMessage())
+
+    async def main():
+        async with motet.System({"remote.enabled": False}, log=logger) as system:
+            for _ in range(100):
+                await fails(system)
+            released.set()
+            while not any(line.endswith("dropped: the logger was blocked") for line in lines):
+                await fails(system)
+
+    logger = logging.Logger("blocked")
+    logger.addHandler(Blocked())
+    asyncio.run(main())
+
+
+def test_standard_error_that_is_not_read_stops_no_actor():
+    program = """
+import motet
+with motet.System({"remote.enabled": False}) as system:
+    async def fail():
+        for _ in range(2000):
+            try:
+                await system.spawn(lambda context, message: 1 / 0).ask(motet.Message("test.Pay", 1), timeout=60)
+            except motet.FailedError:
+                pass
+    system.run(fail())
+    print("done", flush=True)"""
+    with subprocess.Popen([sys.executable, "-c", program], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as process:
+        try:
+            assert process.stdout.readline() == "done\n"
+        finally:
+            process.kill()

@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "core/base/block_pool.h"
+#include "core/base/log_queue.h"
 #include "core/features/ticket/tickets.h"
 
 namespace motet {
@@ -56,6 +57,8 @@ void tell_actors(System &system, std::string &out) {
     for (const auto &[name, age] : system.dispatchers().stall_times(system.clock().now().mono)) {
         stalled.add(seconds(age), name);
     }
+    Family(out, "counter", "motet_log_lines_dropped_total", "Log lines of the process that were not read in time.")
+        .add(static_cast<double>(dropped_log_lines()));
     Family(out, "counter", "motet_trace_spans_dropped_total", "Finished spans that could not be exported.")
         .add(static_cast<double>(system.recorder().dropped()));
     Family(out, "counter", "motet_trace_baggage_lost_total", "Times that baggage was forgotten or could not be kept.")

@@ -36,6 +36,15 @@ TEST(LogQueue, ReportsTheNumberOfDroppedLines) {
     EXPECT_EQ(Code::TIMEOUT, queue.take(0).status().code());
 }
 
+TEST(LogQueue, IsBoundedInBytes) {
+    LogQueue queue;
+    const uint64_t before = dropped_log_lines();
+    for (int i = 0; i < 10; ++i) {
+        ASSERT_TRUE(queue.add(LogLevel::info, "shop", "actor", std::string(kMostLogBytes / 4, 'x')));
+    }
+    EXPECT_EQ(dropped_log_lines() - before, 6u);
+}
+
 TEST(LogQueue, ReturnsQueuedLinesAfterClose) {
     LogQueue queue;
     add(queue, 1);

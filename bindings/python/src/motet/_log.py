@@ -5,7 +5,9 @@ Knows the engine's log and its levels. Must never keep a program from ending: it
 
 from __future__ import annotations
 
+import contextvars
 import logging
+import sys
 import threading
 from typing import Any
 
@@ -24,16 +26,47 @@ _NAMES = {"debug": logging.DEBUG, "info": logging.INFO, "warning": logging.WARNI
 
 
 class SystemLog(logging.LoggerAdapter[logging.Logger]):
-    """Writes the lines of this binding, such as tracebacks, if the level of their category allows them."""
+    """Writes the lines of this binding, such as tracebacks, if the level of their category allows them.
+
+    A logger that blocks must not stop the event loop. So each line is written by a thread, for which the caller waits at
+    most a second. While that thread is stuck, lines are dropped and counted.
+    """
 
     def __init__(self, logger: logging.Logger | None, config: Any, category: str) -> None:
         """logger: None for the logger "motet"."""
         super().__init__(logger or logging.getLogger("motet"), {"category": category})
         level = _native.config_get(config, f"log.category.{category}")
         self._level = _NAMES.get(level or "", logging.CRITICAL + 1)
+        self._stuck: threading.Thread | None = None
+        self._dropped = 0
 
     def isEnabledFor(self, level: int) -> bool:
         return level >= self._level and super().isEnabledFor(level)
+
+    def log(self, level: int, msg: object, *args: object, exc_info: Any = None, **_: Any) -> None:
+        if not self.isEnabledFor(level):
+            return
+        if self._stuck is not None and self._stuck.is_alive():
+            self._dropped += 1
+            return
+        dropped, self._dropped = self._dropped, 0
+        error = sys.exc_info() if exc_info is True else exc_info
+
+        def write() -> None:
+            if dropped:
+                self.logger.warning("%d lines of the log were dropped: the logger was blocked", dropped, extra=self.extra)
+            self.logger.log(level, msg, *args, exc_info=error, extra=self.extra)
+
+        thread = threading.Thread(target=contextvars.copy_context().run, args=(write,), name="motet-log", daemon=True)
+        try:
+            if sys.is_finalizing():
+                raise RuntimeError("no thread starts while the interpreter ends")
+            thread.start()
+        except RuntimeError:
+            write()
+            return
+        thread.join(1.0)
+        self._stuck = thread if thread.is_alive() else None
 
 
 class LogReader:

@@ -1,10 +1,12 @@
 package dev.motet;
 
 import dev.motet.internal.ffi.Motet;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** A log of the engine, and the thread that passes its lines to a logger of the program. */
 final class LogReader {
     private final long handle = Motet.log_new();
+    private final AtomicBoolean released = new AtomicBoolean();
     private final Thread thread;
 
     LogReader(System.Logger logger) {
@@ -17,11 +19,18 @@ final class LogReader {
         return handle;
     }
 
-    /** Returns when the last line has been written. */
+    /** Returns when the last line has been written, unless the logger is blocked. */
     void close() {
         Motet.log_close(handle);
-        ActorRunner.join(thread);
-        Motet.log_free(handle);
+        release();
+        BindingLog.awaitLogger(thread);
+    }
+
+    /** Frees the log when both close() and the thread are done with it. */
+    private void release() {
+        if (released.getAndSet(true)) {
+            Motet.log_free(handle);
+        }
     }
 
     private void read(System.Logger logger) {
@@ -37,6 +46,7 @@ final class LogReader {
                 Motet.log_line_free(line[0]);
             }
         }
+        release();
     }
 
     private boolean take(long[] line) {

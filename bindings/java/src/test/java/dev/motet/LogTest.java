@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.ResourceBundle;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,6 +74,35 @@ class LogTest {
                 }
             }
         }
+    }
+
+    /** Lets handlers fail while the logger of the engine and the one of stack traces block for ever. */
+    static final class Blocked {
+        public static void main(String[] arguments) {
+            Semaphore never = new Semaphore(0);
+            java.util.logging.Logger traces = java.util.logging.Logger.getLogger("dev.motet");
+            traces.setFilter(line -> {
+                never.acquireUninterruptibly();
+                return false;
+            });
+            Config config = new Config().set("remote.enabled", "off").setLogger(System.getLogger(traces.getName()));
+            int failed = 0;
+            try (ActorSystem system = ActorSystem.start(config)) {
+                Actor clerk = (context, message) -> {
+                    throw new IllegalStateException("no stock");
+                };
+                for (int i = 0; i < 100; i++) {
+                    failed += system.spawn(Props.of(() -> clerk)).ask(new ActorTest.Text("money"), Duration.ofSeconds(60))
+                            .handle((reply, failure) -> failure instanceof MotetException.Timeout ? 0 : 1).join();
+                }
+            }
+            System.out.println(failed + " have failed in " + traces.getName());
+        }
+    }
+
+    @Test
+    void aLoggerThatBlocksStopsNeitherActorsNorTheClose(@TempDir Path directory) throws Exception {
+        assertEquals(List.of("100 have failed in dev.motet"), Jvm.run(directory, true, Blocked.class));
     }
 
     @Test
