@@ -25,6 +25,7 @@ Status OwnEntry::update_reserved(const std::string &key, const DataUpdate &updat
     if (Status status = update(value); !status.ok()) {
         return status;
     }
+    urgent_ = urgent_ || value != (found == data_.end() ? "" : found->second);
     return store(key, value.empty() ? std::nullopt : std::optional(std::move(value)));
 }
 
@@ -47,11 +48,35 @@ Status OwnEntry::store(const std::string &key, std::optional<std::string> value)
 // that it has now, the number of its entry must still rise above those of the others. Else they never agree.
 void OwnEntry::publish(Now now) {
     const Member *published = node_.own();
-    if (published && !node_.ended() && (published->data != data_ || published->observed < early_changes_)) {
+    if (!published || node_.ended()) {
+        return;
+    }
+    const bool is_behind = published->observed < early_changes_;
+    if (is_behind || published->data != data_) {
+        waits_since_ = waits_since_.value_or(now.mono);
+        if (!is_behind && !urgent_ && now.mono < std::min(resume_at_, *waits_since_ + kLongestWait)) {
+            return;
+        }
         Member own = *published;
         own.data = data_;
         own.observed = std::max(own.observed, early_changes_) + 1;
         node_.state().apply(own, now.mono);
+    }
+    urgent_ = false;
+    waits_since_.reset();
+}
+
+// Joins, leaves and handovers wait until all members have the same state. So if the state has changed without a break
+// for a while, all programs pause until it has been the same for a moment.
+void OwnEntry::run(Now now) {
+    const View view = node_.view();
+    if (view.state.each_unaware([&](uint64_t uid) { return !node_.is_target(uid) || view.state.find(uid)->gone(); })) {
+        agreed_at_ = now.mono;
+    } else if (now.mono < resume_at_ || now.mono - kPause > agreed_at_) {
+        resume_at_ = now.mono + kPause;
+    }
+    if (waits_since_) {
+        publish(now);
     }
 }
 

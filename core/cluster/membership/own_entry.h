@@ -24,8 +24,11 @@ class OwnEntry {
     // update, TOO_LARGE.
     Status update_reserved(const std::string &key, const DataUpdate &update);
 
-    // Writes the changes into this node's entry in the state, if it is a member.
+    // Writes the changes into this node's entry in the state, if it is a member. Changes of the program wait while
+    // they would keep the cluster from converging.
     void publish(Now now);
+    // Follows the convergence, and publishes what has waited. Call it often. REQUIRES: this node is a member.
+    void run(Now now);
 
     // Returns this node as it joins.
     Member newcomer() const;
@@ -33,9 +36,16 @@ class OwnEntry {
   private:
     Status store(const std::string &key, std::optional<std::string> value);
 
+    static constexpr Nanos kPause = 500 * kMillisecond;  // in which the leader and the singletons take their next step
+    static constexpr Nanos kLongestWait = 5 * kSecond;
+
     LocalNode &node_;
     MemberData data_;
-    uint32_t early_changes_ = 0;  // before this node was a member: its requests to join may have had different values
+    uint32_t early_changes_ = 0;   // before this node was a member: its requests to join may have had different values
+    bool urgent_ = false;          // a value of the engine has changed
+    Nanos agreed_at_ = INT64_MIN;  // when all reachable members last had the same state
+    Nanos resume_at_ = INT64_MIN;  // the end of the pause
+    std::optional<Nanos> waits_since_;  // a change that is not published
 };
 
 }  // namespace motet

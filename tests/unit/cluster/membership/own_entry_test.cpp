@@ -24,6 +24,47 @@ TEST(OwnEntry, DataSetBeforeAndAfterJoiningArePublished) {
     EXPECT_EQ(*node.own(), before) << "nothing has changed";
 }
 
+TEST(OwnEntry, ChangesOfTheProgramPauseUntilAllHaveSeenTheState) {
+    LocalNode node = make_node(1);
+    OwnEntry entry(node);
+    enter(node, {make_member(1), make_member(2)});
+    Nanos now = 0;
+    const auto pass = [&](Nanos time) {
+        for (const Nanos end = now + time; now < end; now += 200 * kMillisecond) {
+            entry.run(at(now));
+        }
+    };
+    const auto set = [&](const std::string &value) {
+        EXPECT_TRUE(entry.set_data("load", value).ok());
+        entry.publish(at(now));
+        return node.own()->data.at("load");
+    };
+    node.state().mark_all_seen();
+    pass(kSecond);
+    EXPECT_EQ(set("1"), "1");
+    EXPECT_EQ(set("2"), "2");
+    pass(kSecond);
+    EXPECT_EQ(set("3"), "2");
+    node.state().mark_all_seen();
+    pass(kSecond);
+    EXPECT_EQ(node.own()->data.at("load"), "3");
+
+    pass(kSecond);
+    EXPECT_EQ(set("4"), "3");
+    pass(6 * kSecond);
+    EXPECT_EQ(node.own()->data.at("load"), "4") << "the wait is limited";
+    EXPECT_EQ(set("5"), "4");
+    ASSERT_TRUE(entry
+                    .update_reserved("motet.paths",
+                                     [](std::string &value) {
+                                         value = "x";
+                                         return Status();
+                                     })
+                    .ok());
+    entry.publish(at(now));
+    EXPECT_EQ(node.own()->data.size(), 2u) << "the engine does not wait";
+}
+
 // Two members have admitted the node, with the values of its first and its second request.
 TEST(OwnEntry, DataReplaceThoseOfEveryRequestToJoin) {
     LocalNode node = make_node(1);
