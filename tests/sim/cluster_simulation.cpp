@@ -90,6 +90,14 @@ void ClusterSimulation::change_data(uint32_t slot, uint64_t uid) {
     });
 }
 
+void ClusterSimulation::set_data(uint32_t slot, const std::string &key, const std::string &value) {
+    reach(slot, lives_[slot]->machine->self().uid, [this, slot, key, value](Membership &machine, Now now) {
+        if (machine.set_data(now, key, value).ok()) {
+            lives_[slot]->data[key] = value;
+        }
+    });
+}
+
 void ClusterSimulation::crash(uint32_t slot) { lives_[slot] = nullptr; }
 
 void ClusterSimulation::kill(uint32_t slot, const std::vector<uint32_t> &witnesses, Nanos after) {

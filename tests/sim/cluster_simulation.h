@@ -72,7 +72,10 @@ class ClusterSimulation {
 
     ClusterSimulation(uint64_t seed, uint32_t nodes, ClusterSettings settings, NetworkSettings network);
 
-    void add_checker(Checker &checker) { checkers_.push_back(&checker); }
+    // first: before the others, because it changes the machines.
+    void add_checker(Checker &checker, bool first = false) {
+        checkers_.insert(first ? checkers_.begin() : checkers_.end(), &checker);
+    }
 
     Address address(uint32_t slot) const;
     // Starts a process if none is active at the slot. uid: 0 for a new one; mutants use the uid of an earlier process.
@@ -87,6 +90,7 @@ class ClusterSimulation {
     void down(uint32_t slot, uint32_t by) { command(slot, by, &Membership::down); }
     // Tells one node to prepare the whole cluster for its shutdown.
     void prepare_for_shutdown(uint32_t by);
+    void set_data(uint32_t slot, const std::string &key, const std::string &value);
     void set_lag(uint32_t slot, Nanos lag);
     void set_clock_rate(uint32_t slot, double rate);
     // Changes the time of day of a node, also for its later processes.

@@ -153,6 +153,69 @@ TEST(DeadMembers, RestartDuringASplitKeepsItsVote) {
     EXPECT_TRUE(cluster.simulation.active(1) && cluster.simulation.agreed()) << cluster.simulation.picture();
 }
 
+// Node 0 has removed node 1 and admitted two others. Its next instance reaches only node 1.
+TEST(DeadMembers, RestartDoesNotReviveTheLosingSide) {
+    ClusterWithDeaths cluster(1, 2);
+    ClusterSimulation &simulation = cluster.simulation;
+    simulation.network.split({1}, {0, 2, 3});
+    cluster.run_for(15 * kSecond);
+    simulation.start(2);
+    simulation.start(3);
+    cluster.run_for(10 * kSecond);
+    simulation.crash(0);
+    simulation.network.mend_all();
+    simulation.network.split({0, 1}, {2, 3});
+    simulation.start(0);
+    cluster.run_for(100 * kSecond);
+    EXPECT_FALSE(simulation.active(0) || simulation.active(1)) << simulation.picture();
+    EXPECT_TRUE(simulation.active(2) && simulation.agreed()) << simulation.picture();
+}
+
+// For node 1, the history looks like the one above. Only an operator can tell them apart.
+TEST(DeadMembers, AfterALateRestartOfOneOfTwoAnOperatorLetsTheOtherContinue) {
+    ClusterWithDeaths cluster(1, 2);
+    ClusterSimulation &simulation = cluster.simulation;
+    const uint64_t previous = cluster.uid(0);
+    std::string log;
+    simulation.on_log = [&log](const Life &, const WriteLog &line) { log += line.text; };
+    simulation.crash(0);
+    cluster.run_for(20 * kSecond);
+    simulation.start(0);
+    cluster.run_for(30 * kSecond);
+    EXPECT_FALSE(cluster.may_take_over(1, previous));
+    EXPECT_NE(log.find("not a quorum without the ended instances at " + simulation.address(0).text()),
+              std::string::npos)
+        << log;
+    simulation.down(0, 1);
+    cluster.run_for(5 * kSecond);
+    EXPECT_TRUE(cluster.may_take_over(1, previous));
+    EXPECT_TRUE(simulation.active(0) && simulation.agreed()) << simulation.picture();
+}
+
+TEST(DeadMembers, AfterALateRestartOfOneOfTwoTheLeaseLetsTheOtherContinue) {
+    ClusterSettings settings = ClusterSettings::from(Config()).value();
+    settings.downing.strategy = DowningStrategy::lease_majority;
+    settings.listens_at_address = false;  // no proof
+    ClusterWithDeaths cluster(1, 2, settings);
+    const uint64_t previous = cluster.uid(0);
+    cluster.simulation.crash(0);
+    cluster.simulation.start(0);
+    cluster.run_for(60 * kSecond);
+    EXPECT_TRUE(cluster.may_take_over(1, previous) && cluster.simulation.agreed()) << cluster.simulation.picture();
+}
+
+// The next instance has the lowest address, so it leads as soon as it is up.
+TEST(DeadMembers, NextInstanceOfTheLeaderShortensTheTakeover) {
+    for (uint64_t seed = 1; seed <= 5; ++seed) {
+        ClusterWithDeaths cluster(seed, 3);
+        const uint64_t previous = cluster.uid(0);
+        cluster.simulation.crash(0);
+        cluster.simulation.start(0);
+        cluster.run_for(2500 * kMillisecond);
+        EXPECT_TRUE(cluster.may_take_over(1, previous)) << "seed " << seed << "\n" << cluster.simulation.picture();
+    }
+}
+
 // Three members restart through a fourth, which dies too. Node 0 gets all proofs, and knows none of the new instances.
 TEST(DeadMembers, RestartedMembersAloneDoNotContinueBesideTheSurvivor) {
     for (uint64_t seed = 1; seed <= 6; ++seed) {
@@ -188,13 +251,39 @@ TEST(DeadMembers, VoteOfAMemberThatWasDeclaredDownIsNotInheritedLater) {
         }
         cluster.run_for(1400 * kMillisecond);
         simulation.kill(4, {0, 1});
-        ASSERT_TRUE(run_until([&] { return cluster.machine(1).state().known(replaced)->gone(); }));
+        ASSERT_TRUE(run_until([&] { return cluster.machine(1).state().known(replaced)->heir == kNoHeir; }));
         simulation.network.cut(0, 1);
         ASSERT_TRUE(run_until([&] { return cluster.machine(0).state().was_removed(replaced); }));
         simulation.network.mend_all();
         simulation.network.split({0}, {1, 2, 3});
         cluster.run_for(150 * kSecond);
         EXPECT_TRUE(simulation.active(0) && !simulation.active(1)) << "seed " << seed << "\n" << simulation.picture();
+    }
+}
+
+// Nine programs change their data about once a second each.
+TEST(MemberData, ChangesDelayNeitherAJoinNorALeave) {
+    for (uint64_t seed = 1; seed <= 5; ++seed) {
+        ClusterWithDeaths cluster(seed, 10);
+        ClusterSimulation &simulation = cluster.simulation;
+        uint32_t step = 0;
+        const auto change_for = [&](Nanos time) {
+            for (Nanos passed = 0; passed < time; passed += 100 * kMillisecond) {
+                ++step;
+                simulation.set_data(step % 9, "sessions", std::to_string(step));
+                cluster.run_for(100 * kMillisecond);
+            }
+        };
+        change_for(3 * kSecond);
+        simulation.start(10);
+        change_for(3 * kSecond);
+        EXPECT_EQ(cluster.machine(10).state().own()->status, MemberStatus::up) << "seed " << seed;
+        const uint64_t leaver = cluster.uid(9);
+        simulation.leave(9);
+        change_for(9 * kSecond);
+        EXPECT_TRUE(cluster.machine(0).state().was_removed(leaver)) << "seed " << seed;
+        cluster.run_for(5 * kSecond);
+        EXPECT_TRUE(simulation.agreed()) << simulation.picture();
     }
 }
 

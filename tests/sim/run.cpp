@@ -121,21 +121,15 @@ class Run {
         bool any_own_is_well = false;  // inherited votes alone do not win
     };
 
-    // Counts the members that became Up among the first up_to ones. A leaving member has no vote. An instance that was
-    // replaced while it was with the others has passed its vote to the next one.
+    // Counts the voters that became Up among the first up_to members.
     Votes votes(const Membership &by, uint32_t up_to) const {
         Votes votes;
-        const State &state = by.state();
-        for (const MemberRef &member : state.members()) {
-            const bool down = member->status == MemberStatus::down;
-            const Member *heir = down && member->vote == Vote::successor
-                                     ? state.living_at(member->node.address, member->uid())
-                                     : nullptr;
-            const bool votes_itself = member->full() && member->status != MemberStatus::leaving;
-            const bool is_counted = votes_itself || (down && member->vote != Vote::none && !(heir && heir->full()));
-            if (member->up_number == 0 || member->up_number > up_to || !is_counted) {
+        for (const MemberRef &member : by.state().members()) {
+            if (!member->votes() || member->up_number > up_to) {
                 continue;
             }
+            const Member *heir = by.state().find(member->heir);
+            heir = heir && heir->arriving() ? heir : nullptr;
             // A member may have been declared down just now, and wrongly.
             const bool is_well = !is_troubled(heir ? *heir : *member, by);
             ++(is_well ? votes.well : votes.troubled);
@@ -288,22 +282,6 @@ class Run {
         return agreed();
     }
 
-    // Whether all members belong to one cluster, and none knows a living member of another side, not even as removed.
-    // Such sides cannot merge: each takes the members of the other one for newcomers whose admission is on its way.
-    bool sides_are_strangers() const {
-        std::vector<const Membership *> all;
-        for (const auto &[name, side] : clusters()) {
-            all.insert(all.end(), side.begin(), side.end());
-        }
-        return std::all_of(all.begin(), all.end(), [&](const Membership *one) {
-            return std::all_of(all.begin(), all.end(), [&](const Membership *other) {
-                return one->cluster() == other->cluster() &&
-                       (one->state().fingerprint() == other->state().fingerprint() ||
-                        !one->state().known(other->self().uid));
-            });
-        });
-    }
-
     bool agreed() const {
         for (uint32_t slot = 0; slot < plan_.nodes; ++slot) {
             if (simulation_.active(slot) && !is_member(slot) && should_be_member(slot)) {
@@ -311,7 +289,7 @@ class Run {
             }
         }
         const auto found = clusters();
-        return (found.size() <= 1 || !plan_.merge || (by_hand_ && sides_are_strangers())) &&
+        return (found.size() <= 1 || !plan_.merge) &&
                std::all_of(found.begin(), found.end(), [](const auto &entry) { return agree(entry.second); });
     }
 

@@ -58,8 +58,9 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_cluster_join_seeds(mot
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_cluster_leave(motet_system_t *system,
                                                                         MOTET_NULLABLE const char *address);
 
-/* Declares a member down. It is removed as soon as the other members have agreed. Use it only if the member no longer
- * runs: see motet/quorum_lease.h. Errors: those of motet_cluster_leave(). Since 0.1. */
+/* Declares a member down. Its vote ends, and it is removed as soon as the other members have agreed. Use it only if the
+ * member no longer runs: see motet/quorum_lease.h. If the members are not a quorum without an earlier instance at the
+ * address, that instance is meant. Errors: those of motet_cluster_leave(). Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_cluster_down(motet_system_t *system, const char *address);
 
 /* Prepares the shutdown of the whole cluster. All members that are up become preparing-for-shutdown, and

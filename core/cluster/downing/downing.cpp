@@ -9,14 +9,13 @@ namespace motet {
 
 namespace {
 
-// The electorate on one side of a split. A member that has begun to leave counts for no side: the other side may have
-// removed it already, or may wait for it in vain. Each side knows which of its reachable members leave. So two sides
-// never both win.
+// The members on one side of a split.
 struct Side {
-    std::vector<const Member *> counted;  // Up; also Down, see split_of()
+    std::vector<const Member *> counted;  // the voters with the configured role
     std::vector<uint64_t> all;            // not gone, of any role
-    size_t electors = 0;                  // Up and Leaving, of any role
-    size_t staying_electors = 0;          // of these: Up
+    std::vector<uint64_t> down_voters;    // of any role
+    size_t voters = 0;                    // of any role
+    size_t living_voters = 0;
 
     bool holds(const Member *member) const {
         return std::find(counted.begin(), counted.end(), member) != counted.end();
@@ -30,42 +29,34 @@ struct Split {
     size_t counted() const { return reachable.counted.size() + unreachable.counted.size(); }
 };
 
-// Returns the next instance at the address of a member that is Down, as long as it votes in place of that member;
-// nullptr if there is none.
-const Member *successor_of(const Member &member, const Members &members) {
-    const auto follows = [&](const MemberRef &other) {
-        return !other->gone() && other->node.address == member.node.address;
-    };
-    const auto found =
-        member.vote == Vote::successor ? std::find_if(members.begin(), members.end(), follows) : members.end();
-    return found == members.end() ? nullptr : found->get();
+// Returns the member that votes in place of a dead one, until it has a vote of its own; nullptr if there is none.
+const Member *heir_of(const Member &member, const Members &members) {
+    const Member *heir = member.heir != 0 && member.votes() ? members.find(member.heir) : nullptr;
+    return heir && heir->arriving() ? heir : nullptr;
 }
 
-// A member that is Down may have declared that itself, after others had counted it as theirs and continued. So it
-// counts for the other side until it is removed, unless it was on this side until its successor began.
+// A voter that is Down counts for the other side, because it may have voted there. A dead one counts where its heir is.
 Split split_of(const Members &members, const std::set<uint64_t> &unreachable, const std::string &role) {
     Split split;
     for (const MemberRef &member : members) {
-        const bool down = member->status == MemberStatus::down;
-        const Member *successor = down ? successor_of(*member, members) : nullptr;
-        const bool is_there = unreachable.count((successor ? successor : member.get())->uid()) != 0;
-        Side &side = is_there || (down && !successor) ? split.unreachable : split.reachable;
-        const bool stays = member->full() && member->status != MemberStatus::leaving;
-        if (!down) {
+        const Member *heir = heir_of(*member, members);
+        const Member &voice = heir ? *heir : *member;
+        Side &side = voice.gone() || unreachable.count(voice.uid()) != 0 ? split.unreachable : split.reachable;
+        if (!member->gone()) {
             side.all.push_back(member->uid());
-            side.electors += member->full() ? 1 : 0;
-            side.staying_electors += stays ? 1 : 0;
+            side.living_voters += member->votes() ? 1 : 0;
+        } else if (member->votes()) {
+            side.down_voters.push_back(member->uid());
         }
-        const bool votes = down && member->up_number != 0 && member->vote != Vote::none;
-        const bool has_own_vote = successor && successor->full();
-        if ((stays || (votes && !has_own_vote)) && (role.empty() || member->has_role(role))) {
+        side.voters += member->votes() ? 1 : 0;
+        if (member->votes() && (role.empty() || member->has_role(role))) {
             side.counted.push_back(member.get());
         }
     }
     return split;
 }
 
-// The same split with some of the electorate left out.
+// The same split with some of the voters left out.
 template <typename Out> Split without(Split split, Out out) {
     std::erase_if(split.reachable.counted, out);
     std::erase_if(split.unreachable.counted, out);
@@ -108,10 +99,10 @@ bool oldest_survives(const Split &split, bool down_if_alone) {
     return is_here != abandoned;
 }
 
-// One side may know before the other that members have become Up. Until all are known to have seen it, a side must also
-// win by the previous electorate. Then it shares a member with any side that wins by that electorate alone. A leader
-// makes no member Up before all know the last ones, so there are never more than these two electorates. A fixed quorum
-// does not need this: two sides that both reach it would be more members than a cluster may have.
+// A joint quorum, as in Raft. One side may know before the other that members have become Up. Until all are known to
+// have seen it, a side must also win among the previous voters. A leader makes no member Up before a quorum knows the
+// last ones, so there are never more than these two lists. A fixed quorum does not need this: two sides that both reach
+// it would be more members than a cluster may have.
 template <typename Wins> bool wins_jointly(const Split &split, uint32_t settled, Wins wins) {
     uint32_t youngest = 0;
     uint32_t elders = 0;
@@ -125,16 +116,9 @@ template <typename Wins> bool wins_jointly(const Split &split, uint32_t settled,
     return wins(split) && (youngest <= settled || elders == 0 || wins(without(split, risen)));
 }
 
-// Returns whether no member here is sure to know which others are Up by now. Only members that are Up are sure to see
-// each new one. And a leaving member may already have left in the view of the other side.
-bool may_be_outdated(const Split &split) {
-    return split.reachable.staying_electors == 0 && split.reachable.electors + split.unreachable.electors > 0;
-}
-
-// Inherited votes alone are not enough. A member that does not know the successors may have continued without a vote,
-// because it knows that all others are dead.
+// Heirs alone are not enough: the living voters may not know them, and may have gone on without the dead.
 bool survives(const DowningSettings &settings, const Split &split, uint32_t settled) {
-    if (may_be_outdated(split)) {
+    if (split.reachable.living_voters == 0) {
         return false;
     }
     switch (settings.strategy) {
@@ -157,10 +141,18 @@ std::vector<uint64_t> together(std::vector<uint64_t> uids, const std::vector<uin
     return uids;
 }
 
+// The decision of lease-majority. The holder of the lease also ends the votes of the members that are Down already.
+DowningDecision decide_by_lease(const Split &split, std::vector<uint64_t> down_if_refused) {
+    return {.down = together(split.unreachable.all, split.unreachable.down_voters),
+            .by_lease = true,
+            .down_if_refused = std::move(down_if_refused),
+            .outdated = split.reachable.living_voters == 0 && split.reachable.voters + split.unreachable.voters > 0};
+}
+
 // For a split without indirectly connected members, or in which these count for the other side.
 DowningDecision decide_split(const DowningSettings &settings, const Split &split, uint32_t settled) {
     DowningDecision decision;
-    if (split.unreachable.all.empty()) {
+    if (split.unreachable.all.empty() && split.unreachable.down_voters.empty()) {
         return decision;
     }
     switch (settings.strategy) {
@@ -170,7 +162,8 @@ DowningDecision decide_split(const DowningSettings &settings, const Split &split
         decision.down = together(split.reachable.all, split.unreachable.all);
         break;
     case DowningStrategy::lease_majority:
-        decision = {split.unreachable.all, true, !is_majority(split), split.reachable.all, may_be_outdated(split)};
+        decision = decide_by_lease(split, split.reachable.all);
+        decision.smaller_side = !is_majority(split);
         break;
     default:
         decision.down = survives(settings, split, settled) ? split.unreachable.all : split.reachable.all;
@@ -233,13 +226,12 @@ DowningDecision decide_downing(const DowningSettings &settings, uint64_t self, c
         decision.smaller_side = false;
         return decision;
     }
-    const std::vector<uint64_t> cut(cover.begin(), cover.end());
     if (settings.strategy == DowningStrategy::lease_majority) {
         const Split rest = split_of(members, cover, {});
-        return {cut, true, false, is_cut ? std::vector{self} : rest.reachable.all, may_be_outdated(rest)};
+        return decide_by_lease(rest, is_cut ? std::vector{self} : rest.reachable.all);
     }
     if (rest_survives(settings, split_of(members, cover, settings.role), settled)) {
-        return {cut, false, false, {}};
+        return {{cover.begin(), cover.end()}, false, false, {}};
     }
     // Too few members would be left. Or the suspicion of a member that is gone by now came late, and there is no
     // indirect connection.
@@ -251,15 +243,66 @@ bool is_quorum(const DowningSettings &settings, const Members &members, const st
     std::set<uint64_t> others;
     std::set_difference(members.uids().begin(), members.uids().end(), side.begin(), side.end(),
                         std::inserter(others, others.end()));
+    const Split split = split_of(members, others, settings.role);
     switch (settings.strategy) {
     case DowningStrategy::lease_majority:
-        return std::none_of(others.begin(), others.end(), [&](uint64_t uid) { return members.find(uid)->full(); });
+        return split.unreachable.voters == 0 && split.reachable.living_voters > 0;
     case DowningStrategy::down_all:  // no side continues unless an operator decides so
     case DowningStrategy::manual:
-        return survives({DowningStrategy::keep_majority}, split_of(members, others, settings.role), settled);
+        return survives({DowningStrategy::keep_majority}, split, settled);
     default:
-        return survives(settings, split_of(members, others, settings.role), settled);
+        return survives(settings, split, settled);
     }
+}
+
+// Whether these members are a quorum, or all voters except the dead ones without an heir.
+static bool are_enough(const DowningSettings &settings, const State &state, const std::set<uint64_t> &side) {
+    const auto agrees = [&side](const MemberRef &member) {
+        return !member->votes() || member->heir == kNoHeir || (!member->gone() && side.contains(member->uid()));
+    };
+    return std::all_of(state.members().begin(), state.members().end(), agrees) ||
+           is_quorum(settings, state.members(), side, state.settled_up_number());
+}
+
+// Members that join need not see every state. But a voter that is Down may have led, and may have told its last change
+// only to them.
+static bool is_seen_by_the_living(const View &view) {
+    return !view.state.any_down_voter() || view.state.each_unaware([&view](uint64_t uid) {
+        return view.state.find(uid)->status >= MemberStatus::exiting || view.departed.count(uid) != 0;
+    });
+}
+
+bool may_change_voters(const DowningSettings &settings, const View &view) {
+    return is_seen_by_the_living(view) && are_enough(settings, view.state, view.state.seen());
+}
+
+std::vector<Member> allowed_actions(const DowningSettings &settings, const View &view,
+                                    const std::vector<Member> &actions, bool had_quorum) {
+    const bool may_change = !actions.empty() && may_change_voters(settings, view);
+    const auto rises = [&actions](const Member &heir) {
+        return std::any_of(actions.begin(), actions.end(),
+                           [&heir](const Member &next) { return next.uid() == heir.uid(); });
+    };
+    std::vector<Member> allowed;
+    for (const Member &next : actions) {
+        Member known = *view.state.find(next.uid());
+        // A node that misses the removal of a dead voter must not count it for another side. So its heir becomes Up in
+        // the same step, or all have seen before that it has none.
+        const Member *heir = heir_of(known, view.state.members());
+        const bool is_open = known.dead && known.votes() && (heir ? !rises(*heir) : known.heir == 0);
+        if ((next.status != MemberStatus::up && !next.removed()) || (may_change && !is_open)) {
+            allowed.push_back(next);
+        } else if (known.dead && known.votes() && (may_change || (had_quorum && is_seen_by_the_living(view)))) {
+            known.heir = kNoHeir;
+            allowed.push_back(std::move(known));
+        }
+    }
+    return allowed;
+}
+
+bool is_stranded(const DowningSettings &settings, const State &state) {
+    const std::vector<uint64_t> &all = state.members().uids();
+    return state.any_down_voter() && !are_enough(settings, state, {all.begin(), all.end()});
 }
 
 }  // namespace motet

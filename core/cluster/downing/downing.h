@@ -1,5 +1,5 @@
-// Downing is the decision of the split brain resolver: which members to declare down when some are unreachable. Both
-// sides of a split come to the same decision, each from its own view.
+// Downing says which members are a quorum, and which members the split brain resolver declares down when some are
+// unreachable. Both sides of a split come to the same decision, each from its own view.
 // Knows: members, which ones are unreachable, and which ones have seen the present state. Must never know: time, how a
 // decision is carried out.
 #pragma once
@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "core/base/clock.h"
-#include "core/cluster/state/state.h"
+#include "core/cluster/state/convergence.h"
 
 namespace motet {
 
@@ -44,7 +44,7 @@ struct DowningDecision {
     bool by_lease = false;                  // only the node that gets the lease may declare them down
     bool smaller_side = false;              // this is the smaller side, which asks later
     std::vector<uint64_t> down_if_refused;  // the members to declare down without the lease: the own side
-    // No member of the own side is Up and stays. The others may have removed leaving members, or admitted members that
+    // No member of the own side has a vote. The others may have removed leaving members, or admitted members that
     // this side does not know. Both need no lease, and they may continue.
     bool outdated = false;
 };
@@ -57,8 +57,20 @@ DowningDecision decide_downing(const DowningSettings &settings, uint64_t self, c
                                uint32_t settled = UINT32_MAX);
 
 // Whether every side that could continue after a split has at least one of these members. With lease-majority, any side
-// may continue, so this needs all members.
+// may continue, so this needs all voters.
 bool is_quorum(const DowningSettings &settings, const Members &members, const std::set<uint64_t> &side,
                uint32_t settled);
+
+// The rule that lets at most one side continue: a leader makes members Up or removes members only when all members that
+// are not Down have seen its state, and they are a quorum of the voters, or all voters. To declare a member Down is
+// only a proposal, and needs no rule. See docs/internals/split-brain-resolver.md. REQUIRES: the view has converged.
+bool may_change_voters(const DowningSettings &settings, const View &view);
+// Returns those of the leader_actions() that this rule allows. had_quorum: so recently that no other side can have
+// decided anything. Then a dead voter that cannot be removed yet gets kNoHeir, so that the living can remove it next.
+std::vector<Member> allowed_actions(const DowningSettings &settings, const View &view,
+                                    const std::vector<Member> &actions, bool had_quorum);
+
+// Whether so many voters are Down that all other members together cannot remove them.
+bool is_stranded(const DowningSettings &settings, const State &state);
 
 }  // namespace motet

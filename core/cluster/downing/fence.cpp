@@ -52,10 +52,9 @@ std::vector<Fence::Sending> Fence::renew(Nanos now, const View &view) {
     std::erase_if(stamps_, is_gone);
     std::erase_if(acknowledgements_, is_gone);
     std::vector<Sending> sendings;
-    const bool stays = own->status < MemberStatus::leaving;  // else it counts for no side, and acknowledges none
     for (const uint64_t grantor : grantors) {
         if (grantor != view.self) {
-            sendings.push_back({grantor, {now, stays ? stamps_[grantor] : 0, epoch}});
+            sendings.push_back({grantor, {now, own->votes() ? stamps_[grantor] : 0, epoch}});  // 0: no acknowledgement
         }
     }
     return sendings;

@@ -35,14 +35,14 @@ Nanos ChangeSpread::longest() const {
 }
 
 bool StabilityWindow::due(Nanos now, Nanos window, Nanos quiet, const Members &members,
-                          const std::set<uint64_t> &unreachable) {
+                          const std::set<uint64_t> &unreachable, bool stranded) {
     Id128 picture;
-    if (unreachable.empty()) {
+    if (unreachable.empty() && !stranded) {
         picture_ = picture;
         unrest_since_.reset();
         return false;
     }
-    bool unrest = false;
+    bool unrest = stranded;
     for (const MemberRef &member : members) {
         const uint64_t uid = member->uid();
         const bool missing = unreachable.count(uid) != 0;
@@ -197,7 +197,8 @@ SplitBrainResolver::Step SplitBrainResolver::step(Now now, const View &found, bo
     const View view{found.state, found.self, missing, found.departed};
     const Nanos patience = knows_its_side(view) ? stable_after() : std::max(stable_after(), kLongest);
     const std::set<uint64_t> &apart = found.unreachable.empty() ? missing : found.unreachable;
-    const bool due = window_.due(now.mono, patience, quiet(), found.state.members(), apart);
+    const bool due =
+        window_.due(now.mono, patience, quiet(), found.state.members(), apart, is_stranded(settings_, found.state));
     if (!window_.unrest_since()) {
         lost_at_.reset();
         excluded_by_.reset();
@@ -266,7 +267,7 @@ void SplitBrainResolver::apply_strategy(Now now, const View &view, Nanos patienc
             conclude(std::move(decision.down), "the strategy says so", step);
         }
     } else if (decision.outdated && !may_hold_lease()) {
-        conclude(std::move(decision.down_if_refused), "no member of this side is up and stays", step);
+        conclude(std::move(decision.down_if_refused), "no member of this side has a vote", step);
     } else if (may_hold_lease() || !decision.smaller_side) {  // the holder asks too: the lease may have expired
         ask(now, view, step);
     } else {
@@ -325,7 +326,7 @@ SplitBrainResolver::Step SplitBrainResolver::lease_answered(Now now, const View 
     }
     downed_by_lease_ = decide(settings_, view).down;
     window_.decided();
-    return {downed_by_lease_, "it holds the lease"};
+    return {downed_by_lease_, "it holds the lease", true};
 }
 
 SplitBrainResolver::Step SplitBrainResolver::refused(const View &view, std::string why) {

@@ -38,8 +38,9 @@ class ChangeSpread {
 class StabilityWindow {
   public:
     // Returns whether a decision is due: a member has been missing for the time `window`, and nothing has changed for
-    // the time `quiet`. Call it often.
-    bool due(Nanos now, Nanos window, Nanos quiet, const Members &members, const std::set<uint64_t> &unreachable);
+    // the time `quiet`. Call it often. stranded: see is_stranded(); it counts as a missing member.
+    bool due(Nanos now, Nanos window, Nanos quiet, const Members &members, const std::set<uint64_t> &unreachable,
+             bool stranded = false);
 
     // For a node that was paused: its view is out of date. since: when the view will be valid again.
     void restart(Nanos since);
@@ -66,8 +67,9 @@ class SplitBrainResolver {
     struct Step {
         std::vector<uint64_t> down;
         std::string why;
-        bool acquire = false;  // ask for the lease; the answer goes to lease_answered()
-        bool release = false;  // release the lease
+        bool by_lease = false;  // the votes of these members end, because this node holds the lease
+        bool acquire = false;   // ask for the lease; the answer goes to lease_answered()
+        bool release = false;   // release the lease
     };
     // Whether no member is unreachable, and this node suspects none. Then there is nothing to decide.
     static bool is_whole(const View &view);

@@ -79,7 +79,6 @@ void Admission::add(Now now, const Member &joiner) {
     if (node_.state().find(joiner.uid())) {
         return;
     }
-    replace_previous_instance(now, joiner.node);
     Member member;
     member.node = joiner.node;
     member.roles = joiner.roles;
@@ -87,17 +86,6 @@ void Admission::add(Now now, const Member &joiner) {
     member.data = joiner.data;
     member.observed = joiner.observed;
     node_.state().apply(member, now.mono);
-}
-
-// The previous instance was on this side of a split if no other side can have decided anything yet.
-void Admission::replace_previous_instance(Now now, const UniqueAddress &node) {
-    const bool was_here = takeover_.is_up_to_date(now);
-    if (const Member *before = node_.state().living_at(node.address, node.uid)) {
-        Member downed = *before;
-        downed.status = MemberStatus::down;
-        downed.vote = std::max(downed.vote, was_here ? Vote::successor : Vote::expired);
-        node_.state().apply(downed, now.mono);
-    }
 }
 
 void Admission::warn(Now now, const std::string &text) {

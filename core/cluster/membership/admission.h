@@ -17,9 +17,6 @@ class Admission {
     // Admits the node, or refuses it.
     void on_join(Now now, const Packet &packet, const Address &from, const Join &join);
 
-    // A new instance at an address proves that the previous one has ended: declares that one down.
-    void replace_previous_instance(Now now, const UniqueAddress &node);
-
     // Logs a difference to another node, which may occur again and again.
     void warn(Now now, const std::string &text);
 

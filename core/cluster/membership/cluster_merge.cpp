@@ -44,6 +44,14 @@ void ClusterMerge::on_foreign_hello(Now now, const Packet &packet, const Address
     }
 }
 
+// Each side has replaced all members that the other one knows. Unlike a newcomer whose admission is on its way, the
+// other side has an oldest member that this one does not know.
+void ClusterMerge::on_hello_of_stranger(Now now, const Packet &packet, const Address &from, const Hello &hello) {
+    if (!hello.cut_off && takeover_.fence().valid_until() > now.mono && seeds_.are_shared_with(from, hello.seeds)) {
+        send_claim(packet, from);
+    }
+}
+
 bool ClusterMerge::check_gossip(Now now, const Packet &packet, const Address &from, const Gossip &gossip) {
     const State &state = node_.state();
     if (!(gossip.cluster == node_.cluster())) {
@@ -51,8 +59,11 @@ bool ClusterMerge::check_gossip(Now now, const Packet &packet, const Address &fr
         node_.send(from, packet.from, seeds_.hello(now));  // it wrongly counts this node as a member
         return false;
     }
-    if (state.find(packet.from)) {
-        return true;
+    if (const Member *sender = state.find(packet.from)) {
+        if (sender->gone() && gossip.answers == 0) {
+            node_.send(from, packet.from, compose_tombstone(state, node_.cluster(), packet.from));
+        }
+        return !sender->gone();  // its last changes may contradict what the others have agreed on
     }
     node_.ignore(now, IgnoredPackets::Reason::not_a_member, from, "it is no longer a member of this cluster");
     const bool removed = state.was_removed(packet.from);
@@ -80,14 +91,16 @@ void ClusterMerge::on_claim(Now now, const Packet &packet, const Address &from, 
         }
         return;
     }
+    if (theirs.cluster == node_.cluster() && !state.was_removed(theirs.oldest.uid()) && takeover_.is_cut_off(now)) {
+        return;  // this side has lost, and the other one has replaced its members since
+    }
     const bool is_from_oldest = packet.from == theirs.oldest.uid() && from == theirs.oldest.node.address;
     const bool stays = is_older(*own, theirs);
     if (stays || !is_from_oldest) {
         node_.send(theirs.oldest.node.address, theirs.oldest.uid(), *own);
     }
-    const std::string met =
-        "cluster " + theirs.cluster.text() + " of " + theirs.oldest.node.address.text() +
-        (theirs.cluster == node_.cluster() ? ", a side of this one: each has removed the other" : "");
+    const std::string met = "cluster " + theirs.cluster.text() + " of " + theirs.oldest.node.address.text() +
+                            (theirs.cluster == node_.cluster() ? ", another side of this one" : "");
     if (!node_.settings().downing.merge) {
         node_.ignore(now, IgnoredPackets::Reason::other_cluster, from,
                      met + "; restart the nodes of one of them, or set cluster.downing.merge");

@@ -23,8 +23,10 @@ class ClusterMerge {
 
     // Handles a packet with which a node of another cluster contacts this node.
     void on_foreign_hello(Now now, const Packet &packet, const Address &from, const Hello &hello);
-    // Returns whether gossip comes from a member of this cluster. If not, notifies the sender of its status here.
-    // REQUIRES: this node is a member.
+    // The same for a node that has the identity of this cluster, but is not known here.
+    void on_hello_of_stranger(Now now, const Packet &packet, const Address &from, const Hello &hello);
+    // Returns whether gossip comes from a member of this cluster that is not Down. If not, notifies the sender of its
+    // status here. REQUIRES: this node is a member.
     bool check_gossip(Now now, const Packet &packet, const Address &from, const Gossip &gossip);
     void on_claim(Now now, const Packet &packet, const Address &from, const Claim &theirs);
 

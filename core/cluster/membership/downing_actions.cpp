@@ -7,6 +7,36 @@ namespace motet {
 void DowningActions::run(Now now, const View &found, bool misses_any) {
     carry_out(now, resolver_.step(now, found, !misses_any));
     gossip_.send_to(resolver_.doubted(now, found));
+    warn_if_stranded(now);
+}
+
+// Returns the voters that are Down, if the others are too few to remove them.
+std::vector<uint64_t> DowningActions::blocking_voters() const {
+    const State &state = node_.state();
+    if (!is_stranded(node_.settings().downing, state)) {
+        return {};
+    }
+    std::vector<uint64_t> uids = state.members().uids();
+    std::erase_if(uids, [&state](uint64_t uid) { return !state.find(uid)->gone() || !state.find(uid)->votes(); });
+    return uids;
+}
+
+// Waits for a moment, in which another member or the lease may end these votes.
+void DowningActions::warn_if_stranded(Now now) {
+    constexpr Nanos kAfter = 10 * kSecond;
+    constexpr Nanos kAgain = 60 * kSecond;
+    const std::vector<uint64_t> voters = blocking_voters();
+    warn_at_ = voters.empty() ? std::nullopt : std::optional(warn_at_.value_or(now.mono + kAfter));
+    if (warn_at_ && now.mono >= *warn_at_) {
+        warn_at_ = now.mono + kAgain;
+        std::string names;
+        for (const uint64_t uid : voters) {
+            names += (names.empty() ? "" : ", ") + node_.state().find(uid)->node.address.text();
+        }
+        node_.log(LogLevel::warning, "the members here are not a quorum without the ended instances at " + names +
+                                         ", which may have formed another side; if no other side runs, continue with "
+                                         "`motet down` for these addresses (docs/membership.md)");
+    }
 }
 
 void DowningActions::on_lease(Now now, const View &found, bool granted) {
@@ -22,18 +52,16 @@ void DowningActions::carry_out(Now now, const SplitBrainResolver::Step &step) {
         node_.want(ReleaseLease{});
     }
     if (!step.down.empty()) {
-        declare_down(now, step.down, "split brain resolver, " + step.why);
+        declare_down(now, step.down, "split brain resolver, " + step.why, step.by_lease);
     }
 }
 
-// A next instance that this node does not know may have inherited the vote of such a member. That vote ends here, or a
-// side that misses the removal could count it later.
-void DowningActions::declare_down(Now now, const std::vector<uint64_t> &uids, const std::string &why) {
+void DowningActions::declare_down(Now now, const std::vector<uint64_t> &uids, const std::string &why, bool ends_votes) {
     std::string names;
     for (const uint64_t uid : uids) {
         Member downed = *node_.state().find(uid);
         downed.status = MemberStatus::down;
-        downed.vote = std::max(downed.vote, Vote::expired);
+        downed.vote_ended = downed.vote_ended || ends_votes;
         names += (names.empty() ? "" : ", ") + downed.node.address.text();
         node_.state().apply(downed, now.mono);
         if (uid != node_.self().uid) {  // it may receive this, though this node receives nothing from it
@@ -42,6 +70,20 @@ void DowningActions::declare_down(Now now, const std::vector<uint64_t> &uids, co
     }
     node_.log(LogLevel::warning, why + ": declares down " + names);
     gossip_.send_to_all();
+}
+
+Status DowningActions::declare_down_by_hand(Now now, const Address &address) {
+    Result<uint64_t> living = node_.find_living(address);
+    if (living.status().code() == Code::INVALID_STATE) {
+        return std::move(living.status());
+    }
+    std::vector<uint64_t> uids = blocking_voters();
+    std::erase_if(uids, [&](uint64_t uid) { return !(node_.state().find(uid)->node.address == address); });
+    if (uids.empty() && !living.ok()) {
+        return std::move(living.status());
+    }
+    declare_down(now, uids.empty() ? std::vector{living.value()} : uids, "this node was told to do so", true);
+    return {};
 }
 
 void DowningActions::on_refused(const Address &by, Code code) {

@@ -22,7 +22,12 @@ class DowningActions {
     // Whether this node holds the lease now, after AcquireLease.
     void on_lease(Now now, const View &found, bool granted);
 
-    void declare_down(Now now, const std::vector<uint64_t> &uids, const std::string &why);
+    // Their votes stay until a quorum has removed them, unless ends_votes is set.
+    void declare_down(Now now, const std::vector<uint64_t> &uids, const std::string &why, bool ends_votes = false);
+    // An operator answers for the end of a member, so its vote ends. If this side is stranded and an earlier instance
+    // at the address still has its vote, that one is meant. Errors: INVALID_STATE (this node is not a member),
+    // NOT_FOUND.
+    Status declare_down_by_hand(Now now, const Address &address);
 
     void on_packet_from(uint64_t uid, Now now) { resolver_.on_packet_from(now.mono, uid); }
     // A node refuses this one. If it is a member here, its side has removed this node.
@@ -35,10 +40,13 @@ class DowningActions {
 
   private:
     void carry_out(Now now, const SplitBrainResolver::Step &step);
+    std::vector<uint64_t> blocking_voters() const;
+    void warn_if_stranded(Now now);
 
     LocalNode &node_;
     GossipScheduler &gossip_;
     SplitBrainResolver resolver_;
+    std::optional<Nanos> warn_at_;  // that this side is stranded; nothing: it is not
 };
 
 }  // namespace motet

@@ -205,11 +205,10 @@ Gossip compose_welcome(const State &state, const Id128 &cluster, uint64_t joiner
             break;  // one is enough to make the joiner wait
         }
     }
-    // The joiner reports the death of the instance that it replaces. It must see that entry before the vote ends.
+    // The joiner declares the instance down that it replaces.
     const Member *const newcomer = state.find(joiner);
     const auto is_replaced = [&](uint64_t uid) {
-        const Member &member = *state.find(uid);
-        return newcomer && member.vote == Vote::successor && member.node.address == newcomer->node.address;
+        return newcomer && uid != joiner && state.find(uid)->node.address == newcomer->node.address;
     };
     for (const uint64_t uid : state.members().uids()) {
         if (is_replaced(uid)) {

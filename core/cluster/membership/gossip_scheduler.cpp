@@ -50,10 +50,21 @@ void GossipScheduler::run(Now now) {
     }
     const Body delta = make_delta();
     for (const uint64_t uid : chosen) {
-        node_.send(uid, delta);
+        send(uid, delta);
     }
     if (random.unit() < share_of_round(node_.unreachable().size())) {
         send_to_unreachable(delta);
+    }
+}
+
+// A member that is Down learns only that. A delta may be incomplete, and it must not learn that other votes have ended
+// while it still counts its own.
+void GossipScheduler::send(uint64_t uid, const Body &delta) {
+    const Member *member = node_.state().find(uid);
+    if (member && member->gone()) {
+        node_.send(uid, compose_tombstone(node_.state(), node_.cluster(), uid));
+    } else {
+        node_.send(uid, delta);
     }
 }
 
@@ -69,7 +80,7 @@ double GossipScheduler::share_of_round(size_t few) const {
 void GossipScheduler::send_to(const std::vector<uint64_t> &members) {
     if (!members.empty()) {
         const Body delta = make_delta();
-        std::for_each(members.begin(), members.end(), [&](uint64_t uid) { node_.send(uid, delta); });
+        std::for_each(members.begin(), members.end(), [&](uint64_t uid) { send(uid, delta); });
     }
 }
 
@@ -78,7 +89,7 @@ void GossipScheduler::send_to_some(size_t most) {
     std::vector<uint64_t> targets = node_.targets_among(node_.state().members().uids());
     for (size_t i = 0; i < std::min(most, targets.size()); ++i) {
         std::swap(targets[i], targets[i + node_.random().below(targets.size() - i)]);
-        node_.send(targets[i], delta);
+        send(targets[i], delta);
     }
 }
 
@@ -89,7 +100,7 @@ void GossipScheduler::send_to_unreachable(const Body &delta) {
     const std::set<uint64_t> &unreachable = node_.unreachable();
     if (!unreachable.empty()) {
         const auto skipped = static_cast<ptrdiff_t>(node_.random().below(unreachable.size()));
-        node_.send(*std::next(unreachable.begin(), skipped), delta);
+        send(*std::next(unreachable.begin(), skipped), delta);
     }
 }
 

@@ -28,6 +28,7 @@ class GossipScheduler {
 
   private:
     Body make_delta() const { return compose_gossip(node_.state(), node_.cluster()); }
+    void send(uint64_t uid, const Body &delta);
     void send_to_unreachable(const Body &delta);
     double share_of_round(size_t few) const;
 

@@ -99,6 +99,9 @@ void Joining::on_hello(Now now, const Packet &packet, const Address &from, const
         // The sender is a member that does not know this node yet. This node cannot leave before it does.
         node_.send(from, packet.from, request());
     } else {
+        if (own && !hello.cluster.zero() && !node_.state().known(packet.from)) {
+            merge_.on_hello_of_stranger(now, packet, from, hello);
+        }
         process_.asked(from);
         const bool can_admit = own && seeds_.is_sought_by(from, hello.seeds);
         node_.send(from, packet.from, Offer{can_admit, node_.cluster(), {}, takeover_.is_cut_off(now)});

@@ -33,7 +33,8 @@ std::vector<Member> LeaderActions::next_actions(Now now, const std::set<uint64_t
             const Member *known = view.state.known(uid);
             return known && known->gone();
         });
-        return leader_actions(node_.view_without(missing), settings.up);
+        return allowed_actions(settings.downing, view, leader_actions(node_.view_without(missing), settings.up),
+                               takeover_.is_up_to_date(now));
     }
     if (view.unreachable.empty()) {
         blocked_since_.reset();

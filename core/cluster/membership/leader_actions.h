@@ -2,13 +2,13 @@
 // Knows: when this node leads, and when it may act. Must never know: how its changes reach other members.
 #pragma once
 
-#include "core/cluster/membership/local_node.h"
+#include "core/cluster/membership/takeover.h"
 
 namespace motet {
 
 class LeaderActions {
   public:
-    explicit LeaderActions(LocalNode &node) : node_(node) {}
+    LeaderActions(LocalNode &node, const Takeover &takeover) : node_(node), takeover_(takeover) {}
 
     // Does the actions that are due. Call it often. REQUIRES: this node is a member. silent: see DowningActions.
     void run(Now now, const std::set<uint64_t> &silent);
@@ -18,6 +18,7 @@ class LeaderActions {
     bool has_just_risen(Now now);
 
     LocalNode &node_;
+    const Takeover &takeover_;
     Nanos next_run_ = 0;
     std::optional<Nanos> risen_at_;       // when this node became Up; kept until all have seen that
     std::optional<Nanos> blocked_since_;  // by unreachable members

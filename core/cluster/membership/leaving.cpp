@@ -1,5 +1,6 @@
 #include "core/cluster/membership/leaving.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace motet {
@@ -12,46 +13,50 @@ void Leaving::request(Now now, uint64_t uid) {
     run(now);
 }
 
-// A leaving member counts for no side of a split. So it waits until all have shown that they are here. If one is
+// A leaving member ends its vote. So it waits until all have shown that they are here. If one is
 // missing, the cluster deals with that first, with the vote of the leaving member.
 void Leaving::run(Now now) {
     if (requested_.empty() || !converged(node_.view())) {
         return;
     }
     for (const uint64_t uid : std::exchange(requested_, {})) {
-        mark_leaving(now, uid);
+        mark_leaving(now, uid, uid == node_.self().uid);
         gossip_.send_to({uid});
     }
     gossip_.send_to_some(3);
 }
 
-void Leaving::mark_leaving(Now now, uint64_t uid) {
-    const Member *known = node_.state().find(uid);
-    if (known && known->status < MemberStatus::leaving) {
+// Only a member itself may end its vote: no other one knows that it will not vote again.
+void Leaving::mark_leaving(Now now, uint64_t uid, bool by_itself) {
+    if (const Member *known = node_.state().find(uid)) {
         Member member = *known;
-        member.status = MemberStatus::leaving;
-        member.vote = Vote::none;
+        member.status = std::max(member.status, MemberStatus::leaving);
+        member.vote_ended = member.vote_ended || by_itself;
         node_.state().apply(member, now.mono);
     }
 }
 
-// The sender has left, even if its change to Leaving has not arrived here.
+// The sender has left, even if its change to Leaving has not arrived here. It has not voted against this node, because
+// it notifies no member that it considers Down.
 void Leaving::on_leave_notice(Now now, const Packet &packet, const LeaveNotice &notice) {
-    mark_leaving(now, packet.from);
+    mark_leaving(now, packet.from, true);
     node_.add_departed(packet.from);
     if (!notice.acts) {
         takeover_.add_inactive(packet.from);
     }
 }
 
-void Leaving::begin_exit_if_due() {
+void Leaving::follow_own_status(Now now) {
+    if (node_.own()->status >= MemberStatus::leaving && !node_.own()->vote_ended) {
+        mark_leaving(now, node_.self().uid, true);
+    }
     if (node_.own()->status == MemberStatus::exiting && !std::exchange(exiting_, true)) {
         node_.want(BeginExit{});
     }
 }
 
 void Leaving::confirm_exit(Now now) {
-    mark_leaving(now, node_.self().uid);
+    mark_leaving(now, node_.self().uid, true);
     end(false);
 }
 
@@ -89,8 +94,8 @@ void Leaving::send_leave_notice() {
     size_t notified[2] = {};  // reachable ones, and others
     for (const Member *member : view.state.by_address()) {
         const uint64_t uid = member->uid();
-        const bool may_lead = view.state.any_full() ? member->full() : !member->gone();
-        if (uid != view.self && view.departed.count(uid) == 0 &&
+        const bool may_lead = member->full() || !view.state.any_full();
+        if (uid != view.self && !member->gone() && view.departed.count(uid) == 0 &&
             ((may_lead && ++notified[view.unreachable.count(uid)] <= kLeaveFanout) || successors.contains(uid))) {
             node_.send(uid, LeaveNotice{acts_});
         }

@@ -23,8 +23,9 @@ class Leaving {
     void run(Now now);
     void on_leave_notice(Now now, const Packet &packet, const LeaveNotice &notice);
 
-    // Asks for the end of this node's work, once it is Exiting. REQUIRES: this node is a member.
-    void begin_exit_if_due();
+    // Ends the vote of this node once it is Leaving, and asks for the end of its work once it is Exiting. REQUIRES:
+    // this node is a member.
+    void follow_own_status(Now now);
     // Ends the membership of this node at its own request.
     void confirm_exit(Now now);
     // Ends the membership of this node, and notifies the others.
@@ -36,7 +37,7 @@ class Leaving {
     void set_successor_search(FindSuccessors find) { find_successors_ = find; }
 
   private:
-    void mark_leaving(Now now, uint64_t uid);
+    void mark_leaving(Now now, uint64_t uid, bool by_itself);
     void send_leave_notice();
 
     static constexpr size_t kLeaveFanout = 16;  // the members that this node itself notifies of its end

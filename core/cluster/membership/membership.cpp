@@ -13,7 +13,7 @@ Membership::Membership(UniqueAddress self, ClusterSettings settings, Random rand
                        std::shared_ptr<MemberVersions> versions)
     : node_(std::move(self), std::move(settings), random, std::move(versions)), gossip_(node_),
       suspicions_(node_, gossip_), reachability_(node_, suspicions_), events_(node_), own_entry_(node_),
-      takeover_(node_), downing_(node_, gossip_), dead_(node_, gossip_, takeover_, downing_), leader_(node_),
+      takeover_(node_), downing_(node_, gossip_), dead_(node_, gossip_, takeover_), leader_(node_, takeover_),
       leaving_(node_, gossip_, own_entry_, takeover_), seeds_(node_, takeover_), admission_(node_, takeover_),
       merge_(node_, takeover_, seeds_, downing_), joining_(node_, own_entry_, takeover_, seeds_, admission_, merge_) {}
 
@@ -166,6 +166,7 @@ void Membership::on_timer(Now now) {
 
 void Membership::run_parts(Now now) {
     leader_.run(now, downing_.silent());
+    own_entry_.run(now);
     leaving_.run(now);
     const View found = reachability_.view();
     downing_.run(now, found,
@@ -180,7 +181,7 @@ void Membership::run_parts(Now now) {
 // Works out the consequences of the state, until there are no more.
 void Membership::settle(Now now) {
     if (!ended() && node_.own() && !node_.own()->gone() && !node_.own()->dead) {
-        dead_.update(now);  // it also depends on which members have seen the state
+        dead_.update(now);  // it also depends on the quorum lease
     }
     const bool holds_back = reachability_.holds_back() || events_.holds_back();
     if (ended() || (settled_ == state().fingerprint() && !holds_back && !state().members().empty())) {
@@ -194,10 +195,9 @@ void Membership::settle(Now now) {
     if (!own) {
         return;
     }
-    leaving_.begin_exit_if_due();
+    leaving_.follow_own_status(now);
     suspicions_.refute(now);
     own_entry_.publish(now);
-    admission_.replace_previous_instance(now, self());  // another member may have admitted it
     if (reachability_.update(now)) {
         next_tick_ = std::min(next_tick_, gossip_.hurry(now));
     }
@@ -259,13 +259,9 @@ void Membership::confirm_exit(Now now) {
 }
 
 Status Membership::down(Now now, const Address &address) {
-    Result<uint64_t> uid = node_.find_living(address);
-    if (!uid.ok()) {
-        return std::move(uid.status());
-    }
-    downing_.declare_down(now, {uid.value()}, "this node was told to do so");
+    Status status = downing_.declare_down_by_hand(now, address);
     settle(now);
-    return {};
+    return status;
 }
 
 Status Membership::confirm_dead(Now now, const UniqueAddress &instance) {

@@ -48,7 +48,7 @@ class Membership {
     // Errors: INVALID_STATE (not a member), NOT_FOUND. A member becomes Leaving when all others have shown that they
     // are here.
     Status leave(Now now, const Address &address);
-    Status down(Now now, const Address &address);
+    Status down(Now now, const Address &address);  // see DowningActions::declare_down_by_hand()
     // See DeadMembers::confirm().
     Status confirm_dead(Now now, const UniqueAddress &instance);
     // All members that are Up prepare for the end of the whole cluster. Errors: INVALID_STATE.

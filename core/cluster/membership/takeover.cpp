@@ -54,7 +54,9 @@ Nanos Takeover::wait_for(Now now, uint64_t uid, const Removal &removal) const {
 }
 
 Nanos Takeover::exclusive_wait(Now now) const {
-    if (!node_.state().is_known_to_all(*node_.own()) || is_ending(node_.state().members()) ||
+    // When all have seen that this node is Up, every member that becomes Up later is younger, and knows of it.
+    const uint32_t age = node_.own()->up_number;
+    if (age == 0 || age > node_.state().settled_up_number() || is_ending(node_.state().members()) ||
         fence_.valid_until() <= now.mono) {
         return node_.settings().gossip_interval;
     }

@@ -102,9 +102,6 @@ std::vector<Member> leader_actions(const View &view, const UpConditions &conditi
             actions.push_back(with_status(*member, MemberStatus::ready_for_shutdown));
         } else if (member->status == MemberStatus::leaving) {
             actions.push_back(with_status(*member, MemberStatus::exiting));
-        } else if (member->gone() && member->vote == Vote::successor) {
-            actions.push_back(*member);  // a side that misses its removal must not count it as its own any longer
-            actions.back().vote = Vote::expired;
         } else if (member->uid() != view.self &&
                    (member->gone() || (member->status == MemberStatus::exiting && has_ended(view, *member)))) {
             actions.push_back(with_status(*member, MemberStatus::removed));

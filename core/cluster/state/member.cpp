@@ -56,7 +56,8 @@ Member merge(const Member &left, const Member &right) {
     } else if (other.up_number == joined.up_number) {
         joined.elders = std::min(joined.elders, other.elders);
     }
-    joined.vote = std::max(left.vote, right.vote);
+    joined.vote_ended = left.vote_ended || right.vote_ended;
+    joined.heir = std::max(left.heir, right.heir);
     joined.dead = left.dead || right.dead;
     if (joined.gone()) {  // its suspicions no longer count: there is nothing to agree on
         joined.suspicions.clear();

@@ -36,13 +36,7 @@ constexpr bool takes_work(MemberStatus status) {
     return status >= MemberStatus::weakly_up && status <= MemberStatus::ready_for_shutdown;
 }
 
-// For which side of a split a member counts once it is Down. A merge keeps the later one.
-enum class Vote : uint8_t {
-    other_side,  // it may have been there until it was declared down
-    successor,   // the side of the next instance at its address: it was here until that began
-    expired,     // the other side for good: it may be removed as soon as all have seen this
-    none         // it had begun to leave, and has counted for no side since then
-};
+constexpr uint64_t kNoHeir = UINT64_MAX;  // see Member::heir
 
 constexpr size_t kMaxRoles = 32;
 constexpr size_t kMaxRoleSize = 64;
@@ -85,9 +79,13 @@ struct Member {
     std::string version;
     uint32_t observed = 0;  // counts the changes of suspicions and data; only the node itself raises it
     std::vector<SuspicionRecord> suspicions;
-    Vote vote = Vote::other_side;
+    bool vote_ended = false;  // before its removal; see may_change_voters()
     MemberData data;
     bool dead = false;  // its process has certainly ended, see DeadMembers
+    // Of a dead voter that has voted for nothing unknown: the uid of the next instance, which votes in its place.
+    // kNoHeir: the living voters may go on without it, if they all agree. 0: neither is known. A merge keeps the higher
+    // one.
+    uint64_t heir = 0;
 
     uint64_t uid() const { return node.uid; }
     bool has_role(std::string_view role) const;
@@ -98,8 +96,10 @@ struct Member {
     bool ending() const {
         return status == MemberStatus::preparing_for_shutdown || status == MemberStatus::ready_for_shutdown;
     }
-    // Takes part in convergence, can lead, and counts for the split brain resolver. A member that leaves without having
-    // been Up does not.
+    // Counts for a quorum, or against it: from when it is Up until its vote ends or it is removed. Also while it is
+    // Down.
+    bool votes() const { return up_number != 0 && !vote_ended && !removed(); }
+    // Takes part in convergence, and can lead. A member that leaves without having been Up does not.
     bool full() const {
         return status == MemberStatus::up || ending() || (status == MemberStatus::leaving && up_number != 0);
     }

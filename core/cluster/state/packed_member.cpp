@@ -21,9 +21,10 @@ enum MemberKey : uint32_t {
     kVersion,
     kObserved,
     kSuspicions,
-    kVote,
+    kVoteEnded,
     kData,
-    kDead  // only present if true
+    kDead,  // only present if true
+    kHeir   // only present if not 0
 };
 
 std::vector<SuspicionRecord> read_suspicions(MapReader &map) {
@@ -99,9 +100,10 @@ Member read_fields(MapReader &map) {
     member.version = map.text(kVersion, kMaxVersionSize, "version");
     member.observed = map.number32(kObserved, "observed");
     member.suspicions = read_suspicions(map);
-    member.vote = static_cast<Vote>(map.number(kVote, static_cast<uint64_t>(Vote::none), "vote"));
+    member.vote_ended = map.boolean(kVoteEnded, "vote ended");
     member.data = read_data(map);
     member.dead = map.has(kDead) && map.boolean(kDead, "dead");
+    member.heir = map.has(kHeir) ? map.number(kHeir, UINT64_MAX, "heir") : 0;
     return member;
 }
 
@@ -111,7 +113,7 @@ PackedMember pack(const Member &member) {
     constexpr size_t kMostMembers = 128;  // most members are not longer
     msgpack::sbuffer buffer(kMostMembers);
     msgpack::packer<msgpack::sbuffer> packer(buffer);
-    packer.pack_map(member.dead ? 12 : 11);
+    packer.pack_map(11u + (member.dead ? 1 : 0) + (member.heir != 0 ? 1 : 0));
     packer.pack(uint32_t{kAddress}).pack(member.node.address.text());
     packer.pack(uint32_t{kStatus}).pack(static_cast<uint32_t>(member.status));
     packer.pack(uint32_t{kIncarnation}).pack(member.incarnation);
@@ -124,7 +126,7 @@ PackedMember pack(const Member &member) {
     for (const SuspicionRecord &suspicion : member.suspicions) {
         packer.pack(suspicion.subject).pack(suspicion.incarnation).pack(suspicion.silence_ms);
     }
-    packer.pack(uint32_t{kVote}).pack(static_cast<uint32_t>(member.vote));
+    packer.pack(uint32_t{kVoteEnded}).pack(member.vote_ended);
     packer.pack(uint32_t{kData}).pack_array(static_cast<uint32_t>(member.data.size() * 2));
     for (const auto &[key, value] : member.data) {
         packer.pack(key).pack_bin(static_cast<uint32_t>(value.size()));
@@ -132,6 +134,9 @@ PackedMember pack(const Member &member) {
     }
     if (member.dead) {
         packer.pack(uint32_t{kDead}).pack(true);
+    }
+    if (member.heir != 0) {
+        packer.pack(uint32_t{kHeir}).pack(member.heir);
     }
     return {member.node.uid, {buffer.data(), buffer.size()}};
 }

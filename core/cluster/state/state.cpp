@@ -100,10 +100,12 @@ void State::count(const MemberVersion &version, bool add) {
         fingerprint_.add(version.digest);
         bucket += version.digest.high;
         full_count_ += version.full() ? 1 : 0;
+        down_voters_ += version.gone() && version.votes() ? 1 : 0;
     } else {
         fingerprint_.subtract(version.digest);
         bucket -= version.digest.high;
         full_count_ -= version.full() ? 1 : 0;
+        down_voters_ -= version.gone() && version.votes() ? 1 : 0;
     }
     if (suspicions_count) {
         add ? observers_.add(version) : observers_.remove(version);

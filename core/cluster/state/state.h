@@ -41,6 +41,7 @@ class State {
     const MemberVersion *find(uint64_t uid) const { return members_.find(uid); }
     bool was_removed(uint64_t uid) const { return tombstones_.find(uid) != nullptr; }
     bool any_full() const { return full_count_ > 0; }
+    bool any_down_voter() const { return down_voters_ > 0; }
     uint64_t self() const { return self_; }
     const MemberVersion *own() const { return own_; }  // nullptr: this node is not a member
 
@@ -55,10 +56,6 @@ class State {
     // The highest up number that all members are known to have seen. Every other side of a split knows the members up
     // to it.
     uint32_t settled_up_number() const { return settled_up_number_; }
-    // Whether all have seen that a member is Up. Every member that becomes Up from then on is younger, and knows of it.
-    bool is_known_to_all(const Member &member) const {
-        return member.up_number != 0 && member.up_number <= settled_up_number_;
-    }
 
     // Grows with every removal, at the leader first. A node that knows of the removal knows a number that is at least
     // as high.
@@ -122,6 +119,7 @@ class State {
     std::vector<const MemberVersion *> by_address_;
     Observers observers_;
     size_t full_count_ = 0;
+    size_t down_voters_ = 0;
     Tombstones tombstones_;
     ChangeLog changes_;
     SeenBits seen_;

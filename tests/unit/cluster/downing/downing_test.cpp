@@ -40,6 +40,11 @@ bool survives(const DowningSettings &settings, const Members &members, const std
     return !downed.empty() && side.count(downed.front()) == 0;
 }
 
+void leave(Member &member) {
+    member.status = MemberStatus::leaving;
+    member.vote_ended = true;
+}
+
 TEST(Downing, NothingToDoWhenAllAreReachable) {
     EXPECT_TRUE(downed_by({}, make_members(3), {}).empty());
     EXPECT_TRUE(downed_by({DowningStrategy::down_all}, make_members(3), {}).empty());
@@ -85,6 +90,7 @@ template <typename Check> void for_all_splits(uint64_t most, Check check) {
             for (uint64_t number = 1; number <= count; ++number) {
                 Member member = make_member(number, kStatuses[mix >> 2 * (number - 1) & 3]);
                 member.up_number = member.arriving() ? 0 : static_cast<uint32_t>(number);
+                member.vote_ended = member.status >= MemberStatus::leaving;
                 put(members, member);
             }
             for (uint64_t split = 1; split + 1 < 1u << count; ++split) {
@@ -179,7 +185,7 @@ TEST(Downing, NeverTwoSurvivingSidesWhileSomeLeave) {
     const auto with_leaving = [](const Uids &leaving) {
         Members members = make_members(5);
         for (const uint64_t uid : leaving) {
-            change_status(members, uid, MemberStatus::leaving);
+            change(members, uid, leave);
         }
         return members;
     };
@@ -219,14 +225,14 @@ TEST(Downing, NeverTwoSurvivingSidesWhileSomeLeave) {
 
 TEST(Downing, ALeavingMemberCountsForNoSide) {
     Members members = make_members(3);
-    change_status(members, 2, MemberStatus::leaving);
+    change(members, 2, leave);
     EXPECT_EQ(downed_by({}, members, {2, 3}), (Uids{2, 3})) << "one and one, of which 1 has the lowest address";
     EXPECT_EQ(downed_by({}, members, {1}), (Uids{2, 3}));
-    change_status(members, 1, MemberStatus::leaving);
+    change(members, 1, leave);
     EXPECT_EQ(downed_by({}, members, {1, 2}), (Uids{1, 2})) << "the lowest address leaves, and wins no tie";
     change(members, 1, [](Member &member) {
         member.status = MemberStatus::down;
-        member.vote = Vote::none;
+        member.vote_ended = true;
     });
     EXPECT_EQ(downed_by({}, members, {2}), (Uids{2})) << "also when it is Down";
 }
@@ -239,13 +245,14 @@ TEST(Downing, ARestartedMemberKeepsItsVoteWhereItWas) {
     put(members, successor);
     change_status(members, 2, MemberStatus::down);
     EXPECT_EQ(downed_by({}, members, {1}), (Uids{3, 12})) << "it may have been with 1";
-    change(members, 2, [](Member &member) { member.vote = Vote::successor; });
+    change(members, 2, [](Member &member) { member.heir = 12; });
     EXPECT_EQ(downed_by({}, members, {1}), Uids{1});
     EXPECT_EQ(downed_by({}, members, {1, 12}), Uids{3}) << "the successor is with 1";
     change(members, 12, [](Member &member) {
         member.status = MemberStatus::up;
         member.up_number = 4;
     });
+    members.erase(2);  // in the same step
     EXPECT_EQ(downed_by({}, members, {1}), Uids{1}) << "which has a vote of its own now";
     EXPECT_EQ(downed_by({}, members, {1, 12}), Uids{3}) << "and but one";
 }
@@ -258,7 +265,7 @@ TEST(Downing, InheritedVotesAloneDoNotWin) {
         successor.node.address = address_of(uid);
         put(members, successor);
         change_status(members, uid, MemberStatus::down);
-        change(members, uid, [](Member &member) { member.vote = Vote::successor; });
+        change(members, uid, [uid](Member &member) { member.heir = 10 + uid; });
     }
     for (const DowningStrategy strategy : {DowningStrategy::keep_majority, DowningStrategy::static_quorum,
                                            DowningStrategy::keep_oldest, DowningStrategy::manual}) {
@@ -268,6 +275,45 @@ TEST(Downing, InheritedVotesAloneDoNotWin) {
         EXPECT_FALSE(is_quorum(settings, members, {11, 12}, UINT32_MAX));
         EXPECT_TRUE(is_quorum(settings, members, {3, 11}, UINT32_MAX));
     }
+}
+
+// Member 1 has restarted as 11, and has declared its earlier instance down. That one may have removed member 2.
+TEST(Downing, ARestartWithoutAnHeirChangesNoVoters) {
+    Member next = make_member(11, MemberStatus::joining);
+    next.node.address = address_of(1);
+    Member previous = make_member(1);
+    previous.status = MemberStatus::down;
+    const std::set<uint64_t> none;
+    for (const DowningStrategy strategy :
+         {DowningStrategy::keep_majority, DowningStrategy::static_quorum, DowningStrategy::keep_oldest,
+          DowningStrategy::lease_majority, DowningStrategy::down_all, DowningStrategy::manual}) {
+        DowningSettings settings{strategy};
+        settings.quorum_size = strategy == DowningStrategy::static_quorum ? 2 : 0;
+        State state = state_of(2, {previous, make_member(2), next});
+        state.mark_seen(11);
+        const View view{state, 2, none, none};
+        EXPECT_TRUE(converged(view));
+        EXPECT_FALSE(may_change_voters(settings, view));
+        EXPECT_TRUE(is_stranded(settings, state));
+
+        Member ended = previous;
+        ended.heir = kNoHeir;
+        state.apply(ended, 0);
+        state.mark_seen(11);
+        EXPECT_TRUE(may_change_voters(settings, view));
+        EXPECT_FALSE(is_stranded(settings, state));
+    }
+}
+
+TEST(Downing, ARemovalWaitsForTheMembersThatJoin) {
+    Member leader = make_member(1);
+    leader.status = MemberStatus::down;
+    State state = state_of(2, {leader, make_member(2), make_member(3), make_member(4, MemberStatus::joining)});
+    const std::set<uint64_t> none;
+    state.mark_seen(3);
+    EXPECT_FALSE(may_change_voters({}, {state, 2, none, none})) << "the former leader may have made it Up";
+    state.mark_seen(4);
+    EXPECT_TRUE(may_change_voters({}, {state, 2, none, none}));
 }
 
 // Three members were Up, and now a thousand are. A side with two of the three continues if the others are connected
@@ -397,7 +443,11 @@ TEST(LeaseMajority, IsNotRequestedWithoutAStayingUpMember) {
     for (const MemberStatus status : {MemberStatus::joining, MemberStatus::weakly_up, MemberStatus::leaving}) {
         Members members = make_members(5);
         for (const uint64_t uid : {4, 5}) {
-            change(members, uid, [status](Member &member) { member.status = status; });
+            change(members, uid, [status](Member &member) {
+                member.status = status;
+                member.up_number = member.arriving() ? 0 : member.up_number;
+                member.vote_ended = !member.arriving();
+            });
         }
         EXPECT_TRUE(decide_downing(settings, 4, members, {1, 2, 3}).outdated);
         EXPECT_FALSE(decide_downing(settings, 1, members, {4, 5}).outdated);

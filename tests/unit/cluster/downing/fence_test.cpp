@@ -117,6 +117,13 @@ TEST_F(FencesByLease, AllAreNeededIfAnySideMayContinue) {
         nodes_.at(uid).state.apply(make_member(5, MemberStatus::down), 0);
     }
     run(3 * kSecond);
+    EXPECT_EQ(left(1), 0) << "it may still get the lease";
+    Member ended = make_member(5, MemberStatus::down);
+    ended.vote_ended = true;
+    for (uint64_t uid = 1; uid <= 4; ++uid) {
+        nodes_.at(uid).state.apply(ended, 0);
+    }
+    run(3 * kSecond);
     EXPECT_GT(left(1), 0) << "the lease has decided";
 }
 

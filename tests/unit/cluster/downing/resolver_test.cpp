@@ -347,7 +347,9 @@ TEST_F(ByLease, ARefusalDownsTheOwnSide) {
 // The others may have removed them already.
 TEST_F(ByLease, ASideThatLeavesDoesNotAskForIt) {
     for (const uint64_t uid : {1, 2}) {
-        state_.apply(make_member(uid, MemberStatus::leaving), 0);
+        Member leaver = make_member(uid, MemberStatus::leaving);
+        leaver.vote_ended = true;
+        state_.apply(leaver, 0);
     }
     lose({3, 4, 5});
     const SplitBrainResolver::Step step = run(60 * kSecond);

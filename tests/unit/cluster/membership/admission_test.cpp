@@ -51,14 +51,14 @@ TEST(Admission, RemovedInstanceAndForeignAddressAreRefused) {
     EXPECT_EQ(status_at(host.node, 4), MemberStatus::removed);
 }
 
-TEST(Admission, NewInstanceReplacesThePreviousOne) {
+// The request may be an old one, of an instance that has ended. Only the instance that runs can tell.
+TEST(Admission, AnotherInstanceAtTheAddressStays) {
     Host host({make_member(1), make_member(2)});
     Member next = make_member(22, MemberStatus::joining);
     next.node.address = address_of(2);
     host.join(next, address_of(2));
-    EXPECT_EQ(status_at(host.node, 2), MemberStatus::down);
+    EXPECT_EQ(status_at(host.node, 2), MemberStatus::up);
     EXPECT_EQ(status_at(host.node, 22), MemberStatus::joining);
-    EXPECT_EQ(host.node.state().find(2)->vote, Vote::expired) << "this node has had no quorum";
 }
 
 }  // namespace

@@ -137,8 +137,7 @@ TEST(Gossip, JoinerGetsAllMembersDespiteSmallWelcome) {
 }
 
 TEST(Gossip, WelcomeOfALargeClusterContainsTheReplacedInstance) {
-    Member replaced = make_member(4000, MemberStatus::down);
-    replaced.vote = Vote::successor;
+    Member replaced = make_member(4000);
     Member joiner = make_member(5000, MemberStatus::joining);
     joiner.node.address = replaced.node.address;
     State contact = state_of(1, {make_member(1), replaced, joiner});

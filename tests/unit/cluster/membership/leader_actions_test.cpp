@@ -11,7 +11,7 @@ TEST(LeaderActions, JoiningMemberBecomesUpWhenConverged) {
     LocalNode node = make_node(1);
     enter(node, {make_member(1), make_member(2, MemberStatus::joining)});
     node.state().mark_seen(2);
-    LeaderActions(node).run(at(kSecond), {});
+    LeaderActions(node, Takeover(node)).run(at(kSecond), {});
     EXPECT_EQ(status_at(node, 2), MemberStatus::up);
     EXPECT_EQ(node.state().find(2)->up_number, 2u);
 }
@@ -20,7 +20,7 @@ TEST(LeaderActions, OnlyTheLeaderActs) {
     LocalNode node = make_node(2);
     enter(node, {make_member(1), make_member(2), make_member(3, MemberStatus::joining)});
     node.state().mark_all_seen();
-    LeaderActions(node).run(at(kSecond), {});
+    LeaderActions(node, Takeover(node)).run(at(kSecond), {});
     EXPECT_EQ(status_at(node, 3), MemberStatus::joining);
 }
 
@@ -29,7 +29,7 @@ TEST(LeaderActions, RemovalRaisesTheEpoch) {
     enter(node, {make_member(1), make_member(2, MemberStatus::down)});
     node.state().mark_all_seen();
     const uint64_t before = node.state().epoch();
-    LeaderActions(node).run(at(kSecond), {});
+    LeaderActions(node, Takeover(node)).run(at(kSecond), {});
     EXPECT_TRUE(node.state().was_removed(2));
     EXPECT_EQ(node.state().epoch(), before + 1);
 }
@@ -37,7 +37,8 @@ TEST(LeaderActions, RemovalRaisesTheEpoch) {
 TEST(LeaderActions, NewLeaderWaitsUntilOthersKnowThatItIsUp) {
     LocalNode node = make_node(1);
     enter(node, {make_member(2, MemberStatus::leaving), make_member(1)});
-    LeaderActions leader(node);
+    Takeover takeover{node};
+    LeaderActions leader{node, takeover};
     leader.run(at(1 * kSecond), {});
     leader.run(at(3 * kSecond), {});
     EXPECT_EQ(status_at(node, 2), MemberStatus::leaving);
@@ -50,7 +51,8 @@ TEST(LeaderActions, BlockedLeaderMakesJoiningMembersWeaklyUp) {
     enter(node, {make_member(1), make_member(2), make_member(3, MemberStatus::joining)});
     node.state().mark_all_seen();
     node.set_unreachable({2});
-    LeaderActions leader(node);
+    Takeover takeover{node};
+    LeaderActions leader{node, takeover};
     leader.run(at(kSecond), {});
     EXPECT_EQ(status_at(node, 3), MemberStatus::joining);
     leader.run(at(kSecond + node.settings().weakly_up_after), {});

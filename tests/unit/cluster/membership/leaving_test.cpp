@@ -25,7 +25,7 @@ TEST(Leaving, MemberLeavesWhenAllHaveShownThatTheyAreHere) {
     leaver.node.state().mark_seen(2);
     leaver.leaving.run(at(kSecond));
     EXPECT_EQ(status_at(leaver.node, 2), MemberStatus::leaving);
-    EXPECT_EQ(leaver.node.state().find(2)->vote, Vote::none);
+    EXPECT_TRUE(leaver.node.state().find(2)->votes()) << "only the member itself ends its vote";
 }
 
 TEST(Leaving, EndIsSentToTheOthersAndReported) {
@@ -58,11 +58,11 @@ TEST(Leaving, NoticeReachesASuccessorThatWillNotLead) {
 
 TEST(Leaving, WorkIsEndedOnceWhenTheNodeIsExiting) {
     Leaver leaver;
-    leaver.leaving.begin_exit_if_due();
+    leaver.leaving.follow_own_status(at(kSecond));
     EXPECT_TRUE(take<BeginExit>(leaver.node).empty());
     leaver.node.state().apply(make_member(1, MemberStatus::exiting), 0);
-    leaver.leaving.begin_exit_if_due();
-    leaver.leaving.begin_exit_if_due();
+    leaver.leaving.follow_own_status(at(kSecond));
+    leaver.leaving.follow_own_status(at(kSecond));
     EXPECT_EQ(take<BeginExit>(leaver.node).size(), 1u);
 }
 

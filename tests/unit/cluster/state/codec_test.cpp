@@ -19,7 +19,7 @@ Member full_member() {
     member.elders = 8;
     member.roles = {"frontend", "backend"};
     member.version = "1.2.3";
-    member.vote = Vote::expired;
+    member.vote_ended = true;
     member.data = {{"motet.paths", "\x01\x02\x03\x04\x05\x06\x07\x09"}, {"port", "8080"}};
     return member;
 }

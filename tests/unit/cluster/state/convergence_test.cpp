@@ -78,17 +78,6 @@ TEST(LeaderActions, MakeOnlyMembersUpThatKnowOfTheirMembership) {
     EXPECT_EQ(actions[0].uid(), 3u);
 }
 
-TEST(LeaderActions, EndAPassedVoteBeforeTheRemoval) {
-    Member replaced = make_member(2, MemberStatus::down);
-    replaced.vote = Vote::successor;
-    Picture picture{state_of(1, {make_member(1), replaced}), {}, {}};
-    const Member first = leader_actions(picture.view(), {}).at(0);
-    EXPECT_EQ(first.status, MemberStatus::down);
-    EXPECT_EQ(first.vote, Vote::expired);
-    picture.state.apply(first, 0);
-    EXPECT_TRUE(leader_actions(picture.view(), {}).at(0).removed());
-}
-
 TEST(LeaderActions, NeverGiveANumberAgainThatThisNodeHasSeen) {
     Picture picture{state_of(1, {make_member(1), make_member(3), make_member(4, MemberStatus::joining)}), {}, {}};
     picture.state.apply(make_member(3, MemberStatus::removed), 0);

@@ -69,5 +69,13 @@ TEST(PackedMember, DamagedMemberIsRefusedWithTheReason) {
     }
 }
 
+TEST(PackedMember, KeepsItsHeir) {
+    for (const uint64_t heir : {uint64_t{0}, uint64_t{7}, kNoHeir}) {
+        Member member = make_member(1, MemberStatus::down);
+        member.heir = heir;
+        EXPECT_EQ(unpack(pack(member)).value(), member);
+    }
+}
+
 }  // namespace
 }  // namespace motet

@@ -124,9 +124,9 @@ TEST(State, FindsUnremovedMembersAtAnAddress) {
 // A member that became Up at the same time may be older, and not known yet.
 TEST(State, MemberIsKnownToAllWhenAllHaveSeenItUp) {
     State state = state_of(2, {make_member(3), make_member(2)});
-    EXPECT_FALSE(state.is_known_to_all(*state.own()));
+    EXPECT_LT(state.settled_up_number(), state.own()->up_number);
     state.mark_all_seen();
-    EXPECT_TRUE(state.is_known_to_all(*state.own()));
+    EXPECT_GE(state.settled_up_number(), state.own()->up_number);
 }
 
 }  // namespace
