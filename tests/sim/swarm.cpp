@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <numeric>
 
 #include "core/base/random.h"
 
@@ -36,7 +37,66 @@ class Swarm {
         return plan_;
     }
 
+    Plan make_series() {
+        choose_cluster();
+        choose_weights();
+        plan_.nodes = std::max(plan_.nodes, 4u);
+        plan_.grace = between(45, 120) * kSecond;
+        plan_.merge = chance(0.3);
+        uint32_t started = between(2, plan_.nodes - 2);
+        std::vector<uint32_t> winners(started);
+        std::iota(winners.begin(), winners.end(), 0u);
+        plan_.faults.push_back({.nodes = winners, .duration = kSecond});
+        Nanos at = 15 * kSecond;
+        for (uint32_t round = between(1, 3); round > 0 && winners.size() >= 2; --round) {
+            at = add_round(at, winners, started);
+        }
+        plan_.heal = at;
+        if (chance(0.5)) {
+            plan_.faults.push_back(fault());
+            plan_.merge = plan_.merge && plan_.faults.back().verb != Verb::prepare;
+        }
+        std::stable_sort(plan_.faults.begin(), plan_.faults.end(),
+                         [](const Fault &a, const Fault &b) { return a.at < b.at; });
+        return plan_;
+    }
+
   private:
+    // Returns the time at which the next round can begin.
+    Nanos add_round(Nanos split, std::vector<uint32_t> &winners, uint32_t &started) {
+        const auto take = [&] {
+            const auto chosen = winners.begin() + static_cast<ptrdiff_t>(random_.below(winners.size()));
+            const uint32_t node = *chosen;
+            winners.erase(chosen);
+            return node;
+        };
+        std::vector<uint32_t> losers(between(1, static_cast<uint32_t>(winners.size()) / 2));
+        std::generate(losers.begin(), losers.end(), take);
+        std::sort(losers.begin(), losers.end());
+        const uint32_t mover = take();
+        const Nanos grown = split + 10 * kSecond + time(0, 15 * kSecond);
+        for (uint32_t more = between(1, 3); more > 0 && started < plan_.nodes; --more) {
+            plan_.faults.push_back({.at = grown, .nodes = {started}, .duration = kSecond});
+            winners.push_back(started++);
+        }
+        const Nanos moved = grown + time(kSecond, 15 * kSecond);
+        const Nanos end = moved + 10 * kSecond + time(0, 30 * kSecond);
+        const auto cut = [&](Nanos from, Nanos until, std::vector<uint32_t> one, std::vector<uint32_t> other) {
+            if (!other.empty()) {
+                plan_.faults.push_back({from, Verb::cut, std::move(one), std::move(other), 0, 0, until - from});
+            }
+        };
+        cut(split, end, losers, winners);
+        cut(split, moved, losers, {mover});
+        cut(moved, end, {mover}, winners);
+        if (chance(0.3)) {
+            plan_.faults.push_back({moved, Verb::kill, {mover}, chance(0.5) ? losers : std::vector<uint32_t>()});
+        }
+        plan_.faults.push_back(
+            {moved, chance(0.8) ? Verb::restart : Verb::leave, {mover}, {}, 0, time(0, 8 * kSecond)});
+        return end;
+    }
+
     uint32_t between(uint32_t least, uint32_t most) {
         return least + static_cast<uint32_t>(random_.below(most - least + 1));
     }
@@ -235,6 +295,9 @@ class Swarm {
 
 }  // namespace
 
-Plan make_plan(uint64_t seed, const SwarmSettings &settings) { return Swarm(seed, settings).make(); }
+Plan make_plan(uint64_t seed, const SwarmSettings &settings) {
+    Swarm swarm(seed, settings);
+    return settings.series ? swarm.make_series() : swarm.make();
+}
 
 }  // namespace motet

@@ -13,6 +13,8 @@ struct SwarmSettings {
     uint32_t most_faults = 10;
     uint32_t most_late = UINT32_MAX;  // the maximum number of nodes that start later; each is a change for all nodes
     uint32_t most_hit = UINT32_MAX;   // the maximum number of nodes that one fault affects
+    // Instead: splits in a row. The winner grows after each, and one of its members then returns to the loser.
+    bool series = false;
 };
 
 Plan make_plan(uint64_t seed, const SwarmSettings &settings = {});

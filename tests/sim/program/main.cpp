@@ -14,6 +14,7 @@
 #include <thread>
 
 #include "tests/sim/measures.h"
+#include "tests/sim/model.h"
 #include "tests/sim/run.h"
 #include "tests/sim/shrink.h"
 #include "tests/sim/swarm.h"
@@ -24,13 +25,17 @@ namespace {
 constexpr const char *kUsage = R"(Runs simulated clusters under faults and checks that nothing forbidden happens.
 
   scripts/sim [--plans N] [--seed S] [--nodes N | --nodes LEAST-MOST] [--faults MOST] [--time SECONDS] [--jobs N]
-              [--coverage] [--keep FOLDER]
+              [--series] [--coverage] [--keep FOLDER]
+                                 --series: plans of splits in a row, between which the winner grows
   scripts/sim --all [--seed S] [--up-to NODES]
-                                 runs 2,000 plans of 3 to 9 nodes, 100 of 50, 4 of 1,000 and 1 of 2,400, without those
-                                 of more nodes; they must cover four fifths of all pairs of a fault and the status of
-                                 who suffers it
+                                 runs 2,000 plans of 3 to 9 nodes, 500 series, 100 of 50 nodes, 4 of 1,000 and 1 of
+                                 2,400, without those of more nodes; they must cover four fifths of all pairs of a fault
+                                 and the status of who suffers it
   scripts/sim --plan FILE... [--log]
                                  runs plans that were kept; --log: prints what their nodes log, on one thread
+  scripts/sim --model ADDRESSES --events N [--strategy keep-majority | static-quorum | keep-oldest]
+                                 tries every history of up to 5 addresses with up to N events, and prints one in which two
+                                 sides continue, if there is one
   scripts/sim --show S           prints the plan that is made from a seed
   scripts/sim --measures [--sizes 10,100,1000,2400] [--loss SHARE] [--hours H]
                                  prints what clusters of these sizes take, each figure beside its goal; --loss: with that
@@ -57,6 +62,7 @@ struct Options {
     std::vector<uint32_t> sizes = {10, 100, 1000, 2400};
     double loss = 0;
     double hours = 0.02;
+    ModelBounds model{.addresses = 0};
     std::vector<std::string> files;
     std::string keep;  // the folder for plans that fail; empty: none
 };
@@ -82,6 +88,13 @@ uint32_t small_number_of(const std::string &option, const std::string &text, uin
                text);
     }
     return static_cast<uint32_t>(value);
+}
+
+DowningStrategy strategy_of(const std::string &name) {
+    if (name != "keep-majority" && name != "static-quorum" && name != "keep-oldest") {
+        refuse("--strategy takes keep-majority, static-quorum or keep-oldest, not \"" + name + "\"");
+    }
+    return Plan::parse("downing " + name).value().downing;
 }
 
 Options options_of(const std::vector<std::string> &words) {
@@ -115,6 +128,14 @@ Options options_of(const std::vector<std::string> &words) {
             options.swarm.chaos = small_number_of(option, value(), 5, 100'000) * kSecond;
         } else if (option == "--jobs") {
             options.jobs = small_number_of(option, value(), 1, 256);
+        } else if (option == "--series") {
+            options.swarm.series = true;
+        } else if (option == "--model") {
+            options.model.addresses = small_number_of(option, value(), 1, 5);
+        } else if (option == "--events") {
+            options.model.events = small_number_of(option, value(), 0, 10);
+        } else if (option == "--strategy") {
+            options.model.strategy = strategy_of(value());
         } else if (option == "--coverage") {
             options.coverage = true;
         } else if (option == "--log") {
@@ -323,6 +344,11 @@ int main(const std::vector<std::string> &words) {
     if (options.measures) {
         return measure(options);
     }
+    if (options.model.addresses > 0) {
+        const ModelOutcome outcome = search_model(options.model);
+        std::cout << outcome.text();
+        return outcome.sides.empty() ? 0 : 1;
+    }
     if (options.show) {
         std::cout << make_plan(options.seed, options.swarm).text();
         return 0;
@@ -333,7 +359,8 @@ int main(const std::vector<std::string> &words) {
     }
     const auto add = [&](uint64_t count, const SwarmSettings &swarm) {
         const std::string kind =
-            swarm.least_nodes == swarm.most_nodes
+            swarm.series ? "in a series"
+            : swarm.least_nodes == swarm.most_nodes
                 ? "of " + std::to_string(swarm.least_nodes) + " nodes"
                 : "of " + std::to_string(swarm.least_nodes) + " to " + std::to_string(swarm.most_nodes) + " nodes";
         for (uint64_t seed = options.seed; seed < options.seed + count; ++seed) {
@@ -354,6 +381,7 @@ int main(const std::vector<std::string> &words) {
         add_large(1, 2400, 20);
         add_large(4, 1000, 50);
         add(100, {.least_nodes = 50, .most_nodes = 50, .chaos = 30 * kSecond, .most_faults = 6});
+        add(500, {.series = true});
         add(2000, {.chaos = 120 * kSecond, .most_faults = 16});
     } else if (plans.empty()) {
         add(options.plans, options.swarm);
