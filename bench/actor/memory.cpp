@@ -38,7 +38,7 @@ void grow(Crowd &crowd, motet_props_t *props, int64_t actors) {
 
 // The receiver of waiting messages: its first message blocks until the gate opens.
 struct Gate {
-    Stage stage{{"actor.mailbox-capacity", "10000000"}};
+    Stage stage{{"actor.mailbox-capacity", "10000000"}, {"actor.mailbox-size", "16GiB"}};
     std::atomic<bool> open{false};
     int64_t left = 0;
 };

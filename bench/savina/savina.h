@@ -27,6 +27,7 @@ double dining_philosophers();
 inline motet::Config config() {
     motet::Config config;
     config.set("remote.enabled", "off").set("log.level", "warning").set("actor.mailbox-capacity", "2000000");
+    config.set("actor.mailbox-size", "2GiB");
     return config;
 }
 

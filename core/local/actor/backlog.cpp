@@ -21,9 +21,7 @@ Backlog::~Backlog() {
     }
 }
 
-static int64_t bytes_of(const Envelope &envelope) {
-    return envelope.heavy() ? static_cast<int64_t>(envelope.payload().size()) : 0;
-}
+static int64_t bytes_of(const Envelope &envelope) { return static_cast<int64_t>(envelope.payload().size()); }
 
 EnvelopeList &Backlog::level_of(const Envelope &envelope) {
     auto found = settings_.priorities.find(envelope.type());
@@ -39,9 +37,13 @@ bool Backlog::is_writable(size_t size) const {
     return settings_.overflow == Overflow::drop_oldest || fits(size);
 }
 
+bool Backlog::has_bytes_for(size_t size) const {
+    return bytes_ < settings_.size || passes_heavy_messages(size, waiting_, settings_.size);
+}
+
 bool Backlog::fits(size_t size) const {
     const bool full = settings_.capacity > 0 && waiting_ >= settings_.capacity;
-    return !full && (size < kHeavy || bytes_ < settings_.size);
+    return !full && has_bytes_for(size);
 }
 
 Backlog::Pushed Backlog::push(Envelope *envelope) {
@@ -51,7 +53,8 @@ Backlog::Pushed Backlog::push(Envelope *envelope) {
         result.code = Code::STOPPED;
         return result;
     }
-    for (bool full = !fits(envelope->payload().size()); full; full = envelope->heavy() && bytes_ >= settings_.size) {
+    const size_t size = envelope->payload().size();
+    for (bool full = !fits(size); full; full = !has_bytes_for(size)) {
         if (settings_.overflow != Overflow::drop_oldest) {
             result.code = Code::MAILBOX_FULL;
             return result;

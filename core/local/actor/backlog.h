@@ -19,7 +19,7 @@ enum class Overflow { drop_newest, drop_oldest, fail_sender, stop };
 // The order and the limits of a mailbox, and its overflow policy.
 struct MailboxSettings {
     int64_t capacity = 0;      // messages; 0: no limit
-    int64_t size = INT64_MAX;  // bytes of heavy messages
+    int64_t size = INT64_MAX;  // bytes
     Overflow overflow = Overflow::drop_newest;
     int64_t high_watermark = 0;            // this number of waiting messages causes an event; 0: none does
     std::map<TypeId, int64_t> priorities;  // the smallest number comes first; other types have 0
@@ -31,6 +31,12 @@ struct MailboxSettings {
                !may_act;
     }
 };
+
+// Returns whether a mailbox accepts a payload of this size although it has reached its limit in bytes. A few large
+// messages must not lock out small ones, as long as those cannot reach the limit by their number.
+constexpr bool passes_heavy_messages(size_t size, int64_t waiting, int64_t limit) {
+    return size < kHeavy && waiting < limit / int64_t{kHeavy};
+}
 
 class Backlog {
   public:
@@ -57,11 +63,12 @@ class Backlog {
 
     int64_t waiting() const;
     bool is_writable(size_t size) const;  // for a payload of this size
-    int64_t bytes() const;                // of heavy messages that wait
+    int64_t bytes() const;                // of the messages that wait
     int64_t taken() const;                // the number that pop() has ever returned
 
   private:
     EnvelopeList &level_of(const Envelope &envelope) MOTET_REQUIRES(lock_);
+    bool has_bytes_for(size_t size) const MOTET_REQUIRES(lock_);
     bool fits(size_t size) const MOTET_REQUIRES(lock_);
     void put(Envelope *envelope) MOTET_REQUIRES(lock_);
     Envelope *pop_from(bool first) MOTET_REQUIRES(lock_);
@@ -70,7 +77,7 @@ class Backlog {
     mutable SpinLock lock_;
     std::map<int64_t, EnvelopeList> levels_ MOTET_GUARDED_BY(lock_);  // one for each priority
     int64_t waiting_ MOTET_GUARDED_BY(lock_) = 0;
-    int64_t bytes_ MOTET_GUARDED_BY(lock_) = 0;  // of heavy messages
+    int64_t bytes_ MOTET_GUARDED_BY(lock_) = 0;
     int64_t taken_ MOTET_GUARDED_BY(lock_) = 0;
     bool is_high_ MOTET_GUARDED_BY(lock_) =
         false;  // the high watermark was reached, and more than half of it still waits

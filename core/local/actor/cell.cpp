@@ -20,8 +20,8 @@ namespace {
 // A backlog has its own limit, so the mailbox beside it has none.
 Inbox make_inbox(const MailboxSettings &settings, bool is_plain, const Props &props) {
     const bool is_bounded = is_plain && settings.capacity > 0 && settings.capacity < Mailbox::kNoBound;
-    return {is_bounded ? static_cast<uint32_t>(settings.capacity) : Mailbox::kNoBound, props.make_routing || !is_plain,
-            props.run_elsewhere()};
+    return {is_bounded ? static_cast<uint32_t>(settings.capacity) : Mailbox::kNoBound, settings.size,
+            props.make_routing || !is_plain, props.run_elsewhere()};
 }
 
 Code refuse(Cell &cell, Envelope *envelope, Code cause) {
@@ -81,7 +81,9 @@ void apply_overflow(Cell &cell, const Envelope &envelope) {
             return push_to_backlog(cell, *backlog, envelope);
         }
     }
-    if (envelope->heavy() && !inbox.weigh(*envelope, MailboxLoad(cell).byte_limit(*envelope))) [[unlikely]] {
+    if (!inbox.weighs(envelope->payload().size())) [[likely]] {
+        envelope->weighed = false;  // another inbox may have weighed it
+    } else if (!inbox.weigh(*envelope, MailboxLoad(cell).byte_limit(*envelope))) {
         return refuse(cell, envelope, Code::MAILBOX_FULL);
     }
     const Mailbox::Pushed pushed =

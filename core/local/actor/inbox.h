@@ -4,11 +4,12 @@
 //  2. messages that are out of the mailbox but not handled: set aside during a failure, unstashed, or returned;
 //  3. the mailbox.
 //
-// It also counts the bytes of heavy messages, because the mailbox limits only their number.
+// It also counts the bytes of messages, because the mailbox limits only their number.
 //
 // Knows: queues, their limits. Must never know: the actor, its dispatcher, dead letters.
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <cstdint>
 
@@ -21,8 +22,12 @@ namespace motet {
 
 class Inbox {
   public:
-    // bound: see Mailbox. diverted: messages can go to a Routing or a Backlog instead. polled: see PolledActor.
-    Inbox(uint32_t bound, bool diverted, bool polled) : diverted_(diverted), polled_(polled), mailbox_(bound) {}
+    // bound: see Mailbox. size: the limit in bytes. diverted: messages can go to a Routing or a Backlog instead.
+    // polled: see PolledActor.
+    Inbox(uint32_t bound, int64_t size, bool diverted, bool polled)
+        : diverted_(diverted), polled_(polled),
+          least_weighed_(static_cast<uint16_t>(std::min<int64_t>(size / bound + 1, kHeavy)) & kSizeMask),
+          mailbox_(bound) {}
     ~Inbox() { clear(); }
 
     // ---- From any thread
@@ -42,14 +47,18 @@ class Inbox {
     // Makes sure that the actor gets a turn after this call. true: the caller must schedule it.
     bool nudge() { return !nudged_.exchange(true) && mailbox_.push<false>(nudge_) == Mailbox::Pushed::woken; }
 
-    // Counts the bytes of a heavy message as waiting. false: limit or more bytes wait already.
+    // Returns whether payloads of this size must be weighed. The bound keeps smaller ones within the limit in bytes,
+    // which saves two atomic steps.
+    bool weighs(size_t size) const { return size >= least_weighed_; }
+
+    // Counts the bytes of a message as waiting. false: limit or more bytes wait already.
     bool weigh(Envelope &envelope, int64_t limit);
     void unweigh(const Envelope &envelope) {
         if (envelope.weighed) [[unlikely]] {
             weight_.fetch_sub(weight_of(envelope), std::memory_order_relaxed);
         }
     }
-    int64_t heavy_bytes() const { return bytes_of(weight_.load(std::memory_order_relaxed)); }
+    int64_t bytes() const { return bytes_of(weight_.load(std::memory_order_relaxed)); }
 
     // Whether messages that are left at the end go back to the parent; see Cell::hand_over().
     void set_returns_messages(bool returns) { returns_messages_.store(returns); }
@@ -98,21 +107,25 @@ class Inbox {
     void clear();
 
   private:
+    static constexpr uint32_t kWeightUnit = 64;  // bytes
+    static constexpr uint16_t kSizeMask = (1 << 14) - 1;
+
     static uint32_t weight_of(const Envelope &envelope) {
-        return static_cast<uint32_t>((envelope.payload().size() + 1023) / 1024);
+        return static_cast<uint32_t>((envelope.payload().size() + kWeightUnit - 1) / kWeightUnit);
     }
     // The weight is signed here, so that a message that another inbox has counted does no harm.
-    static int64_t bytes_of(uint32_t weight) { return int64_t{static_cast<int32_t>(weight)} * 1024; }
+    static int64_t bytes_of(uint32_t weight) { return int64_t{static_cast<int32_t>(weight)} * kWeightUnit; }
     Envelope *as_envelope(QueueNode *node) const { return node == &nudge_ ? nullptr : static_cast<Envelope *>(node); }
     Envelope *remove(QueueNode &front);
     bool move_mailbox();
 
     // Senders use the fields up to the middle of the mailbox. Cell puts the border of a cache line there.
-    const bool diverted_;
-    const bool polled_;
+    const bool diverted_ : 1;
+    const bool polled_ : 1;
+    const uint16_t least_weighed_ : 14;
     std::atomic<bool> nudged_{false};  // the nudge is in the mailbox
     std::atomic<bool> returns_messages_{false};
-    std::atomic<uint32_t> weight_{0};  // KiB of the heavy messages that wait
+    std::atomic<uint32_t> weight_{0};  // of the weighed messages that wait
     Mailbox mailbox_;
     EnvelopeList set_aside_;
     std::atomic<SystemMessage *> system_messages_{nullptr};  // the newest first

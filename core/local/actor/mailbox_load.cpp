@@ -15,12 +15,12 @@ bool MailboxLoad::is_writable(size_t size) const {
     if (cell_.polled() && cell_.polled()->direct().has(DirectState::kFull)) {
         return false;
     }
-    return !cell_.inbox().mailbox().full() && (size < kHeavy || cell_.inbox().heavy_bytes() < limits.size());
+    return !cell_.inbox().mailbox().full() && (is_exempt(size) || cell_.inbox().bytes() < limits.size());
 }
 
 bool MailboxLoad::is_filled(int part) const {
     const Mailboxes &limits = cell_.system().mailboxes();
-    const int64_t bytes = backlog_ ? backlog_->bytes() : cell_.inbox().heavy_bytes();
+    const int64_t bytes = backlog_ ? backlog_->bytes() : cell_.inbox().bytes();
     const int64_t size = backlog_ ? backlog_->settings().size : limits.size();
     return bytes >= size / part || limits.is_filled(part);
 }
@@ -31,7 +31,15 @@ bool MailboxLoad::is_crowded(const Envelope &message) const {
 }
 
 int64_t MailboxLoad::byte_limit(const Envelope &message) const {
+    if (is_exempt(message.payload().size())) {
+        return INT64_MAX;
+    }
     return is_crowded(message) ? INT64_MIN : cell_.system().mailboxes().size();
+}
+
+bool MailboxLoad::is_exempt(size_t size) const {
+    return !cell_.inbox().weighs(size) || passes_heavy_messages(size, waiting(), cell_.system().mailboxes().size()) ||
+           (size < kHeavy && cell_.tree().is_system_actor());
 }
 
 }  // namespace motet

@@ -22,7 +22,7 @@ class MailboxLoad {
     // Returns whether the mailbox would accept a payload of this size now.
     bool is_writable(size_t size) const;
 
-    // Returns whether heavy messages fill this part (2: a half) of the mailbox, or of the limit of the process.
+    // Returns whether messages fill this part (2: a half) of the mailbox, or of the limit of the process.
     bool is_filled(int part) const;
 
     // Returns whether the process has no memory left for this message.
@@ -32,6 +32,9 @@ class MailboxLoad {
     int64_t byte_limit(const Envelope &message) const;
 
   private:
+    // Returns whether the plain mailbox accepts a payload of this size, however many bytes wait.
+    bool is_exempt(size_t size) const;
+
     const Cell &cell_;
     const Backlog *const backlog_;
 };

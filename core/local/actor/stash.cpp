@@ -20,7 +20,8 @@ Code Stash::push(Envelope *message) {
     }
     const int64_t own_capacity = owner_.props().stash_capacity;
     if (size_ >= (own_capacity > 0 ? own_capacity : owner_.system().mailboxes().stash_capacity()) ||
-        (message->heavy() && !owner_.inbox().weigh(*message, MailboxLoad(owner_).byte_limit(*message)))) {
+        (owner_.inbox().weighs(message->payload().size()) &&
+         !owner_.inbox().weigh(*message, MailboxLoad(owner_).byte_limit(*message)))) {
         message->destroy();
         return Code::MAILBOX_FULL;
     }

@@ -92,7 +92,7 @@ TEST(BacklogTest, RefusesHeavyMessagesByTheirBytes) {
     EXPECT_EQ(backlog.push(refused).code, Code::MAILBOX_FULL);
     refused->destroy();
     EXPECT_EQ(backlog.push(message(kPlain, 'd')).code, Code::OK) << "a small one";
-    EXPECT_EQ(backlog.bytes(), 18'000);
+    EXPECT_EQ(backlog.bytes(), 18'001);
     EXPECT_EQ(drained(backlog), "abd");
     EXPECT_EQ(backlog.bytes(), 0);
 }

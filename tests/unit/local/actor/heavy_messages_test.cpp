@@ -1,4 +1,4 @@
-// Each mailbox and the process limit messages of 1 KiB and more by their bytes.
+// Each mailbox limits its messages by their bytes, and the process those of 1 KiB and more.
 #include <future>
 
 #include "core/base/block_pool.h"
@@ -62,9 +62,9 @@ TEST_F(HeavyMessages, MessageThatLeavesTheStashIsNotCounted) {
     const Ptr<Cell> actor = spawn([this](Context &context, const Envelope &envelope) {
         if (envelope.type() == word) {
             EXPECT_EQ(context.stash(), Code::OK);
-            journal.add(std::to_string(context.self().inbox().heavy_bytes()));
+            journal.add(std::to_string(context.self().inbox().bytes()));
             context.self().stash().pop()->destroy();
-            journal.add(std::to_string(context.self().inbox().heavy_bytes()));
+            journal.add(std::to_string(context.self().inbox().bytes()));
         }
         return Code::OK;
     });
@@ -89,6 +89,24 @@ TEST_F(HeavyMessages, FillAMailboxWithItsOwnByteLimit) {
     description->mailbox = "other";
     const Ptr<Cell> actor = spawn_busy(description);
     EXPECT_EQ(fill(actor, 16 * kKiB), 2);
+    release.set_value();
+}
+
+TEST_F(HeavyMessages, SmallMessagesFillAMailboxToo) {
+    start();
+    const Ptr<Cell> actor = spawn_busy(busy());
+    EXPECT_EQ(fill(actor, 512), 128);
+    EXPECT_FALSE(MailboxLoad(*actor).is_writable(512));
+    release.set_value();
+    EXPECT_TRUE(soon([&] { return actor->inbox().bytes() == 0; }));
+    EXPECT_TRUE(MailboxLoad(*actor).is_writable(512));
+}
+
+TEST_F(HeavyMessages, SmallMessagesFillANamedMailboxToo) {
+    start();
+    const Ptr<Props> description = busy();
+    description->mailbox = "other";
+    EXPECT_EQ(fill(spawn_busy(description), 512), 64);
     release.set_value();
 }
 
