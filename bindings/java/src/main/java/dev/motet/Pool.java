@@ -3,11 +3,13 @@ package dev.motet;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -16,23 +18,32 @@ import java.util.concurrent.locks.LockSupport;
  *
  * <p>The newest task that a thread of the pool adds runs next on this thread. So a message and its reply wake no other one.
  * If the thread stays busy, the monitor queues this task for the others.
+ *
+ * <p>Virtual threads cannot replace this pool: those that start each other keep their carriers, and no other one runs.
  */
 final class Pool implements Executor {
-    /** The largest number of threads. If all of them block, further tasks are queued. */
+    /** The largest number of threads. If all of them block, further tasks get virtual threads, or are queued. */
     static final int MOST = 256;
 
     private static final int LEAST = 2;
     private static final int KEEP_MILLIS = 60_000;
     private static final int LOOK_MILLIS = 1;
-    private static final int LOOKS_WITHOUT_PROGRESS = 100; // Then a task blocks in a way that the state of its thread does not show.
+    private static final int LOOKS_WITHOUT_PROGRESS = 100; // Then all threads compute for long.
     private static final int OLDEST_EACH = 16;
+    private static final int PROBE_EACH = 8; // looks, while a thread seems to wait in the same task
+    private static final int FIRST_VIRTUAL_JDK = 24; // Before, one that waits in a synchronized block keeps its carrier.
+
+    /** A task that has given its thread to others. due: the number of taken tasks at which they have had their turn. */
+    private record Yielded(Runnable task, long due) {}
 
     private final String name;
     private final int processors = Math.max(LEAST, Runtime.getRuntime().availableProcessors());
     private final Thread monitor;
+    private final ThreadFactory virtual; // Null before FIRST_VIRTUAL_JDK.
     private volatile boolean monitored; // Written under this.
     private volatile int looksWithQueue; // Counts the looks of the monitor that have found queued tasks.
     private final Deque<Runnable> tasks = new ArrayDeque<>(); // Under this, as all below.
+    private final Deque<Yielded> yielded = new ArrayDeque<>();
     private final Set<Worker> threads = new HashSet<>();
     private boolean ended;
     private int idle;
@@ -43,6 +54,7 @@ final class Pool implements Executor {
     /** The first part of the names of its threads. */
     Pool(String name) {
         this.name = name;
+        virtual = Runtime.version().feature() >= FIRST_VIRTUAL_JDK ? virtualThreads(name + "virtual-") : null;
         monitor = new Thread(this::monitor, name + "watch");
         monitor.setDaemon(true);
         monitor.start();
@@ -85,8 +97,11 @@ final class Pool implements Executor {
         Scope scope; // Faster than a ThreadLocal.
         private final Pool pool;
         private volatile Runnable next;
+        private volatile ThreadProbe probe;
+        private volatile boolean isIdle;
         private int begun; // tasks
-        private int begunAtLook;
+        private int begunAtLook; // For the monitor, as is the next field.
+        private int looksAsleep;
 
         private Worker(Pool pool, String name) {
             super(name);
@@ -97,12 +112,15 @@ final class Pool implements Executor {
         /** Queued tasks wait for at most one look of the monitor behind tasks that follow each other. */
         @Override
         public void run() {
+            probe = new ThreadProbe();
             for (Runnable task = pool.take(this); task != null; task = pool.take(this)) {
                 int looks = pool.looksWithQueue;
                 do {
                     runTask(task);
                 } while (looks == pool.looksWithQueue && (task = takeNext()) != null);
-                release();
+                if ((task = takeNext()) != null) {
+                    pool.queueLast(task);
+                }
             }
         }
 
@@ -131,7 +149,23 @@ final class Pool implements Executor {
         private boolean hasAdvanced() {
             int before = begunAtLook;
             begunAtLook = (int) BEGUN.getOpaque(this);
+            looksAsleep = begunAtLook == before ? looksAsleep : 0;
             return begunAtLook != before;
+        }
+
+        /** For the monitor, without the lock. Returns whether the task of the thread waits. */
+        private boolean isBlocked() {
+            return !isIdle && isAsleep() && !isIdle;
+        }
+
+        private boolean isAsleep() {
+            State state = getState();
+            if (state == State.WAITING || state == State.TIMED_WAITING) {
+                return true;
+            }
+            boolean asleep = looksAsleep % PROBE_EACH != 0 || probe != null && probe.isAsleep();
+            looksAsleep = asleep ? looksAsleep + 1 : 0;
+            return asleep && (state != State.BLOCKED || looksAsleep > 1); // The lock of the pool is free again soon.
         }
     }
 
@@ -144,8 +178,22 @@ final class Pool implements Executor {
 
     private synchronized void queue(Runnable task) {
         tasks.addLast(task);
+        announce();
+    }
+
+    /** Queues a task behind all others, also while the newest ones come first. */
+    private synchronized void queueLast(Runnable task) {
+        yielded.addLast(new Yielded(task, taken + queued()));
+        announce();
+    }
+
+    private int queued() {
+        return tasks.size() + yielded.size();
+    }
+
+    private void announce() {
         notify();
-        if (tasks.size() > idle) {
+        if (queued() > idle) {
             if (threads.size() < processors) {
                 start();
             } else {
@@ -167,13 +215,10 @@ final class Pool implements Executor {
         thread.start();
     }
 
-    /**
-     * Returns the next task; null if the thread is no longer needed. While tasks block, the newest task comes first, except
-     * each sixteenth time, because the blocked ones probably wait for it. So most tasks end before others begin and block.
-     */
+    /** Returns the next task; null if the thread is no longer needed. */
     private synchronized Runnable take(Worker thread) {
         long end = 0;
-        while (tasks.isEmpty()) {
+        while (queued() == 0) {
             end = end == 0 ? System.nanoTime() + KEEP_MILLIS * 1_000_000L : end;
             long left = (end - System.nanoTime()) / 1_000_000;
             if (ended || left <= 0) {
@@ -181,15 +226,28 @@ final class Pool implements Executor {
                 return null;
             }
             idle++;
+            thread.isIdle = true;
             try {
                 wait(left);
             } catch (InterruptedException late) {
                 // No task runs that it could end.
             } finally {
+                thread.isIdle = false;
                 idle--;
             }
         }
+        return poll();
+    }
+
+    /**
+     * While tasks block, the newest task comes first, except each sixteenth time, because the blocked ones probably wait for
+     * it. So most tasks end before others begin and block.
+     */
+    private Runnable poll() {
         taken++;
+        if (tasks.isEmpty() || !yielded.isEmpty() && yielded.peekFirst().due() < taken) {
+            return yielded.pollFirst().task();
+        }
         return waiting > 0 && taken % OLDEST_EACH != 0 ? tasks.pollLast() : tasks.pollFirst();
     }
 
@@ -197,14 +255,16 @@ final class Pool implements Executor {
         long seen = 0;
         int looks = 0;
         while (true) {
+            Worker[] observed;
             synchronized (this) {
                 if (ended) {
                     return;
                 }
-                looks = taken == seen && !tasks.isEmpty() ? looks + 1 : 0;
+                looks = taken == seen && queued() > 0 ? looks + 1 : 0;
                 seen = taken;
-                look(looks > 0 && looks % LOOKS_WITHOUT_PROGRESS == 0);
+                observed = look();
             }
+            grow((int) Arrays.stream(observed).filter(Worker::isBlocked).count(), looks > 0 && looks % LOOKS_WITHOUT_PROGRESS == 0);
             if (monitored) {
                 LockSupport.parkNanos(LOOK_MILLIS * 1_000_000L);
             } else {
@@ -213,29 +273,48 @@ final class Pool implements Executor {
         }
     }
 
-    /** stuck: no queued task has begun for a long time. */
-    private void look(boolean stuck) {
+    /** Queues the next tasks of threads that have stalled. Returns all threads if tasks are queued, and none otherwise. */
+    private Worker[] look() {
         monitored = false; // Before the threads are looked at: one that sets its next task later wakes the monitor.
         boolean advances = false;
-        int waits = 0;
-        for (Worker thread : threads.toArray(Worker[]::new)) {
+        Worker[] all = threads.toArray(Worker[]::new);
+        for (Worker thread : all) {
             if (thread.hasAdvanced()) {
                 advances = true;
             } else {
                 thread.release();
             }
             advances |= thread.next != null;
-            Thread.State state = thread.getState();
-            waits += state == Thread.State.WAITING || state == Thread.State.TIMED_WAITING ? 1 : 0;
         }
-        monitored = advances || !tasks.isEmpty();
-        waiting = tasks.isEmpty() ? 0 : waits - idle;
-        if (!tasks.isEmpty()) {
-            looksWithQueue++;
-            int missing = Math.max(processors - (threads.size() - waiting), stuck ? 1 : 0);
-            for (; missing > 0 && threads.size() < MOST; missing--) {
+        monitored = advances || queued() > 0;
+        return queued() > 0 ? all : new Worker[0];
+    }
+
+    /** Starts a thread for each processor that has none. stuck: no queued task has begun for a long time. */
+    private synchronized void grow(int blocked, boolean stuck) {
+        waiting = queued() == 0 ? 0 : blocked;
+        if (queued() == 0) {
+            return;
+        }
+        looksWithQueue++;
+        for (int missing = Math.max(processors - (threads.size() - waiting), stuck ? 1 : 0); missing > 0; missing--) {
+            if (threads.size() < MOST) {
                 start();
+            } else if (virtual != null && queued() > 0) {
+                virtual.newThread(poll()).start();
             }
+        }
+    }
+
+    /** By reflection, as this is compiled for JDK 17. */
+    private static ThreadFactory virtualThreads(String name) {
+        try {
+            Class<?> builder = Class.forName("java.lang.Thread$Builder");
+            Object virtual = Thread.class.getMethod("ofVirtual").invoke(null);
+            Object named = builder.getMethod("name", String.class, long.class).invoke(virtual, name, 1L);
+            return (ThreadFactory) builder.getMethod("factory").invoke(named);
+        } catch (ReflectiveOperationException impossible) {
+            throw new IllegalStateException("this JDK has no virtual threads", impossible);
         }
     }
 }

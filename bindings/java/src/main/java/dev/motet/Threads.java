@@ -3,45 +3,31 @@ package dev.motet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.LinkedTransferQueue;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/**
- * The threads of one system that run its handlers: a virtual one for each task from JDK 24 on, else those of a {@link Pool}.
- * Virtual threads of JDK 21 to 23 are not used: one that waits inside a synchronized block stops those of the whole program.
- */
+/** The threads of one system that run its handlers and complete its futures. */
 final class Threads {
     /** For actors that say that they block. What comes while all threads are busy waits for one. */
     static final Executor BLOCKING = newBlocking();
 
-    private static final int FIRST_JDK = 24;
     private static final int KEEP_SECONDS = 60;
     private static final int MOST_NESTED = 32;
     private static final ThreadLocal<int[]> NESTED = ThreadLocal.withInitial(() -> new int[1]);
 
     /** Runs handlers. */
-    final Executor handlers;
+    final Pool handlers;
     /** Completes futures, also while no thread is left for a handler, as those that run may wait for them. */
-    final Executor answers;
+    final Pool answers;
 
     Threads(String system) {
-        String name = "motet-actors-" + system + "-";
-        if (Runtime.version().feature() >= FIRST_JDK) {
-            ThreadFactory virtual = virtualThreads(name);
-            handlers = task -> virtual.newThread(task).start();
-            answers = handlers;
-        } else {
-            handlers = new Pool(name);
-            answers = new Pool("motet-answers-" + system + "-");
-        }
+        handlers = new Pool("motet-actors-" + system + "-");
+        answers = new Pool("motet-answers-" + system + "-");
     }
 
     void end() {
-        if (handlers instanceof Pool running && answers instanceof Pool completing) {
-            running.end();
-            completing.end();
-        }
+        handlers.end();
+        answers.end();
     }
 
     /**
@@ -65,18 +51,6 @@ final class Threads {
             ofProgram.execute(actor);
         } finally {
             nested[0]--;
-        }
-    }
-
-    /** By reflection, as this is compiled for JDK 17. */
-    private static ThreadFactory virtualThreads(String name) {
-        try {
-            Class<?> builder = Class.forName("java.lang.Thread$Builder");
-            Object virtual = Thread.class.getMethod("ofVirtual").invoke(null);
-            Object named = builder.getMethod("name", String.class, long.class).invoke(virtual, name, 1L);
-            return (ThreadFactory) builder.getMethod("factory").invoke(named);
-        } catch (ReflectiveOperationException impossible) {
-            throw new IllegalStateException("this JDK has no virtual threads", impossible);
         }
     }
 

@@ -7,6 +7,7 @@ import dev.motet.testkit.Probe;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,6 +46,25 @@ class ExitTest {
             ActorTest.newSystem().spawn(Props.of(() -> (context, message) -> System.exit(0))).tell(new ActorTest.Number(1));
             Thread.sleep(60_000);
             System.out.println("did not exit");
+        }
+    }
+
+    /** A service whose system closes while one handler never returns. */
+    public static final class Stuck {
+        private Stuck() {}
+
+        public static void main(String[] arguments) {
+            ActorSystem system = ActorTest.newSystem();
+            system.spawn(Props.of(() -> (context, message) -> {
+                context.reply(message);
+                new Semaphore(0).acquireUninterruptibly();
+            })).ask(new ActorTest.Number(1), Duration.ofSeconds(60)).join();
+            try {
+                system.close(Duration.ofMillis(100));
+            } catch (MotetException.Timeout cutOff) {
+                System.out.println("cut off");
+            }
+            system.awaitClosed();
         }
     }
 
@@ -105,6 +125,11 @@ class ExitTest {
     @Test
     void aProgramMayReturnWithoutClosing() throws Exception {
         assertEquals(List.of("returns"), Jvm.run(directory, true, Returns.class));
+    }
+
+    @Test
+    void aProgramWithAStuckHandlerEnds() throws Exception {
+        assertEquals(List.of("cut off"), Jvm.run(directory, true, Stuck.class));
     }
 
     @Test

@@ -23,7 +23,7 @@ final class Jvm {
                 place(Config.class).toString(), place(Config.class).resolveSibling("test-classes").toString());
         List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
         command.addAll(Arrays.asList(options));
-        command.addAll(List.of("-Xcheck:jni", "-cp", path, program.getName()));
+        command.addAll(List.of("-Xcheck:jni", "--enable-native-access=ALL-UNNAMED", "-cp", path, program.getName()));
         Path output = directory.resolve("output");
         Process process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile()).start();
         int code = process.waitFor();

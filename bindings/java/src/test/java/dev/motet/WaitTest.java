@@ -104,18 +104,8 @@ class WaitTest {
     }
 
     @Test
-    void handlersHaveVirtualThreadsFromJdk24On() throws Exception {
-        try (ActorSystem system = ActorTest.newSystem()) {
-            CompletableFuture<Thread> thread = new CompletableFuture<>();
-            system.spawn(Props.of(() -> (context, message) -> thread.complete(Thread.currentThread())))
-                    .tell(new ActorTest.Number(1));
-            boolean virtual = Runtime.version().feature() >= 24;
-            assertEquals(virtual, thread.join().getThreadGroup().getName().equals("VirtualThreads"));
-        }
-    }
-
-    @Test
     void aPoolHasABoundAndGoesOnWhenItsTasksHaveWaited() throws Exception {
+        int most = Runtime.version().feature() >= 24 ? 2 * Pool.MOST : Pool.MOST; // The others have virtual threads.
         Pool pool = new Pool("test-");
         CountDownLatch gate = new CountDownLatch(1);
         CountDownLatch ended = new CountDownLatch(2 * Pool.MOST);
@@ -131,7 +121,7 @@ class WaitTest {
                 ended.countDown();
             });
         }
-        Soon.await(() -> running.get() == Pool.MOST, "as many threads as there may be");
+        Soon.await(() -> running.get() == most, "as many threads as there may be");
         gate.countDown();
         assertTrue(ended.await(60, TimeUnit.SECONDS));
         pool.end();

@@ -1,0 +1,98 @@
+package dev.motet;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+/** Actors that are busy, or wait, do not stop others. */
+class FairnessTest {
+    private static final Duration LONG = Duration.ofSeconds(60);
+    private static final int PROCESSORS = Runtime.getRuntime().availableProcessors();
+
+    @Test
+    void busyPairsStopNoAskTimerOrTimeout() throws Exception {
+        AtomicBoolean plays = new AtomicBoolean(true);
+        CountDownLatch ticks = new CountDownLatch(10);
+        try (ActorSystem system = ActorTest.newSystem()) {
+            try {
+                for (int i = 0; i < 2 * PROCESSORS; i++) {
+                    CountDownLatch rally = new CountDownLatch(1000);
+                    Props player = Props.of(() -> (context, message) -> {
+                        rally.countDown();
+                        if (plays.get()) {
+                            context.reply(message);
+                        }
+                    });
+                    system.spawn(player).tell(new ActorTest.Number(0), system.spawn(player));
+                    assertTrue(rally.await(60, TimeUnit.SECONDS));
+                }
+                ActorRef other = system.spawn(Props.of(() -> (context, message) -> {
+                    if (message.equals(new ActorTest.Number(1))) {
+                        context.startPeriodicTimer("tick", new ActorTest.Number(2), Duration.ofMillis(1));
+                        context.reply(message);
+                    }
+                    ticks.countDown();
+                }));
+                assertEquals(new ActorTest.Number(1), other.ask(new ActorTest.Number(1), LONG).get(60, TimeUnit.SECONDS));
+                assertTrue(ticks.await(60, TimeUnit.SECONDS));
+                ExecutionException unanswered = assertThrows(ExecutionException.class,
+                        () -> other.ask(new ActorTest.Number(3), Duration.ofMillis(20)).get(60, TimeUnit.SECONDS));
+                assertInstanceOf(MotetException.Timeout.class, unanswered.getCause());
+            } finally {
+                plays.set(false);
+            }
+        }
+    }
+
+    /** Other tasks begin all the time, so the pool never looks stuck. */
+    @Test
+    void tasksThatWaitForSocketsGetMoreThreads() throws Exception {
+        int many = Math.min(8 * PROCESSORS, Pool.MOST);
+        Pool pool = new Pool("test-");
+        List<Socket> sockets = new ArrayList<>();
+        AtomicInteger reading = new AtomicInteger();
+        CountDownLatch all = new CountDownLatch(1);
+        try (ServerSocket silent = new ServerSocket(0, many, InetAddress.getLoopbackAddress())) {
+            for (int i = 0; i < many; i++) {
+                Socket socket = new Socket(silent.getInetAddress(), silent.getLocalPort());
+                sockets.add(socket);
+                socket.setSoTimeout(20);
+                pool.execute(new Runnable() {
+                    @Override
+                    public void run() {
+                        if (reading.incrementAndGet() == many) {
+                            all.countDown();
+                        }
+                        assertThrows(IOException.class, () -> socket.getInputStream().read());
+                        reading.decrementAndGet();
+                        if (all.getCount() > 0) {
+                            pool.execute(this);
+                        }
+                    }
+                });
+            }
+            assertTrue(all.await(60, TimeUnit.SECONDS));
+        } finally {
+            all.countDown();
+            pool.end();
+            for (Socket socket : sockets) {
+                socket.close();
+            }
+        }
+    }
+}
