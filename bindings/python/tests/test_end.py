@@ -269,3 +269,38 @@ def test_a_service_that_was_declared_down_fails(service):
 
     result = asyncio.run(main())
     assert result.returncode == 1 and "declared this node down" in result.stderr
+
+
+STUCK = """
+SETTINGS = {**LOCAL, "shutdown.phase-timeout": "100ms", "shutdown.phase.actor-system-terminate.timeout": "100ms"}
+def stuck(context, message):
+    print("stuck", flush=True)
+    threading.Event().wait()
+async def serve(system):
+    asyncio.get_running_loop().call_later(0, system.spawn(stuck).tell, motet.Message("test.Job"))
+    await system.run_until_terminated()"""
+
+
+@pytest.mark.parametrize(
+    ("service", "text"),
+    [
+        (
+            """
+async def main():
+    async with motet.System(SETTINGS) as system:
+        await serve(system)
+asyncio.run(main())""",
+            "its event loop is still blocked",
+        ),
+        (
+            """
+with motet.System(SETTINGS) as system:
+    asyncio.run(serve(system))""",
+            "TimeoutError",
+        ),
+    ],
+    ids=["coroutine", "thread"],
+)
+def test_a_service_whose_handler_blocks_the_loop_ends(service, text):
+    result = script(STUCK + service, interrupt_after="stuck", timeout=2 * PATIENCE)
+    assert result.returncode == 1 and text in result.stderr, result.stderr

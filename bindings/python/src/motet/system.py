@@ -10,8 +10,8 @@ import contextlib
 import contextvars
 import logging
 import os
-import signal
 import threading
+import time
 from collections.abc import Coroutine, Mapping
 from dataclasses import dataclass
 from types import TracebackType
@@ -22,6 +22,7 @@ from motet._codes import Code
 from motet._log import LogReader
 from motet._node import Node
 from motet._scope import current, outside_spans
+from motet._watchdog import LAST_HANDLER, WATCH, Watchdog
 from motet.actor import Actor, Handler, Props
 from motet.cluster import Cluster
 from motet.config import make_config
@@ -283,8 +284,15 @@ class System:
 
     async def wait_closed(self) -> None:
         """Waits until the system has closed, for any reason."""
-        if not self.closed:
+        if self.closed:
+            return
+        if self._node.loop is asyncio.get_running_loop():
             await self._node.wait_closed()
+            return
+        while self.uid != 0 and not self.closed:  # the loop of the system reports nothing while a handler blocks it
+            with contextlib.suppress(TimeoutError):
+                await asyncio.wait_for(self._node.wait_closed(), WATCH)
+        await self._wait_for_loop()
 
     async def run_until_terminated(self) -> None:
         """Waits until the system has closed, or the process receives SIGTERM or SIGINT. Then closes the system.
@@ -293,24 +301,14 @@ class System:
         `asyncio.run(system.run_until_terminated())`.
 
         Raises motet.Error if the cluster declared this node down, or no cluster admitted it. The program should then
-        end with an exit code other than 0, so that it is started again.
+        end with an exit code other than 0, so that it is started again. A handler that still blocks the main thread 2 s
+        after the end of the node is interrupted with SystemExit.
         """
         if threading.current_thread() is not threading.main_thread():
             raise RuntimeError("only the main thread gets signals: call asyncio.run(system.run_until_terminated()) there")
-        loop = asyncio.get_running_loop()
-        stopped = asyncio.Event()
-        numbers = (signal.SIGTERM, signal.SIGINT)
-        for number in numbers:
-            loop.add_signal_handler(number, stopped.set)
-        waits = [asyncio.ensure_future(self.wait_closed()), asyncio.ensure_future(stopped.wait())]
-        try:
-            await asyncio.wait(waits, return_when=asyncio.FIRST_COMPLETED)
-        finally:
-            for number in numbers:
-                loop.remove_signal_handler(number)
-            for wait in waits:
-                wait.cancel()
-        await self.close()
+        with Watchdog(self) as watchdog:
+            await watchdog.wait_for_end()
+            await self.close()
         if (reason := self.shutdown.reason) in _FAILURES:
             code, why = _FAILURES[reason]
             raise make_error(code, f"the system has closed: {why}")
@@ -346,14 +344,20 @@ class System:
         try:
             while self.uid != 0:
                 await asyncio.sleep(LOOK)
-            while node.loop.is_running() and not node.closed:  # it is about to see that
-                await asyncio.sleep(LOOK)
+            await self._wait_for_loop()
             _native.shutdown_run(node.any_handle, int(reason), None, 0)  # raises what went wrong
         finally:
             _native.dispatcher_close(node.dispatcher)
             if node.loop is asyncio.get_running_loop() or not node.loop.is_running():
                 node.finish()
             self._end_log()
+
+    async def _wait_for_loop(self) -> None:
+        """Waits until the event loop of a system without a node has noticed this, unless a handler blocks that loop."""
+        node, end = self._node, time.monotonic() + LAST_HANDLER
+        is_own = node.loop is asyncio.get_running_loop()
+        while node.loop.is_running() and not node.closed and (is_own or time.monotonic() < end):
+            await asyncio.sleep(LOOK)
 
     async def __aenter__(self) -> System:
         if self._thread is not None:
@@ -381,15 +385,23 @@ class System:
             return
         try:
             if not self.closed:
-                self.run(self.close())
+                self._close_from_thread()
         except Error as failure:
             self._note(failure, error or self._exit)
         finally:
             with contextlib.suppress(RuntimeError):  # the loop has ended
                 self._node.loop.call_soon_threadsafe(self._node.finish)
-            self._thread.join()
+            self._thread.join(None if self.closed else LAST_HANDLER)
         if self._exit is not None:
             raise self._exit
+
+    def _close_from_thread(self) -> None:
+        """Prefers a loop of its own, because a handler can block that of the system."""
+        if asyncio._get_running_loop() is not None:
+            self.run(self.close())
+            return
+        with asyncio.Runner(loop_factory=asyncio.new_event_loop) as runner:
+            runner.run(self.close())
 
     def _note(self, failure: Error, error: BaseException | None) -> None:
         """Raises the error of a close, unless another exception has ended the block."""
