@@ -265,3 +265,37 @@ func TestWaitUpReportsARefusalAfterTheEnd(t *testing.T) {
 		}
 	})
 }
+
+func TestKitEndsAlthoughAHandlerIsStuck(t *testing.T) {
+	for _, closes := range []bool{false, true} {
+		Run(t, 1, func(ctx context.Context, kit *Kit) {
+			system, begun := node(t, ctx, nil), false
+			stuck := spawnWith(t, system, "stuck", motet.Func(func(*motet.Context, any) error {
+				begun = true
+				kit.Advance(1000 * time.Hour)
+				return nil
+			}))
+			if err := stuck.Tell(ctx, locate{}); err != nil || !kit.Await(func() bool { return begun }, time.Second) {
+				t.Fatalf("the handler has not begun: %v", err)
+			}
+			if !closes {
+				return
+			}
+			if err := system.Close(ctx); !errors.Is(err, motet.ErrTimeout) {
+				t.Errorf("the close returns %v", err)
+			}
+			if !kit.Await(func() bool { return isDone(system) }, time.Minute) {
+				t.Error("the system is not done")
+			}
+		})
+	}
+}
+
+func isDone(system *motet.System) bool {
+	select {
+	case <-system.Done():
+		return true
+	default:
+		return false
+	}
+}
