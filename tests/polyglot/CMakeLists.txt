@@ -17,3 +17,18 @@ if(MOTET_BINDINGS)
     add_test(NAME polyglot/workers COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/workers_test.py ${PROJECT_BINARY_DIR})
     set_tests_properties(polyglot/workers PROPERTIES TIMEOUT 600)
 endif()
+
+# Large messages on all paths.
+add_executable(sizes_c c/sizes.c ${shared}/program.c)
+target_include_directories(sizes_c PRIVATE ${shared})
+target_link_libraries(sizes_c PRIVATE motet motet_warnings)
+add_executable(sizes_cpp cpp/sizes.cpp)
+target_link_libraries(sizes_cpp PRIVATE motet_cpp motet_warnings)
+if(MOTET_BINDINGS)
+    foreach(language c cpp python java go)
+        add_test(NAME polyglot/sizes/${language}
+            COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/sizes_test.py ${PROJECT_BINARY_DIR} ${language})
+        # Each takes up to 2 GB of memory.
+        set_tests_properties(polyglot/sizes/${language} PROPERTIES TIMEOUT 600 RESOURCE_LOCK large_messages)
+    endforeach()
+endif()

@@ -1,0 +1,56 @@
+// The C++ program of sizes_test.py.
+#include <motet/motet.hpp>
+
+#include <iostream>
+#include <span>
+#include <string>
+#include <vector>
+
+using namespace std::chrono_literals;
+
+struct Blob {
+    int key = 1;
+    std::vector<unsigned char> data;
+    MOTET_FIELDS(key, data)
+};
+MOTET_MESSAGE(Blob, "test.Blob");
+
+static motet::Props echo() {
+    return motet::actor([](motet::Context &context, const Blob &blob) { context.reply(blob); });
+}
+
+static motet::Props entities() {
+    return echo().set("partitions", "1").set("partitions.key", "key").set("partitions.entities", "on");
+}
+
+static void ask(motet::System &system, const char *path, const motet::Ref &target, std::span<char *> sizes) {
+    for (const char *size : sizes) {
+        Blob blob{1, std::vector<unsigned char>(std::stoul(size))};
+        for (size_t i = 0; i < blob.data.size(); i += 251) {
+            blob.data[i] = static_cast<unsigned char>(i);
+        }
+        if (system.ask<Blob>(target, blob, 120s).get().data == blob.data) {
+            std::cout << path << " " << size << "\n";
+        }
+    }
+}
+
+int main(int argc, char **argv) {
+    motet::System here;
+    if (argc == 1) {
+        here.register_actor("test.Echo", echo());
+        here.wait();
+        return 0;
+    }
+    motet::System there;
+    for (motet::System *system : {&there, &here}) {
+        system->cluster().join(there.address());
+        system->cluster().wait_up(120s);
+    }
+    there.spawn(entities(), "entities");
+    const std::span<char *> sizes(argv + 2, argv + argc);
+    ask(here, "local", here.spawn(echo()), sizes);
+    ask(here, "remote", here.ref(there.spawn(echo()).path()), sizes);
+    ask(here, "entity", here.spawn(entities().set("partitions.weight", "0"), "entities"), sizes);
+    ask(here, "worker", here.spawn(motet::Props::of_type("test.Echo").set("process.command", argv[1])), sizes);
+}

@@ -1,0 +1,74 @@
+// The Go program of sizes_test.py.
+package main
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"log"
+	"os"
+	"strconv"
+	"time"
+
+	"motet.dev/motet"
+)
+
+type blob struct {
+	Key  int    `msgpack:"key"`
+	Data []byte `msgpack:"data"`
+}
+
+func echo(ctx *motet.Context, message any) error { return ctx.Reply(message) }
+
+func check(err error) {
+	if err != nil {
+		log.Fatal(err)
+	}
+}
+
+func must[T any](value T, err error) T {
+	check(err)
+	return value
+}
+
+func ask(ctx context.Context, path string, target *motet.Ref) {
+	for _, size := range os.Args[2:] {
+		data := make([]byte, must(strconv.Atoi(size)))
+		for i := range data {
+			data[i] = byte(i % 251)
+		}
+		if bytes.Equal(data, must(motet.Ask[blob](ctx, target, blob{1, data})).Data) {
+			fmt.Println(path, size)
+		}
+	}
+}
+
+func entities(weight string) motet.Props {
+	props := motet.Func(echo)
+	props.Settings = map[string]string{"partitions": "1", "partitions.key": "key", "partitions.entities": "on", "partitions.weight": weight}
+	return props
+}
+
+func main() {
+	motet.Register[blob]("test.Blob")
+	ctx, cancel := context.WithTimeout(context.Background(), 9*time.Minute)
+	defer cancel()
+	here := must(motet.Start(ctx, motet.Config{}))
+	if len(os.Args) == 1 {
+		check(here.RegisterActor("test.Echo", func(motet.Arguments) (motet.Actor, error) { return motet.ActorFunc(echo), nil }))
+		<-here.Done()
+		return
+	}
+	there := must(motet.Start(ctx, motet.Config{}))
+	for _, system := range []*motet.System{there, here} {
+		check(system.Cluster().Join(there.Address()))
+		check(system.Cluster().WaitUp(ctx))
+	}
+	must(there.Spawn(entities("100"), "entities"))
+	ask(ctx, "local", must(here.Spawn(motet.Func(echo), "")))
+	ask(ctx, "remote", must(here.Ref(must(there.Spawn(motet.Func(echo), "")).String())))
+	ask(ctx, "entity", must(here.Spawn(entities("0"), "entities")))
+	ask(ctx, "worker", must(here.Spawn(motet.Props{Type: "test.Echo", Settings: map[string]string{"process.command": os.Args[1]}}, "")))
+	check(here.Close(ctx))
+	check(there.Close(ctx))
+}

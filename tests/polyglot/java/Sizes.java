@@ -1,0 +1,55 @@
+import dev.motet.Actor;
+import dev.motet.ActorRef;
+import dev.motet.ActorSystem;
+import dev.motet.MessageType;
+import dev.motet.Props;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+
+/** The Java program of sizes_test.py. */
+public class Sizes {
+    @MessageType("test.Blob")
+    record Blob(int key, byte[] data) {}
+
+    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Actor ECHO = (context, message) -> context.reply(message);
+
+    private static void ask(String path, ActorRef target, String[] arguments) {
+        for (String size : List.of(arguments).subList(1, arguments.length)) {
+            byte[] data = new byte[Integer.parseInt(size)];
+            for (int i = 0; i < data.length; i++) {
+                data[i] = (byte) (i % 251);
+            }
+            if (Arrays.equals(data, target.ask(new Blob(1, data), PATIENCE, Blob.class).join().data())) {
+                System.out.println(path + " " + size);
+            }
+        }
+    }
+
+    private static void send(ActorSystem here, ActorSystem there, String[] arguments) {
+        for (ActorSystem system : List.of(there, here)) {
+            system.cluster().join(there.address());
+            system.cluster().awaitUp(PATIENCE);
+        }
+        Props echo = Props.of(() -> ECHO);
+        Props entities = echo.with("partitions", "1").with("partitions.key", "key").with("partitions.entities", "on");
+        there.spawn(entities, "entities");
+        ask("local", here.spawn(echo), arguments);
+        ask("remote", here.ref(there.spawn(echo).path()), arguments);
+        ask("entity", here.spawn(entities.with("partitions.weight", "0"), "entities"), arguments);
+        ask("worker", here.spawn(Props.ofType("test.Echo", null).with("process.command", arguments[0])), arguments);
+    }
+
+    public static void main(String[] arguments) {
+        try (ActorSystem here = ActorSystem.start().register(Blob.class)) {
+            if (arguments.length == 0) {
+                here.registerActor("test.Echo", Object.class, unused -> ECHO).awaitClosed();
+                return;
+            }
+            try (ActorSystem there = ActorSystem.start().register(Blob.class)) {
+                send(here, there, arguments);
+            }
+        }
+    }
+}

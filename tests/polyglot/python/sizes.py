@@ -1,0 +1,48 @@
+"""The Python program of sizes_test.py."""
+
+import asyncio
+import sys
+
+import motet
+
+
+@motet.message("test.Blob")
+class Blob:
+    key: int
+    data: bytes
+
+
+def echo(context: motet.Context, blob: Blob) -> None:
+    context.reply(blob)
+
+
+async def send(here: motet.System, there: motet.System, command: str, sizes: list[str]) -> None:
+    for system in there, here:
+        system.cluster.join(there.address)
+        await system.cluster.wait_up()
+    entities = motet.Props(echo).with_setting("partitions", "1").with_setting("partitions.key", "key").with_setting("partitions.entities", "on")
+    there.spawn(entities, "entities")
+    targets = {
+        "local": here.spawn(echo),
+        "remote": here.ref(there.spawn(echo).path),
+        "entity": here.spawn(entities.with_setting("partitions.weight", "0"), "entities"),
+        "worker": here.spawn(motet.Props.of_type("test.Echo").with_setting("process.command", command)),
+    }
+    for path, target in targets.items():
+        for size in map(int, sizes):
+            blob = Blob(1, (bytes(range(251)) * (size // 251 + 1))[:size])
+            if await target.ask(blob, timeout=120) == blob:
+                print(path, size)
+
+
+async def main(command: str = "", *sizes: str) -> None:
+    async with motet.System() as here:
+        if command:
+            async with motet.System() as there:
+                await send(here, there, command, list(sizes))
+        else:
+            here.register_actor("test.Echo", echo)
+            await here.run_until_terminated()
+
+
+asyncio.run(main(*sys.argv[1:]))
