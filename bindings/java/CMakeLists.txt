@@ -61,6 +61,11 @@ endforeach()
 
 if(MOTET_TESTS)
     add_test(NAME java/unit COMMAND ${maven} test)
+    foreach(version 21 25)
+        add_test(NAME java/jdk${version} COMMAND ${maven} test -Djvm=${PROJECT_SOURCE_DIR}/build/tools/jdk${version}/lib/jvm/bin/java)
+        set_tests_properties(java/jdk${version} PROPERTIES LABELS jdk)
+    endforeach()
     # -Xcheck:jni only prints what it finds. The JVM takes the encoding of file names from the locale.
-    set_tests_properties(java/unit PROPERTIES TIMEOUT 600 FAIL_REGULAR_EXPRESSION "in native method" ENVIRONMENT "LC_ALL=C.UTF-8")
+    set_tests_properties(java/unit java/jdk21 java/jdk25 PROPERTIES TIMEOUT 600 FAIL_REGULAR_EXPRESSION "in native method"
+        ENVIRONMENT "LC_ALL=C.UTF-8" RESOURCE_LOCK maven)
 endif()
