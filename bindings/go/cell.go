@@ -32,7 +32,7 @@ type cell struct {
 	deliveries *deliveries
 	// waiting are the direct messages that were taken from the inbox. handled counts those that were removed from it.
 	waiting backlog
-	handled atomic.Uint32
+	handled atomic.Uint64
 	// hasTurn may be read under the mutex of the inbox while the actor is idle.
 	hasTurn bool
 	// unstashed is true after UnstashAll. The stashed messages then come before all others.

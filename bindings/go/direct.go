@@ -20,7 +20,6 @@ const (
 	stateMail        = uint32(raw.DIRECT_MAIL)
 	stateInterrupted = uint32(raw.DIRECT_INTERRUPTED)
 	stateFull        = uint32(raw.DIRECT_FULL)
-	stateChecked     = uint32(raw.DIRECT_CHECKED)
 )
 
 // directType is a registered type, or a pointer to one.
@@ -28,8 +27,9 @@ type directType struct {
 	// word is the first word of an interface with a value of this type.
 	word    uintptr
 	pointer bool
-	// always is true if every value is direct.
+	// always is true if every value is direct as it is, and has this size.
 	always bool
+	size   uint16
 	// shape is that of the registered type; nil if its messages are always encoded.
 	shape *value.Shape
 }
@@ -68,39 +68,52 @@ func (s *System) directTypeOf(message any) *directType {
 	}
 	if number, err := s.typeNumber(entry.name); err == nil && number >= raw.TYPE_FIRST_USER && s.codecOf(number) == "" {
 		found.shape = value.ShapeOf(registered)
-		found.always = !found.pointer && found.shape.SharesAll(raw.DIRECT_SIZE)
+		if size, fixed := found.shape.FixedSize(); fixed && !found.pointer && size < raw.DIRECT_SIZE {
+			found.always, found.size = true, uint16(size)
+		}
 	}
 	s.directTypes.all.Store(goType, found)
 	return found
 }
 
-// asDirect returns a message as its receiver gets it; nil if it must be encoded.
-func (s *System) asDirect(message any) any {
+// recentType is directTypeOf with a faster cache.
+func (s *System) recentType(message any) *directType {
 	slot := s.directTypes.slot(typeWord(message))
 	known := slot.Load()
 	if known == nil || known.word != typeWord(message) {
-		if known = s.directTypeOf(message); known == nil {
-			return nil
-		}
+		known = s.directTypeOf(message)
 		slot.Store(known)
 	}
-	if known.always {
-		return message
-	}
-	if known.shape == nil {
-		return nil
+	return known
+}
+
+// asDirect returns a message that shares no mutable part with the sender, with its size; nil if it must be encoded.
+func (s *System) asDirect(message any) (direct any, size uint16, shape *value.Shape) {
+	known := s.recentType(message)
+	if known == nil || known.shape == nil {
+		return nil, 0, nil
 	}
 	if known.pointer {
 		pointer := reflect.ValueOf(message)
 		if pointer.IsNil() {
-			return nil
+			return nil, 0, nil
 		}
 		message = pointer.Elem().Interface()
 	}
-	if !known.shape.CanShare(message, raw.DIRECT_SIZE, (*resolver)(s)) {
-		return nil
+	bytes, fits := known.shape.Measure(message, raw.DIRECT_SIZE, (*resolver)(s))
+	if !fits {
+		return nil, 0, nil
 	}
-	return message
+	if !known.shape.IsImmutable() {
+		message = known.shape.Copy(message, true)
+	}
+	return message, uint16(bytes), known.shape
+}
+
+// forHandler returns a copy of a mutable message, which its handler may change. As a payload does, the letter stays as it was
+// for Forward, Stash and a dead letter.
+func (s *System) forHandler(l *letter) any {
+	return s.recentType(l.message).shape.Copy(l.message, false)
 }
 
 // Shares is true for the ref that an actor has to itself. The sender or the receiver could close any other.
@@ -170,12 +183,12 @@ func (c *cell) tell(teller *cell, from *source, message any) Code {
 	if c.state == nil || from.cell != nil && from.cell.self.system != s || from.trace.sampled() {
 		return notDirect
 	}
-	if message = s.asDirect(message); message == nil {
+	var size uint16
+	var shape *value.Shape
+	if known := s.directTypes.slot(typeWord(message)).Load(); known != nil && known.word == typeWord(message) && known.always {
+		size = known.size // the usual case, without a call
+	} else if message, size, shape = s.asDirect(message); message == nil {
 		return notDirect
-	}
-	if c.state.Load()&stateChecked != 0 {
-		described := value.Describe(message)
-		from = &source{from.cell, from.trace, &described}
 	}
 	in := &c.inbox
 	in.Lock()
@@ -189,10 +202,13 @@ func (c *cell) tell(teller *cell, from *source, message any) Code {
 		c.deadLetter(&letter{message: message, from: from}, CodeMailboxFull)
 		return CodeMailboxFull
 	}
-	in.accepted++
+	wake, mutable := !in.busy && c.hasTurn, shape != nil && !shape.IsImmutable()
+	if !wake && shape != nil && !mutable && shape.Borrows(message) { // A message that waits keeps only its own bytes.
+		message = shape.Copy(message, true)
+	}
 	l := in.arrived.add()
-	l.message, l.from, l.state = message, from, c.state.Load()
-	wake := !in.busy && c.hasTurn
+	l.message, l.from, l.state, l.size, l.mutable = message, from, c.state.Load(), size, mutable
+	in.accepted += l.load()
 	if wake {
 		in.busy = true
 		c.waiting.take(&in.arrived)
@@ -211,7 +227,7 @@ func (c *cell) open() bool {
 		capacity = math.MaxInt32
 	}
 	if capacity >= 0 {
-		c.inbox.capacity = uint32(capacity)
+		c.inbox.capacity, c.inbox.size = uint32(capacity), uint32(raw.Direct_mailbox_size(c.self.handle))
 	}
 	return capacity >= 0
 }
@@ -227,7 +243,7 @@ func (c *cell) deadLetter(l *letter, cause Code) {
 func (c *cell) encoded(l *letter, use func(sender uintptr, number int, data []byte)) {
 	number, _ := c.self.system.numberOf(l.message) // It is known since the message was sent.
 	data, err := encodePayload(l.message)
-	if err != nil { // The program has changed the message since then.
+	if err != nil { // The loss must still be reported.
 		data = makePayload(nil)
 	}
 	defer data.free()

@@ -7,13 +7,17 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"unsafe"
 )
 
-// parcel is a message that shows its way: only a direct one arrives with the memory of the sender.
+// parcel is a message that shows its way: only a direct one arrives with the literal of the sender.
 type parcel struct {
 	Data []byte `msgpack:"data"`
 	To   *Ref   `msgpack:"to"`
+	Mark string `msgpack:"mark"`
 }
+
+const mark = "a literal"
 
 type jsonParcel parcel
 
@@ -22,11 +26,11 @@ func init() {
 	Register[jsonParcel]("test.Parcel+json")
 }
 
-func newParcel() parcel { return parcel{Data: []byte{1}} }
+func newParcel() parcel { return parcel{Data: []byte{1}, Mark: mark} }
 
 func wantWay(t *testing.T, what string, sent, received parcel, direct bool) {
 	t.Helper()
-	if shared := &sent.Data[0] == &received.Data[0]; shared != direct {
+	if shared := *(*uintptr)(unsafe.Pointer(&sent.Mark)) == *(*uintptr)(unsafe.Pointer(&received.Mark)); shared != direct {
 		t.Errorf("%s: direct is %v, wanted %v", what, shared, direct)
 	}
 }
@@ -127,6 +131,7 @@ func TestWhichMessagesAreDirect(t *testing.T) {
 		{"1 KiB", ctx, plain, nil, parcel{Data: make([]byte, 1024)}, false},
 		{"a ref that can be closed", ctx, plain, nil, parcel{Data: []byte{1}, To: plain}, false},
 	} {
+		row.message.Mark = mark
 		if err := row.target.TellAs(row.ctx, row.sender, row.message); err != nil {
 			t.Fatalf("%s: %v", row.what, err)
 		}
@@ -163,7 +168,7 @@ func TestReplyAndForwardAreDirect(t *testing.T) {
 	first := mustSpawn(t, system, "", func(ctx *Context, message any) error {
 		switch message := message.(type) {
 		case number:
-			return middle.Tell(ctx, parcel{Data: sent.Data, To: ctx.Self()})
+			return middle.Tell(ctx, parcel{Data: sent.Data, To: ctx.Self(), Mark: mark})
 		case text:
 			return middle.Tell(ctx, message)
 		}
@@ -305,44 +310,20 @@ func TestStashedDirectMessageComesBackFirst(t *testing.T) {
 	wantNext(t, replies, text{"open"}, number{1}, number{2}, number{3})
 }
 
-func TestCheckMessagesFindsChanges(t *testing.T) {
-	type counts struct {
-		Of map[int]string `msgpack:"of"`
+func TestSmallMessagesFillAMailboxByTheirBytes(t *testing.T) {
+	system, ctx := start(t, map[string]string{"remote.enabled": "off", "actor.mailbox-size": "64KiB"}), within(t)
+	received, accepted := make(chan any, 1000), 0
+	target, release := held(t, system, nil, into(received))
+	for accepted < cap(received) && target.Tell(ctx, parcel{Data: make([]byte, 900)}) == nil {
+		accepted++
 	}
-	Register[counts]("test.Counts")
-	system, ctx := start(t, map[string]string{"remote.enabled": "off", "actor.check-messages": "on"}), within(t)
-	events, gate := make(chan any, 8), make(chan struct{})
-	target, err := system.Spawn(Props{New: func() Actor {
-		return reportsRestarts{events, func(_ *Context, message any) error {
-			if message == (text{"hold"}) {
-				<-gate
-			} else if changed, ok := message.(parcel); ok {
-				changed.Data[0]++
-			}
-			events <- "handled"
-			return nil
-		}}
-	}}, "")
-	if err != nil {
-		t.Fatal(err)
+	if release(); accepted < 64 || accepted > 73 {
+		t.Errorf("%d were accepted", accepted)
 	}
-	early := newParcel()
-	for _, message := range []any{text{"hold"}, counts{map[int]string{1: "a", 2: "b", 3: "c", 4: "d"}}, early, newParcel(), number{}} {
-		tell(t, ctx, target, message)
+	for ; accepted > 0; accepted-- {
+		next(t, received)
 	}
-	early.Data[0]++
-	close(gate)
-	wantNext(t, events, "handled", "handled", CodeInvalid, "handled", CodeInvalid, "handled")
-}
-
-type reportsRestarts struct {
-	events chan any
-	ActorFunc
-}
-
-func (r reportsRestarts) PostRestart(_ *Context, reason *Error) error {
-	r.events <- reason.Code
-	return nil
+	tell(t, ctx, target, parcel{Data: make([]byte, 900)})
 }
 
 func TestCloseWaitsForDirectMessages(t *testing.T) {

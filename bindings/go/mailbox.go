@@ -12,15 +12,19 @@ type letter struct {
 	// from and state are set for a direct message. state is that of the receiver at the time of sending.
 	from  *source
 	state uint32
+	// size is that of a direct message in bytes. mutable is true if its handler could change it.
+	size    uint16
+	mutable bool
 }
+
+// load returns what a letter adds to a count of letters: their number is in the low half, and their bytes in the high half.
+func (l *letter) load() uint64 { return uint64(l.size)<<32 | 1 }
 
 // source is where a direct message comes from. It is never changed, so all messages of a handler can share it.
 type source struct {
 	// cell is the sender, and trace the trace; nil if there is none.
 	cell  *cell
 	trace *Trace
-	// sent describes one message at the time of sending, if actor.check-messages is on.
-	sent *string
 }
 
 // chunkSize makes a chunk fill a size class of the allocator.
@@ -107,18 +111,24 @@ type inbox struct {
 	arrived arrivals
 	// given are deliveries that the owner has not seen yet.
 	given *deliveries
-	// accepted counts all direct messages, and removed those that are known to be handled.
-	accepted, removed uint32
-	// capacity is the number of direct messages that may wait behind the first one.
-	capacity     uint32
-	busy, closed bool
+	// accepted counts all direct messages, and removed those that are known to be handled: see letter.load.
+	accepted, removed uint64
+	// capacity is the number of direct messages that may wait behind the first one. size limits their bytes.
+	capacity, size uint32
+	busy, closed   bool
 }
 
 // hasRoom returns whether one more direct message fits. handled is the count of the owner. It is read only if necessary,
 // because the owner writes it for each message.
-func (in *inbox) hasRoom(handled *atomic.Uint32) bool {
-	if in.accepted-in.removed > in.capacity {
-		in.removed = handled.Load()
+func (in *inbox) hasRoom(handled *atomic.Uint64) bool {
+	if in.isBelowLimits() {
+		return true
 	}
-	return in.accepted-in.removed <= in.capacity
+	in.removed = handled.Load()
+	return in.isBelowLimits()
+}
+
+func (in *inbox) isBelowLimits() bool {
+	waiting := in.accepted - in.removed
+	return uint32(waiting) <= in.capacity && uint32(waiting>>32) < in.size
 }

@@ -124,7 +124,7 @@ func (r *Ref) Equal(other *Ref) bool {
 // A nil error means that the message was accepted. It can still be lost: delivery is at most once. Messages from
 // one sender to one target stay in order.
 //
-// Do not change the slices, maps and pointers of a message afterwards: a receiver in this process can share them.
+// The receiver gets the value that the message has now, so the caller may change and reuse its slices, maps and pointers.
 func (r *Ref) Tell(ctx context.Context, message any) error {
 	handling, inHandler := ctx.(*Context)
 	if target := r.linked(); inHandler && target != nil { // the usual case, with fewer steps

@@ -10,7 +10,7 @@ import (
 
 // timer is a timer of an actor. Its message never leaves the actor, because the engine sends only the key.
 type timer struct {
-	message any
+	message func() any
 	once    bool
 }
 
@@ -68,7 +68,7 @@ func (c *Context) startTimer(key int64, delay, interval time.Duration, fixedRate
 	if extras.timers == nil {
 		extras.timers = timers{}
 	}
-	extras.timers[key] = timer{asReceived(message), interval == 0}
+	extras.timers[key] = timer{s.snapshot(message), interval == 0}
 	return nil
 }
 
@@ -79,6 +79,27 @@ func (c *Context) CancelTimer(key int64) {
 		delete(timers, key)
 		_ = takeError(raw.Dispatcher_timer_cancel(c.System().dispatcher, c.cell.number, key))
 	}
+}
+
+// snapshot returns a source of messages with the present value of this one. A value that cannot be sent stays as it is.
+func (s *System) snapshot(message any) func() any {
+	if number, data, err := s.encode(message); err == nil {
+		bytes := append([]byte(nil), data.Bytes()...)
+		data.free()
+		decode := func() (any, error) { return s.decode(number, noSender{}, bytes) }
+		if number >= raw.TYPE_FIRST_USER {
+			if first, err := decode(); err == nil {
+				return func() any {
+					if fresh, err := decode(); err == nil {
+						return fresh
+					}
+					return first // The system is closing, and makes no more refs.
+				}
+			}
+		}
+	}
+	message = asReceived(message)
+	return func() any { return message }
 }
 
 // asReceived returns a message as another actor would receive it: as a value, even if the program has passed a
@@ -99,8 +120,11 @@ func asReceived(message any) any {
 // take returns the message for a key; false if there is no such timer.
 func (t timers) take(key int64) (any, bool) {
 	timer, ok := t[key]
+	if !ok {
+		return nil, false
+	}
 	if timer.once {
 		delete(t, key)
 	}
-	return timer.message, ok
+	return timer.message(), true
 }

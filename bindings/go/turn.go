@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"motet.dev/motet/internal/raw"
-	"motet.dev/motet/internal/value"
 )
 
 // This file merges the deliveries and the direct messages of an actor: see docs/internals/direct-messages.md.
@@ -183,21 +182,21 @@ func (c *cell) runDirect(e *executor, most int, state uint32) int {
 	l := c.waiting.front()
 	from, ctx := l.from, e.begin(e.contextFor(c, l.from), l)
 	c.unreported = true
-	if l.changed() {
-		c.ended(e, CodeInvalid, fmt.Sprintf("a %T was changed after it was sent to %s; send a copy", l.message, &c.self))
-		return 1
-	}
-	checked, live, closed := from.sent != nil, c.state, &c.self.system.closed // Senders write near these fields.
+	s, live, closed := c.self.system, c.state, &c.self.system.closed // Senders write near these fields.
 	if c.deliveries != nil || state&stateFull != 0 {
 		most = 1
 	}
 	for count := 1; ; count++ {
-		if err := c.receive(ctx, l.message); err != nil || checked {
+		message := l.message
+		if l.mutable {
+			message = s.forHandler(l)
+		}
+		if err := c.receive(ctx, message); err != nil {
 			code, text := c.outcome(l, err)
 			c.ended(e, code, text)
 			return count
 		}
-		c.remove()
+		c.remove(l)
 		l = c.waiting.front()
 		if l == nil || l.from != from || count == most || c.unstashed || !ctx.isUnchanged() ||
 			live.Load() != state || closed.Load() {
@@ -215,21 +214,14 @@ func (c *cell) outcome(l *letter, err error) (Code, string) {
 	} else if err != nil {
 		return failureOf(err)
 	}
-	if l.changed() {
-		return CodeInvalid, fmt.Sprintf("a %T was changed while %s handled it; change a copy", l.message, &c.self)
-	}
 	return CodeOk, ""
 }
 
-// remove removes the first direct message, which makes room for another.
-func (c *cell) remove() {
+// remove removes l, the first direct message, which makes room for another.
+func (c *cell) remove(l *letter) {
+	load := l.load()
 	c.waiting.pop()
-	c.handled.Add(1)
-}
-
-// changed returns whether actor.check-messages is on, and the message differs from the one that was sent.
-func (l *letter) changed() bool {
-	return l.from.sent != nil && *l.from.sent != value.Describe(l.message)
+	c.handled.Add(load)
 }
 
 // interruption returns the failure of a handler that has not returned. reason is the result of recover.
@@ -259,7 +251,7 @@ func (c *cell) ended(e *executor, code Code, text string) {
 	if code != CodeOk {
 		c.fail(l, code, text)
 	}
-	c.remove()
+	c.remove(l)
 }
 
 // fail returns the turn to the engine after the handler of a direct message has failed.

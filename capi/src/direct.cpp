@@ -1,8 +1,11 @@
 #include <motet/direct.h>
 
+#include <algorithm>
+
 #include "capi/src/objects.h"
 #include "core/local/actor/cell.h"
 #include "core/local/actor/polled/polled_actor.h"
+#include "core/local/actor/system.h"
 
 using motet::Code;
 using motet::DirectState;
@@ -10,7 +13,7 @@ using namespace motet::capi;
 
 static_assert(MOTET_DIRECT_OPEN == DirectState::kOpen && MOTET_DIRECT_MAIL == DirectState::kMail &&
               MOTET_DIRECT_INTERRUPTED == DirectState::kInterrupted && MOTET_DIRECT_FULL == DirectState::kFull &&
-              MOTET_DIRECT_CHECKED == DirectState::kChecked && MOTET_DIRECT_SIZE == motet::kHeavy);
+              MOTET_DIRECT_SIZE == motet::kHeavy);
 
 // Returns the cell of an actor that accepts direct messages, and nullptr for every other reference.
 static motet::Cell *direct_cell(const motet_ref_t *actor) {
@@ -46,6 +49,12 @@ int64_t motet_direct_open(const motet_ref_t *actor) {
         cell->polled()->open_direct(*cell);
         return cell->inbox().mailbox().bound();
     });
+}
+
+int64_t motet_direct_mailbox_size(const motet_ref_t *actor) {
+    constexpr int64_t kLargest = int64_t{1} << 30;  // so that a language can count in 32 bits
+    const motet::Cell *cell = direct_cell(actor);
+    return cell == nullptr ? MOTET_E_INVALID : std::min(cell->system().mailboxes().size(), kLargest);
 }
 
 int32_t motet_direct_dead_letter(const motet_ref_t *actor, int32_t cause, const char *reason, const motet_ref_t *sender,

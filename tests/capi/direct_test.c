@@ -52,7 +52,8 @@ static motet_ref_t *spawn_lent(polled_t *polled) {
 }
 
 static void only_plain_actors_of_the_dispatcher_accept_direct_messages(void) {
-    polled_t polled = {start_system("actor.mailbox.old.overflow", "drop-oldest", "actor.check-messages", "on", NULL),
+    polled_t polled = {start_system("actor.mailbox.old.overflow", "drop-oldest", "actor.mailbox-size", "2GiB",
+                                    "actor.mailbox.old.size", "1MiB", NULL),
                        NULL, motet_batch_new(), 0};
     motet_dispatcher_t *other = NULL;
     CHECK_OK(motet_dispatcher_new(polled.system, &polled.dispatcher));
@@ -60,7 +61,7 @@ static void only_plain_actors_of_the_dispatcher_accept_direct_messages(void) {
     motet_ref_t *plain = spawn_polled(&polled, 1, "plain");
     CHECK_CODE(1, motet_direct_actor(polled.dispatcher, plain));
     CHECK_CODE(0, motet_direct_actor(other, plain));
-    CHECK((state_of(plain) & MOTET_DIRECT_CHECKED) != 0);
+    CHECK_CODE(1 << 30, motet_direct_mailbox_size(plain));
 
     motet_props_t *props = motet_props_new_polled(polled.dispatcher, 2);
     motet_ref_t *special = NULL;
@@ -69,6 +70,7 @@ static void only_plain_actors_of_the_dispatcher_accept_direct_messages(void) {
     CHECK_CODE(0, motet_direct_actor(polled.dispatcher, special));
     CHECK_CODE(0, motet_direct_state(special));
     CHECK_CODE(MOTET_E_INVALID, motet_direct_open(special));
+    CHECK_CODE(MOTET_E_INVALID, motet_direct_mailbox_size(special));
 
     motet_props_free(props);
     motet_dispatcher_free(other);

@@ -31,35 +31,38 @@ Object CellBase::attach(PyObject *handle) {
     return own ? none() : Object();
 }
 
-Object CellBase::push(PyObject *message, PyObject *sender, PyObject *trace) {
-    const Object encoded = state() & MOTET_DIRECT_CHECKED ? call_method(object(), constants.encode, message) : none();
-    if (!encoded) {
-        return Object();
-    }
+Object CellBase::push(Copy copy, PyObject *sender, PyObject *trace) {
     // The lock is held from here until the message is in the ring. So no TURN is handled in between.
     uint32_t seen = state();
     if (!(seen & MOTET_DIRECT_OPEN) && !closed) {
         const int64_t bound = motet_direct_open(ref);
         capacity = bound < 0 ? 0 : static_cast<uint32_t>(bound);
+        most_bytes = bound < 0 ? 0 : static_cast<uint32_t>(motet_direct_mailbox_size(ref));
         seen = state();
     }
     if (!(seen & MOTET_DIRECT_OPEN) || closed) {
         return none();
     }
-    if (count > capacity) {
-        return call_method(object(), constants.refuse, message, sender, trace);
+    if (is_full()) {
+        return call_method(object(), constants.refuse, copy.message.get(), sender, trace);
     }
     auto *added = static_cast<DirectMessage *>(PyMem_Malloc(sizeof(DirectMessage)));
     if (!added) {
         return Object(PyErr_NoMemory());
     }
-    *added = {last ? last->next : added, Py_NewRef(message),       Py_NewRef(sender),
-              Py_NewRef(trace),          Py_NewRef(encoded.get()), seen};
+    *added = {last ? last->next : added,
+              copy.message.release(),
+              Py_NewRef(sender),
+              Py_NewRef(trace),
+              seen,
+              copy.size,
+              copy.is_mutable};
     if (last) {
         last->next = added;
     }
     last = added;
     ++count;
+    bytes += copy.size;
     SchedulerBase &owner = *SchedulerBase::from(scheduler);
     return !idle || owner.add(*this) ? Object::share(owner.accepted) : Object();
 }
@@ -69,7 +72,9 @@ bool CellBase::take(Object &context) {
     DirectMessage *first = last->next;
     last->next = first->next;
     last = --count > 0 ? last : nullptr;
-    Object message(first->message), sender(first->sender), trace(first->trace), encoded(first->encoded);
+    Object message(first->message), sender(first->sender), trace(first->trace);
+    const bool is_mutable = first->is_mutable;
+    bytes -= first->size;
     PyMem_Free(first);
     if (!context || Py_REFCNT(context.get()) > 1) {
         auto *type = reinterpret_cast<PyTypeObject *>(SchedulerBase::from(scheduler)->context_class);
@@ -78,18 +83,28 @@ bool CellBase::take(Object &context) {
             return false;
         }
         assign(ContextBase::from(context.get())->cell, object());
+        assign(ContextBase::from(context.get())->encoded, Py_None);
     }
     ContextBase &filled = *ContextBase::from(context.get());
     message = Object(std::exchange(filled.message, message.release()));
     sender = Object(std::exchange(filled.sender, sender.release()));
     trace = Object(std::exchange(filled.trace, trace.release()));
-    encoded = Object(std::exchange(filled.encoded, encoded.release()));
+    filled.is_mutable = is_mutable;
     return true;
 }
 
+// As a payload does, a direct message stays as it was for a forward, the stash and a dead letter.
 Object CellBase::dispatch(PyObject *context) {
+    const ContextBase &handled = *ContextBase::from(context);
+    if (!handled.is_mutable) {
+        return call_handler(context, handled.message);
+    }
+    const Object own = SchedulerBase::from(scheduler)->copy(handled.message).message;
+    return PyErr_Occurred() ? Object() : call_handler(context, own ? own.get() : handled.message);
+}
+
+Object CellBase::call_handler(PyObject *context, PyObject *message) {
     const Object handler = Object::share(receive), actor = Object::share(instance);  // a handler can replace them
-    PyObject *message = ContextBase::from(context)->message;
     if (!PyDict_CheckExact(handler.get())) {
         return call(handler.get(), context, message);
     }
@@ -151,7 +166,9 @@ bool CellBase::run_slice(int most) {
     if (!std::exchange(idle, false)) {
         return true;
     }
-    const Object outcome = handle_while([&](const DirectMessage &) { return most-- > 0 && !has_engine_work(); });
+    SchedulerBase &owner = *SchedulerBase::from(scheduler);
+    const Object outcome =
+        handle_while([&](const DirectMessage &) { return most-- > 0 && !has_engine_work() && owner.may_continue(); });
     if (!outcome) {
         idle = true;
         return false;
@@ -174,7 +191,7 @@ Object CellBase::pause() {
 Object CellBase::wake() { return !idle || SchedulerBase::from(scheduler)->add(*this) ? none() : Object(); }
 
 Object CellBase::make_room() {
-    if ((state() & MOTET_DIRECT_FULL) && count <= capacity) {
+    if ((state() & MOTET_DIRECT_FULL) && !is_full()) {
         motet_direct_make_room(ref);
     }
     return none();

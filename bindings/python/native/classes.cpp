@@ -61,7 +61,7 @@ as STOPPED, MAILBOX_FULL or GATED.
 In a handler, the sender is the actor itself, and the message belongs to the current trace. sender: another
 actor that receives the replies.
 
-Do not change the message afterwards: an actor of this system can receive the object itself.
+The receiver gets the value that the message has now, so the caller may change and reuse its lists.
 
 Raises TypeError or ValueError for a message that cannot be sent.)";
 
@@ -114,10 +114,7 @@ static PyTypeObject *make_scheduler_class() {
 }
 
 static PyObject *handle_message(PyObject *, PyObject *context) {
-    const ContextBase &handled = *ContextBase::from(context);
-    return (handled.encoded == Py_None ? CellBase::from(handled.cell)->dispatch(context)
-                                       : call_method(handled.cell, constants.receive_checked, context))
-        .release();
+    return CellBase::from(ContextBase::from(context)->cell)->dispatch(context).release();
 }
 
 static bool make_constants() {
@@ -125,7 +122,6 @@ static bool make_constants() {
     const std::pair<PyObject **, const char *> names[] = {
         {&constants.receive, "receive"},     {&constants.variables_for, "variables_for"},
         {&constants.resume, "resume"},       {&constants.refuse, "refuse"},
-        {&constants.encode, "encode"},       {&constants.receive_checked, "receive_checked"},
         {&constants.fields_of, "fields_of"}, {&constants.schedule, "schedule"},
         {&constants.scheduler, "scheduler"}, {&constants.tell_encoded, "_tell_encoded"},
         {&constants.complete, "complete"}};

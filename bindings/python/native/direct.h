@@ -18,10 +18,18 @@ struct SchedulerBase;
 struct DirectMessage {
     DirectMessage *next;
     PyObject *message;
-    PyObject *sender;   // a cell, or None
-    PyObject *trace;    // bytes, or None
-    PyObject *encoded;  // (type, payload) from the time of sending if messages are checked, else None
+    PyObject *sender;  // a cell, or None
+    PyObject *trace;   // bytes, or None
     uint32_t state;
+    uint16_t size;  // bytes
+    bool is_mutable;
+};
+
+// A message that shares no mutable part with its sender.
+struct Copy {
+    Object message;  // nothing: it must be encoded
+    uint16_t size;
+    bool is_mutable;  // otherwise it is the object of the sender
 };
 
 struct ContextBase : Instance<ContextBase> {
@@ -30,6 +38,7 @@ struct ContextBase : Instance<ContextBase> {
     PyObject *sender;
     PyObject *trace;
     PyObject *encoded;
+    bool is_mutable;  // the direct message
 
     void each_object(auto visit) {
         for (PyObject **field : {&cell, &message, &sender, &trace, &encoded}) {
@@ -72,6 +81,8 @@ struct CellBase : Instance<CellBase> {
     DirectMessage *last;            // of a ring, so that its next is the first
     uint32_t count;
     uint32_t capacity;
+    uint32_t bytes;
+    uint32_t most_bytes;
     bool idle;   // Python has the turn, and no handler runs or waits
     bool ready;  // it is in the list of its scheduler
     bool closed;
@@ -86,7 +97,7 @@ struct CellBase : Instance<CellBase> {
             visit(*field);
         }
         for (DirectMessage *each = last; each; each = each->next == last ? nullptr : each->next) {
-            for (PyObject **field : {&each->message, &each->sender, &each->trace, &each->encoded}) {
+            for (PyObject **field : {&each->message, &each->sender, &each->trace}) {
                 visit(*field);
             }
         }
@@ -95,12 +106,13 @@ struct CellBase : Instance<CellBase> {
     uint32_t state() const { return state_address ? __atomic_load_n(state_address, __ATOMIC_SEQ_CST) : 0; }
 
     // Appends a message. Returns None if the engine must take it, and otherwise its code.
-    Object push(PyObject *message, PyObject *sender, PyObject *trace);
+    Object push(Copy copy, PyObject *sender, PyObject *trace);
     // Handles some direct messages, as the scheduler does for each ready actor. Returns false after an exception.
     bool run_slice(int most);
 
     Object attach(PyObject *handle);
     Object dispatch(PyObject *context);
+    Object call_handler(PyObject *context, PyObject *message);
     Object handle_before(PyObject *arrival);
     Object pause();
     Object wake();
@@ -109,6 +121,7 @@ struct CellBase : Instance<CellBase> {
 
   private:
     bool has_engine_work() const { return unstashed || (state() & (MOTET_DIRECT_MAIL | MOTET_DIRECT_INTERRUPTED)); }
+    bool is_full() const { return count > capacity || bytes >= most_bytes; }
     bool take(Object &context);
     Object handle_next(Object &context, Object &untraced);
     template <class Condition> Object handle_while(Condition may_begin);
@@ -123,6 +136,11 @@ struct SchedulerBase : Instance<SchedulerBase> {
     PyObject *accepted;
     PyObject *ready;
     int64_t deadline;
+    // For may_continue().
+    int64_t early_deadline;
+    int64_t until_look;  // messages
+    int64_t stride;
+    bool yields;
     bool scheduled;
     bool simulated;
     bool closed;
@@ -138,9 +156,13 @@ struct SchedulerBase : Instance<SchedulerBase> {
     // Appends an actor to the ready ones. Returns false after an exception.
     bool add(CellBase &cell);
     bool is_past_deadline() const;
+    // Returns whether run_ready() handles one more message.
+    bool may_continue();
+    // Sets an exception only if the class of the message is invalid.
+    Copy copy(PyObject *message);
 
     Object send(PyObject *target, PyObject *message, PyObject *sender, PyObject *trace);
-    Object run_ready();
+    Object run_ready(PyObject *nanoseconds);
     Object start_clock();
     Object is_late() { return boolean(is_past_deadline()); }
 };
@@ -152,8 +174,7 @@ struct Constants {
     PyObject *get_scope;         // its method get
     PyObject *run_in_variables;  // contextvars.Context.run
     PyObject *handle_message;    // a function of a context, which calls its handler
-    PyObject *receive, *variables_for, *resume, *complete, *refuse, *encode, *receive_checked, *fields_of, *schedule,
-        *scheduler, *tell_encoded;
+    PyObject *receive, *variables_for, *resume, *complete, *refuse, *fields_of, *schedule, *scheduler, *tell_encoded;
 };
 inline Constants constants;
 
@@ -162,8 +183,8 @@ inline CellBase *as_cell(PyObject *object) {
     return PyObject_TypeCheck(object, constants.cell_class) ? CellBase::from(object) : nullptr;
 }
 
-// Whether a message is small, and its fields have their shapes (_shapes.py). fields: None fits no message.
-bool fits_shape(PyObject *message, PyObject *fields, SchedulerBase &scheduler);
+// Copies a message if it is small, and its fields have their shapes (_shapes.py). fields: None fits no message.
+Copy copy_message(PyObject *message, PyObject *fields, SchedulerBase &scheduler);
 
 // Returns false after an exception.
 bool add_classes(PyObject *module);

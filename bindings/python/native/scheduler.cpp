@@ -1,18 +1,23 @@
 #include "direct.h"
 
+#include <algorithm>
 #include <ctime>
 
 namespace motet::python {
 
-static constexpr int kSlice = 64;                  // direct messages of one actor, before the next ready actor runs
-static constexpr int64_t kLongestRun = 5'000'000;  // nanoseconds, before the event loop runs other tasks
+static constexpr int kSlice = 64;                    // direct messages of one actor, before the next ready actor runs
+static constexpr int64_t kLongestRun = 5'000'000;    // nanoseconds, before the event loop runs other tasks
+static constexpr int64_t kLongestStride = 16;        // messages between two looks at the exact clock
+static constexpr int64_t kLongestBacklog = 100'000;  // more messages than kLongestRun allows
 
-// It is read after each message. The exact clock would cost a tenth of a message.
-static int64_t coarse_now() {
+static int64_t now_on(clockid_t clock) {
     timespec now;
-    clock_gettime(CLOCK_MONOTONIC_COARSE, &now);
+    clock_gettime(clock, &now);
     return int64_t{now.tv_sec} * 1'000'000'000 + now.tv_nsec;
 }
+
+// It is read after each message. The exact clock would cost a tenth of a message.
+static int64_t coarse_now() { return now_on(CLOCK_MONOTONIC_COARSE); }
 
 static bool is_sampled(PyObject *trace) {
     return trace != Py_None && (PyBytes_AsString(trace)[MOTET_TRACE_SIZE - 1] & 1) != 0;
@@ -24,6 +29,24 @@ Object SchedulerBase::start_clock() {
 }
 
 bool SchedulerBase::is_past_deadline() const { return !simulated && coarse_now() > deadline; }
+
+bool SchedulerBase::may_continue() {
+    if (until_look == 0 && !yields) {
+        yields = !simulated && now_on(CLOCK_MONOTONIC) > early_deadline;
+        until_look = stride = std::min(2 * stride, kLongestStride);
+    }
+    --until_look;
+    return !yields;
+}
+
+Copy SchedulerBase::copy(PyObject *message) {
+    auto *type = reinterpret_cast<PyObject *>(Py_TYPE(message));
+    Object fields = Object::share(PyDict_GetItemWithError(shapes, type));
+    if (!fields && (PyErr_Occurred() || !(fields = call_method(object(), constants.fields_of, type)))) {
+        return {Object(), 0, false};
+    }
+    return copy_message(message, fields.get(), *this);
+}
 
 CellBase *SchedulerBase::cell_of(PyObject *handle) {
     if (!PyCapsule_CheckExact(handle)) {
@@ -53,12 +76,11 @@ Object SchedulerBase::send(PyObject *target, PyObject *message, PyObject *sender
         return none();
     }
     const Object from = Object::share(sending ? sending->object() : Py_None);
-    auto *type = reinterpret_cast<PyObject *>(Py_TYPE(message));
-    Object fields = Object::share(PyDict_GetItemWithError(shapes, type));
-    if (!fields && (PyErr_Occurred() || !(fields = call_method(object(), constants.fields_of, type)))) {
-        return Object();
+    Copy own = copy(message);
+    if (!own.message) {
+        return PyErr_Occurred() ? Object() : none();
     }
-    return fits_shape(message, fields.get(), *this) ? receiver->push(message, from.get(), trace) : none();
+    return receiver->push(std::move(own), from.get(), trace);
 }
 
 bool SchedulerBase::add(CellBase &cell) {
@@ -76,9 +98,18 @@ bool SchedulerBase::add(CellBase &cell) {
     return true;
 }
 
+// Handles as many messages as wait now, as a turn of the event loop does with its callbacks. Then it continues until
+// the nanoseconds have passed, because a turn costs as much as dozens of messages.
+//
 // The list grows meanwhile. The actors that have run are removed together, because each removal moves all others.
-Object SchedulerBase::run_ready() {
+Object SchedulerBase::run_ready(PyObject *nanoseconds) {
     start_clock();
+    early_deadline = now_on(CLOCK_MONOTONIC) + PyLong_AsLongLong(nanoseconds);
+    yields = false;
+    until_look = stride = 1;
+    for (Py_ssize_t i = 0, size = PyList_Size(ready); i < size && until_look < kLongestBacklog; ++i) {
+        until_look += CellBase::from(PyList_GetItem(ready, i))->count;
+    }
     Py_ssize_t next = 0;
     bool succeeded = true;
     while (succeeded && next < PyList_Size(ready)) {
@@ -86,7 +117,10 @@ Object SchedulerBase::run_ready() {
         CellBase &cell = *CellBase::from(held.get());
         cell.ready = false;
         succeeded = cell.run_slice(simulated ? 1 : kSlice);
-        if (simulated || is_past_deadline()) {
+        if (!cell.ready) {  // it waits, and others must not use up its share
+            until_look = std::max<int64_t>(until_look - cell.count, 0);
+        }
+        if (simulated || yields || is_past_deadline()) {
             break;
         }
     }

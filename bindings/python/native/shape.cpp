@@ -4,56 +4,85 @@ namespace motet::python {
 
 namespace {
 
-// Compares the values of one message with their shapes, and adds up their sizes. _shapes.py describes shapes.
-class ShapeCheck {
+// Copies the values of one message that have their shapes, and adds up their sizes. _shapes.py describes shapes. Each
+// function returns the value itself if no part of it can change, and nothing if it does not fit.
+class Copier {
   public:
-    explicit ShapeCheck(SchedulerBase &scheduler) : scheduler_(scheduler) {}
+    explicit Copier(SchedulerBase &scheduler) : scheduler_(scheduler) {}
+
+    Py_ssize_t size() const { return size_; }
 
     // A value that contains itself ends at the limit of the depth.
-    bool fits(PyObject *value, PyObject *shape, int depth) {
+    Object copy(PyObject *value, PyObject *shape, int depth) {
         PyObject *parts = PyDict_GetItemWithError(shape, reinterpret_cast<PyObject *>(Py_TYPE(value)));
         if (!parts || depth > kDeepest || !count(kBytesOfValue)) {
-            return false;
+            return Object();
         }
         if (parts == Py_None) {
-            return fits_simple(value);
+            return share_if(fits_simple(value), value);
         }
         if (PyList_CheckExact(parts)) {
-            return fits_fields(value, parts, depth + 1);
+            return copy_fields(value, parts, depth + 1);
         }
         if (PyDict_CheckExact(parts)) {
-            return fits_items(
+            return copy_items(
                 value, [parts](Py_ssize_t) { return parts; }, depth + 1);
         }
         if (PyFrozenSet_CheckExact(parts)) {
-            return PySet_Contains(parts, value) == 1 && fits_simple(value);
+            return share_if(PySet_Contains(parts, value) == 1 && fits_simple(value), value);
         }
         if (!PyTuple_CheckExact(parts)) {
             PyObject *handle = RefBase::from(value)->handle;
-            return handle && scheduler_.cell_of(handle);
+            return share_if(handle && scheduler_.cell_of(handle), value);
         }
         if (PyDict_CheckExact(value)) {
-            return fits_entries(value, parts, depth + 1);
+            return copy_entries(value, parts, depth + 1);
         }
-        return PyTuple_Size(value) == PyTuple_Size(parts) &&
-               fits_items(
-                   value, [parts](Py_ssize_t index) { return PyTuple_GetItem(parts, index); }, depth + 1);
+        if (PyTuple_Size(value) != PyTuple_Size(parts)) {
+            return Object();
+        }
+        return copy_items(
+            value, [parts](Py_ssize_t index) { return PyTuple_GetItem(parts, index); }, depth + 1);
     }
 
-    // fields: a name and its shape, for one field after the other.
-    bool fits_fields(PyObject *value, PyObject *fields, int depth) {
-        for (Py_ssize_t i = 0, size = PyList_Size(fields); i < size; i += 2) {
-            const Object field(PyObject_GetAttr(value, PyList_GetItem(fields, i)));
-            if (!field || !fits(field.get(), PyList_GetItem(fields, i + 1), depth)) {
-                return false;
+    // fields: whether the class is frozen; then a name and its shape, for one field after the other.
+    Object copy_fields(PyObject *value, PyObject *fields, int depth) {
+        Object made;
+        if (PyList_GetItem(fields, 0) != Py_True && !(made = make_like(value, fields, 1))) {
+            return Object();
+        }
+        for (Py_ssize_t i = 1, size = PyList_Size(fields); i < size; i += 2) {
+            PyObject *name = PyList_GetItem(fields, i);
+            const Object field(PyObject_GetAttr(value, name));
+            const Object copied = field ? copy(field.get(), PyList_GetItem(fields, i + 1), depth) : Object();
+            if (!copied || (!made && copied.get() != field.get() && !(made = make_like(value, fields, i))) ||
+                (made && PyObject_GenericSetAttr(made.get(), name, copied.get()) < 0)) {
+                return Object();
             }
         }
-        return true;
+        return made ? std::move(made) : Object::share(value);
     }
 
   private:
     static constexpr int kDeepest = 16;
     static constexpr Py_ssize_t kBytesOfValue = 8;
+
+    static Object share_if(bool fits, PyObject *value) { return fits ? Object::share(value) : Object(); }
+
+    // Returns a new object of the same dataclass, with the fields before this place. Its constructor would only store
+    // the fields, and takes several times as long.
+    static Object make_like(PyObject *value, PyObject *fields, Py_ssize_t end) {
+        const auto create = reinterpret_cast<newfunc>(PyType_GetSlot(Py_TYPE(value), Py_tp_new));
+        const Object no_arguments(PyTuple_New(0));
+        Object made(create && no_arguments ? create(Py_TYPE(value), no_arguments.get(), nullptr) : nullptr);
+        for (Py_ssize_t i = 1; made && i < end; i += 2) {
+            const Object field(PyObject_GetAttr(value, PyList_GetItem(fields, i)));
+            if (!field || PyObject_GenericSetAttr(made.get(), PyList_GetItem(fields, i), field.get()) < 0) {
+                return Object();
+            }
+        }
+        return made;
+    }
 
     bool count(Py_ssize_t bytes) { return (size_ += bytes) < MOTET_DIRECT_SIZE; }
 
@@ -71,29 +100,46 @@ class ShapeCheck {
         return !PyBytes_CheckExact(value) || count(PyBytes_Size(value));
     }
 
-    bool fits_items(PyObject *collection, auto shape_at, int depth) {
-        const Object items(PyObject_GetIter(collection));
-        for (Py_ssize_t index = 0; items; ++index) {
-            const Object item(PyIter_Next(items.get()));
-            if (!item) {
-                return !PyErr_Occurred();
+    Object copy_items(PyObject *collection, auto shape_at, int depth) {
+        if (PyObject_Size(collection) >= MOTET_DIRECT_SIZE / kBytesOfValue) {
+            return Object();
+        }
+        bool is_tuple = PyTuple_CheckExact(collection);  // it becomes a list when an item must be replaced
+        bool is_shared = is_tuple || PyFrozenSet_CheckExact(collection);
+        Object items = is_tuple ? Object::share(collection) : Object(PySequence_List(collection));
+        for (Py_ssize_t index = 0, size = items ? PyObject_Size(items.get()) : 0; index < size; ++index) {
+            PyObject *item = (is_tuple ? PyTuple_GetItem : PyList_GetItem)(items.get(), index);
+            Object copied = copy(item, shape_at(index), depth);
+            if (!copied) {
+                return Object();
             }
-            if (!fits(item.get(), shape_at(index), depth)) {
-                break;
+            if (copied.get() != item) {
+                if (std::exchange(is_tuple, false) && !(items = Object(PySequence_List(collection)))) {
+                    return Object();
+                }
+                PyList_SetItem(items.get(), index, copied.release());
+                is_shared = false;
             }
         }
-        return false;
+        if (!items || PyList_CheckExact(collection)) {
+            return items;
+        }
+        auto *type = reinterpret_cast<PyObject *>(Py_TYPE(collection));
+        return is_shared ? Object::share(collection) : call(type, items.get());
     }
 
-    bool fits_entries(PyObject *map, PyObject *shapes, int depth) {
+    Object copy_entries(PyObject *map, PyObject *shapes, int depth) {
+        Object made(PyDict_New());
         PyObject *key, *item;
-        for (Py_ssize_t position = 0; PyDict_Next(map, &position, &key, &item);) {
+        for (Py_ssize_t position = 0; made && PyDict_Next(map, &position, &key, &item);) {
             const Object held[] = {Object::share(key), Object::share(item)};
-            if (!fits(key, PyTuple_GetItem(shapes, 0), depth) || !fits(item, PyTuple_GetItem(shapes, 1), depth)) {
-                return false;
+            const Object own_key = copy(key, PyTuple_GetItem(shapes, 0), depth);
+            const Object own_item = own_key ? copy(item, PyTuple_GetItem(shapes, 1), depth) : Object();
+            if (!own_item || PyDict_SetItem(made.get(), own_key.get(), own_item.get()) < 0) {
+                return Object();
             }
         }
-        return true;
+        return made;
     }
 
     SchedulerBase &scheduler_;
@@ -102,12 +148,14 @@ class ShapeCheck {
 
 }  // namespace
 
-bool fits_shape(PyObject *message, PyObject *fields, SchedulerBase &scheduler) {
-    const bool fits = fields != Py_None && ShapeCheck(scheduler).fits_fields(message, fields, 0);
-    if (!fits) {
+Copy copy_message(PyObject *message, PyObject *fields, SchedulerBase &scheduler) {
+    Copier copier(scheduler);
+    Object copy = fields == Py_None ? Object() : copier.copy_fields(message, fields, 0);
+    if (!copy) {
         PyErr_Clear();  // the encoder finds the same fault, and names its place
     }
-    return fits;
+    const bool is_mutable = copy.get() != message;
+    return {std::move(copy), static_cast<uint16_t>(copier.size()), is_mutable};
 }
 
 }  // namespace motet::python

@@ -1,6 +1,7 @@
-"""Direct messages: the rules of docs/internals/direct-messages.md. A direct message arrives as the object that was sent."""
+"""Direct messages: the rules of docs/internals/direct-messages.md. An immutable direct message arrives as the object that was sent."""
 
 import asyncio
+import collections
 import contextvars
 import dataclasses
 import datetime
@@ -234,7 +235,9 @@ def test_values_that_decoding_keeps_are_direct():
         target = system.spawn(motet.Props(Recorder, seen), "target")
         for hint, value in [*UNCHANGED, (motet.ActorRef, target)]:
             message = message_with(hint, value)
-            assert await arrives(target, seen, message) is message, hint
+            assert system._node.scheduler.send(target._handle, message, None, None) is Code.OK, hint
+            await until(lambda: seen and type(seen[-1]) is type(message), "the message has arrived")  # noqa: B023
+            assert repr(seen[-1]) == repr(message) and (seen[-1] is message) == ("[" not in repr(value))
             assert repr(await arrives(system.ref("/user/*"), seen, message)) == repr(message)
 
     run_local(main)
@@ -246,6 +249,7 @@ def test_large_and_converted_values_are_copied():
         target = system.spawn(motet.Props(Recorder, seen))
         for hint, value, expected in COPIED:
             message = message_with(hint, value)
+            assert system._node.scheduler.send(target._handle, message, None, None) is None, hint
             received = await arrives(target, seen, message)
             assert received is not message and repr(received.value) == repr(expected), hint
         for message in (message_with(int, 1, "+json"), motet.Message("direct.Note", {}), message_with(motet.ActorRef, system.ref("/user"))):
@@ -550,37 +554,128 @@ def test_other_tasks_and_actors_run_between_slow_handlers():
     run_local(main)
 
 
-@pytest.mark.parametrize(
-    ("when", "text"), [("before", "after it was sent"), ("in", "while it was handled"), ("later", "while it was handled")]
-)
-def test_check_messages_finds_a_changed_message(when, text):
+@dataclasses.dataclass
+class Counter:
+    count: int
+
+
+#: A hint, a function that makes a value, and one that changes it.
+MUTABLE = [
+    (list[int], lambda: [1], list.clear),
+    (set[int], lambda: {1}, set.clear),
+    (dict[str, int], lambda: {"a": 1}, dict.clear),
+    (collections.deque[int], lambda: collections.deque([1]), collections.deque.clear),
+    (dict[str, list[int]], lambda: {"a": [1]}, lambda value: value["a"].clear()),
+    (tuple[int, list[int], int], lambda: (1, [2], 3), lambda value: value[1].clear()),
+    (tuple[list[int], ...], lambda: ([1], [2]), lambda value: value[1].clear()),
+    (Any, lambda: [{"a": [1]}], lambda value: value[0]["a"].clear()),
+    (Tree, lambda: Tree(1.0, [Tree(2.0, [Tree(3.0)])]), lambda value: value.children[0].children.clear()),
+    (Counter, lambda: Counter(1), lambda value: setattr(value, "count", 2)),
+]
+
+
+def test_a_sender_may_change_what_it_has_sent():
     async def main(system):
-        reasons, seen = [], []
+        probe = Probe(system)
+        for hint, make, change in MUTABLE:
+            message = message_with(hint, make())
+            assert system._node.scheduler.send(probe.ref._handle, message, None, None) is Code.OK, hint
+            change(message.value)
+            assert repr((await probe.expect(type(message))).value) == repr(make())
 
-        class Changer(motet.Actor):
-            def pre_restart(self, context, reason):
-                reasons.append(reason)
+    run_local(main)
 
-            def receive(self, context, box):
-                seen.append(box)
-                if box.items and when == "in":
-                    box.items.append(2)
-                return self.change(box) if box.items and when == "later" else None
 
-            async def change(self, box):
-                await asyncio.sleep(0)
-                box.items.append(2)
+@pytest.mark.parametrize("count", [2, 2000])
+def test_forward_and_stash_keep_the_message_as_it_came(count):
+    async def main(system):
+        probe, box, lengths = Probe(system), Box([7] * count), []
 
-        target, empty, box = system.spawn(Changer), Box([]), Box([1])
-        assert await arrives(target, seen, empty) is empty
-        target.tell(box)
-        if when == "before":
-            box.items.append(2)
-        await arrives(target, seen, empty)
-        await until(lambda: reasons, "the actor has failed")
-        assert len(reasons) == 1 and reasons[0].code is Code.INVALID and f"direct.Box was changed {text}" in repr(reasons[0])
+        def clear(context, message):
+            lengths.append(len(message.items))
+            message.items.clear()
+            if len(lengths) == 1:
+                context.stash()
+                context.unstash_all()
+            context.forward(probe.ref)
 
-    run_local(main, **{"actor.check-messages": True})
+        system.spawn(clear).tell(box)
+        assert [await probe.expect(Box), await probe.expect(Box), box] == [Box([7] * count)] * 3 and lengths == [count] * 2
+
+    run_local(main)
+
+
+def test_each_tick_has_the_value_of_the_start():
+    async def main(system):
+        lengths = []
+
+        def tick(context, box):
+            if not lengths:
+                context.timer("tick", 0, box, 0.001)
+            lengths.append(len(box.items))
+            box.items.clear()
+
+        system.spawn(tick).tell(Box([1, 2]))
+        await until(lambda: len(lengths) >= 3, "two ticks")
+        assert set(lengths) == {2}
+
+    run_local(main)
+
+
+def test_small_messages_fill_a_mailbox_by_their_bytes():
+    async def main(system):
+        seen, note = [], Note(padding=bytes(900))
+        target = system.spawn(motet.Props(Recorder, seen))
+        accepted = sum(target.tell(note) is Code.OK for _ in range(1000))
+        assert 64 <= accepted <= 73
+        await until(lambda: len(seen) == accepted, "all are handled")
+        assert await arrives(target, seen, note) is note
+
+    run_local(main, **{"actor.mailbox-size": "64KiB"})
+
+
+@pytest.mark.parametrize("backlog", [0, 50_000])
+def test_a_busy_pair_leaves_turns_to_other_tasks(backlog):
+    async def main(system):
+        rally = [0]
+
+        def player(context, message):
+            if rally:
+                rally[0] += 1
+                context.reply(message)
+
+        system.spawn(player).tell(Note(), sender=system.spawn(player))
+        await until(lambda: rally[0] > 1000, "the play")
+        waits = system.spawn(lambda context, message: asyncio.sleep(0))
+        for _ in range(backlog):
+            waits.tell(Note())
+        before = rally[0]
+        for _ in range(1000):
+            await asyncio.sleep(0)
+        assert rally.pop() - before < 1000 * 500  # thousands fit into the 5 ms of one turn
+        waits.stop()
+
+    run_local(main)
+
+
+def test_the_backlog_of_a_turn_is_handled_in_it():
+    """Otherwise a task that sends a batch in each turn would fill the mailbox."""
+
+    async def main(system):
+        seen = []
+        target = system.spawn(lambda context, message: seen.append(time.sleep(0.00002)))
+        await arrives(target, seen, Note())
+        for _ in range(1000):
+            count = len(seen)
+            for _ in range(8):
+                target.tell(Note())
+            await asyncio.sleep(0)
+            if len(seen) == count + 8:  # a slow machine can miss it
+                return
+            await until(lambda: len(seen) == count + 8, "all are handled")  # noqa: B023
+        pytest.fail("no turn has handled its backlog")
+
+    run_local(main)
 
 
 def test_close_waits_for_direct_messages():

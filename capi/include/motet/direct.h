@@ -22,15 +22,13 @@ extern "C" {
  *   MAIL         the engine has work for the actor. Complete it before the next direct message
  *   INTERRUPTED  a system message waits, which also comes before the remaining deliveries
  *   FULL         a direct message was refused. Call motet_direct_make_room() after some were handled
- *   CHECKED      the setting actor.check-messages is on
  */
 #define MOTET_DIRECT_OPEN 1
 #define MOTET_DIRECT_MAIL 2
 #define MOTET_DIRECT_INTERRUPTED 4
 #define MOTET_DIRECT_FULL 8
-#define MOTET_DIRECT_CHECKED 16
 
-/* A message stays an object only if it has fewer bytes than this. The limits in bytes count larger ones. */
+/* A message stays an object only if it has fewer bytes than this. */
 #define MOTET_DIRECT_SIZE 1024
 
 /* Returns the number of an actor of this dispatcher that accepts direct messages, and 0 for every other reference.
@@ -52,6 +50,10 @@ MOTET_API uint64_t motet_direct_state(const motet_ref_t *actor);
  * Returns how many direct messages may wait behind the first one; INVALID if the actor does not accept any. Since 0.1.
  */
 MOTET_API int64_t motet_direct_open(const motet_ref_t *actor);
+
+/* Returns the limit in bytes of the direct mailbox: it is full when its messages have so many. This is the setting
+ * actor.mailbox-size, and at most 1 GiB. Returns INVALID if the actor does not accept direct messages. Since 0.1. */
+MOTET_API int64_t motet_direct_mailbox_size(const motet_ref_t *actor);
 
 /* Makes a direct message a dead letter.
  *

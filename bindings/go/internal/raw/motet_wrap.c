@@ -2078,6 +2078,19 @@ long long _wrap_direct_open_raw(motet_ref_t *_swig_go_0) {
 }
 
 
+long long _wrap_direct_mailbox_size_raw(motet_ref_t *_swig_go_0) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  int64_t result;
+  long long _swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  
+  result = (int64_t)motet_direct_mailbox_size((struct motet_ref const *)arg1);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
 intgo _wrap_direct_dead_letter_raw(motet_ref_t *_swig_go_0, intgo _swig_go_1, _gostring_ _swig_go_2, motet_ref_t *_swig_go_3, intgo _swig_go_4, _goslice_ _swig_go_5, _goslice_ _swig_go_6) {
   motet_ref_t *arg1 = (motet_ref_t *) 0 ;
   int32_t arg2 ;

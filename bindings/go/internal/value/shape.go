@@ -1,7 +1,6 @@
 package value
 
 import (
-	"fmt"
 	"reflect"
 	"time"
 	"unicode/utf8"
@@ -38,23 +37,32 @@ type Shape struct {
 	size      int
 	key, item *Shape
 	members   []member // of a struct, without the fixed ones
+	// The other fields are set only in the result of ShapeOf.
+	immutable bool
+	texts     []uintptr // the offsets of the strings in an immutable type
 }
 
 type member struct {
 	index     int
+	offset    uintptr
 	shape     *Shape
 	omitEmpty bool
 }
 
 // ShapeOf returns the shape of a type. It is slow, so keep the result.
-func ShapeOf(goType reflect.Type) *Shape { return shapes{}.of(goType) }
+func ShapeOf(goType reflect.Type) *Shape {
+	s := shapes{}.of(goType)
+	s.immutable = s.findTexts(0, &s.texts)
+	return s
+}
 
-// SharesAll returns whether CanShare is true for all values of the type.
-func (s *Shape) SharesAll(limit int) bool { return s.form == formFixed && s.size < limit }
+// FixedSize returns the bytes of each value of the type. It returns false if they differ, or if values must be checked.
+func (s *Shape) FixedSize() (int, bool) { return s.size, s.form == formFixed }
 
-// CanShare returns whether a value has fewer bytes than limit, and is equal to what a receiver would decode.
-func (s *Shape) CanShare(value any, limit int, owner Owner) bool {
-	return s.spend(reflect.ValueOf(value), limit-s.size, 0, owner) > 0
+// Measure returns the bytes of a value. It returns false if it has limit or more, or differs from what a receiver would decode.
+func (s *Shape) Measure(value any, limit int, owner Owner) (int, bool) {
+	left := s.spend(reflect.ValueOf(value), limit-s.size, 0, owner)
+	return limit - left, left > 0
 }
 
 // shapes are those of one call of ShapeOf. A type that contains itself finds its unfinished shape here.
@@ -122,7 +130,7 @@ func (known shapes) fillStruct(s *Shape, goType reflect.Type) form {
 			return formNever // the receiver would not get this field, or could get nil for it
 		}
 		if shape := known.of(inner); shape.form != formFixed {
-			s.members = append(s.members, member{i, shape, each.omitEmpty})
+			s.members = append(s.members, member{i, goType.Field(i).Offset, shape, each.omitEmpty})
 		}
 	}
 	if len(s.members) == 0 {
@@ -210,19 +218,3 @@ func max(a, b int) int {
 	}
 	return b
 }
-
-// Describe returns a text that is the same for equal values, or the reason why a value cannot be encoded. The encoded
-// bytes cannot be compared, because the keys of a map have no order.
-func Describe(value any) string {
-	var decoded any
-	data, err := Append(nil, value)
-	if err == nil {
-		err = Decode(data, reflect.ValueOf(&decoded).Elem(), paths{})
-	}
-	return fmt.Sprintf("%#v %v", decoded, err)
-}
-
-// paths leaves each ref as its path.
-type paths struct{}
-
-func (paths) Resolve(path string) (any, error) { return path, nil }

@@ -15,7 +15,10 @@ type link struct {
 	Name string
 }
 
-func canShare(value any) bool { return ShapeOf(reflect.TypeOf(value)).CanShare(value, 1024, noRefs{}) }
+func canShare(value any) bool {
+	_, fits := ShapeOf(reflect.TypeOf(value)).Measure(value, 1024, noRefs{})
+	return fits
+}
 
 func TestSharedValuesEqualDecodedOnes(t *testing.T) {
 	type optional struct {
@@ -34,6 +37,9 @@ func TestSharedValuesEqualDecodedOnes(t *testing.T) {
 		}
 		if !canShare(value) || err != nil || !reflect.DeepEqual(value, decoded.Elem().Interface()) {
 			t.Errorf("%#v: shared is %v, and it arrives as %#v, %v", value, canShare(value), decoded.Elem(), err)
+		}
+		if copied := ShapeOf(reflect.TypeOf(value)).Copy(value, true); !reflect.DeepEqual(value, copied) {
+			t.Errorf("%#v is copied as %#v", value, copied)
 		}
 	}
 }
@@ -62,5 +68,39 @@ func TestLargeInvalidOrChangingValuesAreNotShared(t *testing.T) {
 		if canShare(value) {
 			t.Errorf("value %d, a %T, is shared", i, value)
 		}
+	}
+}
+
+func TestCopySharesNothingMutable(t *testing.T) {
+	type embedded struct{ Bytes []byte }
+	type parts struct {
+		embedded
+		Lists [1][][]int
+		Maps  map[string]map[int]*link
+		Any   []any
+	}
+	build := func() parts {
+		return parts{embedded{[]byte{1}}, [1][][]int{{{2}}}, map[string]map[int]*link{"a": {3: {Next: &link{Name: "b"}}}}, []any{"c"}}
+	}
+	sent := build()
+	shape := ShapeOf(reflect.TypeOf(sent))
+	copied := shape.Copy(sent, false)
+	sent.Bytes[0], sent.Lists[0][0][0], sent.Maps["a"][3].Next.Name, sent.Any[0] = 0, 0, "", nil
+	delete(sent.Maps["a"], 3)
+	delete(sent.Maps, "a")
+	if !canShare(build()) || shape.IsImmutable() || !reflect.DeepEqual(copied, build()) {
+		t.Errorf("%#v", copied)
+	}
+}
+
+func TestOnlyLiteralsAreNotBorrowed(t *testing.T) {
+	type inner struct{ Text string }
+	type texts struct {
+		Number int
+		Inner  inner
+	}
+	shape, part := ShapeOf(reflect.TypeOf(texts{})), strings.Repeat("x", 100)[:2]
+	if !shape.IsImmutable() || shape.Borrows(texts{1, inner{"literal"}}) || !shape.Borrows(texts{1, inner{part}}) {
+		t.Error("a literal is borrowed, or a part of another string is not")
 	}
 }

@@ -213,7 +213,7 @@ class Cell(_native.CellBase):
         if result is not UNHANDLED and type(result) is not _Unreadable:
             return None
         if direct:
-            self._dead_letter(Code.UNHANDLED, context._sender, self._encoded(context), context._trace)
+            self._dead_letter(Code.UNHANDLED, context._sender, self.encode(context._message), context._trace)
         elif result is UNHANDLED and isinstance(context._message, Terminated):
             return Error(Code.UNHANDLED, f"Terminated of {context.sender} is not handled")
         else:  # the engine ignores signals without a reason
@@ -230,19 +230,16 @@ class Cell(_native.CellBase):
         node.actor_log.error("%s failed: %s", ActorRef(node, self), text, exc_info=error)
         if direct:
             self._end_turn()
-            _native.direct_fail(node.dispatcher, self.number, index, code, text, context._sender, *self._encoded(context), context._trace)
+            _native.direct_fail(node.dispatcher, self.number, index, code, text, context._sender, *self.encode(context._message), context._trace)
         else:
             self.complete(index, code, text)
 
     def encode(self, message: Any) -> tuple[int, bytes]:
-        """Encodes a direct message. It was valid when it was sent; if it no longer is, its payload is empty."""
+        """Encodes a direct message to report its loss. If that fails, its payload is empty."""
         try:
             return self.node.codec.encode(message)
         except Exception:
             return self.node.codec.number_of(type(message)), b""
-
-    def _encoded(self, context: Context) -> tuple[int, bytes]:
-        return context._encoded or self.encode(context._message)
 
     def _dead_letter(self, cause: Code, sender: Any, encoded: tuple[int, bytes], trace: bytes | None) -> None:
         _native.direct_dead_letter(self, cause, None, sender, *encoded, trace)
@@ -252,30 +249,10 @@ class Cell(_native.CellBase):
         self._dead_letter(Code.MAILBOX_FULL, sender, self.encode(message), trace)
         return Code.MAILBOX_FULL
 
-    def receive_checked(self, context: Context) -> Any:
-        """Handles a direct message while the setting actor.check-messages is on."""
-        self._check(context, "after it was sent")
-        result = self.dispatch(context)
-        if isawaitable(result):
-            return self._await_checked(context, result)
-        self._check(context, "while it was handled")
-        return result
-
-    async def _await_checked(self, context: Context, handler: Awaitable[Any]) -> Any:
-        result = await handler
-        self._check(context, "while it was handled")
-        return result
-
-    def _check(self, context: Context, when: str) -> None:
-        number, data = self.encode(context._message)
-        if (number, data) != context._encoded:
-            name = self.node.codec.name(number)
-            raise make_error(Code.INVALID, f"the message {name} was changed {when}; send a copy, or do not change it")
-
     def close(self) -> None:
         """Closes the direct mailbox. Its messages become dead letters."""
         for context in self.close_mailbox():
-            self._dead_letter(Code.STOPPED, context._sender, self._encoded(context), context._trace)
+            self._dead_letter(Code.STOPPED, context._sender, self.encode(context._message), context._trace)
 
     def release(self) -> None:
         """Drops the state of an actor that has ended, because references to the actor keep the cell."""

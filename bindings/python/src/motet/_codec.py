@@ -6,6 +6,7 @@ Must never know actors, and how bytes are sent.
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import enum
 import threading
@@ -79,6 +80,15 @@ class Codec:
             known = self.number(name), encode
         self._encoders[cls] = known
         return known[0], known[1](message)
+
+    def snapshot(self, message: Any) -> Callable[[], Any]:
+        """Returns a source of messages with the present value of this one. An object that cannot be sent stays as it is."""
+        with contextlib.suppress(Exception):
+            number, data = self.encode(message)
+            if number >= _FIRST_USER:
+                self.decode(number, data, None)
+                return lambda: self.decode(number, data, None)
+        return lambda: message
 
     def field_shapes(self, cls: type) -> list[Any] | None:
         """Returns the shapes of the fields of a message class; None if its messages must always be encoded."""

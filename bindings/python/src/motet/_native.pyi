@@ -63,7 +63,7 @@ class RefBase:
         In a handler, the sender is the actor itself, and the message belongs to the current trace. sender: another
         actor that receives the replies.
 
-        Do not change the message afterwards: an actor of this system can receive the object itself.
+        The receiver gets the value that the message has now, so the caller may change and reuse its lists.
 
         Raises TypeError or ValueError for a message that cannot be sent.
         """
@@ -73,10 +73,10 @@ class ContextBase:
     _message: Any
     _sender: RefHandle | None
     _trace: bytes | None
-    # Type and payload of a delivery, or of a direct message that is checked.
+    # Type and payload of a delivery.
     _encoded: tuple[int, bytes] | None
 
-# It calls variables_for(), resume(), complete(), refuse(), encode() and receive_checked() of its subclass.
+# It calls variables_for(), resume(), complete() and refuse() of its subclass.
 class CellBase(RefHandle):
     scheduler: Scheduler
     instance: Any
@@ -122,7 +122,8 @@ class SchedulerBase:
     closed: bool
     # None: the message must go through the engine.
     def send(self, target: RefHandle | None, message: Any, sender: RefHandle | None, trace: bytes | None) -> Code | None: ...
-    def run_ready(self) -> None: ...
+    # Handles the messages that wait, and for this time also those that they cause.
+    def run_ready(self, nanoseconds: int) -> None: ...
     def start_clock(self) -> None: ...
     # Whether the event loop must run other tasks now.
     def is_late(self) -> bool: ...
@@ -348,7 +349,6 @@ DELIVERY_RECALL: int
 DELIVERY_REPLY: int
 DELIVERY_TASK: int
 DELIVERY_TURN: int
-DIRECT_CHECKED: int
 DIRECT_FULL: int
 DIRECT_INTERRUPTED: int
 DIRECT_MAIL: int

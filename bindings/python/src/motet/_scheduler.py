@@ -7,7 +7,6 @@ Must never know how an actor handles a message: that is the job of its cell.
 from __future__ import annotations
 
 import asyncio
-import contextlib
 import contextvars
 from typing import TYPE_CHECKING, Any
 
@@ -20,11 +19,17 @@ if TYPE_CHECKING:
     from motet._node import Node
     from motet._scope import HandlerScope
 
+#: For how many nanoseconds actors that keep each other busy run in one turn of the event loop: beside other tasks, alone,
+#: and in a loop that does not show its ready callbacks.
+_SHARED_RUN = 20_000
+_LONE_RUN = 640_000
+_BLIND_RUN = 100_000
+
 
 class Scheduler(_native.SchedulerBase):
-    """One call of the event loop runs the ready actors, for some milliseconds."""
+    """One call of the event loop runs the ready actors, for at most some milliseconds."""
 
-    __slots__ = ("waiting", "_node", "_no_variables")
+    __slots__ = ("waiting", "_node", "_no_variables", "_run_time")
 
     def __init__(self, node: Node) -> None:
         self.dispatcher = node.dispatcher
@@ -39,6 +44,7 @@ class Scheduler(_native.SchedulerBase):
         self.waiting: dict[object, tuple[asyncio.Task[None], HandlerScope]] = {}
         self._node = node
         self._no_variables = contextvars.Context()
+        self._run_time = _SHARED_RUN
 
     def fields_of(self, cls: type) -> list[Any] | None:
         fields = self._node.codec.field_shapes(cls)
@@ -48,15 +54,20 @@ class Scheduler(_native.SchedulerBase):
     def schedule(self) -> None:
         loop = self._node.loop
         call_soon = loop.call_soon if loop is asyncio._get_running_loop() else loop.call_soon_threadsafe
-        with contextlib.suppress(RuntimeError):  # the loop has ended, which closes the system
+        try:  # noqa: SIM105, because contextlib.suppress takes as long as several messages
             call_soon(self._run, context=self._no_variables)
+        except RuntimeError:  # the loop has ended, which closes the system
+            pass
 
     def _run(self) -> None:
         loop, ready = self._node.loop, self.ready
         if isinstance(loop, SimulatedLoop) and ready:
             ready.insert(0, ready.pop(loop.random.randrange(len(ready))))
+        others = getattr(loop, "_ready", None)
+        # A task that waits for a socket is not ready in each turn, so the time grows step by step.
+        self._run_time = _BLIND_RUN if others is None else _SHARED_RUN if others else min(2 * self._run_time, _LONE_RUN)
         try:
-            self.run_ready()
+            self.run_ready(self._run_time)
         finally:
             self.scheduled = False  # before the last look, because another thread can add an actor in between
             if ready:

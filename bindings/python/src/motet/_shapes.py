@@ -6,12 +6,12 @@ A shape is a dict. Its keys are exact classes, and the value for a class describ
 
     None       a simple value
     frozenset  a simple value that is one of these
-    list       a dataclass: a name and its shape, for one field after the other
+    list       a dataclass: whether it is frozen; then a name and its shape, for one field after the other
     dict       a collection: the shape of its items
     tuple      a tuple: the shape of each item; or a dict: the shapes of its keys and of its values
     ...        a reference to an actor of the same system in Python
 
-native/shape.cpp compares each message with the shapes of its fields.
+native/shape.cpp compares each message with the shapes of its fields, and copies the parts that can change.
 """
 
 from __future__ import annotations
@@ -55,7 +55,7 @@ class _Shapes:
 
     def fields(self, cls: type) -> list[Any] | None:
         if cls not in self._fields and _is_only_fields(cls):
-            found = self._fields[cls] = []
+            found = self._fields[cls] = [bool(getattr(cls, "__dataclass_params__").frozen)]  # noqa: B009
             hints = typing.get_type_hints(cls)
             for field in dataclasses.fields(cls):
                 found += sys.intern(field.name), self._shape(hints[field.name])

@@ -6,6 +6,7 @@ that was cancelled or replaced.
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
 from motet import _native
@@ -23,7 +24,7 @@ class Timers:
     def __init__(self, cell: Cell) -> None:
         self._cell = cell
         self._numbers: dict[object, int] = {}
-        self._timers: dict[int, tuple[object, Any, bool]] = {}  # key, message, whether it comes once
+        self._timers: dict[int, tuple[object, Callable[[], Any], bool]] = {}  # key, source of its message, whether it comes once
         self._last = 0
         #: In seconds; 0: none.
         self.receive_timeout = 0.0
@@ -38,7 +39,7 @@ class Timers:
             _native.dispatcher_timer(*timer, number.to_bytes(8, "little"), trace)
         self._last = max(self._last, number)
         self._numbers[key] = number
-        self._timers[number] = (key, message, interval is None)
+        self._timers[number] = (key, node.codec.snapshot(message), interval is None)
 
     def cancel(self, key: object) -> None:
         number = self._numbers.pop(key, None)
@@ -56,7 +57,7 @@ class Timers:
         key, message, once = self._timers.get(number, (None, None, False))
         if once:
             del self._numbers[key], self._timers[number]
-        return message
+        return None if message is None else message()
 
 
 def _nanoseconds(seconds: float) -> int:

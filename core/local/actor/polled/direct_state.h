@@ -11,9 +11,7 @@ namespace motet {
 class DirectState {
   public:
     // The values are those of motet/direct.h.
-    enum Flag : uint32_t { kOpen = 1, kMail = 2, kInterrupted = 4, kFull = 8, kChecked = 16 };
-
-    explicit DirectState(bool checked) : word_(checked ? uint32_t{kChecked} : 0) {}
+    enum Flag : uint32_t { kOpen = 1, kMail = 2, kInterrupted = 4, kFull = 8 };
 
     const void *address() const { return &word_; }
     bool has(Flag flag) const { return (word_.load() & flag) != 0; }
@@ -29,9 +27,9 @@ class DirectState {
     }
 
   private:
-    static constexpr uint32_t kStep = 32;  // the bit above the flags
+    static constexpr uint32_t kStep = 32;  // a bit above the flags
 
-    std::atomic<uint32_t> word_;
+    std::atomic<uint32_t> word_{0};
 };
 
 }  // namespace motet

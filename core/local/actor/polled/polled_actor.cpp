@@ -5,8 +5,8 @@
 
 namespace motet {
 
-PolledActor::PolledActor(PolledDispatcher &dispatcher, uint64_t number, bool accepts_direct, bool checks_direct)
-    : dispatcher_(&dispatcher), number_(number), direct_(checks_direct), accepts_direct_(accepts_direct) {}
+PolledActor::PolledActor(PolledDispatcher &dispatcher, uint64_t number, bool accepts_direct)
+    : dispatcher_(&dispatcher), number_(number), accepts_direct_(accepts_direct) {}
 
 PolledActor::~PolledActor() = default;
 

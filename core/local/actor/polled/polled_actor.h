@@ -27,7 +27,7 @@ class PolledActor final : public Dispatcher, public Pooled {
         recalled,  // a poll has taken the cell from this queue, and has asked for the turn
     };
 
-    PolledActor(PolledDispatcher &dispatcher, uint64_t number, bool accepts_direct, bool checks_direct);
+    PolledActor(PolledDispatcher &dispatcher, uint64_t number, bool accepts_direct);
     ~PolledActor() override;
 
     // Dispatcher

@@ -14,8 +14,7 @@
 namespace motet {
 
 PolledDispatcher::PolledDispatcher(System &system)
-    : system_(&system), queue_(system.driver(), system.uid()), replies_(*this, system, queue_),
-      checks_direct_(system.config().boolean("actor.check-messages")) {}
+    : system_(&system), queue_(system.driver(), system.uid()), replies_(*this, system, queue_) {}
 
 PolledDispatcher::~PolledDispatcher() = default;
 
@@ -90,8 +89,7 @@ std::vector<uint64_t> PolledDispatcher::occupations() const {
 std::unique_ptr<PolledActor> PolledDispatcher::make_actor(Ptr<const Props> &props, bool is_plain) {
     constexpr size_t kMostShared = 16;
     auto actor = std::make_unique<PolledActor>(*this, props->polled_number != 0 ? props->polled_number : next_number(),
-                                               is_plain && !props->make_handler_observer && props->polled_props == 0,
-                                               checks_direct_);
+                                               is_plain && !props->make_handler_observer && props->polled_props == 0);
     const Ptr<const Props> own = props;  // freed after the lock is released
     const std::lock_guard lock(mutex_);
     const auto equal = std::find_if(shared_props_.begin(), shared_props_.end(),

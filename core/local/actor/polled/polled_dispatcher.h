@@ -108,7 +108,6 @@ class PolledDispatcher final : public RefCounted, public Dispatcher {
     PolledQueue queue_;
     ProgressWatch watch_;
     PolledReplies replies_;
-    const bool checks_direct_;
     mutable std::mutex mutex_;
     std::unordered_map<uint64_t, OpenTurn> turns_ MOTET_GUARDED_BY(mutex_);
     PolledCells cells_ MOTET_GUARDED_BY(mutex_);

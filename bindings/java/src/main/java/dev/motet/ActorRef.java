@@ -37,7 +37,7 @@ public final class ActorRef {
 
     /**
      * Sends a message. Does not wait. In a handler, the actor is the sender, and the message belongs to the current
-     * trace. Do not change the message afterwards: a Java actor of this system can receive the same object.
+     * trace. The receiver gets the value that the message has now, so the caller may change and reuse its parts.
      *
      * <p>Returns OK if the message was accepted. It can still be lost: delivery is at most once. Messages from one
      * sender to one target stay in order. Any other code is the cause for which the message became a dead letter.

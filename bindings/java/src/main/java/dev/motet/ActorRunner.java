@@ -241,7 +241,7 @@ final class ActorRunner {
         Reference.reachabilityFence(direct);
     }
 
-    /** A message that was changed after it was sent may no longer be valid. Its loss must still be reported. */
+    /** The encoding can fail, for example without memory. The loss of the message must still be reported. */
     private Types.Outgoing encodeLost(DirectMessage direct) {
         try {
             return direct.encode(types());

@@ -66,7 +66,7 @@ final class Cell implements Runnable {
     synchronized ActorRef self(long handle) {
         if (context.self() == null) {
             long state = Motet.direct_state(handle);
-            mailbox = state == 0 ? null : new DirectMailbox(state);
+            mailbox = state == 0 ? null : new DirectMailbox(state, (int) Motet.direct_mailbox_size(handle));
             context.setSelf(new ActorRef(runner.system(), Motet.ref_retain(handle), this));
             if (ended) {
                 context.self().freeWhenCollected();
@@ -78,12 +78,15 @@ final class Cell implements Runnable {
     /** Sends a direct message to this actor, which has the handle. Returns null if the message must take the way of the engine. */
     Code tell(long handle, Object message, ActorRef sender, byte[] trace) {
         DirectMailbox target = mailbox;
-        Types types = runner.types();
-        if (target == null || trace != null && Span.isSampled(trace) || !types.isDirect(message)) {
+        Copier.Budget budget = new Copier.Budget();
+        Object copy = target == null || trace != null && Span.isSampled(trace) ? null : runner.types().copy(message, budget);
+        if (copy == null) {
             return null;
         }
-        DirectMessage direct = DirectMessage.of(message, sender, trace, target.open(handle), types);
-        DirectMailbox.Pushed pushed = target.push(direct);
+        int state = target.open(handle);
+        DirectMessage direct = copy == message ? new DirectMessage(copy, sender, trace, state)
+                : new DirectMessage.Mutable(copy, sender, trace, state);
+        DirectMailbox.Pushed pushed = target.push(direct, budget.spent());
         target.open(handle); // Again, or a system that has just begun to close would not wait for this message.
         Reference.reachabilityFence(this); // Its reference keeps the state valid.
         if (pushed == DirectMailbox.Pushed.WOKEN) {

@@ -37,12 +37,14 @@ final class DirectMailbox {
 
     private final ByteBuffer window;
     private final int offset;
+    private final int size; // bytes
     private int capacity; // 0 until a sender has opened the mailbox.
     private volatile DirectMessage last = BUSY;
     private DirectMessage first;
 
-    /** address: that of motet_direct_state(). The caller keeps a reference to the actor. */
-    DirectMailbox(long address) {
+    /** address: that of motet_direct_state(). size: the limit in bytes. The caller keeps a reference to the actor. */
+    DirectMailbox(long address, int size) {
+        this.size = size;
         offset = (int) (address & (WINDOW_SIZE - 1));
         window = WINDOWS.computeIfAbsent(address - offset, start -> Motet.view_memory(start, WINDOW_SIZE));
     }
@@ -62,26 +64,27 @@ final class DirectMailbox {
     }
 
     /**
-     * Appends a message. Its number is that of the message before it plus one, so senders share no counter. Up to its limit,
-     * they need not look how far the actor is.
+     * Appends a message of these bytes. Its position counts all messages up to it in the low half, and their bytes in the high
+     * half. It follows from the message before, so senders share no counter. They look how far the actor is only when the
+     * mailbox seems full.
      */
-    Pushed push(DirectMessage message) {
+    Pushed push(DirectMessage message, int bytes) {
         while (true) {
             DirectMessage before = last;
             if (before == CLOSED) {
                 return Pushed.CLOSED;
             }
             boolean empty = before == IDLE || before == BUSY;
-            message.number = empty ? 0 : before.number + 1;
-            message.limit = empty ? capacity : before.limit;
-            if (message.number - message.limit > 0) {
+            message.position = empty ? 0 : before.position + 1 + ((long) bytes << Integer.SIZE);
+            message.oldest = empty ? 0 : before.oldest;
+            if (!fits(message)) {
                 DirectMessage oldest = (DirectMessage) FIRST.getAcquire(this);
                 if (oldest == null || last != before) {
                     Thread.yield();
                     continue;
                 }
-                message.limit = oldest.number + capacity;
-                if (message.number - message.limit > 0) {
+                message.oldest = oldest.position;
+                if (!fits(message)) {
                     return Pushed.FULL;
                 }
             }
@@ -94,6 +97,11 @@ final class DirectMailbox {
                 return before == IDLE ? Pushed.WOKEN : Pushed.QUEUED;
             }
         }
+    }
+
+    private boolean fits(DirectMessage message) {
+        long waiting = message.position - message.oldest;
+        return (int) waiting <= capacity && waiting >> Integer.SIZE <= size;
     }
 
     /** Returns whether the actor was idle. The caller must then run or schedule it. */
@@ -130,7 +138,7 @@ final class DirectMailbox {
             this.mailbox = mailbox;
             window = mailbox.window;
             offset = mailbox.offset;
-            isLarge = mailbox.capacity >= LARGE;
+            isLarge = mailbox.capacity >= LARGE && mailbox.size >= LARGE * Motet.DIRECT_SIZE;
         }
 
         int state() {

@@ -1,8 +1,5 @@
 package dev.motet;
 
-import dev.motet.internal.ffi.Motet;
-import java.util.Arrays;
-
 /** A message between two Java actors of one system, which stays an object. See docs/internals/direct-messages.md. */
 sealed class DirectMessage implements Incoming {
     final Object message;
@@ -11,8 +8,8 @@ sealed class DirectMessage implements Incoming {
     private final int state; // Of the receiver, when the message was sent.
 
     // These belong to the DirectMailbox.
-    int number;
-    int limit;
+    long position;
+    long oldest;
     DirectMessage next;
 
     DirectMessage(Object message, ActorRef sender, byte[] trace, int state) {
@@ -20,12 +17,6 @@ sealed class DirectMessage implements Incoming {
         this.sender = sender;
         this.trace = trace;
         this.state = state;
-    }
-
-    static DirectMessage of(Object message, ActorRef sender, byte[] trace, int state, Types types) {
-        return (state & Motet.DIRECT_CHECKED) == 0
-                ? new DirectMessage(message, sender, trace, state)
-                : new Checked(message, sender, trace, state, types.outgoing(message));
     }
 
     @Override
@@ -39,7 +30,7 @@ sealed class DirectMessage implements Incoming {
     }
 
     @Override
-    public Types.Outgoing encode(Types types) {
+    public final Types.Outgoing encode(Types types) {
         return types.outgoing(message);
     }
 
@@ -47,28 +38,21 @@ sealed class DirectMessage implements Incoming {
         return delivery.arrival() != 0 && delivery.arrival() - state > 0;
     }
 
-    /** With the setting actor.check-messages, fails if the message was changed after it was sent. */
-    void check(Types types) {}
+    /** Returns the message for the handler. */
+    Object open(Types types) {
+        return message;
+    }
 
-    private static final class Checked extends DirectMessage {
-        private final Types.Outgoing sent;
-
-        Checked(Object message, ActorRef sender, byte[] trace, int state, Types.Outgoing sent) {
+    /** A message that its handler can change. As a payload does, it stays as it was for a forward, the stash and a dead letter. */
+    static final class Mutable extends DirectMessage {
+        Mutable(Object message, ActorRef sender, byte[] trace, int state) {
             super(message, sender, trace, state);
-            this.sent = sent;
         }
 
         @Override
-        public Types.Outgoing encode(Types types) {
-            return sent;
-        }
-
-        @Override
-        void check(Types types) {
-            if (!Arrays.equals(sent.payload(), types.outgoing(message).payload())) {
-                throw MotetException.of(Code.INVALID, "a message of type " + types.name(sent.type())
-                        + " was changed after it was sent: send a copy of what changes");
-            }
+        Object open(Types types) {
+            Object copy = types.copy(message, new Copier.Budget());
+            return copy != null ? copy : message;
         }
     }
 }

@@ -87,9 +87,7 @@ final class Handler {
 
     private static void receive(Context context, Slice slice, DirectMessage direct) throws Exception {
         ActorRunner runner = context.cell().runner();
-        direct.check(runner.types());
-        context.behavior().receive(context, direct.message);
-        direct.check(runner.types());
+        context.behavior().receive(context, direct.open(runner.types()));
         if (!slice.handled) {
             runner.deadLetter(context.self(), direct, Code.UNHANDLED);
         }

@@ -84,6 +84,14 @@ final class Shape {
         }
     }
 
+    Object[] components(Object value) {
+        Object[] components = new Object[accessors.length];
+        for (int i = 0; i < components.length; i++) {
+            components[i] = get(value, i);
+        }
+        return components;
+    }
+
     Object make(Object[] values) {
         try {
             return (Object) constructor.invokeExact(values);

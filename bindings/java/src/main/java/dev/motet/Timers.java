@@ -4,13 +4,14 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * The timers of one instance, by key. The engine keeps the time, and knows each by a number; here are the messages, which
  * never leave the actor. A cancelled or replaced timer delivers nothing more.
  */
 final class Timers {
-    private record Timer(Object key, Object message, boolean once) {}
+    private record Timer(Object key, Supplier<Object> message, boolean once) {}
 
     private final ActorRunner runner;
     private final long actor;
@@ -34,7 +35,7 @@ final class Timers {
         runner.startTimer(actor, number, delay, interval, fixedRate, payload, trace);
         last = Math.max(last, number);
         numbers.put(key, number);
-        timers.put(number, new Timer(key, message, interval == null));
+        timers.put(number, new Timer(key, runner.types().snapshot(message), interval == null));
     }
 
     void cancel(Object key) {
@@ -77,6 +78,6 @@ final class Timers {
         if (timer.once()) {
             timers.remove(numbers.remove(timer.key()));
         }
-        return timer.message();
+        return timer.message().get();
     }
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** The message types of one system: names, numbers and records, and how a message becomes bytes and back. */
 final class Types {
@@ -15,20 +16,20 @@ final class Types {
     private final long system;
     private final Function<String, ActorRef> refs;
     private final Codecs codecs;
-    private final Measures measures;
+    private final Copiers copiers;
     private final Map<Integer, Codec> codecsOfTypes = new ConcurrentHashMap<>();
     private final Map<String, Integer> numbers = new ConcurrentHashMap<>();
     private final Map<Integer, String> names = new ConcurrentHashMap<>();
     private final Map<Integer, Class<?>> records = new ConcurrentHashMap<>();
     private final Map<Class<?>, Integer> numbersOfRecords = new ConcurrentHashMap<>();
     // Of the records that can be direct messages. Each tell reads it, so a change replaces it.
-    private volatile IdentityHashMap<Class<?>, Measure> direct = new IdentityHashMap<>();
+    private volatile IdentityHashMap<Class<?>, Copier> direct = new IdentityHashMap<>();
 
     Types(long system, Function<String, ActorRef> refs) {
         this.system = system;
         this.refs = refs;
         this.codecs = new Codecs(refs);
-        this.measures = new Measures(system);
+        this.copiers = new Copiers(system);
     }
 
     Codecs codecs() {
@@ -50,13 +51,13 @@ final class Types {
                     + " already, it cannot be " + record.getName() + " too");
         }
         numbersOfRecords.put(record, number);
-        setMeasure(record, Motet.type_codec(name).equals("msgpack") ? measures.ofRecord(record) : null);
+        setCopier(record, Motet.type_codec(name).equals("msgpack") ? copiers.ofRecord(record) : null);
     }
 
-    private synchronized void setMeasure(Class<?> record, Measure measure) {
-        if (direct.get(record) != measure) {
-            IdentityHashMap<Class<?>, Measure> changed = new IdentityHashMap<>(direct);
-            changed.put(record, measure);
+    private synchronized void setCopier(Class<?> record, Copier copier) {
+        if (direct.get(record) != copier) {
+            IdentityHashMap<Class<?>, Copier> changed = new IdentityHashMap<>(direct);
+            changed.put(record, copier);
             direct = changed;
         }
     }
@@ -72,10 +73,30 @@ final class Types {
         return numbersOfRecords.get(record);
     }
 
-    /** Returns whether an actor of this system can get this object instead of a decoded copy. */
-    boolean isDirect(Object message) {
-        Measure measure = message == null ? null : direct.get(message.getClass());
-        return measure != null && measure.fits(message);
+    /** Returns a direct message: the record itself if it is immutable, or a copy. Returns null if it must be encoded. */
+    Object copy(Object message, Copier.Budget budget) {
+        Copier copier = message == null ? null : direct.get(message.getClass());
+        try {
+            Object copy = copier == null ? null : copier.copy(message, budget);
+            return budget.fits() ? copy : null;
+        } catch (RuntimeException ofProgram) { // A constructor or a collection. The engine's way reports it.
+            return null;
+        }
+    }
+
+    /** Returns a source of messages with the present value of this one. An object that cannot be sent stays as it is. */
+    Supplier<Object> snapshot(Object message) {
+        Class<?> type = message == null ? Object.class : message.getClass();
+        if (type == Message.class || numbersOfRecords.containsKey(type) || type.isAnnotationPresent(MessageType.class)) {
+            try {
+                Outgoing sent = outgoing(message);
+                incoming(sent.type(), sent.payload(), null);
+                return () -> incoming(sent.type(), sent.payload().clone(), null);
+            } catch (RuntimeException invalid) {
+                // The message of a timer never leaves its actor.
+            }
+        }
+        return () -> message;
     }
 
     Outgoing outgoing(Object message) {

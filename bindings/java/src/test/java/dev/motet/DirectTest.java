@@ -1,7 +1,6 @@
 package dev.motet;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
@@ -90,10 +89,10 @@ class DirectTest {
     }
 
     @Test
-    void aSmallMessageStaysTheSameObject() throws Exception {
+    void anImmutableMessageStaysTheSameObject() throws Exception {
         ActorRef actor = recorder();
         ActorRef resolved = system.resolve(actor.path(), LONG).join();
-        Values values = new Values(List.of("ä😀"), Map.of("a", new Item(1)), Optional.of(LONG), 1L, actor);
+        Values values = new Values(List.of("ä😀"), Map.of("a", new Item(0, 1, null)), Optional.of(LONG), 1L, actor);
         for (ActorRef target : List.of(actor, resolved)) {
             target.tell(values);
             assertSame(values, next());
@@ -240,7 +239,7 @@ class DirectTest {
     void aMessageKeepsItsTrace() throws Exception {
         Probe probe = new Probe(system);
         for (String flags : List.of("-00", "-01")) {
-            Item item = new Item(1);
+            Item item = new Item(0, 1, null);
             try (Span span = system.span("test", "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331" + flags)) {
                 probe.ref().tell(item);
                 Probe.Received received = probe.next();
@@ -253,28 +252,15 @@ class DirectTest {
     }
 
     @Test
-    void aSettingFindsMessagesThatAreChanged() throws Exception {
-        try (ActorSystem checked = start(new Config().set("actor.check-messages", "on"))) {
-            ActorRef actor = checked.spawn(Props.of(() -> new Actor() {
-                @Override
-                public void receive(Context context, Object message) throws InterruptedException {
-                    gate.await();
-                    ((Item) message).data()[0] += ((Item) message).number();
-                }
-
-                @Override
-                public void preRestart(Context context, Failure reason) {
-                    seen.add(reason.code());
-                }
-            }));
-            byte[] bySender = {0};
-            actor.tell(new Item(0, 0, new byte[1]));
-            actor.tell(new Item(0, 0, bySender));
-            actor.tell(new Item(0, 1, new byte[1]));
-            bySender[0]++;
+    void smallMessagesFillAMailboxByTheirBytes() throws Exception {
+        try (ActorSystem small = start(new Config().set("actor.mailbox-size", "64KiB"))) {
+            ActorRef actor = blocked(small, (context, message) -> seen.add(message));
+            Item item = new Item(0, 0, new byte[900]);
+            long accepted = IntStream.range(0, 1000).filter(unused -> actor.tell(item) == Code.OK).count();
             gate.countDown();
-            actor.gracefulStop(LONG).join();
-            assertEquals(List.of(Code.INVALID, Code.INVALID), List.copyOf(seen));
+            assertTrue(accepted >= 64 && accepted <= 73, () -> accepted + " were accepted");
+            expectNumbers(new int[(int) accepted]);
+            assertEquals(Code.OK, actor.tell(item));
         }
     }
 
@@ -349,8 +335,8 @@ class DirectTest {
     void aReferenceOfAnotherSystemIsEncoded() throws Exception {
         try (ActorSystem other = start(new Config().set("system.name", "other"))) {
             Values values = new Values(null, null, Optional.empty(), null, new Probe(other).ref());
-            assertTrue(other.types().isDirect(values));
-            assertFalse(system.types().isDirect(values));
+            assertSame(values, other.types().copy(values, new Copier.Budget()));
+            assertNull(system.types().copy(values, new Copier.Budget()));
         }
     }
 

@@ -1,0 +1,122 @@
+package value
+
+import (
+	"reflect"
+	"strings"
+	"unsafe"
+)
+
+// This file copies values that Shape.Measure has accepted.
+
+// IsImmutable returns whether a value in an interface cannot be changed through any of its parts.
+func (s *Shape) IsImmutable() bool { return s.immutable }
+
+// findTexts appends the offsets of the strings of an immutable type. It returns false for any other type.
+func (s *Shape) findTexts(offset uintptr, found *[]uintptr) bool {
+	switch s.form {
+	case formText:
+		*found = append(*found, offset)
+	case formStruct:
+		for _, each := range s.members {
+			if !each.shape.findTexts(offset+each.offset, found) {
+				return false
+			}
+		}
+	default:
+		return s.form == formFixed || s.form == formTime || s.form == formRef
+	}
+	return true
+}
+
+// Borrows returns whether an immutable value has a string that can be a small part of a large one, and keep that in memory.
+func (s *Shape) Borrows(value any) bool {
+	for _, offset := range s.texts {
+		if mayBorrow(*(*string)(unsafe.Add(wordsOf(&value).data, offset))) {
+			return true
+		}
+	}
+	return false
+}
+
+// The literals of a program lie between its code and its variables.
+var literalsBegin, literalsEnd = reflect.ValueOf(leftIf).Pointer(), uintptr(unsafe.Pointer(&refType))
+
+func mayBorrow(text string) bool {
+	address := *(*uintptr)(unsafe.Pointer(&text))
+	return address != 0 && (address < literalsBegin || address >= literalsEnd)
+}
+
+// words are the two words of an empty interface.
+type words struct{ goType, data unsafe.Pointer }
+
+func wordsOf(value *any) *words { return (*words)(unsafe.Pointer(value)) }
+
+// Copy returns a value with slices, maps and pointers of its own. With texts, it keeps no string of the original in memory either.
+func (s *Shape) Copy(value any, texts bool) any {
+	original := reflect.ValueOf(value)
+	made := reflect.New(original.Type())
+	made.Elem().Set(original)
+	s.detach(made.Elem(), texts)
+	if uintptr(s.size) == unsafe.Sizeof(uintptr(0)) { // An interface can hold such a value itself, instead of its address.
+		return made.Elem().Interface()
+	}
+	wordsOf(&value).data = made.UnsafePointer() // Interface would make one more copy.
+	return value
+}
+
+// detach replaces all that an addressable value points to by copies.
+func (s *Shape) detach(value reflect.Value, texts bool) {
+	switch s.form {
+	case formText:
+		if texts && mayBorrow(value.String()) {
+			value.SetString(strings.Clone(value.String()))
+		}
+	case formAny:
+		if text, ok := value.Interface().(string); ok && texts && mayBorrow(text) {
+			value.Set(reflect.ValueOf(strings.Clone(text)))
+		}
+	case formPointer:
+		if !value.IsNil() {
+			made := reflect.New(value.Type().Elem())
+			made.Elem().Set(value.Elem())
+			s.item.detach(made.Elem(), texts)
+			value.Set(made)
+		}
+	case formSlice:
+		if !value.IsNil() {
+			made := reflect.MakeSlice(value.Type(), value.Len(), value.Len())
+			reflect.Copy(made, value)
+			value.Set(made)
+			s.detachItems(value, texts)
+		}
+	case formArray:
+		s.detachItems(value, texts)
+	case formMap:
+		if !value.IsNil() {
+			value.Set(s.copyMap(value, texts))
+		}
+	case formStruct:
+		for _, each := range s.members {
+			each.shape.detach(value.Field(each.index), texts)
+		}
+	}
+}
+
+func (s *Shape) detachItems(list reflect.Value, texts bool) {
+	for i := 0; s.item.form != formFixed && i < list.Len(); i++ {
+		s.item.detach(list.Index(i), texts)
+	}
+}
+
+func (s *Shape) copyMap(original reflect.Value, texts bool) reflect.Value {
+	made := reflect.MakeMapWithSize(original.Type(), original.Len())
+	key, item := reflect.New(original.Type().Key()).Elem(), reflect.New(original.Type().Elem()).Elem()
+	for items := original.MapRange(); items.Next(); {
+		key.SetIterKey(items)
+		item.SetIterValue(items)
+		s.key.detach(key, texts)
+		s.item.detach(item, texts)
+		made.SetMapIndex(key, item)
+	}
+	return made
+}
