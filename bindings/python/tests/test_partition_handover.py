@@ -285,24 +285,82 @@ def test_node_that_only_sends_needs_no_handler():
     TestKit(1).run(story())
 
 
-def test_an_envelope_never_reaches_the_entities_of_other_keys():
+def order(key, number):
+    """A message that does not name its key, in an envelope."""
+    return motet.ConsistentHashableEnvelope(key, motet.Message("envelope.Order+json", {"number": number}))
+
+
+def test_only_a_broadcast_reaches_several_entities():
     handled = []
 
     def customer(context, message):
-        handled.append((context.self.name, message.type_name))
-        context.reply(motet.Message("envelope.Done"))
+        handled.append((context.self.name, message))
+        context.reply(Loaded())
 
-    async def main():
-        async with motet.System({"log.level": "off"}) as system:
-            system.cluster.join(system.address)
-            await system.cluster.wait_up()
-            props = motet.Props(customer).with_setting("partitions", "1").with_setting("partitions.key", "customer")
-            customers = system.spawn(props.with_setting("partitions.entities", "on"), "customers")
-            ping = motet.Message("envelope.Ping", {"customer": "bob"})
-            await customers.ask(ping, 60)
-            with pytest.raises(motet.Error, match='the field "customer".*ConsistentHashableEnvelope is not enough'):
-                await customers.ask(motet.ConsistentHashableEnvelope("ada", motet.Message("envelope.Order+json", {})), 60)
-            await customers.ask(motet.ConsistentHashableEnvelope("bob", ping), 60)
+    async def story():
+        system, customers = await start(props(customer, partitions=1, partitions__key="key", partitions__entities="on"))
 
-    asyncio.run(main())
-    assert handled == [("bob", "envelope.Ping")] * 2
+        async def receivers(message):
+            handled.clear()
+            await customers.ask(message, 60)
+            await asyncio.sleep(1)
+            return sorted(name for name, _ in handled)
+
+        assert await receivers(Work("bob")) == ["bob"]
+        assert await receivers(order("ada", 1)) == ["ada"]
+        assert handled[0][1].type_name == "envelope.Order+json"
+        assert await receivers(order(7, 1)) == ["7"]
+        assert await receivers(motet.ConsistentHashableEnvelope("ada", Work("bob"))) == ["ada"]
+        assert await receivers(motet.Broadcast(Loaded())) == ["7", "ada", "bob"]
+        assert await receivers(motet.Broadcast(Work("cy"))) == ["7", "ada", "bob"]
+        for target in customers, await system.resolve("/user/workers/0/singleton"):
+            with pytest.raises(motet.InvalidError, match='the field "key"'):
+                await target.ask(Loaded(), 60)
+
+    TestKit(1).run(story())
+
+
+class Hoarder(motet.Actor):
+    """Stashes all messages, or replies to them with its key."""
+
+    def __init__(self, stashes, handled):
+        self.stashes = stashes()
+        self.handled = handled
+
+    def receive(self, context, message):
+        if self.stashes:
+            context.stash()
+        else:
+            self.handled.setdefault(context.self.name, []).append(message.value["number"])
+            context.reply(Work(context.self.name))
+
+
+@pytest.mark.parametrize("moves", [True, False])
+def test_stashed_content_of_envelopes_reaches_the_next_entity(moves):
+    handled = {}
+    keys = {"ada": "ada", "a/b %41": "a/b %41", b"\xff\x00": "%FF%00", **{number: str(number) for number in range(-2, 20)}}
+
+    async def story():
+        stashes = [True]
+        described = per_key(Hoarder, lambda: stashes[0], handled, partitions__passivate_after="0s" if moves else "4s")
+        first, customers = await start(described)
+        if moves:
+            _, customers = await start(described.with_setting("partitions.weight", "0"))
+            await asyncio.sleep(10)
+        asks = [asyncio.ensure_future(customers.ask(order(key, 0), 60)) for key in keys]
+        await asyncio.sleep(1)
+        customers.tell(motet.Broadcast(order("", 1).message))
+        await asyncio.sleep(1)
+        assert handled == {}
+        stashes[0] = False
+        closing = asyncio.ensure_future(first.close(30) if moves else asyncio.sleep(0))
+        for number in range(2, 12):
+            for key in keys:
+                customers.tell(order(key, number))
+            await asyncio.sleep(0.3)
+        await closing
+        assert [reply.key for reply in await asyncio.gather(*asks)] == list(keys.values())
+        await asyncio.sleep(20)
+
+    TestKit(1).run(story())
+    assert handled == {name: list(range(12)) for name in keys.values()}

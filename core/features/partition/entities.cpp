@@ -5,9 +5,11 @@
 #include "core/base/hash.h"
 #include "core/base/text.h"
 #include "core/features/router/hash_key.h"
+#include "core/features/router/protocol.h"
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/mailbox_load.h"
+#include "core/local/actor/open_asks.h"
 #include "core/local/actor/path.h"
 #include "core/local/actor/system.h"
 #include "core/local/message/fields.h"
@@ -15,6 +17,31 @@
 namespace motet {
 
 namespace {
+
+bool is_wrapper(TypeId type) { return type == types::consistent_hashable_envelope || type == types::broadcast; }
+
+std::optional<std::string> key_of_message(const Envelope &message, std::string_view field) {
+    const auto fields = find_fields(message.payload(), {key_field(message.type(), field)});
+    return fields ? text_of_key((*fields)[0]) : std::nullopt;
+}
+
+// An entity gets messages without their wrappers. Those that it returns need its key again, to reach its successor.
+void address_returned(const Cell &entity, std::vector<Envelope *> &messages, std::string_view field) {
+    const std::string key = patiently([&] { return unescape_name(entity.name()); });
+    for (Envelope *&message : messages) {
+        if (!is_wrapper(message->type()) && patiently([&] { return key_of_message(*message, field); }) == key) {
+            continue;
+        }
+        Envelope *const inner = std::exchange(message, wrap(*message, key, entity.system()));
+        if (message) {
+            hold_ask(*message);
+            inner->destroy();
+        } else {
+            entity.system().dead_letters().take(inner, Code::STOPPED, entity);
+        }
+    }
+    std::erase(messages, nullptr);
+}
 
 class Entities final : public Behavior {
   public:
@@ -42,10 +69,12 @@ class Entities final : public Behavior {
     void begin(Context &context);
     void look(Context &context);
     static void look_again(Context &context);
-    Code pass_on(Context &context, const Envelope &envelope);
+    void route(Context &context, const Envelope &envelope);
+    void route_by_key(Context &context, const Envelope &envelope, const Envelope &content);
+    void broadcast(Context &context, const Envelope &content);
+    static void forward(Context &context, const Envelope &content, Entity &entity);
     Ptr<Cell> make(Context &context, std::string_view key, const std::string &name);
     void refuse(Context &context, std::string_view key, const std::string &name);
-    Code tell_all(Context &context);
     void sweep(Context &context);
     void end(Entity &entity);
     void end_all(Context &context);
@@ -77,7 +106,11 @@ Code Entities::receive(Context &context, const Envelope &envelope) {
         end_all(context);
         return Code::OK;
     default:
-        return is_signal(envelope.type()) ? Code::UNHANDLED : pass_on(context, envelope);
+        if (is_signal(envelope.type())) {
+            return Code::UNHANDLED;
+        }
+        route(context, envelope);
+        return Code::OK;
     }
 }
 
@@ -118,33 +151,66 @@ void Entities::look(Context &context) {
     }
 }
 
-Code Entities::pass_on(Context &context, const Envelope &envelope) {
-    const auto fields = find_fields(envelope.payload(), {key_field(envelope.type(), settings_.key)});
-    const std::optional<std::string> key = fields ? text_of_key((*fields)[0]) : std::nullopt;
+// A wrapper is opened here, and not before. While it waits or moves to another node, it keeps its key.
+void Entities::route(Context &context, const Envelope &envelope) {
+    if (ends_since_) {
+        return context.stash_or_drop();  // for the next owner of the partition
+    }
+    if (!is_wrapper(envelope.type())) {
+        return route_by_key(context, envelope, envelope);
+    }
+    Unwrapped inner;
+    if (const Code code = unwrap(envelope, context.system(), inner); code != Code::OK) {
+        return context.drop(code);
+    }
+    const std::unique_ptr<Envelope, void (*)(Envelope *)> content(inner.envelope,
+                                                                  [](Envelope *own) { own->destroy(); });
+    if (envelope.type() == types::broadcast) {
+        broadcast(context, *content);
+    } else {
+        route_by_key(context, envelope, *content);
+    }
+}
+
+// envelope has the key. The entity gets content.
+void Entities::route_by_key(Context &context, const Envelope &envelope, const Envelope &content) {
+    const std::optional<std::string> key = key_of_message(envelope, settings_.key);
     if (!key) {
-        return tell_all(context);
+        return context.drop(Code::INVALID, "it has no key: it needs the field \"" + settings_.key +
+                                               "\", or a ConsistentHashableEnvelope around it");
     }
     const std::string name = name_of_key(*key);
     auto found = entities_.find(name);
     const bool has_to_end = found != entities_.end() && (found->second.ending || found->second.actor->stopped());
-    if (ends_since_ || has_to_end || elsewhere_.contains(name)) {
-        context.stash_or_drop();  // for the next entity of this key, here or on another node
-        return Code::OK;
+    if (has_to_end || elsewhere_.contains(name)) {
+        return context.stash_or_drop();  // for the next entity of this key
     }
     if (found == entities_.end()) {
         Ptr<Cell> made = make(context, *key, name);
         if (!made) {
-            return Code::OK;
+            return;
         }
         found = entities_.emplace(name, Entity{std::move(made)}).first;
     }
     found->second.told_at = context.system().clock().mono();
-    ++found->second.told;
-    (void)context.forward(*found->second.actor);
-    return Code::OK;
+    forward(context, content, found->second);
 }
 
-// Returns nothing for a key of another partition, which a Broadcast can contain. The message is then a dead letter.
+void Entities::broadcast(Context &context, const Envelope &content) {
+    for (auto &[name, entity] : entities_) {
+        if (!entity.ending) {
+            forward(context, content, entity);
+        }
+    }
+}
+
+void Entities::forward(Context &context, const Envelope &content, Entity &entity) {
+    ++entity.told;
+    (void)Context(context.self(), &content, context.trace()).forward(*entity.actor);
+}
+
+// Returns nothing for a key of another partition, which can be sent to the path of this actor. The message is then a
+// dead letter.
 Ptr<Cell> Entities::make(Context &context, std::string_view key, const std::string &name) {
     if (stable_hash(key) % static_cast<size_t>(settings_.count) != partition_->number) {
         context.drop(Code::INVALID, "its key belongs to another partition");
@@ -177,26 +243,6 @@ void Entities::refuse(Context &context, std::string_view key, const std::string 
         context.system().log().error(text + *more);
     }
     context.drop(Code::INVALID, text);
-}
-
-// A message without a key goes to all existing entities. One that has ended meanwhile had received it, so no other one
-// gets it.
-Code Entities::tell_all(Context &context) {
-    if (context.has_forwarded()) {
-        context.drop(Code::STOPPED);
-        return Code::OK;
-    }
-    if (ends_since_) {
-        context.stash_or_drop();
-        return Code::OK;
-    }
-    for (auto &[name, entity] : entities_) {
-        if (!entity.ending) {
-            ++entity.told;
-            (void)context.forward(*entity.actor);
-        }
-    }
-    return Code::OK;
 }
 
 // An entity without messages from here can have received some through its own reference or its timers, or can be
@@ -283,6 +329,9 @@ Ptr<const Props> entities_props(const PartitionSettings &settings, Ptr<LocalPart
                                 int64_t most_waiting) {
     Ptr<Props> props = entity->for_maker();
     props->may_act = entity->may_act;
+    props->on_returned = [field = settings.key](const Cell &child, std::vector<Envelope *> &messages) {
+        address_returned(child, messages, field);
+    };
     props->stash_capacity = most_waiting;
     props->make_behavior = [settings, local = std::move(local),
                             entity = std::move(entity)](Context &) -> Result<std::unique_ptr<Behavior>> {

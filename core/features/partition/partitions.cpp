@@ -90,7 +90,6 @@ Result<Ptr<Cell>> spawn_partitions(Ptr<Singletons> all, Ptr<Cluster> cluster, co
         return std::unique_ptr<Behavior>(std::make_unique<PartitionsActor>(allocator, count, share));
     };
     props->make_routing = [key = settings.key, entities = settings.entities, path] {
-        // The entities of a partition get no envelope, and would take a message without its key for a broadcast.
         return std::unique_ptr<Routing>(new Router({}, make_partitioning(key, entities), path, nullptr, 0));
     };
     Result<Ptr<Cell>> router = system.spawner().create(parent, props, std::move(name));

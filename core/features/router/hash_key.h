@@ -19,7 +19,7 @@ std::optional<std::string> text_of_key(const Field &key);
 
 // Returns the name of the field with the key of a message. configured: that for the messages of programs.
 inline std::string_view key_field(TypeId type, std::string_view configured) {
-    return type == types::child_envelope ? "key" : configured;
+    return type == types::child_envelope || type == types::consistent_hashable_envelope ? "key" : configured;
 }
 
 }  // namespace motet

@@ -175,29 +175,23 @@ class ConsistentHashing final : public ByKey {
 
 class Partitioning final : public ByKey {
   public:
-    Partitioning(std::string field, bool needs_field) : ByKey(std::move(field)), needs_field_(needs_field) {}
+    Partitioning(std::string field, bool keeps_wrappers) : ByKey(std::move(field)), keeps_wrappers_(keeps_wrappers) {}
 
-    std::string lack() const override {
-        return !needs_field_ ? ByKey::lack()
-                             : "it is not a MessagePack map with the field \"" + field_ +
-                                   "\", whose value is a text, bytes or a whole number; for entities, the key of a "
-                                   "ConsistentHashableEnvelope is not enough";
-    }
+    bool keeps_wrappers() const override { return keeps_wrappers_; }
 
-    Choice choose(const Message &message, std::optional<uint64_t> given, const Routees &routees) override {
-        const std::optional<uint64_t> found = find_key(message, field_);
-        const std::optional<uint64_t> key = found || needs_field_ ? found : given;
+    Choice choose(const Message &message, std::optional<uint64_t> key, const Routees &routees) override {
+        key = key ? key : find_key(message, field_);
         return key ? Choice{Choice::Who::one, *key % routees.size()} : Choice{Choice::Who::none};
     }
 
   private:
-    const bool needs_field_;
+    const bool keeps_wrappers_;
 };
 
 }  // namespace
 
-std::unique_ptr<RoutingLogic> make_partitioning(std::string key, bool needs_field) {
-    return std::make_unique<Partitioning>(std::move(key), needs_field);
+std::unique_ptr<RoutingLogic> make_partitioning(std::string key, bool keeps_wrappers) {
+    return std::make_unique<Partitioning>(std::move(key), keeps_wrappers);
 }
 
 std::unique_ptr<RoutingLogic> make_logic(const RouterSettings &settings, uint64_t seed) {

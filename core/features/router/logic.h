@@ -35,6 +35,10 @@ class RoutingLogic {
     // there are routees.
     virtual Choice choose(const Message &message, std::optional<uint64_t> key, const Routees &routees) = 0;
 
+    // Returns whether the routees get a Broadcast or ConsistentHashableEnvelope as it is, because they route it
+    // further.
+    virtual bool keeps_wrappers() const { return false; }
+
     // Describes what is missing in a message without a routee.
     virtual std::string lack() const { return {}; }
 };
@@ -43,7 +47,7 @@ class RoutingLogic {
 std::unique_ptr<RoutingLogic> make_logic(const RouterSettings &settings, uint64_t seed);
 
 // Returns the logic for numbered routees that never change. Each has an equal share of all keys. key: the field of a
-// message that contains its key. Other messages need a key in their envelope, and are refused with needs_field.
-std::unique_ptr<RoutingLogic> make_partitioning(std::string key, bool needs_field);
+// message that contains its key. The key of an envelope has priority. keeps_wrappers: see RoutingLogic.
+std::unique_ptr<RoutingLogic> make_partitioning(std::string key, bool keeps_wrappers);
 
 }  // namespace motet

@@ -5,9 +5,18 @@
 #include "core/features/router/hash_key.h"
 #include "core/local/actor/inner_message.h"
 #include "core/local/actor/system.h"
+#include "core/local/message/body.h"
 #include "core/local/message/fields.h"
 
 namespace motet {
+
+namespace {
+
+struct HashableEnvelopeKeys {
+    static constexpr std::string_view names[] = {"key", "type", "payload"};
+};
+
+}  // namespace
 
 ByteVector encode_routees(const std::vector<Routee> &routees) {
     msgpack::sbuffer buffer;
@@ -47,7 +56,26 @@ Code unwrap(const Envelope &wrapper, System &system, Unwrapped &inner) {
     if (!inner.key && wrapper.type() == types::consistent_hashable_envelope) {
         return Code::MALFORMED;
     }
-    return make_inner(wrapper, name, payload, system, inner.envelope);
+    const Code code = make_inner(wrapper, name, payload, system, inner.envelope);
+    if (code == Code::OK && wrapper.passed_on()) {
+        patiently([&] { inner.envelope->set_hops(wrapper.hops()); });
+    }
+    return code;
+}
+
+Envelope *wrap(const Envelope &inner, std::string_view key, System &system) {
+    const char *const type = system.types().name(inner.type());
+    if (!type) {
+        return nullptr;
+    }
+    const Bytes key_bytes(reinterpret_cast<const uint8_t *>(key.data()), key.size());
+    Envelope *wrapper = patiently([&] {
+        return Envelope::certain(types::consistent_hashable_envelope,
+                                 encode_body<HashableEnvelopeKeys>(key_bytes, std::string_view(type), inner.payload()),
+                                 inner.sender(), inner.trace());
+    });
+    patiently([&] { wrapper->set_hops(inner.hops()); });
+    return wrapper;
 }
 
 }  // namespace motet

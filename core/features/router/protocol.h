@@ -20,12 +20,16 @@ std::optional<std::string> decode_routee(Bytes body);
 // Returns the number in AdjustPoolSize, {change}.
 std::optional<int64_t> decode_change(Bytes body);
 
-// Returns the message inside a Broadcast or ConsistentHashableEnvelope, {type, payload, key}, with the sender and trace
-// of the outer message. key: the hash of the key, if there is one. Errors: MALFORMED, NO_MEMORY.
+// Returns the message inside a Broadcast or ConsistentHashableEnvelope, {type, payload, key}, with the sender, trace
+// and hops of the outer message. key: the hash of the key, if there is one. Errors: MALFORMED, NO_MEMORY.
 struct Unwrapped {
     Envelope *envelope = nullptr;
     std::optional<uint64_t> key;
 };
 Code unwrap(const Envelope &wrapper, System &system, Unwrapped &inner);
+
+// Returns a ConsistentHashableEnvelope around a message, with its sender, trace and hops. Returns nullptr if this
+// process has forgotten the name of its type.
+Envelope *wrap(const Envelope &inner, std::string_view key, System &system);
 
 }  // namespace motet

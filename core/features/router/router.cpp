@@ -140,14 +140,14 @@ Code Router::route(Envelope *envelope, Cell &router) {
     if (envelope->type() >= types::first_user || envelope->type() == types::child_envelope) [[likely]] {
         return choose_and_send(envelope, std::nullopt, false, router);
     }
+    const bool to_all = envelope->type() == types::broadcast;
+    if (logic_->keeps_wrappers()) {
+        return choose_and_send(envelope, std::nullopt, to_all, router);
+    }
     Unwrapped inner;
     if (Code code = unwrap(*envelope, router.system(), inner); code != Code::OK) {
         return router.system().dead_letters().take(envelope, code, router);
     }
-    if (envelope->passed_on()) {
-        inner.envelope->set_hops(envelope->hops());
-    }
-    const bool to_all = envelope->type() == types::broadcast;
     envelope->destroy();
     return choose_and_send(inner.envelope, inner.key, to_all, router);
 }

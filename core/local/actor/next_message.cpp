@@ -70,6 +70,9 @@ void process_system_message(Cell &cell, SystemMessage &message) {
     case SystemKind::unwatch:
         return cell.watches().update_watchers(message);
     case SystemKind::returned:
+        if (cell.props().on_returned) {
+            cell.props().on_returned(static_cast<const Cell &>(*message.subject), message.messages->list);
+        }
         return cell.stash().push_front(message.messages->list);
     case SystemKind::terminated:
         return queue_terminated(cell, message);

@@ -137,9 +137,7 @@ std::optional<Address> node_in(std::string_view path) {
     return parsed.ok() ? parsed.value().address : std::nullopt;
 }
 
-std::string readable_name(std::string_view path) {
-    path.remove_prefix(path.rfind('/') + 1);
-    const std::string_view name = path.substr(0, path.find('#'));
+std::string unescape_name(std::string_view name) {
     std::string readable;
     for (size_t i = 0; i < name.size(); ++i) {
         uint8_t byte = 0;
@@ -151,6 +149,13 @@ std::string readable_name(std::string_view path) {
             readable += name[i];
         }
     }
+    return readable;
+}
+
+std::string readable_name(std::string_view path) {
+    path.remove_prefix(path.rfind('/') + 1);
+    const std::string_view name = path.substr(0, path.find('#'));
+    const std::string readable = unescape_name(name);
     const bool is_text = is_utf8(readable) && readable.find('\0') == std::string::npos;
     return is_text ? readable : std::string(name);
 }

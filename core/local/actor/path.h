@@ -21,6 +21,9 @@ constexpr size_t kMaxPatterns = 8;  // in one path, because each can visit every
 // Errors: BAD_NAME.
 Status check_actor_name(std::string_view name);
 
+// Returns a name in which each %XX is replaced by its byte.
+std::string unescape_name(std::string_view name);
+
 // Returns the last name of a path. Each %XX becomes its byte, if the result is valid text.
 std::string readable_name(std::string_view path);
 

@@ -11,7 +11,8 @@ namespace motet {
 static bool has_only_values(const Props &props) {
     const auto has_strategy = [&props](SpawnStage stage) { return props.strategies[stage] != nullptr; };
     return !props.make_behavior && !props.make_handler_observer && !props.make_routing && !props.may_act &&
-           !props.supervision.elsewhere && std::none_of(std::begin(kSpawnStages), std::end(kSpawnStages), has_strategy);
+           !props.on_returned && !props.supervision.elsewhere &&
+           std::none_of(std::begin(kSpawnStages), std::end(kSpawnStages), has_strategy);
 }
 
 static auto values_of(const Props &props) {
@@ -36,6 +37,7 @@ Ptr<Props> Props::copy() const {
     result->supervision = supervision;
     result->stash_capacity = stash_capacity;
     result->may_act = may_act;
+    result->on_returned = on_returned;
     result->type = type;
     result->arguments = arguments;
     result->polled = polled;

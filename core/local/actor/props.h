@@ -93,6 +93,8 @@ struct Props final : RefCounted {
     Supervision supervision;
     int64_t stash_capacity = 0;     // above 0: instead of what is configured
     std::function<bool()> may_act;  // messages wait while it returns false; optional
+    // Can replace the messages that a child has returned, before they enter the stash; optional. See Cell::hand_over().
+    std::function<void(const Cell &child, std::vector<Envelope *> &messages)> on_returned;
 
     std::string type;                                       // the name of a registered type, or empty
     std::shared_ptr<const std::vector<uint8_t>> arguments;  // for its constructor, in MessagePack; optional
