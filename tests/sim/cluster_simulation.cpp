@@ -45,7 +45,6 @@ void ClusterSimulation::start(uint32_t slot, uint64_t uid) {
     lives_[slot] =
         std::make_unique<Life>(Life{.slot = slot, .machine = std::move(machine), .clock = clock, .begun = now});
     const auto take_part = [](Membership &membership, Now time) {
-        membership.set_successor_search(find_successors);
         (void)membership.update_reserved_data(time, kPathsKey,
                                               [](std::string &value) { return kSingleton.write_to(value); });
     };

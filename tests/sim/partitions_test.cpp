@@ -39,6 +39,7 @@ class Bank final : public TroubledCluster {
         for (const auto &[number, bank] : banks) {
             for (uint8_t account = 0; !nodes[number]->closed() && !bank->stopped() && account < kAccounts; ++account) {
                 const uint32_t next = ++told[{number, account}];
+                unhandled[{{number, account}, next}] = simulation.scheduler.now().mono;
                 (void)bank->deliver(Envelope::make(payment_, payment(number, account, next), nullptr, {}));
             }
         }
@@ -123,7 +124,9 @@ class Bank final : public TroubledCluster {
     bool open = true;
     bool shares_change = true;
     std::map<Customer, uint32_t> told;
-    std::map<Customer, uint32_t> heard;  // the last payment of each customer
+    std::map<Customer, uint32_t> heard;                        // the last payment of each customer
+    std::map<std::pair<Customer, uint32_t>, Nanos> unhandled;  // when each of these payments was sent
+    Nanos longest_wait = 0;                                    // of a payment that was handled
     int instances = 0;
     std::map<std::pair<Id128, std::string>, Instance> at_work;  // by cluster, and by partition or account
 
@@ -155,6 +158,11 @@ class Bank final : public TroubledCluster {
             uint32_t &last = bank_.heard[customer];
             EXPECT_GT(number.integer, last) << "of node " << int{customer.first};
             last = static_cast<uint32_t>(number.integer);
+            const auto paid = bank_.unhandled.find({customer, last});
+            if (paid != bank_.unhandled.end()) {
+                bank_.longest_wait = std::max(bank_.longest_wait, bank_.simulation.scheduler.now().mono - paid->second);
+                bank_.unhandled.erase(paid);
+            }
             return Code::OK;
         }
 
@@ -223,6 +231,27 @@ TEST(Partitions, MoveWithoutALoss) {
 TEST(Partitions, MoveWithTheActorsOfTheirKeys) {
     for (uint64_t seed = 1; seed <= MOTET_SIM_SEEDS; ++seed) {
         move(seed, kPerKey);
+    }
+}
+
+// The next node closes as soon as the previous one is ready again. Times are simulated.
+TEST(Partitions, WaitBrieflyInAQuickRollingRestart) {
+    const Nanos starts[] = {0, 200 * kMillisecond, 500 * kMillisecond, kSecond, 2 * kSecond};
+    for (uint64_t seed = 1; seed <= MOTET_SIM_SEEDS; ++seed) {
+        SCOPED_TRACE("seed " + std::to_string(seed));
+        Bank bank(seed, {}, kPerKey);
+        bank.pay_in(50 * kMillisecond);
+        for (uint8_t number = 1; number <= Bank::kNodes; ++number) {
+            EXPECT_TRUE(bank.nodes[number]->close(30 * kSecond).ok());
+            bank.run_for(starts[seed % std::size(starts)]);
+            bank.restart(number);
+            EXPECT_TRUE(bank.simulation.scheduler.run_until(bank.simulation.scheduler.now().mono + 60 * kSecond,
+                                                            [&] { return bank.nodes[number]->health().ready().ok(); }));
+        }
+        bank.run_for(5 * kSecond);
+        bank.close_counters(10 * kSecond);
+        EXPECT_EQ(bank.unhandled.size(), 0u);
+        EXPECT_LE(bank.longest_wait, 3 * kSecond);
     }
 }
 

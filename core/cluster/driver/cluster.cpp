@@ -128,11 +128,6 @@ Result<Nanos> Cluster::takeover_wait(uint64_t uid) const {
                     : machine_.takeover_wait(system_->clock().now(), uid);
 }
 
-void Cluster::set_successor_search(FindSuccessors find) {
-    const std::lock_guard lock(mutex_);
-    machine_.set_successor_search(find);
-}
-
 StateVersion Cluster::version() const {
     const std::lock_guard lock(mutex_);
     return machine_.state().version();

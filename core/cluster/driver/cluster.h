@@ -76,7 +76,6 @@ class Cluster final : public RefCounted {
     void add_acts(int64_t count) { acts_.fetch_add(count, std::memory_order_relaxed); }
     // See Membership.
     Result<Nanos> takeover_wait(uint64_t uid) const;
-    void set_successor_search(FindSuccessors find);
 
     // Sets a value of this node that all members can read; nullopt: removes it. Errors: INVALID, TOO_LARGE, CLOSED.
     Status set_data(const std::string &key, std::optional<std::string> value);

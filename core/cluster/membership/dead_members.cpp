@@ -20,7 +20,7 @@ Status DeadMembers::confirm(Now now, const UniqueAddress &instance) {
         return Status(Code::INVALID, instance.address.text() + " is this node, which runs; expected another member");
     }
     if (member->gone()) {  // it may be removed already, so it must get no heir
-        takeover_.add_inactive(member->uid());
+        node_.state().mark_inactive(member->uid());
     } else if (node_.view().departed.count(member->uid()) == 0) {  // otherwise it has left in order
         declare_down(now, *member, "its process has ended");
     }
@@ -45,7 +45,7 @@ void DeadMembers::update(Now now) {
     }
     state.changes().each_since(std::exchange(followed_, state.changes().count()), [&](const MemberRef &member) {
         if (member->dead && marked_.insert(member->uid()).second) {
-            takeover_.add_inactive(member->uid());
+            node_.state().mark_inactive(member->uid());
             node_.want(ReportDeath{member->node});
         }
         return true;

@@ -42,7 +42,7 @@ void Leaving::on_leave_notice(Now now, const Packet &packet, const LeaveNotice &
     mark_leaving(now, packet.from, true);
     node_.add_departed(packet.from);
     if (!notice.acts) {
-        takeover_.add_inactive(packet.from);
+        node_.state().mark_inactive(packet.from);
     }
 }
 
@@ -85,18 +85,15 @@ void Leaving::end(bool downed) {
     node_.want(EndMembership{downed});
 }
 
-// Receivers: the leader, which waits for the notice; the members that may lead next; and those that continue what only
-// this node did.
+// Receivers: the leader, which waits for the notice, and the members that may lead next. A member that joins may be Up
+// already. All others get the content of the notice with the tombstone.
 void Leaving::send_leave_notice() {
     const View view = node_.view();
-    const std::set<uint64_t> successors =
-        find_successors_ ? find_successors_(own_entry_.newcomer(), view.state) : std::set<uint64_t>();
-    size_t notified[2] = {};  // reachable ones, and others
+    size_t notified[2][2] = {};  // by whether they are reachable, and whether they can lead now
     for (const Member *member : view.state.by_address()) {
         const uint64_t uid = member->uid();
-        const bool may_lead = member->full() || !view.state.any_full();
-        if (uid != view.self && !member->gone() && view.departed.count(uid) == 0 &&
-            ((may_lead && ++notified[view.unreachable.count(uid)] <= kLeaveFanout) || successors.contains(uid))) {
+        if (uid != view.self && view.departed.count(uid) == 0 && !member->gone() &&
+            ++notified[view.reachable(uid)][member->full()] <= kLeaveFanout) {
             node_.send(uid, LeaveNotice{acts_});
         }
     }

@@ -3,19 +3,14 @@
 #pragma once
 
 #include "core/cluster/membership/gossip_scheduler.h"
-#include "core/cluster/membership/own_entry.h"
 #include "core/cluster/membership/takeover.h"
 
 namespace motet {
 
-// Returns the members that take over the exclusive work of a node that ends. They receive its leave notice, which
-// shortens their wait. leaver: that node, with its roles and data.
-using FindSuccessors = std::set<uint64_t> (*)(const Member &leaver, const State &state);
-
 class Leaving {
   public:
-    Leaving(LocalNode &node, GossipScheduler &gossip, const OwnEntry &own_entry, Takeover &takeover)
-        : node_(node), gossip_(gossip), own_entry_(own_entry), takeover_(takeover) {}
+    Leaving(LocalNode &node, GossipScheduler &gossip, Takeover &takeover)
+        : node_(node), gossip_(gossip), takeover_(takeover) {}
 
     // A member becomes Leaving as soon as all others have shown that they are here.
     void request(Now now, uint64_t uid);
@@ -34,7 +29,6 @@ class Leaving {
     // Sets whether this node now does work that no two nodes may do at once. If it still does at the end, others wait
     // until its quorum lease has expired.
     void set_acts(bool acts) { acts_ = acts; }
-    void set_successor_search(FindSuccessors find) { find_successors_ = find; }
 
   private:
     void mark_leaving(Now now, uint64_t uid, bool by_itself);
@@ -44,9 +38,7 @@ class Leaving {
 
     LocalNode &node_;
     GossipScheduler &gossip_;
-    const OwnEntry &own_entry_;
     Takeover &takeover_;
-    FindSuccessors find_successors_ = nullptr;
     std::set<uint64_t> requested_;
     bool exiting_ = false;  // and has asked for the end of the work
     bool acts_ = false;

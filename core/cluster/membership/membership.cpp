@@ -14,7 +14,7 @@ Membership::Membership(UniqueAddress self, ClusterSettings settings, Random rand
     : node_(std::move(self), std::move(settings), random, std::move(versions)), gossip_(node_),
       suspicions_(node_, gossip_), reachability_(node_, suspicions_), events_(node_), own_entry_(node_),
       takeover_(node_), downing_(node_, gossip_), dead_(node_, gossip_, takeover_), leader_(node_, takeover_),
-      leaving_(node_, gossip_, own_entry_, takeover_), seeds_(node_, takeover_), admission_(node_, takeover_),
+      leaving_(node_, gossip_, takeover_), seeds_(node_, takeover_), admission_(node_, takeover_),
       merge_(node_, takeover_, seeds_, downing_), joining_(node_, own_entry_, takeover_, seeds_, admission_, merge_) {}
 
 void Membership::start(Now now) {
@@ -173,6 +173,7 @@ void Membership::run_parts(Now now) {
                  !SplitBrainResolver::is_whole(found) && reachability_.misses_another(now, downing_.silent()));
     gossip_.run(now);
     takeover_.renew_fence(now);
+    takeover_.mark_expired(now);
     seeds_.find_lost_nodes(now);
     node_.state().retire_tombstones(now.mono);
     events_.report_convergence(now);
@@ -203,7 +204,6 @@ void Membership::settle(Now now) {
     }
     reachability_.publish(now, downing_.silent());
     node_.forget_departed();
-    takeover_.forget_inactive();
     suspicions_.choose_subjects(now, reachability_.found());
     suspicions_.update_by(next_tick_);  // the monitored members may be different now
     settled_ = state().fingerprint();

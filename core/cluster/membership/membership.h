@@ -78,8 +78,6 @@ class Membership {
     Result<Nanos> takeover_wait(Now now, uint64_t uid) const;
     // See Takeover.
     Nanos exclusive_wait(Now now) const { return takeover_.exclusive_wait(now); }
-    // See Leaving.
-    void set_successor_search(FindSuccessors find) { leaving_.set_successor_search(find); }
 
     // See OwnEntry.
     Status set_data(Now now, const std::string &key, std::optional<std::string> value);

@@ -28,8 +28,16 @@ bool Takeover::is_up_to_date(Now now) const {
     return fence_.valid_until() > 0 && now.mono < quorum_at + node_.settings().soonest_decision();
 }
 
-void Takeover::forget_inactive() {
-    std::erase_if(inactive_, [this](uint64_t uid) { return !node_.state().known(uid); });
+void Takeover::mark_expired(Now now) {
+    std::vector<uint64_t> expired;
+    node_.state().tombstones().each([&](const MemberRef &member, const Removal &removal) {
+        if (!member->inactive && now.mono < fence_.valid_until() && wait_for(now, *member, removal) == 0) {
+            expired.push_back(member->uid());
+        }
+    });
+    for (const uint64_t uid : expired) {
+        node_.state().mark_inactive(uid);
+    }
 }
 
 Result<Nanos> Takeover::wait_for(Now now, uint64_t uid) const {
@@ -40,14 +48,14 @@ Result<Nanos> Takeover::wait_for(Now now, uint64_t uid) const {
     if (!removal) {
         return Status(Code::NOT_FOUND, "no member with uid " + std::to_string(uid) + " has been removed lately");
     }
-    return wait_for(now, uid, *removal);
+    return wait_for(now, *node_.state().known(uid), *removal);
 }
 
 // An inactive member had stopped acting before. All others may continue until their quorum lease has expired, and for
 // one more action.
-Nanos Takeover::wait_for(Now now, uint64_t uid, const Removal &removal) const {
+Nanos Takeover::wait_for(Now now, const Member &removed, const Removal &removal) const {
     const FenceSettings &fence = node_.settings().fence;
-    const Nanos wait = inactive_.count(uid) != 0 ? fence.margin : fence.wait();
+    const Nanos wait = removed.inactive ? fence.margin : fence.wait();
     const Nanos left = std::max<Nanos>(removal.at + wait - now.mono, 0);
     // The epoch that it gave to storage must be lower than the one of this node.
     return fence_.epoch() < removal.epoch ? std::max(left, node_.settings().gossip_interval) : left;
@@ -62,7 +70,7 @@ Nanos Takeover::exclusive_wait(Now now) const {
     }
     Nanos wait = 0;
     node_.state().tombstones().each([&](const MemberRef &member, const Removal &removal) {
-        wait = std::max(wait, wait_for(now, member->uid(), removal));
+        wait = std::max(wait, wait_for(now, *member, removal));
     });
     return wait;
 }
@@ -70,7 +78,7 @@ Nanos Takeover::exclusive_wait(Now now) const {
 std::vector<uint64_t> Takeover::may_still_act(Now now) const {
     std::vector<uint64_t> uids;
     node_.state().tombstones().each([&](const MemberRef &member, const Removal &removal) {
-        if (wait_for(now, member->uid(), removal) > 0) {
+        if (wait_for(now, *member, removal) > 0) {
             uids.push_back(member->uid());
         }
     });

@@ -26,9 +26,9 @@ class Takeover {
     // Whether a quorum was with this node so recently that no other side of a split can have decided anything.
     bool is_up_to_date(Now now) const;
 
-    // The member had stopped acting before it was removed.
-    void add_inactive(uint64_t uid) { inactive_.insert(uid); }
-    void forget_inactive();  // those that the state no longer contains
+    // Marks the removed members whose quorum leases have expired, so that no node that joins later waits for them. Call
+    // it often.
+    void mark_expired(Now now);
 
     // Returns how long this node must wait until it may continue the work of a removed member. Errors: INVALID_STATE
     // (it is still a member), NOT_FOUND.
@@ -43,11 +43,10 @@ class Takeover {
     Nanos exclusive_wait(Now now) const;
 
   private:
-    Nanos wait_for(Now now, uint64_t uid, const Removal &removal) const;
+    Nanos wait_for(Now now, const Member &removed, const Removal &removal) const;
 
     LocalNode &node_;
     Fence fence_;
-    std::set<uint64_t> inactive_;
 };
 
 }  // namespace motet

@@ -59,6 +59,7 @@ Member merge(const Member &left, const Member &right) {
     joined.vote_ended = left.vote_ended || right.vote_ended;
     joined.heir = std::max(left.heir, right.heir);
     joined.dead = left.dead || right.dead;
+    joined.inactive = left.inactive || right.inactive;
     if (joined.gone()) {  // its suspicions no longer count: there is nothing to agree on
         joined.suspicions.clear();
         joined.data.clear();

@@ -86,6 +86,7 @@ struct Member {
     // kNoHeir: the living voters may go on without it, if they all agree. 0: neither is known. A merge keeps the higher
     // one.
     uint64_t heir = 0;
+    bool inactive = false;  // of a removed member: its quorum lease has certainly ended
 
     uint64_t uid() const { return node.uid; }
     bool has_role(std::string_view role) const;

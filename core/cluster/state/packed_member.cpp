@@ -23,8 +23,9 @@ enum MemberKey : uint32_t {
     kSuspicions,
     kVoteEnded,
     kData,
-    kDead,  // only present if true
-    kHeir   // only present if not 0
+    kDead,     // only present if true
+    kHeir,     // only present if not 0
+    kInactive  // only present if true
 };
 
 std::vector<SuspicionRecord> read_suspicions(MapReader &map) {
@@ -104,6 +105,7 @@ Member read_fields(MapReader &map) {
     member.data = read_data(map);
     member.dead = map.has(kDead) && map.boolean(kDead, "dead");
     member.heir = map.has(kHeir) ? map.number(kHeir, UINT64_MAX, "heir") : 0;
+    member.inactive = map.has(kInactive) && map.boolean(kInactive, "inactive");
     return member;
 }
 
@@ -113,7 +115,7 @@ PackedMember pack(const Member &member) {
     constexpr size_t kMostMembers = 128;  // most members are not longer
     msgpack::sbuffer buffer(kMostMembers);
     msgpack::packer<msgpack::sbuffer> packer(buffer);
-    packer.pack_map(11u + (member.dead ? 1 : 0) + (member.heir != 0 ? 1 : 0));
+    packer.pack_map(11u + (member.dead ? 1 : 0) + (member.heir != 0 ? 1 : 0) + (member.inactive ? 1 : 0));
     packer.pack(uint32_t{kAddress}).pack(member.node.address.text());
     packer.pack(uint32_t{kStatus}).pack(static_cast<uint32_t>(member.status));
     packer.pack(uint32_t{kIncarnation}).pack(member.incarnation);
@@ -137,6 +139,9 @@ PackedMember pack(const Member &member) {
     }
     if (member.heir != 0) {
         packer.pack(uint32_t{kHeir}).pack(member.heir);
+    }
+    if (member.inactive) {
+        packer.pack(uint32_t{kInactive}).pack(true);
     }
     return {member.node.uid, {buffer.data(), buffer.size()}};
 }

@@ -5,14 +5,21 @@
 
 namespace motet {
 
+// Returns the position that a node has, or would have, in address order.
+static size_t place_in(const std::vector<const MemberVersion *> &by_address, const UniqueAddress &node) {
+    const auto before = [](const MemberVersion *member, const UniqueAddress &other) { return member->node < other; };
+    return static_cast<size_t>(std::lower_bound(by_address.begin(), by_address.end(), node, before) -
+                               by_address.begin());
+}
+
 const MemberVersion *State::known(uint64_t uid) const {
     const MemberVersion *member = members_.find(uid);
     return member ? member : tombstones_.find(uid);
 }
 
 const MemberVersion *State::living_at(const Address &address, uint64_t but) const {
-    for (size_t at = place_of({address, 0}); at < by_address_.size() && by_address_[at]->node.address == address;
-         ++at) {
+    for (size_t at = place_in(by_address_, {address, 0});
+         at < by_address_.size() && by_address_[at]->node.address == address; ++at) {
         if (!by_address_[at]->gone() && by_address_[at]->uid() != but) {
             return by_address_[at];
         }
@@ -24,7 +31,7 @@ bool State::apply(const MemberRef &update, Nanos now) {
     last_up_number_ = std::max(last_up_number_, update->up_number);
     const MemberVersion *known = this->known(update->uid());
     if (!known && update->removed()) {
-        add_tombstone(update->node, now, false);
+        add_tombstone(*update, now, false);
         return false;
     }
     if (!known) {
@@ -32,6 +39,10 @@ bool State::apply(const MemberRef &update, Nanos now) {
             put(update);
         }
         return members_.contains(update->uid());
+    }
+    if (known->removed() && update->inactive) {
+        mark_inactive(update->uid());
+        return false;
     }
     if (known->removed() || known == update.get() || !(known->node.address == update->node.address)) {
         return false;
@@ -43,7 +54,7 @@ bool State::apply(const MemberRef &update, Nanos now) {
     count(*known, false);
     if (joined.removed()) {
         remove(joined.uid());
-        add_tombstone(joined.node, now, true);
+        add_tombstone(joined, now, true);
     } else {
         put(joined == *update ? update : versions_->write(joined));
     }
@@ -52,7 +63,7 @@ bool State::apply(const MemberRef &update, Nanos now) {
 
 void State::put(const MemberRef &version) {
     const auto place = static_cast<ptrdiff_t>(members_.place_of(version->uid()));
-    const auto by_address = by_address_.begin() + static_cast<ptrdiff_t>(place_of(version->node));
+    const auto by_address = by_address_.begin() + static_cast<ptrdiff_t>(place_in(by_address_, version->node));
     if (members_.contains(version->uid())) {
         *by_address = version.get();
     } else {
@@ -71,26 +82,30 @@ void State::remove(uint64_t uid) {
     const auto change = change_.begin() + static_cast<ptrdiff_t>(members_.place_of(uid));
     changes_.forget(*change);
     change_.erase(change);
-    by_address_.erase(by_address_.begin() + static_cast<ptrdiff_t>(place_of(members_.find(uid)->node)));
+    by_address_.erase(by_address_.begin() + static_cast<ptrdiff_t>(place_in(by_address_, members_.find(uid)->node)));
     members_.erase(uid);
     own_ = uid == self_ ? nullptr : own_;
 }
 
-void State::add_tombstone(const UniqueAddress &node, Nanos now, bool is_recent) {
+void State::mark_inactive(uint64_t uid) {
+    if (members_.contains(uid)) {
+        inactive_.insert(uid);
+    } else if (const Member *removed = tombstones_.find(uid); removed && !removed->inactive) {
+        Member remains = *removed;
+        remains.inactive = true;
+        tombstones_.replace(versions_->write(remains));
+    }
+}
+
+void State::add_tombstone(const Member &removed, Nanos now, bool is_recent) {
     Member remains;
-    remains.node = node;
+    remains.node = removed.node;
+    remains.inactive = inactive_.erase(removed.uid()) > 0 || removed.inactive;
     remains.status = MemberStatus::removed;
     tombstones_.add(versions_->write(remains), {now, epoch_}, changes_, is_recent);
     if (is_recent) {
         begin_state();
     }
-}
-
-// Returns the position that a node has, or would have, in address order.
-size_t State::place_of(const UniqueAddress &node) const {
-    const auto before = [](const MemberVersion *member, const UniqueAddress &other) { return member->node < other; };
-    return static_cast<size_t>(std::lower_bound(by_address_.begin(), by_address_.end(), node, before) -
-                               by_address_.begin());
 }
 
 void State::count(const MemberVersion &version, bool add) {
@@ -173,7 +188,7 @@ std::vector<UniqueAddress> State::removed_places() const {
     std::vector<UniqueAddress> places;
     tombstones_.each([&](const MemberRef &version, const Removal &) {
         const UniqueAddress &node = version->node;
-        const size_t at = place_of({node.address, 0});
+        const size_t at = place_in(by_address_, {node.address, 0});
         if (at == by_address_.size() || !(by_address_[at]->node.address == node.address)) {
             places.push_back(node);
         }

@@ -95,6 +95,9 @@ class State {
     const MemberVersion *known(uint64_t uid) const;
 
     const Tombstones &tombstones() const { return tombstones_; }
+    // Records that the quorum lease of a member has certainly ended. Its tombstone spreads that, now or when it has
+    // one.
+    void mark_inactive(uint64_t uid);
     void retire_tombstones(Nanos now) { tombstones_.retire(now, changes_); }
     // The addresses of removed members, except those that another instance has now.
     std::vector<UniqueAddress> removed_places() const;
@@ -102,9 +105,8 @@ class State {
   private:
     void put(const MemberRef &version);
     void remove(uint64_t uid);
-    void add_tombstone(const UniqueAddress &node, Nanos now, bool is_recent);
+    void add_tombstone(const Member &removed, Nanos now, bool is_recent);
     void count(const MemberVersion &version, bool add);
-    size_t place_of(const UniqueAddress &node) const;
     void begin_state();
     void settle_if_seen_by_all();
 
@@ -121,6 +123,7 @@ class State {
     size_t full_count_ = 0;
     size_t down_voters_ = 0;
     Tombstones tombstones_;
+    std::set<uint64_t> inactive_;  // members that have no tombstone yet
     ChangeLog changes_;
     SeenBits seen_;
     Id128 fingerprint_;

@@ -42,6 +42,9 @@ class Tombstones {
     // is_recent: this node knew the member, so gossip must spread the removal.
     void add(const MemberRef &version, Removal removal, ChangeLog &changes, bool is_recent);
 
+    // Replaces the version of a tombstone. REQUIRES: it exists.
+    void replace(const MemberRef &version) { tombstones_.at(version->uid()).version = version; }
+
     // A removal stays recent for kRemovalIsRecent. Call this often.
     void retire(Nanos now, ChangeLog &changes);
 

@@ -94,20 +94,4 @@ const Member *Participation::oldest_participant(const State &state) const {
     });
 }
 
-// A record does not name the role of its singleton. So each role of the node counts, and none.
-std::set<uint64_t> find_successors(const Member &leaver, const State &state) {
-    std::vector<std::string> roles = leaver.roles;
-    roles.emplace_back();
-    std::set<uint64_t> successors;
-    const std::string_view value = paths_of(leaver);
-    for (size_t offset = 0; offset < value.size(); offset += Participation::kSize) {
-        for (const std::string &role : roles) {
-            if (const Member *successor = record_at(value, offset).oldest_candidate(state, role)) {
-                successors.insert(successor->uid());
-            }
-        }
-    }
-    return successors;
-}
-
 }  // namespace motet

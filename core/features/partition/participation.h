@@ -4,7 +4,6 @@
 #pragma once
 
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 
@@ -42,8 +41,5 @@ struct Participation {
     // Returns the member whose layout counts: the oldest one with an actor there, in any role. nullptr: there is none.
     const Member *oldest_participant(const State &state) const;
 };
-
-// Returns the members that may continue the singletons of a node that ends.
-std::set<uint64_t> find_successors(const Member &leaver, const State &state);
 
 }  // namespace motet

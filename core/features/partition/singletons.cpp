@@ -10,7 +10,6 @@
 namespace motet {
 
 Result<Ptr<Singletons>> Singletons::create(Ptr<System> system, Ptr<Cluster> cluster) {
-    cluster->set_successor_search(find_successors);
     auto singletons = Ptr<Singletons>::adopt(new Singletons(system, std::move(cluster)));
     Result<Ptr<Handover>> handover =
         Handover::create(std::move(system), [singletons](std::string_view partitions, std::string_view state) {

@@ -12,9 +12,8 @@ struct Leaver {
 
     LocalNode node = make_node(1);
     GossipScheduler gossip{node};
-    OwnEntry own_entry{node};
     Takeover takeover{node};
-    Leaving leaving{node, gossip, own_entry, takeover};
+    Leaving leaving{node, gossip, takeover};
 };
 
 TEST(Leaving, MemberLeavesWhenAllHaveShownThatTheyAreHere) {
@@ -44,15 +43,14 @@ TEST(Leaving, EndIsSentToTheOthersAndReported) {
     EXPECT_EQ(std::count_if(effects.begin(), effects.end(), is_notice), 1);
 }
 
-TEST(Leaving, NoticeReachesASuccessorThatWillNotLead) {
+TEST(Leaving, NoticeReachesAJoinerThatMayLeadNext) {
     Leaver leaver;
     for (uint64_t number = 3; number <= 30; ++number) {
-        enter(leaver.node, {make_member(number)});
+        enter(leaver.node, {make_member(number, number == 29 ? MemberStatus::joining : MemberStatus::up)});
     }
-    leaver.leaving.set_successor_search([](const Member &, const State &) { return std::set<uint64_t>{29}; });
     leaver.leaving.confirm_exit(at(kSecond));
     const auto notices = take_sent<LeaveNotice>(leaver.node);
-    ASSERT_FALSE(notices.empty());
+    ASSERT_EQ(notices.size(), 17u);
     EXPECT_EQ(notices.back().first, address_of(29));
 }
 

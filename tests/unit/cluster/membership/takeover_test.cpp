@@ -25,9 +25,39 @@ TEST(Takeover, WaitIsShortForAMemberThatHadStoppedActing) {
     LocalNode node = make_node(1);
     enter(node, {make_member(1), make_member(2)});
     Takeover takeover(node);
-    takeover.add_inactive(2);
+    node.state().mark_inactive(2);
     node.state().apply(make_member(2, MemberStatus::removed), kSecond);
     EXPECT_EQ(takeover.wait_for(at(kSecond), 2).value(), node.settings().fence.margin);
+}
+
+// Returns how long a new member waits for member 2, after it has received its tombstone from a node.
+Nanos wait_of_a_new_member(const LocalNode &from) {
+    LocalNode node = make_node(9);
+    enter(node, {make_member(9)});
+    node.state().apply(unpack(from.state().known(2)->packed).value(), kSecond);
+    return Takeover(node).wait_for(at(kSecond), 2).value();
+}
+
+TEST(Takeover, TombstoneSpreadsThatAMemberHadStoppedActing) {
+    LocalNode node = make_node(1);
+    enter(node, {make_member(1), make_member(2)});
+    node.state().mark_inactive(2);
+    node.state().apply(make_member(2, MemberStatus::removed), kSecond);
+    EXPECT_EQ(wait_of_a_new_member(node), node.settings().fence.margin);
+}
+
+TEST(Takeover, TombstoneSpreadsThatAQuorumLeaseHasExpired) {
+    LocalNode node = make_node(1);
+    enter(node, {make_member(1), make_member(2)});
+    node.state().apply(make_member(2, MemberStatus::removed), kSecond);
+    node.state().mark_all_seen();
+    Takeover takeover(node);
+    const FenceSettings &fence = node.settings().fence;
+    takeover.renew_fence(at(fence.wait()));
+    takeover.mark_expired(at(kSecond + fence.wait() - 1));
+    EXPECT_EQ(wait_of_a_new_member(node), fence.wait());
+    takeover.mark_expired(at(kSecond + fence.wait()));
+    EXPECT_EQ(wait_of_a_new_member(node), fence.margin);
 }
 
 TEST(Takeover, ExclusiveWorkWaitsForTheRightToAct) {

@@ -73,14 +73,5 @@ TEST(Participation, IncompleteRecordOfAnotherNodeIsIgnored) {
     }
 }
 
-TEST(Participation, SuccessorsAreTheOldestOfEachRole) {
-    Member leaver = with_counter(make_member(1, MemberStatus::exiting));
-    Member four = with_counter(make_member(4));
-    leaver.roles = four.roles = {"backend"};
-    const State state =
-        state_of(1, {leaver, make_member(2), with_counter(make_member(3)), four, with_counter(make_member(5))});
-    EXPECT_EQ(find_successors(leaver, state), (std::set<uint64_t>{3, 4}));
-}
-
 }  // namespace
 }  // namespace motet
