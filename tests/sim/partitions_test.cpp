@@ -8,6 +8,7 @@
 #include "core/local/message/fields.h"
 #include "core/local/message/type_table.h"
 #include "core/node/modules.h"
+#include "tests/sim/fencing_tokens.h"
 #include "tests/sim/troubled_cluster.h"
 #include "tests/unit/features/partition/share_request.h"
 #include "tests/unit/local/actor/fixture.h"
@@ -143,7 +144,9 @@ class Bank final : public TroubledCluster {
     class Teller final : public Behavior {
       public:
         Teller(Bank &bank, uint8_t node, const std::string &name)
-            : bank_(bank), here_{bank.nodes[node]->cluster()->snapshot().cluster, name}, instance_(++bank.instances) {
+            : bank_(bank),
+              node_(*bank.nodes[node]->cluster()), here_{bank.nodes[node]->cluster()->snapshot().cluster, name},
+              instance_(++bank.instances) {
             bank.at_work[here_] = {node, instance_};
         }
 
@@ -153,6 +156,7 @@ class Bank final : public TroubledCluster {
             }
             const Instance &at_work = bank_.at_work[here_];
             EXPECT_EQ(instance_, at_work.number) << here_.second << " is at work on node " << int{at_work.node};
+            bank_.tokens_.check(node_, here_.second);
             const auto [node, account, number] = *find_fields(envelope.payload(), {"n", "a", "i"});
             const Customer customer(node.integer, account.integer);
             uint32_t &last = bank_.heard[customer];
@@ -168,6 +172,7 @@ class Bank final : public TroubledCluster {
 
       private:
         Bank &bank_;
+        const Cluster &node_;
         const std::pair<Id128, std::string> here_;
         const int instance_;
     };
@@ -188,6 +193,7 @@ class Bank final : public TroubledCluster {
 
     Properties properties_;
     TypeId payment_ = 0;
+    FencingTokens tokens_;
 };
 
 const Bank::Properties kPerKey = {{"partitions.entities", "on"}};
@@ -310,6 +316,26 @@ TEST(Partitions, MoveWithoutALossWhileSharesChange) {
         EXPECT_EQ(bank.heard, bank.told);
         EXPECT_EQ(bank.lost_payments(), 0u);
     }
+}
+
+// Each move uses up a token. The first owner takes the last one of its epoch, before a quorum knows the next epoch.
+TEST(Partitions, GetHigherTokensBeyondThoseOfAnEpoch) {
+    Bank bank(1, {}, {{"partitions.weight", "0"}});
+    bank.set_share(1, 100);
+    bank.pay_in(200 * kMillisecond);
+    bank.run_for(10 * kSecond);
+    Cluster &first = *bank.nodes[1]->cluster();
+    const uint64_t next_epoch = (first.fence() / SharedFence::kTokensPerEpoch + 1) * SharedFence::kTokensPerEpoch;
+    ASSERT_TRUE(first.raise_token_above(next_epoch - 2));
+    EXPECT_FALSE(first.raise_token_above(next_epoch - 1));
+    bank.set_share(1, 0);
+    bank.set_share(2, 100);
+    bank.run_for(10 * kSecond);
+    EXPECT_EQ(bank.spread(), (std::map<uint8_t, size_t>{{2, Bank::kPartitions}}));
+    EXPECT_GE(bank.nodes[2]->cluster()->fence(), next_epoch);
+    bank.simulation.crash(2);
+    bank.run_for(30 * kSecond);
+    EXPECT_FALSE(bank.spread().contains(2));
 }
 
 TEST(Partitions, FollowTheSharesOfPropertiesAndMessages) {

@@ -4,6 +4,7 @@
 #include "core/local/actor/context.h"
 #include "core/local/message/type_table.h"
 #include "core/node/modules.h"
+#include "tests/sim/fencing_tokens.h"
 #include "tests/sim/troubled_cluster.h"
 #include "tests/unit/local/actor/fixture.h"
 
@@ -71,6 +72,7 @@ class Shop final : public TroubledCluster {
             }
             EXPECT_EQ(instance_, shop_.at_work[cluster_].second)
                 << "node " << int{node_} << " works while node " << int{shop_.at_work[cluster_].first} << " does";
+            shop_.tokens_.check(*shop_.nodes[node_]->cluster(), "till");
             const Bytes payload = envelope.payload();
             uint32_t number = 0;
             std::memcpy(&number, payload.data() + 1, sizeof number);
@@ -98,6 +100,7 @@ class Shop final : public TroubledCluster {
     }
 
     TypeId number_ = 0;
+    FencingTokens tokens_;
 };
 
 // Tests with one node.
@@ -206,9 +209,11 @@ TEST_F(SingletonAlone, IsOnTheOldestOfThoseThatHaveSpawnedIt) {
     EXPECT_TRUE(oldest->system().dead_letters().counts().empty());
 
     const Ptr<Node> younger = std::exchange(node_, oldest);
+    const uint64_t token = younger->cluster()->fence();
     EXPECT_TRUE(spawn(journal(), {{"singleton", "on"}}).ok());
     simulation_.scheduler.run_for(3 * kSecond);
     EXPECT_EQ(tell(till, {"b"}), "begins b ");
+    EXPECT_GT(oldest->cluster()->fence(), token);
     EXPECT_TRUE(till->children().empty());
 }
 

@@ -261,6 +261,28 @@ def test_busy_actor_is_not_idle():
     assert set(told.values()) == {motet.Code.OK}
 
 
+def test_each_new_owner_has_a_higher_fencing_token():
+    async def story():
+        nodes = []
+
+        def described(node):
+            return per_key(lambda context, _: context.reply(Work(str(node), nodes[node][0].cluster.quorum_lease().epoch)))
+
+        nodes.append(await start(described(0)))
+        tokens = [(await nodes[0][1].ask(Work("a"), 60)).number]
+        nodes.append(await start(described(1)))
+        for owner in 1, 0, 1:
+            for node, (_, workers) in enumerate(nodes):
+                workers.tell(motet.SetPartitionShare(weight=100 * (node == owner), preferred=""))
+            while (reply := await nodes[0][1].ask(Work("a"), 60)).key != str(owner):
+                await asyncio.sleep(0.1)
+            tokens.append(reply.number)
+        return tokens
+
+    tokens = TestKit(1).run(story())
+    assert tokens == sorted(set(tokens))
+
+
 def test_actor_knows_its_key():
     async def story():
         _, workers = await start(per_key(lambda context, work: context.reply(Work(context.self.name))))

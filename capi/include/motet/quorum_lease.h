@@ -17,7 +17,8 @@
  *
  * The epoch is a fencing token. For each key, let the storage reject writes with a lower epoch than the highest it has
  * seen. A node that takes over from a removed member always has a higher epoch than that member ever had. This also
- * holds after the whole cluster was restarted, unless the clock of its first node was set back.
+ * holds after the whole cluster was restarted, unless the clock of its first node was set back. Each new owner of a
+ * singleton or partition has a higher epoch than the earlier owners had while they ran it, whatever has moved it.
  *
  * For singletons and partitions, the engine checks the quorum lease before each message. If the right ends while a
  * handler runs, the engine cancels the handler in languages that support this (docs/singleton.md). A handler that

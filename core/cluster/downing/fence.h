@@ -48,7 +48,7 @@ class Fence {
 
     // Returns when the quorum lease of this node expires.
     Nanos valid_until() const { return valid_until_; }
-    // Returns the fencing token, by which storage orders actions. A quorum knows it. It grows with every removal.
+    // Returns the epoch that a quorum knows. It grows with every removal, and determines the fencing token.
     uint64_t epoch() const { return epoch_; }
 
     void close() { valid_until_ = 0; }

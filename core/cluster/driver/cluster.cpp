@@ -128,6 +128,18 @@ Result<Nanos> Cluster::takeover_wait(uint64_t uid) const {
                     : machine_.takeover_wait(system_->clock().now(), uid);
 }
 
+// The next epoch begins when half of the tokens are used, so that a quorum usually knows it before it is needed.
+bool Cluster::raise_token_above(uint64_t token) {
+    constexpr uint64_t kPerEpoch = SharedFence::kTokensPerEpoch;
+    const std::lock_guard lock(mutex_);
+    machine_.raise_epoch((token + kPerEpoch / 2) / kPerEpoch);
+    if (machine_.fence().epoch() < (token + 1) / kPerEpoch) {
+        return false;
+    }
+    fence_.raise(token + 1);
+    return true;
+}
+
 StateVersion Cluster::version() const {
     const std::lock_guard lock(mutex_);
     return machine_.state().version();

@@ -65,11 +65,13 @@ class Cluster final : public RefCounted {
     double phi(const UniqueAddress &node) const;  // how strongly this node suspects it; 0 if it does not monitor it
     const UniqueAddress &self() const { return self_; }
 
-    // Returns the fencing token (epoch) if this node holds its quorum lease now, else 0. Can be called from any thread,
+    // Returns the fencing token if this node holds its quorum lease now, else 0. Can be called from any thread,
     // and takes no lock.
     uint64_t fence() const { return fence_.token(system_->clock()); }
-    // Returns when the quorum lease expires unless it is renewed, by the monotonic clock.
-    Nanos fence_until() const { return fence_.until(); }
+    const SharedFence &shared_fence() const { return fence_; }
+    // Makes the fencing token of this node higher than that of another member. Returns false if a quorum must first
+    // know the epoch of that token: try again later. REQUIRES: token is at most SharedFence::kLastToken.
+    bool raise_token_above(uint64_t token);
     std::string hindrance() const;  // see Membership
     // Adds to the number of running activities that no two nodes may do at once. A negative number ends that many. Can
     // be called from any thread.

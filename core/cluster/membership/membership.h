@@ -70,6 +70,8 @@ class Membership {
 
     // The quorum lease: whether this node may do work that no two nodes may do at once.
     const Fence &fence() const { return takeover_.fence(); }
+    // Begins an epoch without a removal. It spreads with the next gossip.
+    void raise_epoch(uint64_t epoch) { node_.state().raise_epoch(epoch); }
     // Sets whether this node does such work now. If it still does when its membership ends, the others wait until its
     // quorum lease has expired.
     void set_acts(bool acts) { leaving_.set_acts(acts); }

@@ -140,7 +140,11 @@ std::optional<Handover::Names> Allocator::ask_for(size_t number) {
         state = allocation_.version();
         others = allocation_.others();
     }
-    return handover_->ask_all(path_, number, state, others);
+    std::optional<Handover::Released> released = handover_->ask_all(path_, number, state, others);
+    if (!released || !cluster_->raise_token_above(released->token)) {
+        return std::nullopt;
+    }
+    return std::move(released->elsewhere);
 }
 
 bool LocalPartition::is_free() {

@@ -32,8 +32,8 @@ class Allocator final : public RefCounted {
     // Messages wait, and no member can run them. Logs a warning when that lasts. Returns when to call it again; 0: not.
     Nanos warn_if_unowned(System &system);
 
-    // Returns nothing if this node may not start a partition yet. Otherwise marks it as running here, and returns its
-    // actors that can still run on other nodes. All others may start.
+    // Returns nothing if this node may not start a partition yet. Otherwise returns its actors that can still run on
+    // other nodes. All others may start, and this node has a higher fencing token than their previous owners had.
     std::optional<Handover::Names> ask_for(size_t number);
 
   private:

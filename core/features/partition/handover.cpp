@@ -21,12 +21,13 @@ struct HandoverMessage {
     uint64_t node = 0;        // the node that answers; 0: this is a question
     std::string_view kept;    // the numbers of the kept partitions, each with a space after it
     std::string_view actors;  // partition numbers, each followed by the name of a kept actor, with spaces
+    uint64_t token = 0;
 };
 
 ByteVector encode_handover(const HandoverMessage &message) {
     msgpack::sbuffer buffer;
     msgpack::packer<msgpack::sbuffer> packer(buffer);
-    packer.pack_map(message.node != 0 ? 6 : 3);
+    packer.pack_map(message.node != 0 ? 7 : 3);
     packer.pack("state");
     packer.pack(message.state);
     packer.pack("question");
@@ -40,6 +41,8 @@ ByteVector encode_handover(const HandoverMessage &message) {
         packer.pack(message.kept);
         packer.pack("actors");
         packer.pack(message.actors);
+        packer.pack("token");
+        packer.pack(message.token);
     }
     return {buffer.data(), buffer.data() + buffer.size()};
 }
@@ -47,15 +50,17 @@ ByteVector encode_handover(const HandoverMessage &message) {
 // Returns nothing for other bytes. The fields refer to the input.
 std::optional<HandoverMessage> decode_handover(Bytes bytes) {
     using Kind = Field::Kind;
-    const auto fields = find_fields(bytes, {"state", "question", "partitions", "node", "kept", "actors"});
+    const auto fields = find_fields(bytes, {"state", "question", "partitions", "node", "kept", "actors", "token"});
     if (!fields) {
         return std::nullopt;
     }
-    const auto &[state, question, partitions, node, kept, actors] = *fields;
-    if (!state.is(Kind::text) || !question.is(Kind::integer) || !partitions.is(Kind::text)) {
+    const auto &[state, question, partitions, node, kept, actors, token] = *fields;
+    if (!state.is(Kind::text) || !question.is(Kind::integer) || !partitions.is(Kind::text) ||
+        token.integer > SharedFence::kLastToken) {
         return std::nullopt;
     }
-    return HandoverMessage{state.bytes, question.integer, partitions.bytes, node.integer, kept.bytes, actors.bytes};
+    return HandoverMessage{state.bytes, question.integer, partitions.bytes, node.integer,
+                           kept.bytes,  actors.bytes,     token.integer};
 }
 
 std::string text_of(const std::set<size_t> &numbers) {
@@ -167,9 +172,11 @@ static void ask(System &system, Cell &endpoint, const Address &node, Bytes quest
     }
 }
 
-std::optional<Handover::Names> Handover::ask_all(const std::string &partitions, size_t number,
-                                                 const StateVersion &state, const std::vector<UniqueAddress> &others) {
-    std::optional<Names> left{Names()};
+std::optional<Handover::Released> Handover::ask_all(const std::string &partitions, size_t number,
+                                                    const StateVersion &state,
+                                                    const std::vector<UniqueAddress> &others) {
+    Released released;
+    bool is_released = true;
     std::vector<Address> holders;
     ByteVector question;
     Ptr<System> system;
@@ -188,18 +195,19 @@ std::optional<Handover::Names> Handover::ask_all(const std::string &partitions, 
         for (const UniqueAddress &node : others) {
             const auto answer = round.kept.find(node.uid);
             if (answer == round.kept.end() || answer->second.whole.contains(number)) {
-                left = std::nullopt;
+                is_released = false;
                 holders.push_back(node.address);
-            } else if (const auto actors = answer->second.actors.find(number); actors != answer->second.actors.end()) {
-                if (left) {
-                    left->insert(actors->second.begin(), actors->second.end());
-                }
+                continue;
+            }
+            released.token = std::max(released.token, answer->second.token);
+            if (const auto actors = answer->second.actors.find(number); actors != answer->second.actors.end()) {
+                released.elsewhere.insert(actors->second.begin(), actors->second.end());
                 holders.push_back(node.address);
             }
         }
         const Nanos now = system->clock().mono();
         if (holders.empty() || now - round.asked_at < kAskAgain) {
-            return left;
+            return is_released ? std::optional(std::move(released)) : std::nullopt;
         }
         round.asked_at = now;
         question = encode_handover({state.fingerprint.text(), round.question, partitions});
@@ -207,7 +215,7 @@ std::optional<Handover::Names> Handover::ask_all(const std::string &partitions, 
     for (const Address &holder : holders) {
         ask(*system, *endpoint, holder, question);
     }
-    return left;
+    return is_released ? std::optional(std::move(released)) : std::nullopt;
 }
 
 void Handover::on_question(Context &context, Bytes question) {
@@ -221,6 +229,7 @@ void Handover::on_question(Context &context, Bytes question) {
         message->node = context.system().uid();
         message->kept = kept;
         message->actors = actors;
+        message->token = keeps->token;
         (void)context.reply(types::handover_answer, encode_handover(*message));
     }
 }
@@ -234,7 +243,7 @@ void Handover::on_answer(const Envelope &answer) {
     }
     Round &round = found->second;
     if (message->question == round.question) {
-        round.kept[message->node] = {numbers_of(message->kept), actors_of(message->actors)};
+        round.kept[message->node] = {numbers_of(message->kept), actors_of(message->actors), message->token};
     }
 }
 

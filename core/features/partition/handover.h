@@ -27,6 +27,13 @@ class Handover final : public RefCounted {
     struct Kept {
         std::set<size_t> whole;
         std::map<size_t, Names> actors;
+        uint64_t token = 0;  // the highest fencing token that the node has had
+    };
+
+    // The answers of all other nodes about a partition that none of them runs completely.
+    struct Released {
+        Names elsewhere;     // its actors that still run there
+        uint64_t token = 0;  // the highest fencing token of these nodes
     };
 
     // Returns what this node still runs of the partitions with this path, in the state of the cluster with this
@@ -44,11 +51,10 @@ class Handover final : public RefCounted {
     void set_mismatch(const std::string &partitions, std::string text);
     std::string mismatch();
 
-    // Returns the actors of a partition that still run on other nodes, if all nodes have answered for this state that
-    // they do not run the whole partition. Otherwise returns nothing, and asks the remaining nodes. Can be called from
-    // any thread.
-    std::optional<Names> ask_all(const std::string &partitions, size_t number, const StateVersion &state,
-                                 const std::vector<UniqueAddress> &others);
+    // Returns the answers if all nodes have answered for this state that they do not run the whole partition. Otherwise
+    // returns nothing, and asks the remaining nodes. Can be called from any thread.
+    std::optional<Released> ask_all(const std::string &partitions, size_t number, const StateVersion &state,
+                                    const std::vector<UniqueAddress> &others);
 
     // Releases the system.
     void close();

@@ -131,7 +131,7 @@ void Singletons::watch_right() {
             system->dispatchers().polled().cancel_unlawful();
         }
     };
-    const Nanos next = std::max(cluster_->fence_until(), system_->clock().mono() + kOften);
+    const Nanos next = std::max(cluster_->shared_fence().until(), system_->clock().mono() + kOften);
     system_->timers().cancel(right_timer_);
     system_->timers().schedule_at(right_timer_, next, {look, Ptr<RefCounted>(this)});
 }
@@ -170,8 +170,11 @@ std::optional<Handover::Kept> Singletons::still_has(std::string_view path, std::
             kept.whole.insert(local->number);
         }
     }
-    const bool is_present = cluster && present.fingerprint.text() == state && cluster->version() == present;
-    return is_present ? std::optional(std::move(kept)) : std::nullopt;
+    if (!cluster || present.fingerprint.text() != state || cluster->version() != present) {
+        return std::nullopt;
+    }
+    kept.token = cluster->shared_fence().last_token();  // last, so that no actor that has ended had a higher one
+    return kept;
 }
 
 std::string Singletons::mismatch() {
