@@ -1,6 +1,6 @@
 #include "core/features/partition/singleton_actor.h"
 
-#include "core/features/partition/mark.h"
+#include "core/features/partition/singleton_machine.h"
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/path.h"
@@ -13,77 +13,53 @@ namespace {
 
 constexpr const char *kName = "singleton";
 
+// Drives a SingletonMachine, which makes all decisions.
 class SingletonActor final : public Behavior {
   public:
-    SingletonActor(Ptr<Singletons> all, Ptr<Cluster> cluster, Ptr<LocalPartition> local, Ptr<const Props> props)
-        : all_(std::move(all)), cluster_(std::move(cluster)), partition_(std::move(local)), props_(std::move(props)) {}
+    SingletonActor(Ptr<Singletons> all, const UniqueAddress &self, Ptr<LocalPartition> local, Ptr<const Props> props)
+        : all_(std::move(all)), partition_(std::move(local)), props_(std::move(props)),
+          machine_(self, partition_->allocator->of_singleton()) {}
 
     Code receive(Context &context, const Envelope &envelope) override;
     bool takes_poison() const override { return true; }
 
   private:
-    static constexpr int64_t kCheck = 1;  // a timer
-    static constexpr Nanos kAskAgain = 200 * kMillisecond;
-    static constexpr Nanos kLookAgain = 500 * kMillisecond;  // checks whether it may continue, or has ended
-    static constexpr Nanos kInFlight = 100 * kMillisecond;   // for messages that the gossip has overtaken
-    static constexpr Nanos kPatience = 5 * kSecond;          // for an actor that must end, until the log reports it
+    using Machine = SingletonMachine;
 
-    void follow(Context &context);
-    Status why_not(const Context &context, const Assignment &assignment) const;
-    static void check_again(Context &context, Nanos delay);
-    void wait(Context &context, const Envelope &envelope);
-    void bring_back(Context &context);
-    void ask_whether_arrived(Context &context) const;
-    bool on_arrival(const Mark &mark);
-    void have_arrived();
-    Ref begin(Context &context);
-    Ref find_remote(Context &context);
-    void on_answer(Context &context, const Envelope &answer);
-    ActorPath path_at(const Context &context, const Address &node) const;
-    bool must_stop(Nanos now, const Assignment &assignment);
-    void hand_over(Context &context);
-    Ref send_on(Context &context, const UniqueAddress &successor);
-    void ended(Context &context);
+    void subscribe(Context &context);
+    void route(Context &context, const Envelope &envelope);
+    void add_to_backlog(Context &context, const Envelope &envelope);
+    Machine::Backlog backlog(Context &context) const;
+    Machine::Facts facts(Context &context) const;
+    void follow(Context &context) { apply(context, machine_.on_change(facts(context))); }
+    void apply(Context &context, Machine::Step step);
+    bool carry_out(Context &context, Machine::Effect effect);
+    void update_holds(Context &context);
+    bool claim(Context &context);
+    void transfer(Context &context);
+    static Result<Ref> find(Context &context, const UniqueAddress &node, const char *child = nullptr);
+    static void tell_part(Context &context, const UniqueAddress &node, TypeId type, const Mark &mark);
+    static void check_in(Context &context, Nanos delay);
 
     const Ptr<Singletons> all_;
-    const Ptr<Cluster> cluster_;
     const Ptr<LocalPartition> partition_;
     const Ptr<const Props> props_;
+    Machine machine_;
 
-    Ref target_;                                 // the receiver of messages; none: they wait
-    std::unique_ptr<Singletons::Held> waiting_;  // while messages wait
-    uint64_t sent_on_ = 0;                  // a secret number for the last messages that were forwarded to another node
-    std::optional<UniqueAddress> sent_to_;  // the node that has not confirmed them yet
-    std::unique_ptr<Singletons::Held> on_its_way_;  // until it has confirmed them
-    ReturnedMessages first_;                        // forwarded by the previous node; they come before all others
-    std::unique_ptr<Singletons::Held> ahead_;       // while there are some
-    Status refusal_;                                // why no singleton can be reached from here
-    UniqueAddress owner_;                           // the node that must run it
-    uint64_t question_ = 0;                         // a secret number for the question to that node
-    Ref remote_;                                    // the actor there, when it has answered
-
-    // Set while it runs here.
-    std::unique_ptr<Singletons::Held> running_;
     Ptr<Cell> actor_;
-    bool stays_ = false;                   // it runs here, and must not move
-    std::optional<Nanos> stop_at_;         // when it must begin to end
-    std::optional<Nanos> handed_over_at_;  // when it began to end
-    bool hurried_ = false;
-    bool named_ = false;  // the log reports that it does not end
+    Ref remote_;                  // the receiver of a route to another node, from its first message on
+    ReturnedMessages inherited_;  // the start of the backlog; the stash has the rest
+
+    // See SingletonMachine::Holds.
+    std::unique_ptr<Singletons::Held> actor_hold_;
+    std::unique_ptr<Singletons::Held> older_messages_hold_;
+    std::unique_ptr<Singletons::Held> messages_hold_;
 };
 
 Code SingletonActor::receive(Context &context, const Envelope &envelope) {
     switch (envelope.type()) {
     case types::pre_start:
-        // Without member_data_changed: the data of the program move no partition, and would wake all of them.
-        for (const TypeRange events :
-             {TypeRange{kClusterEvents.first, types::member_data_changed - 1},
-              TypeRange{types::member_data_changed + 1, kClusterEvents.last}, TypeRange{types::check, types::check}}) {
-            context.system().events().subscribe(events, context.self());
-        }
-        if (partition_->allocator->of_singleton()) {
-            partition_->allocator->begin(context.system().log());
-        }
+        subscribe(context);
         [[fallthrough]];
     case types::post_restart:
     case types::check:
@@ -95,21 +71,25 @@ Code SingletonActor::receive(Context &context, const Envelope &envelope) {
         }
         [[fallthrough]];
     case types::pre_restart:
-        context.self().stash().push_front(first_.list);
+        context.self().stash().push_front(inherited_.list);
         return Code::OK;
     case types::terminated:
-        ended(context);
+        actor_ = nullptr;
+        (void)partition_->take_back();
+        apply(context, machine_.on_stopped(facts(context)));
         return Code::OK;
-    case types::singleton_question:  // asks whether it runs here; only yes needs an answer
-        if (stays_ && Mark::read(envelope.payload()).node == cluster_->self().uid) {
+    case types::singleton_question:  // only yes needs an answer
+        if (machine_.confirms(Mark::read(envelope.payload()))) {
             (void)context.reply(types::singleton_answer, envelope.payload());
         }
         return Code::OK;
     case types::singleton_answer:
-        on_answer(context, envelope);
+        apply(context, machine_.on_answer(Mark::read(envelope.payload()), facts(context)));
         return Code::OK;
     case types::actor_identity:
-        if (on_arrival(Mark::read(envelope.payload()))) {
+        if (const Mark mark = Mark::read(envelope.payload()); mark.node == machine_.receipt().node) {
+            machine_.on_arrival(mark);
+            update_holds(context);
             return Code::OK;
         }
         break;
@@ -120,264 +100,219 @@ Code SingletonActor::receive(Context &context, const Envelope &envelope) {
         }
         [[fallthrough]];
     case types::cluster_shutting_down:  // no node that this one can reach will run it
-        context.self().deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
+        carry_out(context, Machine::Effect::finish);
         return Code::OK;
     default:
         break;
     }
     if (kClusterEvents.contains(envelope.type())) {
         follow(context);
-    } else if (target_) {
-        (void)context.forward(*target_);
-    } else if (!refusal_.ok()) {
-        context.drop(refusal_.code(), refusal_.message());  // its key can belong elsewhere in the cluster's layout
     } else {
-        wait(context, envelope);
+        route(context, envelope);
     }
     return Code::OK;
 }
 
-// A leaving node continues until all others know that it leaves. Later messages wait on their nodes until the next
-// singleton has started. So no message is forwarded twice, and they arrive in order.
-void SingletonActor::follow(Context &context) {
-    const Assignment assignment = partition_->look();
-    const bool is_own = assignment.is_owned_by(cluster_->self());
-    if (!assignment.is_owned_by(owner_)) {
-        owner_ = assignment.owner.value_or(UniqueAddress());
-        question_ = context.system().secret_number();
-        remote_ = nullptr;
-    } else if (!assignment.reachable) {
-        remote_ = nullptr;  // another instance can be at its address later: ask again
+// Without member_data_changed: the data of the program move no partition, and would wake all of them.
+void SingletonActor::subscribe(Context &context) {
+    for (const TypeRange events :
+         {TypeRange{kClusterEvents.first, types::member_data_changed - 1},
+          TypeRange{types::member_data_changed + 1, kClusterEvents.last}, TypeRange{types::check, types::check}}) {
+        context.system().events().subscribe(events, context.self());
     }
-    if (sent_to_ && assignment.successor != sent_to_) {
-        have_arrived();  // or they never will, because that node has left or crashed
+    if (partition_->allocator->of_singleton()) {
+        partition_->allocator->begin(context.system().log());
     }
-    if (actor_ && must_stop(context.system().clock().mono(), assignment)) {
-        hand_over(context);
-    } else if (handed_over_at_ && is_own && partition_->left() && partition_->is_free() && partition_->take_back()) {
-        handed_over_at_.reset();  // it continues, with the actors that had to end
-    }
-    Ref target;
-    Nanos again = 0;
-    if (actor_ && (is_own || !partition_->left())) {
-        target = handed_over_at_ ? Ref() : Ref(actor_);
-        again = handed_over_at_ ? kLookAgain : is_own ? 0 : stop_at_ ? kInFlight : kAskAgain;
-    } else if (is_own) {
-        target = assignment.wait == 0 ? begin(context) : Ref();
-        again = target ? 0 : std::max(assignment.wait, kAskAgain);
-    } else if (assignment.leaves) {
-        target = assignment.successor ? send_on(context, *assignment.successor) : Ref();
-        waiting_.reset();  // no other member can run it
-        ahead_.reset();
-    } else if (assignment.owner && assignment.reachable) {
-        if (!remote_ && !first_.list.empty()) {
-            (void)send_on(context, owner_);
+}
+
+void SingletonActor::route(Context &context, const Envelope &envelope) {
+    switch (machine_.route()) {
+    case Machine::Route::local:
+        return (void)context.forward(*actor_);
+    case Machine::Route::owner:
+    case Machine::Route::successor:
+        if (!remote_) {
+            Result<Ref> found = machine_.route() == Machine::Route::owner ? find(context, machine_.owner(), kName)
+                                                                          : find(context, machine_.successor());
+            if (!found.ok()) {
+                return context.drop(found.status().code(), found.status().message());
+            }
+            remote_ = std::move(found.value());
         }
-        target = remote_ || !waiting_ ? remote_ : find_remote(context);
-        again = !target && waiting_ ? kAskAgain : 0;
-    } else if (!assignment.owner && assignment.fits && waiting_) {
-        again = partition_->allocator->warn_if_unowned(context.system());
-    }
-    stays_ = actor_ && !handed_over_at_ && is_own;
-    refusal_ = why_not(context, assignment);
-    target_ = refusal_.ok() ? std::move(target) : Ref();
-    if ((target_ || !refusal_.ok()) && waiting_) {
-        bring_back(context);
-    }
-    if (sent_to_) {
-        ask_whether_arrived(context);
-        again = kAskAgain;
-    }
-    if (again > 0) {
-        check_again(context, again);
+        return (void)context.forward(*remote_);
+    case Machine::Route::incompatible:  // its key can belong elsewhere in the layout of the cluster
+        return context.drop(Code::INCOMPATIBLE, all_->mismatch());
+    case Machine::Route::ended:
+        return context.drop(Code::STOPPED, context.self().path() + ": the singleton has ended on " +
+                                               machine_.owner().address.text() +
+                                               ": there is none until that node spawns it again or has left");
+    case Machine::Route::wait:
+    case Machine::Route::stranded:
+        return add_to_backlog(context, envelope);
     }
 }
 
-// Returns why no singleton can be reached. Messages then do not wait.
-Status SingletonActor::why_not(const Context &context, const Assignment &assignment) const {
-    if (!assignment.fits) {
-        return Status(Code::INCOMPATIBLE, all_->mismatch());
-    }
-    if (assignment.over && partition_->allocator->of_singleton()) {
-        return Status(Code::STOPPED, context.self().path() + ": the singleton has ended on " + owner_.address.text() +
-                                         ": there is none until that node spawns it again or has left");
-    }
-    return {};
-}
-
-void SingletonActor::check_again(Context &context, Nanos delay) {
-    (void)context.self().timers().start(kCheck, {.delay = delay}, types::check, {}, {});
-}
-
-// The messages that the previous node has forwarded are older than those that other nodes still hold.
-void SingletonActor::wait(Context &context, const Envelope &envelope) {
+void SingletonActor::add_to_backlog(Context &context, const Envelope &envelope) {
+    const Machine::Backlog before = backlog(context);
     const auto capacity = static_cast<size_t>(context.self().props().stash_capacity);
-    Envelope *copy = context.has_forwarded() && first_.list.size() < capacity ? envelope.copy() : nullptr;
-    if (copy) {
-        first_.list.push_back(copy);
-        if (!ahead_) {
-            ahead_ = all_->wait(partition_, true);
-        }
+    if (Envelope *copy = context.has_forwarded() && inherited_.list.size() < capacity ? envelope.copy() : nullptr) {
+        inherited_.list.push_back(copy);
     } else {
         context.stash_or_drop();
     }
-    if (!waiting_) {
-        waiting_ = all_->wait(partition_, false);
+    if (backlog(context) != before) {
+        update_holds(context);
         follow(context);
     }
 }
 
-void SingletonActor::bring_back(Context &context) {
-    context.self().stash().push_front(first_.list);
-    (void)context.unstash_all();
-    ahead_.reset();
-    waiting_.reset();
+SingletonMachine::Backlog SingletonActor::backlog(Context &context) const {
+    return !inherited_.list.empty()            ? Machine::Backlog::inherited
+           : context.self().stash().size() > 0 ? Machine::Backlog::own
+                                               : Machine::Backlog::empty;
 }
 
-Ref SingletonActor::begin(Context &context) {
+SingletonMachine::Facts SingletonActor::facts(Context &context) const {
+    return {.now = context.system().clock().mono(),
+            .assignment = partition_->look(),
+            .backlog = backlog(context),
+            .hurries = all_->hurries(),
+            .has_stragglers = partition_->left().has_value(),
+            .secret = context.system().secret_number()};
+}
+
+void SingletonActor::apply(Context &context, Machine::Step step) {
+    for (;;) {
+        bool has_started = false;
+        for (const Machine::Effect effect : step.effects) {
+            has_started = carry_out(context, effect) || has_started;
+        }
+        if (!has_started) {
+            break;
+        }
+        step = machine_.on_started(facts(context));
+    }
+    update_holds(context);
+    check_in(context, step.check_in);
+}
+
+// Returns whether a claim or reclaim was granted.
+bool SingletonActor::carry_out(Context &context, Machine::Effect effect) {
+    switch (effect) {
+    case Machine::Effect::claim:
+        return claim(context);
+    case Machine::Effect::reclaim:
+        return partition_->is_free() && partition_->take_back();
+    case Machine::Effect::stop:
+    case Machine::Effect::abort:
+        actor_->hand_over(effect == Machine::Effect::abort);
+        break;
+    case Machine::Effect::report_slow:
+        if (!partition_->ends()) {  // otherwise the parent of the entities names the slow ones
+            context.system().log().warning(
+                actor_->full_path() + " must stop, because it moves to another node, but still runs after " +
+                std::to_string(Machine::kPatience / kSecond) + " s: the next one waits for that");
+        }
+        break;
+    case Machine::Effect::report_unowned:
+        check_in(context, partition_->allocator->warn_if_unowned(context.system()));
+        break;
+    case Machine::Effect::reroute:
+        remote_ = nullptr;
+        break;
+    case Machine::Effect::transfer:
+        transfer(context);
+        break;
+    case Machine::Effect::ask_arrival:  // the part replies after all earlier messages
+        tell_part(context, machine_.successor(), types::identify, machine_.receipt());
+        break;
+    case Machine::Effect::ask_owner:
+        tell_part(context, machine_.owner(), types::singleton_question, machine_.question());
+        break;
+    case Machine::Effect::release:
+        context.self().stash().push_front(inherited_.list);
+        (void)context.unstash_all();
+        break;
+    case Machine::Effect::finish:
+        context.self().deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
+        break;
+    }
+    return false;
+}
+
+// Takes new holds before it releases old ones, so that other nodes never see a gap.
+void SingletonActor::update_holds(Context &context) {
+    const Machine::Holds holds = machine_.holds(backlog(context));
+    if (holds.older_messages && !older_messages_hold_) {
+        older_messages_hold_ = all_->wait(partition_, true);
+    }
+    if (holds.messages && !messages_hold_) {
+        messages_hold_ = all_->wait(partition_, false);
+    }
+    if (!holds.actor) {
+        actor_hold_.reset();
+    }
+    if (!holds.older_messages) {
+        older_messages_hold_.reset();
+    }
+    if (!holds.messages) {
+        messages_hold_.reset();
+    }
+}
+
+// The hold comes before the question, so that an answer of this node cannot miss an actor that starts at the same time.
+bool SingletonActor::claim(Context &context) {
     System &system = context.system();
-    running_ = all_->begin(partition_);
-    if (!running_ || !partition_->is_free()) {
-        running_.reset();
-        return {};
+    actor_hold_ = all_->begin(partition_);
+    if (!actor_hold_ || !partition_->is_free()) {
+        return false;
     }
     Result<Ptr<Cell>> made =
         system.spawner().spawn_from(SpawnStage::composition, context.self(), props_, ActorName::of(kName));
     if (!made.ok()) {
         system.log().error(context.self().full_path() + ": the singleton cannot begin: " + made.status().message());
-        running_.reset();
-        return {};
+        return false;
     }
     system.log().write(partition_->allocator->of_singleton() ? LogLevel::info : LogLevel::debug, [&] {
         return context.self().path() + ": the singleton of the cluster is on this node from now on";
     });
     actor_ = std::move(made.value());
     context.self().watch(*actor_);
-    return Ref(actor_);
+    return true;
 }
 
-// Asks the node that must run it whether the actor runs there, and will stay.
-Ref SingletonActor::find_remote(Context &context) {
-    const Result<Ref> part = context.system().resolve(path_at(context, owner_.address));
-    if (part.ok()) {
-        (void)context.tell(*part.value(), types::singleton_question, Mark{owner_.uid, question_}.bytes());
-    }
-    return {};
-}
-
-void SingletonActor::on_answer(Context &context, const Envelope &answer) {
-    if (!remote_ && Mark::read(answer.payload()) == Mark{owner_.uid, question_}) {
-        ActorPath there = path_at(context, owner_.address);
-        there.elements.emplace_back(kName);
-        Result<Ref> actor = context.system().resolve(there);
-        remote_ = actor.ok() ? std::move(actor.value()) : Ref();
-        follow(context);
+void SingletonActor::transfer(Context &context) {
+    if (const Result<Ref> part = find(context, machine_.successor()); part.ok()) {
+        context.self().stash().push_front(inherited_.list);
+        while (Envelope *message = context.self().stash().pop()) {
+            message->pass(context.self().hop());
+            (void)part.value()->deliver(message);
+        }
     }
 }
 
-ActorPath SingletonActor::path_at(const Context &context, const Address &node) const {
+// Returns the part on another node, or its child.
+Result<Ref> SingletonActor::find(Context &context, const UniqueAddress &node, const char *child) {
     ActorPath there = ActorPath::parse(context.self().path()).value();
-    there.address = node;
-    return there;
+    there.address = node.address;
+    if (child) {
+        there.elements.emplace_back(child);
+    }
+    return context.system().resolve(there);
 }
 
-// A member that has seen the new owner sends no further messages. But its last ones use another lane than the gossip
-// that reports this, and can arrive after it.
-bool SingletonActor::must_stop(Nanos now, const Assignment &assignment) {
-    if (assignment.is_owned_by(cluster_->self())) {
-        stop_at_.reset();
-    } else if (!assignment.keeps && (!stop_at_ || all_->hurries())) {
-        stop_at_ = all_->hurries() ? now : now + kInFlight;
-    }
-    return stop_at_ && now >= *stop_at_;
-}
-
-// The singleton ends after the messages that it already has, or after the present one if this node has no more time. No
-// other one starts before.
-void SingletonActor::hand_over(Context &context) {
-    const Nanos now = context.system().clock().mono();
-    if (!handed_over_at_) {
-        handed_over_at_ = now;
-        actor_->hand_over(false);
-    }
-    if (all_->hurries() && !std::exchange(hurried_, true)) {
-        actor_->hand_over(true);
-    }
-    if (now - *handed_over_at_ >= kPatience && !partition_->ends() && !std::exchange(named_, true)) {
-        context.system().log().warning(actor_->full_path() +
-                                       " must stop, because it moves to another node, but still runs after " +
-                                       std::to_string(kPatience / kSecond) + " s: the next one waits for that");
+void SingletonActor::tell_part(Context &context, const UniqueAddress &node, TypeId type, const Mark &mark) {
+    if (const Result<Ref> part = find(context, node); part.ok()) {
+        (void)context.tell(*part.value(), type, mark.bytes());
     }
 }
 
-// Forwards the waiting messages to another node, which handles them before its own. Until they have arrived, no other
-// node starts the actor, and this node does not leave.
-Ref SingletonActor::send_on(Context &context, const UniqueAddress &successor) {
-    Result<Ref> part = context.system().resolve(path_at(context, successor.address));
-    if (!part.ok()) {
-        return {};
+// Does nothing for a delay of 0.
+void SingletonActor::check_in(Context &context, Nanos delay) {
+    constexpr int64_t kTimer = 1;
+    if (delay > 0) {
+        (void)context.self().timers().start(kTimer, {.delay = delay}, types::check, {}, {});
     }
-    context.self().stash().push_front(first_.list);
-    if (context.self().stash().size() == 0) {
-        return std::move(part.value());
-    }
-    while (Envelope *message = context.self().stash().pop()) {
-        message->pass(context.self().hop());
-        (void)part.value()->deliver(message);
-    }
-    sent_on_ = context.system().secret_number();
-    sent_to_ = successor;
-    if (!on_its_way_) {
-        on_its_way_ = running_ && !actor_ ? std::move(running_) : all_->wait(partition_, true);
-    }
-    ahead_.reset();
-    return std::move(part.value());
-}
-
-// The part there replies to an Identify after all forwarded messages. The question or the answer can be lost with a
-// connection.
-void SingletonActor::ask_whether_arrived(Context &context) const {
-    if (const Result<Ref> part = context.system().resolve(path_at(context, sent_to_->address)); part.ok()) {
-        (void)context.tell(*part.value(), types::identify, Mark{cluster_->self().uid, sent_on_}.bytes());
-    }
-}
-
-// Returns false if it answers another question.
-bool SingletonActor::on_arrival(const Mark &mark) {
-    if (mark == Mark{cluster_->self().uid, sent_on_}) {
-        have_arrived();
-    }
-    return mark.node == cluster_->self().uid;
-}
-
-void SingletonActor::have_arrived() {
-    sent_to_.reset();
-    on_its_way_.reset();
-}
-
-// A singleton that stops by itself is not started again. This part of it ends too.
-void SingletonActor::ended(Context &context) {
-    const bool handed_over = std::exchange(handed_over_at_, std::nullopt).has_value();
-    actor_ = nullptr;
-    stays_ = false;
-    stop_at_.reset();
-    hurried_ = false;
-    named_ = false;
-    target_ = nullptr;
-    (void)partition_->take_back();
-    if (!handed_over && partition_->allocator->of_singleton()) {
-        running_.reset();
-        context.self().deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
-        return;
-    }
-    if (const Assignment next = partition_->look(); handed_over && next.successor) {
-        (void)send_on(context, *next.successor);
-    }
-    if (context.self().stash().size() > 0 && !waiting_) {
-        waiting_ = all_->wait(partition_, false);
-    }
-    running_.reset();
-    check_again(context, handed_over ? 1 : kAskAgain);
 }
 
 }  // namespace
@@ -386,9 +321,9 @@ Ptr<const Props> singleton_props(Ptr<Singletons> all, Ptr<Cluster> cluster, Ptr<
                                  const Props &maker, Ptr<const Props> actor, int64_t most_waiting) {
     Ptr<Props> props = maker.for_maker();
     props->stash_capacity = most_waiting;
-    props->make_behavior = [all = std::move(all), cluster = std::move(cluster), local = std::move(local),
+    props->make_behavior = [all = std::move(all), self = cluster->self(), local = std::move(local),
                             actor = std::move(actor)](Context &) -> Result<std::unique_ptr<Behavior>> {
-        return std::unique_ptr<Behavior>(std::make_unique<SingletonActor>(all, cluster, local, actor));
+        return std::unique_ptr<Behavior>(std::make_unique<SingletonActor>(all, self, local, actor));
     };
     return props;
 }

@@ -1,0 +1,192 @@
+#include "core/features/partition/singleton_machine.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace motet {
+
+SingletonMachine::Step SingletonMachine::on_change(const Facts &facts) {
+    Step step;
+    if (state_ == State::finished) {
+        return step;
+    }
+    const Assignment &assignment = facts.assignment;
+    const bool has_other_nodes = follow_nodes(facts);
+    advance_actor(facts, step);
+    const bool is_local = assignment.is_owned_by(self_) || (has_actor() && !facts.has_stragglers);
+    Route route = is_local ? route_to_local(facts, step) : route_to_others(facts, step);
+    if (!assignment.fits) {
+        route = Route::incompatible;
+    } else if (assignment.over && is_singleton_) {
+        route = Route::ended;
+    }
+    if (std::exchange(route_, route) != route || has_other_nodes) {
+        step.effects.push_back(Effect::reroute);
+    }
+    if (facts.backlog != Backlog::empty && route != Route::wait && route != Route::stranded &&
+        route != Route::successor) {
+        step.effects.push_back(Effect::release);
+    }
+    if (transfer_) {  // the question or its answer can be lost with a connection
+        step.effects.push_back(Effect::ask_arrival);
+        step.check_in = kAskAgain;
+    }
+    return step;
+}
+
+// Returns whether the owner or the successor has changed.
+bool SingletonMachine::follow_nodes(const Facts &facts) {
+    const UniqueAddress owner = facts.assignment.owner.value_or(UniqueAddress());
+    const UniqueAddress successor = facts.assignment.successor.value_or(UniqueAddress());
+    const bool has_other_owner = !(std::exchange(owner_, owner) == owner);
+    const bool has_other_successor = !(std::exchange(successor_, successor) == successor);
+    if (has_other_owner) {
+        question_ = facts.secret;
+    }
+    if (has_other_owner || !facts.assignment.reachable) {
+        is_confirmed_ = false;  // another instance can be at the address of an unreachable owner later
+    }
+    if (has_other_successor) {
+        transfer_.reset();  // the messages have arrived, or never will because that node has left or crashed
+    }
+    return has_other_owner || has_other_successor;
+}
+
+// The actor continues until all members know the next owner. Later messages wait on their nodes until it has started
+// there. So no message is forwarded twice, and they arrive in order. The last messages of a member use another lane
+// than its gossip, and can arrive after it.
+void SingletonMachine::advance_actor(const Facts &facts, Step &step) {
+    const Assignment &assignment = facts.assignment;
+    if (!has_actor()) {
+        return;
+    }
+    if (assignment.is_owned_by(self_)) {
+        state_ = is_ending() ? state_ : State::running;  // a stop cannot be taken back
+        return;
+    }
+    if (state_ == State::running) {
+        state_ = State::outgoing;
+    }
+    if (state_ == State::outgoing && !assignment.keeps) {
+        state_ = State::draining;
+        deadline_ = facts.now + kInFlight;
+    }
+    if (state_ == State::draining && (facts.now >= deadline_ || facts.hurries)) {
+        state_ = State::stopping;
+        deadline_ = facts.now + kPatience;
+        step.effects.push_back(Effect::stop);
+    }
+    if (state_ == State::stopping && facts.hurries) {
+        state_ = State::aborting;
+        step.effects.push_back(Effect::abort);
+    }
+    if (is_ending() && facts.now >= deadline_) {
+        deadline_ = INT64_MAX;
+        step.effects.push_back(Effect::report_slow);
+    }
+}
+
+// This node is the owner, or still has the whole actor.
+SingletonMachine::Route SingletonMachine::route_to_local(const Facts &facts, Step &step) const {
+    switch (state_) {
+    case State::running:
+        return Route::local;
+    case State::outgoing:
+    case State::draining:
+        step.check_in = state_ == State::outgoing ? kAskAgain : kInFlight;
+        return Route::local;
+    case State::stopping:
+    case State::aborting:
+        if (facts.has_stragglers) {
+            step.effects.push_back(Effect::reclaim);
+        }
+        step.check_in = kLookAgain;
+        break;
+    case State::absent:
+        if (facts.assignment.wait == 0) {
+            step.effects.push_back(Effect::claim);
+        }
+        step.check_in = std::max(facts.assignment.wait, kAskAgain);
+        break;
+    case State::finished:
+        break;
+    }
+    return Route::wait;
+}
+
+SingletonMachine::Route SingletonMachine::route_to_others(const Facts &facts, Step &step) {
+    const Assignment &assignment = facts.assignment;
+    if (assignment.leaves) {
+        transfer(facts, step);
+        return assignment.successor ? Route::successor : Route::stranded;
+    }
+    if (is_confirmed_) {
+        return Route::owner;
+    }
+    if (facts.backlog == Backlog::empty) {
+        return Route::wait;
+    }
+    if (assignment.owner && assignment.reachable) {
+        if (facts.backlog == Backlog::inherited) {
+            transfer(facts, step);
+        }
+        step.effects.push_back(Effect::ask_owner);
+        step.check_in = kAskAgain;
+    } else if (!assignment.owner && assignment.fits) {
+        step.effects.push_back(Effect::report_unowned);
+    }
+    return Route::wait;
+}
+
+// The successor handles the backlog before its own messages.
+void SingletonMachine::transfer(const Facts &facts, Step &step) {
+    if (facts.assignment.successor && facts.backlog != Backlog::empty) {
+        transfer_ = facts.secret;
+        step.effects.push_back(Effect::transfer);
+    }
+}
+
+SingletonMachine::Step SingletonMachine::on_started(const Facts &facts) {
+    state_ = State::running;
+    return on_change(facts);
+}
+
+// A partition that has stopped by itself starts again after a pause, or with its next message.
+SingletonMachine::Step SingletonMachine::on_stopped(const Facts &facts) {
+    const bool was_handed_over = is_ending();
+    route_ = Route::wait;
+    if (!was_handed_over && is_singleton_) {
+        state_ = State::finished;
+        return {{Effect::reroute, Effect::finish}};
+    }
+    state_ = State::absent;
+    Step step{{Effect::reroute}, was_handed_over ? 1 : kAskAgain};
+    follow_nodes(facts);
+    if (was_handed_over) {
+        transfer(facts, step);
+    }
+    return step;
+}
+
+SingletonMachine::Step SingletonMachine::on_answer(const Mark &mark, const Facts &facts) {
+    if (is_confirmed_ || mark != question()) {
+        return {};
+    }
+    is_confirmed_ = true;
+    return on_change(facts);
+}
+
+void SingletonMachine::on_arrival(const Mark &mark) {
+    if (mark == receipt()) {
+        transfer_.reset();
+    }
+}
+
+SingletonMachine::Holds SingletonMachine::holds(Backlog backlog) const {
+    const Backlog deliverable = route_ == Route::stranded ? Backlog::empty : backlog;
+    return {.actor = has_actor(),
+            .older_messages = transfer_.has_value() || deliverable == Backlog::inherited,
+            .messages = deliverable != Backlog::empty};
+}
+
+}  // namespace motet

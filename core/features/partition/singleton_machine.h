@@ -1,0 +1,141 @@
+// SingletonMachine decides what one node does about a singleton or partition: when its actor starts and stops here, and
+// where messages go. It is pure. SingletonActor gives it the facts, and carries out its effects in their order.
+//
+// It keeps its half of "never two at once": the actor starts only after a granted claim, and the node holds the
+// partition from the claim until the actor has ended and its remaining messages have arrived. Handover has the other
+// half: no claim is granted while another node holds the partition. See docs/internals/handover.md.
+//
+// Knows: assignments. Must never know: actors, messages, clocks.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "core/features/partition/allocation.h"
+#include "core/features/partition/mark.h"
+
+namespace motet {
+
+class SingletonMachine {
+  public:
+    static constexpr Nanos kAskAgain = 200 * kMillisecond;
+    static constexpr Nanos kLookAgain = 500 * kMillisecond;  // while the actor stops
+    static constexpr Nanos kInFlight = 100 * kMillisecond;   // for messages that the gossip has overtaken
+    static constexpr Nanos kPatience = 5 * kSecond;          // for an actor that must stop, until the log reports it
+
+    // The actor on this node.
+    enum class State {
+        absent,    // it does not run
+        running,   // it runs, and this node is the owner
+        outgoing,  // another node is the owner, but some members still send messages here
+        draining,  // no member sends further messages, and the last ones are on their way
+        stopping,  // it stops after the messages that it has
+        aborting,  // it stops after its present message, because the node has no more time
+        finished,  // a singleton has stopped by itself, and never starts again
+    };
+
+    // Where messages go.
+    enum class Route {
+        wait,          // into the backlog
+        local,         // to the actor on this node
+        owner,         // to the actor on owner()
+        successor,     // to the part on successor(), because this node leaves
+        stranded,      // into the backlog, but this node leaves without them: it reaches no other candidate
+        incompatible,  // to the dead letters: this node has another layout than the cluster
+        ended,         // to the dead letters: the singleton has stopped by itself on owner()
+    };
+
+    enum class Effect {
+        claim,           // ask all members, and start the actor if none holds it; then call on_started()
+        reclaim,         // ask all members, and continue with the remaining entities; then call on_started()
+        stop,            // the actor stops after the messages that it has; then call on_stopped()
+        abort,           // the actor stops after its present message
+        report_slow,     // log that the actor does not stop
+        report_unowned,  // log if no member can run it for long
+        reroute,         // route() or its node has changed
+        transfer,        // forward the backlog to the part on successor()
+        ask_arrival,     // send receipt() to that part; then call on_arrival()
+        ask_owner,       // send question() to the part on owner(); then call on_answer()
+        release,         // the backlog takes route()
+        finish,          // stop this part
+    };
+
+    // The messages that wait on this node.
+    enum class Backlog {
+        empty,
+        own,
+        inherited,  // some come from a previous owner, and are older than those that wait on other nodes
+    };
+
+    struct Facts {
+        Nanos now = 0;
+        Assignment assignment;
+        Backlog backlog = Backlog::empty;
+        bool hurries = false;         // the node leaves, and has no more time
+        bool has_stragglers = false;  // only a few entities that do not stop are left here; the others may move
+        uint64_t secret = 0;          // a new number that other nodes cannot guess
+    };
+
+    struct Step {
+        std::vector<Effect> effects;
+        Nanos check_in = 0;  // when to call on_change() again; 0: only after a change
+    };
+
+    // What other nodes, and the leave of this one, must wait for.
+    struct Holds {
+        bool actor = false;           // no other node may start it
+        bool older_messages = false;  // no other node may start it before it has these
+        bool messages = false;        // this node must not leave yet
+
+        bool operator==(const Holds &) const = default;
+    };
+
+    SingletonMachine(UniqueAddress self, bool is_singleton) : self_(std::move(self)), is_singleton_(is_singleton) {}
+
+    // A fact may have changed.
+    Step on_change(const Facts &facts);
+    // A claim or reclaim was granted, and the actor runs. A refusal needs no call.
+    Step on_started(const Facts &facts);
+    // The actor has stopped, for any reason.
+    Step on_stopped(const Facts &facts);
+    // An answer to question() or receipt() has come. Other marks change nothing.
+    Step on_answer(const Mark &mark, const Facts &facts);
+    void on_arrival(const Mark &mark);
+
+    State state() const { return state_; }
+    Route route() const { return route_; }
+    Holds holds(Backlog backlog) const;
+
+    // Returns whether the answer to the question of another node is yes: the actor runs here, and stays.
+    bool confirms(const Mark &question) const { return state_ == State::running && question.node == self_.uid; }
+
+    const UniqueAddress &owner() const { return owner_; }
+    const UniqueAddress &successor() const { return successor_; }
+    Mark question() const { return {owner_.uid, question_}; }
+    Mark receipt() const { return {self_.uid, transfer_.value_or(0)}; }
+
+  private:
+    bool has_actor() const { return state_ != State::absent && state_ != State::finished; }
+    bool is_ending() const { return state_ == State::stopping || state_ == State::aborting; }
+
+    bool follow_nodes(const Facts &facts);
+    void advance_actor(const Facts &facts, Step &step);
+    Route route_to_local(const Facts &facts, Step &step) const;
+    Route route_to_others(const Facts &facts, Step &step);
+    void transfer(const Facts &facts, Step &step);
+
+    const UniqueAddress self_;
+    const bool is_singleton_;
+
+    State state_ = State::absent;
+    Nanos deadline_ = 0;  // draining: when the actor must stop. stopping, aborting: when to report that it is slow
+    Route route_ = Route::wait;
+
+    UniqueAddress owner_;
+    uint64_t question_ = 0;      // the secret of the question to the owner
+    bool is_confirmed_ = false;  // the owner has answered that the actor runs there
+    UniqueAddress successor_;
+    std::optional<uint64_t> transfer_;  // the secret of a transfer that the successor has not confirmed yet
+};
+
+}  // namespace motet

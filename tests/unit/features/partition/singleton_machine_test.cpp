@@ -1,0 +1,264 @@
+#include "core/features/partition/singleton_machine.h"
+
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <set>
+
+#include "core/base/random.h"
+
+namespace motet {
+namespace {
+
+// A machine on node 1, and the facts that it gets next.
+class SingletonMachineTest : public testing::Test {
+  protected:
+    using Machine = SingletonMachine;
+    using Backlog = Machine::Backlog;
+    using Effect = Machine::Effect;
+    using Effects = std::vector<Effect>;
+    using Route = Machine::Route;
+    using State = Machine::State;
+
+    static UniqueAddress node(uint16_t number) { return {Address::tcp("Test", "10.0.0.1", number), number}; }
+
+    // keeps: some members do not know this owner yet.
+    void assign(uint16_t owner, bool keeps = false) {
+        facts_.assignment = {.owner = node(owner), .reachable = true, .keeps = keeps || owner == 1};
+        facts_.assignment.successor = owner == 1 ? std::nullopt : std::optional(node(owner));
+    }
+
+    const Machine::Facts &facts() {
+        ++facts_.secret;
+        return facts_;
+    }
+
+    // Returns the effects without reroute.
+    static Effects of(Machine::Step step) {
+        std::erase(step.effects, Effect::reroute);
+        return step.effects;
+    }
+
+    Effects after(Nanos time = 0) {
+        facts_.now += time;
+        return of(machine_->on_change(facts()));
+    }
+
+    void start() {
+        assign(1);
+        ASSERT_EQ(after(), Effects{Effect::claim});
+        (void)machine_->on_started(facts());
+    }
+
+    void begin_to_stop() {
+        start();
+        assign(2);
+        ASSERT_EQ(after(), Effects{});
+        ASSERT_EQ(after(Machine::kInFlight), Effects{Effect::stop});
+    }
+
+    Machine::Holds holds() const { return machine_->holds(facts_.backlog); }
+
+    std::optional<Machine> machine_{std::in_place, node(1), false};
+    Machine::Facts facts_;
+};
+
+TEST_F(SingletonMachineTest, OwnerClaimsAfterItsWaitUntilItIsGranted) {
+    assign(1);
+    facts_.assignment.wait = 3 * kSecond;
+    facts_.backlog = Backlog::own;
+    const Machine::Step waiting = machine_->on_change(facts());
+    EXPECT_EQ(of(waiting), Effects{});
+    EXPECT_EQ(waiting.check_in, 3 * kSecond);
+    facts_.assignment.wait = 0;
+    EXPECT_EQ(after(), Effects{Effect::claim});
+    EXPECT_EQ(after(), Effects{Effect::claim});
+    EXPECT_EQ(machine_->route(), Route::wait);
+    EXPECT_FALSE(machine_->confirms({1, 7}));
+    EXPECT_EQ(of(machine_->on_started(facts())), Effects{Effect::release});
+    EXPECT_EQ(machine_->route(), Route::local);
+    EXPECT_TRUE(machine_->confirms({1, 7}));
+    EXPECT_FALSE(machine_->confirms({9, 7})) << "the question is for another instance at this address";
+}
+
+TEST_F(SingletonMachineTest, ActorRunsUntilTheLastMessagesHaveArrived) {
+    start();
+    assign(2, true);
+    EXPECT_EQ(after(60 * kSecond), Effects{});
+    EXPECT_EQ(machine_->state(), State::outgoing);
+    EXPECT_FALSE(machine_->confirms({1, 7}));
+    assign(2);
+    EXPECT_EQ(after(), Effects{});
+    EXPECT_EQ(after(Machine::kInFlight - 1), Effects{});
+    EXPECT_EQ(machine_->state(), State::draining);
+    EXPECT_EQ(machine_->route(), Route::local);
+    EXPECT_EQ(after(1), Effects{Effect::stop});
+    EXPECT_EQ(machine_->route(), Route::wait);
+    EXPECT_TRUE(holds().actor);
+}
+
+TEST_F(SingletonMachineTest, ActorStaysIfItReturnsBeforeItsStop) {
+    start();
+    assign(2);
+    EXPECT_EQ(after(), Effects{});
+    assign(1);
+    EXPECT_EQ(after(kSecond), Effects{});
+    EXPECT_EQ(machine_->state(), State::running);
+}
+
+TEST_F(SingletonMachineTest, NextActorWaitsForTheOneThatStopsHere) {
+    begin_to_stop();
+    assign(1);
+    EXPECT_EQ(after(), Effects{});
+    EXPECT_EQ(machine_->route(), Route::wait);
+    EXPECT_EQ(of(machine_->on_stopped(facts())), Effects{});
+    EXPECT_EQ(after(), Effects{Effect::claim});
+}
+
+TEST_F(SingletonMachineTest, PartitionIsHeldUntilItsBacklogHasArrived) {
+    begin_to_stop();
+    facts_.backlog = Backlog::own;
+    EXPECT_EQ(of(machine_->on_stopped(facts())), Effects{Effect::transfer});
+    facts_.backlog = Backlog::empty;
+    EXPECT_EQ(holds(), (Machine::Holds{.older_messages = true}));
+    EXPECT_EQ(after(), Effects{Effect::ask_arrival});
+    machine_->on_arrival({1, machine_->receipt().number + 1});
+    EXPECT_EQ(after(), Effects{Effect::ask_arrival});
+    machine_->on_arrival(machine_->receipt());
+    EXPECT_EQ(holds(), Machine::Holds{});
+}
+
+TEST_F(SingletonMachineTest, InheritedMessagesFollowTheOwner) {
+    assign(2);
+    facts_.backlog = Backlog::inherited;
+    EXPECT_TRUE(holds().older_messages);
+    EXPECT_EQ(after(), (Effects{Effect::transfer, Effect::ask_owner, Effect::ask_arrival}));
+    facts_.backlog = Backlog::empty;
+    assign(3);
+    EXPECT_EQ(after(), Effects{});
+    EXPECT_EQ(holds(), Machine::Holds{}) << "node 2 may never confirm them";
+}
+
+TEST_F(SingletonMachineTest, SlowActorIsReportedOnceAndAbortedOnce) {
+    begin_to_stop();
+    EXPECT_EQ(after(Machine::kPatience - 1), Effects{});
+    EXPECT_EQ(after(1), Effects{Effect::report_slow});
+    facts_.hurries = true;
+    EXPECT_EQ(after(), Effects{Effect::abort});
+    EXPECT_EQ(after(Machine::kPatience), Effects{});
+    EXPECT_TRUE(holds().actor);
+}
+
+TEST_F(SingletonMachineTest, StragglersDelayNoOtherKeyAndCanStay) {
+    begin_to_stop();
+    facts_.has_stragglers = true;
+    facts_.backlog = Backlog::own;
+    EXPECT_EQ(after(), Effects{Effect::ask_owner});
+    EXPECT_EQ(of(machine_->on_answer(machine_->question(), facts())), Effects{Effect::release});
+    EXPECT_EQ(machine_->route(), Route::owner);
+    EXPECT_TRUE(holds().actor);
+    assign(1);
+    EXPECT_EQ(after(), Effects{Effect::reclaim});
+    EXPECT_EQ(machine_->route(), Route::wait);
+    facts_.has_stragglers = false;
+    EXPECT_EQ(of(machine_->on_started(facts())), Effects{Effect::release});
+    EXPECT_EQ(machine_->state(), State::running);
+}
+
+TEST_F(SingletonMachineTest, OnlyThePresentOwnerCanConfirm) {
+    assign(2);
+    EXPECT_EQ(after(), Effects{});
+    facts_.backlog = Backlog::own;
+    EXPECT_EQ(after(), Effects{Effect::ask_owner});
+    const Mark earlier = machine_->question();
+    assign(3);
+    EXPECT_EQ(after(), Effects{Effect::ask_owner});
+    EXPECT_EQ(of(machine_->on_answer(earlier, facts())), Effects{});
+    EXPECT_EQ(of(machine_->on_answer({3, earlier.number}, facts())), Effects{});
+    EXPECT_EQ(machine_->on_answer(machine_->question(), facts()).effects, (Effects{Effect::reroute, Effect::release}));
+    facts_.assignment = {.owner = node(3)};
+    EXPECT_EQ(after(), Effects{});
+    assign(3);
+    EXPECT_EQ(after(), Effects{Effect::ask_owner}) << "it was unreachable";
+}
+
+TEST_F(SingletonMachineTest, LeavingNodeWaitsOnlyIfItHasASuccessor) {
+    facts_.backlog = Backlog::inherited;
+    facts_.assignment = {.leaves = true};
+    EXPECT_EQ(after(), Effects{});
+    EXPECT_EQ(holds(), Machine::Holds{});
+    facts_.assignment.successor = node(2);
+    EXPECT_EQ(after(), (Effects{Effect::transfer, Effect::ask_arrival}));
+    EXPECT_EQ(machine_->route(), Route::successor);
+    facts_.backlog = Backlog::empty;
+    facts_.assignment.successor = node(3);
+    EXPECT_EQ(machine_->on_change(facts()).effects, Effects{Effect::reroute});
+}
+
+TEST_F(SingletonMachineTest, MessagesWaitForAnOwnerButNotForALayout) {
+    facts_.backlog = Backlog::own;
+    EXPECT_EQ(after(), Effects{Effect::report_unowned});
+    facts_.assignment.fits = false;
+    EXPECT_EQ(after(), Effects{Effect::release});
+    EXPECT_EQ(machine_->route(), Route::incompatible);
+}
+
+TEST_F(SingletonMachineTest, OnlyAPartitionStartsAgainAfterItsOwnStop) {
+    start();
+    EXPECT_EQ(machine_->on_stopped(facts()).check_in, Machine::kAskAgain);
+    EXPECT_EQ(after(), Effects{Effect::claim});
+    machine_.emplace(node(1), true);
+    start();
+    EXPECT_EQ(of(machine_->on_stopped(facts())), Effects{Effect::finish});
+    EXPECT_EQ(after(), Effects{});
+    EXPECT_EQ(holds(), Machine::Holds{});
+    machine_.emplace(node(1), true);
+    assign(2);
+    facts_.assignment.over = true;
+    EXPECT_EQ(after(), Effects{});
+    EXPECT_EQ(machine_->route(), Route::ended);
+}
+
+// The test keeps its own record of the actor, from the effects and inputs alone.
+TEST_F(SingletonMachineTest, AnyOrderOfInputsKeepsTheRules) {
+    Random random = Random::keyed(1, 1);
+    bool runs = false;
+    bool stops = false;
+    std::set<State> reached;
+    for (int input = 0; input < 100'000 && !HasFailure(); ++input) {
+        if (random.below(4) == 0) {
+            assign(static_cast<uint16_t>(1 + random.below(3)), random.below(2) == 0);
+        }
+        const bool is_owner = facts_.assignment.is_owned_by(node(1));
+        facts_.assignment.wait = is_owner && random.below(2) == 0 ? kSecond : 0;
+        facts_.assignment.leaves = !is_owner && !facts_.assignment.keeps && random.below(4) == 0;
+        facts_.now += static_cast<Nanos>(random.below(2 * Machine::kInFlight));
+        facts_.backlog = static_cast<Backlog>(random.below(3));
+        facts_.hurries = random.below(8) == 0;
+        const bool has_stopped = runs && random.below(8) == 0;
+        runs = runs && !has_stopped;
+        stops = stops && runs;
+        facts_.has_stragglers = stops && random.below(2) == 0;
+        const Machine::Step step = has_stopped ? machine_->on_stopped(facts()) : machine_->on_change(facts());
+        const auto has = [&](Effect effect) { return std::ranges::count(step.effects, effect) > 0; };
+        EXPECT_TRUE(!has(Effect::claim) || (is_owner && !runs && facts_.assignment.wait == 0));
+        EXPECT_TRUE(!has(Effect::reclaim) || (is_owner && facts_.has_stragglers));
+        EXPECT_TRUE(!has(Effect::stop) || (runs && !stops && !is_owner));
+        stops = stops || has(Effect::stop);
+        EXPECT_TRUE(!has(Effect::abort) || stops);
+        EXPECT_TRUE(!has(Effect::transfer) || machine_->holds(Backlog::empty).older_messages);
+        EXPECT_TRUE(step.check_in > 0 || is_owner == (runs && !stops) || facts_.has_stragglers) << "it is stuck";
+        if ((has(Effect::claim) || has(Effect::reclaim)) && random.below(2) == 0) {
+            runs = true;
+            stops = facts_.has_stragglers = false;
+            (void)machine_->on_started(facts());
+        }
+        EXPECT_EQ(holds().actor, runs);
+        EXPECT_EQ(machine_->route() == Route::local, runs && !stops);
+        reached.insert(machine_->state());
+    }
+    EXPECT_EQ(reached.size(), 6u) << "all but finished";
+}
+
+}  // namespace
+}  // namespace motet
