@@ -91,6 +91,8 @@ Assignment Allocation::assignment(const Membership &machine, Now now, size_t par
         result.owner = *node;
         result.reachable = view.reachable(node->uid);
         result.over = participation_.layout_at(*view.state.find(node->uid)) == Participation::kEnded;
+        result.awaits_start = own->status >= MemberStatus::leaving && !result.over && view.unreachable.empty() &&
+                              !is_ending(view.state.members());
     }
     if (node && !is_own && result.reachable) {
         result.successor = *node;

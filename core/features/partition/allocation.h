@@ -24,12 +24,13 @@ namespace motet {
 
 // Where one partition belongs, and what this node has to do about it.
 struct Assignment {
-    std::optional<UniqueAddress> owner;      // where it runs, or will run
-    bool reachable = false;                  // the owner, from here
-    bool fits = true;                        // this node has the layout of the cluster
-    bool keeps = false;                      // this node continues with the actor, if it runs it
-    bool over = false;                       // the actor has ended by itself on the owner
-    bool leaves = false;                     // this node leaves, and cannot wait for others
+    std::optional<UniqueAddress> owner;  // where it runs, or will run
+    bool reachable = false;              // the owner, from here
+    bool fits = true;                    // this node has the layout of the cluster
+    bool keeps = false;                  // this node continues with the actor, if it runs it
+    bool over = false;                   // the actor has ended by itself on the owner
+    bool leaves = false;                 // this node leaves, and cannot wait for others
+    bool awaits_start = false;           // this node has begun to leave, and nothing keeps the owner from starting it
     std::optional<UniqueAddress> successor;  // gets the messages that this node has left; none: none is reachable
     Nanos wait = 0;                          // on the owner: until it may begin; 0: now. Ask again after a wait
 

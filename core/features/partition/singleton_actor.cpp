@@ -53,7 +53,7 @@ class SingletonActor final : public Behavior {
     // See SingletonMachine::Holds.
     std::unique_ptr<Singletons::Held> actor_hold_;
     std::unique_ptr<Singletons::Held> older_messages_hold_;
-    std::unique_ptr<Singletons::Held> messages_hold_;
+    std::unique_ptr<Singletons::Held> leave_hold_;
 };
 
 Code SingletonActor::receive(Context &context, const Envelope &envelope) {
@@ -246,8 +246,8 @@ void SingletonActor::update_holds(Context &context) {
     if (holds.older_messages && !older_messages_hold_) {
         older_messages_hold_ = all_->wait(partition_, true);
     }
-    if (holds.messages && !messages_hold_) {
-        messages_hold_ = all_->wait(partition_, false);
+    if (holds.leave && !leave_hold_) {
+        leave_hold_ = all_->wait(partition_, false);
     }
     if (!holds.actor) {
         actor_hold_.reset();
@@ -255,8 +255,8 @@ void SingletonActor::update_holds(Context &context) {
     if (!holds.older_messages) {
         older_messages_hold_.reset();
     }
-    if (!holds.messages) {
-        messages_hold_.reset();
+    if (!holds.leave) {
+        leave_hold_.reset();
     }
 }
 

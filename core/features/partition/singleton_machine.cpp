@@ -27,9 +27,10 @@ SingletonMachine::Step SingletonMachine::on_change(const Facts &facts) {
         route != Route::successor) {
         step.effects.push_back(Effect::release);
     }
+    await_owner(facts, step);
     if (transfer_) {  // the question or its answer can be lost with a connection
         step.effects.push_back(Effect::ask_arrival);
-        step.check_in = kAskAgain;
+        step.check_in = step.check_in > 0 ? std::min(step.check_in, kAskAgain) : kAskAgain;
     }
     return step;
 }
@@ -138,6 +139,22 @@ SingletonMachine::Route SingletonMachine::route_to_others(const Facts &facts, St
     return Route::wait;
 }
 
+// A node that has ended cannot answer a claim. From then on no actor starts until it is removed and a quorum knows the
+// next epoch. In a quick rolling restart the next node has ended by then. So each node stays until all actors run.
+void SingletonMachine::await_owner(const Facts &facts, Step &step) {
+    if (facts.assignment.leaves && !stay_until_) {
+        stay_until_ = facts.now + kLongestStay;
+    }
+    awaits_owner_ = facts.assignment.awaits_start && !is_confirmed_ && !facts.hurries &&
+                    facts.now < stay_until_.value_or(INT64_MAX);
+    if (awaits_owner_ && (!has_actor() || facts.has_stragglers)) {
+        if (std::find(step.effects.begin(), step.effects.end(), Effect::ask_owner) == step.effects.end()) {
+            step.effects.push_back(Effect::ask_owner);
+        }
+        step.check_in = kInFlight;
+    }
+}
+
 // The successor handles the backlog before its own messages.
 void SingletonMachine::transfer(const Facts &facts, Step &step) {
     if (facts.assignment.successor && facts.backlog != Backlog::empty) {
@@ -160,11 +177,13 @@ SingletonMachine::Step SingletonMachine::on_stopped(const Facts &facts) {
         return {{Effect::reroute, Effect::finish}};
     }
     state_ = State::absent;
-    Step step{{Effect::reroute}, was_handed_over ? 1 : kAskAgain};
+    Step step{{Effect::reroute}};
     follow_nodes(facts);
     if (was_handed_over) {
         transfer(facts, step);
     }
+    await_owner(facts, step);
+    step.check_in = was_handed_over ? 1 : kAskAgain;
     return step;
 }
 
@@ -186,7 +205,7 @@ SingletonMachine::Holds SingletonMachine::holds(Backlog backlog) const {
     const Backlog deliverable = route_ == Route::stranded ? Backlog::empty : backlog;
     return {.actor = has_actor(),
             .older_messages = transfer_.has_value() || deliverable == Backlog::inherited,
-            .messages = deliverable != Backlog::empty};
+            .leave = awaits_owner_ || deliverable != Backlog::empty};
 }
 
 }  // namespace motet

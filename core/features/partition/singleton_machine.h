@@ -22,6 +22,7 @@ class SingletonMachine {
     static constexpr Nanos kLookAgain = 500 * kMillisecond;  // while the actor stops
     static constexpr Nanos kInFlight = 100 * kMillisecond;   // for messages that the gossip has overtaken
     static constexpr Nanos kPatience = 5 * kSecond;          // for an actor that must stop, until the log reports it
+    static constexpr Nanos kLongestStay = 2 * kSecond;       // of a leaving node, for the start on the next owner
 
     // The actor on this node.
     enum class State {
@@ -85,7 +86,7 @@ class SingletonMachine {
     struct Holds {
         bool actor = false;           // no other node may start it
         bool older_messages = false;  // no other node may start it before it has these
-        bool messages = false;        // this node must not leave yet
+        bool leave = false;           // this node must not leave yet
 
         bool operator==(const Holds &) const = default;
     };
@@ -122,6 +123,7 @@ class SingletonMachine {
     void advance_actor(const Facts &facts, Step &step);
     Route route_to_local(const Facts &facts, Step &step) const;
     Route route_to_others(const Facts &facts, Step &step);
+    void await_owner(const Facts &facts, Step &step);
     void transfer(const Facts &facts, Step &step);
 
     const UniqueAddress self_;
@@ -136,6 +138,8 @@ class SingletonMachine {
     bool is_confirmed_ = false;  // the owner has answered that the actor runs there
     UniqueAddress successor_;
     std::optional<uint64_t> transfer_;  // the secret of a transfer that the successor has not confirmed yet
+    bool awaits_owner_ = false;         // this node leaves when the actor runs on the owner
+    std::optional<Nanos> stay_until_;   // or at this time
 };
 
 }  // namespace motet

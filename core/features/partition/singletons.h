@@ -31,7 +31,7 @@ class Singletons final : public Extension {
     // Families::check() and Spawner::create().
     Result<Ptr<Cell>> spawn(const PartitionSettings &layout, Cell &parent, const Props &props, ActorName name);
 
-    // While this object exists, a singleton or partition runs here, or messages for one wait here.
+    // While this object exists, a singleton or partition runs here, or this node has other work for it.
     class Held {
       public:
         Held(Ptr<Singletons> all, Ptr<LocalPartition> local, bool others_wait)
@@ -53,11 +53,12 @@ class Singletons final : public Extension {
     // One starts here. Returns nullptr if this node leaves.
     std::unique_ptr<Held> begin(Ptr<LocalPartition> local);
 
-    // Messages for one wait here. others_wait: they are older than those that wait on other nodes.
+    // This node must not leave yet, usually because messages wait. others_wait: these are older than those that wait on
+    // other nodes.
     std::unique_ptr<Held> wait(Ptr<LocalPartition> local, bool others_wait);
 
     // This node leaves, so none starts from now on. now: the running ones end after their present message. Calls
-    // none_left once, when none runs here and the waiting messages were forwarded.
+    // none_left once, when no Held is left.
     void leave(bool now, std::function<void()> none_left);
 
     // Returns whether leave() was called with now = true.

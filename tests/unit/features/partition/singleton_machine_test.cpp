@@ -195,6 +195,28 @@ TEST_F(SingletonMachineTest, LeavingNodeWaitsOnlyIfItHasASuccessor) {
     EXPECT_EQ(machine_->on_change(facts()).effects, Effects{Effect::reroute});
 }
 
+TEST_F(SingletonMachineTest, LeavingNodeStaysUntilTheNextActorRuns) {
+    begin_to_stop();
+    facts_.assignment.leaves = facts_.assignment.awaits_start = true;
+    EXPECT_EQ(of(machine_->on_stopped(facts())), Effects{Effect::ask_owner});
+    EXPECT_EQ(holds(), Machine::Holds{.leave = true});
+    EXPECT_EQ(of(machine_->on_answer(machine_->question(), facts())), Effects{});
+    EXPECT_EQ(holds(), Machine::Holds{});
+}
+
+TEST_F(SingletonMachineTest, LeavingNodeStaysOnlyWhileItHasTime) {
+    assign(2);
+    facts_.assignment.leaves = facts_.assignment.awaits_start = true;
+    for (const bool hurries : {false, true, false}) {
+        facts_.hurries = hurries;
+        (void)after();
+        EXPECT_EQ(holds().leave, !hurries);
+    }
+    EXPECT_EQ(after(Machine::kLongestStay - 1), Effects{Effect::ask_owner});
+    EXPECT_EQ(after(1), Effects{});
+    EXPECT_EQ(holds(), Machine::Holds{});
+}
+
 TEST_F(SingletonMachineTest, MessagesWaitForAnOwnerButNotForALayout) {
     facts_.backlog = Backlog::own;
     EXPECT_EQ(after(), Effects{Effect::report_unowned});
