@@ -24,7 +24,7 @@ MOTET_FUZZER(large_message, data, size) {
                 end(message);
             }
         } else if (wire::read_large(record.body, large) == nullptr && receiver.admits(large.size) == Code::OK) {
-            (void)receiver.begin(kNow, large, {Envelope::make_unfilled(64, large.size, nullptr, {}), "/user/a"});
+            (void)receiver.begin(kNow, large, {Envelope::make(64, {}, nullptr, {}), "/user/a"});
         }
         require(receiver.buffered() <= kBuffered, "what is not whole, or waits, is bounded");
         while (const std::optional<LargeReceiver::Arrived> message = receiver.next(kNow, 50)) {

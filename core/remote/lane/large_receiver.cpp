@@ -1,7 +1,9 @@
 #include "core/remote/lane/large_receiver.h"
 
-#include <cstring>
+#include <algorithm>
 #include <utility>
+
+#include "core/base/patience.h"
 
 namespace motet {
 
@@ -33,14 +35,37 @@ wire::Problem LargeReceiver::begin(Now now, const wire::Large &large, Arrived me
                         : "large message: with the number of another";
     }
     announced_ += large.size;
+    ReservedBlock memory(message.envelope->payload().size());
     const auto [partial, fresh] =
-        partial_.emplace(large.number, Partial{std::move(message), large.after, large.size, ReservedBlock(large.size)});
+        partial_.emplace(large.number, Partial{std::move(message), large.after, large.size, std::move(memory)});
     return fill(now, partial, large.envelope.payload);
 }
 
 wire::Problem LargeReceiver::add(Now now, const wire::Piece &piece) {
     const auto partial = partial_.find(piece.number);
     return partial == partial_.end() ? nullptr : fill(now, partial, piece.bytes);
+}
+
+// Returns false if there is no memory. The envelope then has no payload.
+bool LargeReceiver::store(Partial &partial, Bytes bytes) {
+    Envelope *&envelope = partial.message.envelope;
+    if (envelope->payload().size() != partial.size) {
+        if (!earns_memory(partial.filled + bytes.size(), partial.size)) {
+            return if_memory_allows([&] { partial.early.insert(partial.early.end(), bytes.begin(), bytes.end()); });
+        }
+        Envelope *whole =
+            Envelope::make_unfilled(envelope->type(), partial.size, envelope->sender(), envelope->trace());
+        if (whole == nullptr) {
+            return false;
+        }
+        partial.memory.emplace(partial.size);
+        patiently([&] { whole->set_hops(envelope->hops()); });
+        std::exchange(envelope, whole)->destroy();
+        std::ranges::copy(partial.early, whole->unfilled());
+        partial.early = std::vector<uint8_t>();
+    }
+    std::ranges::copy(bytes, envelope->unfilled() + partial.filled);
+    return true;
 }
 
 wire::Problem LargeReceiver::fill(Now now, std::map<uint32_t, Partial>::iterator found, Bytes bytes) {
@@ -52,8 +77,12 @@ wire::Problem LargeReceiver::fill(Now now, std::map<uint32_t, Partial>::iterator
         partial_.erase(found);
         return "large message: more pieces than it has bytes";
     }
-    if (!bytes.empty()) {
-        std::memcpy(partial.message.envelope->unfilled() + partial.filled, bytes.data(), bytes.size());
+    if (!store(partial, bytes)) {
+        discount(partial.size, partial.filled);
+        partial.message.is_lost = true;
+        whole_.push_back({std::move(partial.message), 0, now.mono, std::nullopt});
+        partial_.erase(found);
+        return nullptr;
     }
     partial.filled += bytes.size();
     buffered_.resize(buffered_.size() + bytes.size());

@@ -35,7 +35,12 @@ class LargeReceiver {
     struct Arrived {
         Envelope *envelope = nullptr;
         std::string target;
+        bool is_lost = false;  // there was no memory for its payload
     };
+
+    // Returns whether enough of a message has arrived to allocate all of it. So an announcement takes no memory.
+    static bool earns_memory(size_t arrived, size_t size) { return arrived >= size / 16; }
+
     explicit LargeReceiver(const Settings &settings) : settings_(settings), buffered_(settings.buffer) {}
     ~LargeReceiver();
     LargeReceiver(const LargeReceiver &) = delete;
@@ -47,7 +52,8 @@ class LargeReceiver {
     // Returns whether the shared buffer has space for this many more bytes.
     bool has_space(size_t size) const { return !settings_.buffer || size <= settings_.buffer->free(); }
 
-    // Adds the first piece of a message that was admitted. Destroys the message if there is a problem.
+    // Adds the first piece of a message that was admitted. Destroys the message if there is a problem. Its
+    // envelope has either no payload, or the unfilled memory for all of it.
     wire::Problem begin(Now now, const wire::Large &large, Arrived message);
 
     // Adds a further piece. Ignores it if its message was lost.
@@ -75,17 +81,19 @@ class LargeReceiver {
         Arrived message;
         uint64_t after;
         size_t size;
-        ReservedBlock memory;  // so that what a peer announces does not fill the limit of all mailboxes
+        std::optional<ReservedBlock> memory;  // so that what a peer announces does not fill the limit of all mailboxes
         size_t filled = 0;
+        std::vector<uint8_t> early = {};  // the pieces that have arrived before the envelope got its memory
     };
     struct Whole {
         Arrived message;
         uint64_t after;
         Nanos deadline;
-        ReservedBlock memory;
+        std::optional<ReservedBlock> memory;
     };
 
     void discount(size_t announced, size_t buffered);
+    static bool store(Partial &partial, Bytes bytes);
     wire::Problem fill(Now now, std::map<uint32_t, Partial>::iterator found, Bytes bytes);
 
     const Settings settings_;

@@ -315,8 +315,9 @@ Problem FrameReader::read_large(Now now, Bytes body) {
     const Code refused = size_admitted != Code::OK ? size_admitted : untrusted ? Code::UNTRUSTED : type.status().code();
     const Ref sender = read.has_sender ? find_sender(read.sender.text()) : Ref();
     const TraceContext trace = TraceContext::from_bytes(read.trace.data(), read.trace.size());
-    LargeReceiver::Arrived message{Envelope::make_unfilled(type.ok() ? type.value() : 0,
-                                                           refused == Code::OK ? large.size : 0, sender.get(), trace),
+    const size_t size =
+        refused == Code::OK && LargeReceiver::earns_memory(read.payload.size(), large.size) ? large.size : 0;
+    LargeReceiver::Arrived message{Envelope::make_unfilled(type.ok() ? type.value() : 0, size, sender.get(), trace),
                                    path};
     if (message.envelope == nullptr) {
         node_.system.dead_letters().count(Code::NO_MEMORY, 1);
@@ -373,7 +374,11 @@ void FrameReader::make_space(size_t size) {
 void FrameReader::deliver_large(Now now) {
     const uint64_t ordinary = last_sequence(wire::Lane::ordinary);
     while (const std::optional<LargeReceiver::Arrived> message = large_.next(now, ordinary)) {
-        deliver(message->envelope, find_target(message->target), message->target, nullptr);
+        if (message->is_lost) {
+            node_.system.dead_letters().take(message->envelope, Code::NO_MEMORY, node_.text + message->target);
+        } else {
+            deliver(message->envelope, find_target(message->target), message->target, nullptr);
+        }
     }
     node_.work.scan_by(large_.deadline());
 }

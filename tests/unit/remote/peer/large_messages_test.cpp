@@ -125,6 +125,25 @@ std::string noise(size_t size) {
     return text;
 }
 
+TEST(LargeMessages, TakeMemoryOnlyWhenEnoughHasArrived) {
+    constexpr uint32_t kSize = 16 << 20;
+    const std::string payload = noise(kSize);
+    LargeReceiver receiver({kSize, kSize});
+    Envelope *announced = Envelope::make(64, {}, nullptr, {});
+    announced->pass(make_counted<Hop>("peer"));
+    const size_t before = large_blocks_in_use();
+    ASSERT_EQ(receiver.begin(kNow, {1, kSize, 0, {}}, {announced, "/user/a"}), nullptr);
+    constexpr size_t kEarly = kSize / 16 - 1;
+    ASSERT_EQ(receiver.add(kNow, {1, bytes(payload).first(kEarly)}), nullptr);
+    EXPECT_LT(large_blocks_in_use(), before + kSize / 2);
+    ASSERT_EQ(receiver.add(kNow, {1, bytes(payload).subspan(kEarly)}), nullptr);
+    EXPECT_LT(large_blocks_unreserved(), before + kSize / 2);
+    Envelope *whole = receiver.next(kNow, 0).value().envelope;
+    EXPECT_TRUE(std::ranges::equal(whole->payload(), bytes(payload)));
+    EXPECT_EQ(whole->hops().first, Lines{"peer"});
+    whole->destroy();
+}
+
 TEST(LargeMessages, AreReassembledUnchanged) {
     Lane lane;
     for (const size_t size : {1'001u, 9'999u, 100'000u, 1'000'000u}) {
