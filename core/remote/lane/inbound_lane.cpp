@@ -10,12 +10,12 @@ static bool is_set(const Ref &sender) { return static_cast<bool>(sender); }
 template <typename T>
 InboundLane::Defined InboundLane::define(Table<T> &table, uint32_t number, T meaning, size_t size) {
     constexpr size_t kMostLost = 256;
-    constexpr size_t kAround = 256;  // bytes for a name, without its text, which may be stored twice
     if (number < table.meanings.size() && is_set(table.meanings[number])) {
         return Defined::before;
     }
-    const size_t names_size = names_.size() + 2 * size + kAround;
+    const size_t names_size = names_.size() + memory_for(size);
     if (number > table.known + kMostLost || !names_.admits(names_size)) {
+        has_run_short_ = true;
         return Defined::refused;
     }
     names_.resize(names_size);
@@ -74,8 +74,16 @@ TraceContext InboundLane::store_baggage(BaggageTable &table) {
     return *trace_;
 }
 
+void InboundLane::restart() {
+    forget();
+    SharedBuffer::Part names = std::move(names_);
+    *this = InboundLane();
+    names_ = std::move(names);
+}
+
 void InboundLane::forget() {
     asked_ = false;
+    has_run_short_ = false;
     types_ = {};
     targets_ = {};
     senders_ = {};

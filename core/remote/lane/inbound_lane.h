@@ -66,6 +66,14 @@ class InboundLane {
     // Returns whether the names take so much memory that the peer must begin new tables soon.
     bool is_crowded() const { return !names_.admits(2 * names_.size()); }
 
+    // Returns whether a name of this size would be the first one of this epoch that is refused for lack of memory.
+    bool runs_short(size_t size) const { return !has_run_short_ && !names_.admits(names_.size() + memory_for(size)); }
+    size_t names_size() const { return names_.size(); }                // in bytes
+    void set_client(bool is_client) { names_.set_client(is_client); }  // see SharedBuffer
+
+    // Forgets all names. The peer must then be asked for new tables.
+    void forget();
+
     // Each returns what a number stands for; nullptr if it is not defined.
     Type *type(uint32_t number) {
         return number < types_.meanings.size() && !types_.meanings[number].name.empty() ? &types_.meanings[number]
@@ -89,7 +97,7 @@ class InboundLane {
     TraceContext store_baggage(BaggageTable &table);
 
     // The peer is another instance.
-    void restart() { *this = InboundLane(names_.buffer()); }
+    void restart();
 
   private:
     template <typename T> struct Table {
@@ -98,12 +106,13 @@ class InboundLane {
     };
 
     template <typename T> Defined define(Table<T> &table, uint32_t number, T meaning, size_t size);
-    void forget();
+    static size_t memory_for(size_t name) { return 2 * name + 256; }  // its text may be stored twice
 
     uint64_t last_sequence_ = 0;
     uint64_t messages_ = 0;  // read or lost
     uint32_t epoch_ = 0;
     bool asked_ = false;
+    bool has_run_short_ = false;
     std::optional<TraceContext> trace_;  // the last in the current frame
     std::string baggage_;                // of trace_, until it is stored
     wire::EnvelopeReader envelopes_;

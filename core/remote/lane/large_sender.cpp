@@ -37,6 +37,7 @@ Code LargeSender::append(const Ref &target, std::string_view path, const Outboun
     if (wire::envelope_size(describe(item, trace, sender)) - size + wire::kLargeHeaderSize > settings_.max_frame) {
         return Code::TOO_LARGE;  // its names alone do not fit in a frame
     }
+    item.memory = envelope->heavy() ? std::make_unique<ReservedBlock>(size) : nullptr;
     const size_t bytes = size + item.baggage.size();
     const std::lock_guard lock(mutex_);
     const auto known = targets_.find(std::string(path));
@@ -67,6 +68,11 @@ void LargeSender::add_target(std::string_view path) {
 size_t LargeSender::queued() const {
     const std::lock_guard lock(mutex_);
     return queue_.size();
+}
+
+void LargeSender::set_client(bool is_client) {
+    const std::lock_guard lock(mutex_);
+    queue_.set_client(is_client);
 }
 
 bool LargeSender::has_space(size_t size) const {

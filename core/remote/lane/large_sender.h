@@ -10,11 +10,13 @@
 #include <functional>
 #include <list>
 #include <map>
+#include <memory>
 #include <mutex>
 #include <string>
 #include <unordered_map>
 #include <vector>
 
+#include "core/base/block_pool.h"
 #include "core/base/clock.h"
 #include "core/base/lock_check.h"
 #include "core/remote/lane/outbound_lane.h"
@@ -59,6 +61,8 @@ class LargeSender {
     const Settings &settings() const { return settings_; }
     size_t queued() const;  // bytes of payload and baggage that wait or are in flight
 
+    void set_client(bool is_client);  // see SharedBuffer
+
     // Returns whether a message of this size fits, whichever actor it is for.
     bool has_space(size_t size) const;
 
@@ -95,6 +99,8 @@ class LargeSender {
         uint64_t count;       // of append()
         uint32_t number = 0;  // on the wire; 0: has not begun
         size_t sent = 0;
+        std::unique_ptr<ReservedBlock> memory =
+            nullptr;  // so that a slow peer does not fill the limit of all mailboxes
     };
 
     struct Held {

@@ -342,6 +342,11 @@ size_t OutboundLane::queued() const {
     return queue_.size();
 }
 
+void OutboundLane::set_client(bool is_client) {
+    const std::lock_guard lock(lock_);
+    queue_.set_client(is_client);
+}
+
 uint32_t OutboundLane::epoch() const {
     const std::lock_guard lock(lock_);
     return epoch_;

@@ -109,6 +109,7 @@ class OutboundLane {
     size_t frames() const;  // that wait to be taken
     size_t queued() const;
     uint32_t epoch() const;
+    void set_client(bool is_client);  // see SharedBuffer
 
   private:
     // Numbers of names, and the names, which are needed if messages are dropped.

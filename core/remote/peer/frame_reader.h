@@ -70,10 +70,14 @@ class FrameReader {
     bool has_given_up(Now now) const { return large_.given_up(now); }
     size_t buffered() const { return large_.buffered(); }
 
+    // Returns the bytes of the names of the lane that has the most. drop_names() forgets them, and asks for new ones.
+    size_t names_size() const { return lanes_[lane_with_most_names()].names_size(); }
+    void drop_names();
+
     // Returns how many messages of a lane are lost. sent: how many the peer has sent on its earlier connections.
     uint64_t count_lost(wire::Lane lane, uint64_t sent) { return at(lane).lost_of(sent); }
 
-    void set_rights(Rights rights) { rights_ = rights; }
+    void set_rights(Rights rights);
     Rights rights() const { return rights_; }
     void forget_types() { learned_types_.clear(); }
 
@@ -93,6 +97,7 @@ class FrameReader {
     void refuse_large(const LargeReceiver::Arrived &message, size_t size, Code cause, const Ref &target,
                       const char *type_name);
     void make_space(size_t size);
+    size_t lane_with_most_names() const;
     const Ref &find_target(InboundLane::Target &target) const;
     Result<TypeId> learn_type(std::string_view name, const Ref &target, const std::string &path);
     void set_hops(Envelope &envelope, std::string_view hops) const;

@@ -241,7 +241,7 @@ void Peer::on_hello(Now now, Lane lane, const wire::Hello &hello, const Caller &
     }
     const bool same_identity = inbound.identity() == caller.identity;
     inbound.set_identity(caller.identity);
-    receiver.reader().set_rights(caller.rights);
+    grant(caller.rights);
     if (std::exchange(resets_, hello.resets) != hello.resets || !same_sender || !same_identity) {
         // Frames in flight on other lanes are older than the next frames on this lane, but could arrive after them. Or
         // they are from another sender.
@@ -290,9 +290,18 @@ std::optional<Code> Peer::on_reject(Now now, const wire::Reject &reject) {
     return refusal;
 }
 
+void Peer::grant(Rights rights) {
+    is_client_ = rights == Rights::client;
+    receiver.reader().set_rights(rights);
+    queue.set_client(is_client_);
+}
+
 void Peer::set_rights(Now now, std::optional<Rights> rights) {
-    receiver.reader().set_rights(rights.value_or(Rights::client));
-    if (!receiver.connections().identity().empty() && !rights) {
+    if (receiver.connections().identity().empty()) {
+        return;  // it has sent no HELLO, and gets its rights with the first one
+    }
+    grant(rights.value_or(Rights::client));
+    if (!rights) {
         receiver.connections().drop_all();
         apply(now, association.link_lost(now, "its key was removed from remote.curve.authorized-keys-file"));
     }

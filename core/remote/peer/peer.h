@@ -68,6 +68,9 @@ class Peer final : public RefCounted {
     // The keys were read again. rights: of the identity that the peer has proved; nothing: its key was removed.
     void set_rights(Now now, std::optional<Rights> rights);
 
+    // Returns whether its last HELLO had the rights of a client.
+    bool is_client() const { return is_client_; }
+
     // The instance with this uid is permanently gone; 0: the current one.
     void lose(Now now, uint64_t uid, const std::string &reason);
 
@@ -104,9 +107,11 @@ class Peer final : public RefCounted {
     void carry_out(Now now, const Association::Effects &effects, const Cause &hello);
     void reset(const std::string &reason);
     void begin_session();
+    void grant(Rights rights);
     void forget_received(Now now);
     void count_lost(wire::Lane lane, uint64_t sent);
 
+    bool is_client_ = false;
     uint64_t resets_ = 0;  // of the peer's last HELLO; see wire::Hello
     Timer last_replies_;   // until it fires, replies of a peer that has shut down may still arrive
 };

@@ -1,6 +1,7 @@
 #include "core/remote/peer/peer_settings.h"
 
 #include "core/base/config/keys.h"
+#include "core/base/machine.h"
 
 namespace motet {
 
@@ -34,17 +35,18 @@ PeerSettings PeerSettings::of(const Config &config) {
     const size_t large_queue = std::max(size_of(config, "remote.large-queue-size"), max_message);
     // A message that is not large must fit in a frame with all its names.
     const size_t large = std::min(size_of(config, "remote.large-message-size"), max_frame / 2);
-    PeerSettings settings{
-        association_settings(config),
-        reliable_settings(config),
-        {max_frame, queue, std::make_shared<SharedBuffer>(kPeersAtOnce * queue)},
-        {large, max_message, large_queue, max_frame, std::make_shared<SharedBuffer>(kPeersAtOnce * large_queue)},
-        {max_message, large_queue},
-        config.duration("remote.idle-timeout"),
-        static_cast<size_t>(config.integer("remote.watch.max-watchers")),
-        std::make_shared<SharedBuffer>(kMaxNamesOfAllPeers),
-        std::make_shared<SharedBuffer>(kMaxSent)};
-    settings.large_in.buffer = std::make_shared<SharedBuffer>(kPeersAtOnce * large_queue);
+    // A quarter of the memory at most, but so much that the half for clients takes the largest message.
+    const size_t all_large = std::min(kPeersAtOnce * large_queue, std::max(memory_limit() / 4, 2 * max_message));
+    PeerSettings settings{association_settings(config),
+                          reliable_settings(config),
+                          {max_frame, queue, std::make_shared<SharedBuffer>(kPeersAtOnce * queue)},
+                          {large, max_message, large_queue, max_frame, std::make_shared<SharedBuffer>(all_large)},
+                          {max_message, large_queue},
+                          config.duration("remote.idle-timeout"),
+                          static_cast<size_t>(config.integer("remote.watch.max-watchers")),
+                          std::make_shared<SharedBuffer>(kMaxNamesOfAllPeers),
+                          std::make_shared<SharedBuffer>(kMaxSent)};
+    settings.large_in.buffer = std::make_shared<SharedBuffer>(all_large);
     return settings;
 }
 

@@ -82,8 +82,8 @@ void PeerTable::set_caller(InboundId connection, const Address &address) {
 
 bool PeerTable::drop_large_messages() {
     const auto buffered = [](const auto &entry) { return entry.second->receiver.reader().buffered(); };
-    const auto greatest = std::max_element(by_uid_.begin(), by_uid_.end(), [&](const auto &one, const auto &other) {
-        return buffered(one) < buffered(other);
+    const auto greatest = std::ranges::max_element(by_uid_, {}, [&](const auto &entry) {
+        return std::pair(entry.second->is_client() && buffered(entry) > 0, buffered(entry));
     });
     if (greatest == by_uid_.end() || buffered(*greatest) == 0) {
         return false;
@@ -92,6 +92,18 @@ bool PeerTable::drop_large_messages() {
     node_.log.warn("dropped large messages", "the large messages in flight from " + sender.text +
                                                  " were dropped: those of all nodes fill the memory for them");
     sender.receiver.reader().drop_large(Code::QUEUE_FULL);
+    return true;
+}
+
+bool PeerTable::drop_names_of_client(size_t above) {
+    const auto size = [](const auto &entry) {
+        return entry.second->is_client() ? entry.second->receiver.reader().names_size() : 0;
+    };
+    const auto greatest = std::ranges::max_element(by_uid_, {}, size);
+    if (greatest == by_uid_.end() || size(*greatest) <= above) {
+        return false;
+    }
+    greatest->second->receiver.reader().drop_names();
     return true;
 }
 

@@ -62,8 +62,12 @@ class PeerTable {
     void set_caller(InboundId connection, const Address &address);
 
     // The memory for large messages of all peers is full. Drops those of the peer that has sent the most, so that no
-    // peer can take the memory of the others. Returns false if there are none.
+    // peer can take the memory of the others. Clients come first. Returns false if there are none.
     bool drop_large_messages();
+
+    // The memory for the names of clients is full. Drops those of the client that has the most. Returns false if none
+    // has more bytes than this.
+    bool drop_names_of_client(size_t above);
 
     // Forgets a peer if nothing refers to it but this table and the caller, with one reference.
     void remove_unreferenced(Peer &peer);

@@ -116,6 +116,13 @@ std::string SendQueue::explain(Code cause) const {
     return why;
 }
 
+void SendQueue::set_client(bool is_client) {
+    for (OutboundLane &lane : lanes_) {
+        lane.set_client(is_client);
+    }
+    large_.set_client(is_client);
+}
+
 void SendQueue::reset_tables() {
     for (OutboundLane &lane : lanes_) {
         lane.reset_tables();

@@ -62,6 +62,9 @@ class SendQueue {
     bool is_wanted() const { return wanted_; }
     void clear_wanted() { wanted_ = false; }
 
+    // Sets whether the peer is a client; see SharedBuffer.
+    void set_client(bool is_client);
+
     // The next frames define all names again.
     void reset_tables();
 

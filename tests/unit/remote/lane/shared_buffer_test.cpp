@@ -33,6 +33,21 @@ TEST(SharedBuffer, LeavesSpaceForTheNextQueueHoweverManyAreFull) {
     EXPECT_EQ(buffer->free(), kCapacity) << "what the queues took is free again";
 }
 
+TEST(SharedBuffer, AnyNumberOfClientsLeavesHalfToMembers) {
+    const auto buffer = std::make_shared<SharedBuffer>(kCapacity);
+    std::vector<SharedBuffer::Part> clients;
+    for (int count = 0; count < 100; ++count) {
+        clients.emplace_back(buffer).set_client(true);
+        EXPECT_LE(fill(clients.back()), kCapacity / 4 + 4096);
+    }
+    EXPECT_EQ(buffer->free(true), 0u);
+    EXPECT_EQ(buffer->free(), kCapacity / 2);
+    clients[0].set_client(false);
+    EXPECT_LT(buffer->free(), kCapacity / 2);
+    clients.clear();
+    EXPECT_EQ(buffer->free(), kCapacity);
+}
+
 TEST(SharedBuffer, AdmitsAShortQueueAlways) {
     const auto buffer = std::make_shared<SharedBuffer>(kCapacity);
     SharedBuffer::Part full(buffer);

@@ -144,6 +144,15 @@ TEST(LargeMessages, TakeMemoryOnlyWhenEnoughHasArrived) {
     whole->destroy();
 }
 
+TEST(LargeMessages, ThoseThatWaitForAPeerDoNotFillAllMailboxes) {
+    constexpr size_t kSize = 8 << 20;
+    Lane lane(kSize, 4 * kSize);
+    const size_t before = large_blocks_unreserved();
+    ASSERT_EQ(lane.tell("/user/a", std::string(kSize, 'x')), Code::OK);
+    EXPECT_GE(large_blocks_in_use(), kSize);
+    EXPECT_LT(large_blocks_unreserved(), before + kSize / 2);
+}
+
 TEST(LargeMessages, AreReassembledUnchanged) {
     Lane lane;
     for (const size_t size : {1'001u, 9'999u, 100'000u, 1'000'000u}) {
