@@ -27,6 +27,12 @@ Result<Ptr<Peer>> PeerTable::at(const Address &address) {
     return peer;
 }
 
+Ptr<Peer> PeerTable::find(const Address &address) const {
+    const std::lock_guard lock(mutex_);
+    const auto found = peers_.find(address);
+    return found == peers_.end() ? Ptr<Peer>() : found->second;
+}
+
 std::vector<Ptr<Peer>> PeerTable::all() const {
     std::vector<Ptr<Peer>> peers;
     const std::lock_guard lock(mutex_);

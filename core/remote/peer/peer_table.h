@@ -30,6 +30,7 @@ class PeerTable {
     // Returns the peer at an address, which is new if the address was not in use. Errors: CLOSED, QUEUE_FULL.
     Result<Ptr<Peer>> at(const Address &address);
 
+    Ptr<Peer> find(const Address &address) const;  // none: the address is not in use
     std::vector<Ptr<Peer>> all() const;
     size_t size() const;
     const PeerSettings &settings() const { return settings_; }

@@ -4,6 +4,7 @@
 
 #include "core/base/config/keys.h"
 #include "core/base/host.h"
+#include "core/remote/peer/peer.h"
 
 namespace motet {
 
@@ -42,7 +43,9 @@ void warn_if_open(const RemotingNode &node, const ListenPlan &where) {
 }  // namespace
 
 RemotingNode::RemotingNode(System &its_system, std::unique_ptr<Transport> its_transport)
-    : system(its_system), transport(std::move(its_transport)), trust(system.config(), system.types()),
+    : system(its_system), transport(std::move(its_transport)),
+      trust(system.config(), system.types(),
+            [this](const Address &node) { return system.is_own(node) || watcher.is_member(node) || peers.find(node); }),
       log(system, text), work(system, *transport), peers(*this), watcher(watcher_settings(system.config())),
       deployment(*this), hosted(*this) {}
 

@@ -152,7 +152,7 @@ void SendQueue::drop_sent(wire::Lane which, const SentFrames::Frame &frame, Code
 
 void SendQueue::drop_message(const OutboundLane::Dropped &message, Code cause) {
     System &system = *peer_.system;
-    const Result<TypeId> type = system.types().intern_any(message.type);
+    const Result<TypeId> type = system.types().learn(message.type);  // a peer may have chosen the name
     const Result<Ref> sender = message.sender.empty() ? Result<Ref>(Ref()) : system.resolve(message.sender);
     Envelope *envelope =
         Envelope::make(type.ok() ? type.value() : 0, message.payload, sender.ok() ? sender.value().get() : nullptr,
@@ -162,6 +162,9 @@ void SendQueue::drop_message(const OutboundLane::Dropped &message, Code cause) {
         system.dead_letters().take(envelope, cause, peer_.text + message.target, 0, explain(cause));
     } else {
         system.dead_letters().count(cause, 1);
+    }
+    if (type.ok()) {
+        system.types().release(type.value());
     }
 }
 

@@ -6,7 +6,8 @@
 
 namespace motet {
 
-Trust::Trust(const Config &config, TypeTable &types) : untrusted_(config.boolean("remote.untrusted-mode")) {
+Trust::Trust(const Config &config, TypeTable &types, IsKnown is_known)
+    : untrusted_(config.boolean("remote.untrusted-mode")), is_known_(std::move(is_known)) {
     for (const std::string &name : config.list("remote.possibly-harmful-types")) {
         if (const Result<TypeId> type = types.intern_any(name); type.ok()) {
             harmful_.insert(type.value());
@@ -30,7 +31,11 @@ bool Trust::admits(TypeId type, std::string_view path) const {
 
 bool Trust::may_name(const Address &client, std::string_view path) const {
     const Result<ActorPath> parsed = ActorPath::parse(path);
-    return !parsed.ok() || parsed.value().address == client || is_open(parsed.value().local_text());
+    if (!parsed.ok() || parsed.value().address == client) {
+        return true;
+    }
+    const std::optional<Address> &node = parsed.value().address;
+    return is_open(parsed.value().local_text()) && (!node || is_known_(*node));
 }
 
 bool Trust::may_name_all(const Address &client, std::string_view type_name, Bytes payload) const {

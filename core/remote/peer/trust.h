@@ -3,6 +3,7 @@
 // Knows: settings, types, paths. Must never know: senders, connections.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <string_view>
 #include <unordered_set>
@@ -15,7 +16,10 @@ namespace motet {
 
 class Trust {
   public:
-    Trust(const Config &config, TypeTable &types);
+    // Returns whether an address is that of this node, or of one that it knows.
+    using IsKnown = std::function<bool(const Address &)>;
+
+    Trust(const Config &config, TypeTable &types, IsKnown is_known);
 
     // Returns the rights of peers that have proved no identity.
     Rights of_unauthenticated() const { return untrusted_ ? Rights::client : Rights::member; }
@@ -29,7 +33,7 @@ class Trust {
 
     // Returns whether a client may name an actor as the sender of a message, or in its payload: its own, or an open
     // one. Otherwise, other actors would send there for the client, with their own rights. A path without an address
-    // belongs to this node.
+    // belongs to this node. The node of an open actor must be known, so that no client makes this node call others.
     bool may_name(const Address &client, std::string_view path) const;
 
     // Applies may_name() to all references in a payload. A payload that is neither MessagePack nor JSON has none.
@@ -37,6 +41,7 @@ class Trust {
 
   private:
     const bool untrusted_;
+    const IsKnown is_known_;
     std::unordered_set<TypeId> harmful_;
     std::unordered_set<std::string> trusted_paths_;
 };

@@ -12,7 +12,7 @@ Trust trust(TypeTable &types, const std::map<std::string, std::string> &settings
     for (const auto &[key, value] : settings) {
         EXPECT_TRUE(config.set(key, value).ok()) << key;
     }
-    return Trust(config, types);
+    return Trust(config, types, [](const Address &node) { return node.host == "here"; });
 }
 
 TEST(Trust, KeylessPeersAreClientsOnlyInUntrustedMode) {
@@ -53,8 +53,13 @@ TEST(Trust, LetsClientsNameOnlyTheirOwnActorsAndOpenOnes) {
                                 here + "/user/a#17",
                                 "/user/door",
                                 "not a path"};
-    const std::string closed[] = {here + "/user/a", here + "/user/*", here + "/user/*#3",
-                                  here + "/",       "/user/a",        "/user/door/../a"};
+    const std::string closed[] = {here + "/user/a",
+                                  here + "/user/*",
+                                  here + "/user/*#3",
+                                  here + "/",
+                                  "/user/a",
+                                  "/user/door/../a",
+                                  "motet.tcp://S@unknown:1/user/a#17"};
     const auto message = [](const std::string &path) {
         msgpack::sbuffer buffer;
         msgpack::packer<msgpack::sbuffer> packer(buffer);
@@ -164,6 +169,25 @@ TEST_F(UntrustedMode, DropsMessagesWithALocalSender) {
     }
     expect_dropped(2);
     EXPECT_TRUE(node.journal.lines().empty());
+}
+
+TEST_F(UntrustedMode, ClientCannotMakeTheNodeCallOtherAddresses) {
+    const Ptr<Cell> door = node.spawn_echo("door");
+    const TypeId word = client.system->types().intern("test.Word").value();
+    const Ref sender = client.system->resolve("motet.tcp://S@127.0.0.1:1/user/a#17").value();
+    known(door)->deliver(Envelope::make(word, {}, sender.get(), {}));
+    expect_dropped(1);
+    EXPECT_EQ(node.remoting->counters().peers, 1u);
+}
+
+TEST(Remoting, DroppedMessageKeepsNoTypeNameOfAPeer) {
+    LoopbackNode node("S", 0, {{"remote.handshake-timeout", "100ms"}});
+    TypeTable &types = node.system->types();
+    const TypeId type = types.learn("stranger.Forwarded").value();
+    node.system->resolve("motet.tcp://S@127.0.0.1:1/user/a").value()->deliver(Envelope::make(type, {}, nullptr, {}));
+    ASSERT_TRUE(soon([&] { return node.dead(Code::GATED) == 1; }));
+    EXPECT_FALSE(types.find("stranger.Forwarded").has_value());
+    types.release(type);
 }
 
 TEST_F(UntrustedMode, ReceivesTerminatedForItsOwnWatches) {
