@@ -241,9 +241,13 @@ Association::Effects Association::link_silent(Now now) {
     return is_confirmed() || is_renewing() ? renew(now, Contact::outage) : Effects();
 }
 
+Association::Effects Association::evict(Now now, const std::string &reason) {
+    return state_ == State::active ? gate(now, EffectKind::disassociated, reason) : Effects();
+}
+
 Association::Effects Association::on_shutdown_notice(Now now, const std::string &reason) {
     has_shut_down_ = true;
-    return state_ == State::active ? gate(now, EffectKind::disassociated, reason) : Effects();
+    return evict(now, reason);
 }
 
 Association::Effects Association::quarantine(uint64_t uid, const std::string &reason) {

@@ -106,6 +106,8 @@ class Association {
     Effects link_silent(Now now);
     // Nothing was sent or received for so long that the connections are not worth their cost.
     Effects unused(const std::string &reason);
+    // This node needs the connections for other peers. What waits to be sent is lost.
+    Effects evict(Now now, const std::string &reason);
     // The peer shuts down.
     Effects on_shutdown_notice(Now now, const std::string &reason);
     // This node must never communicate with that instance again. If it is not the current one, it is only remembered.

@@ -12,6 +12,8 @@ using wire::Lane;
 
 namespace {
 
+constexpr ptrdiff_t kMaxDeparted = 1'024;
+
 // Whether anything is connected, waits to be sent, or was created by one node for the other.
 bool is_in_use(const Peer &peer) {
     return peer.messenger.unacknowledged().waiting() > 0 || peer.node.deployment.has_children_at(peer) ||
@@ -24,7 +26,7 @@ bool is_in_use(const Peer &peer) {
 // many, the oldest are forgotten earlier.
 void PeerExpiry::begin(Now now, const std::vector<Ptr<Peer>> &peers) {
     constexpr Nanos kRemembered = 60 * kSecond;
-    constexpr ptrdiff_t kMaxDeparted = 1'024;
+    evict_absent_clients(now, peers);
     std::vector<Nanos> times;
     for (const Ptr<Peer> &peer : peers) {
         if (has_departed(*peer)) {
@@ -37,6 +39,27 @@ void PeerExpiry::begin(Now now, const std::vector<Ptr<Peer>> &peers) {
         std::nth_element(times.begin(), oldest_kept, times.end());
         departed_until_ = std::max(departed_until_, *oldest_kept - 1);
     }
+}
+
+// A client that has closed its connections can still hold those that this node has opened to it. A few such clients may
+// be about to connect again.
+void PeerExpiry::evict_absent_clients(Now now, const std::vector<Ptr<Peer>> &peers) const {
+    const size_t most = std::min<size_t>(node_.transport->max_connections() / 16, kMaxDeparted);
+    std::vector<Peer *> absent;
+    for (const Ptr<Peer> &peer : peers) {
+        if (peer->is_client() && peer->connection.is_connected() && !has_open_connection(*peer)) {
+            absent.push_back(peer.get());
+        }
+    }
+    std::ranges::sort(absent, std::greater(), [](const Peer *peer) { return peer->activity.last_activity(); });
+    for (size_t i = most; i < absent.size(); ++i) {
+        absent[i]->apply(now,
+                         absent[i]->association.evict(now, "it has closed its connections, like many other clients"));
+    }
+}
+
+bool PeerExpiry::has_open_connection(const Peer &peer) const {
+    return peer.receiver.connections().any([this](InboundId inbound) { return node_.transport->is_open(inbound); });
 }
 
 void PeerExpiry::check(Now now, Peer &peer) {
@@ -61,13 +84,11 @@ void PeerExpiry::close_if_unused(Now now, Peer &peer) const {
     }
 }
 
-// Returns whether a peer has never answered a HELLO, and has closed all its connections. Without keys, a program can
-// send a HELLO in the name of any address, so the peer may never return.
+// Returns whether a peer has closed all its connections, and is a client or has never answered a HELLO. A program can
+// call from any number of addresses, so the peer may never return.
 bool PeerExpiry::has_departed(const Peer &peer) const {
-    return !peer.association.has_answered() && !peer.association.has_quarantined() && !is_in_use(peer) &&
-           !node_.watcher.is_member(peer.address) && !peer.receiver.connections().any([this](InboundId connection) {
-               return node_.transport->is_open(connection);
-           });
+    return (peer.is_client() || !peer.association.has_answered()) && !peer.association.has_quarantined() &&
+           !is_in_use(peer) && !node_.watcher.is_member(peer.address) && !has_open_connection(peer);
 }
 
 // Returns whether the address is no longer needed: it has no known instance, or only one that is gone. Forgets an

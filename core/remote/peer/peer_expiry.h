@@ -24,6 +24,8 @@ class PeerExpiry {
     void check(Now now, Peer &peer);
 
   private:
+    void evict_absent_clients(Now now, const std::vector<Ptr<Peer>> &peers) const;
+    bool has_open_connection(const Peer &peer) const;
     void close_if_unused(Now now, Peer &peer) const;
     bool has_departed(const Peer &peer) const;
     bool is_past(Now now, Peer &peer) const;

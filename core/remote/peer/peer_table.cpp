@@ -81,8 +81,9 @@ const Address *PeerTable::caller(InboundId connection) const {
 
 void PeerTable::set_caller(InboundId connection, const Address &address) {
     callers_.emplace(connection, address);
-    if (callers_.size() > kMaxCallers) {
-        callers_.erase(callers_.begin());  // it has probably been closed
+    if (callers_.size() > 2 * open_callers_ + kFewCallers) {
+        std::erase_if(callers_, [this](const auto &entry) { return !node_.transport->is_open(entry.first); });
+        open_callers_ = callers_.size();
     }
 }
 

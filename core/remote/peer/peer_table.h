@@ -5,7 +5,6 @@
 #pragma once
 
 #include <atomic>
-#include <map>
 #include <mutex>
 #include <optional>
 #include <unordered_map>
@@ -58,7 +57,7 @@ class PeerTable {
     void add_connection(ConnectionId id, Peer &peer, wire::Lane lane) { by_connection_[id] = {&peer, lane}; }
     void remove_connection(ConnectionId id) { by_connection_.erase(id); }
 
-    // Returns the sender's address in the first HELLO on a connection; nullptr: none, or it was forgotten.
+    // Returns the sender's address in the first HELLO on a connection; nullptr: none, or it is closed.
     const Address *caller(InboundId connection) const;
     void set_caller(InboundId connection, const Address &address);
 
@@ -75,7 +74,7 @@ class PeerTable {
 
   private:
     static constexpr size_t kMaxPeers = 65'536;
-    static constexpr size_t kMaxCallers = 16'384;
+    static constexpr size_t kFewCallers = 1'024;
 
     RemotingNode &node_;
     const PeerSettings settings_;
@@ -88,7 +87,8 @@ class PeerTable {
     // Thread of the transport.
     std::unordered_map<uint64_t, Peer *> by_uid_;
     std::unordered_map<ConnectionId, Connection> by_connection_;
-    std::map<InboundId, Address> callers_;  // the oldest connection first
+    std::unordered_map<InboundId, Address> callers_;
+    size_t open_callers_ = 0;  // when the closed ones were last removed
 };
 
 }  // namespace motet

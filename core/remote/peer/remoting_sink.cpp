@@ -1,7 +1,5 @@
 #include "core/remote/peer/remoting_sink.h"
 
-#include <algorithm>
-
 #include "core/remote/peer/peer.h"
 #include "core/remote/peer/remoting_node.h"
 
@@ -56,7 +54,7 @@ void RemotingSink::on_records(const wire::FrameHeader &header, Bytes records, In
 }
 
 void RemotingSink::on_hello(const wire::FrameHeader &header, Bytes body, InboundId inbound) {
-    constexpr uint64_t kNewCallers = 256;  // between two scans, which forget the callers that have departed
+    constexpr uint64_t kNewCallers = 64;  // between two scans, which forget the callers that have departed
     const Result<wire::Hello> read = wire::read_hello(header, body);
     if (!read.ok()) {
         node_.report_malformed("", read.status().message());
@@ -171,12 +169,18 @@ void RemotingSink::inbound_refused(const std::string &description) {
 }
 
 bool RemotingSink::has_hello(InboundId inbound) const {
-    const auto &peers = node_.peers.by_uid();
-    return std::any_of(peers.begin(), peers.end(),
-                       [inbound](const auto &entry) { return entry.second->receiver.connections().includes(inbound); });
+    const Address *const caller = node_.peers.caller(inbound);
+    const Ptr<Peer> peer = caller != nullptr ? node_.peers.find(*caller) : Ptr<Peer>();
+    return peer && node_.peers.with_uid(peer->association.uid()) == peer.get() &&
+           peer->receiver.connections().includes(inbound);
+}
+
+bool RemotingSink::is_of_member(InboundId inbound) const {
+    return has_hello(inbound) && node_.watcher.is_member(*node_.peers.caller(inbound));
 }
 
 void RemotingSink::connections_refused(const std::string &reason) {
+    node_.work.scan_by(0);  // it closes the connections to clients that have left
     if (const auto more = node_.system.log().admit("connections", node_.system.clock().mono(), 1)) {
         node_.system.log().warning("connections of other nodes are closed at once: " + reason +
                                    "; raise the limit of the process (ulimit -n)" + *more);

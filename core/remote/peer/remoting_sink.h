@@ -42,6 +42,7 @@ class RemotingSink final : public TransportSink {
     void process_ended(const Address &peer, uint64_t uid) override;
     void inbound_refused(const std::string &description) override;
     bool has_hello(InboundId inbound) const override;
+    bool is_of_member(InboundId inbound) const override;
     void connections_refused(const std::string &reason) override;
     void identities_read(const Status &status) override;
     void identities_expire(const std::string &warning) override;

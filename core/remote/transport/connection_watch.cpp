@@ -1,6 +1,8 @@
 #include "core/remote/transport/connection_watch.h"
 
 #include <algorithm>
+#include <map>
+#include <set>
 #include <utility>
 
 namespace motet {
@@ -98,16 +100,29 @@ std::vector<ConnectionWatch::Violation> ConnectionWatch::check(Now now, const Qu
     return violations;
 }
 
-std::optional<int> ConnectionWatch::oldest_without_hello(const Queries &queries) const {
-    std::optional<int> oldest;
-    Nanos since = INT64_MAX;
+std::vector<int> ConnectionWatch::choose_excess(size_t count, size_t spared, const GroupOf &group_of) const {
+    std::map<std::string, std::set<std::pair<Nanos, int>>> groups;  // each by the time of the last frame
+    size_t with_hello = 0;
     for (const auto &[file, connection] : connections_) {
-        if (connection.inbound && !connection.has_hello && connection.since < since && !queries.has_hello(file)) {
-            oldest = file;
-            since = connection.since;
+        if (const std::optional<std::string> group = connection.inbound ? group_of(file) : std::nullopt) {
+            groups[*group].emplace(connection.whole_at, file);
+            with_hello += group->empty() ? 0 : 1;
         }
     }
-    return oldest;
+    std::vector<int> chosen;
+    while (chosen.size() < count) {
+        std::erase_if(groups, [&](const auto &group) {
+            return group.second.empty() || (!group.first.empty() && with_hello <= spared);
+        });
+        const auto largest = std::ranges::max_element(
+            groups, {}, [](const auto &group) { return std::pair(group.second.size(), -group.second.begin()->first); });
+        if (largest == groups.end()) {
+            break;
+        }
+        chosen.push_back(largest->second.extract(largest->second.begin()).value().second);
+        with_hello -= largest->first.empty() ? 0 : 1;
+    }
+    return chosen;
 }
 
 }  // namespace motet

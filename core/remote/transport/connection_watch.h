@@ -60,8 +60,13 @@ class ConnectionWatch {
     bool is_quiet() const { return quiet_; }
     void on_activity(Now now);
 
-    // Returns the connection that has waited the longest for a HELLO; nothing if there is none.
-    std::optional<int> oldest_without_hello(const Queries &queries) const;
+    // Returns the group of an inbound connection, such as the host of its peer. Empty: it has sent no HELLO. Nothing:
+    // it must stay open.
+    using GroupOf = std::function<std::optional<std::string>(int file)>;
+
+    // Chooses up to count connections to close, because files are scarce. Each is the one of the largest group that was
+    // silent for the longest time. spared: so many connections with a HELLO are not the cause, and stay open.
+    std::vector<int> choose_excess(size_t count, size_t spared, const GroupOf &group_of) const;
 
   private:
     struct Connection {

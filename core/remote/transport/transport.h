@@ -55,6 +55,9 @@ class TransportSink {
     // Returns whether a peer has sent a HELLO on a connection that it has opened. Others are closed after a while.
     virtual bool has_hello(InboundId /*inbound*/) const { return true; }
 
+    // Returns whether that peer is a member of the cluster of this node.
+    virtual bool is_of_member(InboundId /*inbound*/) const { return false; }
+
     // Inbound connections were closed, because the process has too few files left.
     virtual void connections_refused(const std::string & /*reason*/) {}
 
@@ -148,6 +151,9 @@ class Transport {
 
     // Returns whether a connection that a peer opened still exists, as far as is known.
     virtual bool is_open(InboundId /*inbound*/) const { return true; }
+
+    // Returns about how many connections can be open at a time, in both directions.
+    virtual size_t max_connections() const { return SIZE_MAX; }
 
     // Replies on a connection that a peer opened. Drops the frame if the connection is gone or full.
     virtual void reply(InboundId inbound, ByteBuffer frame) = 0;

@@ -196,7 +196,7 @@ void ZmqListener::check_connections(Now now, TransportSink &sink) {
     }
 }
 
-// Closes the connections that have waited the longest for a HELLO, if few files are left.
+// Closes connections if few files are left, so that no host can keep others from connecting.
 void ZmqListener::free_files(TransportSink &sink) {
     const size_t most = open_files_high_watermark();
     const size_t open = few_files_ ? open_files() : 0;
@@ -205,15 +205,20 @@ void ZmqListener::free_files(TransportSink &sink) {
         return;
     }
     sink.connections_refused(std::strerror(EMFILE));
-    const size_t excess = std::min(open - most, watch_.size()) + 1;
-    for (size_t closed = 0; closed < excess && few_files_; ++closed) {
-        if (const std::optional<int> oldest = watch_.oldest_without_hello(queries(sink))) {
-            watch_.closed(*oldest);
-            disconnect(*oldest);
-        } else {
-            few_files_ = false;  // each connection has sent a HELLO
+    const auto group_of = [&](int file) -> std::optional<std::string> {
+        const auto inbound = inbound_.find(file);
+        if (inbound == inbound_.end() || !sink.has_hello(inbound->second)) {
+            return "";
         }
+        const std::string place = remote_place(file);
+        return sink.is_of_member(inbound->second) ? std::nullopt : std::optional(place.substr(0, place.rfind(':')));
+    };
+    const std::vector<int> excess = watch_.choose_excess(std::min(open - most, watch_.size()) + 1, most / 8, group_of);
+    for (const int file : excess) {
+        watch_.closed(file);
+        disconnect(file);
     }
+    few_files_ = !excess.empty();
 }
 
 // The connection may already be closed, and its descriptor may belong to another file.

@@ -19,6 +19,7 @@
 
 #include "core/remote/transport/io_loop.h"
 #include "core/remote/transport/ipc_place.h"
+#include "core/remote/transport/socket_info.h"
 #include "core/remote/transport/transport.h"
 #include "core/remote/transport/zmq_connector.h"
 #include "core/remote/transport/zmq_listener.h"
@@ -50,6 +51,7 @@ class ZmqTransport final : public Transport {
     }
 
     bool is_open(InboundId inbound) const override { return listener_.is_open(inbound); }
+    size_t max_connections() const override { return open_files_high_watermark(); }
     void reply(InboundId inbound, ByteBuffer frame) override { listener_.reply(inbound, std::move(frame)); }
 
     std::string identity() const override { return unix_.identity() ? *unix_.identity() : listener_.identity(); }

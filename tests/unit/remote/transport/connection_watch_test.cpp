@@ -123,13 +123,19 @@ TEST_F(ConnectionWatchTest, ChecksOftenWhileBytesArrive) {
     EXPECT_TRUE(watch_.is_quiet());
 }
 
-TEST_F(ConnectionWatchTest, FindsTheOldestConnectionWithoutHello) {
-    EXPECT_FALSE(watch_.oldest_without_hello(queries_).has_value());
-    for (const int file : {4, 3, 2, 1}) {
-        watch_.opened({now_.mono - file, 1}, file, file != 4);
+TEST_F(ConnectionWatchTest, ExcessIsTheOldestOfTheLargestGroup) {
+    const std::map<int, std::optional<std::string>> groups = {{1, ""},    {2, "many"},       {3, "many"}, {4, "many"},
+                                                              {5, "one"}, {6, std::nullopt}, {7, ""}};
+    const auto choose = [&](size_t count, size_t spared) {
+        return watch_.choose_excess(count, spared, [&](int file) { return groups.at(file); });
+    };
+    EXPECT_EQ(choose(1, 0), std::vector<int>{});
+    for (const auto &[file, group] : groups) {
+        watch_.opened({now_.mono - file, 1}, file, file != 7);
     }
-    has_hello_ = {3};
-    EXPECT_EQ(watch_.oldest_without_hello(queries_), 2);
+    EXPECT_EQ(choose(2, 0), (std::vector<int>{4, 3}));
+    EXPECT_EQ(choose(9, 0), (std::vector<int>{4, 3, 5, 2, 1}));
+    EXPECT_EQ(choose(9, 3), (std::vector<int>{4, 1}));
 }
 
 }  // namespace
