@@ -5,6 +5,8 @@
 #include "core/base/hash.h"
 #include "core/features/map/entry_body.h"
 #include "core/features/map/parts.h"
+#include "core/local/actor/path.h"
+#include "core/local/actor/system.h"
 #include "core/local/message/fields.h"
 #include "core/local/message/type_table.h"
 
@@ -18,11 +20,23 @@ Result<Subscribers::Subscriber *> Subscribers::find_or_add(const Ref &subscriber
     if (known != all_.end()) {
         return &*known;
     }
-    if (all_.size() >= kMostSubscriptions) {
-        return Status(Code::QUEUE_FULL, "this copy has " + std::to_string(kMostSubscriptions) +
-                                            " subscriptions already, and accepts no more");
+    const std::optional<Address> node = node_in(subscriber->path());
+    const std::string remote = node && !self_.system().is_own(*node) ? node->text() : "";
+    if (Status space = check_space(remote); !space.ok()) {
+        return space;
     }
-    return &all_.emplace_back(Subscriber{subscriber, prefix, wants_data});
+    return &all_.emplace_back(Subscriber{subscriber, remote, prefix, wants_data});
+}
+
+// Other nodes share a limit of their own. Each may have fewer subscriptions than are left, or a few in any case.
+Status Subscribers::check_space(const std::string &remote) const {
+    const auto own = static_cast<size_t>(std::ranges::count(all_, remote, &Subscriber::remote));
+    const size_t of_others = all_.size() - static_cast<size_t>(std::ranges::count(all_, "", &Subscriber::remote));
+    if (remote.empty() ? own < kMostSubscriptions : own < kFewSubscriptions || own + of_others < kMostSubscriptions) {
+        return {};
+    }
+    return Status(Code::QUEUE_FULL, "this copy has " + std::to_string(own) + " subscriptions of " +
+                                        (remote.empty() ? "its own node" : remote) + " already, and accepts no more");
 }
 
 Status Subscribers::add(const Ref &subscriber, const std::string &prefix, const Entries &entries) {

@@ -15,7 +15,8 @@ namespace motet {
 
 class Subscribers {
   public:
-    static constexpr size_t kMostSubscriptions = 10'000;
+    static constexpr size_t kMostSubscriptions = 10'000;  // of this node, and of all others together
+    static constexpr size_t kFewSubscriptions = 8;        // that each other node can have, however many there are
 
     // self: the sender of the messages to subscribers.
     explicit Subscribers(const ActorRef &self) : self_(self) {}
@@ -38,6 +39,7 @@ class Subscribers {
   private:
     struct Subscriber {
         Ref ref;
+        std::string remote;  // the address of its node; empty: this one
         std::string prefix;
         bool wants_data = false;                 // if so, the prefix is that of parts
         std::string data_key = {};               // the key that it has asked for
@@ -47,6 +49,7 @@ class Subscribers {
     };
 
     Result<Subscriber *> find_or_add(const Ref &subscriber, const std::string &prefix, bool wants_data);
+    Status check_space(const std::string &remote) const;
     Code send_data(Subscriber &subscriber, const Entries &entries, const TraceContext &trace);
 
     const ActorRef &self_;

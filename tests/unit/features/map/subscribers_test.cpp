@@ -11,7 +11,7 @@ using SubscribersTest = ActorTest;
 // An actor of another node. Each message from it may come with another ref to it.
 class FarRef final : public ActorRef {
   public:
-    FarRef(System &system, int &told) : system_(system), told_(told) {}
+    FarRef(System &system, int &told, int port = 1) : system_(system), told_(told), port_(port) {}
     Code deliver(Envelope *envelope) override {
         ++told_;
         envelope->destroy();
@@ -19,12 +19,13 @@ class FarRef final : public ActorRef {
     }
     void deliver_system(SystemMessage *message) override { delete message; }
     System &system() const override { return system_; }
-    std::string path() const override { return "motet.tcp://S@h:1/user/far"; }
+    std::string path() const override { return "motet.tcp://S@h:" + std::to_string(port_) + "/user/far"; }
     uint64_t incarnation() const override { return 7; }
 
   private:
     System &system_;
     int &told_;
+    const int port_;
 };
 
 TEST_F(SubscribersTest, AnotherReferenceToASubscriberIsTheSame) {
@@ -60,6 +61,26 @@ TEST_F(SubscribersTest, SubscriptionsHaveALimit) {
     EXPECT_TRUE(subscribers.add_to_data(subscriber, "0").ok());
     subscribers.remove(*subscriber);
     EXPECT_TRUE(subscribers.add_to_data(subscriber, "more").ok());
+    stop(self);
+    wait_stopped(self);
+}
+
+TEST_F(SubscribersTest, NoNodeTakesTheSubscriptionsOfOthers) {
+    const Ptr<Cell> self = spawn([](Context &, const Envelope &) { return Code::OK; });
+    int told = 0;
+    Subscribers subscribers(*self);
+    size_t all = 0;
+    for (int port = 1; port <= 20; ++port) {
+        const Ref far = make_counted<FarRef>(self->system(), told, port);
+        size_t accepted = 0;
+        while (subscribers.add_to_data(far, std::to_string(accepted)).ok()) {
+            ++accepted;
+        }
+        EXPECT_GE(accepted, Subscribers::kFewSubscriptions);
+        all += accepted;
+    }
+    EXPECT_LE(all, Subscribers::kMostSubscriptions + 20 * Subscribers::kFewSubscriptions);
+    EXPECT_TRUE(subscribers.add_to_data(self, "own").ok());
     stop(self);
     wait_stopped(self);
 }
