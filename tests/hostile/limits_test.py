@@ -1,17 +1,19 @@
 """Each field with its largest value and in its largest number, from one peer and from many addresses: limits_test.py
 BUILD
 
-Meanwhile another node asks. It must get all replies, and the memory and the log of the node must stay small.
+Meanwhile another node asks. It must get all replies, and the memory and the log of the node must stay small. The
+attacks run against low limits, and against the default ones.
 """
 import concurrent.futures
 import contextlib
+import os
 import resource
 import socket
 import struct
 
 import world
 from peer import (ACK, CONTROL, LARGE, ORDINARY, RECORDS, REJECT, WELCOME, Peer, Refused, envelope, envelope_body, frame, record, section,
-                  system_message)
+                  system_message, text)
 from samples import ECHO, NOBODY
 from world import UNTRUSTED
 
@@ -21,6 +23,7 @@ MAX_32, MAX_64 = (1 << 32) - 1, (1 << 64) - 1
 NEVER = MAX_64 - 1
 MAX_GROWTH = 50  # MB for one attack; twice as much for all, because the C library keeps part of what is free
 MAX_LINES = 100
+FILES = 200  # that the node may open, in the tests of connections
 REMEMBERED = 1024  # peers that have closed their connections
 
 # These limits of the node are low, so that any memory beyond them is visible. The log does not report peers that come
@@ -29,6 +32,12 @@ SETTINGS = {
     **UNTRUSTED, "log.level": "info", "remote.log-lifecycle-events": "off", "remote.handshake-timeout": "2s",
     "remote.max-message-size": "1MiB", "remote.large-queue-size": "2MiB", "remote.queue-size": "1MiB", "actor.mailbox-size": "2MiB",
 }
+
+# With the default limits, an attack may fill them only with as many bytes, or with requests for large replies.
+DEFAULTS = {**UNTRUSTED, "memory": 2 << 30}
+MAX_FILLED = 400  # MB
+FILLING = {"large answers that are not taken", "large answers to small questions", "answers that are not taken", "payloads",
+           "large: complete, but late"}
 
 
 def fill(records):
@@ -132,9 +141,14 @@ ATTACKS = {
     "unknown sections": flood(ORDINARY, lambda n: envelope(ECHO, "hostile.Order", sections=section(0x7f, bytes(65_000))), 200),
     "answers that are not taken": ask_and_take_no_answer(1000, 50_000),
     "large answers that are not taken": ask_and_take_no_answer(100_000, 2000),
+    "large answers to small questions": flood(ORDINARY, lambda n: envelope(ECHO, "hostile.Fetch", sender=f"/user/a{n}"), 1000),
+    "senders at many addresses":
+        flood(ORDINARY, lambda n: envelope(ECHO, "hostile.Question", sender=f"motet.tcp://m{n}@127.0.3.1:{n % 60_000 + 1}/user/a#1"), 70_000),
     "payloads": flood(ORDINARY, lambda n: envelope(ECHO, "hostile.Order", bytes(200_000)), 400),
     "large: announced": flood(LARGE, lambda n: large(n, MAX_32), 1000),
     "large: as allowed": flood(LARGE, lambda n: large(n, 1 << 20), 1000),
+    "large: with huge pages": flood(LARGE, lambda n: large(n, 8 << 20), 1000),
+    "large: as allowed by default": flood(LARGE, lambda n: large(n, 128 << 20), 1000),
     "large: complete, but late": flood(LARGE, lambda n: large(n, 200_000, NEVER, bytes(200_000)), 400),
     "large: pieces of none": flood(LARGE, lambda n: record(0x87, struct.pack("<I", MAX_32 - n) + bytes(1000)), 20_000),
     "watches": flood(CONTROL, lambda n: system_message(n + 1, 1, ECHO, f"/user/a{n}#1".ljust(1000, "1")), 50_000),
@@ -156,45 +170,103 @@ ATTACKS = {
 }
 
 
-class Limits(world.World):
-    def test_no_peer_takes_much(self):
-        node = self.start("node", **SETTINGS)
+class Attacked(world.World):
+    def run_attacks(self, node, max_growth):
+        """max_growth: returns the MB that the attack with this name may take."""
         other = self.start("other")
         self.assertEqual(other.ask(node.address + ECHO), "answered")
-        begin = node.memory()
         with world.Asker(other, node.address + ECHO) as asker:
             for name, attack in ATTACKS.items():
                 for count in (1, PEERS):
                     before = node.memory()
                     node.forget_peak()
-                    self.attack(node, attack, count)
-                    self.assertIsNone(node.process.poll(), f"{name} has ended the node:\n{node.log()[-2000:]}")
-                    self.assertLess(node.memory("VmHWM") - before, MAX_GROWTH, f"MB more, by {name} from {count} addresses")
+                    with self.attack(node, attack, count):
+                        self.assertIsNone(node.process.poll(), f"{name} has ended the node:\n{node.log()[-2000:]}")
+                        self.assertEqual(node.ask("/user/target"), "answered", f"its own message, after {name} from {count} addresses")
+                        self.wait_for(lambda: node.ask(ECHO) == "answered", node.log)  # then it has handled the attack
+                    self.assertLess(node.memory("VmHWM") - before, max_growth(name), f"MB more, by {name} from {count} addresses")
             self.check_silent_connections(node)
         self.assertEqual(set(asker.answers), {"answered"}, f"the longest took {asker.longest:.1f} s")
-        self.assertLess(node.memory() - begin, 2 * MAX_GROWTH, "MB more, by all attacks")
-        self.assertLess(node.log().count("\n"), MAX_LINES, node.log()[:20_000])
-        self.assertEqual(node.close(), 0)
 
+    @contextlib.contextmanager
     def attack(self, node, attack, count):
-        """Sends from this many addresses. They accept connections but do not read from them."""
+        """Sends from this many addresses, which stay while the block runs. They accept connections but do not read from
+        them."""
         with contextlib.ExitStack() as stack:
             for number in range(count):
                 host = f"127.0.1.{number + 1}"
                 port = stack.enter_context(socket.create_server((host, 0))).getsockname()[1]
                 with contextlib.suppress(Refused, OSError):  # the node may close the connection
                     attack(stack.enter_context(Peer(node.address, f"motet.tcp://motet@{host}:{port}", source=host, patience=0.5)), count)
+            yield
 
     def check_silent_connections(self, node):
         """Opens more connections than the node allows. It must close them and then accept others."""
-        resource.prlimit(node.process.pid, resource.RLIMIT_NOFILE, (200, 200))
+        resource.prlimit(node.process.pid, resource.RLIMIT_NOFILE, (FILES, FILES))
         host, port = node.address.rsplit("@", 1)[1].split(":")
         with contextlib.ExitStack() as stack:
             for number in range(300):
                 source = (f"127.0.2.{number % PEERS + 1}", 0)
                 stack.enter_context(socket.create_connection((host, int(port)), world.PATIENCE, source))
-            late = self.start("late")
-            self.wait_for(lambda: late.ask(node.address + ECHO) == "answered", node.log)
+            self.check_new_node(node)
+
+    def check_new_node(self, node):
+        late = self.start(f"after-{node.name}")
+        self.wait_for(lambda: late.ask(node.address + ECHO) == "answered", node.log)
+
+
+class DefaultLimits(Attacked):
+    def test_no_peer_stops_others(self):
+        node = self.start("node", **DEFAULTS)
+        self.run_attacks(node, lambda name: MAX_FILLED if name in FILLING else MAX_GROWTH)
+        self.assertEqual(node.close(), 0)
+
+    def test_names_of_clients_leave_space_for_another(self):
+        node = self.start("node", **DEFAULTS)
+        names = 2000
+        with contextlib.ExitStack() as stack:
+            for number in range(PEERS):
+                flood(ORDINARY, define(0x81, 8), 20_000)(stack.enter_context(Peer(node.address, f"motet.tcp://m{number}@127.0.0.1:9")), 1)
+            with Peer(node.address) as peer:
+                peer.hello()
+                peer.send(b"".join(record(0x82, struct.pack("<I", number) + ECHO.encode()) for number in range(names)))
+                peer.send(record(0x84, b"\x08" + struct.pack("<I", names - 1) + text("hostile.Order") + b"\xc0"))
+                peer.hello()
+        counters = node.counters()
+        self.assertEqual([name for name in counters if "dead_letters" in name or "malformed" in name], [])
+        self.assertEqual(counters["motet_remote_messages_received_total"], 1)
+
+    def test_connections_with_a_hello_leave_files_for_another(self):
+        for hosts in 1, 250:
+            node = self.start(f"node-{hosts}", **DEFAULTS)
+            resource.prlimit(node.process.pid, resource.RLIMIT_NOFILE, (FILES, FILES))
+            with contextlib.ExitStack() as stack:
+                for number in range(250):
+                    with contextlib.suppress(Refused):
+                        source = f"127.0.2.{number % hosts + 1}"
+                        stack.enter_context(Peer(node.address, f"motet.tcp://m{number}@127.0.0.1:9", source=source)).hello()
+                self.check_new_node(node)
+
+    def test_connections_to_clients_that_have_left_are_closed(self):
+        node = self.start("node", **DEFAULTS, **{"remote.handshake-timeout": "1h"})  # as if they answered its calls
+        resource.prlimit(node.process.pid, resource.RLIMIT_NOFILE, (FILES, FILES))
+        with contextlib.ExitStack() as stack:
+            for _ in range(250):
+                port = stack.enter_context(socket.create_server(("127.0.0.1", 0))).getsockname()[1]
+                with contextlib.suppress(Refused), Peer(node.address, f"motet.tcp://motet@127.0.0.1:{port}") as peer:
+                    flood(ORDINARY, lambda _: envelope(ECHO, "hostile.Question", sender="/user/a"), 1)(peer, 1)
+            self.wait_for(lambda: len(os.listdir(f"/proc/{node.process.pid}/fd")) < FILES / 2, node.log)
+            self.check_new_node(node)
+
+
+class LowLimits(Attacked):
+    def test_no_peer_takes_much(self):
+        node = self.start("node", **SETTINGS)
+        begin = node.memory()
+        self.run_attacks(node, lambda _: MAX_GROWTH)
+        self.assertLess(node.memory() - begin, 2 * MAX_GROWTH, "MB more, by all attacks")
+        self.assertLess(node.log().count("\n"), MAX_LINES, node.log()[:20_000])
+        self.assertEqual(node.close(), 0)
 
     def test_peers_that_have_left_are_forgotten(self):
         node = self.start("node", **SETTINGS)

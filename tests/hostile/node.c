@@ -1,5 +1,5 @@
 /* A node for the tests with hostile peers. Its actors /user/echo and /user/target reply to asks. It also asks actors of
- * other nodes.
+ * other nodes. A hostile.Fetch gets a reply of 1 MiB.
  *
  *   hostile_node [KEY VALUE]...
  *
@@ -12,6 +12,8 @@
 #include <motet/motet.h>
 
 static motet_type_t question_;
+static motet_type_t fetch_;
+static uint8_t zeros_[1 << 20];
 
 static void must(motet_error_t *error) {
     if (error != NULL) {
@@ -24,15 +26,18 @@ static int32_t echo(motet_context_t *context, const motet_message_t *message, vo
     (void)state;
     if (motet_message_type(message) == question_) {
         motet_context_reply(context, question_, motet_message_data(message), motet_message_size(message));
+    } else if (motet_message_type(message) == fetch_) {
+        motet_context_reply(context, question_, zeros_, sizeof zeros_);
     }
     return MOTET_OK;
 }
 
+/* The question is so large that the limits in bytes apply to it. */
 static void ask(motet_system_t *system, const char *path) {
     motet_ref_t *ref = NULL;
     motet_future_t *future = NULL;
     must(motet_system_ref(system, path, &ref));
-    motet_error_t *error = motet_ref_ask(ref, question_, (const uint8_t *)"\x01", 1, 10000, NULL, 0, &future);
+    motet_error_t *error = motet_ref_ask(ref, question_, zeros_, 2000, 10000, NULL, 0, &future);
     if (error == NULL) {
         error = motet_future_wait(future);
     }
@@ -51,6 +56,7 @@ int main(int argc, char **argv) {
     must(motet_system_start(config, &system));
     motet_config_free(config);
     question_ = motet_system_type(system, "hostile.Question");
+    fetch_ = motet_system_type(system, "hostile.Fetch");
     motet_props_t *props = motet_props_new(echo, NULL);
     must(motet_system_spawn(system, props, "echo", NULL));
     must(motet_system_spawn(system, props, "target", NULL));

@@ -22,13 +22,15 @@ UNTRUSTED = {"remote.untrusted-mode": "on", "remote.trusted-selection-paths": f"
 
 
 class Node:
-    """A process of the program hostile_node."""
+    """A process of the program hostile_node. memory: the bytes that it may use, which determine some default settings."""
 
-    def __init__(self, folder, name, **settings):
+    def __init__(self, folder, name, memory=None, **settings):
         settings = {**FAST, "control.socket": f"{folder}/{name}", "remote.host": "127.0.0.1", **settings}
         self.name, self.socket = name, settings["control.socket"]
         self._log = open(f"{folder}/{name}.log", "w+")
         command = [f"{sys.build}/tests/hostile/hostile_node", *(word for pair in settings.items() for word in pair)]
+        if memory:  # each arena of the C library reserves addresses, and their number depends on the machine
+            command = ["env", "MALLOC_ARENA_MAX=2", "prlimit", f"--as={memory}", *command]
         self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=self._log, text=True, bufsize=1)
         self.address = self.process.stdout.readline().strip()
         assert self.address, self.log()
