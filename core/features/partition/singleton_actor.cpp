@@ -36,7 +36,7 @@ class SingletonActor final : public Behavior {
     bool carry_out(Context &context, Machine::Effect effect);
     void update_holds(Context &context);
     bool claim(Context &context);
-    void transfer(Context &context);
+    void transfer(Context &context, bool with_stash);
     static Result<Ref> find(Context &context, const UniqueAddress &node, const char *child = nullptr);
     static void tell_part(Context &context, const UniqueAddress &node, TypeId type, const Mark &mark);
     static void check_in(Context &context, Nanos delay);
@@ -221,7 +221,8 @@ bool SingletonActor::carry_out(Context &context, Machine::Effect effect) {
         remote_ = nullptr;
         break;
     case Machine::Effect::transfer:
-        transfer(context);
+    case Machine::Effect::pass_on:
+        transfer(context, effect == Machine::Effect::transfer);
         break;
     case Machine::Effect::ask_arrival:  // the part replies after all earlier messages
         tell_part(context, machine_.successor(), types::identify, machine_.receipt());
@@ -281,13 +282,18 @@ bool SingletonActor::claim(Context &context) {
     return true;
 }
 
-void SingletonActor::transfer(Context &context) {
-    if (const Result<Ref> part = find(context, machine_.successor()); part.ok()) {
-        context.self().stash().push_front(inherited_.list);
-        while (Envelope *message = context.self().stash().pop()) {
-            message->pass(context.self().hop());
-            (void)part.value()->deliver(message);
-        }
+void SingletonActor::transfer(Context &context, bool with_stash) {
+    const Result<Ref> part = find(context, machine_.successor());
+    if (!part.ok()) {
+        return;
+    }
+    Stash &stash = context.self().stash();
+    const int64_t kept = with_stash ? 0 : stash.size();
+    stash.push_front(inherited_.list);
+    while (stash.size() > kept) {
+        Envelope *message = stash.pop();
+        message->pass(context.self().hop());
+        (void)part.value()->deliver(message);
     }
 }
 

@@ -12,6 +12,7 @@ SingletonMachine::Step SingletonMachine::on_change(const Facts &facts) {
     }
     const Assignment &assignment = facts.assignment;
     const bool has_other_nodes = follow_nodes(facts);
+    awaits_owner_ = must_await_owner(facts);
     advance_actor(facts, step);
     const bool is_local = assignment.is_owned_by(self_) || (has_actor() && !facts.has_stragglers);
     Route route = is_local ? route_to_local(facts, step) : route_to_others(facts, step);
@@ -27,7 +28,6 @@ SingletonMachine::Step SingletonMachine::on_change(const Facts &facts) {
         route != Route::successor) {
         step.effects.push_back(Effect::release);
     }
-    await_owner(facts, step);
     if (transfer_) {  // the question or its answer can be lost with a connection
         step.effects.push_back(Effect::ask_arrival);
         step.check_in = step.check_in > 0 ? std::min(step.check_in, kAskAgain) : kAskAgain;
@@ -115,24 +115,25 @@ SingletonMachine::Route SingletonMachine::route_to_local(const Facts &facts, Ste
     return Route::wait;
 }
 
+// The own messages of this node wait until the actor runs, because older ones of them may still be with other nodes.
 SingletonMachine::Route SingletonMachine::route_to_others(const Facts &facts, Step &step) {
     const Assignment &assignment = facts.assignment;
-    if (assignment.leaves) {
-        transfer(facts, step);
-        return assignment.successor ? Route::successor : Route::stranded;
-    }
     if (is_confirmed_) {
         return Route::owner;
     }
-    if (facts.backlog == Backlog::empty) {
+    if (assignment.leaves && !awaits_owner_) {
+        transfer(Effect::transfer, facts, step);
+        return assignment.successor ? Route::successor : Route::stranded;
+    }
+    if (facts.backlog == Backlog::empty && !awaits_owner_) {
         return Route::wait;
     }
     if (assignment.owner && assignment.reachable) {
         if (facts.backlog == Backlog::inherited) {
-            transfer(facts, step);
+            transfer(Effect::pass_on, facts, step);
         }
         step.effects.push_back(Effect::ask_owner);
-        step.check_in = kAskAgain;
+        step.check_in = awaits_owner_ ? kInFlight : kAskAgain;
     } else if (!assignment.owner && assignment.fits) {
         step.effects.push_back(Effect::report_unowned);
     }
@@ -141,25 +142,19 @@ SingletonMachine::Route SingletonMachine::route_to_others(const Facts &facts, St
 
 // A node that has ended cannot answer a claim. From then on no actor starts until it is removed and a quorum knows the
 // next epoch. In a quick rolling restart the next node has ended by then. So each node stays until all actors run.
-void SingletonMachine::await_owner(const Facts &facts, Step &step) {
+bool SingletonMachine::must_await_owner(const Facts &facts) {
     if (facts.assignment.leaves && !stay_until_) {
         stay_until_ = facts.now + kLongestStay;
     }
-    awaits_owner_ = facts.assignment.awaits_start && !is_confirmed_ && !facts.hurries &&
-                    facts.now < stay_until_.value_or(INT64_MAX);
-    if (awaits_owner_ && (!has_actor() || facts.has_stragglers)) {
-        if (std::find(step.effects.begin(), step.effects.end(), Effect::ask_owner) == step.effects.end()) {
-            step.effects.push_back(Effect::ask_owner);
-        }
-        step.check_in = kInFlight;
-    }
+    return facts.assignment.awaits_start && !is_confirmed_ && !facts.hurries &&
+           facts.now < stay_until_.value_or(INT64_MAX);
 }
 
-// The successor handles the backlog before its own messages.
-void SingletonMachine::transfer(const Facts &facts, Step &step) {
+// The successor handles these messages before its own.
+void SingletonMachine::transfer(Effect how, const Facts &facts, Step &step) {
     if (facts.assignment.successor && facts.backlog != Backlog::empty) {
         transfer_ = facts.secret;
-        step.effects.push_back(Effect::transfer);
+        step.effects.push_back(how);
     }
 }
 
@@ -177,13 +172,12 @@ SingletonMachine::Step SingletonMachine::on_stopped(const Facts &facts) {
         return {{Effect::reroute, Effect::finish}};
     }
     state_ = State::absent;
-    Step step{{Effect::reroute}};
+    Step step{{Effect::reroute}, was_handed_over ? 1 : kAskAgain};
     follow_nodes(facts);
     if (was_handed_over) {
-        transfer(facts, step);
+        transfer(Effect::transfer, facts, step);
     }
-    await_owner(facts, step);
-    step.check_in = was_handed_over ? 1 : kAskAgain;
+    awaits_owner_ = must_await_owner(facts);
     return step;
 }
 

@@ -40,7 +40,7 @@ class SingletonMachine {
         wait,          // into the backlog
         local,         // to the actor on this node
         owner,         // to the actor on owner()
-        successor,     // to the part on successor(), because this node leaves
+        successor,     // to the part on successor(), because this node leaves and cannot wait
         stranded,      // into the backlog, but this node leaves without them: it reaches no other candidate
         incompatible,  // to the dead letters: this node has another layout than the cluster
         ended,         // to the dead letters: the singleton has stopped by itself on owner()
@@ -55,6 +55,7 @@ class SingletonMachine {
         report_unowned,  // log if no member can run it for long
         reroute,         // route() or its node has changed
         transfer,        // forward the backlog to the part on successor()
+        pass_on,         // forward only the inherited messages of the backlog to that part
         ask_arrival,     // send receipt() to that part; then call on_arrival()
         ask_owner,       // send question() to the part on owner(); then call on_answer()
         release,         // the backlog takes route()
@@ -123,8 +124,8 @@ class SingletonMachine {
     void advance_actor(const Facts &facts, Step &step);
     Route route_to_local(const Facts &facts, Step &step) const;
     Route route_to_others(const Facts &facts, Step &step);
-    void await_owner(const Facts &facts, Step &step);
-    void transfer(const Facts &facts, Step &step);
+    bool must_await_owner(const Facts &facts);
+    void transfer(Effect how, const Facts &facts, Step &step);
 
     const UniqueAddress self_;
     const bool is_singleton_;

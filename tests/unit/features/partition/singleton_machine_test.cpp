@@ -132,7 +132,7 @@ TEST_F(SingletonMachineTest, InheritedMessagesFollowTheOwner) {
     assign(2);
     facts_.backlog = Backlog::inherited;
     EXPECT_TRUE(holds().older_messages);
-    EXPECT_EQ(after(), (Effects{Effect::transfer, Effect::ask_owner, Effect::ask_arrival}));
+    EXPECT_EQ(after(), (Effects{Effect::pass_on, Effect::ask_owner, Effect::ask_arrival}));
     facts_.backlog = Backlog::empty;
     assign(3);
     EXPECT_EQ(after(), Effects{});
@@ -198,9 +198,13 @@ TEST_F(SingletonMachineTest, LeavingNodeWaitsOnlyIfItHasASuccessor) {
 TEST_F(SingletonMachineTest, LeavingNodeStaysUntilTheNextActorRuns) {
     begin_to_stop();
     facts_.assignment.leaves = facts_.assignment.awaits_start = true;
-    EXPECT_EQ(of(machine_->on_stopped(facts())), Effects{Effect::ask_owner});
+    EXPECT_EQ(of(machine_->on_stopped(facts())), Effects{});
     EXPECT_EQ(holds(), Machine::Holds{.leave = true});
-    EXPECT_EQ(of(machine_->on_answer(machine_->question(), facts())), Effects{});
+    EXPECT_EQ(after(), Effects{Effect::ask_owner});
+    facts_.backlog = Backlog::own;
+    EXPECT_EQ(after(), Effects{Effect::ask_owner});
+    EXPECT_EQ(of(machine_->on_answer(machine_->question(), facts())), Effects{Effect::release});
+    facts_.backlog = Backlog::empty;
     EXPECT_EQ(holds(), Machine::Holds{});
 }
 
@@ -268,7 +272,7 @@ TEST_F(SingletonMachineTest, AnyOrderOfInputsKeepsTheRules) {
         EXPECT_TRUE(!has(Effect::stop) || (runs && !stops && !is_owner));
         stops = stops || has(Effect::stop);
         EXPECT_TRUE(!has(Effect::abort) || stops);
-        EXPECT_TRUE(!has(Effect::transfer) || machine_->holds(Backlog::empty).older_messages);
+        EXPECT_TRUE(!(has(Effect::transfer) || has(Effect::pass_on)) || machine_->holds(Backlog::empty).older_messages);
         EXPECT_TRUE(step.check_in > 0 || is_owner == (runs && !stops) || facts_.has_stragglers) << "it is stuck";
         if ((has(Effect::claim) || has(Effect::reclaim)) && random.below(2) == 0) {
             runs = true;
