@@ -84,6 +84,7 @@ Assignment Allocation::assignment(const Membership &machine, Now now, size_t par
     const UniqueAddress *node = owner(partition);
     const bool is_own = node && *node == own->node;
     Assignment result;
+    result.state = view.state.fingerprint().low;
     result.fits = !overruled_by_;
     result.leaves = own->status >= MemberStatus::exiting;
     result.keeps = !result.leaves && (is_own || !is_seen_by_all_reachable(view));

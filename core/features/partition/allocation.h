@@ -32,6 +32,7 @@ struct Assignment {
     bool leaves = false;                 // this node leaves, and cannot wait for others
     bool awaits_start = false;           // this node has begun to leave, and nothing keeps the owner from starting it
     std::optional<UniqueAddress> successor;  // gets the messages that this node has left; none: none is reachable
+    uint64_t state = 0;                      // a part of the fingerprint of the state of the cluster
     Nanos wait = 0;                          // on the owner: until it may begin; 0: now. Ask again after a wait
 
     bool is_owned_by(const UniqueAddress &node) const { return owner && *owner == node; }

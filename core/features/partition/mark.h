@@ -12,6 +12,7 @@ namespace motet {
 struct Mark {
     uint64_t node = 0;
     uint64_t number = 0;
+    uint64_t state = 0;  // the Assignment::state that the asked node must have; 0: any
 
     static Mark read(Bytes payload) {
         Mark mark;

@@ -79,7 +79,7 @@ Code SingletonActor::receive(Context &context, const Envelope &envelope) {
         apply(context, machine_.on_stopped(facts(context)));
         return Code::OK;
     case types::singleton_question:  // only yes needs an answer
-        if (machine_.confirms(Mark::read(envelope.payload()))) {
+        if (machine_.confirms(Mark::read(envelope.payload()), partition_->look())) {
             (void)context.reply(types::singleton_answer, envelope.payload());
         }
         return Code::OK;

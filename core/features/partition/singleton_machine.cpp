@@ -43,7 +43,11 @@ bool SingletonMachine::follow_nodes(const Facts &facts) {
     const bool has_other_successor = !(std::exchange(successor_, successor) == successor);
     if (has_other_owner) {
         question_ = facts.secret;
+        owner_since_ = facts.now;
     }
+    // The owner may still run the actor in an older state, and stop it for a state between that one and this one. Later
+    // any state will do, because two nodes rarely have the same one while member data change all the time.
+    question_state_ = facts.now - owner_since_ < kSpread ? facts.assignment.state : 0;
     if (has_other_owner || !facts.assignment.reachable) {
         is_confirmed_ = false;  // another instance can be at the address of an unreachable owner later
     }
@@ -182,7 +186,7 @@ SingletonMachine::Step SingletonMachine::on_stopped(const Facts &facts) {
 }
 
 SingletonMachine::Step SingletonMachine::on_answer(const Mark &mark, const Facts &facts) {
-    if (is_confirmed_ || mark != question()) {
+    if (is_confirmed_ || mark.node != owner_.uid || mark.number != question_) {
         return {};
     }
     is_confirmed_ = true;
@@ -193,6 +197,11 @@ void SingletonMachine::on_arrival(const Mark &mark) {
     if (mark == receipt()) {
         transfer_.reset();
     }
+}
+
+bool SingletonMachine::confirms(const Mark &question, const Assignment &assignment) const {
+    return state_ == State::running && assignment.is_owned_by(self_) && question.node == self_.uid &&
+           (question.state == 0 || question.state == assignment.state);
 }
 
 SingletonMachine::Holds SingletonMachine::holds(Backlog backlog) const {

@@ -22,7 +22,8 @@ class SingletonMachine {
     static constexpr Nanos kLookAgain = 500 * kMillisecond;  // while the actor stops
     static constexpr Nanos kInFlight = 100 * kMillisecond;   // for messages that the gossip has overtaken
     static constexpr Nanos kPatience = 5 * kSecond;          // for an actor that must stop, until the log reports it
-    static constexpr Nanos kLongestStay = 2 * kSecond;       // of a leaving node, for the start on the next owner
+    static constexpr Nanos kSpread = 2 * kSecond;       // after which the owner knows the change that made it the owner
+    static constexpr Nanos kLongestStay = 2 * kSecond;  // of a leaving node, for the start on the next owner
 
     // The actor on this node.
     enum class State {
@@ -109,11 +110,11 @@ class SingletonMachine {
     Holds holds(Backlog backlog) const;
 
     // Returns whether the answer to the question of another node is yes: the actor runs here, and stays.
-    bool confirms(const Mark &question) const { return state_ == State::running && question.node == self_.uid; }
+    bool confirms(const Mark &question, const Assignment &assignment) const;
 
     const UniqueAddress &owner() const { return owner_; }
     const UniqueAddress &successor() const { return successor_; }
-    Mark question() const { return {owner_.uid, question_}; }
+    Mark question() const { return {owner_.uid, question_, question_state_}; }
     Mark receipt() const { return {self_.uid, transfer_.value_or(0)}; }
 
   private:
@@ -135,7 +136,9 @@ class SingletonMachine {
     Route route_ = Route::wait;
 
     UniqueAddress owner_;
-    uint64_t question_ = 0;      // the secret of the question to the owner
+    uint64_t question_ = 0;        // the secret of the question to the owner
+    uint64_t question_state_ = 0;  // see Mark::state
+    Nanos owner_since_ = 0;
     bool is_confirmed_ = false;  // the owner has answered that the actor runs there
     UniqueAddress successor_;
     std::optional<uint64_t> transfer_;  // the secret of a transfer that the successor has not confirmed yet

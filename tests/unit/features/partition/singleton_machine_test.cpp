@@ -74,11 +74,12 @@ TEST_F(SingletonMachineTest, OwnerClaimsAfterItsWaitUntilItIsGranted) {
     EXPECT_EQ(after(), Effects{Effect::claim});
     EXPECT_EQ(after(), Effects{Effect::claim});
     EXPECT_EQ(machine_->route(), Route::wait);
-    EXPECT_FALSE(machine_->confirms({1, 7}));
+    EXPECT_FALSE(machine_->confirms({1, 7}, facts_.assignment));
     EXPECT_EQ(of(machine_->on_started(facts())), Effects{Effect::release});
     EXPECT_EQ(machine_->route(), Route::local);
-    EXPECT_TRUE(machine_->confirms({1, 7}));
-    EXPECT_FALSE(machine_->confirms({9, 7})) << "the question is for another instance at this address";
+    EXPECT_TRUE(machine_->confirms({1, 7}, facts_.assignment));
+    EXPECT_FALSE(machine_->confirms({9, 7}, facts_.assignment))
+        << "the question is for another instance at this address";
 }
 
 TEST_F(SingletonMachineTest, ActorRunsUntilTheLastMessagesHaveArrived) {
@@ -86,7 +87,7 @@ TEST_F(SingletonMachineTest, ActorRunsUntilTheLastMessagesHaveArrived) {
     assign(2, true);
     EXPECT_EQ(after(60 * kSecond), Effects{});
     EXPECT_EQ(machine_->state(), State::outgoing);
-    EXPECT_FALSE(machine_->confirms({1, 7}));
+    EXPECT_FALSE(machine_->confirms({1, 7}, facts_.assignment));
     assign(2);
     EXPECT_EQ(after(), Effects{});
     EXPECT_EQ(after(Machine::kInFlight - 1), Effects{});
@@ -180,6 +181,19 @@ TEST_F(SingletonMachineTest, OnlyThePresentOwnerCanConfirm) {
     EXPECT_EQ(after(), Effects{});
     assign(3);
     EXPECT_EQ(after(), Effects{Effect::ask_owner}) << "it was unreachable";
+}
+
+TEST_F(SingletonMachineTest, NewOwnerConfirmsOnlyInTheSameState) {
+    start();
+    facts_.assignment.state = 5;
+    EXPECT_TRUE(machine_->confirms({1, 7, 5}, facts_.assignment));
+    EXPECT_FALSE(machine_->confirms({1, 7, 6}, facts_.assignment));
+    assign(2);
+    facts_.assignment.state = 6;
+    (void)after();
+    EXPECT_EQ(machine_->question().state, 6u);
+    (void)after(Machine::kSpread);
+    EXPECT_EQ(machine_->question().state, 0u);
 }
 
 TEST_F(SingletonMachineTest, LeavingNodeWaitsOnlyIfItHasASuccessor) {
