@@ -127,39 +127,41 @@ void SimulatedTransport::lose_connections(SimulatedNetwork::Node to) {
     for (const auto &[connection, place] : connections_) {
         SimulatedTransport *peer = internet_.at(place.first, place.second);
         if (peer && peer->node_ == to) {
-            const auto inbound = peer->inbound_.find({instance_, connection});
-            if (inbound != peer->inbound_.end()) {  // later frames use another connection
-                peer->openers_.erase(inbound->second);
-                peer->inbound_.erase(inbound);
+            if (const auto broken = established_.extract(connection)) {  // later frames use another connection
+                peer->openers_.erase(broken.mapped());
             }
             lost_soon(connection, "the connection was reset");
         }
     }
 }
 
+void SimulatedTransport::disconnect(ConnectionId connection) {
+    connections_.erase(connection);
+    established_.erase(connection);
+}
+
+// A connection gets its number with its first frame, however late that arrives. As in TCP, a connection that was given
+// up during an outage is older than its replacement.
 Transport::Sent SimulatedTransport::send(ConnectionId connection, const Ptr<SharedBytes> &frame) {
     const auto found = connections_.find(connection);
     if (found == connections_.end()) {
         return Sent::gone;
     }
     if (SimulatedTransport *peer = internet_.at(found->second.first, found->second.second)) {
+        InboundId &inbound = established_[connection];
+        inbound = inbound != 0 ? inbound : ++internet_.last_inbound_;
         later(peer->instance_, peer->node_, connection,
-              [opener = Opener{instance_, connection}, frame](SimulatedTransport &receiver) {
-                  receiver.arrived(opener, frame->view());
+              [opener = Opener{instance_, connection}, inbound, frame](SimulatedTransport &receiver) {
+                  receiver.arrived(opener, inbound, frame->view());
               });
     }
     return Sent::yes;
 }
 
-void SimulatedTransport::arrived(const Opener &opener, Bytes frame) {
-    const auto known = inbound_.find(opener);
-    if (known != inbound_.end()) {
-        return sink_->received(frame, known->second, 0);
-    }
-    if (internet_.instances_.count(opener.instance) != 0) {  // otherwise it has ended before
-        inbound_[opener] = ++last_inbound_;
-        openers_[last_inbound_] = opener;
-        sink_->received(frame, last_inbound_, 0);
+void SimulatedTransport::arrived(const Opener &opener, InboundId inbound, Bytes frame) {
+    if (openers_.contains(inbound) || internet_.instances_.count(opener.instance) != 0) {  // or it has ended before
+        openers_[inbound] = opener;
+        sink_->received(frame, inbound, 0);
     }
 }
 

@@ -6,7 +6,6 @@
 #include <map>
 #include <memory>
 #include <string>
-#include <tuple>
 #include <utility>
 
 #include "core/node/simulate/network.h"
@@ -41,6 +40,7 @@ class SimulatedInternet {
     std::map<uint64_t, SimulatedTransport *> instances_;
     uint64_t last_instance_ = 0;
     ConnectionId last_connection_ = 0;
+    InboundId last_inbound_ = 0;
     uint16_t last_port_ = 20'000;
 };
 
@@ -55,7 +55,7 @@ class SimulatedTransport final : public Transport {
     void stop() override;
     void wake() override;
     ConnectionId connect(const Address &peer, wire::Lane lane, const std::string &identity) override;
-    void disconnect(ConnectionId connection) override { connections_.erase(connection); }
+    void disconnect(ConnectionId connection) override;
     Sent send(ConnectionId connection, const Ptr<SharedBytes> &frame) override;
     bool is_open(InboundId inbound) const override;
     void reply(InboundId inbound, ByteBuffer frame) override;
@@ -69,13 +69,10 @@ class SimulatedTransport final : public Transport {
     struct Opener {
         uint64_t instance;
         ConnectionId connection;
-        bool operator<(const Opener &other) const {
-            return std::tie(instance, connection) < std::tie(other.instance, other.connection);
-        }
     };
 
     void work_at(Nanos time);
-    void arrived(const Opener &opener, Bytes frame);
+    void arrived(const Opener &opener, InboundId inbound, Bytes frame);
     void answered(ConnectionId connection, Bytes frame);
     void lost_soon(ConnectionId connection, const std::string &reason, Nanos after = kMillisecond);
     void lose_connections(SimulatedNetwork::Node to);
@@ -91,8 +88,7 @@ class SimulatedTransport final : public Transport {
     std::pair<std::string, uint16_t> place_;
     std::map<ConnectionId, std::pair<std::string, uint16_t>> connections_;
     std::map<InboundId, Opener> openers_;
-    std::map<Opener, InboundId> inbound_;
-    InboundId last_inbound_ = 0;
+    std::map<ConnectionId, InboundId> established_;  // the numbers that own connections have at the other end
     Nanos next_work_ = INT64_MAX;
 };
 
