@@ -57,6 +57,7 @@ Status Family::add(Cell &child) {
     }
     child.retain();
     child.tree().sibling_ = std::exchange(*chain(hash), &child);
+    last_count_ += child.props().stops_last ? 1 : 0;
     count_.store(count + 1, std::memory_order_release);
     return {};
 }
@@ -81,7 +82,9 @@ Ptr<Cell> Family::remove(Cell &child, bool &awaited) {
         buckets_.reset();
         size_ = 0;
     }
-    awaited = closed_ && left == 0;
+    const bool stops_last = last_count_ > 0 && child.props().stops_last;
+    last_count_ -= stops_last ? 1 : 0;
+    awaited = closed_ && left == (stops_last ? 0 : last_count_);
     return Ptr<Cell>::adopt(&child);
 }
 
@@ -101,11 +104,33 @@ std::vector<Ptr<Cell>> Family::all() const {
         return {};
     }
     std::lock_guard lock(lock_);
+    return list(true);
+}
+
+std::vector<Ptr<Cell>> Family::first_to_stop() const {
+    std::lock_guard lock(lock_);
+    return list(last_count_ == 0);
+}
+
+std::vector<Ptr<Cell>> Family::take_last_to_stop() {
+    std::lock_guard lock(lock_);
+    if (!closed_ || last_are_taken_ || count_.load(std::memory_order_relaxed) != last_count_) {
+        return {};
+    }
+    std::vector<Ptr<Cell>> last = list(true);
+    last_are_taken_ = true;
+    return last;
+}
+
+// A child keeps its props while it is in the family.
+std::vector<Ptr<Cell>> Family::list(bool with_last) const {
     std::vector<Ptr<Cell>> result;
     result.reserve(count_.load(std::memory_order_relaxed));
     for (size_t i = 0; i < size_; ++i) {
         for (Cell *cell = buckets_[i]; cell; cell = cell->tree().sibling_) {
-            result.emplace_back(cell);
+            if (with_last || !cell->props().stops_last) {
+                result.emplace_back(cell);
+            }
         }
     }
     return result;
@@ -130,6 +155,7 @@ bool Family::count_restart(const Cell &child, const Supervisor &supervisor, Nano
 void Family::close(bool closed) {
     std::lock_guard lock(lock_);
     closed_ = closed;
+    last_are_taken_ = last_are_taken_ && closed;
 }
 
 }  // namespace motet

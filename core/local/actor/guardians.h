@@ -29,7 +29,7 @@ class Guardians {
     Ptr<Cell> user() const;
     Ptr<Cell> system() const;
 
-    // Returns whether the actors of users stop, or have stopped. No actor is created then.
+    // Returns whether the actors of users stop, or have stopped. Only /system gets new children then.
     bool closing() const { return closing_.load(); }
 
     // Asks the owner of the system to close it. The owner sets its function before actors are created.

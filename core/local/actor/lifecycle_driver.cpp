@@ -75,6 +75,8 @@ void LifecycleDriver::stop(const TraceContext &cause) {
 void LifecycleDriver::child_terminated() {
     if (cell_.children().empty()) {
         apply(lifecycle_.children_stopped());
+    } else {
+        send_to(patiently([&] { return cell_.tree().family().take_last_to_stop(); }), SystemKind::stop);
     }
 }
 
@@ -222,7 +224,12 @@ void LifecycleDriver::send_to_children(SystemKind kind, const ActorRef *except) 
     if (cell_.children().empty()) {
         return;
     }
-    for (const Ptr<Cell> &child : patiently([&] { return cell_.children().all(); })) {
+    const Family &family = cell_.children();
+    send_to(patiently([&] { return kind == SystemKind::stop ? family.first_to_stop() : family.all(); }), kind, except);
+}
+
+void LifecycleDriver::send_to(const std::vector<Ptr<Cell>> &children, SystemKind kind, const ActorRef *except) {
+    for (const Ptr<Cell> &child : children) {
         if (child.get() != except) {
             child->deliver_system(SystemMessage::certain({.kind = kind, .subject = {}, .trace = cause()}));
         }

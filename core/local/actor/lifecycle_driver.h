@@ -51,6 +51,7 @@ class LifecycleDriver {
     void create_instance();
     void queue_signal();
     void send_to_children(SystemKind kind, const ActorRef *except = nullptr);
+    void send_to(const std::vector<Ptr<Cell>> &children, SystemKind kind, const ActorRef *except = nullptr);
     void notify_supervisor(const Failure &failure);
     Nanos count_failure();
     TraceContext cause() const { return creation_.none() ? state_.cause() : creation_; }

@@ -47,6 +47,10 @@ void process_system_message(Cell &cell, SystemMessage &message) {
         if (message.code != Code::OK) {
             patiently(
                 [&] { cell.state().cold().end_reason = "the actor has failed and was stopped: " + message.text; });
+        } else if (cell.props().stops_last && cell.system().guardians().closing() &&
+                   cell.state().lifecycle().is_running() && cell.may_act()) {
+            return cell.deliver_unbounded(
+                patiently([&] { return Envelope::certain(types::poison_pill, {}, nullptr, message.trace); }));
         }
         return driver.stop(message.trace);
     case SystemKind::fail:

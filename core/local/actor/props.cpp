@@ -18,7 +18,7 @@ static bool has_only_values(const Props &props) {
 static auto values_of(const Props &props) {
     const Supervision &supervision = props.supervision;
     return std::tie(props.dispatcher, props.mailbox, props.mailbox_capacity, props.stash_capacity, props.type,
-                    props.arguments, props.polled_props, supervision.directive, supervision.by_code,
+                    props.arguments, props.polled_props, props.stops_last, supervision.directive, supervision.by_code,
                     supervision.all_for_one, supervision.max_retries, supervision.within, supervision.backoff);
 }
 
@@ -38,6 +38,7 @@ Ptr<Props> Props::copy() const {
     result->stash_capacity = stash_capacity;
     result->may_act = may_act;
     result->on_returned = on_returned;
+    result->stops_last = stops_last;
     result->type = type;
     result->arguments = arguments;
     result->polled = polled;

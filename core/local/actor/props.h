@@ -95,6 +95,8 @@ struct Props final : RefCounted {
     std::function<bool()> may_act;  // messages wait while it returns false; optional
     // Can replace the messages that a child has returned, before they enter the stash; optional. See Cell::hand_over().
     std::function<void(const Cell &child, std::vector<Envelope *> &messages)> on_returned;
+    // A parent stops it after its other children. While the system closes, it first handles their last messages.
+    bool stops_last = false;
 
     std::string type;                                       // the name of a registered type, or empty
     std::shared_ptr<const std::vector<uint8_t>> arguments;  // for its constructor, in MessagePack; optional

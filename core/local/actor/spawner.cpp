@@ -78,7 +78,7 @@ Result<Ptr<Cell>> Spawner::spawn_from(SpawnStage first, Cell &parent, Ptr<const 
 }
 
 Result<Ptr<Cell>> Spawner::create(Cell &parent, Ptr<const Props> props, ActorName name) {
-    if (system_.guardians().closing()) {
+    if (system_.guardians().closing() && &parent != system_.guardians().system().get()) {
         return Status(Code::CLOSED, "actor \"" + name.text() + "\" was not created: the system is closing");
     }
     if (parent.tree().path_size() + 1 + name.size() > kMaxLocalPathSize) {
