@@ -96,6 +96,7 @@ template <typename Input> void Cluster::feed(Input input) {
     input(machine_, now);
     fence_.publish(machine_.fence());  // before any packet: a leave notice may report that this node stopped acting
     bool moved = false;
+    bool has_event = false;
     for (Effect &effect : machine_.take_effects()) {
         readiness_.on_effect(effect);
         changed_.notify_all();
@@ -104,13 +105,19 @@ template <typename Input> void Cluster::feed(Input input) {
                 work_.emplace_back(Effect(std::move(*line)));
             }
             moved = available_.update(emitted->event) || moved;
+            peers_.on_event(emitted->event);
+            has_event = true;
         }
         work_.emplace_back(std::move(effect));
     }
-    if (moved) {  // routers know it before subscribers, and before other nodes know that this one has seen the change
-        system_->available_nodes().set(available_.nodes());
+    // Routers know it before subscribers, and before other nodes know that this one has seen the change.
+    if (peers_.update() || moved) {
+        system_->available_nodes().set(available_.nodes(), peers_.peers());
+        if (!has_event) {  // flap damping can hold it back
+            work_.emplace_back(Effect(NotifyModules{}));
+        }
     }
-    if (readiness_.update(now.mono, fence() != 0)) {
+    if (readiness_.update(now.mono, fence() != 0 && system_->extensions().are_ready())) {
         work_.emplace_back(Rise{});
     }
     timer_.set(daemon_, machine_.next_deadline());

@@ -22,6 +22,7 @@
 #include "core/cluster/driver/event_log.h"
 #include "core/cluster/driver/milestones.h"
 #include "core/cluster/driver/packet_sender.h"
+#include "core/cluster/driver/peer_tracker.h"
 #include "core/cluster/driver/readiness.h"
 #include "core/cluster/driver/tick_timer.h"
 #include "core/cluster/membership/membership.h"
@@ -161,6 +162,7 @@ class Cluster final : public RefCounted {
     Readiness readiness_ MOTET_GUARDED_BY(mutex_);
     EventLog event_log_ MOTET_GUARDED_BY(mutex_);
     AvailableMembers available_ MOTET_GUARDED_BY(mutex_);
+    PeerTracker peers_ MOTET_GUARDED_BY(mutex_){machine_};
     TickTimer timer_ MOTET_GUARDED_BY(mutex_);
 };
 

@@ -18,7 +18,8 @@ class Readiness {
     // The node begins another attempt to join.
     void on_join() { refusal_ = {}; }
 
-    // Returns true once: when this node has just become ready.
+    // Returns true once: when this node has just become ready. may_act: it has its quorum lease, and its extensions are
+    // ready.
     bool update(Nanos now, bool may_act);
 
     // Returns the result of a wait for this node; nothing while it is open. closed: the cluster was stopped.

@@ -4,10 +4,24 @@
 
 namespace motet {
 
-void AvailableNodes::set(Nodes nodes) {
+void AvailableNodes::set(Nodes nodes, MemberPeers peers) {
     std::lock_guard lock(mutex_);
     nodes_ = std::move(nodes);
+    peers_ = std::move(peers);
     version_.fetch_add(1, std::memory_order_release);
+}
+
+void AvailableNodes::set(Nodes nodes) {
+    MemberPeers peers{nodes.empty() ? Standing::joining : Standing::up};
+    for (const auto &[node, roles] : nodes) {
+        peers.reachable[node.address] = node.uid;
+    }
+    set(std::move(nodes), std::move(peers));
+}
+
+MemberPeers AvailableNodes::peers() const {
+    std::lock_guard lock(mutex_);
+    return peers_;
 }
 
 AvailableNodes::Nodes AvailableNodes::all() const {

@@ -14,6 +14,11 @@ std::vector<Ptr<Extension>> Extensions::all() const {
     return all_;
 }
 
+bool Extensions::are_ready() const {
+    const std::lock_guard lock(mutex_);
+    return std::all_of(all_.begin(), all_.end(), [](const Ptr<Extension> &extension) { return extension->is_ready(); });
+}
+
 void Extensions::drain(std::function<void()> done) const {
     const std::shared_ptr<void> hold(nullptr, [done = std::move(done)](void *) { done(); });
     for (const Ptr<Extension> &extension : all()) {

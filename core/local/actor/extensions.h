@@ -21,8 +21,12 @@ class Extension : public RefCounted {
     // Called for the result of Module::extend, when the rest of the node runs.
     virtual Status start(System &) { return {}; }
 
-    // Called before and after the actors of users stop. The shutdown continues when the extension releases the hold. It
-    // keeps it while it has accepted messages that it has not passed on.
+    // Returns false while the members lack data of this node that they need as soon as it is up. A wait for the node to
+    // be up then takes a moment longer. Takes no lock.
+    virtual bool is_ready() const { return true; }
+
+    // Called before the membership ends, and before and after the actors of users stop. The shutdown continues
+    // when the extension releases the hold. It keeps it while it has accepted messages that it has not passed on.
     virtual void drain(std::shared_ptr<void> /*hold*/) {}
 
     // Called when the actors of users have stopped, while remoting still works. Blocks for at most the given time.
@@ -44,6 +48,8 @@ class Extensions {
         }
         return nullptr;
     }
+
+    bool are_ready() const;
 
     // Calls done when all are drained.
     void drain(std::function<void()> done) const;

@@ -1,0 +1,31 @@
+// PeerTracker follows a membership, and keeps the MemberPeers of its node.
+// Knows: events, the present reachability. Must never know: the data that modules exchange.
+#pragma once
+
+#include "core/cluster/membership/membership.h"
+#include "core/local/actor/available_nodes.h"
+
+namespace motet {
+
+class PeerTracker {
+  public:
+    explicit PeerTracker(const Membership &machine) : machine_(machine) {}
+
+    void on_event(const ClusterEvent &event);
+
+    // Call it after the events of each input. Returns whether the peers have changed since the last call.
+    bool update();
+
+    MemberPeers peers() const;
+
+  private:
+    const Membership &machine_;
+    Standing standing_ = Standing::alone;
+    std::map<UniqueAddress, MemberStatus> members_;  // the others, until they leave
+    std::set<uint64_t> unreachable_;
+    bool is_admitted_ = false;
+    bool has_ended_ = false;
+    bool has_changed_ = false;
+};
+
+}  // namespace motet
