@@ -1,7 +1,7 @@
 #include "core/node/modules.h"
 
 #include "core/features/load/load_actor.h"
-#include "core/features/map/replicated_map.h"
+#include "core/features/map/properties.h"
 #include "core/features/partition/properties.h"
 #include "core/features/router/properties.h"
 #include "core/features/ticket/tickets.h"

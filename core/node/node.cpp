@@ -9,6 +9,7 @@
 #include "core/base/trace/span_file.h"
 #include "core/features/client/cluster_client.h"
 #include "core/features/client/receptionist.h"
+#include "core/features/map/maps.h"
 #include "core/node/cluster_hooks.h"
 #include "core/node/manage/metrics.h"
 #include "core/node/modules.h"
@@ -177,11 +178,14 @@ void Node::add_cluster_tasks() {
              [cluster](const Done &done) { cluster->give_lease_back(done); });
 }
 
-// A client needs an actor below /user to find a member. So its messages must leave before the actors stop.
+// A node that still joins must be up before it leaves, if messages wait for that. A client needs an actor below /user
+// to find a member. So its messages must leave before the actors stop.
 void Node::add_terminate_tasks() {
     System *system = system_.get();
-    add_task(phases::before_actor_system_terminate, "send the messages that wait for the cluster",
-             [system](const Done &done) { system->extensions().drain(done); });
+    for (const std::string_view phase : {phases::before_cluster_shutdown, phases::before_actor_system_terminate}) {
+        add_task(phase, "send the messages that wait for the cluster",
+                 [system](const Done &done) { system->extensions().drain(done); });
+    }
     add_task(phases::actor_system_terminate, "stop the actors", [system](const Done &done) {
         system->guardians().begin_stop_users([system, done] {
             if (!if_memory_allows([&] { system->extensions().drain(done); })) {
@@ -373,7 +377,8 @@ Status Node::end(Nanos deadline) {
         exporter_.reset();
     }
     flush_standard_error();
-    return stopped.ok() ? std::move(ended) : std::move(stopped);
+    const Maps *maps = system_->extensions().find<Maps>();
+    return !stopped.ok() ? std::move(stopped) : ended.ok() && maps ? maps->losses() : std::move(ended);
 }
 
 Status Node::wait_closed(Nanos timeout) {

@@ -59,7 +59,8 @@ class Node final : public RefCounted {
 
     // Runs the shutdown, or joins it, and then ends everything. See ShutdownSequence::run() for from and within. Waits
     // until this is done, except on a thread of the engine, which would wait for itself. Errors: NOT_FOUND (no such
-    // phase), TIMEOUT (a part was abandoned), or that of a phase that does not recover.
+    // phase), TIMEOUT (a part was abandoned), UNREACHABLE (changes of a replicated map are lost), or that of a phase
+    // that does not recover.
     Status shut_down(ShutdownReason reason, std::string_view from = {}, Nanos within = -1);
 
     // Does the same without waiting. Use wait_closed() to wait; shut_down() then returns the result.

@@ -21,6 +21,9 @@
  * was written last. A node that has seen a value always writes a later one. If two nodes write at the same time, their
  * clocks decide. Use a singleton or a database instead if all nodes must agree before a write.
  *
+ * A map stops after its siblings, and then sends its last changes to the other copies. motet_system_close() waits for
+ * that. It fails with UNREACHABLE if other copies can exist, and none has confirmed the changes.
+ *
  * On a node that is up, a new copy answers only when it has all entries of the others. Until then, messages to it wait.
  *
  *   limit  size

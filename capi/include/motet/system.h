@@ -59,7 +59,8 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_start(MOTET_NUL
  *
  * If handlers still run at the end of this time, the call returns TIMEOUT. Such a handler may continue, and the memory
  * that it uses stays valid. The state of its actor is freed when it returns. No other handler begins after the call has
- * returned MOTET_OK or TIMEOUT.
+ * returned MOTET_OK or TIMEOUT. It returns UNREACHABLE if changes of a replicated map have reached no other copy
+ * (motet/map.h). The system is closed then too.
  *
  * Further calls join the first one. If a later call has less time left, its time applies. In a handler or a shutdown
  * task the call only starts the close, and returns at once.

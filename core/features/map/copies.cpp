@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <cstring>
-#include <msgpack.hpp>
+#include <iterator>
 
 #include "core/base/config/cluster_use.h"
 #include "core/local/actor/cell.h"
@@ -13,22 +13,6 @@ namespace motet {
 static constexpr int kOftenAsked = 60;       // after this number of questions without an answer, a node has no map
 static constexpr int kTicksBetweenAsks = 5;  // ticks until the other nodes are asked again
 
-// Returns the uids of unreachable members.
-static std::set<uint64_t> unreachable_in(Bytes cluster_state) {
-    using Map = std::map<std::string, msgpack::object>;
-    const msgpack::object_handle handle =
-        msgpack::unpack(reinterpret_cast<const char *>(cluster_state.data()), cluster_state.size());
-    const Map fields = handle->as<Map>();
-    const auto unreachable = fields.at("unreachable").as<std::set<std::string>>();
-    std::set<uint64_t> nodes;
-    for (const Map &member : fields.at("members").as<std::vector<Map>>()) {
-        if (unreachable.contains(member.at("address").as<std::string>())) {
-            nodes.insert(member.at("uid").as<uint64_t>());
-        }
-    }
-    return nodes;
-}
-
 Copies::Copies(Cell &self, bool is_client)
     : self_(self), is_client_(is_client), is_alone_(!allows_cluster(self.system().config())),
       secret_(self.system().secret_number()) {}
@@ -38,17 +22,13 @@ bool Copies::follow() {
     if (version == std::exchange(version_, version)) {
         return false;
     }
-    const std::map<Address, uint64_t> before = std::exchange(nodes_, {});
-    const AvailableNodes::Nodes all = self_.system().available_nodes().all();
-    joined_ = !all.empty();
-    has_left_ = !joined_ && was_member_ && (has_left_ || !before.empty() || !cut_off_.empty());
-    for (const auto &[node, roles] : all) {
-        if (node.uid != self_.system().uid()) {
-            nodes_[node.address] = node.uid;
-        } else {
-            was_member_ = true;
-        }
+    MemberPeers peers = self_.system().available_nodes().peers();
+    standing_ = peers.standing;
+    if (is_excluded()) {
+        peers.reachable.clear();
     }
+    const std::map<Address, uint64_t> before = std::exchange(nodes_, std::move(peers.reachable));
+    joined_ = standing_ == Standing::up || standing_ == Standing::left || !nodes_.empty();
     const auto differs = [](const std::map<Address, uint64_t> &nodes, const std::pair<const Address, uint64_t> &node) {
         const auto found = nodes.find(node.first);
         return found == nodes.end() || found->second != node.second;
@@ -68,21 +48,28 @@ bool Copies::follow() {
             ask(node.first, node.second);
         }
     }
+    const std::set<uint64_t> known = std::exchange(unreachable_, {});
+    for (const auto &node : peers.unreachable) {
+        unreachable_.insert(node.second);
+        if (differs(before, node) && !known.contains(node.second)) {  // it has never been asked
+            cut_off_.insert(node.second);
+        }
+    }
+    if (standing_ == Standing::left) {  // it will not notice the removal of those that leave
+        cut_off_ = unreachable();
+    }
     return true;
 }
 
-void Copies::begin(Bytes cluster_state) {
-    if (!std::exchange(begun_, true) && !is_client_) {
-        cut_off_.merge(unreachable_in(cluster_state));
-        cut_off_.erase(self_.system().uid());
-        for (const auto &[address, node] : nodes_) {  // reachable again
-            cut_off_.erase(node);
-        }
-    }
+// If a node was declared down while it could reach all members, they continue without it.
+std::set<uint64_t> Copies::unreachable() const {
+    std::set<uint64_t> nodes;
+    std::set_intersection(cut_off_.begin(), cut_off_.end(), unreachable_.begin(), unreachable_.end(),
+                          std::inserter(nodes, nodes.end()));
+    return nodes.empty() && standing_ == Standing::downed ? cut_off_ : nodes;
 }
 
 void Copies::ask_again() {
-    begun_ = true;  // the first state of the cluster was lost if it has not arrived by now
     for (const auto &[address, node] : nodes_) {
         if (asked_.contains(node)) {
             ask(address, node);
@@ -141,9 +128,10 @@ Ref Copies::handle_identity(const Envelope &identity) {
 }
 
 uint64_t Copies::sender(const Envelope &envelope) {
-    const std::optional<Address> from = node_in(envelope.sender()->path());
+    const std::string path = envelope.sender()->path();
+    const std::optional<Address> from = node_in(path);
     const auto node = from ? nodes_.find(*from) : nodes_.end();
-    if (node == nodes_.end()) {
+    if (node == nodes_.end() || path.starts_with(from->text() + "/system/")) {
         return 0;
     }
     asked_.erase(node->second);

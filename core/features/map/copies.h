@@ -19,9 +19,6 @@ class Copies {
     // asks by itself.
     bool follow();
 
-    // Processes the first state of the cluster: nodes that were unreachable when this copy began.
-    void begin(Bytes cluster_state);
-
     // Repeats unanswered questions. Called every second.
     void ask_again();
 
@@ -29,7 +26,7 @@ class Copies {
     Ref handle_identity(const Envelope &identity);
 
     // Returns the uid of the node of a copy that has sent a message; this node has a copy from then on. 0: it cannot be
-    // reached, or is not a member.
+    // reached, is not a member, or only sends the last changes of a copy that has ended.
     uint64_t sender(const Envelope &envelope);
 
     void ended(uint64_t node) { refs_.erase(node); }       // its copy has ended
@@ -45,9 +42,14 @@ class Copies {
     bool is_alone() const { return is_alone_; }                    // the settings of this node allow no cluster
     const std::map<uint64_t, Ref> &refs() const { return refs_; }  // the copies by the uids of their nodes
     bool joined() const { return joined_; }                        // this node is a member or a client of a cluster
-    bool has_left() const { return has_left_; }  // it was a member, and has lost all others at its end
-    bool all_known() const;                      // whether it is known for each node if it has a copy
-    bool all_there() const { return begun_ && cut_off_.empty(); }  // no unreachable member can have a copy
+    Standing standing() const { return standing_; }
+    bool is_excluded() const { return standing_ == Standing::downed || standing_ == Standing::failed; }
+    bool is_joining() const { return standing_ == Standing::joining || (is_client_ && !joined_); }
+    bool all_known() const;                              // whether it is known for each node if it has a copy
+    bool all_there() const { return cut_off_.empty(); }  // no unreachable member can have a copy
+
+    // Returns the members that can have a copy and stay in the cluster, but that this node cannot reach.
+    std::set<uint64_t> unreachable() const;
 
   private:
     void ask(const Address &address, uint64_t node);
@@ -57,15 +59,14 @@ class Copies {
     const bool is_client_;
     const bool is_alone_;
     const uint64_t secret_;  // known only to the asked nodes, so that no other node can answer for them
-    bool begun_ = false;
-    uint64_t version_ = 0;  // of the last list of nodes
+    uint64_t version_ = 0;   // of the last list of nodes
     bool joined_ = false;
-    bool was_member_ = false;
-    bool has_left_ = false;
+    Standing standing_ = Standing::alone;
     std::map<Address, uint64_t> nodes_;  // reachable nodes, with their uids
     std::map<uint64_t, int> asked_;      // nodes without a known copy, and how often they were asked
     std::map<uint64_t, Ref> refs_;
-    std::set<uint64_t> cut_off_;  // unreachable members that can have a copy
+    std::set<uint64_t> cut_off_;      // unreachable or leaving members that can have a copy
+    std::set<uint64_t> unreachable_;  // members
 };
 
 }  // namespace motet

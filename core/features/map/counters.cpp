@@ -78,12 +78,10 @@ std::map<std::string, int64_t> Counters::values(const Entries::Selection &parts)
 
 // A new counter begins with its share. So no reader sees it with the value 0.
 void Counters::add(Nanos wall, std::string_view key, uint64_t amount, const TraceContext &trace) {
-    const Entries::Selection parts = replica_.entries().parts(Part::of_counter(key));
-    const auto first = std::find_if(parts.begin(), parts.end(), [](const auto &part) {
-        return !part.second->removed() && Part::parse(part.first)->kind == Part::Kind::generation;
-    });
-    const bool is_new = first == parts.end();
-    const std::string generation = is_new ? Part::of_generation(key, random_.next()) : std::string(first->first);
+    const Entries::Selection parts = replica_.entries().present_parts(Part::of_counter(key));
+    const bool is_new = parts.empty();
+    const std::string generation =
+        is_new ? Part::of_generation(key, random_.next()) : std::string(parts.begin()->first);
     const std::string share = Part::with_number(generation, writer_);
     const Entry *before = replica_.entries().find(share);
     amount += before && !before->removed() ? Part::number_at(before->payload, 0) : 0;

@@ -5,15 +5,13 @@
 namespace motet {
 
 DataValues DataValues::read(const Entries &entries, std::string_view key) {
-    const Entries::Selection parts = entries.parts(Part::at_and_below(key));
     DataValues values;
-    values.counters = Counters::values(parts);
-    for (const auto &[name, entry] : parts) {
-        if (entry->removed()) {
-            continue;
-        }
+    Entries::Selection of_counters;
+    for (const auto &[name, entry] : entries.present_parts(Part::at_and_below(key))) {
         const Part part = *Part::parse(name);
-        if (part.kind == Part::Kind::element) {
+        if (part.kind == Part::Kind::generation) {
+            of_counters.merge(entries.parts(name));
+        } else if (part.kind == Part::Kind::element) {
             values.sets[std::string(part.key)].emplace(part.element);
         } else if (part.kind == Part::Kind::flag) {
             values.flags.emplace(part.key);
@@ -21,6 +19,7 @@ DataValues DataValues::read(const Entries &entries, std::string_view key) {
             values.registers.emplace(part.key, std::string(entry->payload.begin(), entry->payload.end()));
         }
     }
+    values.counters = Counters::values(of_counters);
     return values;
 }
 
@@ -49,11 +48,8 @@ std::string Crdts::apply(Nanos wall, const DataChange &change) {
 // removal can have observed. Shares and summaries stay until they are compacted, because their writers may change them.
 std::string Crdts::replace(Nanos wall, std::string prefix, const DataChange &change) {
     std::vector<std::string> observed;
-    for (const auto &[name, entry] : replica_.entries().parts(prefix)) {
-        const Part::Kind kind = Part::parse(name)->kind;
-        if (!entry->removed() && kind != Part::Kind::share && kind != Part::Kind::summary) {
-            observed.emplace_back(name);
-        }
+    for (const auto &[name, entry] : replica_.entries().present_parts(prefix)) {
+        observed.emplace_back(name);
     }
     if (!change.removes()) {
         replica_.put(wall, Part::with_number(prefix, dots_.next()), Part::entry({}, change.trace));

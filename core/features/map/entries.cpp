@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/hash.h"
+#include "core/features/map/parts.h"
 
 namespace motet {
 
@@ -25,13 +26,17 @@ const Entry *Entries::find(std::string_view key) const {
 
 Entries::Selection Entries::select(std::string_view prefix) const {
     Selection selection;
-    for (const Bucket &bucket : buckets_) {
-        for (auto at = bucket.lower_bound(prefix);
-             at != bucket.end() && at->first.starts_with(prefix) && !is_part(at->first); ++at) {
-            if (!at->second.removed()) {
-                selection.emplace(at->first, &at->second);
-            }
-        }
+    for (auto at = present_.lower_bound(prefix);
+         at != present_.end() && at->first.starts_with(prefix) && !is_part(at->first); ++at) {
+        selection.insert(selection.end(), *at);
+    }
+    return selection;
+}
+
+Entries::Selection Entries::present_parts(std::string_view prefix) const {
+    Selection selection;
+    for (auto at = present_.lower_bound(prefix); at != present_.end() && at->first.starts_with(prefix); ++at) {
+        selection.insert(selection.end(), *at);
     }
     return selection;
 }
@@ -60,13 +65,11 @@ Status Entries::check_readable(std::string_view prefix) const {
         return {};
     }
     size_t size = 0;
-    for (const Bucket &bucket : buckets_of_parts(prefix)) {
-        for (auto at = bucket.lower_bound(prefix); at != bucket.end() && at->first.starts_with(prefix); ++at) {
-            size += at->second.removed() ? 0 : size_of(at->first, at->second);
-            if (size > kMaxSelection) {
-                return Status(Code::TOO_LARGE, "its data is larger than the " + std::to_string(kMaxSelection) +
-                                                   " bytes that can be sent at once; use the keys below it");
-            }
+    for (auto at = present_.lower_bound(prefix); at != present_.end() && at->first.starts_with(prefix); ++at) {
+        size += size_of(at->first, *at->second);
+        if (size > kMaxSelection) {
+            return Status(Code::TOO_LARGE, "its data is larger than the " + std::to_string(kMaxSelection) +
+                                               " bytes that can be sent at once; use the keys below it");
         }
     }
     return {};
@@ -85,7 +88,12 @@ void Entries::set(std::string_view key, Entry entry) {
     const size_t number = bucket_of(key);
     sums_[number] += sum_of(key, entry.version);
     size_ += size_of(key, entry);
-    buckets_[number].emplace(key, std::move(entry));
+    const auto stored = buckets_[number].emplace(key, std::move(entry)).first;
+    const std::optional<Part> part = Part::parse(stored->first);
+    if (!stored->second.removed() &&
+        !(part && (part->kind == Part::Kind::share || part->kind == Part::Kind::summary))) {
+        patiently([&] { present_.emplace(stored->first, &stored->second); });
+    }
 }
 
 void Entries::erase(std::string_view key) {
@@ -94,6 +102,7 @@ void Entries::erase(std::string_view key) {
     if (found != buckets_[number].end()) {
         sums_[number] -= sum_of(key, found->second.version);
         size_ -= size_of(key, found->second);
+        present_.erase(key);
         buckets_[number].erase(found);
     }
 }

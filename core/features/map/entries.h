@@ -54,6 +54,10 @@ class Entries {
     static constexpr size_t kBuckets = 256;  // by the hashes of keys
     using Sums = std::array<uint64_t, kBuckets>;
 
+    Entries() = default;
+    Entries(Entries &&) = default;
+    Entries &operator=(Entries &&) = default;
+
     const Entry *find(std::string_view key) const;
     void set(std::string_view key, Entry entry);
     void erase(std::string_view key);
@@ -61,10 +65,12 @@ class Entries {
     // The entries whose keys begin with a prefix, in the order of their keys. Valid until the next change.
     using Selection = std::map<std::string_view, const Entry *>;
     Selection select(std::string_view prefix) const;  // those of programs, with a value
-    // Also removed ones. It returns the first ones whose names are not before from.
+    // The parts that exist now, without the shares and summaries of counters. Removed ones cost no time.
+    Selection present_parts(std::string_view prefix) const;
+    // All parts, also removed ones. It returns the first ones whose names are not before from.
     Selection parts(std::string_view prefix, std::string_view from = {}, size_t most = SIZE_MAX) const;
 
-    // Returns TOO_LARGE if the parts with a prefix and a value are too much for one reply.
+    // Returns TOO_LARGE if the present parts with a prefix are too much for one reply.
     Status check_readable(std::string_view prefix) const;
 
     // Returns TOO_LARGE if the map cannot take more bytes.
@@ -82,6 +88,7 @@ class Entries {
     std::span<const Bucket> buckets_of_parts(std::string_view prefix) const;
 
     std::array<Bucket, kBuckets> buckets_;
+    Selection present_;  // an index: the entries with a value, without shares and summaries
     Sums sums_{};
     size_t size_ = 0;
 };

@@ -10,7 +10,8 @@
 
 namespace motet {
 
-constexpr size_t kMaxAround = 96;  // bytes of a message with one entry, without its key, type and payload
+constexpr size_t kManyBytes = size_t{64} << 10;  // of entries in one message; a single one can exceed it
+constexpr size_t kMaxAround = 96;                // bytes of a message with one entry, without its key, type and payload
 
 struct Exchange {
     enum class Kind : uint8_t {

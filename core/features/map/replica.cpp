@@ -6,8 +6,7 @@ namespace motet {
 
 namespace {
 
-constexpr size_t kManyBytes = size_t{64} << 10;  // of entries in one message; the last one can exceed it
-constexpr size_t kMostGone = 1000;               // removed nodes that are remembered
+constexpr size_t kMostGone = 1000;  // removed nodes that are remembered
 constexpr uint64_t kKeepRemoved = 600 * kSecond;
 constexpr int64_t kCatchUp = 120;                     // ticks in which nodes that were unreachable receive removals
 constexpr uint64_t kMostAway = 300 * kSecond;         // of a client: half of the remaining time to receive removals
@@ -95,7 +94,7 @@ void Replica::put_again() {
     }
     own_.erase(own_.upper_bound(most), own_.end());
     for (auto &[peer, progress] : progress_) {
-        progress = {std::min(progress.has, clock_), 0};
+        progress = {std::min(progress.has, clock_), 0, progress.is_complete};
     }
     for (auto &[version, one] : ahead) {
         auto &[key, entry] = one;
@@ -134,6 +133,10 @@ bool Replica::all_peers_have(uint64_t time) const {
         const auto missing = own_.upper_bound(progress_.at(peer).has);
         return missing == own_.end() || missing->first > time;
     });
+}
+
+bool Replica::has_complete_peer() const {
+    return std::any_of(progress_.begin(), progress_.end(), [](const auto &peer) { return peer.second.is_complete; });
 }
 
 void Replica::stop_awaiting(uint64_t time) {
@@ -308,6 +311,8 @@ Status Replica::on_difference(uint64_t from, const Exchange &difference, ByteVec
     }
     if (difference.kind == Exchange::Kind::so_far) {
         comparison_.peer_is_incomplete();
+    } else {
+        progress_[from].is_complete = true;
     }
     if (const std::string &key = last.value(); !key.empty()) {
         const auto place = [](const std::string &of) {
@@ -348,7 +353,7 @@ Status Replica::receive(uint64_t from, Bytes bytes, ByteVector &answer) {
         }
         if (peers_.contains(from)) {
             Progress &progress = progress_[from];
-            progress = {std::max(progress.has, exchange->number), 0};
+            progress = {std::max(progress.has, exchange->number), 0, progress.is_complete};
             send_entries(from);
         }
         return {};
@@ -358,6 +363,9 @@ Status Replica::receive(uint64_t from, Bytes bytes, ByteVector &answer) {
             return malformed("it has no sums for the comparison");
         }
         const ByteVector entries = difference(sums->first, sums->second);
+        if (entries.empty() && peers_.contains(from)) {
+            progress_[from].is_complete = true;
+        }
         answer =
             encode_exchange({complete() ? Exchange::Kind::differ : Exchange::Kind::so_far, exchange->number, entries});
         return {};

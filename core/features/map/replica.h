@@ -74,11 +74,21 @@ class Replica {
     std::vector<Sending> take_sendings() { return std::exchange(sendings_, {}); }
     std::set<std::string> take_changed() { return std::exchange(changed_, {}); }
 
+    // Returns the time up to which a node has confirmed the entries that were written here.
+    uint64_t confirmed_by(uint64_t node) const { return progress_.contains(node) ? progress_.at(node).has : 0; }
+
+    // Returns whether a comparison has shown that another copy has what this one got from other nodes.
+    bool has_complete_peer() const;
+
+    // Returns the keys of the entries that were written here, by their times. Some can have been replaced.
+    const std::map<uint64_t, std::string> &own() const { return own_; }
+
   private:
-    // The state of a peer regarding the entries that were written here.
+    // The state of a peer.
     struct Progress {
-        uint64_t has = 0;  // it has all entries up to this time
+        uint64_t has = 0;  // it has all entries that were written here up to this time
         int waits = 0;     // the remaining ticks for its answer; 0: none is expected
+        bool is_complete = false;
     };
 
     // The last message with new entries. It is kept because it usually goes to many peers.

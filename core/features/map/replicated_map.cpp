@@ -8,11 +8,12 @@
 #include "core/features/map/copies.h"
 #include "core/features/map/data_requests.h"
 #include "core/features/map/entry_body.h"
+#include "core/features/map/last_changes_actor.h"
+#include "core/features/map/maps.h"
 #include "core/features/map/replica.h"
 #include "core/features/map/subscribers.h"
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/context.h"
-#include "core/local/actor/property_values.h"
 #include "core/local/message/fields.h"
 
 namespace motet {
@@ -20,8 +21,6 @@ namespace motet {
 namespace {
 
 constexpr int64_t kTick = 1;  // a timer
-constexpr int64_t kMostWaitingForMap =
-    100'000;  // messages until the map is complete, or writes until all nodes have them
 
 // Returns a text field of a body; nothing if it is missing.
 std::optional<std::string> text_in(Bytes body, std::string_view name) {
@@ -39,7 +38,7 @@ class ReplicatedMap final : public Behavior {
         : self_(self), system_(self.system()), max_exchange_(system_.config().size("remote.max-message-size")),
           copies_(self, is_cluster_client(system_.config())),
           replica_(system_.uid(), system_.clock().now().wall, max_exchange_, copies_.is_client()), subscribers_(self),
-          data_(self, copies_, replica_, subscribers_) {}
+          data_(self, copies_, replica_, subscribers_), maps_(system_.extensions().find<Maps>()) {}
 
     Code receive(Context &context, const Envelope &envelope) override;
 
@@ -52,6 +51,9 @@ class ReplicatedMap final : public Behavior {
 
     Code begin();
     void end();
+    void tick();
+    void forget(const ActorRef &stopped);
+    bool needs_cluster() const;
     void follow();
     void on_cluster_event(const Envelope &event);
     void update_peers();
@@ -74,6 +76,8 @@ class ReplicatedMap final : public Behavior {
     Subscribers subscribers_;
     DataRequests data_;
     std::multimap<uint64_t, Asker> askers_;  // by the time of the entry that all nodes must have
+    Maps *const maps_;                       // none in a system without a node
+    bool is_awaited_ = false;                // by a shutdown
     std::set<TypeId> stashed_;               // the types of the requests that wait until the map can serve them
 };
 
@@ -88,12 +92,17 @@ Code ReplicatedMap::receive(Context &context, const Envelope &envelope) {
     case types::pre_restart:
     case types::post_stop:
         end();
+        if (maps_ && envelope.type() == types::post_stop) {
+            maps_->remove(self_);
+        }
         return Code::OK;
     case types::check:
-        copies_.ask_again();
-        subscribers_.try_again();
-        replica_.tick(system_.clock().now().wall, copies_.all_there());
-        data_.tick();
+        follow();
+        if (envelope.payload().empty()) {
+            tick();
+        } else {
+            is_awaited_ = maps_ != nullptr;
+        }
         break;
     case types::actor_identity:
         if (const Ref there = copies_.handle_identity(envelope)) {
@@ -109,7 +118,7 @@ Code ReplicatedMap::receive(Context &context, const Envelope &envelope) {
         }
         break;
     case types::terminated:
-        subscribers_.remove(*envelope.sender());
+        forget(*envelope.sender());
         break;
     case types::put_entry:
     case types::get_entry:
@@ -135,6 +144,35 @@ Code ReplicatedMap::receive(Context &context, const Envelope &envelope) {
     return Code::OK;
 }
 
+void ReplicatedMap::tick() {
+    copies_.ask_again();
+    subscribers_.try_again();
+    replica_.tick(system_.clock().now().wall, copies_.all_there());
+    data_.tick();
+}
+
+// A subscriber or another copy has stopped.
+void ReplicatedMap::forget(const ActorRef &stopped) {
+    subscribers_.remove(stopped);
+    const auto copy = std::find_if(copies_.refs().begin(), copies_.refs().end(),
+                                   [&](const auto &each) { return ActorRef::same(*each.second, stopped); });
+    if (copy != copies_.refs().end()) {
+        copies_.ended(copy->first);
+        update_peers();
+    }
+}
+
+// Returns whether the node must not leave its cluster yet: it has changes but does not know the other copies, or these
+// still take the entries from it.
+bool ReplicatedMap::needs_cluster() const {
+    if (!copies_.is_joining() && copies_.standing() != Standing::up) {
+        return false;
+    }
+    const bool knows_all = !copies_.is_joining() && copies_.all_known();
+    return std::any_of(stashed_.begin(), stashed_.end(), is_change) ||
+           (replica_.entries().size() > 0 && !replica_.has_complete_peer() && !(knows_all && copies_.refs().empty()));
+}
+
 // Sends everything that is new after a message was handled.
 void ReplicatedMap::send_pending() {
     if (!replica_.complete() && copies_.joined() && copies_.all_known() && copies_.all_there()) {
@@ -154,6 +192,10 @@ void ReplicatedMap::send_pending() {
         (void)asker.ref->tell(types::entry, encode_entry(asker.key, replica_.entries().find(asker.key)), &self_,
                               asker.trace);
     }
+    if (is_awaited_ && !needs_cluster()) {
+        is_awaited_ = false;
+        maps_->release_hold(self_);
+    }
 }
 
 Code ReplicatedMap::begin() {
@@ -163,9 +205,11 @@ Code ReplicatedMap::begin() {
 }
 
 void ReplicatedMap::end() {
+    follow();
     for (const auto &[node, copy] : copies_.refs()) {
         (void)copy->tell(types::map_exchange, encode_exchange({.kind = Exchange::Kind::end}), &self_, {});
     }
+    patiently([this] { send_last_changes(self_, replica_, copies_); });
 }
 
 void ReplicatedMap::follow() {
@@ -176,9 +220,6 @@ void ReplicatedMap::follow() {
 
 void ReplicatedMap::on_cluster_event(const Envelope &event) {
     follow();
-    if (event.type() == types::cluster_state) {
-        copies_.begin(event.payload());
-    }
     if (event.type() != types::member_removed) {
         return;
     }
@@ -189,15 +230,20 @@ void ReplicatedMap::on_cluster_event(const Envelope &event) {
     }
 }
 
+// The other copies send no notice of their end to a node that has left.
 void ReplicatedMap::update_peers() {
     std::set<uint64_t> nodes;
     for (const auto &[node, copy] : copies_.refs()) {
         nodes.insert(node);
+        if (copies_.standing() == Standing::left) {
+            self_.watch(*copy);
+        }
     }
     replica_.set_peers(std::move(nodes));
 }
 
 void ReplicatedMap::exchange(Context &context, const Envelope &envelope) {
+    follow();
     const uint64_t from = copies_.sender(envelope);
     if (from != 0 && !replica_.peers().contains(from)) {
         update_peers();
@@ -222,14 +268,15 @@ void ReplicatedMap::exchange(Context &context, const Envelope &envelope) {
 
 void ReplicatedMap::serve(Context &context, const Envelope &envelope) {
     follow();  // another node can send before this one receives the event that it is up
-    const bool is_lost = copies_.has_left() && is_change(envelope.type());
+    const bool is_lost = copies_.is_excluded() && is_change(envelope.type());
     if (!is_lost && !can_serve(envelope.type())) {
         context.stash_or_drop();
         stashed_.insert(envelope.type());
         return;
     }
     const Status done =
-        is_lost ? Status(Code::CLOSED, "this node has left its cluster, so a change would reach no other copy")
+        is_lost
+            ? Status(Code::CLOSED, "this node was declared down or not admitted, so a change would reach no other copy")
         : DataRequests::handles(envelope.type()) ? data_.serve(context, envelope)
         : envelope.type() == types::put_entry    ? put(context, envelope)
                                                  : handle_read(context, envelope);
@@ -339,38 +386,8 @@ Result<Entry> ReplicatedMap::read_value(Bytes body) const {
                  .version = {}};
 }
 
-class MapStrategy final : public SpawnStrategy {
-  public:
-    Result<Ptr<Cell>> spawn(Cell &parent, const Props &props, ActorName name) const override {
-        const Ptr<Props> map = props.for_maker();
-        map->stash_capacity = kMostWaitingForMap;
-        map->make_behavior = [](Context &context) -> Result<std::unique_ptr<Behavior>> {
-            return std::unique_ptr<Behavior>(std::make_unique<ReplicatedMap>(context.self()));
-        };
-        return parent.system().spawner().create(parent, map, std::move(name));
-    }
-};
-
-constexpr std::string_view kMapKeys[] = {
-#define MOTET_PROPERTY(group, key, ...) key,
-#include "core/features/map/properties.def"
-#undef MOTET_PROPERTY
-};
-
-std::optional<Status> set_map_property(Props &props, const std::string &key, const std::string &value) {
-    if (key != "replicated-map") {
-        return std::nullopt;
-    }
-    bool on = false;
-    Status set = property::set_switch(on, key, value);
-    if (set.ok()) {
-        props.strategies[SpawnStage::composition] = on ? std::make_shared<MapStrategy>() : nullptr;
-    }
-    return set;
-}
-
 }  // namespace
 
-constinit const Module kMapModule{.keys = kMapKeys, .set = set_map_property};
+std::unique_ptr<Behavior> make_replicated_map(Cell &self) { return std::make_unique<ReplicatedMap>(self); }
 
 }  // namespace motet

@@ -4,11 +4,13 @@
 // Knows: which nodes exist, the users of the map on this node. Must never know: how the copies become equal.
 #pragma once
 
-#include "core/local/actor/modules.h"
+#include "core/local/actor/props.h"
 
 namespace motet {
 
-// Has the property "replicated-map". With it, the behavior of the props has no effect.
-extern const Module kMapModule;
+// Messages until the map is complete, or writes until all nodes have them.
+constexpr int64_t kMostWaitingForMap = 100'000;
+
+std::unique_ptr<Behavior> make_replicated_map(Cell &self);
 
 }  // namespace motet

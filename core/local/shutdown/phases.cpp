@@ -20,7 +20,7 @@ constexpr Standard kStandard[] = {
     {"service-unbind", 0},
     {"service-requests-done", 0},
     {"service-stop", 0},
-    {"before-cluster-shutdown", 0},
+    {phases::before_cluster_shutdown, 0},
     {"partitions-shutdown", 10 * kSecond},
     {phases::cluster_leave, 0, 1 * kSecond},
     {phases::cluster_exiting, 10 * kSecond, 3 * kSecond},

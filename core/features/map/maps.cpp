@@ -1,0 +1,92 @@
+#include "core/features/map/maps.h"
+
+#include "core/local/actor/system.h"
+
+namespace motet {
+
+// A map that is stopped before its start never removes itself.
+void Maps::add(Cell &map) {
+    Table stopped;  // released after the lock
+    const std::lock_guard lock(mutex_);
+    for (auto at = running_.begin(); at != running_.end();) {
+        if (const auto each = at++; each->second.cell->stopped()) {
+            stopped.insert(running_.extract(each));
+        }
+    }
+    if (!is_closed_) {
+        running_.emplace(map.incarnation(), Running{Ptr<Cell>(&map)});
+    }
+}
+
+void Maps::release_hold(const Cell &map) {
+    std::optional<std::shared_ptr<void>> hold;  // released after the lock
+    const std::lock_guard lock(mutex_);
+    if (const auto found = running_.find(map.incarnation()); found != running_.end()) {
+        hold.swap(found->second.hold);
+    }
+}
+
+void Maps::remove(const Cell &map) {
+    Table::node_type removed;  // released after the lock
+    const std::lock_guard lock(mutex_);
+    removed = running_.extract(map.incarnation());
+}
+
+void Maps::begin_sending() {
+    const std::lock_guard lock(mutex_);
+    ++sending_;
+}
+
+void Maps::end_sending(Status loss) {
+    std::vector<std::shared_ptr<void>> holds;  // released after the lock
+    const std::lock_guard lock(mutex_);
+    if (loss_.ok()) {
+        loss_ = std::move(loss);
+    }
+    if (--sending_ == 0) {
+        holds.swap(holds_);
+        sent_.notify_all();
+    }
+}
+
+Status Maps::losses() const {
+    const std::lock_guard lock(mutex_);
+    return loss_.ok() ? Status() : Status(loss_.code(), loss_.message());
+}
+
+Status Maps::start(System &system) {
+    system_ = &system;
+    return {};
+}
+
+// If an earlier phase has waited for a map in vain, no later one waits for it.
+void Maps::drain(std::shared_ptr<void> hold) {
+    static constexpr uint8_t kAnyPayload[] = {0x80};
+    std::vector<Ptr<Cell>> awaited;
+    {
+        const std::lock_guard lock(mutex_);
+        if (sending_ > 0) {
+            holds_.push_back(hold);
+        }
+        for (auto &[incarnation, map] : running_) {
+            if (!map.hold && !map.cell->stopped()) {
+                awaited.push_back(map.cell);
+                map.hold = hold;
+            }
+        }
+    }
+    for (const Ptr<Cell> &map : awaited) {
+        map->deliver_unbounded(patiently([] { return Envelope::certain(types::check, kAnyPayload, nullptr, {}); }));
+    }
+}
+
+// A close with little time has not waited in its last phase.
+void Maps::close(Nanos most) {
+    Table left;  // released after the lock
+    std::unique_lock lock(mutex_);
+    is_closed_ = true;
+    left.swap(running_);
+    (void)system_->await(lock, sent_, most, [this]() MOTET_REQUIRES(mutex_) { return sending_ == 0; });
+}
+
+}  // namespace motet

@@ -1,0 +1,53 @@
+// Maps is the state that the replicated maps of a node share. It makes a close wait for them, and keeps what they lose.
+// Knows: which maps run, and which still send their last changes. Must never know: entries, other nodes.
+#pragma once
+
+#include <condition_variable>
+#include <map>
+#include <mutex>
+#include <optional>
+#include <vector>
+
+#include "core/base/lock_check.h"
+#include "core/local/actor/cell.h"
+#include "core/local/actor/extensions.h"
+
+namespace motet {
+
+// All functions can be called from any thread.
+class Maps final : public Extension {
+  public:
+    // When a shutdown waits for a map, the map gets a Check with a payload. It answers with release_hold().
+    void add(Cell &map);
+    void release_hold(const Cell &map) MOTET_OUTWARD;
+    void remove(const Cell &map) MOTET_OUTWARD;
+
+    // A shutdown also waits from each begin_sending() to its end_sending(). loss: the result of the close, unless it
+    // has an error already.
+    void begin_sending();
+    void end_sending(Status loss) MOTET_OUTWARD;
+    Status losses() const;
+
+    // Extension
+    Status start(System &system) override;
+    void drain(std::shared_ptr<void> hold) override;
+    void close(Nanos most) override;
+
+  private:
+    struct Running {
+        Ptr<Cell> cell;
+        std::optional<std::shared_ptr<void>> hold = {};
+    };
+    using Table = std::map<uint64_t, Running>;  // by incarnation
+
+    System *system_ = nullptr;
+    mutable std::mutex mutex_;
+    std::condition_variable sent_;
+    Table running_ MOTET_GUARDED_BY(mutex_);
+    bool is_closed_ MOTET_GUARDED_BY(mutex_) = false;
+    size_t sending_ MOTET_GUARDED_BY(mutex_) = 0;
+    std::vector<std::shared_ptr<void>> holds_ MOTET_GUARDED_BY(mutex_);  // until nothing is sent
+    Status loss_ MOTET_GUARDED_BY(mutex_);
+};
+
+}  // namespace motet

@@ -1,0 +1,12 @@
+// The module of replicated maps.
+// Knows: its property. Must never know: the messages of a map.
+#pragma once
+
+#include "core/local/actor/modules.h"
+
+namespace motet {
+
+// Has the property "replicated-map". With it, the behavior of the props has no effect.
+extern const Module kMapModule;
+
+}  // namespace motet
