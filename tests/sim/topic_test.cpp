@@ -18,13 +18,18 @@ struct Reader {
     Lines texts;
     std::vector<size_t> listings;  // the number of actors in each
     int confirmations = 0;
+    Code outcome = Code::OK;  // of its handler for a text
+    bool replies = false;
     std::string sender;  // of the last text
     uint64_t trace = 0;
 };
 
 class Topics final : public TroubledCluster {
   public:
-    explicit Topics(uint64_t seed, uint8_t members = 3) : TroubledCluster(seed, members) { start_all(); }
+    explicit Topics(uint64_t seed, uint8_t members = 3, Settings settings = {})
+        : TroubledCluster(seed, members, std::move(settings)) {
+        start_all();
+    }
     ~Topics() override {
         end_all();
         for (const auto &[number, client] : clients_) {
@@ -33,16 +38,24 @@ class Topics final : public TroubledCluster {
     }
 
     void start_client(uint8_t number) {
+        start_other(number, {{"cluster.client.initial-contacts", Simulation::address(1, "Sim").text()}});
+    }
+
+    // Starts a node that begins to join.
+    void start_member(uint8_t number) {
+        start_other(number, {{"cluster.seed-nodes", Simulation::address(1, "Sim").text()}});
+    }
+
+    void start_other(uint8_t number, Settings settings) {
+        settings.insert({{"system.name", "Sim"}, {"log.level", "off"}, {"cluster.downing.merge", "on"}});
         Config config;
-        for (const auto &[key, value] :
-             Settings{{"system.name", "Sim"},
-                      {"log.level", "off"},
-                      {"cluster.client.initial-contacts", Simulation::address(1, "Sim").text()}}) {
+        for (const auto &[key, value] : settings) {
             EXPECT_TRUE(config.set(key, value).ok());
         }
         clients_[number] = simulation.start(number, config).value();
     }
 
+    Cluster &membership(uint8_t node) { return *(nodes.contains(node) ? nodes : clients_).at(node)->cluster(); }
     Status close(uint8_t node) { return (nodes.contains(node) ? nodes : clients_).at(node)->close(30 * kSecond); }
     System &system(uint8_t node) { return (nodes.contains(node) ? nodes : clients_).at(node)->system(); }
     Ref at(uint8_t node, const std::string &path) { return system(node).resolve(path).value(); }
@@ -54,6 +67,7 @@ class Topics final : public TroubledCluster {
                 reader.texts.push_back(text(envelope.payload()));
                 reader.sender = envelope.sender() ? envelope.sender()->full_path() : "";
                 reader.trace = context.trace().trace_low;
+                return reader.replies ? context.reply(text_type, envelope.payload()) : reader.outcome;
             } else if (envelope.type() == types::listing) {
                 const auto handle = msgpack::unpack(text(envelope.payload()).data(), envelope.payload().size());
                 reader.listings.push_back(handle->via.map.ptr[1].val.via.array.size);
@@ -112,6 +126,20 @@ class Topics final : public TroubledCluster {
         EXPECT_TRUE(Ask::send(system(node), *at(node, path), type, payload, 10 * kSecond, {}, done).ok());
         EXPECT_TRUE(soon([&] { return error.has_value(); }));
         return error.value_or("");
+    }
+
+    // Returns the code with which an ask of a text ends.
+    Code ask(uint8_t node, const std::string &path) {
+        std::optional<Code> code;
+        const auto done = [&](const Status &status, Envelope *reply) {
+            code = status.code();
+            if (reply) {
+                reply->destroy();
+            }
+        };
+        EXPECT_TRUE(Ask::send(system(node), *at(node, path), text_type, {}, 10 * kSecond, {}, done).ok());
+        EXPECT_TRUE(soon([&] { return code.has_value(); }));
+        return code.value_or(Code::TIMEOUT);
     }
 
     bool soon(const std::function<bool()> &condition) {
@@ -341,6 +369,149 @@ TEST(Topics, ActorOfAClosingMemberPublishesUntilItsEnd) {
     ASSERT_EQ(sent.size(), 2u);
     EXPECT_EQ(reader.texts, Lines{sent[0]});
     EXPECT_EQ(till.texts, Lines{sent[1]});
+}
+
+TEST(Topics, EarlySubscriberIsKnownWhenItsNodeIsUp) {
+    for (uint64_t seed = 1; seed <= MOTET_SIM_SEEDS; ++seed) {
+        for (const bool joins_later : {false, true}) {
+            Topics cluster(seed);
+            cluster.publish(2, "/topics/news", 1);
+            cluster.run_for(kSecond);
+            joins_later ? cluster.start_other(10, {}) : cluster.start_member(10);
+            const Reader &reader = cluster.spawn_reader(10);
+            cluster.send(types::subscribe, reader, "/topics/news");
+            if (joins_later) {
+                ASSERT_TRUE(cluster.soon([&] { return reader.confirmations == 1; }));
+                ASSERT_TRUE(cluster.membership(10).join(Simulation::address(1, "Sim")).ok());
+            }
+            cluster.simulation.network.delay(10, 2, 300 * kMillisecond);
+            ASSERT_TRUE(cluster.membership(10).wait_up(60 * kSecond).ok());
+            const Lines sent = cluster.publish(2, "/topics/news", 3);
+            cluster.run_for(kSecond);
+            EXPECT_EQ(reader.texts, sent) << "seed " << seed;
+        }
+    }
+}
+
+TEST(Topics, MessagesOfAJoiningNodeWaitUntilItIsUp) {
+    for (const bool closes_at_once : {false, true}) {
+        Topics cluster(1);
+        const Reader &reader = cluster.subscribe(2, "/topics/news");
+        cluster.subscribe(3, "/services/tills").replies = true;
+        cluster.start_member(10);
+        const Lines sent = cluster.publish(10, "/topics/news", 5);
+        EXPECT_EQ(closes_at_once ? cluster.close(10).code() : cluster.ask(10, "/services/tills"), Code::OK);
+        cluster.run_for(kSecond);
+        EXPECT_EQ(reader.texts, sent);
+    }
+}
+
+TEST(Topics, NodeThatNeverJoinsClosesWithDeadLetters) {
+    Topics cluster(1);
+    cluster.start_other(10, {{"cluster.seed-nodes", Simulation::address(99, "Sim").text()}});
+    cluster.publish(10, "/topics/news", 5);
+    EXPECT_TRUE(cluster.close(10).ok());
+    EXPECT_EQ(cluster.system(10).dead_letters().counts()[Code::CLOSED], 5u);
+}
+
+TEST(Topics, FirstUseInALastHandlerIsAccepted) {
+    Topics cluster(1);
+    Lines sent;
+    const Ptr<Props> last = props([&](Context &, const Envelope &envelope) {
+        sent = envelope.type() == types::post_stop ? cluster.publish(3, "/topics/news", 1) : sent;
+        return Code::OK;
+    });
+    ASSERT_TRUE(cluster.system(3).spawn(*cluster.system(3).user_guardian(), last, "last").ok());
+    EXPECT_TRUE(cluster.close(3).ok());
+    EXPECT_EQ(sent.size(), 1u);
+    EXPECT_EQ(cluster.dead_letters(3), 0u);
+}
+
+// Flap damping delays the events of the later returns by several seconds.
+TEST(Topics, ReturningNodeMissesNothing) {
+    Topics cluster(1, 3, {{"cluster.downing.stable-after", "60s"}});
+    const Reader &reader = cluster.subscribe(3, "/topics/news");
+    const Reader &far = cluster.subscribe(3, "/services/tills");
+    const Reader &near = cluster.subscribe(2, "/services/tills");
+    const Reader &watcher = cluster.spawn_reader(1);
+    cluster.send(types::watch_listing, watcher, "/services/tills");
+    Lines sent;
+    const auto publish = [&] { sent.push_back(cluster.publish(1, "/topics/news", 1).at(0)); };
+    for (size_t round = 1; round <= 4; ++round) {
+        cluster.simulation.network.split({3}, {1, 2});
+        ASSERT_TRUE(cluster.soon([&] { return !watcher.listings.empty() && watcher.listings.back() == 1; }));
+        publish();
+        cluster.publish(1, "/services/tills", 2);
+        cluster.simulation.network.mend_all();
+        ASSERT_TRUE(cluster.soon([&] { return watcher.listings.back() == 2; }));
+        EXPECT_EQ(cluster.membership(1).snapshot().unreachable.size(), round == 1 ? 0u : 1u);
+        publish();
+        cluster.publish(1, "/services/tills", 2);
+        cluster.run_for(20 * kSecond);
+        EXPECT_EQ(reader.texts, sent);
+        EXPECT_EQ(std::pair(near.texts.size(), far.texts.size()), std::pair(3 * round, round));
+    }
+}
+
+TEST(Topics, MessageForALostSubscriberIsADeadLetter) {
+    Topics cluster(1);
+    cluster.subscribe(3, "/topics/news");
+    cluster.publish(1, "/topics/other", 1);
+    cluster.run_for(kSecond);
+    cluster.simulation.crash(3);
+    ASSERT_TRUE(cluster.soon([&] { return !cluster.membership(1).snapshot().unreachable.empty(); }));
+    (void)cluster.at(1, "/topics/news")->tell(cluster.text_type, {}, nullptr, {});
+    cluster.run_for(60 * kSecond);
+    EXPECT_EQ(cluster.dead_letters(1), 1u);
+}
+
+TEST(Topics, AskFailsOnlyIfAllCopiesFail) {
+    for (const uint8_t asker : {1, 2, 10}) {
+        for (const uint8_t healthy : {1, 2}) {
+            SCOPED_TRACE(testing::Message() << "from " << +asker << " to " << +healthy);
+            Topics cluster(1);
+            cluster.start_client(10);
+            for (const uint8_t node : {1, 2, 3}) {
+                cluster.subscribe(node, "/topics/quotes").outcome = Code::UNHANDLED;
+                cluster.subscribe(node, "/topics/quotes", "group").outcome = Code::UNHANDLED;
+            }
+            Reader &reader = cluster.subscribe(healthy, "/topics/quotes");
+            reader.outcome = Code::UNHANDLED;
+            EXPECT_EQ(cluster.ask(asker, "/topics/quotes"), Code::UNHANDLED);
+            reader.replies = true;
+            EXPECT_EQ(cluster.ask(asker, "/topics/quotes"), Code::OK);
+            cluster.simulation.crash(3);
+            for (int i = 0; i < 10 && asker != 10; ++i) {  // a client may have published through that node
+                EXPECT_EQ(cluster.ask(asker, "/topics/quotes"), Code::OK);
+                cluster.run_for(kSecond);
+            }
+        }
+    }
+}
+
+TEST(Topics, ChangesInAnyOrderReachTheRightActors) {
+    Topics cluster(1);
+    std::map<const Reader *, std::string> groups;
+    for (int i = 0; i < 12; ++i) {
+        cluster.spawn_reader(cluster.any());
+    }
+    for (int step = 0; step < 200; ++step) {
+        const Reader &changed = cluster.readers[cluster.random.below(12)];
+        groups[&changed] = std::array{"", "", "a", "b", "none"}[cluster.random.below(5)];
+        cluster.send(groups[&changed] == "none" ? types::unsubscribe : types::subscribe, changed, "/topics/news",
+                     groups[&changed]);
+        cluster.run_for(50 * kMillisecond);
+        cluster.publish(cluster.any(), "/topics/news", 1);
+        cluster.run_for(50 * kMillisecond);
+        std::map<std::string, size_t> expected;
+        std::map<std::string, size_t> received;
+        for (Reader &reader : cluster.readers) {
+            const std::string &group = groups.try_emplace(&reader, "none").first->second;
+            expected[group] = group == "none" ? 0 : group.empty() ? expected[group] + 1 : 1;
+            received[group] += std::exchange(reader.texts, {}).size();
+        }
+        ASSERT_EQ(received, expected) << "step " << step;
+    }
 }
 
 TEST(Services, SubscriberOnALostNodeIsPassedOver) {

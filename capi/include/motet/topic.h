@@ -17,7 +17,8 @@
  *
  * A NAME has the characters of actor names except ';', and can have several parts, such as "orders/eu". The path has
  * at most 255 bytes. Subscribers receive the message itself, with its sender and its trace. Delivery is at most once.
- * The messages of one sender to one topic stay in order.
+ * The messages of one sender to one topic stay in order. An ask ends with the first reply, and fails only if all its
+ * copies have failed. While the node joins a cluster, messages and requests wait until it is up.
  *
  * Send MOTET_TYPE_SUBSCRIBE, MOTET_TYPE_UNSUBSCRIBE, MOTET_TYPE_GET_LISTING and MOTET_TYPE_WATCH_LISTING
  * (motet/types.h) to the same receivers. A request that fails is a dead letter, and an ask fails with its cause:

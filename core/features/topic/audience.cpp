@@ -1,5 +1,6 @@
 #include "core/features/topic/audience.h"
 
+#include "core/features/topic/first_reply.h"
 #include "core/features/topic/topic_path.h"
 #include "core/local/actor/cell.h"
 #include "core/local/actor/system.h"
@@ -12,43 +13,108 @@ static bool has_stopped(const Ref &subscriber) {
     return actor && actor->stopped();
 }
 
-Audience::Audience(System &system, const std::string &topic, const Subscriptions &own, const Directory::Peers &peers)
-    : hop_(make_counted<Hop>(system.address().text() + topic)), is_service_(is_service(topic)) {
-    for (const auto &[actor, group] : own.of(topic)) {
-        if (Result<Ref> found = system.resolve(actor); found.ok() && Cell::from(found.value().get())) {
-            add(std::move(found.value()), group);
-        }
-    }
-    for (const auto &[address, peer] : peers) {
-        bool needs_copy = false;
-        for (const auto &[actor, group] : peer.subscriptions.of(topic)) {
-            if (group.empty() && !is_service_) {
-                needs_copy = true;
-            } else if (Result<Ref> found = system.resolve(address.text() + actor); found.ok()) {
-                add(std::move(found.value()), group);
+// All actors of a service are in one group.
+static bool is_in_group(const std::string &topic, const std::string &group) {
+    return !group.empty() || is_service(topic);
+}
+
+template <typename Visit> static void for_each_receiver(const Receivers &receivers, const Visit &visit) {
+    for (const std::vector<Ref> *refs : {receivers.here ? &receivers.here->refs : nullptr,
+                                         receivers.nodes ? &receivers.nodes->refs : nullptr, &receivers.chosen}) {
+        for (size_t place = 0; refs && place < refs->size(); ++place) {
+            if (const Ref &receiver = (*refs)[place]; !has_stopped(receiver)) {
+                visit(*receiver);
             }
         }
-        if (!needs_copy) {
-            continue;
-        }
-        if (Result<Ref> there = system.resolve(address.text() + TopicPath{topic, TopicPath::Option::local}.text());
-            there.ok()) {
-            nodes_.push_back(std::move(there.value()));
-        }
-    }
-    for (auto &[name, group] : groups_) {  // so that not all nodes begin with the same subscriber after each change
-        group.turn = system.secret_number() % group.subscribers.size();
     }
 }
 
-void Audience::add(Ref subscriber, const std::string &group) {
-    (group.empty() && !is_service_ ? here_ : groups_[group].subscribers).push_back(std::move(subscriber));
+std::optional<Code> Receivers::send(const Envelope &message) const {
+    if (message.sender() && message.sender()->awaits_answer()) {
+        std::vector<ActorRef *> asked;
+        for_each_receiver(*this, [&](ActorRef &receiver) { asked.push_back(&receiver); });
+        if (asked.size() > 1) {
+            FirstReply::ask(message, asked, hop);
+            return Code::OK;
+        }
+    }
+    std::optional<Code> result;
+    for_each_receiver(*this, [&](ActorRef &receiver) {
+        Code code = Code::NO_MEMORY;
+        if (Envelope *copy = message.copy()) {
+            copy->pass(hop);
+            code = receiver.deliver(copy);
+        }
+        result = result == Code::OK ? Code::OK : code;
+    });
+    return result;
+}
+
+Ref Audience::receiver_of(System &system, const Directory::Change &change) {
+    if (!change.after) {
+        return {};
+    }
+    const bool is_own = change.node.empty();
+    Result<Ref> found = system.resolve(is_own || is_in_group(change.topic, *change.after)
+                                           ? change.node + change.actor
+                                           : change.node + TopicPath{change.topic, TopicPath::Option::local}.text());
+    return found.ok() && (!is_own || Cell::from(found.value().get())) ? std::move(found.value()) : Ref();
+}
+
+void Audience::apply(const Directory::Change &change, const Ref &receiver, std::vector<Ref> &released) {
+    if (change.before) {
+        remove(change, released);
+    }
+    if (!receiver) {
+        return;
+    }
+    if (is_in_group(change.topic, *change.after)) {
+        Group &group = groups_.try_emplace(*change.after, Group{first_turn_}).first->second;
+        (change.is_reachable ? group.reachable : group.unreachable).add(change.node + change.actor, receiver);
+    } else if (change.node.empty()) {
+        here_.add(change.actor, receiver);
+    } else {
+        elsewhere_.emplace(change.node, change.actor);
+        nodes_.add(change.node, receiver);
+    }
+}
+
+void Audience::remove(const Directory::Change &change, std::vector<Ref> &released) {
+    if (!is_in_group(change.topic, *change.before)) {
+        if (change.node.empty()) {
+            return here_.remove(change.actor, released);
+        }
+        elsewhere_.erase({change.node, change.actor});
+        const auto other = elsewhere_.lower_bound({change.node, ""});
+        if (other == elsewhere_.end() || other->first != change.node) {
+            nodes_.remove(change.node, released);
+        }
+    } else if (const auto found = groups_.find(*change.before); found != groups_.end()) {
+        Group &group = found->second;
+        group.reachable.remove(change.node + change.actor, released);
+        group.unreachable.remove(change.node + change.actor, released);
+        if (group.reachable.empty() && group.unreachable.empty()) {
+            groups_.erase(found);
+        }
+    }
+}
+
+Receivers Audience::select() {
+    Receivers receivers{hop_, here_.list(), nodes_.list()};
+    receivers.chosen.reserve(groups_.size());
+    for (auto &[name, group] : groups_) {
+        if (ActorRef *subscriber = group.next()) {
+            receivers.chosen.emplace_back(subscriber);
+        }
+    }
+    return receivers;
 }
 
 // A crashed node is still a member for some seconds. Its subscribers get a message only if there is no other.
-ActorRef *Audience::Group::next() const {
-    const uint64_t first = turn.fetch_add(1, std::memory_order_relaxed);
-    ActorRef *last_resort = nullptr;
+ActorRef *Audience::Group::next() {
+    const uint64_t first = turn++;
+    ActorRef *last_resort = unreachable.empty() ? nullptr : unreachable.refs()[first % unreachable.refs().size()].get();
+    const std::vector<Ref> &subscribers = reachable.refs();
     for (size_t step = 0; step < subscribers.size(); ++step) {
         const Ref &subscriber = subscribers[(first + step) % subscribers.size()];
         if (subscriber->is_cut_off()) {
@@ -60,36 +126,50 @@ ActorRef *Audience::Group::next() const {
     return last_resort;
 }
 
-std::optional<Code> Audience::publish_here(const Envelope &message) const {
-    std::optional<Code> result;
-    for (const Ref &subscriber : here_) {
-        if (!has_stopped(subscriber)) {
-            send(message, *subscriber, result);
-        }
-    }
-    return result;
+const std::vector<Ref> &Audience::Roster::refs() const {
+    static const std::vector<Ref> none;
+    return list_ ? list_->refs : none;
 }
 
-std::optional<Code> Audience::publish(const Envelope &message) const {
-    std::optional<Code> result = publish_here(message);
-    for (const Ref &node : nodes_) {
-        send(message, *node, result);
+// Senders get the list only under the owner's lock, so a list with one reference has no reader.
+std::vector<Ref> &Audience::Roster::own_refs() {
+    if (!list_ || list_->references() > 1) {
+        Ptr<RefList> copy = make_counted<RefList>();
+        copy->refs = refs();
+        list_ = std::move(copy);
     }
-    for (const auto &[name, group] : groups_) {
-        if (ActorRef *subscriber = group.next()) {
-            send(message, *subscriber, result);
-        }
-    }
-    return result;
+    return list_->refs;
 }
 
-void Audience::send(const Envelope &message, ActorRef &receiver, std::optional<Code> &result) const {
-    Code code = Code::NO_MEMORY;
-    if (Envelope *copy = message.copy()) {
-        copy->pass(hop_);
-        code = receiver.deliver(copy);
+// All memory is taken before the first change.
+void Audience::Roster::add(const std::string &path, const Ref &ref) {
+    if (places_.contains(path)) {
+        return;
     }
-    result = result == Code::OK ? Code::OK : code;
+    std::vector<Ref> &all = own_refs();
+    if (all.size() == all.capacity() || all.size() == paths_.capacity()) {
+        all.reserve(2 * all.size() + 1);
+        paths_.reserve(2 * all.size() + 1);
+    }
+    paths_.push_back(places_.emplace(path, all.size()).first);
+    all.push_back(ref);
+}
+
+// The last one takes the free place.
+void Audience::Roster::remove(const std::string &path, std::vector<Ref> &released) {
+    const auto found = places_.find(path);
+    if (found == places_.end()) {
+        return;
+    }
+    std::vector<Ref> &all = own_refs();
+    const size_t place = found->second;
+    std::swap(all[place], all.back());
+    paths_[place] = paths_.back();
+    paths_[place]->second = place;
+    released.push_back(std::move(all.back()));
+    all.pop_back();
+    paths_.pop_back();
+    places_.erase(found);
 }
 
 }  // namespace motet

@@ -1,4 +1,5 @@
-// Audience is the list of receivers of one topic, as this node sees it. It is never changed, only replaced.
+// Audience holds the receivers of one topic, as this node sees it. The cost of a change does not grow with their
+// number.
 //
 // Another node gets one copy of a message for all its subscribers without a group. The sending node chooses the
 // subscriber of each group, so no other node has to agree.
@@ -6,8 +7,8 @@
 // Knows: refs. Must never know: how subscriptions spread.
 #pragma once
 
-#include <atomic>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -16,34 +17,76 @@
 
 namespace motet {
 
-class Audience final : public RefCounted {
+struct RefList final : RefCounted {
+    std::vector<Ref> refs;
+};
+
+// The receivers of one message. Later changes of the audience do not affect them.
+struct Receivers {
+    Ptr<const Hop> hop = {};
+    Ptr<const RefList> here = {};   // the subscribers without a group
+    Ptr<const RefList> nodes = {};  // the topic on each other node with such subscribers
+    std::vector<Ref> chosen = {};   // one of each group
+
+    // Sends each one a copy. Returns OK if one has accepted it, and nothing if there is none. A refused copy is a dead
+    // letter.
+    std::optional<Code> send(const Envelope &message) const MOTET_OUTWARD;
+};
+
+// The owner protects it with a lock.
+class Audience {
   public:
-    // Collects the subscribers of a topic from the subscriptions of this node and its peers.
-    Audience(System &system, const std::string &topic, const Subscriptions &own, const Directory::Peers &peers);
+    // path: of the topic, with the address of this node. turn: a random number, so that not all nodes begin with the
+    // same subscriber of a group.
+    Audience(const std::string &path, uint64_t turn) : hop_(make_counted<Hop>(path)), first_turn_(turn) {}
+
+    // Returns the receiver that a change adds; nullptr: none.
+    static Ref receiver_of(System &system, const Directory::Change &change);
+
+    // Applies a change. It can be repeated after a lack of memory. receiver: the result of receiver_of(). Removed refs
+    // go to released, which must have space for one more.
+    void apply(const Directory::Change &change, const Ref &receiver, std::vector<Ref> &released);
 
     bool empty() const { return here_.empty() && nodes_.empty() && groups_.empty(); }
 
-    // Send copies of a message: to all receivers, or to those of this node without a group. They return OK if a
-    // receiver has accepted it, and nothing if there is none. A refused copy is a dead letter. Any thread can call
-    // them.
-    std::optional<Code> publish(const Envelope &message) const;
-    std::optional<Code> publish_here(const Envelope &message) const;
+    // Return the receivers of the next message: all, or those of this node without a group.
+    Receivers select();
+    Receivers select_here() const { return {hop_, here_.list()}; }
 
   private:
-    struct Group {
-        std::vector<Ref> subscribers;
-        mutable std::atomic<uint64_t> turn{0};
+    // Refs by their paths, in no order. A change copies the list only while a sender uses it.
+    class Roster {
+      public:
+        bool empty() const { return places_.empty(); }
+        Ptr<const RefList> list() const { return list_; }  // nullptr if it has always been empty
+        const std::vector<Ref> &refs() const;
+        void add(const std::string &path, const Ref &ref);
+        void remove(const std::string &path, std::vector<Ref> &released);
 
-        ActorRef *next() const;  // nullptr: all have stopped
+      private:
+        using Places = std::map<std::string, size_t>;
+        std::vector<Ref> &own_refs();
+
+        Ptr<RefList> list_;
+        Places places_;
+        std::vector<Places::iterator> paths_;  // by place
     };
 
-    void add(Ref subscriber, const std::string &group);
-    void send(const Envelope &message, ActorRef &receiver, std::optional<Code> &result) const;
+    struct Group {
+        uint64_t turn = 0;
+        Roster reachable = {};
+        Roster unreachable = {};
+
+        ActorRef *next();  // nullptr: all have stopped
+    };
+
+    void remove(const Directory::Change &change, std::vector<Ref> &released);
 
     const Ptr<const Hop> hop_;
-    const bool is_service_;
-    std::vector<Ref> here_;   // without a group
-    std::vector<Ref> nodes_;  // the topic on each node with such subscribers
+    const uint64_t first_turn_;
+    Roster here_;
+    Roster nodes_;
+    std::set<std::pair<std::string, std::string>> elsewhere_;  // the subscribers behind nodes_: node and actor
     std::map<std::string, Group> groups_;
 };
 

@@ -10,16 +10,47 @@ static constexpr int kHeartbeatTicks = 4;
 static constexpr int kClientSilenceTicks = 20;
 static constexpr size_t kMaxTopicClients = 10'000;
 
-void Directory::set_members(Members members) {
+static std::optional<std::string> group_in(const Subscriptions &subscriptions, const SubscriptionChange &change) {
+    const Subscriptions::Groups &groups = subscriptions.of(change.topic);
+    const auto found = groups.find(change.actor);
+    return found == groups.end() ? std::nullopt : std::optional(found->second);
+}
+
+std::optional<uint64_t> Directory::member_at(const Address &address) const {
+    for (const Members *members : {&members_, &unreachable_, &joining_}) {
+        if (const auto found = members->find(address); found != members->end()) {
+            return found->second;
+        }
+    }
+    return std::nullopt;
+}
+
+// A returning member gets at once what it has missed.
+void Directory::set_reachable(Peer &peer, bool is_reachable) {
+    if (std::exchange(peer.is_reachable, is_reachable) == is_reachable) {
+        return;
+    }
+    for (const SubscriptionChange &each : peer.subscriptions.as_changes()) {
+        changes_.push_back({each.topic, peer.node, each.actor, each.group, each.group, is_reachable});
+    }
+    if (is_reachable && (peer.acknowledged != version_ || peer.received == 0)) {
+        peer.sent = 0;
+    }
+}
+
+void Directory::set_members(Members reachable, Members unreachable, Members joining) {
     const bool joins = members_.empty();
-    members_ = std::move(members);
-    for (auto peer = peers_.begin(); peer != peers_.end();) {
-        const auto member = members_.find(peer->first);
-        if (member == members_.end() ? peer->second.is_client : member->second == peer->second.uid) {
-            ++peer;
+    members_ = std::move(reachable);
+    unreachable_ = std::move(unreachable);
+    joining_ = std::move(joining);
+    for (auto entry = peers_.begin(); entry != peers_.end();) {
+        auto &[address, peer] = *entry;
+        if (const std::optional<uint64_t> uid = member_at(address); uid ? *uid == peer.uid : peer.is_client) {
+            set_reachable(peer, peer.is_client || !unreachable_.contains(address));
+            ++entry;
         } else {
-            clear(peer->second);
-            peer = peers_.erase(peer);
+            replace(peer, {});
+            entry = peers_.erase(entry);
         }
     }
     if (is_active_) {
@@ -36,7 +67,7 @@ void Directory::activate() {
 // Only a node that knows no member yet waits. Otherwise each new member would delay the messages of all others.
 void Directory::meet_members(bool waits) {
     for (const auto &[address, uid] : members_) {
-        peers_.try_emplace(address, Peer{.uid = uid});
+        peers_.try_emplace(address, Peer{.uid = uid, .node = address.text()});
     }
     if (waits) {
         waiting_ticks_ = kFirstWaitTicks;
@@ -45,28 +76,29 @@ void Directory::meet_members(bool waits) {
 }
 
 void Directory::stop_waiting_if_complete() {
-    const auto is_known = [](const auto &peer) { return peer.second.is_client || peer.second.received != 0; };
+    const auto is_known = [](const auto &peer) {
+        return peer.second.is_client || !peer.second.is_reachable || peer.second.received != 0;
+    };
     if (waiting_ticks_ > 0 && std::all_of(peers_.begin(), peers_.end(), is_known)) {
         waiting_ticks_ = 0;
     }
 }
 
 bool Directory::change(SubscriptionChange change) {
-    const Subscriptions::Groups &groups = own_.of(change.topic);
-    const auto old = groups.find(change.actor);
-    if (old == groups.end() ? !change.group : old->second == change.group) {
+    std::optional<std::string> before = group_in(own_, change);
+    if (before == change.group) {
         return true;
     }
     if (!own_.apply(change, max_size_)) {
         return false;
     }
-    changed_topics_.insert(change.topic);
+    changes_.push_back({change.topic, {}, change.actor, std::move(before), change.group});
     unsent_.push_back(std::move(change));
     ++version_;
     return true;
 }
 
-// A stranger is a member that this node does not see as up or reachable. It gets the subscriptions, so that it can
+// A stranger is a member that this node does not know yet, or that leaves. It gets the subscriptions, so that it can
 // publish. Its own are not stored, so it sends them again.
 void Directory::receive(const Address &from, const TopicUpdate &update) {
     if (update.to != uid_) {
@@ -91,18 +123,20 @@ void Directory::receive(const Address &from, const TopicUpdate &update) {
 
 // Returns the peer that has sent an update; nullptr for a stranger.
 Directory::Peer *Directory::admit(const Address &from, const TopicUpdate &update) {
-    const auto member = members_.find(from);
-    const bool is_admitted = member != members_.end()
-                                 ? member->second == update.from
-                                 : update.from_client && !is_client_ &&
-                                       (peers_.size() < members_.size() + kMaxTopicClients || peers_.contains(from));
+    const std::optional<uint64_t> member = member_at(from);
+    const bool is_admitted = member ? *member == update.from
+                                    : update.from_client && !is_client_ &&
+                                          (peers_.size() < members_.size() + kMaxTopicClients || peers_.contains(from));
     if (!is_admitted) {
         return nullptr;
     }
     Peer &peer = peers_[from];
     if (peer.uid != update.from) {
-        clear(peer);
-        peer = {.uid = update.from, .is_client = member == members_.end()};
+        replace(peer, {});
+        peer = {.uid = update.from,
+                .node = from.text(),
+                .is_client = !member,
+                .is_reachable = !unreachable_.contains(from)};
     }
     return &peer;
 }
@@ -113,20 +147,37 @@ void Directory::store(Peer &peer, const TopicUpdate &update) {
         return;
     }
     if (update.base == 0) {
-        clear(peer);
-    }
-    for (const SubscriptionChange &change : update.changes) {
-        (void)peer.subscriptions.apply(change, kMaxSubscriptionBytes);  // a correct peer keeps this limit itself
-        changed_topics_.insert(change.topic);
+        replace(peer, update.changes);
+    } else {
+        for (const SubscriptionChange &change : update.changes) {
+            apply(peer, change);
+        }
     }
     peer.received = update.version;
 }
 
-void Directory::clear(Peer &peer) {
-    for (const auto &[topic, groups] : peer.subscriptions.by_topic()) {
-        changed_topics_.insert(topic);
+// A correct peer keeps the limit itself.
+void Directory::apply(Peer &peer, const SubscriptionChange &change) {
+    std::optional<std::string> before = group_in(peer.subscriptions, change);
+    if (before != change.group && peer.subscriptions.apply(change, kMaxSubscriptionBytes)) {
+        changes_.push_back({change.topic, peer.node, change.actor, std::move(before), change.group, peer.is_reachable});
     }
-    peer.subscriptions = {};
+}
+
+// Only the differences count as changes.
+void Directory::replace(Peer &peer, const std::vector<SubscriptionChange> &all) {
+    Subscriptions kept;
+    for (const SubscriptionChange &change : all) {
+        (void)kept.apply(change, kMaxSubscriptionBytes);
+    }
+    for (const SubscriptionChange &old : peer.subscriptions.as_changes()) {
+        if (group_in(kept, old) != old.group) {
+            apply(peer, {old.topic, old.actor, std::nullopt});
+        }
+    }
+    for (const SubscriptionChange &change : kept.as_changes()) {
+        apply(peer, change);
+    }
 }
 
 void Directory::tick() {
@@ -136,12 +187,12 @@ void Directory::tick() {
     for (auto entry = peers_.begin(); entry != peers_.end();) {
         Peer &peer = entry->second;
         if (peer.is_client && ++peer.silent_ticks > kClientSilenceTicks) {
-            clear(peer);
+            replace(peer, {});
             entry = peers_.erase(entry);
             continue;
         }
         const bool is_behind = peer.expected != 0 && (peer.acknowledged < peer.expected || peer.received == 0);
-        peer.sent = is_behind ? 0 : peer.sent;
+        peer.sent = is_behind && peer.is_reachable ? 0 : peer.sent;
         peer.expected = peer.sent;
         ++entry;
     }
@@ -150,7 +201,8 @@ void Directory::tick() {
 bool Directory::needs_ticks() const {
     return std::any_of(peers_.begin(), peers_.end(), [this](const auto &entry) {
         const Peer &peer = entry.second;
-        return is_client_ || peer.is_client || peer.acknowledged != version_ || peer.received == 0;
+        return is_client_ || peer.is_client ||
+               (peer.is_reachable && (peer.acknowledged != version_ || peer.received == 0));
     });
 }
 
@@ -182,7 +234,7 @@ TopicUpdate Directory::update_for(const Peer &peer) const {
 uint64_t Directory::version_of_all_members() const {
     uint64_t lowest = version_;
     for (const auto &[address, peer] : peers_) {
-        lowest = peer.is_client ? lowest : std::min(lowest, peer.acknowledged);
+        lowest = peer.is_client || !peer.is_reachable ? lowest : std::min(lowest, peer.acknowledged);
     }
     return lowest;
 }

@@ -3,13 +3,12 @@
 // Each node sends its own changes to its peers, which acknowledge them. A peer that stays behind gets all subscriptions
 // again. So members exchange nothing while nothing changes. The peers of a node that uses topics are all members. The
 // peers of other nodes are those that have contacted them. Clients of the cluster send heartbeats, because the
-// membership does not report their end.
+// membership does not report their end. The subscriptions of an unreachable member stay until it is removed.
 //
 // Pure: it returns what to send. Knows: addresses, versions. Must never know: actors, messages of programs.
 #pragma once
 
 #include <map>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -28,7 +27,9 @@ class Directory {
 
     struct Peer {
         uint64_t uid = 0;
+        std::string node = {};  // its address
         bool is_client = false;
+        bool is_reachable = true;
         Subscriptions subscriptions = {};
         uint64_t received = 0;      // the version of these; 0: none has arrived
         uint64_t sent = 0;          // the last own version that was sent to it; 0: it gets all subscriptions
@@ -45,11 +46,22 @@ class Directory {
         TopicUpdate update;
     };
 
+    // A subscription of any node has begun, changed or ended, or the reachability of its node has changed.
+    struct Change {
+        std::string topic;
+        std::string node;  // its address; empty: this node
+        std::string actor;
+        std::optional<std::string> before;  // its group; none: it was not subscribed
+        std::optional<std::string> after;
+        bool is_reachable = true;
+    };
+
     // max_size: of the own subscriptions, in bytes.
     Directory(uint64_t uid, bool is_client, size_t max_size) : uid_(uid), is_client_(is_client), max_size_(max_size) {}
 
-    // Sets the other members that can be reached.
-    void set_members(Members members);
+    // Sets the other members. A joining one becomes a peer when it sends its subscriptions: it knows first that it is
+    // up.
+    void set_members(Members reachable, Members unreachable = {}, Members joining = {});
 
     // Notes that this node uses topics, so it needs the subscriptions of all members.
     void activate();
@@ -64,13 +76,13 @@ class Directory {
     bool needs_ticks() const;
 
     std::vector<Sending> take_sendings();
-    std::set<std::string> take_changed_topics() { return std::exchange(changed_topics_, {}); }
+    std::vector<Change> take_changes() { return std::exchange(changes_, {}); }
 
     // Returns whether it has the subscriptions of the members, or has waited long enough for the first ones.
     bool is_ready() const { return is_active_ && waiting_ticks_ == 0 && !(is_client_ && members_.empty()); }
 
     uint64_t version() const { return version_; }
-    uint64_t version_of_all_members() const;  // the lowest own version that one of them has
+    uint64_t version_of_all_members() const;  // the lowest own version that a reachable one has
     size_t max_size() const { return max_size_; }
     const Subscriptions &own() const { return own_; }
     const Peers &peers() const { return peers_; }
@@ -80,7 +92,10 @@ class Directory {
     void stop_waiting_if_complete();
     Peer *admit(const Address &from, const TopicUpdate &update);
     void store(Peer &peer, const TopicUpdate &update);
-    void clear(Peer &peer);
+    void apply(Peer &peer, const SubscriptionChange &change);
+    void replace(Peer &peer, const std::vector<SubscriptionChange> &all);
+    void set_reachable(Peer &peer, bool is_reachable);
+    std::optional<uint64_t> member_at(const Address &address) const;
     TopicUpdate update_for(const Peer &peer) const;
 
     const uint64_t uid_;
@@ -90,13 +105,15 @@ class Directory {
     int waiting_ticks_ = 0;  // until it is ready without all members
     int heartbeat_ticks_ = 0;
     bool heartbeat_due_ = false;
-    Members members_;
+    Members members_;  // up and reachable
+    Members unreachable_;
+    Members joining_;
     Peers peers_;
     Subscriptions own_;
     uint64_t version_ = 1;
     std::vector<SubscriptionChange> unsent_;  // the last own changes
     std::vector<Sending> to_strangers_;
-    std::set<std::string> changed_topics_;
+    std::vector<Change> changes_;
 };
 
 }  // namespace motet

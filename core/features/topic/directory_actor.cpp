@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <set>
 
 #include "core/base/config/cluster_use.h"
 #include "core/features/topic/listings.h"
@@ -47,6 +48,7 @@ class DirectoryActor final : public Behavior {
         TraceContext trace;
     };
 
+    bool is_ready() const { return standing_ != Standing::joining && directory_.is_ready(); }
     void follow_members();
     void receive_update(Context &context, const Envelope &envelope);
     void forget(const ActorRef &stopped);
@@ -67,8 +69,8 @@ class DirectoryActor final : public Behavior {
     Directory directory_;
     Listings listings_;
     uint64_t nodes_version_ = 0;
+    Standing standing_ = Standing::alone;
     std::optional<Address> relay_;
-    std::optional<Directory::Peers> last_peers_;              // set while this node knows no members
     std::map<std::string, std::set<std::string>> topics_of_;  // by the actors that subscribe to them or watch them
     std::deque<PendingReply> replies_;
     bool is_woken_ = false;  // by itself
@@ -80,6 +82,7 @@ Code DirectoryActor::receive(Context &context, const Envelope &envelope) {
     switch (envelope.type()) {
     case types::pre_start:
         system_.events().subscribe(kClusterEvents, self_);
+        system_.events().subscribe({types::check, types::check}, self_);
         return Code::OK;
     case types::check:
         is_woken_ = false;
@@ -106,30 +109,27 @@ Code DirectoryActor::receive(Context &context, const Envelope &envelope) {
     return Code::OK;
 }
 
-// A client keeps its relay as long as possible, because a change can reorder its messages. The actors of a closing node
-// still work after it has left the cluster, so it keeps the last subscribers for their messages.
+// A client keeps its relay as long as possible, because a change can reorder its messages. A node has no peers until
+// it is up, so that its actors get no work before.
 void DirectoryActor::follow_members() {
     const uint64_t version = system_.available_nodes().version();
     if (version == std::exchange(nodes_version_, version)) {
         return;
     }
-    Directory::Members members;
-    const AvailableNodes::Nodes nodes = system_.available_nodes().all();
-    if (!nodes.empty()) {
-        last_peers_.reset();
-    } else if (!last_peers_) {
-        last_peers_ = directory_.peers();
+    MemberPeers peers = system_.available_nodes().peers();
+    standing_ = peers.standing;
+    if (standing_ == Standing::failed) {
+        switchboard_->close(system_);
     }
-    for (const auto &[node, roles] : nodes) {
-        if (node.uid != system_.uid()) {
-            members[node.address] = node.uid;
-        }
+    if (standing_ == Standing::joining) {
+        peers = {};
     }
+    const Directory::Members &members = peers.reachable;
     if (is_client_ && !members.empty() && !(relay_ && members.contains(*relay_))) {
         relay_ = std::next(members.begin(), static_cast<ptrdiff_t>(system_.secret_number() % members.size()))->first;
         switchboard_->set_relay(*relay_);
     }
-    directory_.set_members(std::move(members));
+    directory_.set_members(std::move(peers.reachable), std::move(peers.unreachable), std::move(peers.joining));
 }
 
 void DirectoryActor::receive_update(Context &context, const Envelope &envelope) {
@@ -155,7 +155,7 @@ void DirectoryActor::work() {
     if (switchboard_->has_queued()) {
         directory_.activate();
     }
-    if (directory_.is_ready()) {
+    if (is_ready()) {
         for (Switchboard::Queued &queued : switchboard_->take(kLettersPerTurn)) {
             handle(std::move(queued));
         }
@@ -163,8 +163,12 @@ void DirectoryActor::work() {
         switchboard_->pause();
     }
     update_audiences();  // before the acknowledgments, which promise that this node uses the subscriptions
-    if (directory_.is_ready() && !switchboard_->open(nodes_version_) && !std::exchange(is_woken_, true)) {
+    const bool is_open = is_ready() && switchboard_->open(nodes_version_);
+    if (is_ready() && !is_open && !std::exchange(is_woken_, true)) {
         wake_directory(self_);
+    }
+    if (is_open && standing_ == Standing::up && directory_.version_of_all_members() == directory_.version()) {
+        switchboard_->set_introduced();
     }
     send_pending();
     if ((directory_.needs_ticks() || listings_.has_refused()) && !self_.timers().active(kDirectoryTimer)) {
@@ -276,12 +280,12 @@ void DirectoryActor::track(const std::string &topic, Cell &actor) {
 }
 
 void DirectoryActor::update_audiences() {
-    for (const std::string &topic : directory_.take_changed_topics()) {
-        patiently([&] {
-            switchboard_->set_audience(topic, make_counted<Audience>(system_, topic, directory_.own(),
-                                                                     last_peers_ ? *last_peers_ : directory_.peers()));
-            listings_.changed(topic);
-        });
+    const std::vector<Directory::Change> changes = directory_.take_changes();
+    if (!changes.empty()) {
+        switchboard_->change_audiences(system_, changes);
+    }
+    for (const Directory::Change &changed : changes) {
+        patiently([&] { listings_.changed(changed.topic); });
     }
 }
 

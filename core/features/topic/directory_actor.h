@@ -8,7 +8,7 @@
 
 namespace motet {
 
-// Returns the actor, and creates it if necessary; nullptr if the system closes.
+// Returns the actor, and creates it if necessary; nullptr at the end of the system.
 Ptr<Cell> directory_actor(System &system, const Ptr<Switchboard> &switchboard);
 
 // Makes the actor look at the queue of its switchboard.

@@ -17,7 +17,9 @@ ByteVector Listings::of(const std::string &topic) const {
     };
     add(self_.system().address(), directory_.own());
     for (const auto &[address, peer] : directory_.peers()) {
-        add(address, peer.subscriptions);
+        if (peer.is_reachable) {
+            add(address, peer.subscriptions);
+        }
     }
     std::sort(actors.begin(), actors.end());
     return encode_listing(topic, actors);

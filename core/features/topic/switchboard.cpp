@@ -23,14 +23,14 @@ bool Switchboard::is_open(const System &system) const {
 
 Code Switchboard::publish(System &system, const TopicPath &topic, Letter letter) {
     const bool is_local = topic.option == TopicPath::Option::local;
-    Ptr<const Audience> audience;
+    Receivers receivers;
     std::string relay;
     {
         const std::lock_guard lock(mutex_);
         if (!is_local && !relay_.empty()) {
             relay = relay_;
         } else if (const auto found = audiences_.find(topic.name); found != audiences_.end()) {
-            audience = found->second;
+            receivers = is_local ? found->second.select_here() : found->second.select();
         }
     }
     if (!relay.empty()) {
@@ -38,13 +38,11 @@ Code Switchboard::publish(System &system, const TopicPath &topic, Letter letter)
         return there.ok() ? there.value()->deliver(letter.release())
                           : system.dead_letters().take(letter.release(), Code::UNREACHABLE, relay + topic.name);
     }
-    if (audience) {
-        if (const std::optional<Code> sent = is_local ? audience->publish_here(*letter) : audience->publish(*letter)) {
-            return *sent;
-        }
+    if (const std::optional<Code> sent = receivers.send(*letter)) {
+        return *sent;
     }
     const bool is_ask = letter->sender() && letter->sender()->awaits_answer();
-    if (is_local || (topic.option == TopicPath::Option::none && !is_service(topic.name) && !is_ask)) {
+    if (topic.option == TopicPath::Option::none && !is_service(topic.name) && !is_ask) {
         return Code::OK;
     }
     const std::string target = system.address().text() + topic.name;
@@ -66,6 +64,7 @@ Code Switchboard::enqueue(const System &system, const TopicPath &topic, Letter &
     queue.letters.push_back({topic, std::move(letter)});
     has_unpublished_ = has_unpublished_ || publishes;
     queue.bytes += size;
+    is_used_.store(true, std::memory_order_relaxed);
     if (closes) {
         open_for_.store(kNotOpen, std::memory_order_release);
     }
@@ -95,8 +94,8 @@ void Switchboard::hold_until_published(std::shared_ptr<void> hold) {
 }
 
 void Switchboard::close(System &system) {
-    std::unordered_map<std::string, Ptr<const Audience>> audiences;  // released after the lock
-    std::shared_ptr<void> hold;                                      // too
+    std::unordered_map<std::string, Audience> audiences;  // released after the lock
+    std::shared_ptr<void> hold;                           // too
     {
         const std::lock_guard lock(mutex_);
         closed_ = true;
@@ -147,15 +146,27 @@ bool Switchboard::open(uint64_t nodes_version) {
     return ordered_.letters.empty() && questions_.letters.empty();
 }
 
-void Switchboard::set_audience(const std::string &topic, Ptr<const Audience> audience) {
+void Switchboard::change_audiences(System &system, const std::vector<Directory::Change> &changes) {
+    std::vector<Ref> added;
+    std::vector<Ref> released;  // after the lock
+    patiently([&] {
+        added.reserve(changes.size());
+        released.reserve(changes.size() + 1);
+        while (added.size() < changes.size()) {
+            added.push_back(Audience::receiver_of(system, changes[added.size()]));
+        }
+    });
+    const uint64_t turn = system.secret_number() >> 1;
     const std::lock_guard lock(mutex_);
-    if (closed_) {
-        return;
-    }
-    const bool is_empty = audience->empty();
-    std::swap(audiences_[topic], audience);  // the old one is released after the lock
-    if (is_empty) {
-        audiences_.erase(topic);
+    for (size_t place = 0; place < changes.size() && !closed_; ++place) {
+        const std::string &topic = changes[place].topic;
+        patiently([&]() MOTET_REQUIRES(mutex_) {
+            const auto audience = audiences_.try_emplace(topic, system.address().text() + topic, turn).first;
+            audience->second.apply(changes[place], added[place], released);
+            if (audience->second.empty()) {
+                audiences_.erase(audience);
+            }
+        });
     }
 }
 

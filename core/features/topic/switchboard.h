@@ -43,6 +43,11 @@ class Switchboard final : public RefCounted {
 
     bool is_open(const System &system) const;
 
+    // Returns whether topics are used here, and set_introduced() has not been called yet.
+    bool awaits_introduction() const {
+        return is_used_.load(std::memory_order_relaxed) && !is_introduced_.load(std::memory_order_relaxed);
+    }
+
     // Sends a message of a program to the subscribers. Returns OK, or the cause of a dead letter.
     Code publish(System &system, const TopicPath &topic, Letter letter) MOTET_OUTWARD;
 
@@ -70,7 +75,11 @@ class Switchboard final : public RefCounted {
     // queued.
     bool open(uint64_t nodes_version);
 
-    void set_audience(const std::string &topic, Ptr<const Audience> audience);
+    // Applies all changes at once. Waits for memory.
+    void change_audiences(System &system, const std::vector<Directory::Change> &changes);
+
+    // Notes that the node is up, and that the members have its first subscriptions.
+    void set_introduced() { is_introduced_.store(true, std::memory_order_relaxed); }
 
     // Sets the member that publishes for this node, which is a client. Only members know the subscribers of all
     // clients.
@@ -85,8 +94,10 @@ class Switchboard final : public RefCounted {
     static constexpr uint64_t kNotOpen = UINT64_MAX;
 
     std::atomic<uint64_t> open_for_{kNotOpen};  // written under mutex_
+    std::atomic<bool> is_used_{false};
+    std::atomic<bool> is_introduced_{false};
     mutable std::mutex mutex_;
-    std::unordered_map<std::string, Ptr<const Audience>> audiences_ MOTET_GUARDED_BY(mutex_);
+    std::unordered_map<std::string, Audience> audiences_ MOTET_GUARDED_BY(mutex_);
     std::string relay_ MOTET_GUARDED_BY(mutex_);  // an address; empty: none
     Queue ordered_ MOTET_GUARDED_BY(mutex_);
     Queue questions_ MOTET_GUARDED_BY(mutex_);               // taken after ordered_, so they see earlier changes

@@ -63,6 +63,8 @@ class Topics final : public PathProvider {
         return {};
     }
 
+    bool is_ready() const override { return !switchboard_->awaits_introduction(); }
+
     // A client finds no member after the actors of users have stopped.
     void drain(std::shared_ptr<void> hold) override {
         if (!system_->guardians().closing() || !is_cluster_client(system_->config()) ||

@@ -47,6 +47,8 @@ class Ask final : public ActorRef {
         return ref && typeid(*ref) == typeid(Ask) ? static_cast<Ask *>(const_cast<ActorRef *>(ref)) : nullptr;
     }
 
+    Nanos timeout() const { return timeout_; }
+
     // Notes that the message goes to another node. node: an object that stands for it. time: how often it was lost
     // before. input: on which its answer arrives, valid as long as node; may be nullptr.
     void sent_to(const RefCounted &node, uint64_t time, SharedIo *input);

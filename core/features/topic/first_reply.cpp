@@ -1,0 +1,85 @@
+#include "core/features/topic/first_reply.h"
+
+#include "core/local/actor/cell.h"
+#include "core/local/message/signals.h"
+
+namespace motet {
+
+FirstReply::FirstReply(Ref asker, size_t copies) : asker_(std::move(asker)), open_(copies) {
+    await_answer();
+    asker_->add_holder();
+}
+
+void FirstReply::ask(const Envelope &question, const std::vector<ActorRef *> &receivers, const Ptr<const Hop> &hop) {
+    const auto first = Ptr<FirstReply>::adopt(new FirstReply(hold(question.sender()), receivers.size()));
+    for (ActorRef *receiver : receivers) {
+        Code code = Code::NO_MEMORY;
+        if (!Cell::from(receiver)) {
+            (void)if_memory_allows([&] { code = first->ask_remote(question, *receiver); });
+        } else if (Envelope *copy = Envelope::share(question.message(), first.get(), question.trace())) {
+            if (question.passed_on()) {
+                (void)if_memory_allows([&] { copy->set_hops(question.hops()); });
+            }
+            copy->pass(hop);
+            (void)receiver->deliver(copy);  // a refusal comes back as a failure
+            code = Code::OK;
+        }
+        if (code != Code::OK) {
+            first->system().dead_letters().count(code, 1);
+            Ask::fail(first.get(), question.trace(), code, code_text(code), nullptr);
+        }
+    }
+}
+
+// The timeout of an ask of another node is not known here.
+Code FirstReply::ask_remote(const Envelope &question, ActorRef &receiver) {
+    constexpr Nanos kLongestRelayedAsk = 600 * kSecond;
+    const Ask *own = Ask::from(asker_.get());
+    const Result<Ptr<Ask>> sent = Ask::send(
+        system(), receiver, question.message(), own ? own->timeout() : kLongestRelayedAsk, question.trace(),
+        [self = Ptr<FirstReply>(this), trace = question.trace()](const Status &status, Envelope *reply) {
+            if (reply) {
+                self->deliver(reply);
+            } else {
+                (void)if_memory_allows([&] { Ask::fail(self.get(), trace, status.code(), status.message(), nullptr); });
+            }
+        });
+    if (!sent.ok()) {
+        return sent.status().code();
+    }
+    {
+        const std::lock_guard lock(mutex_);
+        if (open_ > 0) {
+            (void)if_memory_allows([&]() MOTET_REQUIRES(mutex_) { remote_asks_.push_back(sent.value()); });
+            return Code::OK;
+        }
+    }
+    sent.value()->cancel();
+    return Code::OK;
+}
+
+// A later reply goes to the ask too, and is a dead letter there.
+Code FirstReply::deliver(Envelope *envelope) {
+    const bool is_failure = envelope->type() == types::failure;
+    bool passes = true;
+    std::vector<Ptr<Ask>> needless;
+    {
+        const std::lock_guard lock(mutex_);
+        passes = !is_failure || open_ == 1;
+        open_ = passes || open_ == 0 ? 0 : open_ - 1;
+        if (passes) {
+            needless.swap(remote_asks_);
+        }
+    }
+    if (!passes) {
+        envelope->destroy();
+        return Code::OK;
+    }
+    answered();
+    for (const Ptr<Ask> &other : needless) {
+        other->cancel();
+    }
+    return asker_->deliver(envelope);
+}
+
+}  // namespace motet
