@@ -2,12 +2,15 @@
 
   ledger_test.py BUILD simulated|processes FIRST_SEED COUNT
 
-Runs one cluster for each seed. For each sender and target, two rules must hold:
+Runs one cluster for each seed. Its nodes send to actors, topics, a service, partitions and a singleton, and change a
+replicated map. For each sender and target, these rules must hold:
 
   sum      each sent message was handled once or became a dead letter
   promise  each message was handled that was sent before its target's node or its sender's node began to close. For a
-           singleton or a partition, this holds for messages sent long enough before the last node began to close. For a
+           service, a singleton or a partition, this holds for messages sent long enough before the last node began to close. For a
            sender outside of the cluster, it holds if the sender had closed before its target's node began to
+  topic    a message to all members reached each one once that was up when it was sent, and did not close soon after
+  map      the last node has every change of the others, also those of their last handlers
 
 After a kill, the rules hold for all messages except those from or to a killed process, or one that was declared down.
 """
@@ -34,6 +37,7 @@ import motet  # noqa: E402
 from motet.testkit import TestKit  # noqa: E402
 
 SETTLED = 20.0  # simulated seconds after which a cluster has agreed
+ON_ITS_WAY = 3.0  # seconds for which the first messages of a node to a topic can wait
 MOST = 5  # the maximum number of nodes at a time
 STRANGERS = 50  # groups of nodes without a cluster for each simulated one
 
@@ -72,6 +76,27 @@ def faults(notes: dict[int, Notes], killed: set[int]) -> list[str]:
     return found
 
 
+def topic_faults(notes: dict[int, Notes], killed: set[int]) -> list[str]:
+    found = []
+    members = {number: each for number, each in notes.items() if number not in killed and each.up is not None}
+    for number, reader in members.items():
+        read = Counter(reader.read)
+        if twice := [text for text, times in read.items() if times > 1]:
+            found.append(f"topic: node {number} has read {len(twice)} messages twice, such as {twice[:5]}")
+        missed = [text for sender in members.values() for text, at in sender.published.items()
+                  if reader.up <= at and max(at, sender.up) + ON_ITS_WAY < reader.closing and text not in read]
+        if missed:
+            found.append(f"topic: node {number} has missed {len(missed)} messages, such as {missed[:5]}")
+    return found
+
+
+def map_faults(notes: dict[int, Notes], killed: set[int]) -> list[str]:
+    """A killed node can have held the only copy."""
+    copies = [each.counters for each in notes.values() if each.counters is not None and not killed]
+    return [f"map: node {number} has made {each.changes} changes, and {copy.get(str(number), 0)} have remained"
+            for copy in copies for number, each in notes.items() if each.counters is None and copy.get(str(number), 0) != each.changes]
+
+
 async def simulated(kit: TestKit, seed: int) -> tuple[dict[int, Notes], set[int]]:
     """Runs a cluster in simulated time."""
     chance = random.Random(seed)
@@ -87,8 +112,10 @@ async def simulated(kit: TestKit, seed: int) -> tuple[dict[int, Notes], set[int]
     async def join() -> None:
         member = Member(len(members) + 1, settings, loop.time)
         members[member.number] = member
+        for _ in range(chance.randrange(20) if open_ else 0):
+            member.send(open_, chance)
         try:
-            await member.system.cluster.wait_up(120)
+            await member.wait_up(120)
             open_[member.number] = member.system.address
         except motet.ClosedError:
             killed.add(member.number)
@@ -128,8 +155,12 @@ async def simulated(kit: TestKit, seed: int) -> tuple[dict[int, Notes], set[int]
                 closes.append(asyncio.create_task(members[number].close()))
         await traffic(chance.randrange(100))
         await asyncio.sleep(chance.choice([0, 0.5, SETTLED]) * chance.random())
-    closes += [asyncio.create_task(members[number].close()) for number in open_]
+    last = members[max(open_)] if seed % 2 == 0 and not killed else None
+    closes += [asyncio.create_task(members[number].close()) for number in open_ if members[number] is not last]
     await asyncio.gather(*closes)
+    if last:
+        await last.read_map()
+        await last.close()
     return {number: notes for member in members.values() for number, notes in member.all_notes().items()}, killed
 
 
@@ -218,10 +249,14 @@ def processes(seed: int) -> tuple[dict[int, Notes], set[int]]:
             for number in chance.sample(sorted(open_), chance.randrange(1, len(open_))):
                 open_.remove(number)
                 members[number].tell("")
-    for number in open_:
+    last = {max(open_)} if seed % 2 == 0 else set()
+    for number in open_ - last:
         members[number].tell("")
     notes = {number: Notes() for number in killed}
-    for number in set(members) - killed:
+    for number in set(members) - killed - last:
+        notes.update(members[number].notes())
+    for number in last:
+        members[number].tell("read")
         notes.update(members[number].notes())
     return notes, killed
 
@@ -236,7 +271,7 @@ def run(mode: str, seed: int) -> list[str]:
     sent = sum(len(numbers) for each in notes.values() for numbers in each.sent.values())
     dead = sum((Counter(each.dead) for each in notes.values()), Counter())
     print(f"{len(notes)} nodes, {len(killed)} killed, {sent} messages, {dead.total()} dead letters", flush=True)
-    found = faults(notes, killed)
+    found = faults(notes, killed) + topic_faults(notes, killed) + map_faults(notes, killed)
     for each in range(STRANGERS if mode == "simulated" else 0):
         found += TestKit(seed + each).run(strangers(seed + each))
     return found

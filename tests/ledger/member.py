@@ -35,6 +35,11 @@ class Notes:
         self.closing: float | None = None  # the time at which it began to close
         self.left: float | None = None  # of a visitor: the time at which it had closed
         self.warnings: list[str] = []
+        self.up: float | None = None  # the time at which it was up
+        self.published: dict[str, float] = {}  # to all members: "sender number" -> time
+        self.read: list[str] = []  # of these, from any sender
+        self.changes = 0  # its additions to its counter in the map
+        self.counters: dict[str, int] | None = None  # of the last node: its copy, after all others had closed
 
     def as_json(self) -> dict[str, Any]:
         return {name: {key: list(value) if isinstance(value, set) else value for key, value in part.items()} if isinstance(part, dict) else part
@@ -62,8 +67,18 @@ class _DeadLetters(logging.Handler):
             self._notes.warnings.append(text)
 
 
+class _LastWriter(motet.Actor):
+    def __init__(self, count: Any) -> None:
+        self._count = count
+
+    def post_stop(self, context: motet.Context) -> None:
+        for _ in range(3):
+            self._count()
+
+
 class Member:
-    """One instance of a node, with workers. In a cluster, it also has partitions and takes part in a singleton."""
+    """One instance of a node, with workers. In a cluster, it also has partitions and takes part in a singleton. Before it
+    is up, it subscribes to two topics and a service. It counts each handled message in a replicated map."""
 
     def __init__(self, number: int, settings: dict[str, object], clock: Any) -> None:
         self.number = number
@@ -82,23 +97,47 @@ class Member:
         keepers = motet.Props(self._handle).with_setting("partitions", PARTITIONS).with_setting("partitions.key", "key")
         self.keepers = self.system.spawn(keepers, "keepers")
         self.one = self.system.spawn(motet.Props(self._handle).with_setting("singleton", "on"), "one")
+        self._map = self.system.spawn(motet.replicated_map(), "map")
+        self.system.spawn(motet.Props(_LastWriter, self._count))
+        for path in f"/topics/node-{number}", "/services/ledger":
+            self.system.ref(path).tell(motet.Subscribe(self.system.spawn(self._handle)))
+        self.system.ref("/topics/all").tell(motet.Subscribe(self.system.spawn(lambda context, message: self.notes.read.append(message.value))))
+
+    def _count(self) -> None:
+        self.notes.changes += 1
+        self._map.tell(motet.AddToCounter(str(self.number), 1))
+
+    async def wait_up(self, timeout: float) -> None:
+        await self.system.cluster.wait_up(timeout)
+        self.notes.up = self._clock()
+
+    async def read_map(self) -> None:
+        self.notes.counters = dict((await self._map.ask(motet.GetData(""), timeout=60)).counters)
 
     async def _handle(self, context: motet.Context, message: motet.Message) -> None:
         if pause := message.value["pause"]:
             await asyncio.sleep(pause)
         self.notes.handled[message.type_name].append(message.value["number"])
+        if self._is_member:
+            self._count()
 
     def send(self, others: dict[int, str], chance: random.Random) -> None:
         """Sends one message to a random actor of the cluster. others: addresses, by the number of the instance."""
-        kind = chance.random() if self._is_member else 1.0
-        if kind < 0.2:
-            target, actor = "partitions", self.keepers
-        elif kind < 0.3:
-            target, actor = "singleton", self.one
-        else:
-            to = chance.choice(sorted(others))
-            target, actor = str(to), self.system.ref(f"{others[to]}/user/worker-{chance.randrange(WORKERS)}")
+        ways = ["actor"] if not self._is_member else ["topic", "service", "all"]
+        if self.notes.up is not None:
+            ways += ["partitions", "partitions", "singleton", *["actor"] * 5]
+        way, to = chance.choice(ways), chance.choice(sorted(others))
         self._last += 1
+        if way == "all":
+            self.notes.published[f"{self.number} {self._last}"] = self._clock()
+            self.system.ref("/topics/all").tell(motet.Message("news.Text", f"{self.number} {self._last}"))
+            return
+        if way == "actor":
+            target, actor = str(to), self.system.ref(f"{others[to]}/user/worker-{chance.randrange(WORKERS)}")
+        elif way == "topic":
+            target, actor = f"topic.{to}", self.system.ref(f"/topics/node-{to};required")
+        else:
+            target, actor = way, {"partitions": self.keepers, "singleton": self.one, "service": self.system.ref("/services/ledger")}[way]
         type = f"ledger.{self.number}.{target}"
         pause = chance.choice([0, 0, 0, 0, 0, 0.001, 0.1])
         value = {"number": self._last, "key": chance.randrange(100), "pause": pause}
@@ -131,7 +170,7 @@ async def _main() -> None:
     member = Member(number, settings, time.monotonic)
     if not settings["cluster.seed-nodes"]:
         member.system.cluster.join(member.system.address)
-    await member.system.cluster.wait_up(60)
+    await member.wait_up(60)
     print(member.system.address, flush=True)
     others = {number: member.system.address}
     commands = asyncio.StreamReader()
@@ -144,7 +183,9 @@ async def _main() -> None:
         await asyncio.wait([command], timeout=chance.random() * 0.004)
         if command.done():
             line = command.result()
-            if not line.strip():
+            if line.strip() == b"read":
+                await member.read_map()
+            if line.strip() in (b"", b"read"):
                 break
             others = {int(key): address for key, address in json.loads(line).items()}
             command = asyncio.ensure_future(commands.readline())
