@@ -16,5 +16,7 @@ void print_idle_wakeups(const char *name);
 void print_latency_median(const char *name);
 void print_latency_p99(const char *name);
 void print_timers(const char *name);
+void print_map_churn(const char *name);
+void print_topic_subscribe(const char *name);
 
 }  // namespace motet::bench

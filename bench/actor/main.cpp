@@ -19,6 +19,8 @@ int main(int count, char **names) {
             {"actor.latency.median", print_latency_median},
             {"actor.latency.p99", print_latency_p99},
             {"actor.timers", print_timers},
+            {"actor.map.churn", print_map_churn},
+            {"actor.topic.subscribe", print_topic_subscribe},
         },
         count, names);
 }
