@@ -141,7 +141,7 @@ TEST(MapClose, CloseReportsChangesThatReachNoCopy) {
     EXPECT_GE(cluster.lost(2), 7u);
 }
 
-TEST(MapClose, SilentPeerIsNoLossIfAnotherConfirms) {
+TEST(MapClose, OneConfirmationOutweighsASilentPeer) {
     ClosingMaps cluster(3);
     cluster.nodes[3]->cluster()->when(Milestone::ended, [&] {
         cluster.simulation.network.split({2}, {3});
@@ -151,7 +151,7 @@ TEST(MapClose, SilentPeerIsNoLossIfAnotherConfirms) {
     EXPECT_EQ(cluster.count(1), 5u);
 }
 
-TEST(MapClose, EndOfTheWholeClusterIsNoLoss) {
+TEST(MapClose, EndOfTheWholeClusterReportsNothing) {
     for (uint64_t seed = 1; seed <= MOTET_SIM_SEEDS; ++seed) {
         ClosingMaps cluster(3, seed);
         for (const uint8_t node : {1, 2, 3}) {
