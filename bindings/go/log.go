@@ -44,6 +44,7 @@ type logReader struct {
 	// stuck counts the lines of this package that were not written within logPatience, and still are not.
 	stuck    atomic.Int32
 	dropped  atomic.Int64
+	written  atomic.Int64
 	released atomic.Int32
 }
 
@@ -85,6 +86,7 @@ func (r *logReader) read() {
 		}
 		raw.Log_line_free(line)
 		r.write(taken)
+		r.written.Add(1)
 	}
 }
 
@@ -93,7 +95,10 @@ func (r *logReader) close() {
 	if r.handle != 0 {
 		raw.Log_close(r.handle)
 		r.release()
-		awaitLogger(r.done)
+		for before := int64(-1); before != r.written.Load(); {
+			before = r.written.Load()
+			awaitLogger(r.done)
+		}
 	}
 }
 

@@ -118,7 +118,7 @@ class ErrorWriter {
     }
 
     const uint32_t fork_depth_ = fork_depth();
-    [[maybe_unused]] ErrorWriter *const of_parent_;  // so that it is no leak
+    [[maybe_unused]] ErrorWriter *const of_parent_;  // so that it is not a leak
     std::mutex mutex_;
     std::condition_variable idle_;
     std::deque<Line> lines_ MOTET_GUARDED_BY(mutex_);

@@ -116,18 +116,18 @@ def test_a_logger_that_blocks_stops_no_actor():
 
     async def main():
         async with motet.System({"remote.enabled": False}, log=logger) as system:
-            for _ in range(100):
+            for _ in range(1100):
                 await fails(system)
             released.set()
             while not any(line.endswith("dropped: the logger was blocked") for line in lines):
-                await fails(system)
+                await asyncio.sleep(0.01)
 
     logger = logging.Logger("blocked")
     logger.addHandler(Blocked())
     asyncio.run(main())
 
 
-def test_standard_error_that_is_not_read_stops_no_actor():
+def test_standard_error_that_is_not_read_stops_neither_actors_nor_the_exit():
     program = """
 import motet
 with motet.System({"remote.enabled": False}) as system:
@@ -141,6 +141,7 @@ with motet.System({"remote.enabled": False}) as system:
     print("done", flush=True)"""
     with subprocess.Popen([sys.executable, "-c", program], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as process:
         try:
+            assert process.wait(10 * PATIENCE) == 0
             assert process.stdout.readline() == "done\n"
         finally:
             process.kill()

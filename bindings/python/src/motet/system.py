@@ -19,7 +19,7 @@ from typing import Any, TypeVar
 
 from motet import _native, _process
 from motet._codes import Code
-from motet._log import LogReader
+from motet._log import LogReader, writer
 from motet._node import Node
 from motet._scope import current, outside_spans
 from motet._watchdog import LAST_HANDLER, WATCH, Watchdog
@@ -410,6 +410,7 @@ class System:
         self._node.log.warning("%r: %s", self, failure)
 
     def _end_log(self) -> None:
+        writer.flush()
         if self._log is not None:
             self._log.close()
 

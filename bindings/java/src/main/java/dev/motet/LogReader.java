@@ -8,6 +8,7 @@ final class LogReader {
     private final long handle = Motet.log_new();
     private final AtomicBoolean released = new AtomicBoolean();
     private final Thread thread;
+    private volatile long written;
 
     LogReader(System.Logger logger) {
         thread = new Thread(() -> read(logger), "motet-log");
@@ -23,7 +24,10 @@ final class LogReader {
     void close() {
         Motet.log_close(handle);
         release();
-        BindingLog.awaitLogger(thread);
+        long before;
+        do {
+            before = written;
+        } while (!BindingLog.awaitLogger(thread) && written != before);
     }
 
     /** Frees the log when both close() and the thread are done with it. */
@@ -44,6 +48,7 @@ final class LogReader {
                 ofTheLogger.printStackTrace();
             } finally {
                 Motet.log_line_free(line[0]);
+                written++;
             }
         }
         release();
