@@ -183,13 +183,57 @@ TEST(DeadMembers, AfterALateRestartOfOneOfTwoAnOperatorLetsTheOtherContinue) {
     simulation.start(0);
     cluster.run_for(30 * kSecond);
     EXPECT_FALSE(cluster.may_take_over(1, previous));
-    EXPECT_NE(log.find("not a quorum without the ended instances at " + simulation.address(0).text()),
-              std::string::npos)
-        << log;
+    EXPECT_NE(log.find("motet down " + simulation.address(0).text()), std::string::npos) << log;
     simulation.down(0, 1);
     cluster.run_for(5 * kSecond);
     EXPECT_TRUE(cluster.may_take_over(1, previous));
     EXPECT_TRUE(simulation.active(0) && simulation.agreed()) << simulation.picture();
+}
+
+// Each instance of node 0 gives up its join, and is started again.
+TEST(DeadMembers, StrandedSideEndsAlthoughNodesKeepJoining) {
+    ClusterWithDeaths cluster(1, 2);
+    cluster.simulation.crash(0);
+    cluster.run_for(10 * kSecond);
+    for (int attempt = 0; attempt < 6 && cluster.simulation.active(1); ++attempt) {
+        cluster.simulation.crash(0);
+        cluster.simulation.start(0);
+        cluster.run_for(20 * kSecond);
+    }
+    EXPECT_FALSE(cluster.simulation.active(1)) << cluster.simulation.picture();
+}
+
+TEST(DeadMembers, LongerWindowGivesARestartMoreTimeIfAllMembersHaveIt) {
+    for (const bool all : {true, false}) {
+        const ClusterSettings usual = ClusterSettings::from(Config()).value();
+        ClusterSettings patient = usual;
+        patient.downing.stable_after = 60 * kSecond;
+        ClusterWithDeaths cluster(1, 1, all ? patient : usual);
+        ClusterSimulation &simulation = cluster.simulation;
+        patient.seeds = simulation.settings().seeds;
+        simulation.settings() = patient;
+        simulation.start(1);
+        cluster.run_for(10 * kSecond);
+        const uint64_t previous = cluster.uid(0);
+        simulation.crash(0);
+        cluster.run_for(40 * kSecond);
+        simulation.start(0);
+        cluster.run_for(10 * kSecond);
+        EXPECT_EQ(cluster.may_take_over(1, previous), all) << simulation.picture();
+    }
+}
+
+TEST(DeadMembers, DeadThatWereBelowAStaticQuorumAreRemovedAtAnyTime) {
+    ClusterSettings settings = ClusterSettings::from(Config()).value();
+    settings.downing.strategy = DowningStrategy::static_quorum;
+    settings.downing.quorum_size = 3;
+    ClusterWithDeaths cluster(1, 3, settings);
+    const uint64_t previous = cluster.uid(2);
+    cluster.simulation.crash(2);
+    cluster.run_for(20 * kSecond);
+    cluster.simulation.start(2);
+    cluster.run_for(20 * kSecond);
+    EXPECT_TRUE(cluster.may_take_over(1, previous) && cluster.simulation.agreed()) << cluster.simulation.picture();
 }
 
 TEST(DeadMembers, AfterALateRestartOfOneOfTwoTheLeaseLetsTheOtherContinue) {

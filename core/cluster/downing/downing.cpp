@@ -255,10 +255,22 @@ bool is_quorum(const DowningSettings &settings, const Members &members, const st
     }
 }
 
-// Whether these members are a quorum, or all voters except the dead ones without an heir.
+// Whether the members that are Down may have been a quorum by themselves. Each may have become Up in secret.
+static bool may_have_been_quorum(const DowningSettings &settings, const Members &members) {
+    const auto counts = [&](const MemberRef &member) {
+        return member->gone() && (settings.role.empty() || member->has_role(settings.role));
+    };
+    const auto down = static_cast<size_t>(std::count_if(members.begin(), members.end(), counts));
+    return settings.strategy == DowningStrategy::lease_majority ||
+           down >= (settings.strategy == DowningStrategy::static_quorum ? settings.quorum_size : 1);
+}
+
+// Whether these members are a quorum, or all voters except dead ones that cannot have gone on without them.
 static bool are_enough(const DowningSettings &settings, const State &state, const std::set<uint64_t> &side) {
-    const auto agrees = [&side](const MemberRef &member) {
-        return !member->votes() || member->heir == kNoHeir || (!member->gone() && side.contains(member->uid()));
+    const bool were_too_few = !may_have_been_quorum(settings, state.members());
+    const auto agrees = [&](const MemberRef &member) {
+        return !member->votes() || member->heir == kNoHeir || (member->dead && were_too_few) ||
+               (!member->gone() && side.contains(member->uid()));
     };
     return std::all_of(state.members().begin(), state.members().end(), agrees) ||
            is_quorum(settings, state.members(), side, state.settled_up_number());

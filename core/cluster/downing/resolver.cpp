@@ -50,7 +50,8 @@ bool StabilityWindow::due(Nanos now, Nanos window, Nanos quiet, const Members &m
         // A member that joins or starts to leave does not change which members reach each other.
         const bool counted = member->full();
         const uint64_t state = (counted ? 1u : member->status >= MemberStatus::exiting ? 2u : 0u) + (missing ? 4u : 0u);
-        if (state != 0) {
+        if (state != 0 &&
+            (!stranded || member->up_number != 0)) {  // else nodes that give up their join would never let it end
             picture.add({Random::mix(uid ^ state), Random::mix(uid + state)});
         }
     }

@@ -83,6 +83,7 @@ void Admission::add(Now now, const Member &joiner) {
     member.node = joiner.node;
     member.roles = joiner.roles;
     member.version = joiner.version;
+    member.decision_ms = joiner.decision_ms;
     member.data = joiner.data;
     member.observed = joiner.observed;
     node_.state().apply(member, now.mono);

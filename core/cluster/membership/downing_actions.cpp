@@ -29,13 +29,11 @@ void DowningActions::warn_if_stranded(Now now) {
     warn_at_ = voters.empty() ? std::nullopt : std::optional(warn_at_.value_or(now.mono + kAfter));
     if (warn_at_ && now.mono >= *warn_at_) {
         warn_at_ = now.mono + kAgain;
-        std::string names;
-        for (const uint64_t uid : voters) {
-            names += (names.empty() ? "" : ", ") + node_.state().find(uid)->node.address.text();
-        }
-        node_.log(LogLevel::warning, "the members here are not a quorum without the ended instances at " + names +
-                                         ", which may have formed another side; if no other side runs, continue with "
-                                         "`motet down` for these addresses (docs/membership.md)");
+        const std::string first = node_.state().find(voters.front())->node.address.text();
+        node_.log(LogLevel::warning, "the members here are not a quorum without " + std::to_string(voters.size()) +
+                                         " that are down, which may have formed another side; if no other side runs, "
+                                         "continue with one `motet down " +
+                                         first + "` (docs/membership.md)");
     }
 }
 
@@ -78,7 +76,10 @@ Status DowningActions::declare_down_by_hand(Now now, const Address &address) {
         return std::move(living.status());
     }
     std::vector<uint64_t> uids = blocking_voters();
-    std::erase_if(uids, [&](uint64_t uid) { return !(node_.state().find(uid)->node.address == address); });
+    if (std::none_of(uids.begin(), uids.end(),
+                     [&](uint64_t uid) { return node_.state().find(uid)->node.address == address; })) {
+        uids.clear();
+    }
     if (uids.empty() && !living.ok()) {
         return std::move(living.status());
     }

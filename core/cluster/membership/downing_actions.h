@@ -25,7 +25,7 @@ class DowningActions {
     // Their votes stay until a quorum has removed them, unless ends_votes is set.
     void declare_down(Now now, const std::vector<uint64_t> &uids, const std::string &why, bool ends_votes = false);
     // An operator answers for the end of a member, so its vote ends. If this side is stranded and an earlier instance
-    // at the address still has its vote, that one is meant. Errors: INVALID_STATE (this node is not a member),
+    // at the address still has its vote, all such votes end instead. Errors: INVALID_STATE (this node is not a member),
     // NOT_FOUND.
     Status declare_down_by_hand(Now now, const Address &address);
 

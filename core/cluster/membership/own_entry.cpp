@@ -72,8 +72,9 @@ void OwnEntry::run(Now now) {
     const View view = node_.view();
     if (view.state.each_unaware([&](uint64_t uid) { return !node_.is_target(uid) || view.state.find(uid)->gone(); })) {
         agreed_at_ = now.mono;
-    } else if (now.mono < resume_at_ || now.mono - kPause > agreed_at_) {
-        resume_at_ = now.mono + kPause;
+    } else if (now.mono < resume_at_ || !agreed_at_ || now.mono - *agreed_at_ > kPause) {
+        // On a slow network, some members notice the agreement much later than others.
+        resume_at_ = now.mono + (agreed_at_ ? std::clamp((now.mono - *agreed_at_) / 2, kPause, kLongestPause) : kPause);
     }
     if (waits_since_) {
         publish(now);
@@ -85,6 +86,7 @@ Member OwnEntry::newcomer() const {
     own.node = node_.self();
     own.roles = node_.settings().roles;
     own.version = node_.settings().version;
+    own.decision_ms = static_cast<uint32_t>(node_.settings().soonest_decision() / kMillisecond);
     own.data = data_;
     own.observed = early_changes_;
     return own;

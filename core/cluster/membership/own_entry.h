@@ -37,14 +37,15 @@ class OwnEntry {
     Status store(const std::string &key, std::optional<std::string> value);
 
     static constexpr Nanos kPause = 500 * kMillisecond;  // in which the leader and the singletons take their next step
-    static constexpr Nanos kLongestWait = 5 * kSecond;
+    static constexpr Nanos kLongestPause = 3 * kSecond;
+    static constexpr Nanos kLongestWait = 20 * kSecond;
 
     LocalNode &node_;
     MemberData data_;
-    uint32_t early_changes_ = 0;   // before this node was a member: its requests to join may have had different values
-    bool urgent_ = false;          // a value of the engine has changed
-    Nanos agreed_at_ = INT64_MIN;  // when all reachable members last had the same state
-    Nanos resume_at_ = INT64_MIN;  // the end of the pause
+    uint32_t early_changes_ = 0;  // before this node was a member: its requests to join may have had different values
+    bool urgent_ = false;         // a value of the engine has changed
+    std::optional<Nanos> agreed_at_;    // when all reachable members last had the same state
+    Nanos resume_at_ = INT64_MIN;       // the end of the pause
     std::optional<Nanos> waits_since_;  // a change that is not published
 };
 

@@ -25,7 +25,11 @@ bool Takeover::is_cut_off(Now now) const {
 
 bool Takeover::is_up_to_date(Now now) const {
     const Nanos quorum_at = fence_.valid_until() - node_.settings().fence.duration;
-    return fence_.valid_until() > 0 && now.mono < quorum_at + node_.settings().soonest_decision();
+    const auto may_have_decided = [&](const MemberRef &member) {
+        return now.mono >= quorum_at + member->decision_ms * kMillisecond;
+    };
+    const Members &members = node_.state().members();
+    return fence_.valid_until() > 0 && std::none_of(members.begin(), members.end(), may_have_decided);
 }
 
 void Takeover::mark_expired(Now now) {

@@ -38,6 +38,8 @@ constexpr bool takes_work(MemberStatus status) {
 
 constexpr uint64_t kNoHeir = UINT64_MAX;  // see Member::heir
 
+constexpr uint32_t kUsualDecisionMs = 6000;  // see Member::decision_ms
+
 constexpr size_t kMaxRoles = 32;
 constexpr size_t kMaxRoleSize = 64;
 constexpr size_t kMaxVersionSize = 64;
@@ -87,6 +89,8 @@ struct Member {
     // one.
     uint64_t heir = 0;
     bool inactive = false;  // of a removed member: its quorum lease has certainly ended
+    // The shortest time from the start of a split to a decision of this member, by its settings.
+    uint32_t decision_ms = kUsualDecisionMs;
 
     uint64_t uid() const { return node.uid; }
     bool has_role(std::string_view role) const;

@@ -23,9 +23,10 @@ enum MemberKey : uint32_t {
     kSuspicions,
     kVoteEnded,
     kData,
-    kDead,     // only present if true
-    kHeir,     // only present if not 0
-    kInactive  // only present if true
+    kDead,      // only present if true
+    kHeir,      // only present if not 0
+    kInactive,  // only present if true
+    kDecision   // only present if not the usual one
 };
 
 std::vector<SuspicionRecord> read_suspicions(MapReader &map) {
@@ -106,6 +107,7 @@ Member read_fields(MapReader &map) {
     member.dead = map.has(kDead) && map.boolean(kDead, "dead");
     member.heir = map.has(kHeir) ? map.number(kHeir, UINT64_MAX, "heir") : 0;
     member.inactive = map.has(kInactive) && map.boolean(kInactive, "inactive");
+    member.decision_ms = map.has(kDecision) ? map.number32(kDecision, "decision") : kUsualDecisionMs;
     return member;
 }
 
@@ -115,7 +117,8 @@ PackedMember pack(const Member &member) {
     constexpr size_t kMostMembers = 128;  // most members are not longer
     msgpack::sbuffer buffer(kMostMembers);
     msgpack::packer<msgpack::sbuffer> packer(buffer);
-    packer.pack_map(11u + (member.dead ? 1 : 0) + (member.heir != 0 ? 1 : 0) + (member.inactive ? 1 : 0));
+    packer.pack_map(11u + (member.dead ? 1 : 0) + (member.heir != 0 ? 1 : 0) + (member.inactive ? 1 : 0) +
+                    (member.decision_ms != kUsualDecisionMs ? 1 : 0));
     packer.pack(uint32_t{kAddress}).pack(member.node.address.text());
     packer.pack(uint32_t{kStatus}).pack(static_cast<uint32_t>(member.status));
     packer.pack(uint32_t{kIncarnation}).pack(member.incarnation);
@@ -142,6 +145,9 @@ PackedMember pack(const Member &member) {
     }
     if (member.inactive) {
         packer.pack(uint32_t{kInactive}).pack(true);
+    }
+    if (member.decision_ms != kUsualDecisionMs) {
+        packer.pack(uint32_t{kDecision}).pack(member.decision_ms);
     }
     return {member.node.uid, {buffer.data(), buffer.size()}};
 }

@@ -288,7 +288,7 @@ TEST(Downing, ARestartWithoutAnHeirChangesNoVoters) {
          {DowningStrategy::keep_majority, DowningStrategy::static_quorum, DowningStrategy::keep_oldest,
           DowningStrategy::lease_majority, DowningStrategy::down_all, DowningStrategy::manual}) {
         DowningSettings settings{strategy};
-        settings.quorum_size = strategy == DowningStrategy::static_quorum ? 2 : 0;
+        settings.quorum_size = strategy == DowningStrategy::static_quorum ? 2 : 0;  // its end has no proof
         State state = state_of(2, {previous, make_member(2), next});
         state.mark_seen(11);
         const View view{state, 2, none, none};

@@ -51,7 +51,7 @@ TEST(OwnEntry, ChangesOfTheProgramPauseUntilAllHaveSeenTheState) {
 
     pass(kSecond);
     EXPECT_EQ(set("4"), "3");
-    pass(6 * kSecond);
+    pass(21 * kSecond);
     EXPECT_EQ(node.own()->data.at("load"), "4") << "the wait is limited";
     EXPECT_EQ(set("5"), "4");
     ASSERT_TRUE(entry

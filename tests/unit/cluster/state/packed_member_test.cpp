@@ -69,10 +69,11 @@ TEST(PackedMember, DamagedMemberIsRefusedWithTheReason) {
     }
 }
 
-TEST(PackedMember, KeepsItsHeir) {
+TEST(PackedMember, KeepsItsOptionalFields) {
     for (const uint64_t heir : {uint64_t{0}, uint64_t{7}, kNoHeir}) {
         Member member = make_member(1, MemberStatus::down);
         member.heir = heir;
+        member.decision_ms += static_cast<uint32_t>(heir);
         EXPECT_EQ(unpack(pack(member)).value(), member);
     }
 }
