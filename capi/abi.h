@@ -135,6 +135,8 @@ enum motet_constants {
     MOTET_DIRECT_INTERRUPTED = 4,
     MOTET_DIRECT_FULL = 8,
     MOTET_DIRECT_SIZE = 1024,
+    MOTET_DIRECT_STEP = 16384,
+    MOTET_DIRECT_OVERHEAD = 64,
     MOTET_LEASE_ACQUIRE = 1,
     MOTET_LEASE_CHECK = 2,
     MOTET_LEASE_RELEASE = 3,
@@ -365,6 +367,8 @@ uint64_t motet_direct_actor(motet_dispatcher_t *dispatcher, const motet_ref_t *a
 uint64_t motet_direct_state(const motet_ref_t *actor);
 int64_t motet_direct_open(const motet_ref_t *actor);
 int64_t motet_direct_mailbox_size(const motet_ref_t *actor);
+int32_t motet_direct_reserve(const motet_ref_t *actor);
+void motet_direct_release(const motet_ref_t *actor);
 int32_t motet_direct_dead_letter(const motet_ref_t *actor, int32_t cause, const char *reason, const motet_ref_t *sender, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
 void motet_direct_make_room(const motet_ref_t *actor);
 int32_t motet_direct_fail(motet_dispatcher_t *dispatcher, uint64_t actor, int64_t handled, int32_t code, const char *message, const motet_ref_t *sender, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);

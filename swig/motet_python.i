@@ -260,6 +260,8 @@ static void TYPE##_destroy(PyObject *capsule) {
 %ignore motet_direct_state;
 %ignore motet_direct_open;
 %ignore motet_direct_mailbox_size;
+%ignore motet_direct_reserve;
+%ignore motet_direct_release;
 %ignore motet_direct_make_room;
 
 /* Functions that never block keep the lock. */

@@ -234,8 +234,9 @@ func (c *cell) retire() {
 	c.self.system.forget(c)
 	c.end()
 	c.create, c.extras = nil, &extras{holder: newRef(c.self.system, c.self.handle)}
-	for ; c.waiting.first != nil; c.waiting.pop() {
-		c.deadLetter(c.waiting.front(), CodeStopped)
+	for l := c.waiting.front(); l != nil; l = c.waiting.front() {
+		c.deadLetter(l, CodeStopped)
+		c.remove(l)
 	}
 }
 

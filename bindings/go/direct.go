@@ -22,6 +22,12 @@ const (
 	stateFull        = uint32(raw.DIRECT_FULL)
 )
 
+// The bytes that count towards the limit of the process: see motet_direct_reserve.
+const (
+	directStep     = uint16(raw.DIRECT_STEP)
+	directOverhead = uint16(raw.DIRECT_OVERHEAD)
+)
+
 // directType is a registered type, or a pointer to one.
 type directType struct {
 	// word is the first word of an interface with a value of this type.
@@ -203,11 +209,21 @@ func (c *cell) tell(teller *cell, from *source, message any) Code {
 		return CodeMailboxFull
 	}
 	wake, mutable := !in.busy && c.hasTurn, shape != nil && !shape.IsImmutable()
+	sum := size + directOverhead
+	if !wake {
+		sum += in.unreserved
+	}
+	if sum >= directStep && raw.Direct_reserve(c.self.handle) != int(CodeOk) {
+		in.Unlock()
+		c.deadLetter(&letter{message: message, from: from}, CodeNoMemory)
+		return CodeMailboxFull
+	}
 	if !wake && shape != nil && !mutable && shape.Borrows(message) { // A message that waits keeps only its own bytes.
 		message = shape.Copy(message, true)
 	}
 	l := in.arrived.add()
 	l.message, l.from, l.state, l.size, l.mutable = message, from, c.state.Load(), size, mutable
+	l.hasStep, in.unreserved = sum >= directStep, sum%directStep
 	in.accepted += l.load()
 	if wake {
 		in.busy = true

@@ -15,6 +15,8 @@ type letter struct {
 	// size is that of a direct message in bytes. mutable is true if its handler could change it.
 	size    uint16
 	mutable bool
+	// hasStep is true if a step of the limit of the process is reserved until it leaves the mailbox.
+	hasStep bool
 }
 
 // load returns what a letter adds to a count of letters: their number is in the low half, and their bytes in the high half.
@@ -115,7 +117,9 @@ type inbox struct {
 	accepted, removed uint64
 	// capacity is the number of direct messages that may wait behind the first one. size limits their bytes.
 	capacity, size uint32
-	busy, closed   bool
+	// unreserved are the bytes since the last step.
+	unreserved   uint16
+	busy, closed bool
 }
 
 // hasRoom returns whether one more direct message fits. handled is the count of the owner. It is read only if necessary,

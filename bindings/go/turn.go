@@ -219,6 +219,9 @@ func (c *cell) outcome(l *letter, err error) (Code, string) {
 
 // remove removes l, the first direct message, which makes room for another.
 func (c *cell) remove(l *letter) {
+	if l.hasStep {
+		raw.Direct_release(c.self.handle)
+	}
 	load := l.load()
 	c.waiting.pop()
 	c.handled.Add(load)

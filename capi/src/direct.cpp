@@ -13,7 +13,7 @@ using namespace motet::capi;
 
 static_assert(MOTET_DIRECT_OPEN == DirectState::kOpen && MOTET_DIRECT_MAIL == DirectState::kMail &&
               MOTET_DIRECT_INTERRUPTED == DirectState::kInterrupted && MOTET_DIRECT_FULL == DirectState::kFull &&
-              MOTET_DIRECT_SIZE == motet::kHeavy);
+              MOTET_DIRECT_SIZE == motet::kHeavy && MOTET_DIRECT_STEP == motet::kCountStep);
 
 // Returns the cell of an actor that accepts direct messages, and nullptr for every other reference.
 static motet::Cell *direct_cell(const motet_ref_t *actor) {
@@ -57,12 +57,32 @@ int64_t motet_direct_mailbox_size(const motet_ref_t *actor) {
     return cell == nullptr ? MOTET_E_INVALID : std::min(cell->system().mailboxes().size(), kLargest);
 }
 
+int32_t motet_direct_reserve(const motet_ref_t *actor) {
+    const motet::Cell *cell = direct_cell(actor);
+    if (cell == nullptr) {
+        return MOTET_E_INVALID;
+    }
+    DirectState &state = cell->polled()->direct();
+    if (state.has_steps() && cell->system().mailboxes().is_filled(1)) {
+        return MOTET_E_NO_MEMORY;
+    }
+    state.count_steps(1);
+    return MOTET_OK;
+}
+
+void motet_direct_release(const motet_ref_t *actor) {
+    if (const motet::Cell *cell = direct_cell(actor); cell != nullptr && cell->polled()->direct().has_steps()) {
+        cell->polled()->direct().count_steps(-1);
+    }
+}
+
 int32_t motet_direct_dead_letter(const motet_ref_t *actor, int32_t cause, const char *reason, const motet_ref_t *sender,
                                  motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace,
                                  size_t trace_size) {
     return guard_number([&]() -> int32_t {
         motet::Cell *cell = direct_cell(actor) == nullptr ? nullptr : to_cell(actor);
-        const bool is_cause = cause == MOTET_E_STOPPED || cause == MOTET_E_UNHANDLED || cause == MOTET_E_MAILBOX_FULL;
+        const bool is_cause = cause == MOTET_E_STOPPED || cause == MOTET_E_UNHANDLED || cause == MOTET_E_MAILBOX_FULL ||
+                              cause == MOTET_E_NO_MEMORY;
         if (cell == nullptr || !is_cause || !is_direct_message(type, data, size, trace, trace_size)) {
             return MOTET_E_INVALID;
         }

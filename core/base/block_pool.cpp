@@ -29,10 +29,37 @@ ReservedBlock::ReservedBlock(std::size_t size) noexcept : size_(size > kLargestB
 
 ReservedBlock::~ReservedBlock() { reserved_blocks.fetch_sub(size_, std::memory_order_relaxed); }
 
-std::size_t large_blocks_unreserved() noexcept {
+alignas(64) static std::atomic<std::ptrdiff_t> other_bytes{0};  // can be negative, as threads report in steps
+
+void count_bytes(std::ptrdiff_t bytes) noexcept { other_bytes.fetch_add(bytes, std::memory_order_relaxed); }
+
+std::size_t counted_bytes() noexcept {
     const std::size_t all = large_blocks_in_use();
-    return all - std::min(all, reserved_blocks.load(std::memory_order_relaxed));  // a block can end before its mark
+    const std::size_t reserved = reserved_blocks.load(std::memory_order_relaxed);  // a block can end before its mark
+    const std::ptrdiff_t other = std::max<std::ptrdiff_t>(other_bytes.load(std::memory_order_relaxed), 0);
+    return all - std::min(all, reserved) + static_cast<std::size_t>(other);
 }
+
+namespace {
+
+// The bytes of small blocks that this thread has not reported.
+struct Tally {
+    std::ptrdiff_t bytes = 0;
+    std::ptrdiff_t step = 0;  // 0 while nothing would report them at the end of the thread
+};
+thread_local __attribute__((tls_model("initial-exec"))) Tally thread_tally;
+
+struct TallyOwner {
+    TallyOwner() { thread_tally.step = kCountStep; }
+    ~TallyOwner() { count_bytes(std::exchange(thread_tally, {}).bytes); }
+};
+
+[[gnu::noinline]] void report_tally() {
+    thread_local const TallyOwner owner;
+    count_bytes(std::exchange(thread_tally.bytes, 0));
+}
+
+}  // namespace
 
 static void *count_large(void *block, std::size_t size) {
     large_blocks.fetch_add(block ? size : 0, std::memory_order_relaxed);
@@ -237,6 +264,27 @@ void free_block(void *block, std::size_t size) noexcept {
 }
 
 #endif
+
+void *allocate_counted_block(std::size_t size) noexcept {
+    void *block = allocate_block(size);
+    if (block && size <= kLargestBlock) [[likely]] {
+        thread_tally.bytes += static_cast<std::ptrdiff_t>(size);
+        if (thread_tally.bytes >= thread_tally.step) [[unlikely]] {
+            report_tally();
+        }
+    }
+    return block;
+}
+
+void free_counted_block(void *block, std::size_t size) noexcept {
+    free_block(block, size);
+    if (size <= kLargestBlock) [[likely]] {
+        thread_tally.bytes -= static_cast<std::ptrdiff_t>(size);
+        if (-thread_tally.bytes >= thread_tally.step) [[unlikely]] {
+            report_tally();
+        }
+    }
+}
 
 void *Pooled::operator new(std::size_t size) {
     void *block = allocate_block(size);

@@ -22,8 +22,7 @@ void free_block(void *block, std::size_t size) noexcept;
 // Returns the bytes of all blocks of more than 1 KiB that are not freed.
 std::size_t large_blocks_in_use() noexcept;
 
-// While it exists, one block of this size is left out of large_blocks_unreserved(), because another limit applies to
-// it.
+// While it exists, one block of this size is left out of counted_bytes(), because another limit applies to it.
 class ReservedBlock {
   public:
     explicit ReservedBlock(std::size_t size) noexcept;
@@ -34,8 +33,19 @@ class ReservedBlock {
     std::size_t size_;
 };
 
-// Returns large_blocks_in_use() without the reserved blocks.
-std::size_t large_blocks_unreserved() noexcept;
+// A thread adds its small counted blocks to counted_bytes() when they make this difference, and when it ends.
+constexpr std::ptrdiff_t kCountStep = 16 * 1024;
+
+// Do the same as allocate_block() and free_block(), but count small blocks too.
+void *allocate_counted_block(std::size_t size) noexcept;
+void free_counted_block(void *block, std::size_t size) noexcept;
+
+// Counts memory that does not come from the pool. A negative number takes it back.
+void count_bytes(std::ptrdiff_t bytes) noexcept;
+
+// Returns the bytes of large blocks that are not reserved, of counted blocks, and of count_bytes(). The error is less
+// than kCountStep for each thread.
+std::size_t counted_bytes() noexcept;
 
 // Base of classes whose objects come from the pool.
 struct Pooled {

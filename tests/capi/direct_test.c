@@ -71,6 +71,7 @@ static void only_plain_actors_of_the_dispatcher_accept_direct_messages(void) {
     CHECK_CODE(0, motet_direct_state(special));
     CHECK_CODE(MOTET_E_INVALID, motet_direct_open(special));
     CHECK_CODE(MOTET_E_INVALID, motet_direct_mailbox_size(special));
+    CHECK_CODE(MOTET_E_INVALID, motet_direct_reserve(special));
 
     motet_props_free(props);
     motet_dispatcher_free(other);

@@ -31,6 +31,11 @@ Object CellBase::attach(PyObject *handle) {
     return own ? none() : Object();
 }
 
+Object CellBase::refuse(int32_t cause, const Copy &copy, PyObject *sender, PyObject *trace) {
+    const Object number(PyLong_FromLong(cause));
+    return number ? call_method(object(), constants.refuse, number.get(), copy.message.get(), sender, trace) : Object();
+}
+
 Object CellBase::push(Copy copy, PyObject *sender, PyObject *trace) {
     // The lock is held from here until the message is in the ring. So no TURN is handled in between.
     uint32_t seen = state();
@@ -44,19 +49,27 @@ Object CellBase::push(Copy copy, PyObject *sender, PyObject *trace) {
         return none();
     }
     if (is_full()) {
-        return call_method(object(), constants.refuse, copy.message.get(), sender, trace);
+        return refuse(MOTET_E_MAILBOX_FULL, copy, sender, trace);
     }
     auto *added = static_cast<DirectMessage *>(PyMem_Malloc(sizeof(DirectMessage)));
     if (!added) {
         return Object(PyErr_NoMemory());
     }
+    const int sum = (last ? unreserved : 0) + copy.size + MOTET_DIRECT_OVERHEAD;
+    const bool has_step = sum >= MOTET_DIRECT_STEP;
+    if (has_step && motet_direct_reserve(ref) != MOTET_OK) {
+        PyMem_Free(added);
+        return refuse(MOTET_E_NO_MEMORY, copy, sender, trace);
+    }
+    unreserved = static_cast<uint16_t>(sum % MOTET_DIRECT_STEP);
     *added = {last ? last->next : added,
               copy.message.release(),
               Py_NewRef(sender),
               Py_NewRef(trace),
               seen,
               copy.size,
-              copy.is_mutable};
+              copy.is_mutable,
+              has_step};
     if (last) {
         last->next = added;
     }
@@ -75,6 +88,9 @@ bool CellBase::take(Object &context) {
     Object message(first->message), sender(first->sender), trace(first->trace);
     const bool is_mutable = first->is_mutable;
     bytes -= first->size;
+    if (first->has_step) {
+        motet_direct_release(ref);
+    }
     PyMem_Free(first);
     if (!context || Py_REFCNT(context.get()) > 1) {
         auto *type = reinterpret_cast<PyTypeObject *>(SchedulerBase::from(scheduler)->context_class);

@@ -23,6 +23,7 @@ struct DirectMessage {
     uint32_t state;
     uint16_t size;  // bytes
     bool is_mutable;
+    bool has_step;  // of motet_direct_reserve()
 };
 
 // A message that shares no mutable part with its sender.
@@ -83,8 +84,9 @@ struct CellBase : Instance<CellBase> {
     uint32_t capacity;
     uint32_t bytes;
     uint32_t most_bytes;
-    bool idle;   // Python has the turn, and no handler runs or waits
-    bool ready;  // it is in the list of its scheduler
+    uint16_t unreserved;  // the bytes since the last step
+    bool idle;            // Python has the turn, and no handler runs or waits
+    bool ready;           // it is in the list of its scheduler
     bool closed;
     bool unstashed;
     bool handled_direct;
@@ -122,6 +124,7 @@ struct CellBase : Instance<CellBase> {
   private:
     bool has_engine_work() const { return unstashed || (state() & (MOTET_DIRECT_MAIL | MOTET_DIRECT_INTERRUPTED)); }
     bool is_full() const { return count > capacity || bytes >= most_bytes; }
+    Object refuse(int32_t cause, const Copy &copy, PyObject *sender, PyObject *trace);
     bool take(Object &context);
     Object handle_next(Object &context, Object &untraced);
     template <class Condition> Object handle_while(Condition may_begin);

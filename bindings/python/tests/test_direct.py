@@ -634,6 +634,41 @@ def test_small_messages_fill_a_mailbox_by_their_bytes():
     run_local(main, **{"actor.mailbox-size": "64KiB"})
 
 
+def message_memory(system):
+    return int(float(next(line for line in system.metrics().splitlines() if line.startswith("motet_message_memory_bytes")).split()[-1]))
+
+
+@pytest.mark.parametrize("end", ["handle", "restart", "stop", "close"])
+def test_small_messages_are_bounded_in_the_whole_process(end):
+    async def main(observer):
+        before, note = message_memory(observer), Note(padding=bytes(500))
+        limit, gates, seen = before + (4 << 20), [asyncio.Event(), asyncio.Event()], []
+        async with motet.System({**LOCAL, "actor.total-mailbox-size": f"{limit}B"}) as system:
+            flooded, other = (system.spawn(motet.Props(Recorder, seen, gate)) for gate in gates)
+            flooded.tell(Note("wait"))
+            other.tell(Note("wait"))
+            await until(lambda: len(seen) == 2, "both wait")
+            flooded.tell(Note("fail" if end == "restart" else ""))
+            assert 5000 <= sum(flooded.tell(note) is Code.OK for _ in range(11_000)) <= 10_000
+            ballast = observer.spawn(lambda context, message: gates[0].wait())
+            ballast.tell(Note())
+            ballast.tell(Note(padding=bytes(1 << 20)))  # so that no error of the count makes room
+            await until(lambda: message_memory(observer) > limit + (512 << 10), "the limit is exceeded")
+            assert 45 <= sum(other.tell(note) is Code.OK for _ in range(1000)) <= 60
+            assert other.tell(note) is Code.MAILBOX_FULL
+            assert await other.wait_writable(note, 0) is Code.TIMEOUT
+            if end == "stop":
+                flooded.stop()
+            gates[0].set()
+            if end != "close":
+                assert await other.wait_writable(note, PATIENCE) is Code.OK  # although its handler still waits
+                await until(lambda: message_memory(observer) < before + (256 << 10), "the memory is released")
+            gates[1].set()
+        await until(lambda: message_memory(observer) < before + (256 << 10), "the memory is released")
+
+    run_local(main)
+
+
 @pytest.mark.parametrize("backlog", [0, 50_000])
 def test_a_busy_pair_leaves_turns_to_other_tasks(backlog):
     async def main(system):

@@ -31,6 +31,10 @@ extern "C" {
 /* A message stays an object only if it has fewer bytes than this. */
 #define MOTET_DIRECT_SIZE 1024
 
+/* For motet_direct_reserve(): the bytes of one step, and those that a message takes in addition to its own. */
+#define MOTET_DIRECT_STEP 16384
+#define MOTET_DIRECT_OVERHEAD 64
+
 /* Returns the number of an actor of this dispatcher that accepts direct messages, and 0 for every other reference.
  * Routees of a pool, singletons, partitions, and actors whose mailbox has priorities, a size, a high watermark or
  * another overflow policy do not accept them. Since 0.1. */
@@ -55,10 +59,21 @@ MOTET_API int64_t motet_direct_open(const motet_ref_t *actor);
  * actor.mailbox-size, and at most 1 GiB. Returns INVALID if the actor does not accept direct messages. Since 0.1. */
 MOTET_API int64_t motet_direct_mailbox_size(const motet_ref_t *actor);
 
+/* Counts one step of bytes towards the setting actor.total-mailbox-size. Call it before a message is appended that
+ * completes a step. The sum starts at 0 whenever the actor was idle.
+ *
+ * Returns MOTET_OK; INVALID; or NO_MEMORY if the limit is reached and the actor has a step already. Then pass the
+ * message to motet_direct_dead_letter() with this cause. Since 0.1. */
+MOTET_API int32_t motet_direct_reserve(const motet_ref_t *actor);
+
+/* Gives a step back. Call it once for each reserved one, when its message leaves the direct mailbox. Since 0.1. */
+MOTET_API void motet_direct_release(const motet_ref_t *actor);
+
 /* Makes a direct message a dead letter.
  *
  *   cause   STOPPED, UNHANDLED, or MAILBOX_FULL. MAILBOX_FULL sets the flag FULL. While it is set, the engine refuses
- *           messages for the actor too, and the actor is not writable
+ *           messages for the actor too, and the actor is not writable.
+ *           NO_MEMORY stands for MAILBOX_FULL without the flag: other actors can make room too
  *   reason  a description for the log; NULL: none
  *
  * Returns the cause; or INVALID, or NO_MEMORY. Since 0.1. */

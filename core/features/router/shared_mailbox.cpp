@@ -85,7 +85,7 @@ Code SharedMailbox::put(Envelope *envelope, Cell &router) {
     Ptr<Cell> routee;
     Backlog::Pushed pushed;
     DeadLetters &dead_letters = router.system().dead_letters();
-    if (router.system().mailboxes().crowded(*envelope)) {
+    if (router.system().mailboxes().crowded(*envelope, queue_) && !router.tree().is_system_actor()) {
         return dead_letters.take(envelope, Code::MAILBOX_FULL, router);
     }
     {

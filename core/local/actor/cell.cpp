@@ -81,6 +81,9 @@ void apply_overflow(Cell &cell, const Envelope &envelope) {
             return push_to_backlog(cell, *backlog, envelope);
         }
     }
+    if (inbox.mailbox().is_at_step(Mailboxes::kFew) && MailboxLoad(cell).is_crowded(*envelope)) [[unlikely]] {
+        return refuse(cell, envelope, Code::MAILBOX_FULL);
+    }
     if (!inbox.weighs(envelope->payload().size())) [[likely]] {
         envelope->weighed = false;  // another inbox may have weighed it
     } else if (!inbox.weigh(*envelope, MailboxLoad(cell).byte_limit(*envelope))) {

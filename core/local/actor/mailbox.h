@@ -68,6 +68,9 @@ class Mailbox {
     // Returns whether a message would be refused now, from any thread.
     bool full() const { return waiting() >= bound_; }
 
+    // Returns true before one of so many counted messages, and stays true until one is pushed. It is cheap for senders.
+    bool is_at_step(uint32_t step) const { return accepted_.load(std::memory_order_relaxed) % step == step - 1; }
+
     uint32_t bound() const { return bound_; }
     bool closed() const { return last_.load(std::memory_order_acquire) == kClosed; }
     bool is_idle() const { return last_.load(std::memory_order_relaxed) == kIdle; }

@@ -6,7 +6,7 @@ namespace motet {
 
 bool MailboxLoad::is_writable(size_t size) const {
     const Mailboxes &limits = cell_.system().mailboxes();
-    if (size >= kHeavy && limits.is_filled(1)) {
+    if (limits.is_filled(1) && (size >= kHeavy || (has_many() && !cell_.tree().is_system_actor()))) {
         return false;
     }
     if (backlog_) {
@@ -27,7 +27,7 @@ bool MailboxLoad::is_filled(int part) const {
 
 // System actors are exempt: a node must not look dead because its users send a lot.
 bool MailboxLoad::is_crowded(const Envelope &message) const {
-    return cell_.system().mailboxes().crowded(message) && !cell_.tree().is_system_actor();
+    return cell_.system().mailboxes().crowded(message, *this) && !cell_.tree().is_system_actor();
 }
 
 int64_t MailboxLoad::byte_limit(const Envelope &message) const {
@@ -35,6 +35,10 @@ int64_t MailboxLoad::byte_limit(const Envelope &message) const {
         return INT64_MAX;
     }
     return is_crowded(message) ? INT64_MIN : cell_.system().mailboxes().size();
+}
+
+bool MailboxLoad::has_many() const {
+    return waiting() >= Mailboxes::kFew || (cell_.polled() && cell_.polled()->direct().has_steps());
 }
 
 bool MailboxLoad::is_exempt(size_t size) const {

@@ -32,6 +32,9 @@ class MailboxLoad {
     int64_t byte_limit(const Envelope &message) const;
 
   private:
+    // Returns whether so many messages wait that the limit of the process applies to small ones.
+    bool has_many() const;
+
     // Returns whether the plain mailbox accepts a payload of this size, however many bytes wait.
     bool is_exempt(size_t size) const;
 

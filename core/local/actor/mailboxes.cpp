@@ -39,13 +39,11 @@ Mailboxes::Mailboxes(const Config &config, TypeTable &types)
       size_(config.size("actor.mailbox-size")), size_of_all_(size_of_all(config)),
       stash_capacity_(config.integer("actor.stash-capacity")) {}
 
-bool Mailboxes::crowded(const Envelope &message) const {
-    return message.heavy() && large_blocks_unreserved() >= size_of_all_ + message.payload().size();
+bool Mailboxes::is_filled_without(const Envelope &message) const {
+    return counted_bytes() >= size_of_all_ + message.payload().size();
 }
 
-bool Mailboxes::is_filled(int part) const {
-    return large_blocks_unreserved() >= size_of_all_ / static_cast<size_t>(part);
-}
+bool Mailboxes::is_filled(int part) const { return counted_bytes() >= size_of_all_ / static_cast<size_t>(part); }
 
 Result<MailboxSettings> Mailboxes::of(const Props &props) const {
     MailboxSettings settings;

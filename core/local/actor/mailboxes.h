@@ -22,13 +22,20 @@ class Mailboxes {
     // Returns how many messages an actor can stash if its props set no limit.
     int64_t stash_capacity() const { return stash_capacity_; }
 
-    // Returns whether other messages take so much memory that the process must refuse this one.
-    bool crowded(const Envelope &message) const;
+    // So many small messages may wait in any queue, so that one flood does not stop all actors.
+    static constexpr uint32_t kFew = 16;
+
+    // Returns whether other messages take so much memory that this queue must refuse this one.
+    bool crowded(const Envelope &message, const auto &queue) const {
+        return message.heavy() ? is_filled_without(message) : is_filled(1) && queue.waiting() >= kFew;
+    }
 
     // Returns whether this part (2: a half) of the memory for all mailboxes is taken.
     bool is_filled(int part) const;
 
   private:
+    bool is_filled_without(const Envelope &message) const;
+
     const Config &config_;
     TypeTable &types_;
     const int64_t capacity_;

@@ -17,7 +17,7 @@ class InlineEnvelope final : public Envelope {
   public:
     // See Envelope::make().
     static Envelope *make(TypeId type, Bytes payload, const ActorRef *sender, const TraceContext &trace) {
-        void *block = allocate_block(sizeof(InlineEnvelope) + payload.size());
+        void *block = allocate_counted_block(sizeof(InlineEnvelope) + payload.size());
         if (!block) [[unlikely]] {
             return nullptr;
         }

@@ -35,14 +35,14 @@ bool Envelope::contains_message() const {
 }
 
 Message *Message::make(TypeId type, Bytes payload) {
-    void *block = allocate_block(kInBlock + sizeof(Message) + payload.size());
+    void *block = allocate_counted_block(kInBlock + sizeof(Message) + payload.size());
     return block ? new (static_cast<char *>(block) + kInBlock) Message(type, payload, false) : nullptr;
 }
 
 void Message::release() {
     if (let_go()) {
         std::size_t before = in_envelope() ? kInEnvelope : kInBlock;
-        free_block(reinterpret_cast<char *>(this) - before, before + sizeof(Message) + size());
+        free_counted_block(reinterpret_cast<char *>(this) - before, before + sizeof(Message) + size());
     }
 }
 
@@ -60,7 +60,7 @@ Envelope *Envelope::certain(TypeId type, Bytes payload, const ActorRef *sender, 
 }
 
 Envelope *Envelope::share(Message &message, const ActorRef *sender, const TraceContext &trace) {
-    void *block = allocate_block(sizeof(SharingEnvelope));
+    void *block = allocate_counted_block(sizeof(SharingEnvelope));
     if (!block) {
         return nullptr;
     }
@@ -146,10 +146,10 @@ void Envelope::destroy() {
     }
     Message *message = message_;
     if (!contains_message()) [[unlikely]] {
-        free_block(this, sizeof(SharingEnvelope));
+        free_counted_block(this, sizeof(SharingEnvelope));
         message->release();
     } else if (message->let_go()) {
-        free_block(this, sizeof(InlineEnvelope) + message->size());
+        free_counted_block(this, sizeof(InlineEnvelope) + message->size());
     }
 }
 

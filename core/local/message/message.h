@@ -24,8 +24,7 @@ using Bytes = std::span<const uint8_t>;
 
 constexpr size_t kMaxPayloadSize = size_t{1} << 30;
 
-// Payloads of this size and more are counted in bytes while they wait. For smaller ones, the limit of their number is
-// enough.
+// A few payloads below this size are accepted even if a limit in bytes is reached.
 constexpr size_t kHeavy = 1024;
 
 // A payload with its type. It is in its own block of memory, or in that of its first envelope (see InlineEnvelope). So

@@ -50,8 +50,8 @@ void tell_actors(System &system, std::string &out) {
     for (const auto &[cause, count] : system.dead_letters().counts()) {
         dead_letters.add(static_cast<double>(count), code_name(cause));
     }
-    Family(out, "gauge", "motet_message_memory_bytes", "Memory that messages of 1 KiB and more take in the process.")
-        .add(static_cast<double>(large_blocks_unreserved()));
+    Family(out, "gauge", "motet_message_memory_bytes", "Memory that messages take in the process.")
+        .add(static_cast<double>(counted_bytes()));
     Family stalled(out, "gauge", "motet_dispatcher_stalled_seconds",
                    "How long a dispatcher has had work without finishing any.", "dispatcher");
     for (const auto &[name, age] : system.dispatchers().stall_times(system.clock().now().mono)) {

@@ -2091,6 +2091,29 @@ long long _wrap_direct_mailbox_size_raw(motet_ref_t *_swig_go_0) {
 }
 
 
+intgo _wrap_direct_reserve_raw(motet_ref_t *_swig_go_0) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  int32_t result;
+  intgo _swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  
+  result = (int32_t)motet_direct_reserve((struct motet_ref const *)arg1);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+void _wrap_direct_release_raw(motet_ref_t *_swig_go_0) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  
+  motet_direct_release((struct motet_ref const *)arg1);
+  
+}
+
+
 intgo _wrap_direct_dead_letter_raw(motet_ref_t *_swig_go_0, intgo _swig_go_1, _gostring_ _swig_go_2, motet_ref_t *_swig_go_3, intgo _swig_go_4, _goslice_ _swig_go_5, _goslice_ _swig_go_6) {
   motet_ref_t *arg1 = (motet_ref_t *) 0 ;
   int32_t arg2 ;

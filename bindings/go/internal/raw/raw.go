@@ -356,6 +356,8 @@ extern swig_type_116 _wrap_direct_actor_raw(uintptr_t arg1, uintptr_t arg2);
 extern swig_type_117 _wrap_direct_state_raw(uintptr_t arg1);
 extern swig_type_118 _wrap_direct_open_raw(uintptr_t arg1);
 extern swig_type_119 _wrap_direct_mailbox_size_raw(uintptr_t arg1);
+extern swig_intgo _wrap_direct_reserve_raw(uintptr_t arg1);
+extern void _wrap_direct_release_raw(uintptr_t arg1);
 extern swig_intgo _wrap_direct_dead_letter_raw(uintptr_t arg1, swig_intgo arg2, swig_type_120 arg3, uintptr_t arg4, swig_intgo arg5, swig_type_121 arg6, swig_type_122 arg7);
 extern void _wrap_direct_make_room_raw(uintptr_t arg1);
 extern swig_intgo _wrap_direct_fail_raw(uintptr_t arg1, swig_type_123 arg2, swig_type_124 arg3, swig_intgo arg4, swig_type_125 arg5, uintptr_t arg6, swig_intgo arg7, swig_type_126 arg8, swig_type_127 arg9);
@@ -1628,6 +1630,8 @@ const DIRECT_MAIL int = 2
 const DIRECT_INTERRUPTED int = 4
 const DIRECT_FULL int = 8
 const DIRECT_SIZE int = 1024
+const DIRECT_STEP int = 16384
+const DIRECT_OVERHEAD int = 64
 func Direct_actor(arg1 uintptr, arg2 uintptr) (_swig_ret uint64) {
 	var swig_r uint64
 	_swig_i_0 := arg1
@@ -1655,6 +1659,18 @@ func Direct_mailbox_size(arg1 uintptr) (_swig_ret int64) {
 	_swig_i_0 := arg1
 	swig_r = (int64)(C._wrap_direct_mailbox_size_raw(C.uintptr_t(_swig_i_0)))
 	return swig_r
+}
+
+func Direct_reserve(arg1 uintptr) (_swig_ret int) {
+	var swig_r int
+	_swig_i_0 := arg1
+	swig_r = (int)(C._wrap_direct_reserve_raw(C.uintptr_t(_swig_i_0)))
+	return swig_r
+}
+
+func Direct_release(arg1 uintptr) {
+	_swig_i_0 := arg1
+	C._wrap_direct_release_raw(C.uintptr_t(_swig_i_0))
 }
 
 func Direct_dead_letter(arg1 uintptr, arg2 int, arg3 string, arg4 uintptr, arg5 int, arg6 []byte, arg7 []byte) (_swig_ret int) {

@@ -244,9 +244,9 @@ class Cell(_native.CellBase):
     def _dead_letter(self, cause: Code, sender: Any, encoded: tuple[int, bytes], trace: bytes | None) -> None:
         _native.direct_dead_letter(self, cause, None, sender, *encoded, trace)
 
-    def refuse(self, message: Any, sender: Any, trace: bytes | None) -> Code:
-        """Makes a dead letter of a message for which the direct mailbox has no space."""
-        self._dead_letter(Code.MAILBOX_FULL, sender, self.encode(message), trace)
+    def refuse(self, cause: int, message: Any, sender: Any, trace: bytes | None) -> Code:
+        """Makes a dead letter of a message for which the direct mailbox or the process has no space."""
+        self._dead_letter(Code(cause), sender, self.encode(message), trace)
         return Code.MAILBOX_FULL
 
     def close(self) -> None:

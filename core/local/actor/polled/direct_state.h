@@ -1,10 +1,12 @@
 // DirectState is the word by which a language merges its direct messages for an actor with those of the engine. Any
 // thread can use it. See docs/internals/direct-messages.md.
-// Knows: the order of arrival, flags. Must never know: the direct messages, which stay in the language.
+// Knows: the order of arrival, flags, memory. Must never know: the direct messages, which stay in the language.
 #pragma once
 
 #include <atomic>
 #include <cstdint>
+
+#include "core/base/block_pool.h"
 
 namespace motet {
 
@@ -12,6 +14,12 @@ class DirectState {
   public:
     // The values are those of motet/direct.h.
     enum Flag : uint32_t { kOpen = 1, kMail = 2, kInterrupted = 4, kFull = 8 };
+
+    ~DirectState() {
+        if (has_steps()) {
+            count_bytes(-kCountStep * steps_.load());
+        }
+    }
 
     const void *address() const { return &word_; }
     bool has(Flag flag) const { return (word_.load() & flag) != 0; }
@@ -26,10 +34,18 @@ class DirectState {
         return arrival != 0 ? arrival : (word_.fetch_add(kStep) + kStep) & ~(kStep - 1);
     }
 
+    // Counts so many more steps of kCountStep bytes as waiting in the direct mailbox.
+    void count_steps(int32_t steps) {
+        steps_.fetch_add(steps, std::memory_order_relaxed);
+        count_bytes(kCountStep * steps);
+    }
+    bool has_steps() const { return steps_.load(std::memory_order_relaxed) != 0; }
+
   private:
     static constexpr uint32_t kStep = 32;  // a bit above the flags
 
     std::atomic<uint32_t> word_{0};
+    std::atomic<int32_t> steps_{0};
 };
 
 }  // namespace motet

@@ -265,7 +265,7 @@ Code PolledDispatcher::refuse_direct(Cell &cell, Envelope *message, Code cause, 
         // The actor may have become idle meanwhile, and would then never clear the flag.
         patiently([&] { replies_.add({DeliveryKind::recall, cell.polled()->number()}); });
     }
-    return system_->dead_letters().take(message, cause, cell, 0, why);
+    return system_->dead_letters().take(message, cause == Code::NO_MEMORY ? Code::MAILBOX_FULL : cause, cell, 0, why);
 }
 
 Code PolledDispatcher::fail_direct(uint64_t actor, int64_t handled, Envelope *message, const Status &reason) {

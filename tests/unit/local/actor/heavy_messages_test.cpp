@@ -1,5 +1,7 @@
-// Each mailbox limits its messages by their bytes, and the process those of 1 KiB and more.
+// Each mailbox limits its messages by their bytes, and so does the process.
+#include <algorithm>
 #include <future>
+#include <thread>
 
 #include "core/base/block_pool.h"
 #include "core/local/actor/mailbox_load.h"
@@ -11,6 +13,8 @@ namespace motet {
 namespace {
 
 constexpr size_t kKiB = 1024;
+constexpr size_t kMiB = 1024 * kKiB;
+constexpr size_t kCountError = 8 * kCountStep;  // of the threads of a test
 
 class HeavyMessages : public ActorTest {
   protected:
@@ -24,11 +28,25 @@ class HeavyMessages : public ActorTest {
     int fill(const Ptr<Cell> &actor, size_t size) {
         int taken = 0;
         Code code = Code::OK;
-        while ((code = tell(actor, std::string(size, 'x'))) == Code::OK && taken < 1000) {
+        while ((code = tell(actor, std::string(size, 'x'))) == Code::OK && taken < 50000) {
             ++taken;
         }
         EXPECT_EQ(code, Code::MAILBOX_FULL);
         return taken;
+    }
+
+    void limit_process(size_t more) {
+        ASSERT_TRUE(config.set("actor.total-mailbox-size", std::to_string(counted_bytes() + more) + "B").ok());
+    }
+
+    // Spawns an actor that does not get past its first delivery until a test lets it continue.
+    Ptr<Cell> spawn_stuck(const std::string &mailbox) {
+        const Ptr<Props> description = props([this](Context &, const Envelope &) {
+            released.wait();
+            return Code::OK;
+        });
+        description->mailbox = mailbox;
+        return ActorTest::spawn(description);
     }
 
     // Spawns an actor that handles one message until a test lets it continue.
@@ -111,18 +129,61 @@ TEST_F(HeavyMessages, SmallMessagesFillANamedMailboxToo) {
 }
 
 TEST_F(HeavyMessages, AreBoundedInTheWholeProcess) {
-    const size_t before = large_blocks_in_use() / kKiB;
-    ASSERT_TRUE(config.set("actor.total-mailbox-size", std::to_string(before + 70) + "KiB").ok());
+    limit_process(2560 * kKiB);
+    ASSERT_TRUE(config.set("actor.mailbox-size", "2MiB").ok());
     start();
     const Ptr<Cell> first = spawn_busy(busy());
-    EXPECT_EQ(fill(first, 32 * kKiB), 2);
+    EXPECT_EQ(fill(first, kMiB), 2);
     const Ptr<Cell> second = spawn([this](Context &, const Envelope &) {
         released.wait();
         return Code::OK;
     });
-    EXPECT_EQ(fill(second, 32 * kKiB), 1);
+    EXPECT_EQ(fill(second, kMiB), 1);
     release.set_value();
-    EXPECT_TRUE(soon([&] { return tell(second, std::string(32 * kKiB, 'x')) == Code::OK; }));
+    EXPECT_TRUE(soon([&] { return tell(second, std::string(kMiB, 'x')) == Code::OK; }));
+}
+
+TEST_F(HeavyMessages, SmallOnesAreBoundedInTheWholeProcessToo) {
+    limit_process(2 * kMiB);
+    ASSERT_TRUE(config.set("actor.mailbox-size", "64MiB").ok());
+    ASSERT_TRUE(config.set("actor.mailbox.other.size", "32MiB").ok());
+    start();
+    const size_t before = counted_bytes();
+    const Ptr<Cell> first = spawn_busy(busy());
+    const int taken = fill(first, 500);
+    EXPECT_GT(taken, 3000);
+    EXPECT_LT(taken, 4200);
+    count_bytes(kMiB);  // so that no late report of a thread makes room
+    const std::vector<Ptr<Cell>> others = {spawn_stuck(""), spawn_stuck("other")};
+    for (const Ptr<Cell> &other : others) {
+        EXPECT_TRUE(MailboxLoad(*other).is_writable(500));
+        const int few = fill(other, 500);
+        EXPECT_GE(few, 16);
+        EXPECT_LE(few, 33);
+        EXPECT_FALSE(MailboxLoad(*other).is_writable(500));
+    }
+    EXPECT_EQ(system->dead_letters().counts()[Code::MAILBOX_FULL], 3u);
+    count_bytes(-static_cast<ptrdiff_t>(kMiB));
+    first->deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
+    release.set_value();
+    EXPECT_TRUE(soon([&] { return counted_bytes() < before + kCountError; }));
+    for (const Ptr<Cell> &other : others) {
+        EXPECT_TRUE(MailboxLoad(*other).is_writable(500));
+        EXPECT_EQ(tell(other, "small"), Code::OK);
+    }
+}
+
+TEST_F(HeavyMessages, ThreadsReportTheirSmallOnesWhenTheyEnd) {
+    const size_t before = counted_bytes();
+    std::vector<std::vector<void *>> batches(100, std::vector<void *>(10));
+    for (std::vector<void *> &blocks : batches) {
+        std::thread([&] { std::ranges::generate(blocks, [] { return allocate_counted_block(kKiB); }); }).join();
+    }
+    EXPECT_GT(counted_bytes(), before + 1000 * kKiB - 2 * kCountError);
+    for (std::vector<void *> &blocks : batches) {
+        std::thread([&] { std::ranges::for_each(blocks, [](void *one) { free_counted_block(one, kKiB); }); }).join();
+    }
+    EXPECT_LT(counted_bytes(), before + kCountError);
 }
 
 TEST_F(HeavyMessages, CountInTheStashToo) {

@@ -137,7 +137,7 @@ TEST(LargeMessages, TakeMemoryOnlyWhenEnoughHasArrived) {
     ASSERT_EQ(receiver.add(kNow, {1, bytes(payload).first(kEarly)}), nullptr);
     EXPECT_LT(large_blocks_in_use(), before + kSize / 2);
     ASSERT_EQ(receiver.add(kNow, {1, bytes(payload).subspan(kEarly)}), nullptr);
-    EXPECT_LT(large_blocks_unreserved(), before + kSize / 2);
+    EXPECT_LT(counted_bytes(), before + kSize / 2);
     Envelope *whole = receiver.next(kNow, 0).value().envelope;
     EXPECT_TRUE(std::ranges::equal(whole->payload(), bytes(payload)));
     EXPECT_EQ(whole->hops().first, Lines{"peer"});
@@ -147,10 +147,10 @@ TEST(LargeMessages, TakeMemoryOnlyWhenEnoughHasArrived) {
 TEST(LargeMessages, ThoseThatWaitForAPeerDoNotFillAllMailboxes) {
     constexpr size_t kSize = 8 << 20;
     Lane lane(kSize, 4 * kSize);
-    const size_t before = large_blocks_unreserved();
+    const size_t before = counted_bytes();
     ASSERT_EQ(lane.tell("/user/a", std::string(kSize, 'x')), Code::OK);
     EXPECT_GE(large_blocks_in_use(), kSize);
-    EXPECT_LT(large_blocks_unreserved(), before + kSize / 2);
+    EXPECT_LT(counted_bytes(), before + kSize / 2);
 }
 
 TEST(LargeMessages, AreReassembledUnchanged) {

@@ -176,7 +176,7 @@ public final class ActorRef {
     private Code tellDirectly(Object message, ActorRef sender, byte[] trace) {
         Cell cell = cell();
         boolean stays = cell != null && (sender == null || sender.system == system && sender.isJavaActor());
-        return stays ? cell.tell(handle, message, sender, trace) : null;
+        return stays ? cell.tell(message, sender, trace) : null;
     }
 
     boolean belongsTo(long systemHandle) {

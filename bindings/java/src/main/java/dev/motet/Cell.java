@@ -66,8 +66,9 @@ final class Cell implements Runnable {
     synchronized ActorRef self(long handle) {
         if (context.self() == null) {
             long state = Motet.direct_state(handle);
-            mailbox = state == 0 ? null : new DirectMailbox(state, (int) Motet.direct_mailbox_size(handle));
-            context.setSelf(new ActorRef(runner.system(), Motet.ref_retain(handle), this));
+            long own = Motet.ref_retain(handle);
+            mailbox = state == 0 ? null : new DirectMailbox(own, state);
+            context.setSelf(new ActorRef(runner.system(), own, this));
             if (ended) {
                 context.self().freeWhenCollected();
             }
@@ -75,24 +76,24 @@ final class Cell implements Runnable {
         return context.self();
     }
 
-    /** Sends a direct message to this actor, which has the handle. Returns null if the message must take the way of the engine. */
-    Code tell(long handle, Object message, ActorRef sender, byte[] trace) {
+    /** Sends a direct message to this actor. Returns null if the message must take the way of the engine. */
+    Code tell(Object message, ActorRef sender, byte[] trace) {
         DirectMailbox target = mailbox;
         Copier.Budget budget = new Copier.Budget();
         Object copy = target == null || trace != null && Span.isSampled(trace) ? null : runner.types().copy(message, budget);
         if (copy == null) {
             return null;
         }
-        int state = target.open(handle);
+        int state = target.open();
         DirectMessage direct = copy == message ? new DirectMessage(copy, sender, trace, state)
                 : new DirectMessage.Mutable(copy, sender, trace, state);
         DirectMailbox.Pushed pushed = target.push(direct, budget.spent());
-        target.open(handle); // Again, or a system that has just begun to close would not wait for this message.
+        target.open(); // Again, or a system that has just begun to close would not wait for this message.
         Reference.reachabilityFence(this); // Its reference keeps the state valid.
         if (pushed == DirectMailbox.Pushed.WOKEN) {
             schedule();
-        } else if (pushed == DirectMailbox.Pushed.FULL) {
-            runner.deadLetter(context.self(), direct, Code.MAILBOX_FULL);
+        } else if (pushed == DirectMailbox.Pushed.FULL || pushed == DirectMailbox.Pushed.CROWDED) {
+            runner.deadLetter(context.self(), direct, pushed == DirectMailbox.Pushed.FULL ? Code.MAILBOX_FULL : Code.NO_MEMORY);
             return Code.MAILBOX_FULL;
         }
         return pushed == DirectMailbox.Pushed.CLOSED ? null : Code.OK;

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  * one atomic step removes it and makes the actor idle.
  */
 final class DirectMailbox {
-    enum Pushed { QUEUED, WOKEN, FULL, CLOSED }
+    enum Pushed { QUEUED, WOKEN, FULL, CROWDED, CLOSED } // CROWDED: the limit of the process is reached.
 
     // The values of last while no message is queued.
     private static final DirectMessage IDLE = new DirectMessage(null, null, null, 0); // It has the turn, and no work.
@@ -35,6 +35,7 @@ final class DirectMailbox {
     private static final Map<Long, ByteBuffer> WINDOWS = new ConcurrentHashMap<>();
     private static final int WINDOW_SIZE = 1 << 30;
 
+    private final long actor;
     private final ByteBuffer window;
     private final int offset;
     private final int size; // bytes
@@ -42,9 +43,10 @@ final class DirectMailbox {
     private volatile DirectMessage last = BUSY;
     private DirectMessage first;
 
-    /** address: that of motet_direct_state(). size: the limit in bytes. The caller keeps a reference to the actor. */
-    DirectMailbox(long address, int size) {
-        this.size = size;
+    /** actor: a handle, which the caller keeps. address: that of motet_direct_state(). */
+    DirectMailbox(long actor, long address) {
+        this.actor = actor;
+        size = (int) Motet.direct_mailbox_size(actor);
         offset = (int) (address & (WINDOW_SIZE - 1));
         window = WINDOWS.computeIfAbsent(address - offset, start -> Motet.view_memory(start, WINDOW_SIZE));
     }
@@ -54,7 +56,7 @@ final class DirectMailbox {
     }
 
     /** Returns the state for a message that is about to be sent to this actor. */
-    int open(long actor) {
+    int open() {
         int state = state();
         if ((state & Motet.DIRECT_OPEN) != 0 && capacity != 0) {
             return state;
@@ -88,6 +90,10 @@ final class DirectMailbox {
                     return Pushed.FULL;
                 }
             }
+            boolean hasStep = !empty && hasStep(before, message);
+            if (hasStep && Motet.direct_reserve(actor) != 0) {
+                return Pushed.CROWDED;
+            }
             if (LAST.compareAndSet(this, before, message)) {
                 if (empty) {
                     FIRST.setRelease(this, message);
@@ -96,7 +102,19 @@ final class DirectMailbox {
                 }
                 return before == IDLE ? Pushed.WOKEN : Pushed.QUEUED;
             }
+            if (hasStep) {
+                Motet.direct_release(actor);
+            }
         }
+    }
+
+    /** Returns whether a message completes a step of motet_direct_reserve(). The step is released when it becomes the first. */
+    private static boolean hasStep(DirectMessage before, DirectMessage message) {
+        return ((memory(before.position) ^ memory(message.position)) & -Motet.DIRECT_STEP) != 0;
+    }
+
+    private static int memory(long position) {
+        return (int) (position >> Integer.SIZE) + (int) position * Motet.DIRECT_OVERHEAD;
     }
 
     private boolean fits(DirectMessage message) {
@@ -195,6 +213,9 @@ final class DirectMailbox {
                     pause(spins);
                 }
                 publish();
+            }
+            if (hasStep(oldest, first)) {
+                Motet.direct_release(mailbox.actor);
             }
             oldest.next = null; // A message in the old generation must not keep young ones alive.
             return false;

@@ -28,6 +28,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Messages between Java actors of one system, which stay objects. */
 class DirectTest {
@@ -261,6 +263,56 @@ class DirectTest {
             assertTrue(accepted >= 64 && accepted <= 73, () -> accepted + " were accepted");
             expectNumbers(new int[(int) accepted]);
             assertEquals(Code.OK, actor.tell(item));
+        }
+    }
+
+    private long messageMemory() {
+        String line = system.metrics().lines().filter(each -> each.startsWith("motet_message_memory_bytes")).findFirst().orElseThrow();
+        return (long) Double.parseDouble(line.substring(line.lastIndexOf(' ')));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"handle", "restart", "stop", "close"})
+    void smallMessagesAreBoundedInTheWholeProcess(String end) throws Exception {
+        long before = messageMemory();
+        long limit = before + (4 << 20);
+        Item item = new Item(0, 0, new byte[500]);
+        AtomicBoolean fails = new AtomicBoolean(end.equals("restart"));
+        CountDownLatch otherGate = new CountDownLatch(1);
+        ActorSystem small = start(new Config().set("actor.total-mailbox-size", limit + "B"));
+        try {
+            ActorRef flooded = blocked(small, (context, message) -> {
+                if (fails.getAndSet(false)) {
+                    throw new IllegalStateException("as told");
+                }
+            });
+            ActorRef other = small.spawn(Props.of(() -> (context, message) -> {
+                seen.add("waits");
+                otherGate.await();
+            }));
+            other.tell(item);
+            assertEquals("waits", next());
+            long many = IntStream.range(0, 20_000).takeWhile(unused -> flooded.tell(item) == Code.OK).count();
+            blocked(system, (context, message) -> {}).tell(new Item(0, 0, new byte[1 << 20])); // So no error of the count makes room.
+            long few = IntStream.range(0, 20_000).takeWhile(unused -> other.tell(item) == Code.OK).count();
+            assertTrue(many >= 5000 && many <= 10_000 && few >= 45 && few <= 60, () -> many + " and " + few + " were accepted");
+            assertEquals(Code.MAILBOX_FULL, other.tell(item));
+            assertEquals(Code.TIMEOUT, other.awaitWritable(item, Duration.ZERO));
+            if (end.equals("stop")) {
+                flooded.stop();
+            }
+            gate.countDown();
+            if (end.equals("close")) {
+                otherGate.countDown();
+                small.close();
+            } else {
+                assertEquals(Code.OK, other.awaitWritable(item, LONG)); // Although its handler still waits.
+            }
+            Soon.await(() -> messageMemory() < before + (256 << 10), "the release of the memory");
+        } finally {
+            gate.countDown();
+            otherGate.countDown();
+            small.close();
         }
     }
 
