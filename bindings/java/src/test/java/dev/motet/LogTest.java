@@ -4,13 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.ResourceBundle;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,16 +78,17 @@ class LogTest {
         }
     }
 
-    /** Lets handlers fail while the logger of the engine and the one of stack traces block for ever. */
+    /** Lets handlers fail while the logger of the engine and the one of stack traces block. */
     static final class Blocked {
         public static void main(String[] arguments) {
-            Semaphore never = new Semaphore(0);
-            java.util.logging.Logger traces = java.util.logging.Logger.getLogger("dev.motet");
-            traces.setFilter(line -> {
-                never.acquireUninterruptibly();
-                return false;
-            });
-            Config config = new Config().set("remote.enabled", "off").setLogger(System.getLogger(traces.getName()));
+            CompletableFuture<Void> released = new CompletableFuture<>();
+            System.setErr(new PrintStream(new OutputStream() {
+                @Override
+                public void write(int letter) {
+                    released.join();
+                }
+            }));
+            Config config = new Config().set("remote.enabled", "off").setLogger(System.getLogger("engine"));
             int failed = 0;
             try (ActorSystem system = ActorSystem.start(config)) {
                 Actor clerk = (context, message) -> {
@@ -96,13 +99,14 @@ class LogTest {
                             .handle((reply, failure) -> failure instanceof MotetException.Timeout ? 0 : 1).join();
                 }
             }
-            System.out.println(failed + " have failed in " + traces.getName());
+            System.out.println(failed + " have failed");
+            released.complete(null);
         }
     }
 
     @Test
     void aLoggerThatBlocksStopsNeitherActorsNorTheClose(@TempDir Path directory) throws Exception {
-        assertEquals(List.of("100 have failed in dev.motet"), Jvm.run(directory, true, Blocked.class));
+        assertEquals(List.of("100 have failed"), Jvm.run(directory, true, Blocked.class));
     }
 
     @Test
