@@ -72,6 +72,8 @@ static void only_plain_actors_of_the_dispatcher_accept_direct_messages(void) {
     CHECK_CODE(MOTET_E_INVALID, motet_direct_open(special));
     CHECK_CODE(MOTET_E_INVALID, motet_direct_mailbox_size(special));
     CHECK_CODE(MOTET_E_INVALID, motet_direct_reserve(special));
+    CHECK_CODE(MOTET_OK, motet_direct_reserve(plain));
+    motet_direct_release(plain);
 
     motet_props_free(props);
     motet_dispatcher_free(other);

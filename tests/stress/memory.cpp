@@ -93,6 +93,10 @@ void *__real__ZN5motet6PoolednwEm(std::size_t size);
 void *__wrap__ZN5motet6PoolednwEm(std::size_t size);
 void __real__ZN5motet10free_blockEPvm(void *block, std::size_t size);
 void __wrap__ZN5motet10free_blockEPvm(void *block, std::size_t size);
+void *__real__ZN5motet22allocate_counted_blockEm(std::size_t size);
+void *__wrap__ZN5motet22allocate_counted_blockEm(std::size_t size);
+void __real__ZN5motet18free_counted_blockEPvm(void *block, std::size_t size);
+void __wrap__ZN5motet18free_counted_blockEPvm(void *block, std::size_t size);
 
 void *__wrap__ZN5motet14allocate_blockEm(std::size_t size) {
     if (memory.refuses()) {
@@ -100,6 +104,19 @@ void *__wrap__ZN5motet14allocate_blockEm(std::size_t size) {
     }
     blocks.fetch_add(1, std::memory_order_relaxed);
     return __real__ZN5motet14allocate_blockEm(size);
+}
+
+void *__wrap__ZN5motet22allocate_counted_blockEm(std::size_t size) {
+    if (memory.refuses()) {
+        return nullptr;
+    }
+    blocks.fetch_add(1, std::memory_order_relaxed);
+    return __real__ZN5motet22allocate_counted_blockEm(size);
+}
+
+void __wrap__ZN5motet18free_counted_blockEPvm(void *block, std::size_t size) {
+    blocks.fetch_sub(1, std::memory_order_relaxed);
+    __real__ZN5motet18free_counted_blockEPvm(block, size);
 }
 
 void *__wrap__ZN5motet6PoolednwEm(std::size_t size) {

@@ -18,13 +18,22 @@ std::atomic<int64_t> block_bytes{0};
 
 }  // namespace
 
-// The linker redirects calls of motet::allocate_block() to this function: see --wrap in CMakeLists.txt.
+// The linker redirects calls of motet::allocate_block() and allocate_counted_block() here: see --wrap in
+// CMakeLists.txt.
 extern "C" void *__real__ZN5motet14allocate_blockEm(std::size_t size);
 extern "C" void *__wrap__ZN5motet14allocate_blockEm(std::size_t size);
 void *__wrap__ZN5motet14allocate_blockEm(std::size_t size) {
     blocks.fetch_add(1, std::memory_order_relaxed);
     block_bytes.fetch_add(static_cast<int64_t>(size), std::memory_order_relaxed);
     return __real__ZN5motet14allocate_blockEm(size);
+}
+
+extern "C" void *__real__ZN5motet22allocate_counted_blockEm(std::size_t size);
+extern "C" void *__wrap__ZN5motet22allocate_counted_blockEm(std::size_t size);
+void *__wrap__ZN5motet22allocate_counted_blockEm(std::size_t size) {
+    blocks.fetch_add(1, std::memory_order_relaxed);
+    block_bytes.fetch_add(static_cast<int64_t>(size), std::memory_order_relaxed);
+    return __real__ZN5motet22allocate_counted_blockEm(size);
 }
 
 namespace {
