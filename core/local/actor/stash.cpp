@@ -14,14 +14,23 @@ Stash::~Stash() {
     }
 }
 
+// Returns the limit for Inbox::weigh(). A few small messages are always accepted.
+static int64_t stash_limit(Cell &owner, const Envelope &message, int64_t stashed) {
+    if (message.heavy()) {
+        return MailboxLoad(owner).byte_limit(message);
+    }
+    const Mailboxes &limits = owner.system().mailboxes();
+    const bool is_exempt = stashed < Mailboxes::kFew || owner.tree().is_system_actor();
+    return is_exempt ? INT64_MAX : limits.is_filled(1) ? INT64_MIN : limits.size();
+}
+
 Code Stash::push(Envelope *message) {
     if (!message) {
         return Code::NO_MEMORY;
     }
     const int64_t own_capacity = owner_.props().stash_capacity;
     if (size_ >= (own_capacity > 0 ? own_capacity : owner_.system().mailboxes().stash_capacity()) ||
-        (owner_.inbox().weighs(message->payload().size()) &&
-         !owner_.inbox().weigh(*message, MailboxLoad(owner_).byte_limit(*message)))) {
+        !owner_.inbox().weigh(*message, stash_limit(owner_, *message, size_))) {
         message->destroy();
         return Code::MAILBOX_FULL;
     }

@@ -120,6 +120,22 @@ TEST_F(HeavyMessages, SmallMessagesFillAMailboxToo) {
     EXPECT_TRUE(MailboxLoad(*actor).is_writable(512));
 }
 
+TEST_F(HeavyMessages, SmallMessagesFillAStashToo) {
+    start();
+    const Ptr<Cell> actor = spawn([this](Context &context, const Envelope &envelope) {
+        if (envelope.type() == word) {
+            int stashed = 0;
+            while (context.stash() == Code::OK) {
+                ++stashed;
+            }
+            journal.add(stashed > 100 && stashed <= 128 ? "64 KiB" : std::to_string(stashed));
+        }
+        return Code::OK;
+    });
+    tell(actor, std::string(512, 'x'));
+    EXPECT_EQ(journal.wait_for(1), std::vector<std::string>{"64 KiB"});
+}
+
 TEST_F(HeavyMessages, SmallMessagesFillANamedMailboxToo) {
     start();
     const Ptr<Props> description = busy();
