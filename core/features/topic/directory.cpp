@@ -5,7 +5,7 @@
 
 namespace motet {
 
-static constexpr int kFirstWaitTicks = 6;  // for the subscriptions of members that do not answer
+static constexpr int kFirstWaitTicks = 60;  // for the subscriptions of members that are reachable, but do not answer
 static constexpr int kHeartbeatTicks = 4;
 static constexpr int kClientSilenceTicks = 20;
 static constexpr size_t kMaxTopicClients = 10'000;
