@@ -151,6 +151,20 @@ TEST(MapClose, OneConfirmationOutweighsASilentPeer) {
     EXPECT_EQ(cluster.count(1), 5u);
 }
 
+TEST(MapClose, EntriesOfANodeThatHasClosedBeforeAreHandedOn) {
+    for (const Nanos delay : {60 * kMillisecond, 200 * kMillisecond}) {
+        ClosingMaps cluster(3);
+        cluster.run_for(5 * kSecond);
+        cluster.simulation.network.split({1}, {3});
+        cluster.simulation.network.delay(2, 1, delay);
+        cluster.write(3, 200);
+        EXPECT_TRUE(cluster.nodes[3]->close(-1).ok());
+        const bool is_in_time = delay < 100 * kMillisecond;  // otherwise the close reports the loss
+        EXPECT_EQ(cluster.nodes[2]->close(-1).ok(), is_in_time);
+        EXPECT_EQ(cluster.count(1) == 200u, is_in_time);
+    }
+}
+
 TEST(MapClose, EndOfTheWholeClusterReportsNothing) {
     for (uint64_t seed = 1; seed <= MOTET_SIM_SEEDS; ++seed) {
         ClosingMaps cluster(3, seed);

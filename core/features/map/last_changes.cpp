@@ -22,10 +22,14 @@ LastChanges::LastChanges(const Replica &replica, uint64_t self, bool is_client, 
             add(put->first, put->second, *entry);
         }
     }
-    const bool sends_all = !is_client && !others.reachable.empty() && !replica.has_complete_peer();
-    for (size_t bucket = 0; sends_all && bucket < Entries::kBuckets; ++bucket) {
+    constexpr auto kRecent = static_cast<uint64_t>(300 * kSecond);  // the comparisons have spread older entries
+    const bool sends_all = !replica.has_complete_peer();
+    for (size_t bucket = 0; !is_client && !others.reachable.empty() && bucket < Entries::kBuckets; ++bucket) {
         for (const auto &[key, entry] : entries.bucket(bucket)) {
-            if (entry.version.node != self) {
+            // Its writer no longer sends it, and may have reached only this node.
+            const bool is_orphan = !entry.ephemeral && !others.reachable.contains(entry.version.node) &&
+                                   replica.clock() - entry.version.time < kRecent;
+            if (entry.version.node != self && (sends_all || is_orphan)) {
                 add(UINT64_MAX, key, entry);
             }
         }
