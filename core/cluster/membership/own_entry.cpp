@@ -87,7 +87,7 @@ Member OwnEntry::newcomer() const {
     own.roles = node_.settings().roles;
     own.version = node_.settings().version;
     own.decision_ms = static_cast<uint32_t>(node_.settings().soonest_decision() / kMillisecond);
-    own.data = data_;
+    own.data = node_.own() ? node_.own()->data : data_;  // changes that wait have no number yet
     own.observed = early_changes_;
     return own;
 }
