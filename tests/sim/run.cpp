@@ -136,7 +136,7 @@ class Run {
             votes.any_own_is_well = votes.any_own_is_well || (is_well && !heir);
             if (!votes.oldest || older(*member, *votes.oldest)) {
                 votes.oldest = member.get();
-                votes.oldest_is_well = is_well;
+                votes.oldest_is_well = is_well && !heir;
             }
         }
         return votes;

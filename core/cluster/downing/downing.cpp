@@ -93,6 +93,9 @@ bool oldest_survives(const Split &split, bool down_if_alone) {
         return false;
     }
     const bool is_here = split.reachable.holds(oldest);
+    if (is_here && oldest->gone()) {  // its heir will be the youngest, so it counts as missing
+        return down_if_alone && split.unreachable.counted.empty() && split.reachable.counted.size() >= 3;
+    }
     const Side &with = is_here ? split.reachable : split.unreachable;
     const Side &without = is_here ? split.unreachable : split.reachable;
     const bool abandoned = down_if_alone && with.counted.size() == 1 && without.counted.size() >= 2;

@@ -273,7 +273,8 @@ TEST(Downing, InheritedVotesAloneDoNotWin) {
         settings.quorum_size = strategy == DowningStrategy::static_quorum ? 2 : 0;
         EXPECT_FALSE(survives(settings, members, {11, 12}));
         EXPECT_FALSE(is_quorum(settings, members, {11, 12}, UINT32_MAX));
-        EXPECT_TRUE(is_quorum(settings, members, {3, 11}, UINT32_MAX));
+        // The heir of the oldest does not inherit its age.
+        EXPECT_EQ(is_quorum(settings, members, {3, 11}, UINT32_MAX), strategy != DowningStrategy::keep_oldest);
     }
 }
 
