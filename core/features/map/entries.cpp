@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/hash.h"
+#include "core/base/patience.h"
 #include "core/features/map/parts.h"
 
 namespace motet {
