@@ -144,7 +144,7 @@ func (c *cell) decodeAndReceive(ctx *Context, d *delivery) (Code, string) {
 		}
 		ctx.letter.message = message
 	} else if message, err = s.decode(int(d.number), ctx, c.deliveries.data()); err != nil {
-		// The actor did not fail: a payload that does not fit its type is an unhandled message.
+		// The actor did not fail: a payload that does not fit its type is a dead letter.
 		raw.Dispatcher_unhandled(s.dispatcher, c.number, int(d.index), escapeNul(err.Error()))
 		return CodeOk, ""
 	} else if signal, ok := message.(Terminated); ok {

@@ -118,7 +118,7 @@ func TestCodecsByName(t *testing.T) {
 	}
 }
 
-func TestPayloadsThatTheirCodecDoesNotReadAreUnhandled(t *testing.T) {
+func TestPayloadsThatTheirCodecDoesNotReadAreMisfits(t *testing.T) {
 	system := local(t)
 	letters := make(chan DeadLetter, 1)
 	told := mustSpawn(t, system, "letters", func(_ *Context, message any) error {
@@ -137,7 +137,7 @@ func TestPayloadsThatTheirCodecDoesNotReadAreUnhandled(t *testing.T) {
 		if code := raw.Ref_tell(echo.handle, 0, number, []byte("\xff["), nil); code != 0 {
 			t.Fatal(code)
 		}
-		if letter := <-letters; letter.Type != name || letter.Cause != CodeUnhandled {
+		if letter := <-letters; letter.Type != name || letter.Cause != CodeMisfit {
 			t.Errorf("%+v", letter)
 		}
 	}
@@ -220,7 +220,7 @@ func TestMessagesThatTheirTypeCannotHold(t *testing.T) {
 		{"test.Narrow", map[string]any{"u": 256}},
 	} {
 		tell(t, within(t), actor, wrong)
-		if letter := expect[DeadLetter](t, received); letter.Type != wrong.Type || letter.Cause != CodeUnhandled {
+		if letter := expect[DeadLetter](t, received); letter.Type != wrong.Type || letter.Cause != CodeMisfit {
 			t.Errorf("%+v", letter)
 		}
 	}

@@ -41,6 +41,7 @@ const (
 	CodeAssertionFailed Code = -31 // an expectation of a test was not met
 	CodeUntrusted       Code = -33 // only members may do this; the sender is a client, by its key or remote.untrusted-mode
 	CodeIncompatible    Code = -34 // the configuration does not match that of the cluster
+	CodeMisfit          Code = -35 // the payload does not fit the type that the receiver has declared
 )
 
 // An error for each code, for errors.Is.
@@ -78,6 +79,7 @@ var (
 	ErrAssertionFailed = &Error{Code: CodeAssertionFailed, Message: "an expectation of a test was not met"}
 	ErrUntrusted       = &Error{Code: CodeUntrusted, Message: "only members may do this; the sender is a client, by its key or remote.untrusted-mode"}
 	ErrIncompatible    = &Error{Code: CodeIncompatible, Message: "the configuration does not match that of the cluster"}
+	ErrMisfit          = &Error{Code: CodeMisfit, Message: "the payload does not fit the type that the receiver has declared"}
 )
 
 // Retriable returns whether the same call may succeed later.
@@ -124,4 +126,5 @@ var codeNames = map[Code]string{
 	CodeAssertionFailed: "ASSERTION_FAILED",
 	CodeUntrusted:       "UNTRUSTED",
 	CodeIncompatible:    "INCOMPATIBLE",
+	CodeMisfit:          "MISFIT",
 }

@@ -301,7 +301,7 @@ func TestAnAskEndsWithItsReason(t *testing.T) {
 			{text{"failure"}, ErrFailed, "not today"},
 			{text{"error"}, ErrFailed, "not today"},
 			{text{"unhandled"}, ErrUnhandled, "does not handle"},
-			{Message{Type: "test.Text", Value: map[string]any{"value": []int{1}}}, ErrUnhandled, "value"},
+			{Message{Type: "test.Text", Value: map[string]any{"value": []int{1}}}, ErrMisfit, "value"},
 			{text{"stop"}, ErrStopped, "stopped"},
 		} {
 			_, err := Ask[text](ctx, actor, end.question)

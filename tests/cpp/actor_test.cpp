@@ -158,12 +158,12 @@ TEST(CppActor, PayloadThatDoesNotFitIsADeadLetter) {
         }));
     EXPECT_EQ(system.ask<Number>(sum, Number{5}, patience).get().number, 5);
     system.tell(sum, NewNumber{"six"});
-    EXPECT_EQ(letters->take(1)[0].cause, motet::Code::unhandled);
+    EXPECT_EQ(letters->take(1)[0].cause, motet::Code::misfit);
     try {
         (void)system.ask<Number>(sum, NewNumber{"six"}, patience).get();
         FAIL() << "answered";
     } catch (const motet::Error &error) {
-        EXPECT_EQ(error.code(), motet::Code::unhandled);
+        EXPECT_EQ(error.code(), motet::Code::misfit);
         EXPECT_NE(std::string(error.what()).find("test.Number"), std::string::npos) << error.what();
     }
     EXPECT_EQ(system.ask<Number>(sum, Number{5}, patience).get().number, 10) << "it was not restarted";

@@ -101,7 +101,7 @@ TEST(CppMessage, PayloadThatDoesNotFitIsADeadLetter) {
     std::uint8_t seven = 7;
     EXPECT_EQ(motet_ref_tell(ref.get(), nullptr, type, &seven, 1, nullptr, 0), MOTET_OK);
     const motet::DeadLetter letter = letters->take(1)[0];
-    EXPECT_EQ(letter.cause, motet::Code::unhandled);
+    EXPECT_EQ(letter.cause, motet::Code::misfit);
     EXPECT_EQ(letter.type, "test.Text");
     EXPECT_EQ(system.ask<Text>(ref, Text{}, patience).get().text, "2");
     system.close(patience);

@@ -156,7 +156,7 @@ class Polyglot(unittest.IsolatedAsyncioTestCase):
         unfit = motet.Message("peer.Run", "no record")
         for name, peer in self.peers.items():
             child = (await peer.ask(Spawn(), timeout=PATIENCE)).ref
-            for question, code in ((unhandled, "UNHANDLED"), (unfit, "UNHANDLED"), (Stop(), "STOPPED"), (Echo(1), "STOPPED")):
+            for question, code in ((unhandled, "UNHANDLED"), (unfit, "MISFIT"), (Stop(), "STOPPED"), (Echo(1), "STOPPED")):
                 if question is unfit and name == "c":  # a program in C decodes the payload itself
                     continue
                 with self.subTest(f"{name}: {question}"):

@@ -209,7 +209,7 @@ ENDS = {
     "raise": (Way("raise"), motet.Code.FAILED, "ValueError: not today"),
     "unhandled": (Way("unhandled"), motet.Code.UNHANDLED, "does not handle"),
     "unknown type": (motet.Message("test.Unknown", 1), motet.Code.UNHANDLED, "does not handle"),
-    "unfit payload": (motet.Message("test.Way", {}), motet.Code.UNHANDLED, "name"),
+    "unfit payload": (motet.Message("test.Way", {}), motet.Code.MISFIT, "name"),
     "stop": (Way("stop"), motet.Code.STOPPED, "stopped"),
     "no answer": (Way("silence"), motet.Code.TIMEOUT, "no answer"),
 }

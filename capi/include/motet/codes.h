@@ -40,5 +40,6 @@
 #define MOTET_E_ASSERTION_FAILED (-31) /* an expectation of a test was not met */
 #define MOTET_E_UNTRUSTED (-33)        /* only members may do this; the sender is a client, by its key or remote.untrusted-mode */
 #define MOTET_E_INCOMPATIBLE (-34)     /* the configuration does not match that of the cluster */
+#define MOTET_E_MISFIT (-35)           /* the payload does not fit the type that the receiver has declared */
 
 #endif

@@ -23,6 +23,7 @@
  *                 or restarted while it waited for a reply that it needed to handle the message. A reply has no
  *                 receiver. A router has no routees.
  *   UNHANDLED     The target does not handle messages of this type.
+ *   MISFIT        The payload does not fit the type that the target has declared. The reason names the field.
  *   MAILBOX_FULL  The mailbox of the target was full. If the mailbox drops its oldest message instead, that one has
  *                 this cause.
  *   INVALID       The message cannot be sent to this target. It is a signal that only the engine sends. Or its router

@@ -140,10 +140,10 @@ MOTET_API int32_t motet_dispatcher_complete(motet_dispatcher_t *dispatcher, uint
 MOTET_API int32_t motet_ref_interrupted(MOTET_NULLABLE const motet_ref_t *actor);
 
 /* Reports that an actor does not handle a delivery, before the actor is completed. The message becomes a dead letter
- * with the cause UNHANDLED. A signal does so only if there is a reason.
+ * with the cause UNHANDLED, or with MISFIT if there is a reason. A signal does so only if there is a reason.
  *
  *   index   the index of the delivery
- *   reason  a description for the log and for an ask, such as the field that does not match; NULL or empty: none
+ *   reason  why the payload does not fit its type, for the log and for an ask. NULL or empty: there is no handler
  *
  * For MOTET_TYPE_TERMINATED, complete the actor with the code UNHANDLED instead. Returns MOTET_OK or NOT_FOUND. Since
  * 0.1.

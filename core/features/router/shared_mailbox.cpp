@@ -27,7 +27,7 @@ class SharedMailbox::Taker final : public HandlerObserver {
         if (given) {
             slot_->given.store(nullptr, std::memory_order_relaxed);
         }
-        const bool well = code == Code::OK || code == Code::UNHANDLED;
+        const bool well = code == Code::OK || is_declined(code);
         const bool begun = envelope.type() == types::pre_start || envelope.type() == types::post_restart;
         // A failed routee gets the next message when it continues: as a new instance, or at once after "resume".
         const Supervisor supervisor(slot_->cell->props().supervision);

@@ -23,7 +23,10 @@ class System;
 constexpr Code kDeadLetterCauses[] = {Code::STOPPED,     Code::UNHANDLED,   Code::MAILBOX_FULL, Code::INVALID,
                                       Code::MALFORMED,   Code::TOO_LARGE,   Code::QUEUE_FULL,   Code::GATED,
                                       Code::QUARANTINED, Code::UNREACHABLE, Code::TRANSPORT,    Code::CLOSED,
-                                      Code::NO_MEMORY,   Code::UNTRUSTED};
+                                      Code::NO_MEMORY,   Code::UNTRUSTED,   Code::MISFIT};
+
+// Returns whether a handler that returned this code has declined its message. The actor has not failed.
+constexpr bool is_declined(Code code) { return code == Code::UNHANDLED || code == Code::MISFIT; }
 
 class DeadLetters {
   public:

@@ -108,7 +108,7 @@ void LifecycleDriver::return_signal(Envelope *signal) {
 
 void LifecycleDriver::signal_handled(const Envelope &signal, Code code, std::string_view text) {
     const TypeId type = signal.type();
-    if (code == Code::OK || code == Code::UNHANDLED) {
+    if (code == Code::OK || is_declined(code)) {
         apply(lifecycle_.signal_handled(signal_of(type), true));
         return;
     }

@@ -93,9 +93,9 @@ void run_continuation(Cell &cell, Envelope *tick) {
     const std::string text = cell.state().take_explanation();
     Envelope *message = std::exchange(entry->message, nullptr);
     entry.reset();
-    if (code == Code::UNHANDLED && !is_signal(message->type())) {
+    if (is_declined(code) && !is_signal(message->type())) {
         cell.system().dead_letters().take(message, code, cell, 0, text);
-    } else if (code != Code::OK && code != Code::UNHANDLED) {
+    } else if (code != Code::OK && !is_declined(code)) {
         fail_with_message(cell, message, code, text);
     } else {
         message->destroy();
@@ -169,9 +169,9 @@ void apply_outcome(Cell &cell, Envelope *message, Code code, std::string_view te
         const std::string reason = patiently(
             [&] { return "it watches " + message->sender()->full_path() + " and does not handle Terminated"; });
         fail_with_message(cell, message, code, reason);
-    } else if (code == Code::UNHANDLED && !is_signal(type)) {
+    } else if (is_declined(code) && !is_signal(type)) {
         cell.system().dead_letters().take(message, code, cell, 0, text);
-    } else if (code != Code::OK && code != Code::UNHANDLED) {
+    } else if (code != Code::OK && !is_declined(code)) {
         fail_with_message(cell, message, code, text);
     } else {
         release_handled(cell, message);

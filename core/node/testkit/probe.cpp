@@ -27,7 +27,7 @@ class Probe::Receiver final : public Behavior {
         keep(context, envelope);
         const Code code = run_pilot(context, envelope);
         set_running({});
-        return code == Code::UNHANDLED ? Code::OK : code;
+        return is_declined(code) ? Code::OK : code;
     }
 
   private:

@@ -144,7 +144,7 @@ std::int32_t receive(ThisInstance &instance, motet_context_t *raw, const motet_m
         Message view(motet_context_system(raw), message);
         return instance.receive(context, view, keep) ? MOTET_OK : MOTET_E_UNHANDLED;
     } catch (const Unreadable &unreadable) {
-        return motet_context_fail(raw, MOTET_E_UNHANDLED, unreadable.reason.c_str());
+        return motet_context_fail(raw, MOTET_E_MISFIT, unreadable.reason.c_str());
     } catch (...) {
         return fail_with_current_exception(raw);
     }

@@ -41,6 +41,7 @@ enum class Code : std::int32_t {
     assertion_failed = -31,  // an expectation of a test was not met
     untrusted = -33,         // only members may do this; the sender is a client, by its key or remote.untrusted-mode
     incompatible = -34,      // the configuration does not match that of the cluster
+    misfit = -35,            // the payload does not fit the type that the receiver has declared
 };
 
 // Whether the same call may succeed later.

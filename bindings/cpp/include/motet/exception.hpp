@@ -43,7 +43,9 @@ inline std::int32_t fail_with_current_exception(motet_context_t *context) noexce
         try {
             throw;
         } catch (const Error &error) {
-            code = error.code() == Code::unhandled ? MOTET_E_FAILED : static_cast<std::int32_t>(error.code());
+            code = error.code() == Code::unhandled || error.code() == Code::misfit
+                       ? MOTET_E_FAILED
+                       : static_cast<std::int32_t>(error.code());
         } catch (const std::bad_alloc &) {
             code = MOTET_E_NO_MEMORY;
         } catch (...) {

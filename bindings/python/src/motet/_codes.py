@@ -40,6 +40,7 @@ class Code(IntEnum):
     ASSERTION_FAILED = -31  #: an expectation of a test was not met
     UNTRUSTED = -33  #: only members may do this; the sender is a client, by its key or remote.untrusted-mode
     INCOMPATIBLE = -34  #: the configuration does not match that of the cluster
+    MISFIT = -35  #: the payload does not fit the type that the receiver has declared
 
 
 #: The codes with which the same call may succeed later.

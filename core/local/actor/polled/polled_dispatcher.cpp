@@ -350,10 +350,11 @@ Code PolledDispatcher::unhandled(uint64_t actor, int32_t index, std::string_view
         cell = found->second.cell;
         letter = envelope->copy();
     }
+    const Code cause = why.empty() ? Code::UNHANDLED : Code::MISFIT;
     if (letter) {  // without the lock: the end of an ask comes back to this dispatcher
-        system_->dead_letters().take(letter, Code::UNHANDLED, *cell, 0, why);
+        system_->dead_letters().take(letter, cause, *cell, 0, why);
     } else {
-        system_->dead_letters().count(Code::UNHANDLED, 1);
+        system_->dead_letters().count(cause, 1);
     }
     return Code::OK;
 }

@@ -71,7 +71,9 @@ public enum Code {
     /** Only members may do this; the sender is a client, by its key or remote.untrusted-mode. */
     UNTRUSTED(-33, false),
     /** The configuration does not match that of the cluster. */
-    INCOMPATIBLE(-34, false);
+    INCOMPATIBLE(-34, false),
+    /** The payload does not fit the type that the receiver has declared. */
+    MISFIT(-35, false);
 
     private final int number;
     private final boolean retriable;

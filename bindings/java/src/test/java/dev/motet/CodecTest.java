@@ -392,13 +392,13 @@ class CodecTest {
                 echo.tell(malformed);
                 DeadLetter letter = letters.expect(DeadLetter.class);
                 assertEquals(malformed.type(), letter.type());
-                assertEquals(Code.UNHANDLED, letter.cause());
+                assertEquals(Code.MISFIT, letter.cause());
             }
         }
     }
 
     @Test
-    void payloadsThatTheirCodecDoesNotReadAreUnhandled() throws Exception {
+    void payloadsThatTheirCodecDoesNotReadAreMisfits() throws Exception {
         try (ActorSystem system = local()) {
             Probe letters = new Probe(system);
             system.subscribe(letters.ref(), "dead-letters");
@@ -408,7 +408,7 @@ class CodecTest {
                 echo.send(new Types.Outgoing(system.types().number(name), new byte[] {-1, '['}), null, null);
                 DeadLetter letter = letters.expect(DeadLetter.class);
                 assertEquals(name, letter.type());
-                assertEquals(Code.UNHANDLED, letter.cause());
+                assertEquals(Code.MISFIT, letter.cause());
             }
         }
     }
