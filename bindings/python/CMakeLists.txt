@@ -70,12 +70,13 @@ foreach(file ${python_files})
 endforeach()
 
 if(MOTET_TESTS)
+    set(path ${CMAKE_BINARY_DIR}/python:${CMAKE_SOURCE_DIR}/build/tools/python)  # see scripts/lib/setup
     file(GLOB test_files CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/test_*.py)
     foreach(file ${test_files})
         get_filename_component(name ${file} NAME_WE)
         string(REGEX REPLACE "^test_" "" name ${name})
         add_test(NAME python/${name} COMMAND ${Python3_EXECUTABLE} -m pytest -q -p no:cacheprovider ${file})
         set_tests_properties(python/${name} PROPERTIES TIMEOUT 600
-            ENVIRONMENT "PYTHONPATH=${CMAKE_BINARY_DIR}/python;PYTHONDONTWRITEBYTECODE=1;MOTET_TEST_BUILD=${CMAKE_BINARY_DIR}")
+            ENVIRONMENT "PYTHONPATH=${path};PYTHONDONTWRITEBYTECODE=1;MOTET_TEST_BUILD=${CMAKE_BINARY_DIR}")
     endforeach()
 endif()
