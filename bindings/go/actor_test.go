@@ -197,7 +197,7 @@ func TestAClosedRefRefuses(t *testing.T) {
 	if target.String() != "" || none.String() != "" || target.Equal(none) {
 		t.Error("a closed ref still has a path")
 	}
-	wantCode(t, system.Subscribe(target, "dead-letters"), ErrClosed)
+	wantCode(t, system.Events().Subscribe(target, "dead-letters"), ErrClosed)
 }
 
 func TestSenderForwardAndTellAs(t *testing.T) {

@@ -228,7 +228,7 @@ func TestPartitionsGiveEachKeyToOneActor(t *testing.T) {
 func TestRemotingTellsOfItsEvents(t *testing.T) {
 	first := start(t, nil)
 	listener, events := probe(t, first)
-	if err := first.Subscribe(listener, "remoting"); err != nil {
+	if err := first.Events().Subscribe(listener, "remoting"); err != nil {
 		t.Fatal(err)
 	}
 	second := start(t, nil)

@@ -125,7 +125,7 @@ func TestPayloadsThatTheirCodecDoesNotReadAreMisfits(t *testing.T) {
 		letters <- message.(DeadLetter)
 		return nil
 	})
-	if err := system.Subscribe(told, "dead-letters"); err != nil {
+	if err := system.Events().Subscribe(told, "dead-letters"); err != nil {
 		t.Fatal(err)
 	}
 	echo := mustSpawn(t, system, "echo", func(ctx *Context, message any) error { return ctx.Reply(message) })
@@ -212,7 +212,7 @@ func TestMessagesThatTheirTypeCannotHold(t *testing.T) {
 		return ctx.Reply(number{int64(count)})
 	})
 	letters, received := probe(t, system)
-	if err := system.Subscribe(letters, "dead-letters"); err != nil {
+	if err := system.Events().Subscribe(letters, "dead-letters"); err != nil {
 		t.Fatal(err)
 	}
 	for _, wrong := range []Message{

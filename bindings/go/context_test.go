@@ -76,7 +76,7 @@ func TestActorsFindTheirChildrenAndHearEventsOfTheProgram(t *testing.T) {
 		if err := SubscribeTo[text](ctx.Child("ear")); err != nil {
 			return err
 		}
-		if count, err := ctx.System().Publish(ctx, text{Value: "bell"}); count != 1 || err != nil {
+		if count, err := ctx.System().Events().Publish(ctx, text{Value: "bell"}); count != 1 || err != nil {
 			return errors.New("the event has no subscriber")
 		}
 		return ctx.Reply(text{})
@@ -88,7 +88,7 @@ func TestActorsFindTheirChildrenAndHearEventsOfTheProgram(t *testing.T) {
 		t.Error(got)
 	}
 	wantCode(t, SubscribeTo[struct{ Unregistered int }](parent), ErrInvalid)
-	_, err := system.Publish(within(t), PoisonPill{})
+	_, err := system.Events().Publish(within(t), PoisonPill{})
 	wantCode(t, err, ErrInvalid)
 }
 

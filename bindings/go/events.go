@@ -8,40 +8,46 @@ import (
 	"motet.dev/motet/internal/raw"
 )
 
-// Subscribe subscribes an actor to a topic of the engine: "cluster" (it receives values of ClusterEvent), "members"
+// Events is publish and subscribe within one system, for events of the engine and of the program.
+type Events struct{ system *System }
+
+// Events returns the events of this system.
+func (s *System) Events() Events { return Events{s} }
+
+// Subscribe subscribes an actor to events of the engine: "cluster" (it receives values of ClusterEvent), "members"
 // (MemberEvent), "dead-letters" (DeadLetter), "mailboxes" (MailboxHighWatermark) or "remoting" (RemotingEvent). The
 // subscription ends with the actor. For events of the program, use SubscribeTo.
-func (s *System) Subscribe(subscriber *Ref, topic string) error {
-	return s.subscribe(subscriber, topic, raw.System_subscribe)
+func (e Events) Subscribe(subscriber *Ref, topic string) error {
+	return e.subscribe(subscriber, topic, raw.System_subscribe)
 }
 
 // Unsubscribe ends a subscription.
-func (s *System) Unsubscribe(subscriber *Ref, topic string) error {
-	return s.subscribe(subscriber, topic, raw.System_unsubscribe)
+func (e Events) Unsubscribe(subscriber *Ref, topic string) error {
+	return e.subscribe(subscriber, topic, raw.System_unsubscribe)
 }
 
-func (s *System) subscribe(subscriber *Ref, topic string, call func(system, subscriber uintptr, topic string) uintptr) error {
+func (e Events) subscribe(subscriber *Ref, topic string, call func(system, subscriber uintptr, topic string) uintptr) error {
 	handle, err := subscriber.use()
 	if err != nil {
 		return err
 	}
 	defer subscriber.release()
-	return callWithText("a topic", topic, func() uintptr { return call(s.handle, handle, topic) })
+	return callWithText("a topic", topic, func() uintptr { return call(e.system.handle, handle, topic) })
 }
 
 // SubscribeTo subscribes an actor to events of one type. This is a registered type of the program, or an event of
 // the engine, such as DeadLetter or MemberUp. ClusterEvent, MemberEvent and RemotingEvent stand for all their events.
 func SubscribeTo[Event any](subscriber *Ref) error {
-	return withEvents[Event](subscriber, (*System).Subscribe)
+	return withEvents[Event](subscriber, Events.Subscribe)
 }
 
 // UnsubscribeFrom ends a subscription of SubscribeTo. For a family, such as MemberEvent, it also ends the separate
 // subscriptions to its events, such as MemberLeft.
 func UnsubscribeFrom[Event any](subscriber *Ref) error {
-	return withEvents[Event](subscriber, (*System).Unsubscribe)
+	return withEvents[Event](subscriber, Events.Unsubscribe)
 }
 
-func withEvents[Event any](subscriber *Ref, change func(*System, *Ref, string) error) error {
+func withEvents[Event any](subscriber *Ref, change func(Events, *Ref, string) error) error {
 	if _, err := subscriber.use(); err != nil {
 		return err
 	}
@@ -51,7 +57,7 @@ func withEvents[Event any](subscriber *Ref, change func(*System, *Ref, string) e
 		goType = goType.Elem()
 	}
 	if name := subscriber.system.eventName(goType); name != "" {
-		return change(subscriber.system, subscriber, name)
+		return change(subscriber.system.Events(), subscriber, name)
 	}
 	if goType.Kind() == reflect.Interface {
 		return &Error{Code: CodeInvalid, Message: fmt.Sprintf("%s is not a type of events: use a registered type, "+
@@ -62,13 +68,13 @@ func withEvents[Event any](subscriber *Ref, change func(*System, *Ref, string) e
 	if err != nil {
 		return err
 	}
-	return change(subscriber.system, subscriber, subscriber.system.typeName(number))
+	return change(subscriber.system.Events(), subscriber, subscriber.system.typeName(number))
 }
 
 // Publish sends an event of the program to every actor of this system that subscribes to its type. It returns how
 // many have accepted it. ctx determines the sender and the trace, as for Ref.Tell.
-func (s *System) Publish(ctx context.Context, event any) (int, error) {
-	number, data, err := s.encode(event)
+func (e Events) Publish(ctx context.Context, event any) (int, error) {
+	number, data, err := e.system.encode(event)
 	if err != nil {
 		return 0, err
 	}
@@ -77,6 +83,6 @@ func (s *System) Publish(ctx context.Context, event any) (int, error) {
 	if actor := actorOf(ctx); actor != nil {
 		sender = actor.self.handle
 	}
-	count := int(raw.System_publish(s.handle, sender, number, data.Bytes(), data.trace(ctx)))
+	count := int(raw.System_publish(e.system.handle, sender, number, data.Bytes(), data.trace(ctx)))
 	return count, codeError(count, func() string { return fmt.Sprintf("publishing %T", event) })
 }

@@ -133,7 +133,7 @@ func TestTheDirectiveStopStops(t *testing.T) {
 func TestWhatWasNotBegunBeforeAStopIsADeadLetter(t *testing.T) {
 	system, ctx := local(t), within(t)
 	listener, letters := probe(t, system)
-	if err := system.Subscribe(listener, "dead-letters"); err != nil {
+	if err := system.Events().Subscribe(listener, "dead-letters"); err != nil {
 		t.Fatal(err)
 	}
 	begun, end := make(chan any, 10), make(chan any, 10)
@@ -161,7 +161,7 @@ func TestWhatWasNotBegunBeforeAStopIsADeadLetter(t *testing.T) {
 func TestAnUnhandledMessageIsADeadLetter(t *testing.T) {
 	system, ctx := local(t), within(t)
 	listener, letters := probe(t, system)
-	if err := system.Subscribe(listener, "dead-letters"); err != nil {
+	if err := system.Events().Subscribe(listener, "dead-letters"); err != nil {
 		t.Fatal(err)
 	}
 	picky := mustSpawn(t, system, "picky", func(*Context, any) error { return ErrUnhandled })
@@ -193,7 +193,7 @@ func TestAnUnhandledMessageIsADeadLetter(t *testing.T) {
 func TestALateReplyIsADeadLetterAndNoFailure(t *testing.T) {
 	system, ctx := local(t), within(t)
 	listener, letters := probe(t, system)
-	if err := system.Subscribe(listener, "dead-letters"); err != nil {
+	if err := system.Events().Subscribe(listener, "dead-letters"); err != nil {
 		t.Fatal(err)
 	}
 	counter, err := system.Spawn(Props{New: func() Actor {
@@ -327,7 +327,7 @@ func TestAnActorThatAsksItselfIsRefused(t *testing.T) {
 func TestAnAnswerAfterItsAskWasCancelledIsADeadLetter(t *testing.T) {
 	system, ctx := local(t), within(t)
 	letters, received := probe(t, system)
-	if err := system.Subscribe(letters, "dead-letters"); err != nil {
+	if err := system.Events().Subscribe(letters, "dead-letters"); err != nil {
 		t.Fatal(err)
 	}
 	asked, cancelled := make(chan bool), make(chan bool)
@@ -400,8 +400,8 @@ func TestBadInputIsNamed(t *testing.T) {
 		{spawn(fine, "taken"), ErrAlreadyExists, "taken"},
 		{spawn(Props{New: fine.New, Settings: map[string]string{"nonsense": "1"}}, ""), ErrUnknownKey, "nonsense"},
 		{spawn(Props{New: fine.New, Settings: map[string]string{"supervision.directive": "cry"}}, ""), ErrBadValue, "cry"},
-		{system.Subscribe(target, "gossip"), ErrInvalid, "gossip"},
-		{system.Subscribe(target, "cluster\x00b"), ErrInvalid, "zero byte"},
+		{system.Events().Subscribe(target, "gossip"), ErrInvalid, "gossip"},
+		{system.Events().Subscribe(target, "cluster\x00b"), ErrInvalid, "zero byte"},
 		{system.Cluster().SetData("a\x00b", nil), ErrInvalid, "zero byte"},
 		{system.Cluster().Down("\x00motet.tcp://motet@other:1"), ErrInvalid, "zero byte"},
 		{spawn(Props{New: fine.New, Settings: map[string]string{"supervision.directive": "stop\x00"}}, ""), ErrInvalid, "zero byte"},

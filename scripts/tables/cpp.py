@@ -62,8 +62,20 @@ def declaration(message):
     return struct(message.name, message.meaning, message.own_fields, has_sender(message))
 
 
+def scope(namespace):
+    return f"motet::{namespace}" if namespace else "motet"
+
+
+def within(namespace, declarations):
+    return f"namespace {scope(namespace)} {{\n\n{chr(10).join(declarations)}\n}}  // namespace {scope(namespace)}\n"
+
+
+def declarations(messages):
+    return [*(struct(shared.name, shared.meaning, shared.fields) for shared in types.structs_of(messages)), *map(declaration, messages)]
+
+
 def engine_message(message):
-    arguments = f'motet::{message.name}, "{message.wire_name}", MOTET_TYPE_{message.constant.upper()});'
+    arguments = f'{scope(message.namespace)}::{message.name}, "{message.wire_name}", MOTET_TYPE_{message.constant.upper()});'
     return wrap(arguments, "MOTET_ENGINE_MESSAGE(", " " * 21)
 
 
@@ -77,14 +89,15 @@ def from_message(message):
 """
 
 
-def header(messages, structs):
+def header(messages):
     # Messages that contain others are templates: motet/router.hpp and motet/map.hpp.
     messages = [message for message in messages if not message.internal and all(field.type in TYPES or field.type == "any" for field in message.fields)]
-    shared = {name: struct(name, shared.meaning, shared.fields) for name, shared in structs.items()}
+    with_sender = types.by_namespace([message for message in messages if has_sender(message)])
     return f"""// Signals and events: the messages that the engine itself sends to actors, and those that actors, routers and replicated
 // maps understand. {upper_first(mark("the tables of the modules in core"))}.
 //
-// An actor class lists those that it handles:
+// The messages of a feature are in its namespace, such as motet::cluster::MemberUp. An actor class lists those that it
+// handles:
 //
 //     using Messages = motet::Messages<Job, motet::PostStop, motet::Terminated>;
 //
@@ -104,19 +117,11 @@ def header(messages, structs):
 #include <string>
 #include <vector>
 
-namespace motet {{
-
-{chr(10).join([*shared.values(), *map(declaration, messages)])}
-}}  // namespace motet
-
+{chr(10).join(within(namespace, declarations(own)) for namespace, own in types.by_namespace(messages).items())}
 {chr(10).join(map(engine_message, messages))}
 
-namespace motet {{
-
-{chr(10).join(from_message(message) for message in messages if has_sender(message))}
-}}  // namespace motet
-"""
+{chr(10).join(within(namespace, map(from_message, own)) for namespace, own in with_sender.items())}"""
 
 
 def outputs():
-    return {"bindings/cpp/include/motet/signals.hpp": header(*types.read())}
+    return {"bindings/cpp/include/motet/signals.hpp": header(types.read()[0])}

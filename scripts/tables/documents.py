@@ -105,7 +105,9 @@ def page_row(message):
 
 def page_section(module, messages, structs):
     title, meaning = MODULES[module]
-    lines = [f"## {title}", "", meaning, ""]
+    namespace = messages[0].namespace
+    where = f" Their namespace is `{namespace}`." if namespace else ""
+    lines = [f"## {title}", "", meaning + where, ""]
     for struct in dict.fromkeys(message.struct.name for message in messages if message.struct):
         lines += [f"`{struct}` has these fields:", "", "| field | meaning |", "|---|---|"]
         lines += [f"| `{name}` | {meaning} |" for name, meaning in rows(structs[struct].fields)] + [""]
@@ -121,6 +123,9 @@ to look up a signal or event and its fields. It is {MARK}.
 
 Every language has these names. Fields follow the style of the language: `up_number` is `upNumber` in Java and `UpNumber` in Go.
 
+The messages of a feature are in its namespace: `motet::cluster::MemberUp` in C++, `motet.cluster.MemberUp` in Python, and
+`dev.motet.cluster.MemberUp` in Java. Go has one package: `motet.MemberUp`.
+
 | language | difference |
 |---|---|
 | C | The constants are `MOTET_TYPE_*` in `motet/types.h`, such as `MOTET_TYPE_MEMBER_UP`. The payload is a MessagePack map |
@@ -130,7 +135,6 @@ Every language has these names. Fields follow the style of the language: `up_num
 | C++ | `Identify` and `ActorIdentity` have no `correlation`. It is the payload, which `Message::data()` returns |
 | Python, Java, Go | `PreStart`, `PostStop`, `PreRestart` and `PostRestart` are methods of the actor |
 | Python | Times are in seconds |
-| Java | Events of the cluster and of remoting are nested: `ClusterEvent.MemberUp`. `ClusterState` is not |
 | Go | A `Failure` is an `*Error`. `uid` is `UID` |
 
 {chr(10).join(sections)}"""

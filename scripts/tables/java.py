@@ -1,7 +1,8 @@
-"""The messages of the engine in Java: a record for each, and SignalTable with their numbers."""
+"""The messages of the engine in Java: a record for each, in the package of its feature, and SignalTable with their numbers."""
 import re
 
 from tables import types
+from tables.documents import MODULES
 from tables.text import camel, lower_first, mark, upper_first, wrap
 
 FOLDER = "bindings/java/src/main/java/dev/motet/"
@@ -23,6 +24,7 @@ TYPES = {
     "integer_map": "Map<String, Long>",
     "text_list_map": "Map<String, List<String>>",
     "consistency": "String",
+    "member": "Member",
     "member_list": "List<Member>",
     "entry_list": "List<Entry>",
     "sender": "ActorRef",
@@ -35,7 +37,11 @@ TYPES = {
     "optional_message": "Object",
 }
 
+#: The classes of dev.motet that the packages of features import.
+OWN = ("ActorRef", "Code", "Signal")
 IMPORTS = {"Duration": "java.time.Duration", "List": "java.util.List", "Map": "java.util.Map"}
+
+MEMBER = types.Field("member", "member", "the member")
 
 HAS_ROLE = """ {
     /** Returns whether the member has a role. */
@@ -71,17 +77,16 @@ def javadoc(text, parameters=(), indent=""):
     return "\n".join([f"{indent}/**", *lines, f"{indent} */"])
 
 
-def record(name, meaning, fields, interface, body=" {}", indent=""):
-    """A record with its documentation; without fields in the documentation if they belong to the interface."""
+def record(name, meaning, fields, interface, body=" {}"):
+    """A record with its documentation."""
     parameters = [(component(field.name), meaning_of(field)) for field in fields]
     components = [f"{TYPES[field.type]} {component(field.name)}" for field in fields]
-    modifier = "" if indent else "public "
-    heading = f"{indent}{modifier}record {name}({', '.join(components)}){interface}{body.partition(chr(10))[0]}"
-    if len(heading) > 120:
-        last = f"\n{indent}       {interface}" if interface else ""
-        listed = f",\n{indent}        ".join(components)
-        return f"{javadoc(meaning, parameters, indent)}\n{indent}{modifier}record {name}(\n{indent}        {listed}){last}{body}\n"
-    return f"{javadoc(meaning, parameters, indent)}\n{indent}{modifier}record {name}({', '.join(components)}){interface}{body}\n"
+    heading = f"public record {name}({', '.join(components)}){interface}"
+    if len(heading + body.partition("\n")[0]) > 120:
+        last = f"\n       {interface}" if interface else ""
+        listed = ",\n        ".join(components)
+        heading = f"public record {name}(\n        {listed}){last}"
+    return f"{javadoc(meaning, parameters)}\n{heading}{body}\n"
 
 
 def shorter_constructor(message):
@@ -112,47 +117,58 @@ def shorter_constructor(message):
 }}"""
 
 
-def source(text):
-    imports = "".join(f"import {name};\n" for word, name in IMPORTS.items() if re.search(rf"\b{word}\b[<. ]", text))
-    return f"package dev.motet;\n\n{imports}{chr(10) if imports else ''}// {MARK}.\n\n{text}"
+def package(namespace):
+    return f"dev.motet.{namespace}" if namespace else "dev.motet"
 
 
-def cluster_event(events, names):
-    nested = []
-    for event in events:
-        fields = event.own_fields or [types.Field("member", "member", "the member")]
-        interface = " implements MemberEvent" if event.struct else " implements ClusterEvent"
-        nested.append(record(event.name, linked(event.meaning, names - {event.name}), fields, interface, indent="    "))
-    permitted = "".join(f",\n                ClusterEvent.{name}" for name in ["MemberEvent", *(event.name for event in events if not event.struct)])
-    return f"""{javadoc('An event for subscribers of "cluster". They first receive a {@link ClusterState}, then one event for each change.')}
-public sealed interface ClusterEvent extends Signal
-        permits ClusterState{permitted} {{
-    /** A change of the status or reachability of one member. Subscribers of "members" receive these events. */
-    sealed interface MemberEvent extends ClusterEvent {{
-        /** Returns the member. */
-        Member member();
-    }}
-
-{chr(10).join(nested)}}}
-"""
+def source(namespace, text):
+    code = re.sub(r"/\*\*.*?\*/", "", text, flags=re.DOTALL)
+    known = {word: f"dev.motet.{word}" for word in OWN if namespace} | IMPORTS
+    imports = "".join(f"import {name};\n" for word, name in known.items() if re.search(rf"\b{word}\b", code))
+    return f"package {package(namespace)};\n\n{imports}{chr(10) if imports else ''}// {MARK}.\n\n{text}"
 
 
-def remoting_event(struct, events):
-    accessors = "\n".join(f"{javadoc(f'Returns {meaning_of(field)}.', indent='    ')}\n    {TYPES[field.type]} {component(field.name)}();\n" for field in struct.fields)
-    components = ", ".join(f"{TYPES[field.type]} {component(field.name)}" for field in struct.fields)
-    nested = "\n".join(
-        f"{javadoc(event.meaning, indent='    ')}\n    record {event.name}({components})\n            implements RemotingEvent {{}}\n" for event in events
-    )
-    return f"""{javadoc(struct.meaning)}
-public sealed interface RemotingEvent extends Signal {{
-{accessors}
-{nested}}}
-"""
+def sealed(name, base, meaning, permitted, fields=()):
+    """The interface of a family of events."""
+    accessors = "".join(f"\n{javadoc(f'Returns {meaning_of(field)}.', indent='    ')}\n    {TYPES[field.type]} {component(field.name)}();\n" for field in fields)
+    listed = ",\n                ".join(permitted)
+    return f"{javadoc(meaning)}\npublic sealed interface {name} extends {base}\n        permits {listed} {{{accessors}}}\n"
+
+
+def interface_of(message):
+    if message.group in ("command", "request"):
+        return ""
+    if message.struct:
+        return "MemberEvent" if message.struct.name == "Member" else message.struct.name
+    return "ClusterEvent" if message.module == "cluster" else "Signal"
+
+
+def declaration(message, names):
+    interface = interface_of(message)
+    fields = [MEMBER] if interface == "MemberEvent" else message.fields
+    meaning = linked(message.meaning, names - {message.name})
+    return record(message.name, meaning, fields, interface and f" implements {interface}", shorter_constructor(message))
+
+
+def shared_types(messages, structs):
+    """Returns the types that are not messages, by their namespaces and names."""
+
+    def of(interface):
+        return [message.name for message in messages if interface_of(message) == interface]
+
+    member, event = structs["Member"], structs["RemotingEvent"]
+    cluster = 'An event for subscribers of "cluster". They first receive a {@link ClusterState}, then one event for each change.'
+    change = 'A change of the status or reachability of one member. Subscribers of "members" receive these events.'
+    return {
+        ("cluster", "Member"): record("Member", member.meaning, member.fields, "", HAS_ROLE),
+        ("cluster", "ClusterEvent"): sealed("ClusterEvent", "Signal", cluster, ["MemberEvent", *of("ClusterEvent")]),
+        ("cluster", "MemberEvent"): sealed("MemberEvent", "ClusterEvent", change, of("MemberEvent"), [MEMBER]),
+        ("remoting", "RemotingEvent"): sealed("RemotingEvent", "Signal", event.meaning, of("RemotingEvent"), event.fields),
+    }
 
 
 def class_of(message):
-    outer = {"Member": "ClusterEvent.", "RemotingEvent": "RemotingEvent."}.get(message.struct.name if message.struct else "", "")
-    return f"{outer or ('ClusterEvent.' if message.module == 'cluster' and message.name != 'ClusterState' else '')}{message.name}"
+    return f"{package(message.namespace)}.{message.name}" if message.namespace else message.name
 
 
 def table(messages):
@@ -161,7 +177,7 @@ def table(messages):
 
     number = {message.name: f"Motet.TYPE_{message.constant.upper()}" for message in messages}
     received = entries((number[message.name], f"{class_of(message)}.class") for message in messages if message.group not in ("command", "request"))
-    sent = entries((f"{message.name}.class", number[message.name]) for message in messages if message.is_sent)
+    sent = entries((f"{class_of(message)}.class", number[message.name]) for message in messages if message.is_sent)
     return f"""package dev.motet;
 
 import dev.motet.internal.ffi.Motet;
@@ -184,33 +200,15 @@ final class SignalTable {{
 """
 
 
-def signal(names):
-    permitted = ",\n                ".join([*names, "ClusterEvent", "RemotingEvent"])
-    return f"""/**
- * A message that the engine itself sends to an actor. An actor may leave signals unhandled, with one exception: if it
- * watches an actor and does not handle {{@link Terminated}}, it fails.
- */
-public sealed interface Signal
-        permits {permitted} {{}}
-"""
-
-
 def outputs():
     messages, structs = types.read()
     messages = [message for message in messages if not message.internal and message.group != "hook"]  # hooks are methods of an actor
-    TYPES["member"] = "Member"
-    alone = [message for message in messages if "." not in class_of(message)]
-    names = {message.name for message in alone}
-    received = [message.name for message in alone if message.group not in ("command", "request") and message.module != "cluster"]
-    files = {
-        "Signal": source(signal(received)),
-        "Member": source(record("Member", structs["Member"].meaning, structs["Member"].fields, "", HAS_ROLE)),
-        "ClusterEvent": source(cluster_event([message for message in messages if class_of(message).startswith("ClusterEvent.")], names)),
-        "RemotingEvent": source(remoting_event(structs["RemotingEvent"], [message for message in messages if message.module == "remote"])),
-        "SignalTable": table(messages),
-    }
-    for message in alone:
-        interface = "" if message.group in ("command", "request") else " implements ClusterEvent" if message.module == "cluster" else " implements Signal"
-        meaning = linked(message.meaning, names - {message.name})
-        files[message.name] = source(record(message.name, meaning, message.own_fields, interface, shorter_constructor(message)))
-    return {f"{FOLDER}{name}.java": text for name, text in files.items()}
+    declared = shared_types(messages, structs)
+    files = {("", "SignalTable"): table(messages)}
+    for namespace, own in types.by_namespace(messages).items():
+        names = {message.name for message in own}
+        declared |= {(namespace, message.name): declaration(message, names) for message in own}
+        if namespace:
+            files[namespace, "package-info"] = f"// {MARK}.\n\n{javadoc('. '.join(MODULES[own[0].module]))}\npackage {package(namespace)};\n"
+    files |= {(namespace, name): source(namespace, text) for (namespace, name), text in declared.items()}
+    return {f"{FOLDER}{namespace}{'/' if namespace else ''}{name}.java": text for (namespace, name), text in files.items()}

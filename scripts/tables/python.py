@@ -1,6 +1,14 @@
-"""The messages of the engine in Python: motet/signals.py."""
+"""The messages of the engine in Python: a module for each feature, and a table with their numbers."""
+import re
+
 from tables import types
+from tables.documents import MODULES
 from tables.text import mark, upper_first, wrap
+
+MARK = upper_first(mark("the tables of the modules in core"))
+
+#: The modules of these namespaces have other code too. They import their messages from a private module.
+HANDWRITTEN = ("cluster", "map", "topic")
 
 #: The type of a field, and its default value; empty: it has none.
 TYPES = {
@@ -20,6 +28,7 @@ TYPES = {
     "integer_map": ("dict[str, int]", "field(default_factory=dict)"),
     "text_list_map": ("dict[str, tuple[str, ...]]", "field(default_factory=dict)"),
     "consistency": ("str", '"local"'),
+    "member": ("Member", ""),
     "member_list": ("tuple[Member, ...]", "()"),
     "entry_list": ("tuple[Entry, ...]", "()"),
     "sender": ("ActorRef", ""),
@@ -94,48 +103,74 @@ def mapping(rows):
     return "{\n" + "".join(f"    {left}: {right},\n" for left, right in rows) + "}"
 
 
-def module(messages, structs):
-    # The other messages are methods of an actor.
-    messages = [message for message in messages if not message.internal and (message.group != "hook" or message.fields)]
-    # A class comes before those that name it.
-    messages.sort(key=lambda message: message.name == "Entries")
-    member = types.Field("member", "member", "the member")
-    TYPES["member"] = ("Member", "")
-    classes = [
-        dataclass("Signal", "", "The base class of all signals, events and other messages of the engine.", []),
-        dataclass("Member", "", structs["Member"].meaning, structs["Member"].fields),
-        dataclass("ClusterEvent", "Signal", BASES["ClusterEvent"], []),
-        dataclass("MemberEvent", "ClusterEvent", BASES["MemberEvent"], [member]),
-        dataclass("RemotingEvent", "Signal", structs["RemotingEvent"].meaning, structs["RemotingEvent"].fields),
-        *map(declaration, messages),
-    ]
-    names = sorted(["Signal", "Member", *BASES, "RemotingEvent", *(message.name for message in messages)])
-    inner = [(message.name, f'"{field.name}"') for message in messages if message.is_sent for field in message.fields if field.type in types.INNER]
-    return f'''"""Signals and events: the messages that the engine sends to actors, and those that it understands.
+def module_of(namespace):
+    return f"_{namespace}_messages" if namespace in HANDWRITTEN else namespace or "signals"
 
-{upper_first(mark("the tables of the modules in core"))}.
+
+def shared_classes(namespace, structs):
+    """The classes of a namespace that are not messages: their names, bases, meanings and fields."""
+    member, event = structs["Member"], structs["RemotingEvent"]
+    return {
+        "": [("Signal", "", "The base class of all signals, events and other messages of the engine.", [])],
+        "cluster": [
+            ("Member", "", member.meaning, member.fields),
+            ("ClusterEvent", "Signal", BASES["ClusterEvent"], []),
+            ("MemberEvent", "ClusterEvent", BASES["MemberEvent"], [types.Field("member", "member", "the member")]),
+        ],
+        "remoting": [("RemotingEvent", "Signal", event.meaning, event.fields)],
+    }.get(namespace, [])
+
+
+def imports(code, namespace):
+    def used(*names):
+        return [name for name in names if re.search(rf"(: |= |@|\[|\(){name}\b", re.sub(r"#:.*", "", code))]
+
+    standard = {"dataclasses": used("dataclass", "field"), "typing": used("Any")}
+    own = {"motet._codes": used("Code"), "motet.refs": used("ActorRef"), "motet.signals": used("Signal") if namespace else []}
+    return "\n".join("".join(f"from {source} import {', '.join(names)}\n" for source, names in block.items() if names) for block in (standard, own))
+
+
+def module(namespace, messages, structs):
+    shared = shared_classes(namespace, structs)
+    code = "\n\n".join([*(dataclass(*row) for row in shared), *map(declaration, messages)])
+    names = sorted([*(row[0] for row in shared), *(message.name for message in messages)])
+    title, meaning = MODULES[messages[0].module]
+    return f'''"""{title}. {meaning}
+
+{MARK}.
 """
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
-from typing import Any
-
-from motet import _native
-from motet._codes import Code
-from motet.refs import ActorRef
-
+{imports(code, namespace)}
 __all__ = [
 {"".join(f'    "{name}",{chr(10)}' for name in names)}]
 
 
-{(chr(10) * 2).join(classes)}
+{code}'''
+
+
+def table(messages):
+    def name(message):
+        return f"{module_of(message.namespace)}.{message.name}"
+
+    modules = sorted({"_native", *(module_of(message.namespace) for message in messages)})
+    inner = [(name(message), f'"{field.name}"') for message in messages if message.is_sent for field in message.fields if field.type in types.INNER]
+    return f'''"""The classes of the messages of the engine, and their type numbers.
+
+{MARK}.
+"""
+
+from __future__ import annotations
+
+from motet import (
+{"".join(f"    {module},{chr(10)}" for module in modules)})
 
 #: The classes of received messages, by their type numbers.
-RECEIVED: dict[int, type[Signal]] = {mapping((number(message), message.name) for message in messages if message.group not in ("command", "request"))}
+RECEIVED: dict[int, type[signals.Signal]] = {mapping((number(message), name(message)) for message in messages if message.group not in ("command", "request"))}
 
 #: The type numbers of messages that programs send.
-SENT: dict[type, int] = {mapping((message.name, number(message)) for message in messages if message.is_sent)}
+SENT: dict[type, int] = {mapping((name(message), number(message)) for message in messages if message.is_sent)}
 
 #: The fields of these that are messages.
 INNER: dict[type, str] = {mapping(inner)}
@@ -143,4 +178,8 @@ INNER: dict[type, str] = {mapping(inner)}
 
 
 def outputs():
-    return {"bindings/python/src/motet/signals.py": module(*types.read())}
+    messages, structs = types.read()
+    # The other messages are methods of an actor.
+    messages = [message for message in messages if not message.internal and (message.group != "hook" or message.fields)]
+    files = {module_of(namespace): module(namespace, own, structs) for namespace, own in types.by_namespace(messages).items()}
+    return {f"bindings/python/src/motet/{name}.py": text for name, text in (files | {"_signal_table": table(messages)}).items()}

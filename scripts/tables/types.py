@@ -10,6 +10,8 @@ OUTSIDE = ("sender", "optional_sender", "any")
 INNER = ("message", "optional_message")
 
 MODULES = "message cluster remote router map topic load ticket partition client".split()
+#: The namespaces in C++, Python and Java that do not have the name of their module. Empty: that of Motet itself.
+NAMESPACES = {"message": "", "remote": "remoting"}
 
 
 @dataclass
@@ -62,8 +64,22 @@ class Message:
         return self.group in ("command", "request", "reply") or any(field.type == "failure_code" for field in self.fields)
 
     @property
+    def namespace(self):
+        return NAMESPACES.get(self.module, self.module)
+
+    @property
     def constant(self):
         return snake(self.name)
+
+
+def by_namespace(messages):
+    """Returns the messages of each namespace, in the order of the tables."""
+    return {name: [message for message in messages if message.namespace == name] for name in dict.fromkeys(message.namespace for message in messages)}
+
+
+def structs_of(messages):
+    """Returns the structs that these messages share."""
+    return list({message.struct.name: message.struct for message in messages if message.struct}.values())
 
 
 def arguments(text):

@@ -104,7 +104,7 @@ TEST(CppActor, ConstructorThatThrowsStopsTheActor) {
 TEST(CppActor, UnhandledTypeIsADeadLetter) {
     motet::System system(quiet());
     auto [letters, props] = collector<motet::DeadLetter>();
-    system.subscribe(system.spawn(props), "dead-letters");
+    system.events().subscribe(system.spawn(props), "dead-letters");
     motet::Ref alto = system.spawn(motet::actor<Voice>("alto"), "alto");
     EXPECT_EQ(system.tell(alto, Unknown{}), motet::Code::ok);
     auto seen = letters->take(1);
@@ -117,7 +117,7 @@ TEST(CppActor, UnhandledTypeIsADeadLetter) {
 TEST(CppActor, ALateReplyIsADeadLetter) {
     motet::System system(quiet());
     auto [letters, props] = collector<motet::DeadLetter>();
-    system.subscribe(system.spawn(props), "dead-letters");
+    system.events().subscribe(system.spawn(props), "dead-letters");
     motet::Ref twice = system.spawn(motet::actor([](motet::Context &context, const Ping &) {
         context.reply(Number{1});
         EXPECT_EQ(context.reply(Number{2}), motet::Code::ok);
@@ -138,7 +138,7 @@ TEST(CppActor, CatchAllSaysWhatItHandled) {
     };
     motet::System system(quiet());
     auto [letters, props] = collector<motet::DeadLetter>();
-    system.subscribe(system.spawn(props), "dead-letters");
+    system.events().subscribe(system.spawn(props), "dead-letters");
     motet::Ref relay = system.spawn(motet::actor<Relay>());
     EXPECT_EQ(system.ask<Number>(relay, Ping{}, patience).get().number, 1);
     EXPECT_EQ(system.ask<Text>(relay, Text{"as it is"}, patience).get().text, "as it is");
@@ -150,7 +150,7 @@ TEST(CppActor, CatchAllSaysWhatItHandled) {
 TEST(CppActor, PayloadThatDoesNotFitIsADeadLetter) {
     motet::System system(quiet());
     auto [letters, props] = collector<motet::DeadLetter>();
-    system.subscribe(system.spawn(props), "dead-letters");
+    system.events().subscribe(system.spawn(props), "dead-letters");
     motet::Ref sum =
         system.spawn(motet::actor<std::int64_t>([](std::int64_t &all, motet::Context &context, const Number &number) {
             all += number.number;

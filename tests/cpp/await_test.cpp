@@ -34,22 +34,24 @@ TEST(CppEventFamilies, OneHandlerGetsAllEventsOfAFamily) {
     motet::TestKit kit;
     motet::System system = kit.start(motet::Config().set("log.level", "off"));
     const motet::Ref observer = system.spawn(motet::actor(
-        [&](motet::Context &, const motet::AnyMemberEvent &event) {
-            if (event.is<motet::MemberUp>()) {
+        [&](motet::Context &, const motet::cluster::AnyMemberEvent &event) {
+            if (event.is<motet::cluster::MemberUp>()) {
                 seen.push_back(event.member().status);
             }
         },
-        [&](motet::Context &, const motet::AnyClusterEvent &event) { seen.emplace_back(event.type_name()); },
-        [&](motet::Context &, const motet::AnyRemotingEvent &event) { seen.push_back(event.details().local); }));
-    system.subscribe<motet::AnyRemotingEvent>(observer);
-    system.subscribe<motet::AnyMemberEvent>(observer);
+        [&](motet::Context &, const motet::cluster::AnyClusterEvent &event) { seen.emplace_back(event.type_name()); },
+        [&](motet::Context &, const motet::remoting::AnyRemotingEvent &event) {
+            seen.push_back(event.details().local);
+        }));
+    system.events().subscribe<motet::remoting::AnyRemotingEvent>(observer);
+    system.events().subscribe<motet::cluster::AnyMemberEvent>(observer);
     system.cluster().join(system.address());
     kit.advance(minutes(1));
-    system.subscribe<motet::AnyClusterEvent>(observer);
+    system.events().subscribe<motet::cluster::AnyClusterEvent>(observer);
     kit.run();
     EXPECT_EQ(seen, (std::vector<std::string>{system.address(), "up", "motet.cluster.State"}));
-    system.unsubscribe<motet::AnyClusterEvent>(observer);
-    system.unsubscribe<motet::AnyRemotingEvent>(observer);
+    system.events().unsubscribe<motet::cluster::AnyClusterEvent>(observer);
+    system.events().unsubscribe<motet::remoting::AnyRemotingEvent>(observer);
     system.close(patience);
     EXPECT_EQ(seen.size(), 3u);
 }

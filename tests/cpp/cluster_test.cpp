@@ -15,14 +15,14 @@ TEST(CppCluster, MembersAndEventsAreTyped) {
     const motet::QuorumLease lease = first.cluster().quorum_lease();
     const std::int64_t epoch = lease.epoch();
     EXPECT_TRUE(epoch > 0 && lease);
-    auto ups = std::make_shared<Box<motet::MemberUp>>();
-    auto states = std::make_shared<Box<motet::ClusterState>>();
-    auto removals = std::make_shared<Box<motet::MemberRemoved>>();
-    motet::Ref listener = first.spawn(
-        motet::actor([states](motet::Context &, const motet::ClusterState &state) { states->put(state); },
-                     [ups](motet::Context &, const motet::MemberUp &member) { ups->put(member); },
-                     [removals](motet::Context &, const motet::MemberRemoved &member) { removals->put(member); }));
-    first.subscribe(listener, "cluster");
+    auto ups = std::make_shared<Box<motet::cluster::MemberUp>>();
+    auto states = std::make_shared<Box<motet::cluster::ClusterState>>();
+    auto removals = std::make_shared<Box<motet::cluster::MemberRemoved>>();
+    motet::Ref listener = first.spawn(motet::actor(
+        [states](motet::Context &, const motet::cluster::ClusterState &state) { states->put(state); },
+        [ups](motet::Context &, const motet::cluster::MemberUp &member) { ups->put(member); },
+        [removals](motet::Context &, const motet::cluster::MemberRemoved &member) { removals->put(member); }));
+    first.events().subscribe(listener, "cluster");
     auto state = states->take(1)[0];
     ASSERT_EQ(state.members.size(), 1u);
     EXPECT_EQ(state.members[0].address, first.address());
@@ -44,7 +44,7 @@ TEST(CppCluster, MembersAndEventsAreTyped) {
         EXPECT_TRUE(seen.unreachable.empty());
         second.cluster().leave();
         EXPECT_THROW((void)lease.takeover_wait(first.uid()), motet::Error);
-        motet::MemberRemoved removed = removals->take(1)[0];
+        motet::cluster::MemberRemoved removed = removals->take(1)[0];
         EXPECT_EQ(removed.address, second_address);
         EXPECT_LE(lease.takeover_wait(removed.uid), 7s);
         EXPECT_GE(lease.epoch(), epoch);
@@ -63,7 +63,7 @@ TEST(CppCluster, CallsBackAndTellsTheWholeState) {
     system.cluster().on_removed([calls] { calls->put("removed"); });
     system.cluster().join_seeds({system.address()});
     EXPECT_EQ(calls->take(1)[0], "up");
-    motet::ClusterState state = system.cluster().state();
+    motet::cluster::ClusterState state = system.cluster().state();
     EXPECT_EQ(state.role_leaders.at("seed"), system.address());
     EXPECT_EQ(state.members.at(0).version, "1.2.3");
     EXPECT_EQ(state.members.at(0).up_number, 1);
@@ -82,13 +82,13 @@ TEST(CppCluster, CallsBackAndTellsTheWholeState) {
     EXPECT_THROW(system.check_ready(), motet::Error);
     system.report_health("catalogue", "");
     EXPECT_NE(system.metrics().find("\nmotet_cluster_members{status=\"up\"} 1\n"), std::string::npos);
-    auto ready = std::make_shared<Box<motet::MemberReadyForShutdown>>();
-    motet::Ref listener = system.spawn(
-        motet::actor([ready](motet::Context &, const motet::MemberReadyForShutdown &member) { ready->put(member); }));
-    system.subscribe(listener, "cluster");
-    auto ups = std::make_shared<Box<motet::MemberUp>>();
-    motet::Ref told =
-        system.spawn(motet::actor([ups](motet::Context &, const motet::MemberUp &member) { ups->put(member); }));
+    auto ready = std::make_shared<Box<motet::cluster::MemberReadyForShutdown>>();
+    motet::Ref listener = system.spawn(motet::actor(
+        [ready](motet::Context &, const motet::cluster::MemberReadyForShutdown &member) { ready->put(member); }));
+    system.events().subscribe(listener, "cluster");
+    auto ups = std::make_shared<Box<motet::cluster::MemberUp>>();
+    motet::Ref told = system.spawn(
+        motet::actor([ups](motet::Context &, const motet::cluster::MemberUp &member) { ups->put(member); }));
     system.cluster().subscribe(told, motet::InitialState::as_events);
     EXPECT_EQ(ups->take(1)[0].address, system.address());
     system.cluster().prepare_for_full_shutdown();

@@ -7,16 +7,16 @@ TEST(CppEvents, EventsReachTheSubscribersOfTheirType) {
     motet::System system(quiet());
     auto [texts, props] = collector<Text>();
     motet::Ref subscriber = system.spawn(props);
-    EXPECT_EQ(system.publish(Text{"nobody listens"}), 0);
-    system.subscribe<Text>(subscriber);
-    EXPECT_EQ(system.publish(Text{"one"}), 1);
-    EXPECT_EQ(system.publish(Number{7}), 0);
+    EXPECT_EQ(system.events().publish(Text{"nobody listens"}), 0);
+    system.events().subscribe<Text>(subscriber);
+    EXPECT_EQ(system.events().publish(Text{"one"}), 1);
+    EXPECT_EQ(system.events().publish(Number{7}), 0);
     EXPECT_EQ(texts->take(1)[0], Text{"one"});
-    system.unsubscribe<Text>(subscriber);
-    EXPECT_EQ(system.publish(Text{"two"}), 0);
-    EXPECT_THROW(system.publish(motet::DeadLetter{}), motet::Error);
-    EXPECT_THROW(system.subscribe<motet::Kill>(subscriber), motet::Error);
-    EXPECT_THROW(system.subscribe<Text>(motet::Ref()), motet::Error);
+    system.events().unsubscribe<Text>(subscriber);
+    EXPECT_EQ(system.events().publish(Text{"two"}), 0);
+    EXPECT_THROW(system.events().publish(motet::DeadLetter{}), motet::Error);
+    EXPECT_THROW(system.events().subscribe<motet::Kill>(subscriber), motet::Error);
+    EXPECT_THROW(system.events().subscribe<Text>(motet::Ref()), motet::Error);
     system.close(patience);
 }
 
@@ -48,7 +48,7 @@ TEST(CppEvents, ActorsSubscribeAndPublish) {
 TEST(CppEvents, DeadLettersAreReadWithTheirHops) {
     motet::System system(quiet());
     auto [letters, watcher] = collector<motet::DeadLetter>();
-    system.subscribe<motet::DeadLetter>(system.spawn(watcher));
+    system.events().subscribe<motet::DeadLetter>(system.spawn(watcher));
     motet::Ref gone = system.ref("/user/gone");
     motet::Ref forwarder = system.spawn(
         motet::actor([gone](motet::Context &context, const Text &) { context.forward(gone); }), "forwarder");

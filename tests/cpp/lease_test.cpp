@@ -189,10 +189,10 @@ TEST(CppDiscovery, NodesFindEachOther) {
     }
     EXPECT_GT(known->asked(), 4);
     EXPECT_EQ(known.use_count(), 3);
-    auto ups = std::make_shared<Box<motet::MemberUp>>();
+    auto ups = std::make_shared<Box<motet::cluster::MemberUp>>();
     for (const auto &node : nodes) {
-        motet::Ref told =
-            node->spawn(motet::actor([ups](motet::Context &, const motet::MemberUp &member) { ups->put(member); }));
+        motet::Ref told = node->spawn(
+            motet::actor([ups](motet::Context &, const motet::cluster::MemberUp &member) { ups->put(member); }));
         node->cluster().subscribe(told, motet::InitialState::as_events);
     }
     ups->take(4);  // each of the two nodes reports both

@@ -93,7 +93,7 @@ TEST(CppMessage, DeclaredLengthsBeyondThePayloadAllocateNothing) {
 TEST(CppMessage, PayloadThatDoesNotFitIsADeadLetter) {
     motet::System system(quiet());
     auto [letters, props] = collector<motet::DeadLetter>();
-    system.subscribe(system.spawn(props), "dead-letters");
+    system.events().subscribe(system.spawn(props), "dead-letters");
     motet::Ref ref = system.spawn(motet::actor<int>(
         [](int &count, motet::Context &context, const Text &) { context.reply(Text{std::to_string(++count)}); }));
     EXPECT_EQ(system.ask<Text>(ref, Text{}, patience).get().text, "1");

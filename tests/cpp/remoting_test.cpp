@@ -85,13 +85,13 @@ TEST(CppRemoting, AskEndsWhenNoNodeListens) {
 TEST(CppRemoting, TellsOfEvents) {
     motet::System here(connected());
     motet::System there(connected());
-    auto [listening, first] = collector<motet::Listening>();
-    here.subscribe<motet::Listening>(here.spawn(first));
+    auto [listening, first] = collector<motet::remoting::Listening>();
+    here.events().subscribe<motet::remoting::Listening>(here.spawn(first));
     EXPECT_EQ(listening->take(1)[0].local, here.address());
-    auto [associated, second] = collector<motet::Associated>();
-    here.subscribe<motet::Associated>(here.spawn(second));
-    auto [ended, third] = collector<motet::Disassociated>();
-    here.subscribe<motet::Disassociated>(here.spawn(third));
+    auto [associated, second] = collector<motet::remoting::Associated>();
+    here.events().subscribe<motet::remoting::Associated>(here.spawn(second));
+    auto [ended, third] = collector<motet::remoting::Disassociated>();
+    here.events().subscribe<motet::remoting::Disassociated>(here.spawn(third));
     here.tell(here.ref(there.address() + "/user/nobody"), Ping{});
     EXPECT_EQ(associated->take(1)[0].remote, there.address());
     const std::string gone = there.address();

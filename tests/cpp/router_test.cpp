@@ -73,7 +73,7 @@ TEST(CppRouter, APoolResizesItself) {
     auto routees = [&](const motet::Props &props) {
         motet::Ref pool = system.spawn(props);
         EXPECT_FALSE(done_by(system, pool, RoutedJob{}).empty());
-        return system.ask<motet::Routees>(pool, motet::GetRoutees{}, patience).get().routees.size();
+        return system.ask<motet::router::Routees>(pool, motet::router::GetRoutees{}, patience).get().routees.size();
     };
     EXPECT_EQ(routees(motet::pool(worker(), motet::routing::Balancing{},
                                   motet::routing::Pressure{.lower_bound = 3, .upper_bound = 3, .rampup_rate = 0.25})),
@@ -86,7 +86,9 @@ TEST(CppRouter, AKeyStaysWithItsRoutee) {
     motet::System system(quiet());
     motet::Ref pool = system.spawn(motet::pool(worker(), motet::routing::ConsistentHashing{"customer"}, 5));
     auto enveloped = [&](const auto &key) {
-        return system.ask<Done>(pool, motet::ConsistentHashableEnvelope(key, RoutedJob{"any"}), patience).get().routee;
+        return system.ask<Done>(pool, motet::router::ConsistentHashableEnvelope(key, RoutedJob{"any"}), patience)
+            .get()
+            .routee;
     };
     std::set<std::string> used;
     for (std::string customer : {"ada", "grace", "edsger", "barbara", "donald", "alan", "john", "leslie"}) {
@@ -107,18 +109,20 @@ TEST(CppRouter, IsManagedByMessages) {
     auto [box, props] = collector<RoutedJob>();
     motet::Ref guest = system.spawn(props, "guest");
     motet::Ref pool = system.spawn(motet::pool(std::move(props), motet::routing::Random{}, 1), "pool");
-    auto routees = [&] { return system.ask<motet::Routees>(pool, motet::GetRoutees{}, patience).get().routees; };
+    auto routees = [&] {
+        return system.ask<motet::router::Routees>(pool, motet::router::GetRoutees{}, patience).get().routees;
+    };
     EXPECT_EQ(routees().size(), 1u);
-    system.tell(pool, motet::AdjustPoolSize{2});
-    system.tell(pool, motet::AddRoutee{guest});
+    system.tell(pool, motet::router::AdjustPoolSize{2});
+    system.tell(pool, motet::router::AddRoutee{guest});
     EXPECT_EQ(routees().size(), 4u);
     EXPECT_EQ(routees().back(), guest);
-    EXPECT_EQ(system.tell(pool, motet::Broadcast(RoutedJob{"ada", 7})), motet::Code::ok);
+    EXPECT_EQ(system.tell(pool, motet::router::Broadcast(RoutedJob{"ada", 7})), motet::Code::ok);
     for (const RoutedJob &job : box->take(4)) {
         EXPECT_EQ(job.number, 7);
     }
-    system.tell(pool, motet::RemoveRoutee{guest});
-    system.tell(pool, motet::AdjustPoolSize{-5});
+    system.tell(pool, motet::router::RemoveRoutee{guest});
+    system.tell(pool, motet::router::AdjustPoolSize{-5});
     EXPECT_EQ(routees().size(), 1u);
     EXPECT_EQ(system.tell(guest, RoutedJob{}), motet::Code::ok) << "who only was a guest lives on";
 
@@ -126,7 +130,7 @@ TEST(CppRouter, IsManagedByMessages) {
     system.spawn(
         motet::actor<int>([pool](int &, motet::Context &context, const motet::PreStart &) { context.watch(pool); },
                           [ends](motet::Context &, const motet::Terminated &end) { ends->put(end.ref); }));
-    system.tell(pool, motet::Broadcast(motet::PoisonPill{}));
+    system.tell(pool, motet::router::Broadcast(motet::PoisonPill{}));
     EXPECT_EQ(ends->take(1)[0], pool);
     system.close(patience);
 }
@@ -159,7 +163,7 @@ TEST(CppRouter, SaysWhatIsWrong) {
 }
 
 TEST(CppRouter, ShareWithoutWeightHasTheDefaultOne) {
-    EXPECT_EQ(motet::SetPartitionShare{.preferred = "1"}.weight, 100);
+    EXPECT_EQ(motet::partition::SetPartitionShare{.preferred = "1"}.weight, 100);
 }
 
 }  // namespace

@@ -168,7 +168,8 @@ TEST(CppSystem, ChildEnvelopeReachesANewChild) {
                       name.text);
     }));
     system.tell(parent, Text{"cart"});
-    EXPECT_EQ(system.ask<Text>(parent, motet::ChildEnvelope("Ada", "cart", Ping{}), patience).get().text, "cart");
+    EXPECT_EQ(system.ask<Text>(parent, motet::partition::ChildEnvelope("Ada", "cart", Ping{}), patience).get().text,
+              "cart");
     system.close(patience);
 }
 
@@ -186,12 +187,12 @@ TEST(CppSystem, BaggageReachesAHandler) {
 
 TEST(CppSystem, TicketFinishesItsSpanOnce) {
     motet::System system(quiet());
-    const motet::FinishSpan finish{system.span("ship").hand_off(), "", {{"door", "front"}}};
+    const motet::ticket::FinishSpan finish{system.span("ship").hand_off(), "", {{"door", "front"}}};
     const motet::Ref tickets = system.ref("/system/tickets");
-    const auto finished = system.ask<motet::SpanFinished>(tickets, finish, patience).get();
+    const auto finished = system.ask<motet::ticket::SpanFinished>(tickets, finish, patience).get();
     EXPECT_GT(finished.duration + finished.uncertainty, 0ns);
     EXPECT_FALSE(finished.orphaned);
-    EXPECT_THROW((void)system.ask<motet::SpanFinished>(tickets, finish, patience).get(), motet::Error);
+    EXPECT_THROW((void)system.ask<motet::ticket::SpanFinished>(tickets, finish, patience).get(), motet::Error);
     system.close(patience);
 }
 

@@ -226,7 +226,7 @@ TEST(CppTestKit, WholeNodesAreTestedUnderFaults) {
         }
         const auto up = [&](size_t wanted) {
             return std::all_of(systems.begin(), systems.end(), [wanted](const auto &system) {
-                const motet::ClusterState state = system->cluster().state();
+                const motet::cluster::ClusterState state = system->cluster().state();
                 return state.members.size() == wanted && state.unreachable.empty();
             });
         };

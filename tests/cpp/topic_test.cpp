@@ -7,12 +7,15 @@ TEST(CppTopics, SubscriberReceivesAndIsListed) {
     const motet::Ref news = system.ref("/topics/news");
     const auto [texts, props] = collector<Text>();
     const motet::Ref reader = system.spawn(props);
-    EXPECT_EQ(system.ask<motet::Subscribed>(news, motet::Subscribe{reader, "readers"}, patience).get().ref, news);
+    EXPECT_EQ(
+        system.ask<motet::topic::Subscribed>(news, motet::topic::Subscribe{reader, "readers"}, patience).get().ref,
+        news);
     system.tell(news, Text{"rain"});
     EXPECT_EQ(texts->take(1), std::vector{Text{"rain"}});
-    EXPECT_EQ(system.ask<motet::Listing>(news, motet::GetListing{}, patience).get().actors, std::vector{reader});
-    (void)system.ask<motet::Unsubscribed>(news, motet::Unsubscribe{reader}, patience).get();
-    EXPECT_TRUE(system.ask<motet::Listing>(news, motet::GetListing{}, patience).get().actors.empty());
+    EXPECT_EQ(system.ask<motet::topic::Listing>(news, motet::topic::GetListing{}, patience).get().actors,
+              std::vector{reader});
+    (void)system.ask<motet::topic::Unsubscribed>(news, motet::topic::Unsubscribe{reader}, patience).get();
+    EXPECT_TRUE(system.ask<motet::topic::Listing>(news, motet::topic::GetListing{}, patience).get().actors.empty());
     system.close(patience);
 }
 
@@ -21,8 +24,10 @@ TEST(CppLoads, FigureOfTheProgramCanBeRead) {
     system.cluster().join(system.address());
     system.cluster().wait_up(patience);
     const motet::Ref load = system.ref("/system/load");
-    system.tell(load, motet::SetLoad{"gpu", 70});
-    EXPECT_EQ(system.ask<motet::Loads>(load, motet::GetLoads{"gpu"}, patience).get().values.at(system.address()), 70);
+    system.tell(load, motet::load::SetLoad{"gpu", 70});
+    EXPECT_EQ(
+        system.ask<motet::load::Loads>(load, motet::load::GetLoads{"gpu"}, patience).get().values.at(system.address()),
+        70);
     system.close(patience);
 }
 

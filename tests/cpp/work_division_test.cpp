@@ -38,7 +38,9 @@ TEST(CppPartitions, PartitionsFollowANewShare) {
     const motet::Ref there = second.spawn(locators().set("partitions.weight", "0"), "locators");
     motet::Probe sender(second);
     EXPECT_EQ(handled_by(second, sender, there), 0);
-    const auto share = second.ask<motet::PartitionShare>(there, motet::SetPartitionShare{7, "0-3"}, patience).get();
+    const auto share =
+        second.ask<motet::partition::PartitionShare>(there, motet::partition::SetPartitionShare{7, "0-3"}, patience)
+            .get();
     EXPECT_EQ(share.weight, 7);
     EXPECT_EQ(share.preferred, "0-3");
     kit.advance(patience);
@@ -51,8 +53,8 @@ TEST(CppRouter, AdaptiveSendsLessToABusyMember) {
     motet::System busy = start_member(kit, 2);
     idle.spawn(locator(), "locator");
     busy.spawn(locator(), "locator");
-    idle.tell(idle.ref("/system/load"), motet::SetLoad{"gpu", 0});
-    busy.tell(busy.ref("/system/load"), motet::SetLoad{"gpu", 80});
+    idle.tell(idle.ref("/system/load"), motet::load::SetLoad{"gpu", 0});
+    busy.tell(busy.ref("/system/load"), motet::load::SetLoad{"gpu", 80});
     const motet::Ref router =
         idle.spawn(motet::group(motet::routing::Adaptive{"gpu"}, {"/user/locator"}).set("router.cluster", "on"));
     motet::Probe sender(idle);

@@ -100,19 +100,19 @@ class Member:
         self._map = self.system.spawn(motet.replicated_map(), "map")
         self.system.spawn(motet.Props(_LastWriter, self._count))
         for path in f"/topics/node-{number}", "/services/ledger":
-            self.system.ref(path).tell(motet.Subscribe(self.system.spawn(self._handle)))
-        self.system.ref("/topics/all").tell(motet.Subscribe(self.system.spawn(lambda context, message: self.notes.read.append(message.value))))
+            self.system.ref(path).tell(motet.topic.Subscribe(self.system.spawn(self._handle)))
+        self.system.ref("/topics/all").tell(motet.topic.Subscribe(self.system.spawn(lambda context, message: self.notes.read.append(message.value))))
 
     def _count(self) -> None:
         self.notes.changes += 1
-        self._map.tell(motet.AddToCounter(str(self.number), 1))
+        self._map.tell(motet.map.AddToCounter(str(self.number), 1))
 
     async def wait_up(self, timeout: float) -> None:
         await self.system.cluster.wait_up(timeout)
         self.notes.up = self._clock()
 
     async def read_map(self) -> None:
-        self.notes.counters = dict((await self._map.ask(motet.GetData(""), timeout=60)).counters)
+        self.notes.counters = dict((await self._map.ask(motet.map.GetData(""), timeout=60)).counters)
 
     async def _handle(self, context: motet.Context, message: motet.Message) -> None:
         if pause := message.value["pause"]:

@@ -27,7 +27,7 @@ async def main(host, port, *settings):
         print("ready", flush=True)
         while line := await asyncio.to_thread(sys.stdin.readline):
             command, key, *text = line.split()
-            message = motet.PutEntry(key, Note(*text), command == "here") if text else motet.GetEntry(key)
+            message = motet.map.PutEntry(key, Note(*text), command == "here") if text else motet.map.GetEntry(key)
             if command == "members":
                 print(sum(member.status == key for member in system.cluster.state().members), flush=True)
             elif command == "tell":

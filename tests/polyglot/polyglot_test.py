@@ -95,7 +95,7 @@ class Reader(motet.Actor):
         self.board, self.told = board, told
 
     def pre_start(self, context):
-        self.board.tell(motet.SubscribeEntries("languages/"), sender=context.self)
+        self.board.tell(motet.map.SubscribeEntries("languages/"), sender=context.self)
 
     def receive(self, context, message):
         self.told.put_nowait(message)
@@ -182,7 +182,7 @@ class Polyglot(unittest.IsolatedAsyncioTestCase):
             board = self.system.ref(peer.path.partition("/user")[0] + "/user/board")
 
             async def has_the_sum():
-                self.assertEqual((await board.ask(motet.GetData("sum"), PATIENCE)).counters, {"sum": 54321})
+                self.assertEqual((await board.ask(motet.map.GetData("sum"), PATIENCE)).counters, {"sum": 54321})
                 return True
 
             with self.subTest(name):
@@ -202,7 +202,7 @@ class Polyglot(unittest.IsolatedAsyncioTestCase):
 
     async def test_a_published_message_reaches_all_languages(self):
         topic, listings, echoes = self.system.ref("/topics/peers"), asyncio.Queue(), asyncio.Queue()
-        topic.tell(motet.WatchListing(self.system.spawn(lambda context, listing: listings.put_nowait(listing))))
+        topic.tell(motet.topic.WatchListing(self.system.spawn(lambda context, listing: listings.put_nowait(listing))))
         while len((await asyncio.wait_for(listings.get(), PATIENCE)).actors) < len(self.peers):
             pass
         publisher = self.system.spawn(lambda context, echo: echoes.put_nowait((context.sender.path.partition("#")[0], echo)))
@@ -216,9 +216,9 @@ class Polyglot(unittest.IsolatedAsyncioTestCase):
                 with self.system.span("ship") as span:
                     ticket = span.hand_off()
                 finished = await peer.ask(Finish(ticket), timeout=PATIENCE)
-                self.assertEqual((type(finished), finished.orphaned), (motet.SpanFinished, False))
+                self.assertEqual((type(finished), finished.orphaned), (motet.ticket.SpanFinished, False))
                 with self.assertRaises(motet.Error) as raised:
-                    await self.system.ref("/system/tickets").ask(motet.FinishSpan(ticket), timeout=PATIENCE)
+                    await self.system.ref("/system/tickets").ask(motet.ticket.FinishSpan(ticket), timeout=PATIENCE)
                 self.assertIs(raised.exception.code, motet.Code.INVALID_STATE, raised.exception)
                 self.assertIn(peer.path.partition("/user")[0], str(raised.exception))
 

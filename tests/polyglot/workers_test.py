@@ -156,7 +156,7 @@ class Messages(Fixture):
     async def test_messages_wait_for_a_slow_worker(self):
         system = self.start({"remote.queue-size": "1MiB"})
         lost = []
-        system.subscribe(system.spawn(lambda context, letter: lost.append(letter)), motet.DeadLetter)
+        system.events.subscribe(system.spawn(lambda context, letter: lost.append(letter)), motet.DeadLetter)
         worker = system.spawn(in_process(command()))
         pid = (await ask(worker)).pid
         os.kill(pid, signal.SIGSTOP)

@@ -38,7 +38,7 @@ import motet
 async def main():
     async with motet.System({"remote.enabled": False}, file="motet.toml") as system:
         workers = system.spawn(lambda context, message: None, "workers")
-        print(len((await workers.ask(motet.GetRoutees())).routees))
+        print(len((await workers.ask(motet.router.GetRoutees())).routees))
 
 asyncio.run(main())
 """
@@ -63,7 +63,7 @@ async def main():
                 system.spawn(count, "ledger")
             for props, name, routees in (count, "accounts", 2), (motet.Props.of_type("shop.Worker"), "workers", 8):
                 router = one.spawn(props, name)
-                while len((await router.ask(motet.GetRoutees())).routees) < routees:
+                while len((await router.ask(motet.router.GetRoutees())).routees) < routees:
                     await asyncio.sleep(0.01)
                 print(routees, name)
 

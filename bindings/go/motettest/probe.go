@@ -40,7 +40,7 @@ func init() { motet.Register[watch]("motettest.Watch") }
 // Probe is an actor that the test controls. It sends messages and watches actors, and the test checks which
 // messages it receives. A failed expectation ends the test, and lists all messages so far.
 //
-// To check dead letters, subscribe the probe: system.Subscribe(probe.Ref(), "dead-letters").
+// To check dead letters, subscribe the probe: system.Events().Subscribe(probe.Ref(), "dead-letters").
 type Probe struct {
 	t       testing.TB
 	world   *simulation.World

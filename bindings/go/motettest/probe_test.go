@@ -61,7 +61,7 @@ func TestExpectationsGiveMessages(t *testing.T) {
 func TestAProbePlaysItsPartAndWatches(t *testing.T) {
 	system, barkeeper := bar(t)
 	kitchen, guest, letters := NewProbe(t, system, ""), NewProbe(t, system, ""), NewProbe(t, system, "")
-	if err := system.Subscribe(letters.Ref(), "dead-letters"); err != nil {
+	if err := system.Events().Subscribe(letters.Ref(), "dead-letters"); err != nil {
 		t.Fatal(err)
 	}
 	guest.Tell(kitchen.Ref(), order{"soup"})

@@ -129,11 +129,11 @@ def test_forward_keeps_the_sender_and_may_change_the_message():
 def test_an_unhandled_message_is_a_dead_letter():
     async def main(system):
         letters = Probe(system)
-        system.subscribe(letters.ref, "dead-letters")
+        system.events.subscribe(letters.ref, "dead-letters")
         system.spawn(Counter, "counter").tell(motet.Message("test.Unknown", 1))
         nothing = system.spawn(lambda context, message: motet.UNHANDLED, "nothing")
         nothing.tell(Add(1))
-        nothing.tell(motet.GetRoutees())  # only routers understand it
+        nothing.tell(motet.router.GetRoutees())  # only routers understand it
         found = [await letters.expect(motet.DeadLetter) for _ in range(3)]
         assert {(letter.type, letter.cause) for letter in found} == {
             ("motet.GetRoutees", motet.Code.UNHANDLED),
@@ -150,7 +150,7 @@ def test_a_late_reply_is_a_dead_letter():
 
     async def main(system):
         letters = Probe(system)
-        system.subscribe(letters.ref, "dead-letters")
+        system.events.subscribe(letters.ref, "dead-letters")
         ref = system.spawn(twice)
         ref.tell(Add(1))  # both replies find no receiver
         await ref.ask(Add(2))
@@ -391,20 +391,20 @@ def test_actors_find_their_children_and_hear_events_of_the_program():
                 context.spawn(listen, "ear")
                 context.subscribe(Total)
                 assert context.child("eye") is None
-                system.subscribe(context.child("ear"), Add)
+                system.events.subscribe(context.child("ear"), Add)
                 assert context.children() == [context.child("ear")]
-                context.reply(Total(system.publish(Add(1))))
+                context.reply(Total(system.events.publish(Add(1))))
 
         ref = system.spawn(parent)
         assert await ref.ask(Total()) == Total(1)
         await until(lambda: heard, "the event")
         assert heard == [(Add(1), ref, ref)]
-        assert system.publish(Add(2)) == 1 and system.publish(motet.Message("test.Unheard", 1)) == 0
-        system.unsubscribe(system.ref(f"{ref.path.partition('#')[0]}/ear"), Add)
+        assert system.events.publish(Add(2)) == 1 and system.events.publish(motet.Message("test.Unheard", 1)) == 0
+        system.events.unsubscribe(system.ref(f"{ref.path.partition('#')[0]}/ear"), Add)
         with pytest.raises(TypeError, match="not a message"):
-            system.subscribe(ref, str)
+            system.events.subscribe(ref, str)
         with pytest.raises(motet.InvalidError, match="motet.PoisonPill"):
-            system.publish(motet.PoisonPill())
+            system.events.publish(motet.PoisonPill())
 
     run_local(main)
 
@@ -412,7 +412,7 @@ def test_actors_find_their_children_and_hear_events_of_the_program():
 def test_stop_from_inside_leaves_the_rest_to_dead_letters():
     async def main(system):
         handled, letters = [], Probe(system)
-        system.subscribe(letters.ref, "dead-letters")
+        system.events.subscribe(letters.ref, "dead-letters")
 
         def once(context, message):
             handled.append(message.number)
@@ -431,7 +431,7 @@ def test_stop_from_inside_leaves_the_rest_to_dead_letters():
 def test_stop_leaves_what_was_not_begun_to_dead_letters():
     async def main(system):
         handled, letters = [], Probe(system)
-        system.subscribe(letters.ref, "dead-letters")
+        system.events.subscribe(letters.ref, "dead-letters")
         begun, end = asyncio.Event(), asyncio.Event()
 
         async def wait(context, message):
@@ -757,19 +757,21 @@ def test_an_unlucky_base_exception_leaves_the_loop_and_fails_the_actor():
 
 
 def test_subscribe_takes_classes_of_engine_events():
-    events = [cls for cls in vars(motet).values() if isinstance(cls, type) and issubclass(cls, motet.ClusterEvent | motet.RemotingEvent)]
+    families = motet.cluster.ClusterEvent, motet.remoting.RemotingEvent
+    names = vars(motet.cluster) | vars(motet.remoting)
+    events = [cls for cls in names.values() if isinstance(cls, type) and issubclass(cls, families)]
     received = []
 
     async def main(system):
         listener = system.spawn(lambda context, message: received.append(message))
         for event in (*events, motet.MailboxHighWatermark, motet.DeadLetter):
-            system.subscribe(listener, event)
+            system.events.subscribe(listener, event)
         system.ref("/user/missing").tell(motet.Message("test.Lost", 1))
         await until(lambda: any(isinstance(event, motet.DeadLetter) for event in received), "the dead letter")
-        system.unsubscribe(listener, motet.DeadLetter)
+        system.events.unsubscribe(listener, motet.DeadLetter)
         for other in (motet.Terminated, motet.Signal):
             with pytest.raises(motet.InvalidError, match="there are the topics"):
-                system.subscribe(listener, other)
+                system.events.subscribe(listener, other)
 
     assert len(events) > 20
     run_local(main)

@@ -319,7 +319,7 @@ def test_an_answer_after_its_ask_was_given_up_is_a_dead_letter(give_up):
             await gate.wait()
             context.reply(message)
 
-        system.subscribe(system.spawn(lambda context, letter: letters.append(letter)), "dead-letters")
+        system.events.subscribe(system.spawn(lambda context, letter: letters.append(letter)), "dead-letters")
         ref = system.spawn(slow)
         if give_up == "wait_for":
             with pytest.raises(TimeoutError):

@@ -31,15 +31,15 @@ def test_two_nodes_join_talk_watch_and_leave():
             assert lease and epoch > 0
             events = first.cluster.events()
             state = await anext(events)
-            assert isinstance(state, motet.ClusterState) and [m.address for m in state.members] == [first.address]
+            assert isinstance(state, motet.cluster.ClusterState) and [m.address for m in state.members] == [first.address]
             async with motet.System({**REMOTE, "cluster.seed-nodes": first.address}) as second:
                 await second.cluster.wait_up()
                 seen = []
                 async for event in events:
                     seen.append(type(event))
-                    if isinstance(event, motet.MemberUp) and event.member.address == second.address:
+                    if isinstance(event, motet.cluster.MemberUp) and event.member.address == second.address:
                         break
-                assert motet.MemberJoined in seen and event.member.uid == second.uid
+                assert motet.cluster.MemberJoined in seen and event.member.uid == second.uid
                 await until(lambda: len(second.cluster.state().members) == 2, "both in the state")
                 roles = {member.address: member.roles for member in second.cluster.state().members}
                 assert set(roles[first.address]) == {"first", "front"} and roles[second.address] == ()
@@ -58,7 +58,7 @@ def test_two_nodes_join_talk_watch_and_leave():
                 terminated = await watcher.expect(motet.Terminated)
                 assert terminated.ref == answer.who and not terminated.address_terminated
             async for event in events:
-                if isinstance(event, motet.MemberRemoved):
+                if isinstance(event, motet.cluster.MemberRemoved):
                     break
             assert event.member.address != first.address
             assert 0 <= lease.takeover_wait(event.member.uid) < 7 and lease.epoch >= epoch
@@ -99,15 +99,15 @@ def test_events_of_remoting_and_dead_letters_across_the_wire():
     async def main():
         async with motet.System(REMOTE) as first:
             events, letters = Probe(first), Probe(first)
-            first.subscribe(events.ref, "remoting")
-            first.subscribe(letters.ref, "dead-letters")
+            first.events.subscribe(events.ref, "remoting")
+            first.events.subscribe(letters.ref, "dead-letters")
             async with motet.System(REMOTE) as second:
                 second.ref(f"{first.address}/user/nobody").tell(Said("lost"))
                 letter = await letters.expect(motet.DeadLetter)
                 assert letter.cause is motet.Code.STOPPED and letter.type == "test.Said"
                 assert letter.target.endswith("/user/nobody")
                 gone = second.address
-            for kind, remote in ((motet.Listening, ""), (motet.Associated, gone), (motet.Disassociated, gone)):
+            for kind, remote in ((motet.remoting.Listening, ""), (motet.remoting.Associated, gone), (motet.remoting.Disassociated, gone)):
                 event = await events.expect(kind)
                 assert (event.local, event.remote) == (first.address, remote)
 
@@ -121,17 +121,17 @@ def test_a_refused_node_is_told_why():
             await first.cluster.wait_up()
             async with motet.System({**REMOTE, "remote.cookie": "other"}) as other:
                 events = other.cluster.events()
-                assert isinstance(await anext(events), motet.ClusterState)
+                assert isinstance(await anext(events), motet.cluster.ClusterState)
                 other.cluster.join(first.address)
                 async for event in events:
-                    if isinstance(event, motet.JoinRefused):
+                    if isinstance(event, motet.cluster.JoinRefused):
                         break
                 assert event.address == first.address and "remote.cookie" in event.error
                 with pytest.raises(motet.Error, match="remote.cookie") as refused:
                     await other.cluster.wait_up(timeout=60)
                 assert refused.value.code is motet.Code.JOIN_REFUSED
                 with pytest.raises(motet.Error, match="remote.cookie"):
-                    await other.ref(first.address + "/user/any").ask(motet.GetListing(), timeout=60)
+                    await other.ref(first.address + "/user/any").ask(motet.topic.GetListing(), timeout=60)
 
     run(main)
 
@@ -175,13 +175,13 @@ def test_the_state_can_come_as_events_and_as_a_whole():
             told = []
             async for event in first.cluster.events(initial_state_as_events=True):
                 told.append(type(event))
-                if isinstance(event, motet.RoleLeaderChanged):
+                if isinstance(event, motet.cluster.RoleLeaderChanged):
                     assert (event.role, event.leader) == ("first", first.address)
                     first.cluster.prepare_for_full_shutdown()
-                if isinstance(event, motet.MemberReadyForShutdown):
+                if isinstance(event, motet.cluster.MemberReadyForShutdown):
                     break
-            assert told[:3] == [motet.MemberUp, motet.LeaderChanged, motet.RoleLeaderChanged]
-            assert told[3:] == [motet.MemberPreparingForShutdown, motet.MemberReadyForShutdown]
+            assert told[:3] == [motet.cluster.MemberUp, motet.cluster.LeaderChanged, motet.cluster.RoleLeaderChanged]
+            assert told[3:] == [motet.cluster.MemberPreparingForShutdown, motet.cluster.MemberReadyForShutdown]
 
     run(main)
 
@@ -212,7 +212,7 @@ def test_change_of_member_data_is_an_event():
             system.cluster.join(system.address)
             changes = []
             async for event in system.cluster.events(initial_state_as_events=True):
-                if isinstance(event, motet.MemberDataChanged):
+                if isinstance(event, motet.cluster.MemberDataChanged):
                     changes.append((event.address, list(event.keys)))
                     if len(changes) == 2:
                         break
@@ -294,7 +294,7 @@ def test_a_rolling_restart_loses_nothing():
             workers = [await start(), await start()]
             group = motet.group(motet.routing.RoundRobin(), ["/user/worker"]).with_setting("router.cluster", "on")
             router = customer.spawn(group.with_setting("router.allow-local-routees", "off"))
-            while len((await router.ask(motet.GetRoutees())).routees) < len(workers):
+            while len((await router.ask(motet.router.GetRoutees())).routees) < len(workers):
                 await asyncio.sleep(0.01)
             asking, answered = True, 0
 

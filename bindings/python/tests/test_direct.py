@@ -86,7 +86,7 @@ async def arrives(target, seen, message, **keys):
 
 def dead_letters(system):
     probe = Probe(system)
-    system.subscribe(probe.ref, "dead-letters")
+    system.events.subscribe(probe.ref, "dead-letters")
     return probe
 
 

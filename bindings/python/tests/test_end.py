@@ -203,7 +203,7 @@ def test_a_member_leaves_when_its_program_ends(program):
             async def watch():
                 async for event in system.cluster.events():
                     seen.append(type(event))
-                    if isinstance(event, motet.MemberRemoved):
+                    if isinstance(event, motet.cluster.MemberRemoved):
                         break
 
             watching = asyncio.create_task(watch())
@@ -212,7 +212,7 @@ def test_a_member_leaves_when_its_program_ends(program):
             await asyncio.wait_for(watching, PATIENCE)
 
     asyncio.run(main())
-    assert motet.MemberLeft in seen and motet.MemberUnreachable not in seen
+    assert motet.cluster.MemberLeft in seen and motet.cluster.MemberUnreachable not in seen
 
 
 def test_a_daemon_thread_that_calls_the_library_does_not_abort_the_end():

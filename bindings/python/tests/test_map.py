@@ -15,16 +15,16 @@ class Price:
 def test_what_is_put_is_there():
     async def main(system):
         shop = system.spawn(motet.replicated_map(), "shop")
-        bread = motet.Entry("price/bread", Price(3))
-        assert await shop.ask(motet.PutEntry("price/bread", Price(3))) == bread
-        assert await shop.ask(motet.GetEntry("price/bread")) == bread
-        await shop.ask(motet.PutEntry("price/apples", Price(2)))
-        assert await shop.ask(motet.GetEntries("price/")) == motet.Entries((motet.Entry("price/apples", Price(2)), bread))
-        assert await shop.ask(motet.GetEntries("hours")) == motet.Entries()
-        assert await shop.ask(motet.PutEntry("price/bread", None)) == motet.Entry("price/bread")
-        assert await shop.ask(motet.GetEntry("price/bread")) == motet.Entry("price/bread", None)
+        bread = motet.map.Entry("price/bread", Price(3))
+        assert await shop.ask(motet.map.PutEntry("price/bread", Price(3))) == bread
+        assert await shop.ask(motet.map.GetEntry("price/bread")) == bread
+        await shop.ask(motet.map.PutEntry("price/apples", Price(2)))
+        assert await shop.ask(motet.map.GetEntries("price/")) == motet.map.Entries((motet.map.Entry("price/apples", Price(2)), bread))
+        assert await shop.ask(motet.map.GetEntries("hours")) == motet.map.Entries()
+        assert await shop.ask(motet.map.PutEntry("price/bread", None)) == motet.map.Entry("price/bread")
+        assert await shop.ask(motet.map.GetEntry("price/bread")) == motet.map.Entry("price/bread", None)
         with pytest.raises(motet.Error, match="is not 1 to 1024"):
-            await shop.ask(motet.PutEntry("", Price(3)))
+            await shop.ask(motet.map.PutEntry("", Price(3)))
 
     run_local(main)
 
@@ -32,15 +32,15 @@ def test_what_is_put_is_there():
 def test_subscribers_are_told():
     async def main(system):
         shop = system.spawn(motet.replicated_map(), "shop")
-        shop.tell(motet.PutEntry("price/bread", Price(3)))
-        shop.tell(motet.PutEntry("hours", motet.Message("test.Unknown", "9-17")))
+        shop.tell(motet.map.PutEntry("price/bread", Price(3)))
+        shop.tell(motet.map.PutEntry("hours", motet.Message("test.Unknown", "9-17")))
         reader = Probe(system)
-        reader.tell(shop, motet.SubscribeEntries("price/"))
-        await reader.expect(motet.Entry("price/bread", Price(3)))
+        reader.tell(shop, motet.map.SubscribeEntries("price/"))
+        await reader.expect(motet.map.Entry("price/bread", Price(3)))
         assert reader.sender == shop
-        shop.tell(motet.PutEntry("price/bread", Price(4)))
-        await reader.expect(motet.Entry("price/bread", Price(4)))
-        assert (await shop.ask(motet.GetEntry("hours"))).value == motet.Message("test.Unknown", "9-17")
+        shop.tell(motet.map.PutEntry("price/bread", Price(4)))
+        await reader.expect(motet.map.Entry("price/bread", Price(4)))
+        assert (await shop.ask(motet.map.GetEntry("hours"))).value == motet.Message("test.Unknown", "9-17")
 
     run_local(main)
 
@@ -49,23 +49,23 @@ def test_data_that_merges():
     async def main(system):
         shop = system.spawn(motet.replicated_map(), "shop")
         reader = Probe(system)
-        reader.tell(shop, motet.SubscribeData("cart/sum"))
-        await reader.expect(motet.MergedData("cart/sum"))
+        reader.tell(shop, motet.map.SubscribeData("cart/sum"))
+        await reader.expect(motet.map.MergedData("cart/sum"))
         for change in (
-            motet.AddToCounter("cart/sum", -3, "majority"),
-            motet.AddToSet("cart/items", "tea"),
-            motet.AddToSet("cart/items", "milk"),
-            motet.RemoveFromSet("cart/items", "tea"),
-            motet.SetFlag("cart/paid", True),
-            motet.SetRegister("cart/note", "ring twice"),
+            motet.map.AddToCounter("cart/sum", -3, "majority"),
+            motet.map.AddToSet("cart/items", "tea"),
+            motet.map.AddToSet("cart/items", "milk"),
+            motet.map.RemoveFromSet("cart/items", "tea"),
+            motet.map.SetFlag("cart/paid", True),
+            motet.map.SetRegister("cart/note", "ring twice"),
         ):
-            assert await shop.ask(change) == motet.DataUpdated(change.key)
-        await reader.expect(motet.MergedData("cart/sum", {"cart/sum": -3}))
-        cart = motet.MergedData("cart", {"cart/sum": -3}, {"cart/items": ("milk",)}, ("cart/paid",), {"cart/note": "ring twice"})
-        assert await shop.ask(motet.GetData("cart", "all")) == cart
-        await shop.ask(motet.RemoveData("cart"))
-        await reader.expect(motet.MergedData("cart/sum"))
+            assert await shop.ask(change) == motet.map.DataUpdated(change.key)
+        await reader.expect(motet.map.MergedData("cart/sum", {"cart/sum": -3}))
+        cart = motet.map.MergedData("cart", {"cart/sum": -3}, {"cart/items": ("milk",)}, ("cart/paid",), {"cart/note": "ring twice"})
+        assert await shop.ask(motet.map.GetData("cart", "all")) == cart
+        await shop.ask(motet.map.RemoveData("cart"))
+        await reader.expect(motet.map.MergedData("cart/sum"))
         with pytest.raises(motet.Error, match="accepted are local, majority and all"):
-            await shop.ask(motet.GetData("cart", "most"))
+            await shop.ask(motet.map.GetData("cart", "most"))
 
     run_local(main)

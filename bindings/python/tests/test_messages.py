@@ -209,7 +209,7 @@ def test_a_malformed_payload_is_a_dead_letter_and_no_failure():
 
     async def main(system):
         letters = []
-        system.subscribe(system.spawn(lambda context, message: letters.append(message)), "dead-letters")
+        system.events.subscribe(system.spawn(lambda context, message: letters.append(message)), "dead-letters")
         ref = system.spawn(lambda context, message: context.reply(message), "fine")
         number = system._node.codec.number("test.Outer")
         for payload in (b"\xc1", b"\x93\x01", msgpack.packb([1, 2]), msgpack.packb({"id": msgpack.ExtType(1, b"%%")})):
@@ -274,7 +274,7 @@ class Backwards:
 def test_a_malformed_signal_does_not_fail_its_receiver(name, value):
     async def main(system):
         letters = Probe(system)
-        system.subscribe(letters.ref, "dead-letters")
+        system.events.subscribe(letters.ref, "dead-letters")
         ref = system.spawn(lambda context, message: context.reply(message))
         ref.tell(motet.Message(name, value))
         letter = await letters.expect(motet.DeadLetter)
@@ -321,7 +321,7 @@ def test_codecs_by_name():
 def test_payloads_that_their_codec_does_not_read_are_unhandled():
     async def main(system):
         letters = Probe(system)
-        system.subscribe(letters.ref, "dead-letters")
+        system.events.subscribe(letters.ref, "dead-letters")
         ref = system.spawn(lambda context, message: context.reply(message))
         raw = system._node
         for name in ("test.Job+json", "test.Line+utf8", "test.Any+json", "test.Backwards+reverse", "test.Any+unheard-of"):

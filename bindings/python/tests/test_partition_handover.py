@@ -273,7 +273,7 @@ def test_each_new_owner_has_a_higher_fencing_token():
         nodes.append(await start(described(1)))
         for owner in 1, 0, 1:
             for node, (_, workers) in enumerate(nodes):
-                workers.tell(motet.SetPartitionShare(weight=100 * (node == owner), preferred=""))
+                workers.tell(motet.partition.SetPartitionShare(weight=100 * (node == owner), preferred=""))
             while (reply := await nodes[0][1].ask(Work("a"), 60)).key != str(owner):
                 await asyncio.sleep(0.1)
             tokens.append(reply.number)
@@ -309,7 +309,7 @@ def test_node_that_only_sends_needs_no_handler():
 
 def order(key, number):
     """A message that does not name its key, in an envelope."""
-    return motet.ConsistentHashableEnvelope(key, motet.Message("envelope.Order+json", {"number": number}))
+    return motet.router.ConsistentHashableEnvelope(key, motet.Message("envelope.Order+json", {"number": number}))
 
 
 def test_only_a_broadcast_reaches_several_entities():
@@ -332,9 +332,9 @@ def test_only_a_broadcast_reaches_several_entities():
         assert await receivers(order("ada", 1)) == ["ada"]
         assert handled[0][1].type_name == "envelope.Order+json"
         assert await receivers(order(7, 1)) == ["7"]
-        assert await receivers(motet.ConsistentHashableEnvelope("ada", Work("bob"))) == ["ada"]
-        assert await receivers(motet.Broadcast(Loaded())) == ["7", "ada", "bob"]
-        assert await receivers(motet.Broadcast(Work("cy"))) == ["7", "ada", "bob"]
+        assert await receivers(motet.router.ConsistentHashableEnvelope("ada", Work("bob"))) == ["ada"]
+        assert await receivers(motet.router.Broadcast(Loaded())) == ["7", "ada", "bob"]
+        assert await receivers(motet.router.Broadcast(Work("cy"))) == ["7", "ada", "bob"]
         for target in customers, await system.resolve("/user/workers/0/singleton"):
             with pytest.raises(motet.InvalidError, match='the field "key"'):
                 await target.ask(Loaded(), 60)
@@ -371,7 +371,7 @@ def test_stashed_content_of_envelopes_reaches_the_next_entity(moves):
             await asyncio.sleep(10)
         asks = [asyncio.ensure_future(customers.ask(order(key, 0), 60)) for key in keys]
         await asyncio.sleep(1)
-        customers.tell(motet.Broadcast(order("", 1).message))
+        customers.tell(motet.router.Broadcast(order("", 1).message))
         await asyncio.sleep(1)
         assert handled == {}
         stashes[0] = False

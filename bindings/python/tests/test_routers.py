@@ -59,7 +59,7 @@ def pool_of(routee=Worker, logic=routing.RoundRobin(), instances=3):
 
 
 async def routees_of(router):
-    return (await router.ask(motet.GetRoutees())).routees
+    return (await router.ask(motet.router.GetRoutees())).routees
 
 
 async def has_routees(router, count):
@@ -227,11 +227,11 @@ def test_all_get_a_broadcast():
         for logic in (routing.Broadcast(), routing.Random()):
             props = pool_of(lambda context, message: context.forward(probe.ref), logic)
             pool = system.spawn(props)
-            job = Job("all") if "broadcast" in props.settings["router"] else motet.Broadcast(Job("all"))
+            job = Job("all") if "broadcast" in props.settings["router"] else motet.router.Broadcast(Job("all"))
             pool.tell(job)
             for _ in range(3):
                 await probe.expect(Job("all"))
-            pool.tell(motet.Broadcast(motet.PoisonPill()))
+            pool.tell(motet.router.Broadcast(motet.PoisonPill()))
             await until(lambda: len(system._node.scheduler.cells) == 1, "all three ended, and the pool with them")
 
     run_local(main)
@@ -244,7 +244,7 @@ def test_a_key_belongs_to_one_routee():
         assert [said.instance for said in await ask_each(pool, "abcdefghij")] == [said.instance for said in first]
         assert len({said.instance for said in first}) > 1
         for key in ("a", b"a", 7):
-            wrapped = [await pool.ask(motet.ConsistentHashableEnvelope(key, Job(name))) for name in "vwxyz"]
+            wrapped = [await pool.ask(motet.router.ConsistentHashableEnvelope(key, Job(name))) for name in "vwxyz"]
             assert [said.name for said in wrapped] == list("vwxyz") and len({said.instance for said in wrapped}) == 1
             assert key == 7 or wrapped[0].instance == first[0].instance
 
@@ -284,18 +284,18 @@ def test_the_least_busy_routee_is_chosen():
 def test_the_routees_of_a_pool_change():
     async def main(system):
         pool = system.spawn(pool_of(), "pool")
-        pool.tell(motet.AdjustPoolSize(2))
+        pool.tell(motet.router.AdjustPoolSize(2))
         await has_routees(pool, 5)
         assert len({said.instance for said in await ask_each(pool, "abcde")}) == 5
-        pool.tell(motet.AdjustPoolSize(-4))
+        pool.tell(motet.router.AdjustPoolSize(-4))
         await has_routees(pool, 1)
         await until(lambda: len(Worker.stopped) == 4, "those that left have ended")
         guest = system.spawn(Worker, "guest")
-        pool.tell(motet.AddRoutee(guest))
+        pool.tell(motet.router.AddRoutee(guest))
         await has_routees(pool, 2)
         own, added = await routees_of(pool)
         assert added == guest and own.path.startswith(f"{system.address}/user/pool/")
-        pool.tell(motet.RemoveRoutee(guest))
+        pool.tell(motet.router.RemoveRoutee(guest))
         await has_routees(pool, 1)
         assert (await guest.ask(Job("x"))).name == "x", "what is not its own lives on"
 

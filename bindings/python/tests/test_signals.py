@@ -28,7 +28,7 @@ def describe(value):
             return f"[{', '.join(map(describe, value))}]"
         case dict():
             return "{" + ", ".join(f"{describe(key)}: {describe(item)}" for key, item in value.items()) + "}"
-        case motet.signals.MemberEvent():
+        case motet.cluster.MemberEvent():
             return describe(value.member)
         case motet.ReceiveTimeout():
             return describe({"timeout": round(value.timeout * 1e9)})

@@ -67,7 +67,7 @@ def test_unmet_expectations_tell_the_story():
 def test_a_probe_plays_its_part_and_watches():
     async def main(system):
         kitchen, letters = Probe(system), Probe(system)
-        system.subscribe(letters.ref, "dead-letters")
+        system.events.subscribe(letters.ref, "dead-letters")
         waiter = system.spawn(lambda context, message: context.forward(kitchen.ref), "waiter")
         guest = Probe(system)
         guest.tell(waiter, Order("soup"))
@@ -246,9 +246,9 @@ def test_member_events_are_one_subscription():
     async def story():
         async with motet.System({"log.level": "off"}) as system:
             probe = Probe(system)
-            system.subscribe(probe.ref, motet.MemberEvent)
+            system.events.subscribe(probe.ref, motet.cluster.MemberEvent)
             system.cluster.join(system.address)
-            while (await probe.expect(motet.MemberEvent)).member.status != "up":
+            while (await probe.expect(motet.cluster.MemberEvent)).member.status != "up":
                 pass
             await probe.expect_none(60)
 

@@ -163,11 +163,11 @@ def test_a_ticket_finishes_its_span_once(tmp_path):
         with system.span("ship") as span:
             ticket = span.hand_off()
         tickets = system.ref("/system/tickets")
-        finished = await tickets.ask(motet.FinishSpan(ticket, error="no door", attributes={"street": "Main"}))
+        finished = await tickets.ask(motet.ticket.FinishSpan(ticket, error="no door", attributes={"street": "Main"}))
         with pytest.raises(motet.Error, match=f"already finished by {system.address}"):
-            await tickets.ask(motet.FinishSpan(ticket))
+            await tickets.ask(motet.ticket.FinishSpan(ticket))
         with pytest.raises(motet.InvalidError, match="is not a ticket"):
-            await tickets.ask(motet.FinishSpan(ticket[1:]))
+            await tickets.ask(motet.ticket.FinishSpan(ticket[1:]))
         return finished
 
     finished = run_local(main, **{"trace.export": "file", "trace.file": str(path)})

@@ -56,19 +56,20 @@ std::string upper_case(const std::string &text) {
 // Prints the events of the members of the cluster.
 class Membership {
   public:
-    using Messages = motet::Messages<motet::MemberUp, motet::MemberUnreachable, motet::MemberReachable,
-                                     motet::MemberDowned, motet::MemberRemoved>;
+    using Messages =
+        motet::Messages<motet::cluster::MemberUp, motet::cluster::MemberUnreachable, motet::cluster::MemberReachable,
+                        motet::cluster::MemberDowned, motet::cluster::MemberRemoved>;
 
     explicit Membership(motet::Context &context) { context.subscribe("cluster"); }
 
-    void receive(motet::Context &, const motet::MemberUp &member) { print("up", member); }
-    void receive(motet::Context &, const motet::MemberUnreachable &member) { print("unreachable", member); }
-    void receive(motet::Context &, const motet::MemberReachable &member) { print("reachable", member); }
-    void receive(motet::Context &, const motet::MemberDowned &member) { print("downed", member); }
-    void receive(motet::Context &, const motet::MemberRemoved &member) { print("removed", member); }
+    void receive(motet::Context &, const motet::cluster::MemberUp &member) { print("up", member); }
+    void receive(motet::Context &, const motet::cluster::MemberUnreachable &member) { print("unreachable", member); }
+    void receive(motet::Context &, const motet::cluster::MemberReachable &member) { print("reachable", member); }
+    void receive(motet::Context &, const motet::cluster::MemberDowned &member) { print("downed", member); }
+    void receive(motet::Context &, const motet::cluster::MemberRemoved &member) { print("removed", member); }
 
   private:
-    static void print(const char *event, const motet::Member &member) {
+    static void print(const char *event, const motet::cluster::Member &member) {
         std::cout << std::string("cluster ") + event + " " + member.address + "\n" << std::flush;
     }
 };
@@ -76,7 +77,7 @@ class Membership {
 // Does the jobs.
 class Backend {
   public:
-    using Messages = motet::Messages<Job, motet::ClusterState, motet::MemberUp>;
+    using Messages = motet::Messages<Job, motet::cluster::ClusterState, motet::cluster::MemberUp>;
 
     explicit Backend(motet::Context &context) { context.subscribe("cluster"); }
 
@@ -90,7 +91,7 @@ class Backend {
         context.tell(job.route.front(), Job{job.id, text, rest}, context.sender());
     }
 
-    void receive(motet::Context &context, const motet::ClusterState &state) {
+    void receive(motet::Context &context, const motet::cluster::ClusterState &state) {
         for (const auto &member : state.members) {
             if (member.status == "up") {
                 register_with(context, member);
@@ -98,10 +99,10 @@ class Backend {
         }
     }
 
-    void receive(motet::Context &context, const motet::MemberUp &member) { register_with(context, member); }
+    void receive(motet::Context &context, const motet::cluster::MemberUp &member) { register_with(context, member); }
 
   private:
-    static void register_with(motet::Context &context, const motet::Member &member) {
+    static void register_with(motet::Context &context, const motet::cluster::Member &member) {
         if (member.has_role("frontend")) {
             context.tell(context.system().ref(member.address + "/user/frontend"), Register{language});
         }

@@ -47,7 +47,7 @@ type backend struct {
 }
 
 func (b *backend) PreStart(ctx *motet.Context) error {
-	return ctx.System().Subscribe(ctx.Self(), "cluster")
+	return ctx.System().Events().Subscribe(ctx.Self(), "cluster")
 }
 
 func (b *backend) Receive(ctx *motet.Context, message any) error {

@@ -1,13 +1,16 @@
 import dev.motet.Actor;
 import dev.motet.ActorRef;
 import dev.motet.ActorSystem;
-import dev.motet.ClusterEvent;
-import dev.motet.ClusterState;
 import dev.motet.Config;
 import dev.motet.Context;
-import dev.motet.Member;
 import dev.motet.MessageType;
 import dev.motet.Props;
+import dev.motet.cluster.ClusterState;
+import dev.motet.cluster.Member;
+import dev.motet.cluster.MemberDowned;
+import dev.motet.cluster.MemberRemoved;
+import dev.motet.cluster.MemberUnreachable;
+import dev.motet.cluster.MemberUp;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -35,13 +38,13 @@ public final class Backend implements Actor {
     public void receive(Context context, Object message) {
         if (message instanceof Job job) {
             work(context, job);
-        } else if (message instanceof ClusterEvent.MemberUp up) {
+        } else if (message instanceof MemberUp up) {
             register(context, up.member());
-        } else if (message instanceof ClusterEvent.MemberUnreachable change) {
+        } else if (message instanceof MemberUnreachable change) {
             print("unreachable", change.member());
-        } else if (message instanceof ClusterEvent.MemberDowned change) {
+        } else if (message instanceof MemberDowned change) {
             print("downed", change.member());
-        } else if (message instanceof ClusterEvent.MemberRemoved change) {
+        } else if (message instanceof MemberRemoved change) {
             print("removed", change.member());
         } else if (message instanceof ClusterState state) {
             state.members().stream().filter(member -> member.status().equals("up")).forEach(member -> register(context, member));

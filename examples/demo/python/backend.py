@@ -32,21 +32,21 @@ class Backend(motet.Actor):
     def pre_start(self, context: motet.Context) -> None:
         context.subscribe("cluster")
 
-    @motet.handles(motet.ClusterState)
-    def state(self, context: motet.Context, state: motet.ClusterState) -> None:
+    @motet.handles(motet.cluster.ClusterState)
+    def state(self, context: motet.Context, state: motet.cluster.ClusterState) -> None:
         for member in state.members:
             if member.status == "up":
                 self.register(context, member)
 
-    @motet.handles(motet.MemberUp)
-    def up(self, context: motet.Context, event: motet.MemberUp) -> None:
+    @motet.handles(motet.cluster.MemberUp)
+    def up(self, context: motet.Context, event: motet.cluster.MemberUp) -> None:
         self.register(context, event.member)
 
-    @motet.handles(motet.MemberUnreachable, motet.MemberDowned, motet.MemberRemoved)
-    def change(self, context: motet.Context, event: motet.MemberEvent) -> None:
+    @motet.handles(motet.cluster.MemberUnreachable, motet.cluster.MemberDowned, motet.cluster.MemberRemoved)
+    def change(self, context: motet.Context, event: motet.cluster.MemberEvent) -> None:
         print(f"cluster {type(event).__name__.removeprefix('Member').lower()} {event.member.address}", flush=True)
 
-    def register(self, context: motet.Context, member: motet.Member) -> None:
+    def register(self, context: motet.Context, member: motet.cluster.Member) -> None:
         if member.has_role("frontend"):
             context.system.ref(f"{member.address}/user/frontend").tell(Register("python"))
 

@@ -151,7 +151,7 @@ class Passive {
     void receive(motet::Context &context, const Run &) { context.forward(context.spawn(motet::actor<Active>())); }
     void receive(motet::Context &context, const Finish &finish) {
         const auto system = context.system();
-        system.tell(system.ref("/system/tickets"), motet::FinishSpan{finish.ticket}, context.sender());
+        system.tell(system.ref("/system/tickets"), motet::ticket::FinishSpan{finish.ticket}, context.sender());
     }
 
     bool receive(motet::Context &context, const motet::Message &message) {
@@ -173,11 +173,11 @@ int main(int argc, char **argv) try {
     pthread_sigmask(SIG_BLOCK, &ending, nullptr);
 
     motet::System system(motet::Config().load_environment().load_arguments(argc, argv));
-    system.tell(system.ref("/topics/peers"), motet::Subscribe{system.spawn(motet::actor<Passive>(), "peer")});
+    system.tell(system.ref("/topics/peers"), motet::topic::Subscribe{system.spawn(motet::actor<Passive>(), "peer")});
     system.register_actor("peer.Peer", motet::actor<Passive>());
     const motet::Ref board = system.spawn(motet::replicated_map(), "board");
-    system.tell(board, motet::PutEntry("languages/cpp", Written{"cpp"}));
-    system.tell(board, motet::AddToCounter{"sum", 20, "local"});
+    system.tell(board, motet::map::PutEntry("languages/cpp", Written{"cpp"}));
+    system.tell(board, motet::map::AddToCounter{"sum", 20, "local"});
     system.cluster().wait_up(60s);
     std::cout << "ready " << system.address() << std::endl;
 

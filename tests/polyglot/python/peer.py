@@ -88,7 +88,7 @@ class Passive(motet.Actor):
 
     @motet.handles(Finish)
     def finish(self, context: motet.Context, message: Finish) -> None:
-        context.forward(context.system.ref("/system/tickets"), motet.FinishSpan(message.ticket))
+        context.forward(context.system.ref("/system/tickets"), motet.ticket.FinishSpan(message.ticket))
 
 
 class Peer(Passive):
@@ -144,11 +144,11 @@ def expect(what: str, got: Any, wanted: Any) -> None:
 
 async def main(arguments: list[str]) -> None:
     async with motet.System(motet.settings_of(arguments), environment=True) as system:
-        system.ref("/topics/peers").tell(motet.Subscribe(system.spawn(Peer, "peer")))
+        system.ref("/topics/peers").tell(motet.topic.Subscribe(system.spawn(Peer, "peer")))
         system.register_actor("peer.Peer", Peer)
         board = system.spawn(motet.replicated_map(), "board")
-        board.tell(motet.PutEntry("languages/python", Written("python")))
-        board.tell(motet.AddToCounter("sum", 50000))
+        board.tell(motet.map.PutEntry("languages/python", Written("python")))
+        board.tell(motet.map.AddToCounter("sum", 50000))
         await system.cluster.wait_up(60)
         print(f"ready {system.address}", flush=True)
         await system.run_until_terminated()

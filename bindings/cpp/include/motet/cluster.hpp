@@ -2,7 +2,7 @@
 //
 //     system.cluster().join_seeds({"motet.tcp://shop@10.0.0.1:2551"});
 //     system.cluster().wait_up(30s);
-//     for (const motet::Member &member : system.cluster().state().members) {
+//     for (const motet::cluster::Member &member : system.cluster().state().members) {
 //         std::cout << member.address << " is " << member.status << "\n";
 //     }
 //
@@ -76,7 +76,7 @@ class Cluster {
     // Prepares the shutdown of the whole cluster. From then on, no node can join or become up.
     void prepare_for_full_shutdown() const { detail::check(motet_cluster_prepare_for_full_shutdown(system_)); }
 
-    // Subscribes an actor of this system to "cluster", as System::subscribe() does. initial: what it receives first.
+    // Subscribes an actor of this system to "cluster", as Events::subscribe() does. initial: what it receives first.
     void subscribe(const Ref &subscriber, InitialState initial) const {
         detail::check(motet_cluster_subscribe(system_, subscriber.get(), static_cast<std::int32_t>(initial)));
     }
@@ -105,7 +105,7 @@ class Cluster {
     }
 
     // The present state as this node sees it.
-    [[nodiscard]] ClusterState state() const;
+    [[nodiscard]] cluster::ClusterState state() const;
 
     // Shares a small value of this node with all members, such as the port of another service, or replaces it. See
     // motet/cluster.h for the limits. It may be called before the node joins.
@@ -202,12 +202,12 @@ inline void Cluster::set_discovery(std::shared_ptr<Discovery> discovery) const {
                                       [](void *argument) { delete static_cast<Kept *>(argument); }));
 }
 
-inline ClusterState Cluster::state() const {
+inline cluster::ClusterState Cluster::state() const {
     const RawState state = read_state();
     motet_cluster_state_t *raw = state.get();
-    ClusterState result;
+    cluster::ClusterState result;
     for (std::int64_t index = 0; index < motet_cluster_state_size(raw); ++index) {
-        Member member;
+        cluster::Member member;
         member.address = motet_cluster_state_address(raw, index);
         member.uid = motet_cluster_state_uid(raw, index);
         member.status = motet_cluster_state_status(raw, index);

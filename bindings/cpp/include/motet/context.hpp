@@ -155,13 +155,13 @@ class Context {
     }
 
     // Subscribes this actor to events of one type or family: context.subscribe<OrderPlaced>().
-    template <class Event> void subscribe() { system().template subscribe<Event>(self()); }
-    template <class Event> void unsubscribe() { system().template unsubscribe<Event>(self()); }
+    template <class Event> void subscribe() { system().events().template subscribe<Event>(self()); }
+    template <class Event> void unsubscribe() { system().events().template unsubscribe<Event>(self()); }
 
     // Sends an event to every actor of this system that subscribes to its type, in the current trace. This actor is the
     // sender. Returns the number of actors that accepted it.
     template <Sendable Event> std::int64_t publish(const Event &event) {
-        return system().publish(event, self(), trace());
+        return system().events().publish(event, self(), trace());
     }
 
     // Stops this actor after the current message.

@@ -2,21 +2,21 @@
 //
 //     class Observer {
 //       public:
-//         using Messages = motet::Messages<motet::AnyMemberEvent, motet::ClusterState>;
+//         using Messages = motet::Messages<motet::cluster::AnyMemberEvent, motet::cluster::ClusterState>;
 //
 //         explicit Observer(motet::Context &context) {
-//             context.subscribe<motet::AnyMemberEvent>();
-//             context.subscribe<motet::ClusterState>();  // for the members that are up already
+//             context.subscribe<motet::cluster::AnyMemberEvent>();
+//             context.subscribe<motet::cluster::ClusterState>();  // for the members that are up already
 //         }
 //
-//         void receive(motet::Context &, const motet::ClusterState &state) {
-//             for (const motet::Member &member : state.members) {
+//         void receive(motet::Context &, const motet::cluster::ClusterState &state) {
+//             for (const motet::cluster::Member &member : state.members) {
 //                 if (member.status == "up") { were_up.insert(member.address); }
 //             }
 //         }
 //
-//         void receive(motet::Context &, const motet::AnyMemberEvent &event) {
-//             if (event.is<motet::MemberUp>()) { were_up.insert(event.member().address); }
+//         void receive(motet::Context &, const motet::cluster::AnyMemberEvent &event) {
+//             if (event.is<motet::cluster::MemberUp>()) { were_up.insert(event.member().address); }
 //         }
 //
 //       private:
@@ -39,6 +39,8 @@ concept EventFamily = std::derived_from<T, Message> && requires {
     T::topic;
 };
 
+namespace cluster {
+
 // Any event of the cluster. A subscriber first receives a ClusterState.
 struct AnyClusterEvent : Message {
     static constexpr const char *topic = "cluster";
@@ -58,6 +60,10 @@ struct AnyMemberEvent : Message {
     [[nodiscard]] Member member() const { return payload<MemberUp>(); }
 };
 
+}  // namespace cluster
+
+namespace remoting {
+
 // Any event of remoting.
 struct AnyRemotingEvent : Message {
     static constexpr const char *topic = "remoting";
@@ -67,5 +73,7 @@ struct AnyRemotingEvent : Message {
 
     [[nodiscard]] RemotingEvent details() const { return payload<Associated>(); }
 };
+
+}  // namespace remoting
 
 }  // namespace motet

@@ -1,8 +1,8 @@
 // Replicated map: an eventually consistent key-value store. Every node that uses it holds a full copy. See motet/map.h.
 //
 //     motet::Ref prices = system.spawn(motet::replicated_map(), "prices"); // on each node, under the same name
-//     system.tell(prices, motet::PutEntry("bread", Price{250}));
-//     motet::Entry entry = system.ask<motet::Entry>(prices, motet::GetEntry{"bread"}, 5s).get();
+//     system.tell(prices, motet::map::PutEntry("bread", Price{250}));
+//     motet::map::Entry entry = system.ask<motet::map::Entry>(prices, motet::map::GetEntry{"bread"}, 5s).get();
 //     std::optional<Price> price = entry.value<Price>();
 #pragma once
 
@@ -20,9 +20,11 @@ namespace motet {
 // Creates props for a replicated map. Each node that wants a copy spawns it under the same name.
 inline Props replicated_map() { return Props::none().set("replicated-map", "on"); }
 
-// Stores a message under a key: motet::PutEntry("bread", Price{3}). Without a message, it removes the entry:
-// motet::PutEntry("bread"). The reply is an Entry. It comes when all other nodes that can be reached have stored the
-// value.
+namespace map {
+
+// Stores a message under a key: motet::map::PutEntry("bread", Price{3}). Without a message, it removes the entry:
+// motet::map::PutEntry("bread"). The reply is an Entry. It comes when all other nodes that can be reached have stored
+// the value.
 struct PutEntry {
     PutEntry() = default;
     explicit PutEntry(std::string of) : key(std::move(of)) {}
@@ -73,13 +75,15 @@ struct Entries {
     MOTET_FIELDS(entries)
 };
 
+}  // namespace map
+
 }  // namespace motet
 
-MOTET_ENGINE_MESSAGE(motet::PutEntry, "motet.PutEntry", MOTET_TYPE_PUT_ENTRY);
-MOTET_ENGINE_MESSAGE(motet::Entry, "motet.Entry", MOTET_TYPE_ENTRY);
-MOTET_ENGINE_MESSAGE(motet::Entries, "motet.Entries", MOTET_TYPE_ENTRIES);
+MOTET_ENGINE_MESSAGE(motet::map::PutEntry, "motet.PutEntry", MOTET_TYPE_PUT_ENTRY);
+MOTET_ENGINE_MESSAGE(motet::map::Entry, "motet.Entry", MOTET_TYPE_ENTRY);
+MOTET_ENGINE_MESSAGE(motet::map::Entries, "motet.Entries", MOTET_TYPE_ENTRIES);
 
-namespace motet {
+namespace motet::map {
 
 inline Entry Entry::from(const Message &message) {
     auto entry = message.payload<Entry>();
@@ -95,4 +99,4 @@ inline Entries Entries::from(const Message &message) {
     return all;
 }
 
-}  // namespace motet
+}  // namespace motet::map

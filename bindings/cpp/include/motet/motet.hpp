@@ -40,6 +40,7 @@
 #include <motet/discovery.hpp>
 #include <motet/duration.hpp>
 #include <motet/error.hpp>
+#include <motet/events.hpp>
 #include <motet/exception.hpp>
 #include <motet/future.hpp>
 #include <motet/keys.hpp>

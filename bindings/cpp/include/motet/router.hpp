@@ -4,7 +4,7 @@
 //     motet::Props props = motet::pool(motet::actor<Worker>(), motet::routing::RoundRobin{}, 5);
 //     motet::Ref workers = system.spawn(props, "workers");
 //     system.tell(workers, Job{1});                                // to one of the 5 workers
-//     system.tell(workers, motet::Broadcast(motet::PoisonPill{})); // to all of them
+//     system.tell(workers, motet::router::Broadcast(motet::PoisonPill{})); // to all of them
 //
 // A pool creates its routees. A group sends to existing actors, on any node.
 #pragma once
@@ -58,7 +58,9 @@ template <class Logic> Props group(const Logic &logic, const std::vector<std::st
     return props;
 }
 
-// Contains a message for all routees of a router, whatever its logic: motet::Broadcast(motet::PoisonPill{}).
+namespace router {
+
+// Contains a message for all routees of a router, whatever its logic: motet::router::Broadcast(motet::PoisonPill{}).
 struct Broadcast {
     Broadcast() = default;
     template <Sendable T> explicit Broadcast(const T &message) : type(message_name<T>::value) {
@@ -90,36 +92,42 @@ template <class Key> struct ConsistentHashableEnvelope {
 template <class T> ConsistentHashableEnvelope(const char *, const T &) -> ConsistentHashableEnvelope<std::string>;
 template <class Key, class T> ConsistentHashableEnvelope(Key, const T &) -> ConsistentHashableEnvelope<Key>;
 
-template <class Key> struct message_name<ConsistentHashableEnvelope<Key>> {
+}  // namespace router
+
+template <class Key> struct message_name<router::ConsistentHashableEnvelope<Key>> {
     static constexpr const char *value = "motet.ConsistentHashableEnvelope";
 };
-template <class Key> struct message_type<ConsistentHashableEnvelope<Key>> {
+template <class Key> struct message_type<router::ConsistentHashableEnvelope<Key>> {
     static constexpr motet_type_t value = MOTET_TYPE_CONSISTENT_HASHABLE_ENVELOPE;
 };
 
+namespace partition {
+
 // Contains a message for an actor inside a partition: the one with this path below the actor of the key.
-template <class Key> struct ChildEnvelope : ConsistentHashableEnvelope<Key> {
+template <class Key> struct ChildEnvelope : router::ConsistentHashableEnvelope<Key> {
     ChildEnvelope() = default;
     template <Sendable T>
     ChildEnvelope(Key of, std::string below, const T &message)
-        : ConsistentHashableEnvelope<Key>(std::move(of), message), path(std::move(below)) {}
+        : router::ConsistentHashableEnvelope<Key>(std::move(of), message), path(std::move(below)) {}
 
-    using ConsistentHashableEnvelope<Key>::key;
-    using ConsistentHashableEnvelope<Key>::type;
-    using ConsistentHashableEnvelope<Key>::payload;
+    using router::ConsistentHashableEnvelope<Key>::key;
+    using router::ConsistentHashableEnvelope<Key>::type;
+    using router::ConsistentHashableEnvelope<Key>::payload;
     std::string path;
     MSGPACK_DEFINE_MAP(key, path, type, payload)
 };
 template <class T> ChildEnvelope(const char *, std::string, const T &) -> ChildEnvelope<std::string>;
 template <class Key, class T> ChildEnvelope(Key, std::string, const T &) -> ChildEnvelope<Key>;
 
-template <class Key> struct message_name<ChildEnvelope<Key>> {
+}  // namespace partition
+
+template <class Key> struct message_name<partition::ChildEnvelope<Key>> {
     static constexpr const char *value = "motet.ChildEnvelope";
 };
-template <class Key> struct message_type<ChildEnvelope<Key>> {
+template <class Key> struct message_type<partition::ChildEnvelope<Key>> {
     static constexpr motet_type_t value = MOTET_TYPE_CHILD_ENVELOPE;
 };
 
 }  // namespace motet
 
-MOTET_ENGINE_MESSAGE(motet::Broadcast, "motet.Broadcast", MOTET_TYPE_BROADCAST);
+MOTET_ENGINE_MESSAGE(motet::router::Broadcast, "motet.Broadcast", MOTET_TYPE_BROADCAST);

@@ -12,7 +12,7 @@
 #include <motet/config.hpp>
 #include <motet/dead_letters.hpp>
 #include <motet/duration.hpp>
-#include <motet/event_families.hpp>
+#include <motet/events.hpp>
 #include <motet/future.hpp>
 #include <motet/props.hpp>
 #include <motet/shutdown.hpp>
@@ -156,41 +156,8 @@ class SystemView {
         });
     }
 
-    // Subscribes an actor of this system to events. event: the name of a message type; or a topic: "cluster",
-    // "members", "remoting", "dead-letters" or "mailboxes".
-    void subscribe(const Ref &subscriber, const std::string &event) const {
-        detail::check(motet_system_subscribe(system_, subscriber.get(), detail::to_text(event)));
-    }
-    void unsubscribe(const Ref &subscriber, const std::string &event) const {
-        detail::check(motet_system_unsubscribe(system_, subscriber.get(), detail::to_text(event)));
-    }
-
-    // Subscribes an actor of this system to events of one type: system.subscribe<OrderPlaced>(ref).
-    template <Sendable Event> void subscribe(const Ref &subscriber) const {
-        (void)detail::check_number(detail::type_of<Event>(system_), message_name<Event>::value);
-        subscribe(subscriber, message_name<Event>::value);
-    }
-    template <Sendable Event> void unsubscribe(const Ref &subscriber) const {
-        unsubscribe(subscriber, message_name<Event>::value);
-    }
-
-    // The same for all events of a family: system.subscribe<motet::AnyMemberEvent>(ref).
-    template <EventFamily Family> void subscribe(const Ref &subscriber) const { subscribe(subscriber, Family::topic); }
-    template <EventFamily Family> void unsubscribe(const Ref &subscriber) const {
-        unsubscribe(subscriber, Family::topic);
-    }
-
-    // Sends an event to every actor of this system that subscribes to its type. Returns the number of actors that
-    // accepted it.
-    template <Sendable Event>
-    std::int64_t publish(const Event &event, const Ref &sender = {}, const Trace &trace = {}) const {
-        const motet_type_t type = detail::check_number(detail::type_of<Event>(system_), message_name<Event>::value);
-        return detail::encode_message(event, [&](Bytes bytes) {
-            return detail::check_number(motet_system_publish(system_, sender.get(), type, bytes.data(), bytes.size(),
-                                                             trace.data(), trace.size()),
-                                        message_name<Event>::value);
-        });
-    }
+    // Publish and subscribe within this system.
+    [[nodiscard]] Events events() const { return Events(system_); }
 
     // The messages that were not delivered.
     [[nodiscard]] DeadLetters dead_letters() const { return DeadLetters(system_); }

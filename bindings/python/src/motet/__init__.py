@@ -7,10 +7,14 @@
 
     asyncio.run(main())
 
+The messages of a feature are in its module, such as motet.cluster.MemberUp and motet.map.AddToCounter.
+
 All times are in seconds. Failed calls raise motet.Error, which has a code.
 """
 
 from motet import _load, _native, routing, signals  # _load first, as it says what is wrong with an installation
+from motet import cluster, load, partition, remoting, router, ticket, topic
+from motet import map as map
 from motet._codes import Code
 from motet.actor import UNHANDLED, Actor, Props, group, handles, pool, replicated_map
 from motet.cluster import Cluster, QuorumLease, Suspicion
@@ -19,6 +23,7 @@ from motet.config import settings_of
 from motet.context import Context
 from motet.discovery import Discovery
 from motet.errors import ClosedError, Error, FailedError, InvalidError, TimeoutError
+from motet.events import Events
 from motet.keys import create_keys
 from motet.lease import Lease
 from motet.messages import Message, message
@@ -30,6 +35,7 @@ from motet.trace import Span, current_traceparent
 
 __version__ = _native.VERSION_STRING
 
+# Without map, which would hide the built-in function after `from motet import *`.
 __all__ = [
     "Actor",
     "ActorRef",
@@ -40,6 +46,7 @@ __all__ = [
     "Context",
     "Discovery",
     "Error",
+    "Events",
     "FailedError",
     "InvalidError",
     "Lease",
@@ -55,15 +62,22 @@ __all__ = [
     "System",
     "TimeoutError",
     "UNHANDLED",
+    "cluster",
     "create_keys",
     "current_traceparent",
     "group",
     "handles",
+    "load",
     "message",
+    "partition",
     "pool",
     "register_codec",
+    "remoting",
     "replicated_map",
+    "router",
     "routing",
     "settings_of",
+    "ticket",
+    "topic",
 ]
 __all__ += signals.__all__

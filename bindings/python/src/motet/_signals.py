@@ -1,4 +1,4 @@
-"""Reads and writes the messages of the engine, whose classes are in motet.signals."""
+"""Reads and writes the messages of the engine, whose classes are in motet.signals and in the modules of the features."""
 
 from __future__ import annotations
 
@@ -6,22 +6,13 @@ from collections.abc import Callable
 from dataclasses import dataclass, fields
 from typing import Any
 
+from motet._cluster_messages import ClusterEvent, Member, MemberEvent
+from motet._map_messages import Entries, Entry
+from motet._signal_table import INNER, RECEIVED, SENT
 from motet.messages import fields_of, read
 from motet.refs import ActorRef
-from motet.signals import (
-    INNER,
-    RECEIVED,
-    SENT,
-    ActorIdentity,
-    ClusterEvent,
-    Entries,
-    Entry,
-    Identify,
-    Member,
-    MemberEvent,
-    RemotingEvent,
-    Signal,
-)
+from motet.remoting import RemotingEvent
+from motet.signals import ActorIdentity, Identify, Signal
 
 #: Classes that stand for all events of a topic.
 TOPICS: dict[type, str] = {ClusterEvent: "cluster", MemberEvent: "members", RemotingEvent: "remoting"}

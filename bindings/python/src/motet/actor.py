@@ -187,7 +187,7 @@ def replicated_map() -> Props:
     """Describes a replicated map. Each node that wants a copy spawns it under the same name.
 
         prices = system.spawn(motet.replicated_map(), "prices")
-        await prices.ask(motet.PutEntry("bread", Price(250)))
+        await prices.ask(motet.map.PutEntry("bread", Price(250)))
     """
     return Props.of_type("").with_setting("replicated-map", "on")
 

@@ -10,13 +10,13 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from motet import _native
+from motet._cluster_messages import *  # noqa: F403
 from motet._codes import Code
 from motet.actor import Actor, Props
 from motet.discovery import Discovery
 from motet.errors import ClosedError, TimeoutError, make_error
 from motet.lease import Lease
 from motet.refs import LOOK
-from motet.signals import ClusterEvent, ClusterState, Member, MemberEvent, MemberRemoved, MemberUp
 
 if TYPE_CHECKING:
     from motet._node import Node
@@ -210,12 +210,12 @@ class Cluster:
         return snapshot
 
     async def events(self, *, initial_state_as_events: bool = False) -> AsyncIterator[ClusterEvent]:
-        """Yields events: first the motet.ClusterState, then every change, until the system closes.
+        """Yields events: first the motet.cluster.ClusterState, then every change, until the system closes.
 
             async for event in system.cluster.events():
                 print(event)
 
-        initial_state_as_events: yields the events that lead to the present state, instead of the motet.ClusterState.
+        initial_state_as_events: yields the events that lead to the present state, instead of the ClusterState.
 
         Use it on the event loop of the system. To end it early, close the iterator.
         """

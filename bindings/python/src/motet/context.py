@@ -135,8 +135,8 @@ class Context(_native.ContextBase):
         refusal(_native.ref_unwatch(self._cell, ref._handle))
 
     def subscribe(self, events: str | type) -> None:
-        """Subscribes this actor to events. See `System.subscribe`."""
-        self.system.subscribe(self.self, events)
+        """Subscribes this actor to events. See `Events.subscribe`."""
+        self.system.events.subscribe(self.self, events)
 
     def timer(
         self, key: object, delay: float, message: Any, interval: float | None = None, *, fixed_rate: bool = False

@@ -21,12 +21,13 @@ from motet import _native, _process
 from motet._codes import Code
 from motet._log import LogReader, writer
 from motet._node import Node
-from motet._scope import current, outside_spans
+from motet._scope import outside_spans
 from motet._watchdog import LAST_HANDLER, WATCH, Watchdog
 from motet.actor import Actor, Handler, Props
 from motet.cluster import Cluster
 from motet.config import make_config
 from motet.errors import Error, make_error
+from motet.events import Events
 from motet.refs import LOOK, ActorRef
 from motet.shutdown import Shutdown, ShutdownReason
 from motet.signals import ActorIdentity, Identify
@@ -113,6 +114,7 @@ class System:
             raise
         self._node.attach()
         self.cluster = Cluster(self._node)
+        self.events = Events(self._node)
         self.shutdown = Shutdown(self)
         _process.add(self)
         if self._thread is None:
@@ -218,35 +220,6 @@ class System:
         restart.
         """
         _native.system_reload_keys(self._node.handle)
-
-    def subscribe(self, subscriber: ActorRef, events: str | type) -> None:
-        """Subscribes an actor of this system to events.
-
-        events: a topic ("cluster", "members", "dead-letters", "mailboxes" or "remoting"); or a class, which is a message
-        of the program or an event of the engine, such as motet.DeadLetter. motet.ClusterEvent, motet.MemberEvent and
-        motet.RemotingEvent stand for all their events.
-        """
-        for name in self._node.codec.events(events):
-            _native.system_subscribe(self._node.handle, subscriber._handle, name)
-
-    def unsubscribe(self, subscriber: ActorRef, events: str | type) -> None:
-        """Ends a subscription."""
-        for name in self._node.codec.events(events):
-            _native.system_unsubscribe(self._node.handle, subscriber._handle, name)
-
-    def publish(self, event: Any) -> int:
-        """Sends an event to every actor of this system that subscribes to its class. Returns how many have accepted it.
-
-        In a handler, the sender is the actor itself, and the event belongs to the current trace.
-        """
-        node = self._node
-        number, data = node.codec.encode(event)
-        scope = current.get()
-        sender, trace = (scope.self_handle, scope.trace) if scope is not None and scope.node is node else (None, None)
-        count = _native.system_publish(node.handle, sender, number, data, trace)
-        if count < 0:
-            raise make_error(count, f"publishing {node.codec.name(number)}: {_native.code_text(count)}")
-        return count
 
     def span(self, name: str, traceparent: str | None = None) -> Span:
         """Returns a span for a `with` block. Its parent is the current span, or that of a traceparent header."""

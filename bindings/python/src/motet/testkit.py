@@ -202,7 +202,7 @@ class Probe:
     AssertionError that lists all messages so far. Expectations run on the event loop of the system. In a program
     without one, use `system.run(probe.expect(...))`.
 
-    To check dead letters, subscribe the probe: `system.subscribe(probe.ref, "dead-letters")`.
+    To check dead letters, subscribe the probe: `system.events.subscribe(probe.ref, "dead-letters")`.
     """
 
     def __init__(self, system: System, name: str | None = None) -> None:

@@ -64,7 +64,7 @@ class Span:
     def hand_off(self) -> str:
         """Hands the span off, and returns its ticket. The end of the `with` block then no longer ends the span.
 
-        Any node can finish it: `await system.ref("/system/tickets").ask(motet.FinishSpan(ticket))`.
+        Any node can finish it: `await system.ref("/system/tickets").ask(motet.ticket.FinishSpan(ticket))`.
         After the hand-off, `set` and an exception in the block no longer change the span. Put attributes and the error
         into the FinishSpan.
         """

@@ -195,56 +195,9 @@ public final class ActorSystem implements AutoCloseable {
         Motet.system_reload_keys(handle);
     }
 
-    /**
-     * Subscribes an actor to a topic: "dead-letters", "mailboxes", "remoting", "cluster" or "members". The subscription
-     * ends with the actor.
-     */
-    public void subscribe(ActorRef subscriber, String topic) {
-        Motet.system_subscribe(handle, subscriber.handle(), topic);
-        Reference.reachabilityFence(subscriber);
-    }
-
-    /**
-     * Subscribes an actor to events of one type: a record that this system publishes, or an event of the engine, such
-     * as {@link DeadLetter}. {@link ClusterEvent}, {@link ClusterEvent.MemberEvent} and {@link RemotingEvent} stand for
-     * all their events. The subscription ends with the actor.
-     */
-    public void subscribe(ActorRef subscriber, Class<?> event) {
-        subscribe(subscriber, eventName(event));
-    }
-
-    private String eventName(Class<?> event) {
-        String name = SignalTypes.eventName(event, types::name);
-        return name != null ? name : types.name(types.register(event));
-    }
-
-    /** Ends a subscription. */
-    public void unsubscribe(ActorRef subscriber, String topic) {
-        Motet.system_unsubscribe(handle, subscriber.handle(), topic);
-        Reference.reachabilityFence(subscriber);
-    }
-
-    /** Ends a subscription. */
-    public void unsubscribe(ActorRef subscriber, Class<?> event) {
-        unsubscribe(subscriber, eventName(event));
-    }
-
-    /**
-     * Sends an event of the program to every actor of this system that subscribes to its type. Returns how many have
-     * accepted it. Sender and trace are those of {@link ActorRef#tell(Object)}.
-     */
-    public int publish(Object event) {
-        Types.Outgoing outgoing = types.outgoing(event);
-        Scope scope = scope();
-        ActorRef sender = scope == null ? null : scope.self();
-        long count = Motet.system_publish(
-                handle, sender == null ? 0 : sender.handle(), outgoing.type(), outgoing.payload(), trace());
-        Reference.reachabilityFence(sender);
-        if (count < 0) {
-            Code code = Code.of((int) count);
-            throw MotetException.of(code, "publishing " + types.name(outgoing.type()) + ": " + Motet.code_text(code.number()));
-        }
-        return (int) count;
+    /** Returns the events of this system: publish and subscribe within it. */
+    public Events events() {
+        return new Events(this);
     }
 
     /**
@@ -446,7 +399,7 @@ public final class ActorSystem implements AutoCloseable {
     }
 
     /** The scope of the handler, task or callback that this system runs on the present thread; null if there is none. */
-    private Scope scope() {
+    Scope scope() {
         Scope scope = Scope.current();
         return scope == null || scope.system() != this ? null : scope;
     }

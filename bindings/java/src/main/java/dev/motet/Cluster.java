@@ -1,5 +1,10 @@
 package dev.motet;
 
+import dev.motet.cluster.ClusterEvent;
+import dev.motet.cluster.ClusterState;
+import dev.motet.cluster.Member;
+import dev.motet.cluster.MemberRemoved;
+import dev.motet.cluster.MemberUp;
 import dev.motet.internal.ffi.Motet;
 import java.lang.ref.Reference;
 import java.time.Duration;
@@ -106,14 +111,14 @@ public final class Cluster {
      * Calls a function once when this node is up, or soon if it is up already. It runs on the executor of the system.
      */
     public void onUp(Runnable call) {
-        whenTold(ClusterEvent.MemberUp.class, call);
+        whenTold(MemberUp.class, call);
     }
 
     /** Calls a function once when this node was removed from its cluster, or its system has ended. */
     public void onRemoved(Runnable call) {
         Runnable once = system.runner().atEnd(call);
         try {
-            whenTold(ClusterEvent.MemberRemoved.class, once);
+            whenTold(MemberRemoved.class, once);
         } catch (MotetException.Closed already) {
             once.run();
         }
@@ -130,8 +135,8 @@ public final class Cluster {
 
             @Override
             public void receive(Context context, Object message) {
-                Member member = message instanceof ClusterEvent.MemberUp up ? up.member()
-                        : message instanceof ClusterEvent.MemberRemoved removed ? removed.member() : null;
+                Member member = message instanceof MemberUp up ? up.member()
+                        : message instanceof MemberRemoved removed ? removed.member() : null;
                 if (wanted.isInstance(message) && member.uid() == uid) {
                     context.stop();
                     call.run();
@@ -153,7 +158,7 @@ public final class Cluster {
 
     /** Ends a subscription. */
     public void unsubscribe(ActorRef subscriber) {
-        system.unsubscribe(subscriber, "cluster");
+        system.events().unsubscribe(subscriber, "cluster");
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.motet;
 
+import dev.motet.cluster.ClusterState;
 import dev.motet.internal.ffi.Motet;
 
 /** What a subscriber of the cluster receives first: see {@link Cluster#subscribe}. */

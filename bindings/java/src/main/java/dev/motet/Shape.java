@@ -1,5 +1,6 @@
 package dev.motet;
 
+import dev.motet.cluster.Member;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;

@@ -1,6 +1,10 @@
 package dev.motet;
 
+import dev.motet.cluster.ClusterEvent;
+import dev.motet.cluster.Member;
+import dev.motet.cluster.MemberEvent;
 import dev.motet.internal.ffi.Motet;
+import dev.motet.remoting.RemotingEvent;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -45,7 +49,7 @@ final class SignalTypes {
         if (event == ClusterEvent.class) {
             return "cluster";
         }
-        if (event == ClusterEvent.MemberEvent.class) {
+        if (event == MemberEvent.class) {
             return "members";
         }
         if (event == RemotingEvent.class) {

@@ -1,6 +1,7 @@
 package dev.motet;
 
 import dev.motet.internal.ffi.Motet;
+import dev.motet.ticket.FinishSpan;
 import java.nio.charset.StandardCharsets;
 
 /**

@@ -1,6 +1,12 @@
 package dev.motet;
 
 import dev.motet.internal.ffi.Motet;
+import dev.motet.map.Entries;
+import dev.motet.map.Entry;
+import dev.motet.map.PutEntry;
+import dev.motet.partition.ChildEnvelope;
+import dev.motet.router.Broadcast;
+import dev.motet.router.ConsistentHashableEnvelope;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;

@@ -7,6 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.motet.cluster.ClusterEvent;
+import dev.motet.partition.ChildEnvelope;
+import dev.motet.remoting.RemotingEvent;
+import dev.motet.router.GetRoutees;
 import dev.motet.testkit.Probe;
 import java.time.Duration;
 import java.util.List;
@@ -222,9 +226,9 @@ class ActorTest {
             List<ActorRef> none = context.children();
             context.spawn(Props.of(() -> (inner, event) -> probe.ref().tell(event, inner.sender())), "ear");
             if (none.isEmpty() && context.children().equals(List.of(context.child("ear"))) && context.child("eye") == null) {
-                system.subscribe(context.child("ear"), Text.class);
+                system.events().subscribe(context.child("ear"), Text.class);
             }
-            context.reply(new Number(system.publish(new Text("bell"))));
+            context.reply(new Number(system.events().publish(new Text("bell"))));
         });
         parent.tell(new Number(0), probe.ref());
         for (int i = 0; i < 2; i++) {
@@ -232,13 +236,13 @@ class ActorTest {
             assertEquals(parent, received.sender());
             assertTrue(Set.of(new Number(1), new Text("bell")).contains(received.message()));
         }
-        system.unsubscribe(system.ref(parent.path().replaceAll("#.*", "") + "/ear"), Number.class);
-        CodecTest.assertTells(() -> system.publish(new PoisonPill()), Code.INVALID, "motet.PoisonPill");
+        system.events().unsubscribe(system.ref(parent.path().replaceAll("#.*", "") + "/ear"), Number.class);
+        CodecTest.assertTells(() -> system.events().publish(new PoisonPill()), Code.INVALID, "motet.PoisonPill");
     }
 
     @Test
     void anUnhandledMessageBecomesADeadLetter() {
-        system.subscribe(probe.ref(), "dead-letters");
+        system.events().subscribe(probe.ref(), "dead-letters");
         ActorRef picky = spawn((context, message) -> context.unhandled());
         picky.tell(new Text("what?"), probe.ref());
         DeadLetter letter = probe.expect(DeadLetter.class);
@@ -252,22 +256,22 @@ class ActorTest {
     @Test
     void subscribeTakesClassesOfEngineEvents() {
         for (Class<?> base : List.of(ClusterEvent.class, RemotingEvent.class)) {
-            system.subscribe(probe.ref(), base);
+            system.events().subscribe(probe.ref(), base);
             for (Class<?> event : base.getPermittedSubclasses()) {
-                system.subscribe(probe.ref(), event);
+                system.events().subscribe(probe.ref(), event);
             }
         }
-        system.subscribe(probe.ref(), MailboxHighWatermark.class);
-        system.subscribe(probe.ref(), DeadLetter.class);
+        system.events().subscribe(probe.ref(), MailboxHighWatermark.class);
+        system.events().subscribe(probe.ref(), DeadLetter.class);
         spawn((context, message) -> context.unhandled()).tell(new Text("what?"));
         assertEquals(Code.UNHANDLED, probe.expect(DeadLetter.class).cause());
-        system.unsubscribe(probe.ref(), DeadLetter.class);
-        CodecTest.assertTells(() -> system.subscribe(probe.ref(), Terminated.class), Code.INVALID, "motet.Terminated");
+        system.events().unsubscribe(probe.ref(), DeadLetter.class);
+        CodecTest.assertTells(() -> system.events().subscribe(probe.ref(), Terminated.class), Code.INVALID, "motet.Terminated");
     }
 
     @Test
     void anAnswerThatNobodyWaitsForIsADeadLetter() {
-        system.subscribe(probe.ref(), "dead-letters");
+        system.events().subscribe(probe.ref(), "dead-letters");
         ActorRef twice = spawn((context, message) -> {
             assertEquals(Code.OK, context.reply(message));
             assertEquals(Code.OK, context.reply(message));
@@ -281,7 +285,7 @@ class ActorTest {
 
     @Test
     void bytesThatDoNotFitTheRecordAreADeadLetterAndNoFailure() {
-        system.subscribe(probe.ref(), "dead-letters");
+        system.events().subscribe(probe.ref(), "dead-letters");
         ActorRef echo = spawn(ECHO);
         echo.tell(new Message("test.Number", Map.of("value", "no number")), probe.ref());
         assertEquals("test.Number", probe.expect(DeadLetter.class).type());
@@ -378,7 +382,7 @@ class ActorTest {
 
     @Test
     void anAnswerAfterItsAskWasCancelledIsADeadLetter() {
-        system.subscribe(probe.ref(), "dead-letters");
+        system.events().subscribe(probe.ref(), "dead-letters");
         CountDownLatch cancelled = new CountDownLatch(1);
         ActorRef slow = spawn((context, message) -> {
             assertTrue(cancelled.await(60, TimeUnit.SECONDS));

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import dev.motet.cluster.MemberEvent;
+import dev.motet.cluster.MemberUp;
 import dev.motet.testkit.Await;
 import dev.motet.testkit.Probe;
 import dev.motet.testkit.ProcessKit;
@@ -68,12 +70,12 @@ class AwaitTest {
         TestKit.run(1, kit -> {
             try (ActorSystem system = ActorSystem.start(new Config().set("log.level", "off"))) {
                 Probe probe = new Probe(system);
-                system.subscribe(probe.ref(), ClusterEvent.MemberEvent.class);
+                system.events().subscribe(probe.ref(), MemberEvent.class);
                 system.cluster().join(system.address());
-                ClusterEvent.MemberEvent event;
+                MemberEvent event;
                 do {
-                    event = probe.expect(ClusterEvent.MemberEvent.class);
-                } while (!(event instanceof ClusterEvent.MemberUp));
+                    event = probe.expect(MemberEvent.class);
+                } while (!(event instanceof MemberUp));
                 assertEquals(system.address(), event.member().address());
                 probe.expectNone(Duration.ofMinutes(1));
             }

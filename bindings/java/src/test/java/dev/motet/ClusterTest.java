@@ -5,6 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.motet.cluster.ClusterState;
+import dev.motet.cluster.LeaderChanged;
+import dev.motet.cluster.Member;
+import dev.motet.cluster.MemberReadyForShutdown;
+import dev.motet.cluster.MemberRemoved;
+import dev.motet.cluster.MemberUp;
+import dev.motet.remoting.Associated;
+import dev.motet.remoting.Disassociated;
+import dev.motet.remoting.Listening;
 import dev.motet.testkit.Probe;
 import java.time.Duration;
 import java.util.HashSet;
@@ -40,9 +49,9 @@ class ClusterTest {
             two.cluster().join(one.address());
             two.cluster().awaitUp(LONG);
 
-            Member member = events.find(ClusterEvent.MemberUp.class).member();
+            Member member = events.find(MemberUp.class).member();
             while (!member.address().equals(two.address())) {
-                member = events.find(ClusterEvent.MemberUp.class).member();
+                member = events.find(MemberUp.class).member();
             }
             assertEquals("up", member.status());
             assertEquals(two.uid(), member.uid());
@@ -54,7 +63,7 @@ class ClusterTest {
             workAcross(one, two);
 
             two.cluster().leave();
-            Member removed = events.find(ClusterEvent.MemberRemoved.class).member();
+            Member removed = events.find(MemberRemoved.class).member();
             assertEquals(two.address(), removed.address());
             assertTrue(lease.takeoverWait(removed.uid()).compareTo(Duration.ofSeconds(7)) < 0);
             assertTrue(lease.epoch() >= epoch);
@@ -68,15 +77,15 @@ class ClusterTest {
     void remotingTellsOfItsEvents() {
         try (ActorSystem one = node("front")) {
             Probe events = new Probe(one);
-            one.subscribe(events.ref(), "remoting");
-            assertEquals(one.address(), events.expect(RemotingEvent.Listening.class).local());
+            one.events().subscribe(events.ref(), "remoting");
+            assertEquals(one.address(), events.expect(Listening.class).local());
             String gone;
             try (ActorSystem two = node("back")) {
                 gone = two.address();
                 one.ref(gone + "/user/nobody").tell(new ActorTest.Text("lost"));
-                assertEquals(gone, events.expect(RemotingEvent.Associated.class).remote());
+                assertEquals(gone, events.expect(Associated.class).remote());
             }
-            assertEquals(gone, events.expect(RemotingEvent.Disassociated.class).remote());
+            assertEquals(gone, events.expect(Disassociated.class).remote());
         }
     }
 
@@ -103,7 +112,7 @@ class ClusterTest {
             one.cluster().prepareForFullShutdown();
             assertEquals(
                     one.address(),
-                    events.find(ClusterEvent.MemberReadyForShutdown.class).member().address());
+                    events.find(MemberReadyForShutdown.class).member().address());
         }
     }
 
@@ -135,8 +144,8 @@ class ClusterTest {
             Probe events = new Probe(one);
             one.cluster().subscribe(events.ref(), InitialState.AS_EVENTS);
             assertEquals(
-                    one.uid(), events.expect(ClusterEvent.MemberUp.class).member().uid());
-            assertEquals(one.address(), events.expect(ClusterEvent.LeaderChanged.class).leader());
+                    one.uid(), events.expect(MemberUp.class).member().uid());
+            assertEquals(one.address(), events.expect(LeaderChanged.class).leader());
         }
     }
 

@@ -382,7 +382,7 @@ class CodecTest {
     void aMalformedEntryDoesNotFailItsReceiver() throws Exception {
         try (ActorSystem system = local()) {
             Probe letters = new Probe(system);
-            system.subscribe(letters.ref(), "dead-letters");
+            system.events().subscribe(letters.ref(), "dead-letters");
             ActorRef echo = system.spawn(Props.of(() -> (context, message) -> context.reply(message)));
             for (Message malformed : List.of(
                     new Message("motet.Entry", null),
@@ -401,7 +401,7 @@ class CodecTest {
     void payloadsThatTheirCodecDoesNotReadAreMisfits() throws Exception {
         try (ActorSystem system = local()) {
             Probe letters = new Probe(system);
-            system.subscribe(letters.ref(), "dead-letters");
+            system.events().subscribe(letters.ref(), "dead-letters");
             ActorRef echo = system.spawn(Props.of(() -> (context, message) -> context.reply(message)));
             for (String name : List.of(
                     "test.Job+json", "test.Line+utf8", "test.Any+json", "test.Backwards+reverse", "test.Any+unheard-of")) {

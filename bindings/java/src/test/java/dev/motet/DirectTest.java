@@ -187,7 +187,7 @@ class DirectTest {
     @Test
     void lostMessagesAreDeadLettersWithTheirCauses() throws Exception {
         Probe letters = new Probe(system);
-        system.subscribe(letters.ref(), "dead-letters");
+        system.events().subscribe(letters.ref(), "dead-letters");
         ActorRef actor = blocked(system, (context, message) -> {
             context.unhandled();
             context.stop();

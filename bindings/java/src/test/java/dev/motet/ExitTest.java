@@ -3,6 +3,7 @@ package dev.motet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.motet.cluster.MemberRemoved;
 import dev.motet.testkit.Probe;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -106,7 +107,7 @@ class ExitTest {
             Probe events = new Probe(seed);
             seed.cluster().subscribe(events.ref());
             List<String> lines = Jvm.run(directory, well, program, "-Dseed=" + seed.address());
-            assertEquals(lastStatus, events.find(ClusterEvent.MemberRemoved.class).member().previousStatus());
+            assertEquals(lastStatus, events.find(MemberRemoved.class).member().previousStatus());
             return lines;
         }
     }

@@ -101,7 +101,7 @@ class LifeTest {
 
     @Test
     void whatWasNotBegunBeforeAStopIsADeadLetter() {
-        system.subscribe(probe.ref(), "dead-letters");
+        system.events().subscribe(probe.ref(), "dead-letters");
         Semaphore begun = new Semaphore(0);
         Semaphore end = new Semaphore(0);
         ActorRef slow = system.spawn(Props.of(() -> (context, message) -> {

@@ -5,6 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.motet.router.AddRoutee;
+import dev.motet.router.AdjustPoolSize;
+import dev.motet.router.Broadcast;
+import dev.motet.router.ConsistentHashableEnvelope;
+import dev.motet.router.GetRoutees;
+import dev.motet.router.RemoveRoutee;
+import dev.motet.router.Routees;
 import dev.motet.testkit.Probe;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,7 +2,17 @@ package dev.motet;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.motet.load.GetLoads;
+import dev.motet.load.Loads;
+import dev.motet.load.SetLoad;
 import dev.motet.testkit.Probe;
+import dev.motet.topic.GetListing;
+import dev.motet.topic.Listing;
+import dev.motet.topic.Subscribe;
+import dev.motet.topic.Subscribed;
+import dev.motet.topic.Unsubscribe;
+import dev.motet.topic.Unsubscribed;
+import dev.motet.topic.WatchListing;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

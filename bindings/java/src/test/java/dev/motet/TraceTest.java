@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.motet.testkit.Await;
 import dev.motet.testkit.Probe;
+import dev.motet.ticket.FinishSpan;
+import dev.motet.ticket.SpanFinished;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

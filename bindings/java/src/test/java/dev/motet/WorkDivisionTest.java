@@ -2,6 +2,9 @@ package dev.motet;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.motet.load.SetLoad;
+import dev.motet.partition.PartitionShare;
+import dev.motet.partition.SetPartitionShare;
 import dev.motet.testkit.Await;
 import dev.motet.testkit.TestKit;
 import java.time.Duration;

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  * receives. A failed expectation is an {@link AssertionError} that lists all messages so far. Use it in one thread at a
  * time.
  *
- * <p>To check dead letters, subscribe the probe: {@code system.subscribe(probe.ref(), "dead-letters")}.
+ * <p>To check dead letters, subscribe the probe: {@code system.events().subscribe(probe.ref(), "dead-letters")}.
  */
 public final class Probe {
     /** How long an expectation waits by default. Only a failing one takes so long. */
