@@ -465,6 +465,26 @@ TEST(Topics, MessageForALostSubscriberIsADeadLetter) {
     EXPECT_EQ(cluster.dead_letters(1), 1u);
 }
 
+TEST(Topics, MessageForUnknownSubscribersIsADeadLetter) {
+    Topics cluster(1, 3, {{"cluster.downing.stable-after", "120s"}});
+    const Reader &near = cluster.subscribe(2, "/topics/news");
+    cluster.simulation.network.split({3}, {1, 2});
+    cluster.start_member(4);
+    cluster.simulation.network.split({3}, {4});
+    cluster.publish(4, "/topics/news", 2);
+    ASSERT_TRUE(cluster.soon([&] { return near.texts.size() == 2; }));
+    ASSERT_EQ(cluster.dead_letters(4), 2u);
+    const DeadLetterBody letter = cluster.system(4).dead_letters().recent().back();
+    EXPECT_EQ(letter.cause, Code::UNREACHABLE);
+    EXPECT_EQ(letter.target, Simulation::address(3, "Sim").text() + "/topics/news");
+
+    cluster.simulation.network.mend_all();
+    cluster.run_for(30 * kSecond);
+    cluster.publish(4, "/topics/news", 1);
+    ASSERT_TRUE(cluster.soon([&] { return near.texts.size() == 3; }));
+    EXPECT_EQ(cluster.dead_letters(4), 2u);
+}
+
 TEST(Topics, AskFailsOnlyIfAllCopiesFail) {
     for (const uint8_t asker : {1, 2, 10}) {
         for (const uint8_t healthy : {1, 2}) {

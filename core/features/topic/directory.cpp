@@ -71,11 +71,20 @@ void Directory::meet_members(bool waits) {
     }
     if (waits) {
         waiting_ticks_ = kFirstWaitTicks;
+        for (const Members *members : {&members_, &unreachable_}) {
+            for (const auto &[address, uid] : *members) {
+                unknown_.insert(address);
+            }
+        }
     }
     stop_waiting_if_complete();
 }
 
 void Directory::stop_waiting_if_complete() {
+    std::erase_if(unknown_, [this](const Address &address) {
+        const auto peer = peers_.find(address);
+        return !member_at(address) || (peer != peers_.end() && peer->second.received != 0);
+    });
     const auto is_known = [](const auto &peer) {
         return peer.second.is_client || !peer.second.is_reachable || peer.second.received != 0;
     };

@@ -9,6 +9,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -81,6 +82,9 @@ class Directory {
     // Returns whether it has the subscriptions of the members, or has waited long enough for the first ones.
     bool is_ready() const { return is_active_ && waiting_ticks_ == 0 && !(is_client_ && members_.empty()); }
 
+    // Returns the members whose subscriptions this node has waited for, and still lacks.
+    const std::set<Address> &unknown() const { return unknown_; }
+
     uint64_t version() const { return version_; }
     uint64_t version_of_all_members() const;  // the lowest own version that a reachable one has
     size_t max_size() const { return max_size_; }
@@ -108,6 +112,7 @@ class Directory {
     Members members_;  // up and reachable
     Members unreachable_;
     Members joining_;
+    std::set<Address> unknown_;
     Peers peers_;
     Subscriptions own_;
     uint64_t version_ = 1;

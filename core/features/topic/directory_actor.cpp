@@ -156,6 +156,7 @@ void DirectoryActor::work() {
         directory_.activate();
     }
     if (is_ready()) {
+        switchboard_->set_unknown(directory_.unknown());
         for (Switchboard::Queued &queued : switchboard_->take(kLettersPerTurn)) {
             handle(std::move(queued));
         }

@@ -3,6 +3,7 @@
 #include <chrono>
 #include <utility>
 
+#include "core/base/patience.h"
 #include "core/local/actor/system.h"
 
 namespace motet {
@@ -17,6 +18,16 @@ static bool closes_switchboard(TypeId type) {
            type == types::watch_listing;
 }
 
+// The dead letter has no sender, because other subscribers may still reply to an ask.
+static void report_missed(System &system, const std::string &target, const Envelope &letter) {
+    if (Envelope *copy = Envelope::make(letter.type(), letter.payload(), nullptr, letter.trace())) {
+        system.dead_letters().take(copy, Code::UNREACHABLE, target, 0,
+                                   "that member has not sent its subscriptions yet");
+    } else {
+        system.dead_letters().count(Code::UNREACHABLE, 1);
+    }
+}
+
 bool Switchboard::is_open(const System &system) const {
     return open_for_.load(std::memory_order_acquire) == system.available_nodes().version();
 }
@@ -25,8 +36,12 @@ Code Switchboard::publish(System &system, const TopicPath &topic, Letter letter)
     const bool is_local = topic.option == TopicPath::Option::local;
     Receivers receivers;
     std::string relay;
+    std::set<Address> unknown;
     {
         const std::lock_guard lock(mutex_);
+        if (!unknown_.empty() && !is_local && !is_service(topic.name)) {
+            unknown = unknown_;
+        }
         if (!is_local && !relay_.empty()) {
             relay = relay_;
         } else if (const auto found = audiences_.find(topic.name); found != audiences_.end()) {
@@ -37,6 +52,9 @@ Code Switchboard::publish(System &system, const TopicPath &topic, Letter letter)
         const Result<Ref> there = system.resolve(relay + topic.text());
         return there.ok() ? there.value()->deliver(letter.release())
                           : system.dead_letters().take(letter.release(), Code::UNREACHABLE, relay + topic.name);
+    }
+    for (const Address &member : unknown) {
+        report_missed(system, member.text() + topic.name, *letter);
     }
     if (const std::optional<Code> sent = receivers.send(*letter)) {
         return *sent;
@@ -168,6 +186,12 @@ void Switchboard::change_audiences(System &system, const std::vector<Directory::
             }
         });
     }
+}
+
+void Switchboard::set_unknown(const std::set<Address> &members) {
+    std::set<Address> copy = patiently([&] { return members; });
+    const std::lock_guard lock(mutex_);
+    unknown_.swap(copy);
 }
 
 void Switchboard::set_relay(const Address &member) {

@@ -16,6 +16,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 #include <thread>
 #include <unordered_map>
@@ -85,6 +86,9 @@ class Switchboard final : public RefCounted {
     // clients.
     void set_relay(const Address &member);
 
+    // Sets the members whose subscribers are unknown. They miss each publication, which is a dead letter for them.
+    void set_unknown(const std::set<Address> &members);
+
   private:
     struct Queue {
         std::deque<Queued> letters;
@@ -99,6 +103,7 @@ class Switchboard final : public RefCounted {
     mutable std::mutex mutex_;
     std::unordered_map<std::string, Audience> audiences_ MOTET_GUARDED_BY(mutex_);
     std::string relay_ MOTET_GUARDED_BY(mutex_);  // an address; empty: none
+    std::set<Address> unknown_ MOTET_GUARDED_BY(mutex_);
     Queue ordered_ MOTET_GUARDED_BY(mutex_);
     Queue questions_ MOTET_GUARDED_BY(mutex_);               // taken after ordered_, so they see earlier changes
     std::thread::id taker_ MOTET_GUARDED_BY(mutex_);         // the last thread of the actor; none while it pauses
