@@ -81,8 +81,7 @@ class DataCluster final : public TroubledCluster {
 
     // Returns the number of shares of counters in a copy. It asks for them as another copy would.
     int shares(uint8_t number) {
-        ByteVector all = Part::with_number(ByteVector(), 1);
-        all.push_back(static_cast<uint8_t>(kPartMark));
+        const ByteVector all = encode_sums({}, Part::with_number(std::string(), 1) + kPartMark);
         const DataReply &reply =
             await(send_body(number, types::map_quorum, encode_exchange({Exchange::Kind::fetch, 1, all})));
         const auto parts = decode_entries(decode_exchange(reply.payload).value().data);

@@ -42,16 +42,23 @@ Entries::Selection Entries::present_parts(std::string_view prefix) const {
     return selection;
 }
 
-std::span<const Entries::Bucket> Entries::buckets_of_parts(std::string_view prefix) const {
+Entries::Selection Entries::parts_for(const Known &known, std::string_view prefix, std::string_view from,
+                                      size_t most) const {
     const bool of_one_value = prefix.find(kPartMark, 1) != prefix.npos;
-    return std::span(buckets_).subspan(of_one_value ? bucket_of(prefix) : 0, of_one_value ? 1 : kBuckets);
-}
-
-Entries::Selection Entries::parts(std::string_view prefix, std::string_view from, size_t most) const {
+    const size_t first = of_one_value ? bucket_of(prefix) : 0;
     Selection selection;
-    for (const Bucket &bucket : buckets_of_parts(prefix)) {
+    for (size_t number = first; number < (of_one_value ? first + 1 : kBuckets); ++number) {
+        if (known.sums && (*known.sums)[number] == sums_[number]) {
+            continue;
+        }
+        const Bucket &bucket = buckets_[number];
         for (auto at = bucket.lower_bound(std::max(prefix, from)); at != bucket.end() && at->first.starts_with(prefix);
              ++at) {
+            const Version &version = at->second.version;
+            if (at->second.removed() && known.removals && version.node == known.removals->node &&
+                version <= *known.removals) {
+                continue;
+            }
             selection.emplace_hint(selection.end(), at->first, &at->second);
             if (selection.size() > most && selection.extract(std::prev(selection.end())).mapped() == &at->second) {
                 break;  // the rest of this bucket comes even later

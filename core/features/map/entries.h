@@ -11,7 +11,7 @@
 
 #include <array>
 #include <map>
-#include <span>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -67,8 +67,15 @@ class Entries {
     Selection select(std::string_view prefix) const;  // those of programs, with a value
     // The parts that exist now, without the shares and summaries of counters. Removed ones cost no time.
     Selection present_parts(std::string_view prefix) const;
-    // All parts, also removed ones. It returns the first ones whose names are not before from.
-    Selection parts(std::string_view prefix, std::string_view from = {}, size_t most = SIZE_MAX) const;
+    Selection parts(std::string_view prefix) const { return parts_for({}, prefix, {}, SIZE_MAX); }  // also removed ones
+
+    // What another copy is known to have.
+    struct Known {
+        const Sums *sums = nullptr;            // the buckets whose sums are equal to these
+        std::optional<Version> removals = {};  // those of this node up to this time
+    };
+    // The first parts that another copy may lack, whose names are not before from.
+    Selection parts_for(const Known &known, std::string_view prefix, std::string_view from, size_t most) const;
 
     // Returns TOO_LARGE if the present parts with a prefix are too much for one reply.
     Status check_readable(std::string_view prefix) const;
@@ -85,8 +92,6 @@ class Entries {
     }
 
   private:
-    std::span<const Bucket> buckets_of_parts(std::string_view prefix) const;
-
     std::array<Bucket, kBuckets> buckets_;
     Selection present_;  // an index: the entries with a value, without shares and summaries
     Sums sums_{};

@@ -25,7 +25,7 @@ struct Exchange {
         ahead = 8,    // the receiver has sent entries that were refused, because their time is more than a day ahead
 
         // Only in a motet.map.Quorum. number: of the question.
-        fetch = 9,   // data: the length of a prefix, and the name of the first part to send, which begins with it
+        fetch = 9,   // data: the sender's sums, the length of a prefix, and the name of the first part to send
         store = 10,  // data: parts
         more = 11,   // answers fetch. data: parts, and more follow
         done = 12,   // answers fetch or store. data: the last parts, if any

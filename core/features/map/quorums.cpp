@@ -39,22 +39,23 @@ void Quorums::ask(uint64_t number, const Request &request, uint64_t peer, Step &
     questions_.emplace(step.question, number);
     ByteVector data;
     if (request.writes) {
-        Page next = page(request.prefix, step.from);
+        Page next =
+            page({.removals = Version{replica_.confirmed_by(peer), replica_.node()}}, request.prefix, step.from);
         data = std::move(next.entries);
         step.next = std::move(next.next);
     } else {
-        data = Part::with_number(ByteVector(), request.prefix.size());
-        data.insert(data.end(), step.from.begin(), step.from.end());
+        data =
+            encode_sums(replica_.entries().sums(), Part::with_number(std::string(), request.prefix.size()) + step.from);
     }
     const Exchange::Kind kind = request.writes ? Exchange::Kind::store : Exchange::Kind::fetch;
     sendings_.push_back({peer, std::make_shared<ByteVector>(encode_exchange({kind, step.question, data}))});
 }
 
-Quorums::Page Quorums::page(std::string_view prefix, std::string_view from) const {
+Quorums::Page Quorums::page(const Entries::Known &known, std::string_view prefix, std::string_view from) const {
     constexpr size_t kMostPartsInPage = 1024;
     Page found;
     size_t count = 0;
-    for (const auto &[name, part] : replica_.entries().parts(prefix, from, kMostPartsInPage + 1)) {
+    for (const auto &[name, part] : replica_.entries().parts_for(known, prefix, from, kMostPartsInPage + 1)) {
         if (++count > kMostPartsInPage || !replica_.append(found.entries, name, *part)) {
             found.next = name;
             break;
@@ -83,13 +84,14 @@ Status Quorums::receive(uint64_t from, Bytes message, ByteVector &answer) {
 
 // An incomplete copy does not answer: it may lack a write that a majority had before this copy began.
 Status Quorums::on_fetch(const Exchange &fetch, ByteVector &answer) const {
-    const std::string_view data(reinterpret_cast<const char *>(fetch.data.data()), fetch.data.size());
+    const auto sums = decode_sums(fetch.data);
+    const std::string_view data = sums ? sums->second : std::string_view();
     if (data.size() < Part::kNumberSize || Part::number_at(data, 0) > data.size() - Part::kNumberSize) {
-        return Status(Code::MALFORMED, "it has no prefix for the read");
+        return Status(Code::MALFORMED, "it has no sums or no prefix for the read");
     }
     if (replica_.complete()) {
         const std::string_view from = data.substr(Part::kNumberSize);
-        const Page found = page(from.substr(0, Part::number_at(data, 0)), from);
+        const Page found = page({.sums = &sums->first}, from.substr(0, Part::number_at(data, 0)), from);
         answer = encode_exchange(
             {found.next.empty() ? Exchange::Kind::done : Exchange::Kind::more, fetch.number, found.entries});
     }

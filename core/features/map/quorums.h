@@ -1,6 +1,7 @@
 // Quorums runs the reads and writes of one copy of a replicated map that wait for other copies. A read fetches some
 // parts from each peer, and merges them into this copy. A write stores some parts of this copy on each peer. Both go in
-// pages, one at a time, and can be repeated without harm.
+// pages, one at a time, and can be repeated without harm. They leave out what the receiver is known to have, so that
+// old removals are not sent again and again.
 //
 // Knows: the peers by their uids. Must never know: how they are reached, and the meaning of parts.
 //
@@ -61,7 +62,7 @@ class Quorums {
         std::string next;
     };
 
-    Page page(std::string_view prefix, std::string_view from) const;
+    Page page(const Entries::Known &known, std::string_view prefix, std::string_view from) const;
     void ask_peers(uint64_t number, Running &running);
     void ask(uint64_t number, const Request &request, uint64_t peer, Step &step);
     Status on_fetch(const Exchange &fetch, ByteVector &answer) const;

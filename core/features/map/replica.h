@@ -27,6 +27,7 @@ class Replica {
         : self_(node), max_exchange_(max_exchange), is_client_(is_client), wall_(static_cast<uint64_t>(wall)),
           comparison_(node), answered_at_(wall_) {}
 
+    uint64_t node() const { return self_; }
     const Entries &entries() const { return entries_; }
     uint64_t clock() const { return clock_; }  // the highest known time of an entry
 

@@ -13,11 +13,11 @@ TEST(Entries, PartsCanBeReadInPages) {
     for (int i = 1000; i < 3000; ++i) {
         entries.set(prefix + std::to_string(i), {});
     }
-    const Entries::Selection page = entries.parts(prefix, prefix + "1500", 100);
+    const Entries::Selection page = entries.parts_for({}, prefix, prefix + "1500", 100);
     ASSERT_EQ(page.size(), 100u);
     EXPECT_EQ(page.begin()->first, prefix + "1500");
     EXPECT_EQ(page.rbegin()->first, prefix + "1599");
-    EXPECT_EQ(entries.parts(prefix, prefix + "2990", 100).size(), 10u);
+    EXPECT_EQ(entries.parts_for({}, prefix, prefix + "2990", 100).size(), 10u);
 }
 
 TEST(Entries, PresentPartsAreThoseThatExistNow) {

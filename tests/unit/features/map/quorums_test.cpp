@@ -75,6 +75,29 @@ TEST(Quorums, LargeValueGoesInPagesDespiteLoss) {
     EXPECT_LE(mesh.largest, 4096u);
 }
 
+TEST(Quorums, RemovalsThatAPeerHasAreNotSentAgain) {
+    using Kind = DataChange::Kind;
+    Mesh mesh(3);
+    for (int i = 0; i < 2000; ++i) {
+        mesh.apply(1, {.kind = Kind::add_to_set, .key = "s", .text = "ada"});
+        mesh.apply(1, {.kind = Kind::remove_from_set, .key = "s", .text = "ada"});
+    }
+    mesh.deliver();
+    mesh.bytes = 0;
+    const std::string prefix = mesh.apply(1, {.kind = Kind::add_to_set, .key = "s", .text = "ada"});
+    mesh[1].quorums.begin({.prefix = prefix, .writes = true, .needs_all = true});
+    EXPECT_TRUE(succeeds(mesh, 1, 3));
+    mesh[2].quorums.begin({.prefix = Part::at_and_below("s"), .needs_all = true});
+    EXPECT_TRUE(succeeds(mesh, 2, 3));
+    EXPECT_EQ(mesh.read(2).sets.at("s").size(), 1u);
+    EXPECT_LT(mesh.bytes, 5000u);
+
+    mesh.apply(1, {.kind = Kind::remove_from_set, .key = "s", .text = "ada"});
+    mesh[2].quorums.begin({.prefix = Part::at_and_below("s"), .needs_all = true});
+    EXPECT_TRUE(succeeds(mesh, 2, 3));
+    EXPECT_FALSE(mesh.read(2).sets.contains("s"));
+}
+
 TEST(Quorums, MalformedMessageIsRefused) {
     Mesh mesh(3);
     Quorums &quorums = mesh[1].quorums;
@@ -86,6 +109,7 @@ TEST(Quorums, MalformedMessageIsRefused) {
     };
     EXPECT_FALSE(accepts(2, {Exchange::Kind::put, question, {}}));
     EXPECT_FALSE(accepts(2, {Exchange::Kind::fetch, 1, Part::with_number(ByteVector(), 1)}));
+    EXPECT_FALSE(accepts(2, {Exchange::Kind::fetch, 1, encode_sums({}, Part::with_number(std::string(), 1))}));
     EXPECT_FALSE(accepts(2, {Exchange::Kind::more, question, {}}));
     EXPECT_TRUE(accepts(3, {Exchange::Kind::done, question, {}}));
     EXPECT_TRUE(quorums.take_outcomes(3).empty()) << "the question went to node 2";
