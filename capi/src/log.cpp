@@ -3,6 +3,7 @@
 #include "capi/src/config.h"
 #include "capi/src/guard.h"
 #include "capi/src/objects.h"
+#include "core/base/log_queue.h"
 
 using motet::Result;
 using motet::Status;
@@ -13,7 +14,7 @@ struct motet_log : OfProcess {
 };
 
 struct motet_log_line {
-    motet::LogLine line;
+    std::shared_ptr<const motet::LogLine> line;
 };
 
 motet_log_t *motet_log_new(void) {
@@ -33,6 +34,21 @@ motet_error_t *motet_config_set_log(motet_config_t *config, motet_log_t *log) {
     });
 }
 
+void motet_log_add(motet_log_t *log, int32_t level, const char *system, const char *category, const char *text,
+                   int64_t tag) {
+    guard_or(0, [&] {
+        if (level < MOTET_LOG_DEBUG || level > MOTET_LOG_ERROR || system == nullptr || category == nullptr ||
+            text == nullptr) {
+            return 0;
+        }
+        const auto known = static_cast<motet::LogLevel>(level);
+        if (log == nullptr || log->inherited() || !log->queue->add(known, system, category, text, tag)) {
+            motet::print_log_line({known, motet::log_time(), system, category, text});
+        }
+        return 0;
+    });
+}
+
 motet_error_t *motet_log_take(motet_log_t *log, int64_t timeout_ms, motet_log_line_t **out) {
     return guard([&]() -> Status {
         if (log == nullptr || out == nullptr) {
@@ -41,7 +57,7 @@ motet_error_t *motet_log_take(motet_log_t *log, int64_t timeout_ms, motet_log_li
         *out = nullptr;
         log->check();
         auto line = std::make_unique<motet_log_line>();
-        Result<motet::LogLine> taken = log->queue->take(from_milliseconds(timeout_ms));
+        Result<std::shared_ptr<const motet::LogLine>> taken = log->queue->take(from_milliseconds(timeout_ms));
         if (!taken.ok()) {
             return std::move(taken.status());
         }
@@ -52,22 +68,30 @@ motet_error_t *motet_log_take(motet_log_t *log, int64_t timeout_ms, motet_log_li
 }
 
 int32_t motet_log_line_level(const motet_log_line_t *line) {
-    return line == nullptr ? MOTET_E_INVALID : static_cast<int32_t>(line->line.level);
+    return line == nullptr ? MOTET_E_INVALID : static_cast<int32_t>(line->line->level);
 }
 
-int64_t motet_log_line_time(const motet_log_line_t *line) { return line == nullptr ? 0 : line->line.time; }
+int64_t motet_log_line_time(const motet_log_line_t *line) { return line == nullptr ? 0 : line->line->time; }
 
 const char *motet_log_line_system(const motet_log_line_t *line) {
-    return line == nullptr ? "" : line->line.system.c_str();
+    return line == nullptr ? "" : line->line->system.c_str();
 }
 
 const char *motet_log_line_category(const motet_log_line_t *line) {
-    return line == nullptr ? "" : line->line.category.c_str();
+    return line == nullptr ? "" : line->line->category.c_str();
 }
 
-const char *motet_log_line_text(const motet_log_line_t *line) { return line == nullptr ? "" : line->line.text.c_str(); }
+const char *motet_log_line_text(const motet_log_line_t *line) {
+    return line == nullptr ? "" : line->line->text.c_str();
+}
+
+int64_t motet_log_line_tag(const motet_log_line_t *line) { return line == nullptr ? 0 : line->line->tag; }
 
 void motet_log_line_free(motet_log_line_t *line) { delete line; }
+
+int32_t motet_log_flush(motet_log_t *log) {
+    return log == nullptr || log->inherited() || log->queue->flush() ? MOTET_OK : MOTET_E_TIMEOUT;
+}
 
 void motet_log_close(motet_log_t *log) {
     if (log != nullptr && !log->inherited()) {

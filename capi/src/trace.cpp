@@ -5,6 +5,7 @@
 #include "capi/src/objects.h"
 #include "core/base/trace/baggage.h"
 #include "core/base/trace/context.h"
+#include "core/base/trace/import.h"
 #include "core/features/ticket/tickets.h"
 
 using motet::TraceContext;
@@ -17,10 +18,11 @@ int64_t motet_trace_format(const uint8_t *trace, size_t trace_size, char *buffer
         if (trace == nullptr || buffer == nullptr || capacity <= MOTET_TRACEPARENT_SIZE) {
             return MOTET_E_INVALID;
         }
-        std::string text = TraceContext::from_bytes(trace, trace_size).to_traceparent();
-        if (text.empty()) {
+        const TraceContext context = TraceContext::from_bytes(trace, trace_size);
+        if (context.none()) {
             return MOTET_E_INVALID;
         }
+        const std::string text = motet::is_baggage_carrier(context) ? "" : context.to_traceparent();
         std::memcpy(buffer, text.c_str(), text.size() + 1);
         return static_cast<int64_t>(text.size());
     });
@@ -36,6 +38,26 @@ int64_t motet_trace_parse(const char *traceparent, uint8_t *buffer, size_t capac
     }
     context->to_bytes(buffer);
     return MOTET_TRACE_SIZE;
+}
+
+motet_error_t *motet_trace_import(motet_system_t *system, const char *traceparent, const char *baggage,
+                                  motet_bytes_t **out) {
+    return guard([&]() -> motet::Status {
+        if (out == nullptr || traceparent == nullptr || baggage == nullptr) {
+            return null_argument(out == nullptr ? "out" : traceparent == nullptr ? "traceparent" : "baggage");
+        }
+        *out = nullptr;
+        motet::Result<motet::Ptr<motet::Node>> node = find_node(system);
+        if (!node.ok()) {
+            return std::move(node.status());
+        }
+        const TraceContext context =
+            motet::import_context(node.value()->system().recorder().baggage(), traceparent, baggage);
+        uint8_t bytes[MOTET_TRACE_SIZE];
+        context.to_bytes(bytes);
+        *out = new motet_bytes{std::string(bytes, bytes + (context.none() ? 0 : sizeof bytes))};
+        return {};
+    });
 }
 
 struct motet_span : OfProcess {
@@ -62,7 +84,13 @@ motet_error_t *motet_span_start(motet_system_t *system, const char *name, const 
         TraceContext parent = to_trace(trace, trace_size);
         auto span = std::make_unique<motet_span>();
         span->system = motet::Ptr<motet::System>(&owner);
-        span->span = owner.recorder().start(name, motet::SpanKind::internal, parent, owner.clock().now());
+        const bool is_carrier = motet::is_baggage_carrier(parent);
+        span->span = owner.recorder().start(name, motet::SpanKind::internal, is_carrier ? TraceContext() : parent,
+                                            owner.clock().now());
+        if (is_carrier) {
+            motet::BaggageTable &table = owner.recorder().baggage();
+            span->span->context = table.receive(span->span->context, table.get(parent));
+        }
         span->span->context.to_bytes(span->trace);
         *out = span.release();
         return {};

@@ -5,6 +5,7 @@
 #include <spdlog/sinks/base_sink.h>
 
 #include <algorithm>
+#include <chrono>
 #include <map>
 #include <mutex>
 
@@ -53,12 +54,23 @@ static spdlog::level::level_enum spdlog_level(LogLevel level) {
     return spdlog::level::off;
 }
 
+static spdlog::logger standard_error_logger(std::string name) {
+    spdlog::logger logger(std::move(name), std::make_shared<StandardErrorSink>());
+    logger.set_error_handler([](const std::string &) { count_dropped_log_line(); });  // there was no memory
+    logger.set_level(spdlog::level::debug);
+    logger.set_pattern("%Y-%m-%dT%H:%M:%S.%e %l %n %v");
+    return logger;
+}
+
+void print_log_line(const LogLine &line) {
+    const spdlog::log_clock::time_point time(
+        std::chrono::duration_cast<spdlog::log_clock::duration>(std::chrono::nanoseconds(line.time)));
+    standard_error_logger(line.system).log(time, {}, spdlog_level(line.level), line.category + ": " + line.text);
+}
+
 Logger::Logger(std::string name, LogLevels levels, std::shared_ptr<LogQueue> queue)
     : levels_(levels), lowest_(*std::min_element(levels.begin(), levels.end())), queue_(std::move(queue)) {
-    sink_ = std::make_unique<Sink>(spdlog::logger(std::move(name), std::make_shared<StandardErrorSink>()));
-    sink_->logger.set_error_handler([](const std::string &) { count_dropped_log_line(); });  // there was no memory
-    sink_->logger.set_level(spdlog_level(lowest_));
-    sink_->logger.set_pattern("%Y-%m-%dT%H:%M:%S.%e %l %n %v");
+    sink_ = std::make_unique<Sink>(standard_error_logger(std::move(name)));
 }
 
 Logger::~Logger() = default;

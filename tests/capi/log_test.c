@@ -82,6 +82,20 @@ static void systems_share_a_log_that_a_thread_reads_to_its_end(void) {
     motet_log_free(log);
 }
 
+static void the_program_adds_lines_and_waits_for_them(void) {
+    motet_log_t *log = motet_log_new();
+    motet_log_line_t *line = NULL;
+    motet_log_add(log, MOTET_LOG_ERROR + 1, "shop", "actor", "has no level", 6);
+    motet_log_add(log, MOTET_LOG_INFO, "shop", "actor", "two\nlines", 7);
+    CHECK_OK(motet_log_take(log, 0, &line));
+    CHECK_TEXT("two\nlines", motet_log_line_text(line));
+    CHECK_CODE(7, motet_log_line_tag(line));
+    CHECK_CODE(MOTET_E_TIMEOUT, motet_log_flush(log));
+    motet_log_line_free(line);
+    CHECK_CODE(MOTET_OK, motet_log_flush(log));
+    motet_log_free(log);
+}
+
 static void null_is_refused(void) {
     motet_log_t *log = motet_log_new();
     motet_log_line_t *line = NULL;
@@ -106,6 +120,7 @@ int main(int argc, char **argv) {
     const test_t tests[] = {
         TEST(what_a_system_says_reaches_the_program),
         TEST(systems_share_a_log_that_a_thread_reads_to_its_end),
+        TEST(the_program_adds_lines_and_waits_for_them),
         TEST(null_is_refused),
     };
     return run_tests(tests, sizeof tests / sizeof *tests, argc, argv);

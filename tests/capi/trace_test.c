@@ -133,7 +133,7 @@ static void baggage_follows_its_messages(void) {
     CHECK_OK(motet_span_add_baggage(span, "plan = gold; ttl=60"));
     CHECK_OK(motet_span_set_baggage(span, "user", "Ada L."));
     CHECK_ERROR(MOTET_E_MALFORMED, "is not a key", motet_span_set_baggage(span, "a b", "c"));
-    CHECK_ERROR(MOTET_E_MALFORMED, "is not a member", motet_span_add_baggage(span, "plan"));
+    CHECK_OK(motet_span_add_baggage(span, "plan,")); /* has no member, so it changes nothing */
     CHECK_CODE(MOTET_OK, motet_ref_tell(ref, NULL, motet_system_type(system, "test.Hop"), NULL, 0,
                                         motet_span_trace(span), MOTET_TRACE_SIZE));
     CHECK_OK(motet_span_set_baggage(span, "user", "too late"));
@@ -144,6 +144,21 @@ static void baggage_follows_its_messages(void) {
     CHECK_OK(motet_trace_baggage_header(system, trace, MOTET_TRACE_SIZE, &text));
     expect_text("plan=gold;ttl=60,user=Ada%20L.", text);
     CHECK_OK(motet_trace_baggage(system, NULL, 0, "user", &text));
+    expect_text("", text);
+
+    /* Baggage from another library has no traceparent if it has no span. A span below it starts a trace. */
+    char traceparent[MOTET_TRACEPARENT_SIZE + 1];
+    motet_bytes_t *imported = NULL;
+    CHECK_OK(motet_trace_import(system, "", "plan=gold,flag", &imported));
+    CHECK_CODE(0, motet_trace_format(motet_bytes_data(imported), MOTET_TRACE_SIZE, traceparent, sizeof traceparent));
+    CHECK_OK(motet_span_start(system, "journey", motet_bytes_data(imported), MOTET_TRACE_SIZE, &span));
+    motet_bytes_free(imported);
+    CHECK_CODE(MOTET_TRACEPARENT_SIZE,
+               motet_trace_format(motet_span_trace(span), MOTET_TRACE_SIZE, traceparent, sizeof traceparent));
+    CHECK_OK(motet_trace_baggage_header(system, motet_span_trace(span), MOTET_TRACE_SIZE, &text));
+    expect_text("plan=gold", text);
+    motet_span_end(span, MOTET_OK, NULL);
+    CHECK_OK(motet_trace_import(system, "nonsense", "", &text));
     expect_text("", text);
     motet_ref_free(ref);
     end_system(system);

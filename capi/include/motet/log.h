@@ -12,10 +12,11 @@
  *     }
  *     motet_error_free(error); // CLOSED
  *
- * To end: close the systems, call motet_log_close(), wait for that thread, then free the log.
+ * To end: close the systems, call motet_log_flush() and motet_log_close(), wait for that thread, then free the log.
  *
  * The settings log.level and log.category.<name> select what is logged. The log holds up to 10,000 lines. If it is
- * full, further lines are dropped, and one line gives their number.
+ * full, further lines are dropped, and one line gives their number. A warning or an error also goes to standard error
+ * if it is dropped, or if the program has not taken and freed it within 2 s. So free a line after it is written.
  *
  * Threads: a log may be used from any thread. Use a line in one thread at a time.
  */
@@ -45,6 +46,13 @@ MOTET_API MOTET_OWNED motet_log_t *motet_log_new(void);
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_config_set_log(motet_config_t *config,
                                                                          MOTET_NULLABLE motet_log_t *log);
 
+/* Adds a line of the program, and does not wait for the logger. With a log that is NULL or closed, the line goes to
+ * standard error. level: one of MOTET_LOG_*; with another value the call has no effect. The settings do not apply to
+ * the line, and its text is not escaped, so it can be a stack trace. tag: any number, for motet_log_line_tag(). Since
+ * 0.1. */
+MOTET_API void motet_log_add(MOTET_NULLABLE motet_log_t *log, int32_t level, const char *system, const char *category,
+                             const char *text, int64_t tag);
+
 /* Takes the oldest line. If there is none, waits for one, at most timeout_ms milliseconds (negative: without limit).
  * Free the line with motet_log_line_free(). Errors: TIMEOUT, CLOSED (the log is closed, and all lines were taken),
  * INVALID, NO_MEMORY, FORKED. Since 0.1. */
@@ -57,8 +65,8 @@ MOTET_API int32_t motet_log_line_level(const motet_log_line_t *line);
 /* Returns the time at which the line was logged, in nanoseconds since 1970 (UTC). Since 0.1. */
 MOTET_API int64_t motet_log_line_time(const motet_log_line_t *line);
 
-/* Return the name of the system that logged the line, and the text. The text is one line of UTF-8, in which line breaks
- * and control characters are escaped. Valid until the line is freed. Since 0.1. */
+/* Return the name of the system that logged the line, and the text. A text of the engine is one line of UTF-8, in which
+ * line breaks and control characters are escaped. Valid until the line is freed. Since 0.1. */
 MOTET_API MOTET_BORROWED const char *motet_log_line_system(const motet_log_line_t *line);
 MOTET_API MOTET_BORROWED const char *motet_log_line_text(const motet_log_line_t *line);
 
@@ -66,8 +74,15 @@ MOTET_API MOTET_BORROWED const char *motet_log_line_text(const motet_log_line_t 
  * or system for all others. Valid until the line is freed. Since 0.1. */
 MOTET_API MOTET_BORROWED const char *motet_log_line_category(const motet_log_line_t *line);
 
+/* Returns the tag of a line from motet_log_add(); 0 for a line of the engine. Since 0.1. */
+MOTET_API int64_t motet_log_line_tag(const motet_log_line_t *line);
+
 /* Frees a line. Since 0.1. */
 MOTET_API void motet_log_line_free(MOTET_TAKES MOTET_NULLABLE motet_log_line_t *line);
+
+/* Waits until another thread has taken and freed all lines, and returns MOTET_OK. Returns TIMEOUT after 5 s, or if that
+ * thread has taken none for a second. The warnings and errors that are left then go to standard error. Since 0.1. */
+MOTET_API int32_t motet_log_flush(MOTET_NULLABLE motet_log_t *log);
 
 /* Closes a log. Its systems write to standard error from now on. motet_log_take() returns the remaining lines, then
  * CLOSED. Further calls have no effect. Since 0.1. */

@@ -58,9 +58,9 @@ MOTET_API void motet_span_end(MOTET_TAKES MOTET_NULLABLE motet_span_t *span, int
                               MOTET_NULLABLE const char *message);
 
 /* Add to the baggage of a span (W3C Baggage): one key with any value, or all members of a baggage header. They replace
- * members with the same keys. This changes motet_span_trace(); earlier copies of it keep their baggage. Errors:
- * INVALID, MALFORMED, TOO_LARGE (above 64 members or 8,192 bytes), QUEUE_FULL (the trace has 63 different ones on this
- * system), FORKED. Since 0.1. */
+ * members with the same keys. Malformed members of a header are left out. This changes motet_span_trace(); earlier
+ * copies of it keep their baggage. Errors: INVALID, MALFORMED (the key), TOO_LARGE (above 64 members or 8,192 bytes),
+ * QUEUE_FULL (the trace has 63 different ones on this system), FORKED. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_span_set_baggage(motet_span_t *span, const char *key,
                                                                            const char *value);
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_span_add_baggage(motet_span_t *span, const char *header);
@@ -88,12 +88,20 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_span_hand_off(motet_sp
                                                                         MOTET_OWNED motet_bytes_t **out);
 
 /* Writes a context as the value of a traceparent header, and a NUL. The capacity of buffer must be at least
- * MOTET_TRACEPARENT_SIZE + 1. Returns the length, or INVALID. Since 0.1. */
+ * MOTET_TRACEPARENT_SIZE + 1. Returns the length, which is 0 for a context that has only baggage; or INVALID. Since
+ * 0.1. */
 MOTET_API int64_t motet_trace_format(const uint8_t *trace, size_t trace_size, char *buffer, size_t capacity);
 
 /* Reads the value of a traceparent header into buffer. The capacity must be at least MOTET_TRACE_SIZE. Returns
  * MOTET_TRACE_SIZE; INVALID; or MALFORMED: then start a new trace. Since 0.1. */
 MOTET_API int64_t motet_trace_parse(const char *traceparent, uint8_t *buffer, size_t capacity);
+
+/* Makes a context of this system from the values of a traceparent and a baggage header, without a new span. Either can
+ * be empty. What is malformed or exceeds the limits of baggage is left out. out gets MOTET_TRACE_SIZE bytes, or none if
+ * nothing is left; free it with motet_bytes_free(). Errors: INVALID, CLOSED, FORKED. Since 0.1. */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_trace_import(motet_system_t *system, const char *traceparent,
+                                                                       const char *baggage,
+                                                                       MOTET_OWNED motet_bytes_t **out);
 
 #ifdef __cplusplus
 }

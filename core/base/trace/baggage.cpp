@@ -69,8 +69,7 @@ Result<std::string> merge_baggage(std::string_view baggage, std::string_view hea
     for (const std::string_view text : baggage_parts(without_blanks(header), ',')) {
         std::string member = checked_member(text);
         if (member.empty()) {
-            return Status(Code::MALFORMED, "baggage: " + excerpt(text) +
-                                               " is not a member; use key=value, with %XX for special characters");
+            continue;
         }
         std::erase_if(members, [&](const std::string &old) { return key_of_member(old) == key_of_member(member); });
         members.push_back(std::move(member));
@@ -86,6 +85,21 @@ Result<std::string> merge_baggage(std::string_view baggage, std::string_view hea
         return too_much_baggage("it would have " + std::to_string(merged.size()) + " bytes");
     }
     return merged;
+}
+
+std::string fitting_baggage(std::string_view header) {
+    if (Result<std::string> all = merge_baggage("", header); all.ok()) {
+        return std::move(all.value());
+    }
+    std::string baggage;
+    std::vector<std::string_view> members = baggage_parts(header, ',');
+    members.resize(std::min(members.size(), 4 * kMaxBaggageMembers));  // each try reads all baggage so far
+    for (const std::string_view member : members) {
+        if (Result<std::string> more = merge_baggage(baggage, member); more.ok()) {
+            baggage = std::move(more.value());
+        }
+    }
+    return baggage;
 }
 
 Result<std::string> baggage_member(std::string_view key, std::string_view value) {

@@ -15,8 +15,12 @@ namespace motet {
 constexpr size_t kMaxBaggageSize = 8192;
 constexpr size_t kMaxBaggageMembers = 64;
 
-// Returns baggage with the members of a header. They replace members with the same keys. Errors: MALFORMED, TOO_LARGE.
+// Returns baggage with the members of a header. They replace members with the same keys. Malformed members are left
+// out. Errors: TOO_LARGE.
 Result<std::string> merge_baggage(std::string_view baggage, std::string_view header);
+
+// Returns the members of a header, except for those that are malformed or exceed the limits.
+std::string fitting_baggage(std::string_view header);
 
 // Returns a header with one member. The value can have any bytes. Errors: MALFORMED.
 Result<std::string> baggage_member(std::string_view key, std::string_view value);

@@ -1,6 +1,12 @@
 #include "core/base/log_queue.h"
 
 #include <gtest/gtest.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <chrono>
+#include <string>
+#include <thread>
 
 namespace motet {
 namespace {
@@ -14,8 +20,8 @@ void add(LogQueue &queue, size_t count) {
 }
 
 std::string take(LogQueue &queue) {
-    const Result<LogLine> line = queue.take(0);
-    return line.ok() ? line.value().text : line.status().message();
+    const auto line = queue.take(0);
+    return line.ok() ? line.value()->text : line.status().message();
 }
 
 TEST(LogQueue, ReportsTheNumberOfDroppedLines) {
@@ -28,10 +34,10 @@ TEST(LogQueue, ReportsTheNumberOfDroppedLines) {
     for (size_t i = 2; i < kMost; ++i) {
         EXPECT_EQ(std::to_string(i), take(queue));
     }
-    const Result<LogLine> lost = queue.take(0);
+    const auto lost = queue.take(0);
     ASSERT_TRUE(lost.ok());
-    EXPECT_EQ(LogLevel::warning, lost.value().level);
-    EXPECT_EQ(0u, lost.value().text.find("4 lines"));
+    EXPECT_EQ(LogLevel::warning, lost.value()->level);
+    EXPECT_EQ(0u, lost.value()->text.find("4 lines"));
     EXPECT_EQ("0", take(queue));
     EXPECT_EQ(Code::TIMEOUT, queue.take(0).status().code());
 }
@@ -52,6 +58,52 @@ TEST(LogQueue, ReturnsQueuedLinesAfterClose) {
     EXPECT_FALSE(queue.add(LogLevel::info, "shop", "actor", "late"));
     EXPECT_EQ("0", take(queue));
     EXPECT_EQ(Code::CLOSED, queue.take(-1).status().code());
+}
+
+// REQUIRES: standard error is captured, so it is a file.
+void await_standard_error(size_t size) {
+    const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(60);
+    for (struct stat file{}; fstat(STDERR_FILENO, &file) == 0 && static_cast<size_t>(file.st_size) < size &&
+                             std::chrono::steady_clock::now() < end;) {
+        std::this_thread::sleep_for(std::chrono::milliseconds(1));
+    }
+}
+
+TEST(LogQueue, LateWarningsAlsoGoToStandardError) {
+    const std::string long_text(1000, 'x');
+    testing::internal::CaptureStderr();
+    LogQueue queue(kMillisecond);
+    EXPECT_TRUE(queue.add(LogLevel::warning, "shop", "actor", "in the logger"));
+    const auto held = queue.take(0);
+    EXPECT_TRUE(queue.add(LogLevel::info, "shop", "actor", "harmless"));
+    EXPECT_TRUE(queue.add(LogLevel::error, "shop", "remote", long_text));
+    await_standard_error(long_text.size());
+    queue.close();
+    const std::string printed = testing::internal::GetCapturedStderr();
+    EXPECT_NE(printed.find(" warning shop actor: in the logger\n"), std::string::npos) << printed;
+    EXPECT_NE(printed.find(" error shop remote: " + long_text + "\n"), std::string::npos) << printed;
+    EXPECT_EQ(printed.find("harmless"), std::string::npos) << printed;
+    EXPECT_EQ("harmless", take(queue));
+    EXPECT_EQ(long_text, take(queue));
+}
+
+TEST(LogQueue, FlushPrintsOnlyUnwrittenWarnings) {
+    testing::internal::CaptureStderr();
+    LogQueue queue(3600 * kSecond);
+    EXPECT_TRUE(queue.add(LogLevel::warning, "shop", "actor", "first"));
+    EXPECT_EQ("first", take(queue));
+    EXPECT_TRUE(queue.flush());
+    EXPECT_TRUE(queue.add(LogLevel::warning, "shop", "actor", "second"));
+    const auto held = queue.take(0);
+    EXPECT_FALSE(queue.flush());
+    const std::string printed = testing::internal::GetCapturedStderr();
+    EXPECT_EQ(printed.substr(printed.find(' ') + 1), "warning shop actor: second\n");
+}
+
+TEST(LogQueue, FullQueueReturnsWarningsToTheCaller) {
+    LogQueue queue;
+    add(queue, kMost);
+    EXPECT_FALSE(queue.add(LogLevel::warning, "shop", "actor", "no space"));
 }
 
 }  // namespace

@@ -11,7 +11,7 @@ TEST(Log, WritesOneLineWhateverTheTextIs) {
     const auto queue = std::make_shared<LogQueue>();
     Logger log("S", LogLevel::info, queue);
     log.warning("a peer says \"x\n2026-01-01T00:00:00.000 error S: made up\"");
-    EXPECT_EQ(queue->take(0).value().text, "a peer says \"x\\n2026-01-01T00:00:00.000 error S: made up\"");
+    EXPECT_EQ(queue->take(0).value()->text, "a peer says \"x\\n2026-01-01T00:00:00.000 error S: made up\"");
     testing::internal::CaptureStderr();
     Logger("S", LogLevel::info).warning("one\nline");
     EXPECT_TRUE(testing::internal::GetCapturedStderr().ends_with("warning S system: one\\nline\n"));
@@ -26,8 +26,8 @@ TEST(Log, FolderOfTheCallerSelectsTheLevel) {
     log.write(
         LogLevel::debug, [] { return "written"; }, "/src/cluster/core/local/actor/polled/batch.h");
     log.error("written", "/home/worker/capi/src/system.cpp");
-    EXPECT_EQ(queue->take(0).value().category, "actor");
-    EXPECT_EQ(queue->take(0).value().category, "system");
+    EXPECT_EQ(queue->take(0).value()->category, "actor");
+    EXPECT_EQ(queue->take(0).value()->category, "system");
     EXPECT_FALSE(queue->take(0).ok());
 }
 

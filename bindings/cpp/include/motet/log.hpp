@@ -51,6 +51,7 @@ class Log {
     Log &operator=(const Log &) = delete;
     // Returns when the function has handled the last line.
     ~Log() {
+        motet_log_flush(log_.get());
         motet_log_close(log_.get());
         thread_.join();
     }

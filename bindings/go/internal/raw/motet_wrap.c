@@ -470,6 +470,41 @@ motet_error_t *_wrap_config_set_log_raw(motet_config_t *_swig_go_0, motet_log_t 
 }
 
 
+void _wrap_log_add_raw(motet_log_t *_swig_go_0, intgo _swig_go_1, _gostring_ _swig_go_2, _gostring_ _swig_go_3, _gostring_ _swig_go_4, long long _swig_go_5) {
+  motet_log_t *arg1 = (motet_log_t *) 0 ;
+  int32_t arg2 ;
+  char *arg3 = (char *) 0 ;
+  char *arg4 = (char *) 0 ;
+  char *arg5 = (char *) 0 ;
+  int64_t arg6 ;
+  
+  arg1 = *(motet_log_t **)&_swig_go_0; 
+  arg2 = (int32_t)_swig_go_1; 
+  
+  arg3 = (char *)malloc(_swig_go_2.n + 1);
+  memcpy(arg3, _swig_go_2.p, _swig_go_2.n);
+  arg3[_swig_go_2.n] = '\0';
+  
+  
+  arg4 = (char *)malloc(_swig_go_3.n + 1);
+  memcpy(arg4, _swig_go_3.p, _swig_go_3.n);
+  arg4[_swig_go_3.n] = '\0';
+  
+  
+  arg5 = (char *)malloc(_swig_go_4.n + 1);
+  memcpy(arg5, _swig_go_4.p, _swig_go_4.n);
+  arg5[_swig_go_4.n] = '\0';
+  
+  arg6 = (int64_t)_swig_go_5; 
+  
+  motet_log_add(arg1,arg2,(char const *)arg3,(char const *)arg4,(char const *)arg5,arg6);
+  
+  free(arg3); 
+  free(arg4); 
+  free(arg5); 
+}
+
+
 motet_error_t *_wrap_log_take_raw(motet_log_t *_swig_go_0, long long _swig_go_1, motet_log_line_t **_swig_go_2) {
   motet_log_t *arg1 = (motet_log_t *) 0 ;
   int64_t arg2 ;
@@ -552,6 +587,19 @@ _gostring_ _wrap_log_line_category_raw(motet_log_line_t *_swig_go_0) {
 }
 
 
+long long _wrap_log_line_tag_raw(motet_log_line_t *_swig_go_0) {
+  motet_log_line_t *arg1 = (motet_log_line_t *) 0 ;
+  int64_t result;
+  long long _swig_go_result;
+  
+  arg1 = *(motet_log_line_t **)&_swig_go_0; 
+  
+  result = (int64_t)motet_log_line_tag((struct motet_log_line const *)arg1);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
 void _wrap_log_line_free_raw(motet_log_line_t *_swig_go_0) {
   motet_log_line_t *arg1 = (motet_log_line_t *) 0 ;
   
@@ -559,6 +607,19 @@ void _wrap_log_line_free_raw(motet_log_line_t *_swig_go_0) {
   
   motet_log_line_free(arg1);
   
+}
+
+
+intgo _wrap_log_flush_raw(motet_log_t *_swig_go_0) {
+  motet_log_t *arg1 = (motet_log_t *) 0 ;
+  int32_t result;
+  intgo _swig_go_result;
+  
+  arg1 = *(motet_log_t **)&_swig_go_0; 
+  
+  result = (int32_t)motet_log_flush(arg1);
+  _swig_go_result = result; 
+  return _swig_go_result;
 }
 
 
@@ -3280,6 +3341,35 @@ long long _wrap_trace_parse_raw(_gostring_ _swig_go_0, _goslice_ _swig_go_1) {
   result = (int64_t)motet_trace_parse((char const *)arg1,arg2,arg3);
   _swig_go_result = result; 
   free(arg1); 
+  return _swig_go_result;
+}
+
+
+motet_error_t *_wrap_trace_import_raw(motet_system_t *_swig_go_0, _gostring_ _swig_go_1, _gostring_ _swig_go_2, motet_bytes_t **_swig_go_3) {
+  motet_system_t *arg1 = (motet_system_t *) 0 ;
+  char *arg2 = (char *) 0 ;
+  char *arg3 = (char *) 0 ;
+  motet_bytes_t **arg4 = (motet_bytes_t **) 0 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_system_t **)&_swig_go_0; 
+  
+  arg2 = (char *)malloc(_swig_go_1.n + 1);
+  memcpy(arg2, _swig_go_1.p, _swig_go_1.n);
+  arg2[_swig_go_1.n] = '\0';
+  
+  
+  arg3 = (char *)malloc(_swig_go_2.n + 1);
+  memcpy(arg3, _swig_go_2.p, _swig_go_2.n);
+  arg3[_swig_go_2.n] = '\0';
+  
+  arg4 = *(motet_bytes_t ***)&_swig_go_3; 
+  
+  result = (motet_error_t *)motet_trace_import(arg1,(char const *)arg2,(char const *)arg3,arg4);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  free(arg2); 
+  free(arg3); 
   return _swig_go_result;
 }
 

@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "core/base/trace/import.h"
 #include "core/base/trace/recorder.h"
 #include "core/base/trace/wire_context.h"
 
@@ -16,10 +17,9 @@ TEST(Baggage, HeaderReplacesMembersAndLosesItsBlanks) {
     EXPECT_EQ(baggage_value("ab=1", "a"), "");
 }
 
-TEST(Baggage, MalformedHeadersAreRejected) {
-    for (const char *header :
-         {"a", "=1", "a=1,", "a=1,,b=2", "a b=1", "a=1 2", "a=\"1\"", "a=1;", "a=\xc3\xa4", "a;b=1"}) {
-        EXPECT_EQ(merge_baggage("", header).status().code(), Code::MALFORMED) << header;
+TEST(Baggage, MalformedMembersAreLeftOut) {
+    for (const std::string member : {"a", "=1", "", " ", "a b=1", "a=1 2", "a=\"1\"", "a=1;", "a=\xc3\xa4", "a;b=1"}) {
+        EXPECT_EQ(merge_baggage("a=0", "x=1," + member + ",y=2," + member).value(), "a=0,x=1,y=2") << member;
     }
 }
 
@@ -32,6 +32,32 @@ TEST(Baggage, HasTheLimitsOfW3c) {
     EXPECT_EQ(merge_baggage("", header).value(), header);
     EXPECT_EQ(merge_baggage(header, "k0=1").status().code(), Code::TOO_LARGE);
     EXPECT_EQ(merge_baggage(header, "k63=,k64=").status().code(), Code::TOO_LARGE);
+}
+
+TEST(Baggage, ImportKeepsTheMembersThatFit) {
+    BaggageTable table(BaggageTable::kDefaultSize);
+    const std::string parent = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
+    const TraceContext context = import_context(table, parent, "a=1,b=" + std::string(kMaxBaggageSize, 'x') + ",c,d=4");
+    EXPECT_EQ(context.to_traceparent(), parent);
+    EXPECT_FALSE(is_baggage_carrier(context));
+    EXPECT_EQ(table.get(context), "a=1,d=4");
+
+    std::string many;
+    for (int i = 0; i < 100'000; ++i) {
+        many += "k" + std::to_string(i) + "=v,";
+    }
+    EXPECT_EQ(fitting_baggage(many), many.substr(0, many.find(",k64=")));
+}
+
+TEST(Baggage, ImportWithoutASpanMakesACarrier) {
+    BaggageTable table(BaggageTable::kDefaultSize);
+    EXPECT_TRUE(import_context(table, "nonsense", "nonsense").none());
+    for (int i = 0; i < 1000; ++i) {
+        const std::string header = "user=" + std::to_string(i);
+        const TraceContext context = import_context(table, "", header);
+        EXPECT_TRUE(is_baggage_carrier(context) && !context.sampled());
+        EXPECT_EQ(table.get(context), header);
+    }
 }
 
 TEST(BaggageTable, KeepsEachBaggageOfATraceApart) {
