@@ -1,7 +1,7 @@
 """Builds the programs of the contests. Each function returns the command that starts one.
 
-A program of Motet is always compiled from the sources in this folder, against the bindings of a Build. So it can measure a commit
-that did not have it. A yardstick is downloaded from its package registry on first use, and kept in build/yardsticks.
+A program of Motet is compiled from the sources of its Build, so commits with different APIs can be compared.
+A yardstick is downloaded from its package registry on first use, and kept in build/yardsticks.
 """
 
 import dataclasses
@@ -31,6 +31,10 @@ class Build:
 
     root: pathlib.Path
     folder: pathlib.Path
+
+    @property
+    def sources(self):
+        return self.root / "bench/contest"
 
     def programs(self, language):
         return created(self.folder / "contest" / language)
@@ -63,26 +67,26 @@ def newest_go():
 
 
 def build_go(folder, source, requirements, *environment):
-    for name in ("rounds.go", source):
-        shutil.copy(SOURCES / "go" / name, folder)
+    for name in ("rounds.go", source.name):
+        shutil.copy(source.parent / name, folder)
     (folder / "go.mod").write_text(f"module contest\ngo 1.19\n{requirements}\n")
     execute("env", *environment, newest_go(), "build", "-mod=mod", "-buildvcs=false", "-o", "program", where=folder)
     return [folder / "program"]
 
 
-def build_java(folder, name, jars):
-    sources = [SOURCES / "java/Rounds.java", SOURCES / f"java/{name}.java"]
+def build_java(folder, source, jars):
+    name, sources = source.stem, [source.parent / "Rounds.java", source]
     if outdated(folder / f"{name}.class", *sources, *jars.glob("*.jar")):
         execute("javac", "-cp", f"{jars}/*", "-d", folder, *sources)
     return ["java", "--enable-native-access=ALL-UNNAMED", "-cp", f"{jars}/*:{folder}", name]
 
 
 def python(script, packages):
-    return ["env", f"PYTHONPATH={packages}", PYTHON, "-B", SOURCES / "python" / script]
+    return ["env", f"PYTHONPATH={packages}", PYTHON, "-B", script]
 
 
 def motet_cpp(build):
-    source, program = SOURCES / "cpp/with_motet.cpp", build.programs("cpp") / "program"
+    source, program = build.sources / "cpp/with_motet.cpp", build.programs("cpp") / "program"
     includes = [build.root / "capi/include", build.root / "bindings/cpp/include"]
     if outdated(program, source, *(header for folder in includes for header in folder.glob("motet/*"))):
         library = build.folder / "capi"
@@ -92,18 +96,18 @@ def motet_cpp(build):
 
 
 def motet_java(build):
-    return build_java(build.programs("java"), "WithMotet", build.folder / "java/lib")
+    return build_java(build.programs("java"), build.sources / "java/WithMotet.java", build.folder / "java/lib")
 
 
 def motet_go(build):
     requirements = f"require motet.dev/motet v0.1.0\nreplace motet.dev/motet => {build.root}/bindings/go"
     # Go's cache does not know the output of pkg-config. The path in CGO_LDFLAGS separates the builds.
     environment = [f"PKG_CONFIG_PATH={build.folder}/pkgconfig", f"CGO_LDFLAGS=-g -O2 -Wl,-rpath,{build.folder}/capi"]
-    return build_go(build.programs("go"), "with_motet.go", requirements, *environment)
+    return build_go(build.programs("go"), build.sources / "go/with_motet.go", requirements, *environment)
 
 
 def motet_python(build):
-    return python("with_motet.py", build.folder / "python")
+    return python(build.sources / "python/with_motet.py", build.folder / "python")
 
 
 def pekko(_):
@@ -112,22 +116,22 @@ def pekko(_):
         shutil.rmtree(folder / "lib", ignore_errors=True)
         goal = "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy-dependencies"
         execute("mvn", "--quiet", "--batch-mode", "--file", pom, goal, f"-DoutputDirectory={folder}/lib")
-    return build_java(folder, "WithPekko", folder / "lib")
+    return build_java(folder, SOURCES / "java/WithPekko.java", folder / "lib")
 
 
 def proto_actor(_):
-    return build_go(created(YARDSTICKS / "protoactor"), "with_protoactor.go", f"require {PROTO_ACTOR}")
+    return build_go(created(YARDSTICKS / "protoactor"), SOURCES / "go/with_protoactor.go", f"require {PROTO_ACTOR}")
 
 
 def queues(build):
-    return python("with_queues.py", build.folder / "python")
+    return python(SOURCES / "python/with_queues.py", build.folder / "python")
 
 
 def pyzmq(_):
     folder = YARDSTICKS / PYZMQ.replace("==", "-")
     if not folder.exists():
         execute(PYTHON, "-m", "pip", "install", "--quiet", "--target", folder, PYZMQ)
-    return python("with_pyzmq.py", folder)
+    return python(SOURCES / "python/with_pyzmq.py", folder)
 
 
 def ractor(_):
