@@ -115,6 +115,7 @@ enum motet_constants {
     MOTET_TYPE_LOADS = 106,
     MOTET_TYPE_FINISH_SPAN = 121,
     MOTET_TYPE_SPAN_FINISHED = 122,
+    MOTET_TYPE_CONTRACT_MISMATCH = 90,
     MOTET_TYPE_SET_PARTITION_SHARE = 68,
     MOTET_TYPE_PARTITION_SHARE = 126,
     MOTET_TYPE_CHILD_ENVELOPE = 125,
@@ -307,6 +308,11 @@ const char *motet_cluster_state_role_leader(const motet_cluster_state_t *state, 
 const char *motet_cluster_state_json(const motet_cluster_state_t *state);
 const char *motet_cluster_state_leader(const motet_cluster_state_t *state);
 void motet_cluster_state_free(motet_cluster_state_t *state);
+motet_error_t *motet_schema_verify(const char *schema);
+motet_error_t *motet_schema_check(const char *schema, const uint8_t *data, size_t size);
+motet_error_t *motet_config_declare(motet_config_t *config, const char *schema);
+motet_error_t *motet_system_declare(motet_system_t *system, const char *schema);
+motet_error_t *motet_system_schemas(motet_system_t *system, motet_bytes_t **out);
 typedef struct motet_control_reply motet_control_reply_t;
 motet_error_t *motet_control_call(const char *socket, const char *command, int64_t timeout_ms, motet_control_reply_t **out);
 motet_error_t *motet_control_call_remote(const char *address, const char *key_file, const char *node_key_file, const char *command, int64_t timeout_ms, motet_control_reply_t **out);

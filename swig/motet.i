@@ -74,6 +74,7 @@
 %include <motet/types.h>
 %include <motet/message.h>
 %include <motet/codec.h>
+%include <motet/contract.h>
 %include <motet/ask.h>
 %include <motet/actor.h>
 %include <motet/router.h>

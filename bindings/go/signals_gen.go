@@ -599,6 +599,19 @@ type ChildEnvelope struct {
 	Message any `msgpack:"-"`
 }
 
+// ContractMismatch reports that this node and another one declare a message type in ways that do not match. Subscribers
+// of "contracts" receive this event. Later subscribers first receive the mismatches that still exist.
+type ContractMismatch struct {
+	// Type is the name of the message type on this node.
+	Type string `msgpack:"type"`
+	// Node is the address of the other node.
+	Node string `msgpack:"node"`
+	// Incompatible reports whether messages are rejected; otherwise they arrive, but perhaps with another meaning.
+	Incompatible bool `msgpack:"incompatible"`
+	// Description is the field, both forms, and the languages and addresses of the writer and the reader.
+	Description string `msgpack:"description"`
+}
+
 func (ClusterState) clusterEvent()               {}
 func (MemberJoined) clusterEvent()               {}
 func (MemberWeaklyUp) clusterEvent()             {}
@@ -664,6 +677,7 @@ var received = map[int]reflect.Type{
 	raw.TYPE_LOADS:                         reflect.TypeOf(Loads{}),
 	raw.TYPE_SPAN_FINISHED:                 reflect.TypeOf(SpanFinished{}),
 	raw.TYPE_PARTITION_SHARE:               reflect.TypeOf(PartitionShare{}),
+	raw.TYPE_CONTRACT_MISMATCH:             reflect.TypeOf(ContractMismatch{}),
 }
 
 // sent has the type numbers of messages that programs send.

@@ -9,9 +9,11 @@
 
 #include "core/base/config/config.h"
 #include "core/base/log_queue.h"
+#include "core/features/contract/catalog.h"
 
 struct motet_config {
     motet::Config config;
     std::string lent;
     std::shared_ptr<motet::LogQueue> log;  // for systems that are started with it
+    motet::contract::Catalog declared;     // the schemas of config, parsed
 };

@@ -91,6 +91,35 @@ std::string excerpt(std::string_view text) {
     return '"' + printable(text.substr(0, size)) + (size < text.size() ? "...\"" : "\"");
 }
 
+static bool is_separator(char character) { return character == '_' || character == '-'; }
+
+static char ascii_lower(char character) {
+    return character >= 'A' && character <= 'Z' ? static_cast<char>(character - 'A' + 'a') : character;
+}
+
+std::string folded(std::string_view name) {
+    std::string out;
+    for (const char character : name) {
+        if (!is_separator(character)) {
+            out += ascii_lower(character);
+        }
+    }
+    return out;
+}
+
+bool equal_folded(std::string_view a, std::string_view b) {
+    for (auto in_a = a.begin(), in_b = b.begin();; ++in_a, ++in_b) {
+        in_a = std::find_if_not(in_a, a.end(), is_separator);
+        in_b = std::find_if_not(in_b, b.end(), is_separator);
+        if (in_a == a.end() || in_b == b.end()) {
+            return in_a == a.end() && in_b == b.end();
+        }
+        if (ascii_lower(*in_a) != ascii_lower(*in_b)) {
+            return false;
+        }
+    }
+}
+
 std::string without_secrets(std::string_view text) {
     std::string out;
     while (!text.empty()) {

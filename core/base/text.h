@@ -14,6 +14,10 @@ std::string printable(std::string_view text);
 // Returns the beginning of a text for an error: printable, and in quotes.
 std::string excerpt(std::string_view text);
 
+// Returns a name in ASCII lower case, without _ and -. Names of fields are compared in this form.
+std::string folded(std::string_view name);
+bool equal_folded(std::string_view a, std::string_view b);
+
 // Returns a text without possible secrets in its URLs: user, password and query.
 std::string without_secrets(std::string_view text);
 

@@ -14,6 +14,7 @@ MODULES = {
     "topic": ("Topics and services", 'Programs exchange these messages with "/topics/NAME" and "/services/NAME".'),
     "load": ("Load of members", 'Programs exchange these messages with "/system/load".'),
     "ticket": ("Tickets", "Programs finish spans with these messages."),
+    "contract": ("Contracts", "The engine reports message types that do not match with this event ([contracts.md](contracts.md))."),
     "partition": ("Partitions", "Programs and partitions exchange these messages."),
 }
 

@@ -14,14 +14,14 @@ SOURCE = pathlib.Path(__file__).resolve().parents[2] / "core/local/message"
 
 TYPES = {
     CLIENT: """Identify ActorIdentity Failure client.Question client.Answer GetEntry GetEntries SubscribeEntries GetData SubscribeData
-        GetListing GetLoads ticket.Question ticket.Answer""",
+        GetListing GetLoads ticket.Question ticket.Answer contract.Summary contract.Request contract.Page""",
     MEMBER: """PoisonPill Kill Stopped GetRoutees Routees AddRoutee RemoveRoutee AdjustPoolSize Broadcast ConsistentHashableEnvelope
         SetPartitionShare singleton.Question singleton.Answer handover.Question handover.Answer Entry Entries map.Exchange PutEntry
         AddToCounter AddToSet RemoveFromSet SetFlag SetRegister RemoveData DataUpdated MergedData map.Quorum
         cluster.Packet Subscribe Unsubscribe Subscribed Unsubscribed WatchListing Listing topic.Update WatchLoads SetLoad Loads load.Gossip
         FinishSpan SpanFinished PartitionShare ChildEnvelope""",
     SELF: """PreStart PostStop PreRestart PostRestart Terminated DeadLetter MailboxHighWatermark TimerTick ReceiveTimeout RemoteChild Writable
-        Continuation Check cluster.Tick cluster.State cluster.MemberJoined cluster.MemberWeaklyUp cluster.MemberUp cluster.MemberLeft
+        Continuation Check ContractMismatch cluster.Tick cluster.State cluster.MemberJoined cluster.MemberWeaklyUp cluster.MemberUp cluster.MemberLeft
         cluster.MemberExited cluster.MemberDowned cluster.MemberRemoved cluster.MemberUnreachable cluster.MemberReachable
         cluster.LeaderChanged cluster.JoinRefused cluster.MemberPreparingForShutdown cluster.MemberReadyForShutdown
         cluster.RoleLeaderChanged cluster.ConvergenceBlocked cluster.MemberDataChanged cluster.ShuttingDown
@@ -31,7 +31,8 @@ TYPES = {
 NEEDED = {f"motet.{name}": rights for rights, names in TYPES.items() for name in names.split()} | {"hostile.Question": CLIENT}
 # In these protocols, a node may send only in its own name.
 PROTOCOLS = {f"motet.{name}" for name in """singleton.Question singleton.Answer handover.Question handover.Answer client.Question client.Answer
-    map.Exchange map.Quorum cluster.Packet topic.Update load.Gossip ticket.Question ticket.Answer""".split()}
+    map.Exchange map.Quorum cluster.Packet topic.Update load.Gossip ticket.Question ticket.Answer
+    contract.Summary contract.Request contract.Page""".split()}
 # The engine drops these without counting them. A lost notice about a dead letter must not cause another dead letter.
 UNCOUNTED = {"motet.DeadLetter", "motet.Check"}
 

@@ -28,7 +28,7 @@
  *     }
  *
  *   for                          read
- *   the basics                   system.h, actor.h, message.h, types.h, ref.h, ask.h, config.h, error.h
+ *   the basics                   system.h, actor.h, message.h, types.h, ref.h, ask.h, config.h, error.h, contract.h
  *   clusters                     cluster.h, quorum_lease.h, discovery.h, lease.h, map.h, topic.h, load.h
  *   distribution of work         router.h
  *   operation                    shutdown.h, log.h, trace.h, dead_letters.h, remoting.h, control.h, keys.h
@@ -43,6 +43,7 @@
 #include <motet/cluster.h>
 #include <motet/codec.h>
 #include <motet/config.h>
+#include <motet/contract.h>
 #include <motet/control.h>
 #include <motet/dead_letters.h>
 #include <motet/direct.h>

@@ -194,6 +194,7 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_report_health(m
  *   "cluster"                 all types motet.cluster.*, see motet/types.h
  *   "members"                 those about the status or reachability of one member, such as motet.cluster.MemberUp
  *   "mailboxes"               motet.MailboxHighWatermark
+ *   "contracts"               motet.ContractMismatch
  *
  * A subscriber of motet.cluster.State immediately receives the present state. A second subscription to the same event
  * has no effect. Subscriptions end with the actor.

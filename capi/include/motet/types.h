@@ -511,6 +511,18 @@
  */
 #define MOTET_TYPE_SPAN_FINISHED 122
 
+/* Contracts. The engine reports message types that do not match with this event ([contracts.md](contracts.md)). */
+
+/* This node and another one declare a message type in ways that do not match. Subscribers of "contracts" receive this
+ * event. Later subscribers first receive the mismatches that still exist.
+ *
+ *   type          text: the name of the message type on this node
+ *   node          text: the address of the other node
+ *   incompatible  boolean: whether messages are rejected; otherwise they arrive, but perhaps with another meaning
+ *   description   text: the field, both forms, and the languages and addresses of the writer and the reader
+ */
+#define MOTET_TYPE_CONTRACT_MISMATCH 90
+
 /* Partitions. Programs and partitions exchange these messages. */
 
 /* Changes which partitions a node gets. The receiver is the actor that was spawned with the property partitions on that

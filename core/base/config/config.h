@@ -50,10 +50,15 @@ class Config {
     // replaces an earlier <name> in the key.
     std::map<std::string, std::string> texts(KeyOf<Kind::text> key, std::string_view name) const;
 
+    // The message types that the program declares before the start, as JSON.
+    void add_schema(std::string schema) { schemas_.push_back(std::move(schema)); }
+    const std::vector<std::string> &schemas() const { return schemas_; }
+
   private:
     std::string value(const Setting &setting, std::string_view name) const;
 
     std::map<std::string, std::string, std::less<>> values_;  // only what was set
+    std::vector<std::string> schemas_;
 };
 
 }  // namespace motet

@@ -21,8 +21,7 @@ namespace {
 bool is_wrapper(TypeId type) { return type == types::consistent_hashable_envelope || type == types::broadcast; }
 
 std::optional<std::string> key_of_message(const Envelope &message, std::string_view field) {
-    const auto fields = find_fields(message.payload(), {key_field(message.type(), field)});
-    return fields ? text_of_key((*fields)[0]) : std::nullopt;
+    return text_of_key(find_folded_field(message.payload(), key_field(message.type(), field)));
 }
 
 // An entity gets messages without their wrappers. Those that it returns need its key again, to reach its successor.

@@ -4,6 +4,8 @@
 
 #include <msgpack.hpp>
 
+#include "core/base/text.h"
+
 namespace motet {
 
 namespace {
@@ -13,8 +15,8 @@ constexpr int kMaxFieldDepth = 256;  // deeper values are rejected
 // Keeps the values of the wanted keys at the top level of a map, while the parser reads it.
 class Finder : public msgpack::null_visitor {
   public:
-    Finder(std::span<const std::string_view> names, std::span<Field> found)
-        : names_(names), found_(found), missing_(names.size()) {}
+    Finder(std::span<const std::string_view> names, std::span<Field> found, bool folds)
+        : names_(names), found_(found), missing_(names.size()), folds_(folds) {}
 
     bool complete() const { return missing_ == 0; }
     bool is_map() const { return is_map_; }
@@ -37,7 +39,10 @@ class Finder : public msgpack::null_visitor {
         if (!in_key_ || depth_ != 1) {
             return keep({Field::Kind::text, {data, size}});
         }
-        auto name = std::find(names_.begin(), names_.end(), std::string_view(data, size));
+        const std::string_view key(data, size);
+        auto name = std::find_if(names_.begin(), names_.end(), [&](std::string_view wanted) {
+            return folds_ ? equal_folded(wanted, key) : wanted == key;
+        });
         wanted_ = name == names_.end() ? nullptr : &found_[static_cast<size_t>(name - names_.begin())];
         return true;
     }
@@ -81,16 +86,14 @@ class Finder : public msgpack::null_visitor {
     std::span<const std::string_view> names_;
     std::span<Field> found_;
     size_t missing_;
+    bool folds_;
     Field *wanted_ = nullptr;  // the destination of the next value
     int depth_ = 0;
     bool in_key_ = false;
     bool is_map_ = false;
 };
 
-}  // namespace
-
-bool find_fields(Bytes map, std::span<const std::string_view> names, std::span<Field> found) {
-    Finder finder(names, found);
+bool run_finder(Bytes map, Finder finder) {
     bool whole = false;
     try {
         size_t end = 0;
@@ -98,6 +101,25 @@ bool find_fields(Bytes map, std::span<const std::string_view> names, std::span<F
     } catch (const msgpack::unpack_error &) {  // an extension of 4 GiB
     }
     return finder.is_map() && (whole || finder.complete());
+}
+
+}  // namespace
+
+bool find_fields(Bytes map, std::span<const std::string_view> names, std::span<Field> found) {
+    return run_finder(map, {names, found, false});
+}
+
+Field find_folded_field(Bytes map, std::string_view name) {
+    Field found;
+    for (const bool folds : {false, true}) {
+        if (!run_finder(map, {{&name, 1}, {&found, 1}, folds})) {
+            return {};
+        }
+        if (!found.is(Field::Kind::absent)) {
+            break;
+        }
+    }
+    return found;
 }
 
 // An array or map contains only the number of its items, so it is enough to read one item after the other.

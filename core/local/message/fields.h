@@ -36,6 +36,10 @@ std::optional<std::array<Field, count>> find_fields(Bytes map, const std::string
     return find_fields(map, names, found) ? std::optional(found) : std::nullopt;
 }
 
+// Finds one field in a message of a program, by its exact name or else by its folded one. It is absent also if the
+// bytes are not a map.
+Field find_folded_field(Bytes map, std::string_view name);
+
 // Returns whether a test is true for the paths of all refs in a value, at any depth. The part after a malformed byte
 // contains no refs.
 bool all_refs(Bytes value, const std::function<bool(std::string_view)> &test);

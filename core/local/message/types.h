@@ -78,6 +78,10 @@ constexpr TypeId cluster_packet = 65;                 // motet.cluster.Packet
 constexpr TypeId cluster_tick = 66;                   // motet.cluster.Tick
 constexpr TypeId entry = 67;                          // motet.Entry
 constexpr TypeId set_partition_share = 68;            // motet.SetPartitionShare
+constexpr TypeId contract_mismatch = 90;              // motet.ContractMismatch
+constexpr TypeId contract_summary = 91;               // motet.contract.Summary
+constexpr TypeId contract_request = 92;               // motet.contract.Request
+constexpr TypeId contract_page = 93;                  // motet.contract.Page
 constexpr TypeId subscribe = 95;                      // motet.Subscribe
 constexpr TypeId unsubscribe = 96;                    // motet.Unsubscribe
 constexpr TypeId subscribed = 97;                     // motet.Subscribed
@@ -181,6 +185,10 @@ constexpr EngineType kEngineTypes[] = {
     {types::cluster_tick, "motet.cluster.Tick", TypeGroup::protocol, Rights::self, Sender::any},
     {types::entry, "motet.Entry", TypeGroup::signal, Rights::member, Sender::any},
     {types::set_partition_share, "motet.SetPartitionShare", TypeGroup::request, Rights::member, Sender::any},
+    {types::contract_mismatch, "motet.ContractMismatch", TypeGroup::event, Rights::self, Sender::any},
+    {types::contract_summary, "motet.contract.Summary", TypeGroup::protocol, Rights::client, Sender::peer},
+    {types::contract_request, "motet.contract.Request", TypeGroup::protocol, Rights::client, Sender::peer},
+    {types::contract_page, "motet.contract.Page", TypeGroup::protocol, Rights::client, Sender::peer},
     {types::subscribe, "motet.Subscribe", TypeGroup::request, Rights::member, Sender::any},
     {types::unsubscribe, "motet.Unsubscribe", TypeGroup::request, Rights::member, Sender::any},
     {types::subscribed, "motet.Subscribed", TypeGroup::signal, Rights::member, Sender::any},
@@ -217,6 +225,7 @@ constexpr TypeRange kDeadLettersEvents{types::dead_letter, types::dead_letter};
 constexpr TypeRange kRemotingEvents{types::remoting_error, types::remoting_shut_down};
 constexpr TypeRange kClusterEvents{types::cluster_state, types::cluster_shutting_down};
 constexpr TypeRange kMailboxesEvents{types::mailbox_high_watermark, types::mailbox_high_watermark};
+constexpr TypeRange kContractsEvents{types::contract_mismatch, types::contract_mismatch};
 
 constexpr Topic kTopics[] = {
     {"dead-letters", {types::dead_letter, types::dead_letter}},
@@ -225,6 +234,7 @@ constexpr Topic kTopics[] = {
     {"mailboxes", {types::mailbox_high_watermark, types::mailbox_high_watermark}},
     {"members", {types::member_joined, types::member_reachable}},
     {"members", {types::member_preparing_for_shutdown, types::member_ready_for_shutdown}},
+    {"contracts", {types::contract_mismatch, types::contract_mismatch}},
 };
 
 // The keys of a payload, in the order in which encode_body() takes their values.
@@ -315,6 +325,10 @@ struct DataUpdated {
 
 struct MergedData {
     static constexpr std::string_view names[] = {"key", "counters", "sets", "flags", "registers"};
+};
+
+struct ContractMismatch {
+    static constexpr std::string_view names[] = {"type", "node", "incompatible", "description"};
 };
 }  // namespace keys
 

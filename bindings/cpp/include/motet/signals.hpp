@@ -164,6 +164,21 @@ struct MailboxHighWatermark {
     MOTET_FIELDS(actor, waiting, capacity)
 };
 
+// This node and another one declare a message type in ways that do not match. Subscribers of "contracts" receive this
+// event. Later subscribers first receive the mismatches that still exist.
+//
+//   type          the name of the message type on this node
+//   node          the address of the other node
+//   incompatible  whether messages are rejected; otherwise they arrive, but perhaps with another meaning
+//   description   the field, both forms, and the languages and addresses of the writer and the reader
+struct ContractMismatch {
+    std::string type;
+    std::string node;
+    bool incompatible = false;
+    std::string description;
+    MOTET_FIELDS(type, node, incompatible, description)
+};
+
 }  // namespace motet
 
 namespace motet::cluster {
@@ -777,6 +792,7 @@ MOTET_ENGINE_MESSAGE(motet::ticket::FinishSpan, "motet.FinishSpan", MOTET_TYPE_F
 MOTET_ENGINE_MESSAGE(motet::ticket::SpanFinished, "motet.SpanFinished", MOTET_TYPE_SPAN_FINISHED);
 MOTET_ENGINE_MESSAGE(motet::partition::SetPartitionShare, "motet.SetPartitionShare", MOTET_TYPE_SET_PARTITION_SHARE);
 MOTET_ENGINE_MESSAGE(motet::partition::PartitionShare, "motet.PartitionShare", MOTET_TYPE_PARTITION_SHARE);
+MOTET_ENGINE_MESSAGE(motet::ContractMismatch, "motet.ContractMismatch", MOTET_TYPE_CONTRACT_MISMATCH);
 
 namespace motet {
 

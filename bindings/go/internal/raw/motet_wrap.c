@@ -1311,6 +1311,103 @@ void _wrap_bytes_free_raw(motet_bytes_t *_swig_go_0) {
 }
 
 
+motet_error_t *_wrap_schema_verify_raw(_gostring_ _swig_go_0) {
+  char *arg1 = (char *) 0 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  
+  arg1 = (char *)malloc(_swig_go_0.n + 1);
+  memcpy(arg1, _swig_go_0.p, _swig_go_0.n);
+  arg1[_swig_go_0.n] = '\0';
+  
+  
+  result = (motet_error_t *)motet_schema_verify((char const *)arg1);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  free(arg1); 
+  return _swig_go_result;
+}
+
+
+motet_error_t *_wrap_schema_check_raw(_gostring_ _swig_go_0, _goslice_ _swig_go_1) {
+  char *arg1 = (char *) 0 ;
+  uint8_t *arg2 = (uint8_t *) 0 ;
+  size_t arg3 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  
+  arg1 = (char *)malloc(_swig_go_0.n + 1);
+  memcpy(arg1, _swig_go_0.p, _swig_go_0.n);
+  arg1[_swig_go_0.n] = '\0';
+  
+  
+  arg2 = (uint8_t *)_swig_go_1.array;
+  arg3 = (size_t)_swig_go_1.len;
+  
+  
+  result = (motet_error_t *)motet_schema_check((char const *)arg1,(unsigned char const *)arg2,arg3);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  free(arg1); 
+  return _swig_go_result;
+}
+
+
+motet_error_t *_wrap_config_declare_raw(motet_config_t *_swig_go_0, _gostring_ _swig_go_1) {
+  motet_config_t *arg1 = (motet_config_t *) 0 ;
+  char *arg2 = (char *) 0 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_config_t **)&_swig_go_0; 
+  
+  arg2 = (char *)malloc(_swig_go_1.n + 1);
+  memcpy(arg2, _swig_go_1.p, _swig_go_1.n);
+  arg2[_swig_go_1.n] = '\0';
+  
+  
+  result = (motet_error_t *)motet_config_declare(arg1,(char const *)arg2);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  free(arg2); 
+  return _swig_go_result;
+}
+
+
+motet_error_t *_wrap_system_declare_raw(motet_system_t *_swig_go_0, _gostring_ _swig_go_1) {
+  motet_system_t *arg1 = (motet_system_t *) 0 ;
+  char *arg2 = (char *) 0 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_system_t **)&_swig_go_0; 
+  
+  arg2 = (char *)malloc(_swig_go_1.n + 1);
+  memcpy(arg2, _swig_go_1.p, _swig_go_1.n);
+  arg2[_swig_go_1.n] = '\0';
+  
+  
+  result = (motet_error_t *)motet_system_declare(arg1,(char const *)arg2);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  free(arg2); 
+  return _swig_go_result;
+}
+
+
+motet_error_t *_wrap_system_schemas_raw(motet_system_t *_swig_go_0, motet_bytes_t **_swig_go_1) {
+  motet_system_t *arg1 = (motet_system_t *) 0 ;
+  motet_bytes_t **arg2 = (motet_bytes_t **) 0 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_system_t **)&_swig_go_0; 
+  arg2 = *(motet_bytes_t ***)&_swig_go_1; 
+  
+  result = (motet_error_t *)motet_system_schemas(arg1,arg2);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  return _swig_go_result;
+}
+
+
 motet_error_t *_wrap_ref_ask_raw(motet_ref_t *_swig_go_0, intgo _swig_go_1, _goslice_ _swig_go_2, long long _swig_go_3, _goslice_ _swig_go_4, motet_future_t **_swig_go_5) {
   motet_ref_t *arg1 = (motet_ref_t *) 0 ;
   motet_type_t arg2 ;

@@ -87,102 +87,102 @@ typedef _gostring_ swig_type_57;
 typedef _goslice_ swig_type_58;
 typedef _goslice_ swig_type_59;
 typedef long long swig_type_60;
-typedef _goslice_ swig_type_61;
-typedef long long swig_type_62;
+typedef _gostring_ swig_type_61;
+typedef _gostring_ swig_type_62;
 typedef _goslice_ swig_type_63;
 typedef _gostring_ swig_type_64;
-typedef _goslice_ swig_type_65;
-typedef _gostring_ swig_type_66;
-typedef _gostring_ swig_type_67;
-typedef _gostring_ swig_type_68;
+typedef _gostring_ swig_type_65;
+typedef _goslice_ swig_type_66;
+typedef long long swig_type_67;
+typedef _goslice_ swig_type_68;
 typedef _gostring_ swig_type_69;
 typedef _goslice_ swig_type_70;
 typedef _gostring_ swig_type_71;
-typedef long long swig_type_72;
-typedef _goslice_ swig_type_73;
-typedef long long swig_type_74;
-typedef long long swig_type_75;
-typedef long long swig_type_76;
+typedef _gostring_ swig_type_72;
+typedef _gostring_ swig_type_73;
+typedef _gostring_ swig_type_74;
+typedef _goslice_ swig_type_75;
+typedef _gostring_ swig_type_76;
 typedef long long swig_type_77;
-typedef long long swig_type_78;
-typedef _gostring_ swig_type_79;
+typedef _goslice_ swig_type_78;
+typedef long long swig_type_79;
 typedef long long swig_type_80;
-typedef _gostring_ swig_type_81;
-typedef _goslice_ swig_type_82;
+typedef long long swig_type_81;
+typedef long long swig_type_82;
 typedef long long swig_type_83;
-typedef _goslice_ swig_type_84;
-typedef _goslice_ swig_type_85;
-typedef long long swig_type_86;
-typedef long long swig_type_87;
+typedef _gostring_ swig_type_84;
+typedef long long swig_type_85;
+typedef _gostring_ swig_type_86;
+typedef _goslice_ swig_type_87;
 typedef long long swig_type_88;
-typedef long long swig_type_89;
-typedef long long swig_type_90;
+typedef _goslice_ swig_type_89;
+typedef _goslice_ swig_type_90;
 typedef long long swig_type_91;
-typedef _goslice_ swig_type_92;
-typedef _goslice_ swig_type_93;
+typedef long long swig_type_92;
+typedef long long swig_type_93;
 typedef long long swig_type_94;
 typedef long long swig_type_95;
 typedef long long swig_type_96;
-typedef long long swig_type_97;
+typedef _goslice_ swig_type_97;
 typedef _goslice_ swig_type_98;
 typedef long long swig_type_99;
 typedef long long swig_type_100;
 typedef long long swig_type_101;
 typedef long long swig_type_102;
-typedef long long swig_type_103;
-typedef _gostring_ swig_type_104;
+typedef _goslice_ swig_type_103;
+typedef long long swig_type_104;
 typedef long long swig_type_105;
-typedef _goslice_ swig_type_106;
+typedef long long swig_type_106;
 typedef long long swig_type_107;
-typedef _goslice_ swig_type_108;
-typedef long long swig_type_109;
+typedef long long swig_type_108;
+typedef _gostring_ swig_type_109;
 typedef long long swig_type_110;
-typedef long long swig_type_111;
+typedef _goslice_ swig_type_111;
 typedef long long swig_type_112;
 typedef _goslice_ swig_type_113;
 typedef long long swig_type_114;
-typedef _goslice_ swig_type_115;
+typedef long long swig_type_115;
 typedef long long swig_type_116;
 typedef long long swig_type_117;
-typedef long long swig_type_118;
+typedef _goslice_ swig_type_118;
 typedef long long swig_type_119;
-typedef long long swig_type_120;
+typedef _goslice_ swig_type_120;
 typedef long long swig_type_121;
 typedef long long swig_type_122;
 typedef long long swig_type_123;
 typedef long long swig_type_124;
-typedef _gostring_ swig_type_125;
-typedef _goslice_ swig_type_126;
-typedef _goslice_ swig_type_127;
+typedef long long swig_type_125;
+typedef long long swig_type_126;
+typedef long long swig_type_127;
 typedef long long swig_type_128;
 typedef long long swig_type_129;
 typedef _gostring_ swig_type_130;
 typedef _goslice_ swig_type_131;
 typedef _goslice_ swig_type_132;
-typedef _gostring_ swig_type_133;
-typedef _gostring_ swig_type_134;
-typedef long long swig_type_135;
-typedef _gostring_ swig_type_136;
-typedef long long swig_type_137;
+typedef long long swig_type_133;
+typedef long long swig_type_134;
+typedef _gostring_ swig_type_135;
+typedef _goslice_ swig_type_136;
+typedef _goslice_ swig_type_137;
 typedef _gostring_ swig_type_138;
-typedef long long swig_type_139;
-typedef _gostring_ swig_type_140;
+typedef _gostring_ swig_type_139;
+typedef long long swig_type_140;
 typedef _gostring_ swig_type_141;
-typedef _gostring_ swig_type_142;
+typedef long long swig_type_142;
 typedef _gostring_ swig_type_143;
 typedef long long swig_type_144;
 typedef _gostring_ swig_type_145;
-typedef _goslice_ swig_type_146;
+typedef _gostring_ swig_type_146;
 typedef _gostring_ swig_type_147;
-typedef long long swig_type_148;
-typedef _gostring_ swig_type_149;
-typedef long long swig_type_150;
-typedef _gostring_ swig_type_151;
-typedef long long swig_type_152;
-typedef _gostring_ swig_type_153;
-typedef long long swig_type_154;
+typedef _gostring_ swig_type_148;
+typedef long long swig_type_149;
+typedef _gostring_ swig_type_150;
+typedef _goslice_ swig_type_151;
+typedef _gostring_ swig_type_152;
+typedef long long swig_type_153;
+typedef _gostring_ swig_type_154;
 typedef long long swig_type_155;
-typedef long long swig_type_156;
+typedef _gostring_ swig_type_156;
 typedef long long swig_type_157;
 typedef _gostring_ swig_type_158;
 typedef long long swig_type_159;
@@ -193,62 +193,67 @@ typedef _gostring_ swig_type_163;
 typedef long long swig_type_164;
 typedef long long swig_type_165;
 typedef long long swig_type_166;
-typedef _gostring_ swig_type_167;
+typedef long long swig_type_167;
 typedef _gostring_ swig_type_168;
 typedef long long swig_type_169;
-typedef _gostring_ swig_type_170;
+typedef long long swig_type_170;
 typedef long long swig_type_171;
 typedef _gostring_ swig_type_172;
-typedef long long swig_type_173;
-typedef _gostring_ swig_type_174;
-typedef long long swig_type_175;
-typedef _gostring_ swig_type_176;
+typedef _gostring_ swig_type_173;
+typedef long long swig_type_174;
+typedef _gostring_ swig_type_175;
+typedef long long swig_type_176;
 typedef _gostring_ swig_type_177;
-typedef _gostring_ swig_type_178;
+typedef long long swig_type_178;
 typedef _gostring_ swig_type_179;
 typedef long long swig_type_180;
-typedef long long swig_type_181;
-typedef long long swig_type_182;
-typedef long long swig_type_183;
+typedef _gostring_ swig_type_181;
+typedef _gostring_ swig_type_182;
+typedef _gostring_ swig_type_183;
 typedef _gostring_ swig_type_184;
 typedef long long swig_type_185;
-typedef _gostring_ swig_type_186;
+typedef long long swig_type_186;
 typedef long long swig_type_187;
 typedef long long swig_type_188;
-typedef long long swig_type_189;
+typedef _gostring_ swig_type_189;
 typedef long long swig_type_190;
-typedef long long swig_type_191;
+typedef _gostring_ swig_type_191;
 typedef long long swig_type_192;
-typedef _gostring_ swig_type_193;
-typedef _gostring_ swig_type_194;
-typedef _goslice_ swig_type_195;
-typedef _gostring_ swig_type_196;
-typedef _gostring_ swig_type_197;
+typedef long long swig_type_193;
+typedef long long swig_type_194;
+typedef long long swig_type_195;
+typedef long long swig_type_196;
+typedef long long swig_type_197;
 typedef _gostring_ swig_type_198;
 typedef _gostring_ swig_type_199;
-typedef _gostring_ swig_type_200;
+typedef _goslice_ swig_type_200;
 typedef _gostring_ swig_type_201;
-typedef _goslice_ swig_type_202;
+typedef _gostring_ swig_type_202;
 typedef _gostring_ swig_type_203;
-typedef _goslice_ swig_type_204;
-typedef long long swig_type_205;
-typedef _goslice_ swig_type_206;
+typedef _gostring_ swig_type_204;
+typedef _gostring_ swig_type_205;
+typedef _gostring_ swig_type_206;
 typedef _goslice_ swig_type_207;
-typedef long long swig_type_208;
-typedef _gostring_ swig_type_209;
-typedef _goslice_ swig_type_210;
-typedef _gostring_ swig_type_211;
-typedef _gostring_ swig_type_212;
+typedef _gostring_ swig_type_208;
+typedef _goslice_ swig_type_209;
+typedef long long swig_type_210;
+typedef _goslice_ swig_type_211;
+typedef _goslice_ swig_type_212;
 typedef long long swig_type_213;
-typedef long long swig_type_214;
-typedef long long swig_type_215;
-typedef long long swig_type_216;
-typedef long long swig_type_217;
-typedef _goslice_ swig_type_218;
-typedef _gostring_ swig_type_219;
-typedef _gostring_ swig_type_220;
-typedef _gostring_ swig_type_221;
-typedef _goslice_ swig_type_222;
+typedef _gostring_ swig_type_214;
+typedef _goslice_ swig_type_215;
+typedef _gostring_ swig_type_216;
+typedef _gostring_ swig_type_217;
+typedef long long swig_type_218;
+typedef long long swig_type_219;
+typedef long long swig_type_220;
+typedef long long swig_type_221;
+typedef long long swig_type_222;
+typedef _goslice_ swig_type_223;
+typedef _gostring_ swig_type_224;
+typedef _gostring_ swig_type_225;
+typedef _gostring_ swig_type_226;
+typedef _goslice_ swig_type_227;
 extern void _wrap_Swig_free_raw(uintptr_t arg1);
 extern uintptr_t _wrap_Swig_malloc_raw(swig_intgo arg1);
 extern swig_intgo _wrap_error_code_raw(uintptr_t arg1);
@@ -320,17 +325,22 @@ extern uintptr_t _wrap_json_to_msgpack_raw(swig_type_59 arg1, swig_voidp arg2);
 extern swig_voidp _wrap_bytes_data_raw(uintptr_t arg1);
 extern swig_type_60 _wrap_bytes_size_raw(uintptr_t arg1);
 extern void _wrap_bytes_free_raw(uintptr_t arg1);
-extern uintptr_t _wrap_ref_ask_raw(uintptr_t arg1, swig_intgo arg2, swig_type_61 arg3, swig_type_62 arg4, swig_type_63 arg5, swig_voidp arg6);
+extern uintptr_t _wrap_schema_verify_raw(swig_type_61 arg1);
+extern uintptr_t _wrap_schema_check_raw(swig_type_62 arg1, swig_type_63 arg2);
+extern uintptr_t _wrap_config_declare_raw(uintptr_t arg1, swig_type_64 arg2);
+extern uintptr_t _wrap_system_declare_raw(uintptr_t arg1, swig_type_65 arg2);
+extern uintptr_t _wrap_system_schemas_raw(uintptr_t arg1, swig_voidp arg2);
+extern uintptr_t _wrap_ref_ask_raw(uintptr_t arg1, swig_intgo arg2, swig_type_66 arg3, swig_type_67 arg4, swig_type_68 arg5, swig_voidp arg6);
 extern uintptr_t _wrap_future_wait_raw(uintptr_t arg1);
 extern uintptr_t _wrap_future_reply_raw(uintptr_t arg1);
 extern void _wrap_future_free_raw(uintptr_t arg1);
-extern uintptr_t _wrap_props_of_type_raw(swig_type_64 arg1, swig_type_65 arg2);
-extern uintptr_t _wrap_system_register_actor_raw(uintptr_t arg1, swig_type_66 arg2, uintptr_t arg3);
-extern uintptr_t _wrap_props_set_raw(uintptr_t arg1, swig_type_67 arg2, swig_type_68 arg3);
+extern uintptr_t _wrap_props_of_type_raw(swig_type_69 arg1, swig_type_70 arg2);
+extern uintptr_t _wrap_system_register_actor_raw(uintptr_t arg1, swig_type_71 arg2, uintptr_t arg3);
+extern uintptr_t _wrap_props_set_raw(uintptr_t arg1, swig_type_72 arg2, swig_type_73 arg3);
 extern void _wrap_props_free_raw(uintptr_t arg1);
-extern uintptr_t _wrap_system_spawn_in_trace_raw(uintptr_t arg1, uintptr_t arg2, uintptr_t arg3, swig_type_69 arg4, swig_type_70 arg5, swig_voidp arg6);
-extern uintptr_t _wrap_ref_child_raw(uintptr_t arg1, swig_type_71 arg2, swig_voidp arg3);
-extern swig_type_72 _wrap_ref_children_raw(uintptr_t arg1, swig_type_73 arg2);
+extern uintptr_t _wrap_system_spawn_in_trace_raw(uintptr_t arg1, uintptr_t arg2, uintptr_t arg3, swig_type_74 arg4, swig_type_75 arg5, swig_voidp arg6);
+extern uintptr_t _wrap_ref_child_raw(uintptr_t arg1, swig_type_76 arg2, swig_voidp arg3);
+extern swig_type_77 _wrap_ref_children_raw(uintptr_t arg1, swig_type_78 arg2);
 extern swig_intgo _wrap_ref_watch_raw(uintptr_t arg1, uintptr_t arg2);
 extern swig_intgo _wrap_ref_unwatch_raw(uintptr_t arg1, uintptr_t arg2);
 extern uintptr_t _wrap_dispatcher_new_raw(uintptr_t arg1, swig_voidp arg2);
@@ -338,124 +348,124 @@ extern void _wrap_dispatcher_close_raw(uintptr_t arg1);
 extern void _wrap_dispatcher_free_raw(uintptr_t arg1);
 extern swig_intgo _wrap_dispatcher_fd_raw(uintptr_t arg1);
 extern void _wrap_dispatcher_wakeup_raw(uintptr_t arg1);
-extern swig_type_74 _wrap_dispatcher_poll_raw(uintptr_t arg1, uintptr_t arg2, swig_type_75 arg3, swig_type_76 arg4);
-extern swig_intgo _wrap_dispatcher_complete_raw(uintptr_t arg1, swig_type_77 arg2, swig_type_78 arg3, swig_intgo arg4, swig_type_79 arg5);
+extern swig_type_79 _wrap_dispatcher_poll_raw(uintptr_t arg1, uintptr_t arg2, swig_type_80 arg3, swig_type_81 arg4);
+extern swig_intgo _wrap_dispatcher_complete_raw(uintptr_t arg1, swig_type_82 arg2, swig_type_83 arg3, swig_intgo arg4, swig_type_84 arg5);
 extern swig_intgo _wrap_ref_interrupted_raw(uintptr_t arg1);
-extern swig_intgo _wrap_dispatcher_unhandled_raw(uintptr_t arg1, swig_type_80 arg2, swig_intgo arg3, swig_type_81 arg4);
-extern swig_intgo _wrap_dispatcher_late_reply_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_82 arg4);
-extern swig_intgo _wrap_dispatcher_stash_raw(uintptr_t arg1, swig_type_83 arg2, uintptr_t arg3, swig_intgo arg4, swig_type_84 arg5, swig_type_85 arg6);
-extern swig_type_86 _wrap_dispatcher_unstash_all_raw(uintptr_t arg1, swig_type_87 arg2);
-extern uintptr_t _wrap_dispatcher_timer_raw(uintptr_t arg1, swig_type_88 arg2, swig_type_89 arg3, swig_type_90 arg4, swig_type_91 arg5, swig_intgo arg6, swig_type_92 arg7, swig_type_93 arg8);
-extern uintptr_t _wrap_dispatcher_timer_fixed_rate_raw(uintptr_t arg1, swig_type_94 arg2, swig_type_95 arg3, swig_type_96 arg4, swig_type_97 arg5, swig_intgo arg6, swig_type_98 arg7);
-extern uintptr_t _wrap_dispatcher_timer_cancel_raw(uintptr_t arg1, swig_type_99 arg2, swig_type_100 arg3);
-extern uintptr_t _wrap_dispatcher_receive_timeout_raw(uintptr_t arg1, swig_type_101 arg2, swig_type_102 arg3);
-extern swig_intgo _wrap_dispatcher_answer_raw(uintptr_t arg1, swig_type_103 arg2, swig_intgo arg3, swig_type_104 arg4);
-extern swig_intgo _wrap_dispatcher_ask_raw(uintptr_t arg1, uintptr_t arg2, swig_type_105 arg3, swig_intgo arg4, swig_type_106 arg5, swig_type_107 arg6, swig_type_108 arg7);
-extern swig_type_109 _wrap_dispatcher_await_raw(uintptr_t arg1, uintptr_t arg2, swig_type_110 arg3, swig_type_111 arg4);
-extern uintptr_t _wrap_dispatcher_graceful_stop_raw(uintptr_t arg1, uintptr_t arg2, swig_type_112 arg3, swig_intgo arg4, swig_type_113 arg5, swig_type_114 arg6, swig_type_115 arg7);
-extern uintptr_t _wrap_props_new_polled_raw(uintptr_t arg1, swig_type_116 arg2);
+extern swig_intgo _wrap_dispatcher_unhandled_raw(uintptr_t arg1, swig_type_85 arg2, swig_intgo arg3, swig_type_86 arg4);
+extern swig_intgo _wrap_dispatcher_late_reply_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_87 arg4);
+extern swig_intgo _wrap_dispatcher_stash_raw(uintptr_t arg1, swig_type_88 arg2, uintptr_t arg3, swig_intgo arg4, swig_type_89 arg5, swig_type_90 arg6);
+extern swig_type_91 _wrap_dispatcher_unstash_all_raw(uintptr_t arg1, swig_type_92 arg2);
+extern uintptr_t _wrap_dispatcher_timer_raw(uintptr_t arg1, swig_type_93 arg2, swig_type_94 arg3, swig_type_95 arg4, swig_type_96 arg5, swig_intgo arg6, swig_type_97 arg7, swig_type_98 arg8);
+extern uintptr_t _wrap_dispatcher_timer_fixed_rate_raw(uintptr_t arg1, swig_type_99 arg2, swig_type_100 arg3, swig_type_101 arg4, swig_type_102 arg5, swig_intgo arg6, swig_type_103 arg7);
+extern uintptr_t _wrap_dispatcher_timer_cancel_raw(uintptr_t arg1, swig_type_104 arg2, swig_type_105 arg3);
+extern uintptr_t _wrap_dispatcher_receive_timeout_raw(uintptr_t arg1, swig_type_106 arg2, swig_type_107 arg3);
+extern swig_intgo _wrap_dispatcher_answer_raw(uintptr_t arg1, swig_type_108 arg2, swig_intgo arg3, swig_type_109 arg4);
+extern swig_intgo _wrap_dispatcher_ask_raw(uintptr_t arg1, uintptr_t arg2, swig_type_110 arg3, swig_intgo arg4, swig_type_111 arg5, swig_type_112 arg6, swig_type_113 arg7);
+extern swig_type_114 _wrap_dispatcher_await_raw(uintptr_t arg1, uintptr_t arg2, swig_type_115 arg3, swig_type_116 arg4);
+extern uintptr_t _wrap_dispatcher_graceful_stop_raw(uintptr_t arg1, uintptr_t arg2, swig_type_117 arg3, swig_intgo arg4, swig_type_118 arg5, swig_type_119 arg6, swig_type_120 arg7);
+extern uintptr_t _wrap_props_new_polled_raw(uintptr_t arg1, swig_type_121 arg2);
 extern uintptr_t _wrap_batch_new_raw(void);
 extern void _wrap_batch_free_raw(uintptr_t arg1);
-extern swig_type_117 _wrap_batch_count_raw(uintptr_t arg1);
-extern swig_type_118 _wrap_batch_stride_raw(uintptr_t arg1);
+extern swig_type_122 _wrap_batch_count_raw(uintptr_t arg1);
+extern swig_type_123 _wrap_batch_stride_raw(uintptr_t arg1);
 extern swig_voidp _wrap_batch_records_raw(uintptr_t arg1);
 extern swig_voidp _wrap_batch_arena_raw(uintptr_t arg1);
-extern swig_type_119 _wrap_batch_arena_size_raw(uintptr_t arg1);
-extern swig_type_120 _wrap_batch_complete_raw(uintptr_t arg1);
-extern swig_type_121 _wrap_direct_actor_raw(uintptr_t arg1, uintptr_t arg2);
-extern swig_type_122 _wrap_direct_state_raw(uintptr_t arg1);
-extern swig_type_123 _wrap_direct_open_raw(uintptr_t arg1);
-extern swig_type_124 _wrap_direct_mailbox_size_raw(uintptr_t arg1);
+extern swig_type_124 _wrap_batch_arena_size_raw(uintptr_t arg1);
+extern swig_type_125 _wrap_batch_complete_raw(uintptr_t arg1);
+extern swig_type_126 _wrap_direct_actor_raw(uintptr_t arg1, uintptr_t arg2);
+extern swig_type_127 _wrap_direct_state_raw(uintptr_t arg1);
+extern swig_type_128 _wrap_direct_open_raw(uintptr_t arg1);
+extern swig_type_129 _wrap_direct_mailbox_size_raw(uintptr_t arg1);
 extern swig_intgo _wrap_direct_reserve_raw(uintptr_t arg1);
 extern void _wrap_direct_release_raw(uintptr_t arg1);
-extern swig_intgo _wrap_direct_dead_letter_raw(uintptr_t arg1, swig_intgo arg2, swig_type_125 arg3, uintptr_t arg4, swig_intgo arg5, swig_type_126 arg6, swig_type_127 arg7);
+extern swig_intgo _wrap_direct_dead_letter_raw(uintptr_t arg1, swig_intgo arg2, swig_type_130 arg3, uintptr_t arg4, swig_intgo arg5, swig_type_131 arg6, swig_type_132 arg7);
 extern void _wrap_direct_make_room_raw(uintptr_t arg1);
-extern swig_intgo _wrap_direct_fail_raw(uintptr_t arg1, swig_type_128 arg2, swig_type_129 arg3, swig_intgo arg4, swig_type_130 arg5, uintptr_t arg6, swig_intgo arg7, swig_type_131 arg8, swig_type_132 arg9);
-extern uintptr_t _wrap_shutdown_add_polled_raw(uintptr_t arg1, swig_type_133 arg2, swig_type_134 arg3, swig_voidp arg4);
-extern swig_intgo _wrap_shutdown_cancel_raw(uintptr_t arg1, swig_type_135 arg2);
-extern uintptr_t _wrap_shutdown_run_raw(uintptr_t arg1, swig_intgo arg2, swig_type_136 arg3, swig_type_137 arg4);
-extern uintptr_t _wrap_shutdown_begin_raw(uintptr_t arg1, swig_intgo arg2, swig_type_138 arg3, swig_type_139 arg4);
+extern swig_intgo _wrap_direct_fail_raw(uintptr_t arg1, swig_type_133 arg2, swig_type_134 arg3, swig_intgo arg4, swig_type_135 arg5, uintptr_t arg6, swig_intgo arg7, swig_type_136 arg8, swig_type_137 arg9);
+extern uintptr_t _wrap_shutdown_add_polled_raw(uintptr_t arg1, swig_type_138 arg2, swig_type_139 arg3, swig_voidp arg4);
+extern swig_intgo _wrap_shutdown_cancel_raw(uintptr_t arg1, swig_type_140 arg2);
+extern uintptr_t _wrap_shutdown_run_raw(uintptr_t arg1, swig_intgo arg2, swig_type_141 arg3, swig_type_142 arg4);
+extern uintptr_t _wrap_shutdown_begin_raw(uintptr_t arg1, swig_intgo arg2, swig_type_143 arg3, swig_type_144 arg4);
 extern swig_intgo _wrap_shutdown_reason_raw(uintptr_t arg1);
-extern uintptr_t _wrap_cluster_join_raw(uintptr_t arg1, swig_type_140 arg2);
-extern uintptr_t _wrap_cluster_join_seeds_raw(uintptr_t arg1, swig_type_141 arg2);
-extern uintptr_t _wrap_cluster_leave_raw(uintptr_t arg1, swig_type_142 arg2);
-extern uintptr_t _wrap_cluster_down_raw(uintptr_t arg1, swig_type_143 arg2);
+extern uintptr_t _wrap_cluster_join_raw(uintptr_t arg1, swig_type_145 arg2);
+extern uintptr_t _wrap_cluster_join_seeds_raw(uintptr_t arg1, swig_type_146 arg2);
+extern uintptr_t _wrap_cluster_leave_raw(uintptr_t arg1, swig_type_147 arg2);
+extern uintptr_t _wrap_cluster_down_raw(uintptr_t arg1, swig_type_148 arg2);
 extern uintptr_t _wrap_cluster_prepare_for_full_shutdown_raw(uintptr_t arg1);
 extern uintptr_t _wrap_cluster_subscribe_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3);
-extern uintptr_t _wrap_cluster_wait_up_raw(uintptr_t arg1, swig_type_144 arg2);
-extern uintptr_t _wrap_cluster_set_data_raw(uintptr_t arg1, swig_type_145 arg2, swig_type_146 arg3);
-extern uintptr_t _wrap_cluster_remove_data_raw(uintptr_t arg1, swig_type_147 arg2);
+extern uintptr_t _wrap_cluster_wait_up_raw(uintptr_t arg1, swig_type_149 arg2);
+extern uintptr_t _wrap_cluster_set_data_raw(uintptr_t arg1, swig_type_150 arg2, swig_type_151 arg3);
+extern uintptr_t _wrap_cluster_remove_data_raw(uintptr_t arg1, swig_type_152 arg2);
 extern uintptr_t _wrap_cluster_state_raw(uintptr_t arg1, swig_voidp arg2);
-extern swig_type_148 _wrap_cluster_state_size_raw(uintptr_t arg1);
-extern swig_type_149 _wrap_cluster_state_address_raw(uintptr_t arg1, swig_type_150 arg2);
-extern swig_type_151 _wrap_cluster_state_status_raw(uintptr_t arg1, swig_type_152 arg2);
-extern swig_type_153 _wrap_cluster_state_roles_raw(uintptr_t arg1, swig_type_154 arg2);
-extern swig_type_155 _wrap_cluster_state_uid_raw(uintptr_t arg1, swig_type_156 arg2);
-extern swig_intgo _wrap_cluster_state_reachable_raw(uintptr_t arg1, swig_type_157 arg2);
-extern swig_type_158 _wrap_cluster_state_version_raw(uintptr_t arg1, swig_type_159 arg2);
-extern swig_type_160 _wrap_cluster_state_up_number_raw(uintptr_t arg1, swig_type_161 arg2);
-extern swig_intgo _wrap_cluster_state_seen_raw(uintptr_t arg1, swig_type_162 arg2);
-extern swig_type_163 _wrap_cluster_state_data_key_raw(uintptr_t arg1, swig_type_164 arg2, swig_type_165 arg3);
-extern uintptr_t _wrap_cluster_state_data_raw(uintptr_t arg1, swig_type_166 arg2, swig_type_167 arg3, swig_voidp arg4);
-extern swig_type_168 _wrap_cluster_state_own_status_raw(uintptr_t arg1);
+extern swig_type_153 _wrap_cluster_state_size_raw(uintptr_t arg1);
+extern swig_type_154 _wrap_cluster_state_address_raw(uintptr_t arg1, swig_type_155 arg2);
+extern swig_type_156 _wrap_cluster_state_status_raw(uintptr_t arg1, swig_type_157 arg2);
+extern swig_type_158 _wrap_cluster_state_roles_raw(uintptr_t arg1, swig_type_159 arg2);
+extern swig_type_160 _wrap_cluster_state_uid_raw(uintptr_t arg1, swig_type_161 arg2);
+extern swig_intgo _wrap_cluster_state_reachable_raw(uintptr_t arg1, swig_type_162 arg2);
+extern swig_type_163 _wrap_cluster_state_version_raw(uintptr_t arg1, swig_type_164 arg2);
+extern swig_type_165 _wrap_cluster_state_up_number_raw(uintptr_t arg1, swig_type_166 arg2);
+extern swig_intgo _wrap_cluster_state_seen_raw(uintptr_t arg1, swig_type_167 arg2);
+extern swig_type_168 _wrap_cluster_state_data_key_raw(uintptr_t arg1, swig_type_169 arg2, swig_type_170 arg3);
+extern uintptr_t _wrap_cluster_state_data_raw(uintptr_t arg1, swig_type_171 arg2, swig_type_172 arg3, swig_voidp arg4);
+extern swig_type_173 _wrap_cluster_state_own_status_raw(uintptr_t arg1);
 extern swig_intgo _wrap_cluster_state_converged_raw(uintptr_t arg1);
-extern swig_type_169 _wrap_cluster_state_suspicions_raw(uintptr_t arg1);
-extern swig_type_170 _wrap_cluster_state_suspicion_monitor_raw(uintptr_t arg1, swig_type_171 arg2);
-extern swig_type_172 _wrap_cluster_state_suspicion_subject_raw(uintptr_t arg1, swig_type_173 arg2);
-extern swig_type_174 _wrap_cluster_state_suspicion_reason_raw(uintptr_t arg1, swig_type_175 arg2);
-extern swig_type_176 _wrap_cluster_state_role_leader_raw(uintptr_t arg1, swig_type_177 arg2);
-extern swig_type_178 _wrap_cluster_state_json_raw(uintptr_t arg1);
-extern swig_type_179 _wrap_cluster_state_leader_raw(uintptr_t arg1);
+extern swig_type_174 _wrap_cluster_state_suspicions_raw(uintptr_t arg1);
+extern swig_type_175 _wrap_cluster_state_suspicion_monitor_raw(uintptr_t arg1, swig_type_176 arg2);
+extern swig_type_177 _wrap_cluster_state_suspicion_subject_raw(uintptr_t arg1, swig_type_178 arg2);
+extern swig_type_179 _wrap_cluster_state_suspicion_reason_raw(uintptr_t arg1, swig_type_180 arg2);
+extern swig_type_181 _wrap_cluster_state_role_leader_raw(uintptr_t arg1, swig_type_182 arg2);
+extern swig_type_183 _wrap_cluster_state_json_raw(uintptr_t arg1);
+extern swig_type_184 _wrap_cluster_state_leader_raw(uintptr_t arg1);
 extern void _wrap_cluster_state_free_raw(uintptr_t arg1);
 extern uintptr_t _wrap_quorum_lease_open_raw(uintptr_t arg1, swig_voidp arg2);
-extern swig_type_180 _wrap_quorum_lease_epoch_raw(uintptr_t arg1);
-extern swig_type_181 _wrap_quorum_lease_takeover_wait_raw(uintptr_t arg1, swig_type_182 arg2);
+extern swig_type_185 _wrap_quorum_lease_epoch_raw(uintptr_t arg1);
+extern swig_type_186 _wrap_quorum_lease_takeover_wait_raw(uintptr_t arg1, swig_type_187 arg2);
 extern void _wrap_quorum_lease_free_raw(uintptr_t arg1);
 extern uintptr_t _wrap_lease_set_polled_raw(uintptr_t arg1);
 extern uintptr_t _wrap_discovery_set_polled_raw(uintptr_t arg1);
 extern uintptr_t _wrap_system_peers_raw(uintptr_t arg1, swig_voidp arg2);
-extern swig_type_183 _wrap_peers_count_raw(uintptr_t arg1);
-extern swig_type_184 _wrap_peers_address_raw(uintptr_t arg1, swig_type_185 arg2);
-extern swig_type_186 _wrap_peers_state_raw(uintptr_t arg1, swig_type_187 arg2);
-extern swig_type_188 _wrap_peers_uid_raw(uintptr_t arg1, swig_type_189 arg2);
-extern double _wrap_peers_phi_raw(uintptr_t arg1, swig_type_190 arg2);
-extern swig_type_191 _wrap_peers_queued_raw(uintptr_t arg1, swig_type_192 arg2);
+extern swig_type_188 _wrap_peers_count_raw(uintptr_t arg1);
+extern swig_type_189 _wrap_peers_address_raw(uintptr_t arg1, swig_type_190 arg2);
+extern swig_type_191 _wrap_peers_state_raw(uintptr_t arg1, swig_type_192 arg2);
+extern swig_type_193 _wrap_peers_uid_raw(uintptr_t arg1, swig_type_194 arg2);
+extern double _wrap_peers_phi_raw(uintptr_t arg1, swig_type_195 arg2);
+extern swig_type_196 _wrap_peers_queued_raw(uintptr_t arg1, swig_type_197 arg2);
 extern void _wrap_peers_free_raw(uintptr_t arg1);
-extern uintptr_t _wrap_keys_create_raw(swig_type_193 arg1);
+extern uintptr_t _wrap_keys_create_raw(swig_type_198 arg1);
 extern uintptr_t _wrap_system_reload_keys_raw(uintptr_t arg1);
-extern uintptr_t _wrap_span_start_raw(uintptr_t arg1, swig_type_194 arg2, swig_type_195 arg3, swig_voidp arg4);
+extern uintptr_t _wrap_span_start_raw(uintptr_t arg1, swig_type_199 arg2, swig_type_200 arg3, swig_voidp arg4);
 extern swig_voidp _wrap_span_trace_raw(uintptr_t arg1);
-extern void _wrap_span_set_raw(uintptr_t arg1, swig_type_196 arg2, swig_type_197 arg3);
-extern void _wrap_span_end_raw(uintptr_t arg1, swig_intgo arg2, swig_type_198 arg3);
-extern uintptr_t _wrap_span_set_baggage_raw(uintptr_t arg1, swig_type_199 arg2, swig_type_200 arg3);
-extern uintptr_t _wrap_span_add_baggage_raw(uintptr_t arg1, swig_type_201 arg2);
-extern uintptr_t _wrap_trace_baggage_raw(uintptr_t arg1, swig_type_202 arg2, swig_type_203 arg3, swig_voidp arg4);
-extern uintptr_t _wrap_trace_baggage_header_raw(uintptr_t arg1, swig_type_204 arg2, swig_voidp arg3);
+extern void _wrap_span_set_raw(uintptr_t arg1, swig_type_201 arg2, swig_type_202 arg3);
+extern void _wrap_span_end_raw(uintptr_t arg1, swig_intgo arg2, swig_type_203 arg3);
+extern uintptr_t _wrap_span_set_baggage_raw(uintptr_t arg1, swig_type_204 arg2, swig_type_205 arg3);
+extern uintptr_t _wrap_span_add_baggage_raw(uintptr_t arg1, swig_type_206 arg2);
+extern uintptr_t _wrap_trace_baggage_raw(uintptr_t arg1, swig_type_207 arg2, swig_type_208 arg3, swig_voidp arg4);
+extern uintptr_t _wrap_trace_baggage_header_raw(uintptr_t arg1, swig_type_209 arg2, swig_voidp arg3);
 extern uintptr_t _wrap_span_hand_off_raw(uintptr_t arg1, swig_voidp arg2);
-extern swig_type_205 _wrap_trace_format_raw(swig_type_206 arg1, swig_type_207 arg2);
-extern swig_type_208 _wrap_trace_parse_raw(swig_type_209 arg1, swig_type_210 arg2);
-extern uintptr_t _wrap_trace_import_raw(uintptr_t arg1, swig_type_211 arg2, swig_type_212 arg3, swig_voidp arg4);
-extern uintptr_t _wrap_testkit_new_raw(swig_type_213 arg1);
+extern swig_type_210 _wrap_trace_format_raw(swig_type_211 arg1, swig_type_212 arg2);
+extern swig_type_213 _wrap_trace_parse_raw(swig_type_214 arg1, swig_type_215 arg2);
+extern uintptr_t _wrap_trace_import_raw(uintptr_t arg1, swig_type_216 arg2, swig_type_217 arg3, swig_voidp arg4);
+extern uintptr_t _wrap_testkit_new_raw(swig_type_218 arg1);
 extern void _wrap_testkit_free_raw(uintptr_t arg1);
 extern uintptr_t _wrap_testkit_start_raw(uintptr_t arg1, swig_intgo arg2, uintptr_t arg3, swig_voidp arg4);
 extern swig_intgo _wrap_testkit_step_raw(uintptr_t arg1);
-extern swig_type_214 _wrap_testkit_skip_raw(uintptr_t arg1, swig_type_215 arg2);
-extern swig_type_216 _wrap_testkit_now_raw(uintptr_t arg1);
+extern swig_type_219 _wrap_testkit_skip_raw(uintptr_t arg1, swig_type_220 arg2);
+extern swig_type_221 _wrap_testkit_now_raw(uintptr_t arg1);
 extern swig_intgo _wrap_testkit_crash_raw(uintptr_t arg1, swig_intgo arg2);
 extern swig_intgo _wrap_testkit_block_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
 extern swig_intgo _wrap_testkit_heal_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
 extern swig_intgo _wrap_testkit_drop_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3, double arg4);
-extern swig_intgo _wrap_testkit_delay_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3, swig_type_217 arg4);
-extern swig_intgo _wrap_testkit_partition_raw(uintptr_t arg1, swig_type_218 arg2);
+extern swig_intgo _wrap_testkit_delay_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3, swig_type_222 arg4);
+extern swig_intgo _wrap_testkit_partition_raw(uintptr_t arg1, swig_type_223 arg2);
 extern void _wrap_testkit_heal_all_raw(uintptr_t arg1);
 extern uintptr_t _wrap_process_kit_new_raw(swig_intgo arg1, swig_voidp arg2);
 extern void _wrap_process_kit_free_raw(uintptr_t arg1);
-extern uintptr_t _wrap_process_kit_start_raw(uintptr_t arg1, swig_intgo arg2, swig_type_219 arg3);
+extern uintptr_t _wrap_process_kit_start_raw(uintptr_t arg1, swig_intgo arg2, swig_type_224 arg3);
 extern swig_intgo _wrap_process_kit_kill_raw(uintptr_t arg1, swig_intgo arg2);
-extern swig_type_220 _wrap_process_kit_address_raw(uintptr_t arg1, swig_intgo arg2);
-extern swig_type_221 _wrap_process_kit_status_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
+extern swig_type_225 _wrap_process_kit_address_raw(uintptr_t arg1, swig_intgo arg2);
+extern swig_type_226 _wrap_process_kit_status_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
 extern swig_intgo _wrap_process_kit_block_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
-extern swig_intgo _wrap_process_kit_partition_raw(uintptr_t arg1, swig_type_222 arg2);
+extern swig_intgo _wrap_process_kit_partition_raw(uintptr_t arg1, swig_type_227 arg2);
 extern void _wrap_process_kit_heal_all_raw(uintptr_t arg1);
 #undef intgo
 */
@@ -1137,6 +1147,7 @@ const TYPE_SET_LOAD int = 105
 const TYPE_LOADS int = 106
 const TYPE_FINISH_SPAN int = 121
 const TYPE_SPAN_FINISHED int = 122
+const TYPE_CONTRACT_MISMATCH int = 90
 const TYPE_SET_PARTITION_SHARE int = 68
 const TYPE_PARTITION_SHARE int = 126
 const TYPE_CHILD_ENVELOPE int = 125
@@ -1231,6 +1242,60 @@ func Bytes_free(arg1 uintptr) {
 	C._wrap_bytes_free_raw(C.uintptr_t(_swig_i_0))
 }
 
+func Schema_verify(arg1 string) (_swig_ret uintptr) {
+	var swig_r uintptr
+	_swig_i_0 := arg1
+	swig_r = (uintptr)(C._wrap_schema_verify_raw(*(*C.swig_type_61)(unsafe.Pointer(&_swig_i_0))))
+	if Swig_escape_always_false {
+		Swig_escape_val = arg1
+	}
+	return swig_r
+}
+
+func Schema_check(arg1 string, arg2 []byte) (_swig_ret uintptr) {
+	var swig_r uintptr
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	swig_r = (uintptr)(C._wrap_schema_check_raw(*(*C.swig_type_62)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_63)(unsafe.Pointer(&_swig_i_1))))
+	if Swig_escape_always_false {
+		Swig_escape_val = arg1
+	}
+	if Swig_escape_always_false {
+		Swig_escape_val = arg2
+	}
+	return swig_r
+}
+
+func Config_declare(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
+	var swig_r uintptr
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	swig_r = (uintptr)(C._wrap_config_declare_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_64)(unsafe.Pointer(&_swig_i_1))))
+	if Swig_escape_always_false {
+		Swig_escape_val = arg2
+	}
+	return swig_r
+}
+
+func System_declare(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
+	var swig_r uintptr
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	swig_r = (uintptr)(C._wrap_system_declare_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_65)(unsafe.Pointer(&_swig_i_1))))
+	if Swig_escape_always_false {
+		Swig_escape_val = arg2
+	}
+	return swig_r
+}
+
+func System_schemas(arg1 uintptr, arg2 *uintptr) (_swig_ret uintptr) {
+	var swig_r uintptr
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	swig_r = (uintptr)(C._wrap_system_schemas_raw(C.uintptr_t(_swig_i_0), C.swig_voidp(_swig_i_1)))
+	return swig_r
+}
+
 func Ref_ask(arg1 uintptr, arg2 int, arg3 []byte, arg4 int64, arg5 []byte, arg6 *uintptr) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
@@ -1239,7 +1304,7 @@ func Ref_ask(arg1 uintptr, arg2 int, arg3 []byte, arg4 int64, arg5 []byte, arg6 
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
-	swig_r = (uintptr)(C._wrap_ref_ask_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_61)(unsafe.Pointer(&_swig_i_2)), C.swig_type_62(_swig_i_3), *(*C.swig_type_63)(unsafe.Pointer(&_swig_i_4)), C.swig_voidp(_swig_i_5)))
+	swig_r = (uintptr)(C._wrap_ref_ask_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_66)(unsafe.Pointer(&_swig_i_2)), C.swig_type_67(_swig_i_3), *(*C.swig_type_68)(unsafe.Pointer(&_swig_i_4)), C.swig_voidp(_swig_i_5)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1272,7 +1337,7 @@ func Props_of_type(arg1 string, arg2 []byte) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_props_of_type_raw(*(*C.swig_type_64)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_65)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_props_of_type_raw(*(*C.swig_type_69)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_70)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -1287,7 +1352,7 @@ func System_register_actor(arg1 uintptr, arg2 string, arg3 uintptr) (_swig_ret u
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_system_register_actor_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_66)(unsafe.Pointer(&_swig_i_1)), C.uintptr_t(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_system_register_actor_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_71)(unsafe.Pointer(&_swig_i_1)), C.uintptr_t(_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1299,7 +1364,7 @@ func Props_set(arg1 uintptr, arg2 string, arg3 string) (_swig_ret uintptr) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_props_set_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_67)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_68)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uintptr)(C._wrap_props_set_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_72)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_73)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1322,7 +1387,7 @@ func System_spawn_in_trace(arg1 uintptr, arg2 uintptr, arg3 uintptr, arg4 string
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
-	swig_r = (uintptr)(C._wrap_system_spawn_in_trace_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.uintptr_t(_swig_i_2), *(*C.swig_type_69)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_70)(unsafe.Pointer(&_swig_i_4)), C.swig_voidp(_swig_i_5)))
+	swig_r = (uintptr)(C._wrap_system_spawn_in_trace_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.uintptr_t(_swig_i_2), *(*C.swig_type_74)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_75)(unsafe.Pointer(&_swig_i_4)), C.swig_voidp(_swig_i_5)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -1337,7 +1402,7 @@ func Ref_child(arg1 uintptr, arg2 string, arg3 *uintptr) (_swig_ret uintptr) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_ref_child_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_71)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_ref_child_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_76)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1348,7 +1413,7 @@ func Ref_children(arg1 uintptr, arg2 []uintptr) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_ref_children_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_73)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int64)(C._wrap_ref_children_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_78)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1416,7 +1481,7 @@ func Dispatcher_poll(arg1 uintptr, arg2 uintptr, arg3 int64, arg4 int64) (_swig_
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int64)(C._wrap_dispatcher_poll_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_75(_swig_i_2), C.swig_type_76(_swig_i_3)))
+	swig_r = (int64)(C._wrap_dispatcher_poll_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_80(_swig_i_2), C.swig_type_81(_swig_i_3)))
 	return swig_r
 }
 
@@ -1427,7 +1492,7 @@ func Dispatcher_complete(arg1 uintptr, arg2 uint64, arg3 int64, arg4 int, arg5 s
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
-	swig_r = (int)(C._wrap_dispatcher_complete_raw(C.uintptr_t(_swig_i_0), C.swig_type_77(_swig_i_1), C.swig_type_78(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_79)(unsafe.Pointer(&_swig_i_4))))
+	swig_r = (int)(C._wrap_dispatcher_complete_raw(C.uintptr_t(_swig_i_0), C.swig_type_82(_swig_i_1), C.swig_type_83(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_84)(unsafe.Pointer(&_swig_i_4))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -1447,7 +1512,7 @@ func Dispatcher_unhandled(arg1 uintptr, arg2 uint64, arg3 int, arg4 string) (_sw
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int)(C._wrap_dispatcher_unhandled_raw(C.uintptr_t(_swig_i_0), C.swig_type_80(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_81)(unsafe.Pointer(&_swig_i_3))))
+	swig_r = (int)(C._wrap_dispatcher_unhandled_raw(C.uintptr_t(_swig_i_0), C.swig_type_85(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_86)(unsafe.Pointer(&_swig_i_3))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -1460,7 +1525,7 @@ func Dispatcher_late_reply(arg1 uintptr, arg2 uintptr, arg3 int, arg4 []byte) (_
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int)(C._wrap_dispatcher_late_reply_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_82)(unsafe.Pointer(&_swig_i_3))))
+	swig_r = (int)(C._wrap_dispatcher_late_reply_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_87)(unsafe.Pointer(&_swig_i_3))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -1475,7 +1540,7 @@ func Dispatcher_stash(arg1 uintptr, arg2 uint64, arg3 uintptr, arg4 int, arg5 []
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
-	swig_r = (int)(C._wrap_dispatcher_stash_raw(C.uintptr_t(_swig_i_0), C.swig_type_83(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_84)(unsafe.Pointer(&_swig_i_4)), *(*C.swig_type_85)(unsafe.Pointer(&_swig_i_5))))
+	swig_r = (int)(C._wrap_dispatcher_stash_raw(C.uintptr_t(_swig_i_0), C.swig_type_88(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_89)(unsafe.Pointer(&_swig_i_4)), *(*C.swig_type_90)(unsafe.Pointer(&_swig_i_5))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -1489,7 +1554,7 @@ func Dispatcher_unstash_all(arg1 uintptr, arg2 uint64) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_dispatcher_unstash_all_raw(C.uintptr_t(_swig_i_0), C.swig_type_87(_swig_i_1)))
+	swig_r = (int64)(C._wrap_dispatcher_unstash_all_raw(C.uintptr_t(_swig_i_0), C.swig_type_92(_swig_i_1)))
 	return swig_r
 }
 
@@ -1503,7 +1568,7 @@ func Dispatcher_timer(arg1 uintptr, arg2 uint64, arg3 int64, arg4 int64, arg5 in
 	_swig_i_5 := arg6
 	_swig_i_6 := arg7
 	_swig_i_7 := arg8
-	swig_r = (uintptr)(C._wrap_dispatcher_timer_raw(C.uintptr_t(_swig_i_0), C.swig_type_88(_swig_i_1), C.swig_type_89(_swig_i_2), C.swig_type_90(_swig_i_3), C.swig_type_91(_swig_i_4), C.swig_intgo(_swig_i_5), *(*C.swig_type_92)(unsafe.Pointer(&_swig_i_6)), *(*C.swig_type_93)(unsafe.Pointer(&_swig_i_7))))
+	swig_r = (uintptr)(C._wrap_dispatcher_timer_raw(C.uintptr_t(_swig_i_0), C.swig_type_93(_swig_i_1), C.swig_type_94(_swig_i_2), C.swig_type_95(_swig_i_3), C.swig_type_96(_swig_i_4), C.swig_intgo(_swig_i_5), *(*C.swig_type_97)(unsafe.Pointer(&_swig_i_6)), *(*C.swig_type_98)(unsafe.Pointer(&_swig_i_7))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg7
 	}
@@ -1522,7 +1587,7 @@ func Dispatcher_timer_fixed_rate(arg1 uintptr, arg2 uint64, arg3 int64, arg4 int
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
 	_swig_i_6 := arg7
-	swig_r = (uintptr)(C._wrap_dispatcher_timer_fixed_rate_raw(C.uintptr_t(_swig_i_0), C.swig_type_94(_swig_i_1), C.swig_type_95(_swig_i_2), C.swig_type_96(_swig_i_3), C.swig_type_97(_swig_i_4), C.swig_intgo(_swig_i_5), *(*C.swig_type_98)(unsafe.Pointer(&_swig_i_6))))
+	swig_r = (uintptr)(C._wrap_dispatcher_timer_fixed_rate_raw(C.uintptr_t(_swig_i_0), C.swig_type_99(_swig_i_1), C.swig_type_100(_swig_i_2), C.swig_type_101(_swig_i_3), C.swig_type_102(_swig_i_4), C.swig_intgo(_swig_i_5), *(*C.swig_type_103)(unsafe.Pointer(&_swig_i_6))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg7
 	}
@@ -1534,7 +1599,7 @@ func Dispatcher_timer_cancel(arg1 uintptr, arg2 uint64, arg3 int64) (_swig_ret u
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_dispatcher_timer_cancel_raw(C.uintptr_t(_swig_i_0), C.swig_type_99(_swig_i_1), C.swig_type_100(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_dispatcher_timer_cancel_raw(C.uintptr_t(_swig_i_0), C.swig_type_104(_swig_i_1), C.swig_type_105(_swig_i_2)))
 	return swig_r
 }
 
@@ -1543,7 +1608,7 @@ func Dispatcher_receive_timeout(arg1 uintptr, arg2 uint64, arg3 int64) (_swig_re
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_dispatcher_receive_timeout_raw(C.uintptr_t(_swig_i_0), C.swig_type_101(_swig_i_1), C.swig_type_102(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_dispatcher_receive_timeout_raw(C.uintptr_t(_swig_i_0), C.swig_type_106(_swig_i_1), C.swig_type_107(_swig_i_2)))
 	return swig_r
 }
 
@@ -1553,7 +1618,7 @@ func Dispatcher_answer(arg1 uintptr, arg2 uint64, arg3 int, arg4 string) (_swig_
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int)(C._wrap_dispatcher_answer_raw(C.uintptr_t(_swig_i_0), C.swig_type_103(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_104)(unsafe.Pointer(&_swig_i_3))))
+	swig_r = (int)(C._wrap_dispatcher_answer_raw(C.uintptr_t(_swig_i_0), C.swig_type_108(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_109)(unsafe.Pointer(&_swig_i_3))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -1569,7 +1634,7 @@ func Dispatcher_ask(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int, arg5 []by
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
 	_swig_i_6 := arg7
-	swig_r = (int)(C._wrap_dispatcher_ask_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_105(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_106)(unsafe.Pointer(&_swig_i_4)), C.swig_type_107(_swig_i_5), *(*C.swig_type_108)(unsafe.Pointer(&_swig_i_6))))
+	swig_r = (int)(C._wrap_dispatcher_ask_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_110(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_111)(unsafe.Pointer(&_swig_i_4)), C.swig_type_112(_swig_i_5), *(*C.swig_type_113)(unsafe.Pointer(&_swig_i_6))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -1585,7 +1650,7 @@ func Dispatcher_await(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int64) (_swi
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int64)(C._wrap_dispatcher_await_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_110(_swig_i_2), C.swig_type_111(_swig_i_3)))
+	swig_r = (int64)(C._wrap_dispatcher_await_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_115(_swig_i_2), C.swig_type_116(_swig_i_3)))
 	return swig_r
 }
 
@@ -1598,7 +1663,7 @@ func Dispatcher_graceful_stop(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int,
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
 	_swig_i_6 := arg7
-	swig_r = (uintptr)(C._wrap_dispatcher_graceful_stop_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_112(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_113)(unsafe.Pointer(&_swig_i_4)), C.swig_type_114(_swig_i_5), *(*C.swig_type_115)(unsafe.Pointer(&_swig_i_6))))
+	swig_r = (uintptr)(C._wrap_dispatcher_graceful_stop_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_117(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_118)(unsafe.Pointer(&_swig_i_4)), C.swig_type_119(_swig_i_5), *(*C.swig_type_120)(unsafe.Pointer(&_swig_i_6))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -1612,7 +1677,7 @@ func Props_new_polled(arg1 uintptr, arg2 uint64) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_props_new_polled_raw(C.uintptr_t(_swig_i_0), C.swig_type_116(_swig_i_1)))
+	swig_r = (uintptr)(C._wrap_props_new_polled_raw(C.uintptr_t(_swig_i_0), C.swig_type_121(_swig_i_1)))
 	return swig_r
 }
 
@@ -1726,7 +1791,7 @@ func Direct_dead_letter(arg1 uintptr, arg2 int, arg3 string, arg4 uintptr, arg5 
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
 	_swig_i_6 := arg7
-	swig_r = (int)(C._wrap_direct_dead_letter_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_125)(unsafe.Pointer(&_swig_i_2)), C.uintptr_t(_swig_i_3), C.swig_intgo(_swig_i_4), *(*C.swig_type_126)(unsafe.Pointer(&_swig_i_5)), *(*C.swig_type_127)(unsafe.Pointer(&_swig_i_6))))
+	swig_r = (int)(C._wrap_direct_dead_letter_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_130)(unsafe.Pointer(&_swig_i_2)), C.uintptr_t(_swig_i_3), C.swig_intgo(_swig_i_4), *(*C.swig_type_131)(unsafe.Pointer(&_swig_i_5)), *(*C.swig_type_132)(unsafe.Pointer(&_swig_i_6))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1755,7 +1820,7 @@ func Direct_fail(arg1 uintptr, arg2 uint64, arg3 int64, arg4 int, arg5 string, a
 	_swig_i_6 := arg7
 	_swig_i_7 := arg8
 	_swig_i_8 := arg9
-	swig_r = (int)(C._wrap_direct_fail_raw(C.uintptr_t(_swig_i_0), C.swig_type_128(_swig_i_1), C.swig_type_129(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_130)(unsafe.Pointer(&_swig_i_4)), C.uintptr_t(_swig_i_5), C.swig_intgo(_swig_i_6), *(*C.swig_type_131)(unsafe.Pointer(&_swig_i_7)), *(*C.swig_type_132)(unsafe.Pointer(&_swig_i_8))))
+	swig_r = (int)(C._wrap_direct_fail_raw(C.uintptr_t(_swig_i_0), C.swig_type_133(_swig_i_1), C.swig_type_134(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_135)(unsafe.Pointer(&_swig_i_4)), C.uintptr_t(_swig_i_5), C.swig_intgo(_swig_i_6), *(*C.swig_type_136)(unsafe.Pointer(&_swig_i_7)), *(*C.swig_type_137)(unsafe.Pointer(&_swig_i_8))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -1781,7 +1846,7 @@ func Shutdown_add_polled(arg1 uintptr, arg2 string, arg3 string, arg4 *uint64) (
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_shutdown_add_polled_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_133)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_134)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_shutdown_add_polled_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_138)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_139)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1795,7 +1860,7 @@ func Shutdown_cancel(arg1 uintptr, arg2 uint64) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_shutdown_cancel_raw(C.uintptr_t(_swig_i_0), C.swig_type_135(_swig_i_1)))
+	swig_r = (int)(C._wrap_shutdown_cancel_raw(C.uintptr_t(_swig_i_0), C.swig_type_140(_swig_i_1)))
 	return swig_r
 }
 
@@ -1805,7 +1870,7 @@ func Shutdown_run(arg1 uintptr, arg2 int, arg3 string, arg4 int64) (_swig_ret ui
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_shutdown_run_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_136)(unsafe.Pointer(&_swig_i_2)), C.swig_type_137(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_shutdown_run_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_141)(unsafe.Pointer(&_swig_i_2)), C.swig_type_142(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1818,7 +1883,7 @@ func Shutdown_begin(arg1 uintptr, arg2 int, arg3 string, arg4 int64) (_swig_ret 
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_shutdown_begin_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_138)(unsafe.Pointer(&_swig_i_2)), C.swig_type_139(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_shutdown_begin_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_143)(unsafe.Pointer(&_swig_i_2)), C.swig_type_144(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1836,7 +1901,7 @@ func Cluster_join(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_join_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_140)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_join_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_145)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1847,7 +1912,7 @@ func Cluster_join_seeds(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_join_seeds_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_141)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_join_seeds_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_146)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1858,7 +1923,7 @@ func Cluster_leave(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_leave_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_142)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_leave_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_147)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1869,7 +1934,7 @@ func Cluster_down(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_down_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_143)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_down_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_148)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1898,7 +1963,7 @@ func Cluster_wait_up(arg1 uintptr, arg2 int64) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_wait_up_raw(C.uintptr_t(_swig_i_0), C.swig_type_144(_swig_i_1)))
+	swig_r = (uintptr)(C._wrap_cluster_wait_up_raw(C.uintptr_t(_swig_i_0), C.swig_type_149(_swig_i_1)))
 	return swig_r
 }
 
@@ -1907,7 +1972,7 @@ func Cluster_set_data(arg1 uintptr, arg2 string, arg3 []byte) (_swig_ret uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_cluster_set_data_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_145)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_146)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uintptr)(C._wrap_cluster_set_data_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_150)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_151)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1921,7 +1986,7 @@ func Cluster_remove_data(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_remove_data_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_147)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_remove_data_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_152)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1947,7 +2012,7 @@ func Cluster_state_address(arg1 uintptr, arg2 int64) (_swig_ret string) {
 	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r_p := C._wrap_cluster_state_address_raw(C.uintptr_t(_swig_i_0), C.swig_type_150(_swig_i_1))
+	swig_r_p := C._wrap_cluster_state_address_raw(C.uintptr_t(_swig_i_0), C.swig_type_155(_swig_i_1))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
  swig_r_1 = swigCopyString(swig_r) 
@@ -1958,7 +2023,7 @@ func Cluster_state_status(arg1 uintptr, arg2 int64) (_swig_ret string) {
 	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r_p := C._wrap_cluster_state_status_raw(C.uintptr_t(_swig_i_0), C.swig_type_152(_swig_i_1))
+	swig_r_p := C._wrap_cluster_state_status_raw(C.uintptr_t(_swig_i_0), C.swig_type_157(_swig_i_1))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
  swig_r_1 = swigCopyString(swig_r) 
@@ -1969,7 +2034,7 @@ func Cluster_state_roles(arg1 uintptr, arg2 int64) (_swig_ret string) {
 	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r_p := C._wrap_cluster_state_roles_raw(C.uintptr_t(_swig_i_0), C.swig_type_154(_swig_i_1))
+	swig_r_p := C._wrap_cluster_state_roles_raw(C.uintptr_t(_swig_i_0), C.swig_type_159(_swig_i_1))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
  swig_r_1 = swigCopyString(swig_r) 
@@ -1980,7 +2045,7 @@ func Cluster_state_uid(arg1 uintptr, arg2 int64) (_swig_ret uint64) {
 	var swig_r uint64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uint64)(C._wrap_cluster_state_uid_raw(C.uintptr_t(_swig_i_0), C.swig_type_156(_swig_i_1)))
+	swig_r = (uint64)(C._wrap_cluster_state_uid_raw(C.uintptr_t(_swig_i_0), C.swig_type_161(_swig_i_1)))
 	return swig_r
 }
 
@@ -1988,7 +2053,7 @@ func Cluster_state_reachable(arg1 uintptr, arg2 int64) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_cluster_state_reachable_raw(C.uintptr_t(_swig_i_0), C.swig_type_157(_swig_i_1)))
+	swig_r = (int)(C._wrap_cluster_state_reachable_raw(C.uintptr_t(_swig_i_0), C.swig_type_162(_swig_i_1)))
 	return swig_r
 }
 
@@ -1996,7 +2061,7 @@ func Cluster_state_version(arg1 uintptr, arg2 int64) (_swig_ret string) {
 	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r_p := C._wrap_cluster_state_version_raw(C.uintptr_t(_swig_i_0), C.swig_type_159(_swig_i_1))
+	swig_r_p := C._wrap_cluster_state_version_raw(C.uintptr_t(_swig_i_0), C.swig_type_164(_swig_i_1))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
  swig_r_1 = swigCopyString(swig_r) 
@@ -2007,7 +2072,7 @@ func Cluster_state_up_number(arg1 uintptr, arg2 int64) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_cluster_state_up_number_raw(C.uintptr_t(_swig_i_0), C.swig_type_161(_swig_i_1)))
+	swig_r = (int64)(C._wrap_cluster_state_up_number_raw(C.uintptr_t(_swig_i_0), C.swig_type_166(_swig_i_1)))
 	return swig_r
 }
 
@@ -2015,7 +2080,7 @@ func Cluster_state_seen(arg1 uintptr, arg2 int64) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_cluster_state_seen_raw(C.uintptr_t(_swig_i_0), C.swig_type_162(_swig_i_1)))
+	swig_r = (int)(C._wrap_cluster_state_seen_raw(C.uintptr_t(_swig_i_0), C.swig_type_167(_swig_i_1)))
 	return swig_r
 }
 
@@ -2024,7 +2089,7 @@ func Cluster_state_data_key(arg1 uintptr, arg2 int64, arg3 int64) (_swig_ret str
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r_p := C._wrap_cluster_state_data_key_raw(C.uintptr_t(_swig_i_0), C.swig_type_164(_swig_i_1), C.swig_type_165(_swig_i_2))
+	swig_r_p := C._wrap_cluster_state_data_key_raw(C.uintptr_t(_swig_i_0), C.swig_type_169(_swig_i_1), C.swig_type_170(_swig_i_2))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
  swig_r_1 = swigCopyString(swig_r) 
@@ -2037,7 +2102,7 @@ func Cluster_state_data(arg1 uintptr, arg2 int64, arg3 string, arg4 *uintptr) (_
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_cluster_state_data_raw(C.uintptr_t(_swig_i_0), C.swig_type_166(_swig_i_1), *(*C.swig_type_167)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_cluster_state_data_raw(C.uintptr_t(_swig_i_0), C.swig_type_171(_swig_i_1), *(*C.swig_type_172)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -2072,7 +2137,7 @@ func Cluster_state_suspicion_monitor(arg1 uintptr, arg2 int64) (_swig_ret string
 	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r_p := C._wrap_cluster_state_suspicion_monitor_raw(C.uintptr_t(_swig_i_0), C.swig_type_171(_swig_i_1))
+	swig_r_p := C._wrap_cluster_state_suspicion_monitor_raw(C.uintptr_t(_swig_i_0), C.swig_type_176(_swig_i_1))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
  swig_r_1 = swigCopyString(swig_r) 
@@ -2083,7 +2148,7 @@ func Cluster_state_suspicion_subject(arg1 uintptr, arg2 int64) (_swig_ret string
 	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r_p := C._wrap_cluster_state_suspicion_subject_raw(C.uintptr_t(_swig_i_0), C.swig_type_173(_swig_i_1))
+	swig_r_p := C._wrap_cluster_state_suspicion_subject_raw(C.uintptr_t(_swig_i_0), C.swig_type_178(_swig_i_1))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
  swig_r_1 = swigCopyString(swig_r) 
@@ -2094,7 +2159,7 @@ func Cluster_state_suspicion_reason(arg1 uintptr, arg2 int64) (_swig_ret string)
 	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r_p := C._wrap_cluster_state_suspicion_reason_raw(C.uintptr_t(_swig_i_0), C.swig_type_175(_swig_i_1))
+	swig_r_p := C._wrap_cluster_state_suspicion_reason_raw(C.uintptr_t(_swig_i_0), C.swig_type_180(_swig_i_1))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
  swig_r_1 = swigCopyString(swig_r) 
@@ -2105,7 +2170,7 @@ func Cluster_state_role_leader(arg1 uintptr, arg2 string) (_swig_ret string) {
 	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r_p := C._wrap_cluster_state_role_leader_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_177)(unsafe.Pointer(&_swig_i_1)))
+	swig_r_p := C._wrap_cluster_state_role_leader_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_182)(unsafe.Pointer(&_swig_i_1)))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
@@ -2159,7 +2224,7 @@ func Quorum_lease_takeover_wait(arg1 uintptr, arg2 uint64) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_quorum_lease_takeover_wait_raw(C.uintptr_t(_swig_i_0), C.swig_type_182(_swig_i_1)))
+	swig_r = (int64)(C._wrap_quorum_lease_takeover_wait_raw(C.uintptr_t(_swig_i_0), C.swig_type_187(_swig_i_1)))
 	return swig_r
 }
 
@@ -2204,7 +2269,7 @@ func Peers_address(arg1 uintptr, arg2 int64) (_swig_ret string) {
 	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r_p := C._wrap_peers_address_raw(C.uintptr_t(_swig_i_0), C.swig_type_185(_swig_i_1))
+	swig_r_p := C._wrap_peers_address_raw(C.uintptr_t(_swig_i_0), C.swig_type_190(_swig_i_1))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
  swig_r_1 = swigCopyString(swig_r) 
@@ -2215,7 +2280,7 @@ func Peers_state(arg1 uintptr, arg2 int64) (_swig_ret string) {
 	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r_p := C._wrap_peers_state_raw(C.uintptr_t(_swig_i_0), C.swig_type_187(_swig_i_1))
+	swig_r_p := C._wrap_peers_state_raw(C.uintptr_t(_swig_i_0), C.swig_type_192(_swig_i_1))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
  swig_r_1 = swigCopyString(swig_r) 
@@ -2226,7 +2291,7 @@ func Peers_uid(arg1 uintptr, arg2 int64) (_swig_ret uint64) {
 	var swig_r uint64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uint64)(C._wrap_peers_uid_raw(C.uintptr_t(_swig_i_0), C.swig_type_189(_swig_i_1)))
+	swig_r = (uint64)(C._wrap_peers_uid_raw(C.uintptr_t(_swig_i_0), C.swig_type_194(_swig_i_1)))
 	return swig_r
 }
 
@@ -2234,7 +2299,7 @@ func Peers_phi(arg1 uintptr, arg2 int64) (_swig_ret float64) {
 	var swig_r float64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (float64)(C._wrap_peers_phi_raw(C.uintptr_t(_swig_i_0), C.swig_type_190(_swig_i_1)))
+	swig_r = (float64)(C._wrap_peers_phi_raw(C.uintptr_t(_swig_i_0), C.swig_type_195(_swig_i_1)))
 	return swig_r
 }
 
@@ -2242,7 +2307,7 @@ func Peers_queued(arg1 uintptr, arg2 int64) (_swig_ret uint64) {
 	var swig_r uint64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uint64)(C._wrap_peers_queued_raw(C.uintptr_t(_swig_i_0), C.swig_type_192(_swig_i_1)))
+	swig_r = (uint64)(C._wrap_peers_queued_raw(C.uintptr_t(_swig_i_0), C.swig_type_197(_swig_i_1)))
 	return swig_r
 }
 
@@ -2254,7 +2319,7 @@ func Peers_free(arg1 uintptr) {
 func Keys_create(arg1 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
-	swig_r = (uintptr)(C._wrap_keys_create_raw(*(*C.swig_type_193)(unsafe.Pointer(&_swig_i_0))))
+	swig_r = (uintptr)(C._wrap_keys_create_raw(*(*C.swig_type_198)(unsafe.Pointer(&_swig_i_0))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -2276,7 +2341,7 @@ func Span_start(arg1 uintptr, arg2 string, arg3 []byte, arg4 *uintptr) (_swig_re
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_span_start_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_194)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_195)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_span_start_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_199)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_200)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2297,7 +2362,7 @@ func Span_set(arg1 uintptr, arg2 string, arg3 string) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	C._wrap_span_set_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_196)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_197)(unsafe.Pointer(&_swig_i_2)))
+	C._wrap_span_set_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_201)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_202)(unsafe.Pointer(&_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2310,7 +2375,7 @@ func Span_end(arg1 uintptr, arg2 int, arg3 string) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	C._wrap_span_end_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_198)(unsafe.Pointer(&_swig_i_2)))
+	C._wrap_span_end_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_203)(unsafe.Pointer(&_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -2321,7 +2386,7 @@ func Span_set_baggage(arg1 uintptr, arg2 string, arg3 string) (_swig_ret uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_span_set_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_199)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_200)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uintptr)(C._wrap_span_set_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_204)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_205)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2335,7 +2400,7 @@ func Span_add_baggage(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_span_add_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_201)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_span_add_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_206)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2348,7 +2413,7 @@ func Trace_baggage(arg1 uintptr, arg2 []byte, arg3 string, arg4 *uintptr) (_swig
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_trace_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_202)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_203)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_trace_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_207)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_208)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2363,7 +2428,7 @@ func Trace_baggage_header(arg1 uintptr, arg2 []byte, arg3 *uintptr) (_swig_ret u
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_trace_baggage_header_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_204)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_trace_baggage_header_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_209)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2382,7 +2447,7 @@ func Trace_format(arg1 []byte, arg2 []byte) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_trace_format_raw(*(*C.swig_type_206)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_207)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int64)(C._wrap_trace_format_raw(*(*C.swig_type_211)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_212)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -2396,7 +2461,7 @@ func Trace_parse(arg1 string, arg2 []byte) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_trace_parse_raw(*(*C.swig_type_209)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_210)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int64)(C._wrap_trace_parse_raw(*(*C.swig_type_214)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_215)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -2412,7 +2477,7 @@ func Trace_import(arg1 uintptr, arg2 string, arg3 string, arg4 *uintptr) (_swig_
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_trace_import_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_211)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_212)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_trace_import_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_216)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_217)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2425,7 +2490,7 @@ func Trace_import(arg1 uintptr, arg2 string, arg3 string, arg4 *uintptr) (_swig_
 func Testkit_new(arg1 uint64) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
-	swig_r = (uintptr)(C._wrap_testkit_new_raw(C.swig_type_213(_swig_i_0)))
+	swig_r = (uintptr)(C._wrap_testkit_new_raw(C.swig_type_218(_swig_i_0)))
 	return swig_r
 }
 
@@ -2455,7 +2520,7 @@ func Testkit_skip(arg1 uintptr, arg2 int64) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_testkit_skip_raw(C.uintptr_t(_swig_i_0), C.swig_type_215(_swig_i_1)))
+	swig_r = (int64)(C._wrap_testkit_skip_raw(C.uintptr_t(_swig_i_0), C.swig_type_220(_swig_i_1)))
 	return swig_r
 }
 
@@ -2508,7 +2573,7 @@ func Testkit_delay(arg1 uintptr, arg2 int, arg3 int, arg4 int64) (_swig_ret int)
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int)(C._wrap_testkit_delay_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), C.swig_intgo(_swig_i_2), C.swig_type_217(_swig_i_3)))
+	swig_r = (int)(C._wrap_testkit_delay_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), C.swig_intgo(_swig_i_2), C.swig_type_222(_swig_i_3)))
 	return swig_r
 }
 
@@ -2516,7 +2581,7 @@ func Testkit_partition(arg1 uintptr, arg2 []int32) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_testkit_partition_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_218)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int)(C._wrap_testkit_partition_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_223)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2546,7 +2611,7 @@ func Process_kit_start(arg1 uintptr, arg2 int, arg3 string) (_swig_ret uintptr) 
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_process_kit_start_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_219)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uintptr)(C._wrap_process_kit_start_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_224)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -2597,7 +2662,7 @@ func Process_kit_partition(arg1 uintptr, arg2 []int32) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_process_kit_partition_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_222)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int)(C._wrap_process_kit_partition_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_227)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}

@@ -67,6 +67,7 @@ RECEIVED: dict[int, type[signals.Signal]] = {
     _native.TYPE_LOADS: load.Loads,
     _native.TYPE_SPAN_FINISHED: ticket.SpanFinished,
     _native.TYPE_PARTITION_SHARE: partition.PartitionShare,
+    _native.TYPE_CONTRACT_MISMATCH: signals.ContractMismatch,
 }
 
 #: The type numbers of messages that programs send.

@@ -13,6 +13,7 @@ from motet.refs import ActorRef
 
 __all__ = [
     "ActorIdentity",
+    "ContractMismatch",
     "DeadLetter",
     "Failure",
     "Identify",
@@ -174,3 +175,20 @@ class MailboxHighWatermark(Signal):
     waiting: int = 0
     #: The largest number of messages in this mailbox.
     capacity: int = 0
+
+
+@dataclass(frozen=True, slots=True)
+class ContractMismatch(Signal):
+    """This node and another one declare a message type in ways that do not match.
+
+    Subscribers of "contracts" receive this event. Later subscribers first receive the mismatches that still exist.
+    """
+
+    #: The name of the message type on this node.
+    type: str
+    #: The address of the other node.
+    node: str = ""
+    #: Whether messages are rejected; otherwise they arrive, but perhaps with another meaning.
+    incompatible: bool = False
+    #: The field, both forms, and the languages and addresses of the writer and the reader.
+    description: str = ""

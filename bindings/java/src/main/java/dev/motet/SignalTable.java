@@ -53,7 +53,8 @@ final class SignalTable {
             Map.entry(Motet.TYPE_LISTING, dev.motet.topic.Listing.class),
             Map.entry(Motet.TYPE_LOADS, dev.motet.load.Loads.class),
             Map.entry(Motet.TYPE_SPAN_FINISHED, dev.motet.ticket.SpanFinished.class),
-            Map.entry(Motet.TYPE_PARTITION_SHARE, dev.motet.partition.PartitionShare.class));
+            Map.entry(Motet.TYPE_PARTITION_SHARE, dev.motet.partition.PartitionShare.class),
+            Map.entry(Motet.TYPE_CONTRACT_MISMATCH, ContractMismatch.class));
 
     /** The numbers of messages that programs send. */
     static final Map<Class<?>, Integer> SENT = Map.ofEntries(

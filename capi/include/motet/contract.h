@@ -1,0 +1,57 @@
+/* Contracts: schemas describe the payloads of message types, so that nodes find mismatches before the first message.
+ *
+ * A schema is one JSON text; docs/contracts.md describes it. The bindings make it from a class. A program in C writes
+ * it itself, if it wants its types to be compared:
+ *
+ *     const char *order = "{\"name\": \"shop.Order\", \"type\": {\"record\": \"Order\"}, \"records\": {\"Order\": ["
+ *                         "{\"name\": \"item\", \"type\": \"text\"},"
+ *                         "{\"name\": \"count\", \"type\": \"i32\", \"default\": 1}]}}";
+ *     motet_error_t *error = motet_config_declare(config, order);
+ *
+ * A schema has at most 64 KiB. A node has at most 4,096 schemas, with 8 MiB in all.
+ *
+ * Threads: every function may be called from any thread. Use a configuration in one thread at a time.
+ */
+#ifndef MOTET_CONTRACT_H
+#define MOTET_CONTRACT_H
+
+#include <motet/codec.h>
+#include <motet/config.h>
+#include <motet/system.h>
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+/* Checks that a text is a schema. Errors: INVALID (the message names the field and the reason). Since 0.1. */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_schema_verify(const char *schema);
+
+/* Checks that a payload fits a schema. The payload is MessagePack; convert JSON with motet_json_to_msgpack() first.
+ * Each call parses the schema, so a fast reader calls it only to explain a payload that it has rejected.
+ *
+ * Errors: INVALID (the schema), MISFIT. The message of MISFIT is the same in all languages, such as
+ * `shop.Order.item: text is expected, not nil`. Since 0.1.
+ */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_schema_check(const char *schema,
+                                                                       MOTET_NULLABLE const uint8_t *data, size_t size);
+
+/* Declares a message type for the systems that are started with this configuration. These types are compared before
+ * the node joins a cluster. Declaring an equal schema again has no effect. Schemas are equal if they differ only in the
+ * spelling and order of fields and members, in the names of records, and in the language.
+ *
+ * Errors: INVALID, ALREADY_EXISTS (the name has another schema), TOO_LARGE (too many types). Since 0.1.
+ */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_config_declare(motet_config_t *config, const char *schema);
+
+/* Declares a message type for a running system. Errors: those of motet_config_declare(), and CLOSED. Since 0.1. */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_declare(motet_system_t *system, const char *schema);
+
+/* Returns all schemas of a system as JSON, which `motet types --check` reads: {"types": [...]}, sorted by name. Free
+ * the result with motet_bytes_free(). Errors: INVALID, CLOSED. Since 0.1. */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_schemas(motet_system_t *system,
+                                                                         MOTET_OWNED motet_bytes_t **out);
+
+#ifdef __cplusplus
+}
+#endif
+#endif

@@ -1,0 +1,386 @@
+#include "core/features/contract/payload_check.h"
+
+#include <algorithm>
+#include <cmath>
+#include <limits>
+#include <set>
+#include <span>
+
+#include <msgpack.hpp>
+
+#include "core/base/text.h"
+#include "core/features/contract/text_forms.h"
+#include "core/local/message/fields.h"
+#include "core/local/message/timestamp.h"
+#include "core/local/message/value_check.h"
+
+namespace motet::contract {
+
+namespace {
+
+using Value = msgpack::object;
+namespace form = msgpack::type;
+
+struct Misfit {
+    std::string why;
+    std::string place = {};  // grows while the exception leaves the outer values
+};
+
+std::string_view text_in(const Value &value) {
+    return value.type == form::STR ? std::string_view(value.via.str.ptr, value.via.str.size) : std::string_view();
+}
+
+std::span<const Value> items_in(const Value &list) { return {list.via.array.ptr, list.via.array.size}; }
+
+// Nil has no entries.
+std::span<const msgpack::object_kv> entries_in(const Value &map) {
+    return map.type == form::MAP ? std::span<const msgpack::object_kv>(map.via.map.ptr, map.via.map.size)
+                                 : std::span<const msgpack::object_kv>();
+}
+
+const Value *find_entry(const Value &map, std::string_view key) {
+    for (const msgpack::object_kv &entry : entries_in(map)) {
+        if (text_in(entry.key) == key) {
+            return &entry.val;
+        }
+    }
+    return nullptr;
+}
+
+Encoding encoding_in(const Value &value) {
+    switch (value.type) {
+    case form::BOOLEAN:
+        return Encoding::boolean;
+    case form::POSITIVE_INTEGER:
+    case form::NEGATIVE_INTEGER:
+        return Encoding::integer;
+    case form::FLOAT32:
+    case form::FLOAT64:
+        return Encoding::real;
+    case form::STR:
+        return Encoding::text;
+    case form::BIN:
+        return Encoding::bytes;
+    case form::ARRAY:
+        return Encoding::list;
+    case form::MAP: {
+        const Value *tag = find_entry(value, "$type");
+        return tag && text_in(*tag) == "motet.Array" ? Encoding::array : Encoding::map;
+    }
+    case form::EXT:
+        return value.via.ext.type() == kTimestampExtension ? Encoding::time
+               : value.via.ext.type() == kRefExtension     ? Encoding::ref
+                                                           : Encoding::other;
+    default:
+        return Encoding::other;
+    }
+}
+
+std::string noun_of(Encoding encoding) {
+    static constexpr const char *kNouns[] = {"a boolean",       "an integer",         "a float", "text",  "bytes",
+                                             "a point in time", "an actor reference", "a list",  "a map", "an array",
+                                             "a known type"};
+    return kNouns[static_cast<size_t>(encoding)];
+}
+
+std::string shown(const Value &value) {
+    switch (const Encoding encoding = encoding_in(value)) {
+    case Encoding::boolean:
+        return value.via.boolean ? "true" : "false";
+    case Encoding::integer:
+        return value.type == form::POSITIVE_INTEGER ? std::to_string(value.via.u64) : std::to_string(value.via.i64);
+    case Encoding::text:
+        return excerpt(text_in(value));
+    case Encoding::other:
+        return value.is_nil() ? "nil" : "the extension " + std::to_string(value.via.ext.type());
+    default:
+        return noun_of(encoding);
+    }
+}
+
+std::string expectation(const Type &type) {
+    if (const std::optional<Range> range = range_of(type.kind); range && type.kind != Kind::integer) {
+        return "an integer from " + std::to_string(range->least) + " to " + std::to_string(range->most);
+    }
+    switch (type.kind) {
+    case Kind::duration:
+        return "a duration in nanoseconds";
+    case Kind::date:
+        return "a date";
+    case Kind::localtime:
+        return "a time of day without a zone";
+    case Kind::localdatetime:
+        return "a date and time without a zone";
+    case Kind::uuid:
+        return "a UUID";
+    case Kind::decimal:
+        return "a decimal as text";
+    case Kind::named_enum:
+    case Kind::numbered_enum:
+        return "one of " + listed(type.names);
+    case Kind::either: {
+        std::string all;
+        for (const Type &part : type.parts) {
+            all += (all.empty() ? "" : " or ") + expectation(part);
+        }
+        return all;
+    }
+    default:
+        return noun_of(encoding_of(type.kind));
+    }
+}
+
+[[noreturn]] void misfit(const std::string &expected, const std::string &found, std::string place = {}) {
+    throw Misfit{expected + (expected == "bytes" ? " are" : " is") + " expected, not " + found, std::move(place)};
+}
+
+bool is_in(Range range, const Value &value) {
+    return value.type == form::POSITIVE_INTEGER ? value.via.u64 <= range.most : value.via.i64 >= range.least;
+}
+
+// Returns whether a float of this kind has exactly the value of an integer.
+bool is_exact(Kind kind, const Value &value) {
+    uint64_t bits = value.type == form::POSITIVE_INTEGER ? value.via.u64 : 0 - value.via.u64;
+    while (bits != 0 && bits % 2 == 0) {
+        bits /= 2;
+    }
+    return bits >> (kind == Kind::f32 ? std::numeric_limits<float>::digits : std::numeric_limits<double>::digits) == 0;
+}
+
+// REQUIRES: the value has the encoding of the type.
+bool is_value_of(const Type &type, const Value &value) {
+    const std::string_view text = text_in(value);
+    switch (type.kind) {
+    case Kind::duration:
+        return is_in(*range_of(Kind::i64), value);
+    case Kind::named_enum:
+        return type.fallback || find_member(type, text);
+    case Kind::numbered_enum:
+        return type.fallback || find_member(type, shown(value));
+    default:
+        return range_of(type.kind) ? is_in(*range_of(type.kind), value) : has_form_of(type.kind, text);
+    }
+}
+
+const Value &required_entry(const Value &map, const std::string &key) {
+    const Value *found = find_entry(map, key);
+    if (!found) {
+        throw Misfit{"the field is missing", '.' + key};
+    }
+    return *found;
+}
+
+bool shape_fits(const Value &shape, uint64_t item_size, uint64_t size) {
+    uint64_t needed = item_size;
+    for (const Value &length : items_in(shape)) {
+        if (length.type != form::POSITIVE_INTEGER) {
+            return false;
+        }
+        if (__builtin_mul_overflow(needed, length.via.u64, &needed)) {
+            needed = UINT64_MAX;  // a later length of 0 still makes it 0
+        }
+    }
+    return needed == size;
+}
+
+void check_array(const Value &value, std::string_view wanted_dtype, std::optional<uint64_t> wanted_rank) {
+    const Value &name = required_entry(value, "dtype");
+    const Dtype *dtype = find_dtype(text_in(name));
+    if (!dtype) {
+        misfit("one of " + all_dtypes(), shown(name), ".dtype");
+    }
+    const Value &shape = required_entry(value, "shape");
+    if (shape.type != form::ARRAY) {
+        misfit("a list", shown(shape), ".shape");
+    }
+    const Value &data = required_entry(value, "data");
+    if (data.type != form::BIN) {
+        misfit("bytes", shown(data), ".data");
+    }
+    if (!wanted_dtype.empty() && dtype->name != wanted_dtype) {
+        misfit("an array of " + std::string(wanted_dtype), "one of " + std::string(dtype->name));
+    }
+    if (const uint64_t rank = shape.via.array.size; wanted_rank ? rank != *wanted_rank : rank > kMaxRank) {
+        misfit("an array of rank " + std::to_string(wanted_rank.value_or(kMaxRank)) + (wanted_rank ? "" : " or less"),
+               "one of rank " + std::to_string(rank));
+    }
+    const std::string_view bytes(data.via.bin.ptr, data.via.bin.size);
+    if (!shape_fits(shape, dtype->size, bytes.size())) {
+        throw Misfit{"the shape does not fit " + std::to_string(bytes.size()) + " bytes of " +
+                     std::string(dtype->name)};
+    }
+    if (const size_t other = dtype->name == "bool" ? bytes.find_first_not_of({"\0\1", 2}) : bytes.npos;
+        other != bytes.npos) {
+        throw Misfit{"booleans of 0 or 1 are expected, not " + std::to_string(static_cast<uint8_t>(bytes[other]))};
+    }
+}
+
+class PayloadChecker {
+  public:
+    explicit PayloadChecker(const Schema &schema) : schema_(schema) {}
+
+    void check(const Type &type, const Value &value) const {
+        const Encoding found = encoding_in(value);
+        const Encoding wanted = encoding_of(type.kind);
+        if (wanted == Encoding::other) {
+            check_open(type, value, found);
+        } else if (found == Encoding::array && !dtype_of_list(type).empty()) {
+            check_array(value, dtype_of_list(type), 1);
+        } else if (wanted == Encoding::real) {
+            check_float(type.kind, value, found);
+        } else if (found != wanted || !is_value_of(type, value)) {
+            misfit(expectation(type), shown(value));
+        } else if (found == Encoding::array) {
+            check_array(value, type.dtype, type.rank);
+        } else if (found == Encoding::list) {
+            check_list(type, value);
+        } else if (type.kind == Kind::map) {
+            check_map(type.parts[0], type.parts[1], value);
+        } else if (type.kind == Kind::tagged_union) {
+            check_union(type, value);
+        } else if (type.kind == Kind::record) {
+            check_record(type, value);
+        }
+    }
+
+    void check_record(const Type &type, const Value &map) const {
+        const std::vector<Field> &fields = schema_.records[type.record].fields;
+        std::vector<const Value *> present(fields.size());
+        std::vector<const Value *> former(fields.size());
+        for (const msgpack::object_kv &entry : entries_in(map)) {
+            const std::string key = folded(text_in(entry.key));
+            for (size_t index = 0; index < fields.size() && entry.key.type == form::STR; ++index) {
+                const Field &field = fields[index];
+                if (field.key == key && std::exchange(present[index], &entry.val)) {
+                    throw Misfit{"the field is there twice", '.' + field.name};
+                }
+                if (!former[index] && std::binary_search(field.was.begin(), field.was.end(), key)) {
+                    former[index] = &entry.val;
+                }
+            }
+        }
+        for (size_t index = 0; index < fields.size(); ++index) {
+            const Field &field = fields[index];
+            if (const Value *value = present[index] ? present[index] : former[index]) {
+                check_at(field.type, *value, [&] { return '.' + field.name; });
+            } else if (field.required) {
+                throw Misfit{"the field is missing", '.' + field.name};
+            }
+        }
+    }
+
+  private:
+    template <class Place> void check_at(const Type &type, const Value &value, const Place &place) const {
+        try {
+            check(type, value);
+        } catch (Misfit &inner) {
+            inner.place.insert(0, place());
+            throw;
+        }
+    }
+
+    // For the kinds that have no single encoding.
+    void check_open(const Type &type, const Value &value, Encoding found) const {
+        if (type.kind == Kind::either) {
+            const Type *alternative = alternative_for(type, found);
+            if (!alternative) {
+                misfit(expectation(type), shown(value));
+            }
+            check(*alternative, value);
+        } else if (type.kind == Kind::opaque || value.is_nil()) {
+            return;
+        } else if (type.kind == Kind::optional) {
+            check(type.parts[0], value);
+        } else if (found == Encoding::list) {
+            check_list({Kind::list, {type}}, value);
+        } else if (found == Encoding::map) {
+            check_map(type, type, value);
+        } else if (found == Encoding::array) {
+            check_array(value, {}, std::nullopt);
+        } else if (found == Encoding::other) {
+            misfit(noun_of(found), shown(value));
+        }
+    }
+
+    static void check_float(Kind kind, const Value &value, Encoding found) {
+        if (found == Encoding::integer) {
+            if (!is_exact(kind, value)) {
+                throw Misfit{"a float cannot hold " + shown(value) + " exactly"};
+            }
+        } else if (found != Encoding::real) {
+            misfit("a float", shown(value));
+        } else if (kind == Kind::f32 && std::isfinite(value.via.f64) && std::abs(value.via.f64) >= 0x1.ffffffp127) {
+            misfit("a float of 32 bits", "a larger one");  // it would be rounded to infinity
+        }
+    }
+
+    void check_list(const Type &type, const Value &list) const {
+        const std::span<const Value> items = items_in(list);
+        if (type.kind == Kind::tuple && items.size() != type.parts.size()) {
+            misfit("a list of " + std::to_string(type.parts.size()) + " items",
+                   "one of " + std::to_string(items.size()));
+        }
+        std::set<std::string> seen;
+        for (size_t index = 0; index < items.size(); ++index) {
+            const auto place = [&] { return '[' + std::to_string(index) + ']'; };
+            check_at(type.parts[type.kind == Kind::tuple ? index : 0], items[index], place);
+            if (type.kind == Kind::set) {
+                msgpack::sbuffer packed(0);
+                msgpack::pack(packed, items[index]);
+                if (!seen.emplace(packed.data(), packed.size()).second) {
+                    throw Misfit{"the item is there twice", place()};
+                }
+            }
+        }
+    }
+
+    void check_map(const Type &keys, const Type &values, const Value &map) const {
+        for (const msgpack::object_kv &entry : entries_in(map)) {
+            check_at(keys, entry.key, [] { return "[key]"; });
+            check_at(values, entry.val, [&] { return '[' + shown(entry.key) + ']'; });
+        }
+    }
+
+    void check_union(const Type &type, const Value &map) const {
+        const Value &tag = required_entry(map, "$type");
+        std::optional<size_t> member = find_member(type, text_in(tag));
+        if (!member && tag.type == form::STR) {
+            member = type.fallback;
+        }
+        if (!member) {
+            misfit("one of " + listed(type.names), shown(tag), ".$type");
+        }
+        check_record(type.parts[*member], map);
+    }
+
+    const Schema &schema_;
+};
+
+}  // namespace
+
+Status check_payload(const Schema &schema, Bytes payload) {
+    if (schema.type.kind == Kind::opaque) {
+        return {};
+    }
+    msgpack::object_handle root;
+    if (!payload.empty()) {
+        // After this check, the depth is limited, and each length that the payload claims is true.
+        if (const Status valid = check_value(payload); !valid.ok()) {
+            return Status(Code::MISFIT, schema.name + ": " + printable(valid.message()));
+        }
+        root = msgpack::unpack(reinterpret_cast<const char *>(payload.data()), payload.size(),
+                               [](form::object_type, size_t, void *) { return true; });  // copies no text
+    }
+    try {
+        if (const PayloadChecker checker(schema); root->is_nil() && schema.type.kind == Kind::record) {
+            checker.check_record(schema.type, root.get());
+        } else {
+            checker.check(schema.type, root.get());
+        }
+        return {};
+    } catch (const Misfit &found) {
+        return Status(Code::MISFIT, schema.name + found.place + ": " + found.why);
+    }
+}
+
+}  // namespace motet::contract

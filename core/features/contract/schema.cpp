@@ -1,0 +1,255 @@
+#include "core/features/contract/schema.h"
+
+#include <algorithm>
+#include <cinttypes>
+#include <cstdio>
+#include <map>
+
+#include "core/base/hash.h"
+#include "core/base/json.h"
+#include "core/base/text.h"
+
+namespace motet::contract {
+
+namespace {
+
+std::string json_text(std::string_view text) {
+    std::string out;
+    put_json_text(out, text);
+    return out;
+}
+
+std::string joined(const std::vector<std::string> &parts) {
+    std::string out;
+    for (const std::string &part : parts) {
+        out += (out.empty() ? "" : ",") + part;
+    }
+    return out;
+}
+
+std::string json_texts(std::vector<std::string> texts) {
+    std::transform(texts.begin(), texts.end(), texts.begin(), json_text);
+    std::sort(texts.begin(), texts.end());
+    return '[' + joined(texts) + ']';
+}
+
+// Numbers the records in the order of their first use, which also ends a recursion.
+class CanonicalWriter {
+  public:
+    explicit CanonicalWriter(const Schema &schema) : schema_(schema) {}
+
+    std::string write() {
+        const std::string root = type(schema_.type);
+        std::vector<std::string> records;
+        while (records.size() < used_.size()) {
+            records.push_back(record(schema_.records[used_[records.size()]]));
+        }
+        return "{\"name\":" + json_text(schema_.name) + ",\"was\":" + json_texts(schema_.was) +
+               ",\"reply\":" + json_text(schema_.reply) + (schema_.receive_only ? ",\"receive-only\":true" : "") +
+               ",\"type\":" + root + ",\"records\":[" + joined(records) + "]}";
+    }
+
+  private:
+    std::string record(const Record &written) {
+        std::map<std::string_view, const Field *> sorted;
+        for (const Field &field : written.fields) {
+            sorted[field.key] = &field;
+        }
+        std::vector<std::string> fields;
+        for (const auto &[key, field] : sorted) {
+            const std::string preset = field->required         ? ""
+                                       : field->preset.empty() ? ",\"computed-default\":true"
+                                                               : ",\"default\":" + field->preset;
+            fields.push_back(json_text(key) + ":{\"type\":" + type(field->type) + ",\"was\":" + json_texts(field->was) +
+                             preset + '}');
+        }
+        return '{' + joined(fields) + '}';
+    }
+
+    std::string type(const Type &written) {
+        const std::string word = json_text(word_of(written.kind));
+        if (written.kind <= Kind::opaque) {
+            return word;
+        }
+        std::vector<std::string> details;
+        if (written.kind == Kind::record) {
+            const auto [place, is_new] = numbers_.emplace(written.record, used_.size());
+            if (is_new) {
+                used_.push_back(written.record);
+            }
+            details = {std::to_string(place->second)};
+        } else if (written.kind == Kind::array) {
+            details = {json_text(written.dtype), written.rank ? std::to_string(*written.rank) : "null"};
+        } else if (!written.names.empty()) {
+            std::vector<std::string> names = written.names;
+            if (written.kind == Kind::named_enum) {
+                std::transform(names.begin(), names.end(), names.begin(), folded);
+            }
+            details = {json_texts(names), written.fallback ? json_text(names[*written.fallback]) : "null",
+                       written.kind == Kind::numbered_enum ? "true" : "false"};
+        }
+        for (const Type &part : written.parts) {
+            details.push_back(type(part));
+        }
+        return '{' + word + ":[" + joined(details) + "]}";
+    }
+
+    const Schema &schema_;
+    std::vector<size_t> used_;
+    std::map<size_t, size_t> numbers_;
+};
+
+}  // namespace
+
+std::string canonical_form(const Schema &schema) { return CanonicalWriter(schema).write(); }
+
+std::string Schema::fingerprint() const {
+    char digits[17];
+    std::snprintf(digits, sizeof digits, "%016" PRIx64, stable_hash(canonical));
+    return digits;
+}
+
+std::optional<Range> range_of(Kind kind) {
+    static constexpr Range kRanges[] = {{INT8_MIN, INT8_MAX},   {INT16_MIN, INT16_MAX}, {INT32_MIN, INT32_MAX},
+                                        {INT64_MIN, INT64_MAX}, {0, UINT8_MAX},         {0, UINT16_MAX},
+                                        {0, UINT32_MAX},        {0, UINT64_MAX},        {INT64_MIN, UINT64_MAX}};
+    if (kind < Kind::i8 || kind > Kind::integer) {
+        return std::nullopt;
+    }
+    return kRanges[static_cast<size_t>(kind) - static_cast<size_t>(Kind::i8)];
+}
+
+Encoding encoding_of(Kind kind) {
+    switch (kind) {
+    case Kind::boolean:
+        return Encoding::boolean;
+    case Kind::duration:
+    case Kind::numbered_enum:
+        return Encoding::integer;
+    case Kind::f32:
+    case Kind::f64:
+        return Encoding::real;
+    case Kind::text:
+    case Kind::date:
+    case Kind::localtime:
+    case Kind::localdatetime:
+    case Kind::uuid:
+    case Kind::decimal:
+    case Kind::named_enum:
+        return Encoding::text;
+    case Kind::bytes:
+        return Encoding::bytes;
+    case Kind::time:
+        return Encoding::time;
+    case Kind::ref:
+        return Encoding::ref;
+    case Kind::list:
+    case Kind::set:
+    case Kind::tuple:
+        return Encoding::list;
+    case Kind::map:
+    case Kind::tagged_union:
+    case Kind::record:
+        return Encoding::map;
+    case Kind::array:
+        return Encoding::array;
+    default:
+        return range_of(kind) ? Encoding::integer : Encoding::other;
+    }
+}
+
+std::string_view word_of(Kind kind) {
+    // clang-format off
+    static constexpr std::string_view kWords[] = {
+        "bool", "i8", "i16", "i32", "i64", "u8", "u16", "u32", "u64", "int", "f32", "f64", "text", "bytes", "time",
+        "duration", "date", "localtime", "localdatetime", "uuid", "decimal", "ref", "any", "opaque",
+        "list", "set", "tuple", "map", "optional", "enum", "enum", "union", "either", "array", "record",
+    };
+    // clang-format on
+    static_assert(std::size(kWords) == static_cast<size_t>(Kind::record) + 1);
+    return kWords[static_cast<size_t>(kind)];
+}
+
+const Dtype *find_dtype(std::string_view name) {
+    const Dtype *found =
+        std::find_if(std::begin(kDtypes), std::end(kDtypes), [&](const Dtype &dtype) { return dtype.name == name; });
+    return found == std::end(kDtypes) ? nullptr : found;
+}
+
+std::string all_dtypes() {
+    std::vector<std::string> names;
+    for (const Dtype &dtype : kDtypes) {
+        names.emplace_back(dtype.name);
+    }
+    return listed(names);
+}
+
+std::string_view dtype_of_list(const Type &type) {
+    const bool of_numbers = type.kind == Kind::list && type.parts[0].kind != Kind::boolean;
+    const Dtype *dtype = of_numbers ? find_dtype(word_of(type.parts[0].kind)) : nullptr;
+    return dtype ? dtype->name : std::string_view();
+}
+
+std::optional<size_t> find_member(const Type &type, std::string_view name) {
+    const auto found = std::find_if(type.names.begin(), type.names.end(), [&](const std::string &member) {
+        return type.kind == Kind::named_enum ? equal_folded(member, name) : member == name;
+    });
+    return found == type.names.end() ? std::nullopt : std::optional(static_cast<size_t>(found - type.names.begin()));
+}
+
+// A float also reads an integer, and a list an array.
+const Type *alternative_for(const Type &either, Encoding encoding) {
+    const Type *second_best = nullptr;
+    for (const Type &part : either.parts) {
+        const Encoding own = encoding_of(part.kind);
+        if (own == encoding) {
+            return &part;
+        }
+        if (encoding == Encoding::integer ? own == Encoding::real
+                                          : encoding == Encoding::array && !dtype_of_list(part).empty()) {
+            second_best = &part;
+        }
+    }
+    return second_best;
+}
+
+std::string listed(const std::vector<std::string> &names) {
+    constexpr size_t kReadable = 300;  // bytes
+    std::string out;
+    for (const std::string &name : names) {
+        if (out.size() > kReadable) {
+            return out + ", ...";
+        }
+        out += (out.empty() ? "" : ", ") + name;
+    }
+    return out;
+}
+
+std::string describe(const Schema &schema, const Type &type) {
+    const std::string word(word_of(type.kind));
+    std::vector<std::string> parts;
+    for (const Type &part : type.parts) {
+        parts.push_back(describe(schema, part));
+    }
+    switch (type.kind) {
+    case Kind::list:
+    case Kind::set:
+        return word + " of " + parts[0];
+    case Kind::optional:
+        return "optional " + parts[0];
+    case Kind::map:
+        return "map of " + parts[0] + " to " + parts[1];
+    case Kind::tuple:
+    case Kind::either:
+        return word + " (" + listed(parts) + ')';
+    case Kind::array:
+        return word + (type.dtype.empty() ? "" : " of " + type.dtype) +
+               (type.rank ? " with rank " + std::to_string(*type.rank) : "");
+    case Kind::record:
+        return "record " + schema.records[type.record].name;
+    default:
+        return type.names.empty() ? word : word + " (" + listed(type.names) + ')';
+    }
+}
+
+}  // namespace motet::contract

@@ -1,0 +1,349 @@
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include <nlohmann/json.hpp>
+
+#include "core/base/text.h"
+#include "core/features/contract/defaults.h"
+#include "core/features/contract/schema.h"
+#include "core/local/message/type_table.h"
+
+namespace motet::contract {
+
+namespace {
+
+struct BadSchema {
+    std::string why;
+};
+
+// Copying and printing JSON is recursive, so its depth is limited before it is parsed.
+Json parse_json(std::string_view text) {
+    constexpr int64_t kMaxJsonDepth = 3 * kMaxTypeDepth;  // a level of a type takes up to two
+    int64_t depth = 0;
+    bool in_text = false;
+    for (size_t at = 0; at < text.size(); ++at) {
+        const char next = text[at];
+        if (next == '"') {
+            in_text = !in_text;
+        } else if (in_text) {
+            at += next == '\\' ? 1 : 0;
+        } else if (next == ']' || next == '}') {
+            --depth;
+        } else if ((next == '[' || next == '{') && ++depth > kMaxJsonDepth) {
+            throw BadSchema{"it is nested too deeply; a type has at most " + std::to_string(kMaxTypeDepth) + " levels"};
+        }
+    }
+    try {
+        return Json::parse(text);
+    } catch (const Json::parse_error &error) {
+        throw BadSchema{"it is not JSON, at byte " + std::to_string(error.byte)};
+    } catch (const Json::exception &) {
+        throw BadSchema{"it has a number that is too large"};
+    }
+}
+
+class SchemaParser {
+  public:
+    Schema parse(std::string_view text) {
+        check_size(text);
+        const Json root = parse_json(text);
+        check_keys(root, {"name", "was", "reply", "language", "receive-only", "type", "records"});
+        schema_.name = type_name(required(root, "name"));
+        place_ = schema_.name;
+        for (const Json &former : list(root, "was")) {
+            schema_.was.push_back(type_name(former));
+        }
+        std::sort(schema_.was.begin(), schema_.was.end());
+        schema_.reply = root.contains("reply") ? name(root["reply"]) : "";
+        schema_.language = root.contains("language") ? name(root["language"]) : "";
+        schema_.receive_only = flag(root, "receive-only");
+        read_records(root.value("records", Json::object()));
+        place_ = schema_.name;
+        schema_.type = type(required(root, "type"), 1);
+        check_fallbacks();
+        schema_.json = root.dump();
+        check_size(schema_.json);
+        schema_.canonical = canonical_form(schema_);
+        return std::move(schema_);
+    }
+
+    const std::string &place() const { return place_; }
+
+  private:
+    static void expect(bool holds, const std::string &expected, const Json &found) {
+        constexpr size_t kReadable = 60;  // bytes
+        if (!holds) {
+            const std::string text = found.dump(-1, ' ', true);
+            throw BadSchema{expected + " is expected, not " + text.substr(0, kReadable) +
+                            (text.size() > kReadable ? "..." : "")};
+        }
+    }
+
+    static void check_size(std::string_view text) {
+        if (text.size() > kMaxSchemaSize) {
+            throw BadSchema{"it has " + std::to_string(text.size()) + " bytes; at most " +
+                            std::to_string(kMaxSchemaSize) + " are accepted"};
+        }
+    }
+
+    static void check_keys(const Json &object, const std::vector<std::string> &keys) {
+        expect(object.is_object(), "an object", object);
+        for (const auto &entry : object.items()) {
+            if (std::find(keys.begin(), keys.end(), entry.key()) == keys.end()) {
+                throw BadSchema{"the key " + excerpt(entry.key()) + " is unknown here; accepted: " + listed(keys)};
+            }
+        }
+    }
+
+    static const Json &required(const Json &object, const std::string &key) {
+        if (!object.contains(key)) {
+            throw BadSchema{"the key \"" + key + "\" is missing"};
+        }
+        return object[key];
+    }
+
+    static const Json &list(const Json &object, const std::string &key) {
+        static const Json none = Json::array();
+        const Json &found = object.contains(key) ? object[key] : none;
+        expect(found.is_array(), "a list", found);
+        return found;
+    }
+
+    static bool flag(const Json &object, const std::string &key) {
+        const Json found = object.value(key, Json(false));
+        expect(found.is_boolean(), "true or false", found);
+        return found.get<bool>();
+    }
+
+    // Names appear in errors and logs as they are.
+    static std::string name(const Json &value) {
+        constexpr size_t kMaxName = 1024;  // bytes
+        const std::string text = value.is_string() ? value.get<std::string>() : "";
+        expect(!text.empty() && text.size() <= kMaxName && printable(text) == text,
+               "a printable name of 1 to 1024 bytes", value);
+        return text;
+    }
+
+    static std::string type_name(const Json &value) {
+        const std::string text = name(value);
+        if (const Status checked = TypeTable::check(text); !checked.ok()) {
+            throw BadSchema{checked.message()};
+        }
+        return text;
+    }
+
+    void read_records(const Json &records) {
+        expect(records.is_object(), "an object with the records", records);
+        for (const auto &entry : records.items()) {
+            record_numbers_[entry.key()] = schema_.records.size();
+            schema_.records.push_back({name(entry.key()), {}});
+        }
+        for (Record &record : schema_.records) {
+            place_ = schema_.name + ": " + record.name;
+            std::map<std::string, std::string> owners;  // of the folded names
+            for (const Json &described : list(records, record.name)) {
+                place_ = schema_.name + ": " + record.name;
+                record.fields.push_back(field(described, owners));
+            }
+        }
+        for (Record &record : schema_.records) {  // a default can contain any record
+            for (size_t index = 0; index < record.fields.size(); ++index) {
+                Field &next = record.fields[index];
+                if (const Json &described = records[record.name][index]; described.contains("default")) {
+                    next.preset = comparable_default(schema_, described["default"], next.type).dump();
+                }
+            }
+        }
+    }
+
+    Field field(const Json &described, std::map<std::string, std::string> &owners) {
+        check_keys(described, {"name", "type", "was", "default", "computed-default"});
+        Field made;
+        made.name = name(required(described, "name"));
+        made.key = folded(made.name);
+        place_ += '.' + made.name;
+        std::set<std::string> keys{made.key};
+        for (const Json &former : list(described, "was")) {
+            keys.insert(folded(name(former)));
+        }
+        for (const std::string &key : keys) {
+            if (const auto [owner, is_new] = owners.emplace(key, made.name); !is_new) {
+                throw BadSchema{"the field " + owner->second + " has the name \"" + key +
+                                "\" too; names are compared without case, _ and -"};
+            }
+        }
+        keys.erase(made.key);
+        made.was.assign(keys.begin(), keys.end());
+        made.type = type(required(described, "type"), 1);
+        const bool computed = flag(described, "computed-default");
+        made.required = !computed && !described.contains("default") && made.type.kind != Kind::optional;
+        made.preset = made.type.kind == Kind::optional && !computed ? "null" : "";
+        return made;
+    }
+
+    Type type(const Json &described, size_t depth) {
+        if (depth > kMaxTypeDepth) {
+            throw BadSchema{"a type has at most " + std::to_string(kMaxTypeDepth) + " levels"};
+        }
+        for (uint8_t number = 0; number <= static_cast<uint8_t>(Kind::record); ++number) {
+            const Kind kind{number};
+            const std::string word(word_of(kind));
+            if (kind <= Kind::opaque && described == word) {
+                return {kind};
+            }
+            if (kind > Kind::opaque && described.contains(word)) {
+                return composite(kind, word, described, depth);
+            }
+        }
+        expect(false, "a type such as \"text\" or {\"list\": \"i32\"}", described);
+        return {};
+    }
+
+    Type composite(Kind kind, const std::string &word, const Json &described, size_t depth) {
+        const Json &content = described[word];
+        if (kind == Kind::named_enum || kind == Kind::tagged_union) {
+            check_keys(described, {word, "fallback"});
+            return with_fallback(kind == Kind::named_enum ? enumeration(content) : tagged_union(content, depth),
+                                 described);
+        }
+        if (kind == Kind::array) {
+            return array(described);
+        }
+        check_keys(described, {word});
+        Type made{kind};
+        if (kind == Kind::record) {
+            const auto found = record_numbers_.find(name(content));
+            expect(found != record_numbers_.end(), "a key of \"records\"", content);
+            made.record = found->second;
+        } else if (kind == Kind::list || kind == Kind::set || kind == Kind::optional) {
+            made.parts.push_back(type(content, depth + 1));
+        } else {
+            for (const Json &part : list(described, word)) {
+                made.parts.push_back(type(part, depth + 1));
+            }
+            expect(kind != Kind::map || made.parts.size() == 2, "a list with the types of key and value", content);
+            expect(kind != Kind::either || !made.parts.empty(), "a list of types", content);
+        }
+        if (kind == Kind::either) {
+            sort_alternatives(made.parts);
+        }
+        return made;
+    }
+
+    void sort_alternatives(std::vector<Type> &parts) const {
+        std::stable_sort(parts.begin(), parts.end(),
+                         [](const Type &a, const Type &b) { return encoding_of(a.kind) < encoding_of(b.kind); });
+        for (size_t index = 0; index < parts.size(); ++index) {
+            const Encoding encoding = encoding_of(parts[index].kind);
+            if (encoding == Encoding::other) {
+                throw BadSchema{describe(schema_, parts[index]) +
+                                " cannot be one of several types; only the whole can be optional"};
+            }
+            if (index > 0 && encoding == encoding_of(parts[index - 1].kind)) {
+                throw BadSchema{describe(schema_, parts[index - 1]) + " and " + describe(schema_, parts[index]) +
+                                " have the same encoding; use a union of records"};
+            }
+        }
+    }
+
+    static Type enumeration(const Json &members) {
+        expect(members.is_array() && !members.empty(), "a list of names or of integers", members);
+        const bool numbered = members[0].is_number_integer();
+        Type made{numbered ? Kind::numbered_enum : Kind::named_enum};
+        std::set<std::string> seen;
+        for (const Json &member : members) {
+            expect(!numbered || member.is_number_integer(), "an integer", member);
+            made.names.push_back(numbered ? member.dump() : name(member));
+            if (!seen.insert(numbered ? made.names.back() : folded(made.names.back())).second) {
+                throw BadSchema{"the member " + made.names.back() +
+                                " is there twice; names are compared without case, _ and -"};
+            }
+        }
+        return made;
+    }
+
+    Type tagged_union(const Json &members, size_t depth) {
+        expect(members.is_object() && !members.empty(), "an object with a record for each tag", members);
+        Type made{Kind::tagged_union};
+        for (const auto &member : members.items()) {
+            made.names.push_back(name(member.key()));
+            made.parts.push_back(type(member.value(), depth + 1));
+            expect(made.parts.back().kind == Kind::record, "a record", member.value());
+        }
+        return made;
+    }
+
+    Type with_fallback(Type made, const Json &described) {
+        if (described.contains("fallback")) {
+            const Json &fallback = described["fallback"];
+            made.fallback = find_member(made, fallback.is_number_integer() ? fallback.dump() : name(fallback));
+            expect(made.fallback.has_value(), "one of " + listed(made.names) + " as the fallback", fallback);
+            if (made.kind == Kind::tagged_union) {
+                fallbacks_.insert(made.parts[*made.fallback].record);
+            }
+        }
+        return made;
+    }
+
+    void check_fallbacks() const {
+        for (const size_t index : fallbacks_) {
+            for (const Field &next : schema_.records[index].fields) {
+                if (next.required) {
+                    throw BadSchema{"the fallback " + schema_.records[index].name + " requires the field " + next.name +
+                                    "; make it optional, or give it a default"};
+                }
+            }
+        }
+    }
+
+    static Type array(const Json &described) {
+        check_keys(described, {"array", "rank"});
+        Type made{Kind::array};
+        if (const Json &dtype = described["array"]; dtype != "any") {
+            made.dtype = name(dtype);
+            expect(find_dtype(made.dtype) != nullptr, "any or one of " + all_dtypes(), dtype);
+        }
+        if (described.contains("rank")) {
+            const Json &rank = described["rank"];
+            expect(rank.is_number_unsigned() && rank.get<uint64_t>() <= kMaxRank, "a rank from 0 to 32", rank);
+            made.rank = rank.get<uint64_t>();
+        }
+        return made;
+    }
+
+    Schema schema_;
+    std::string place_;
+    std::map<std::string, size_t> record_numbers_;
+    std::set<size_t> fallbacks_;  // records
+};
+
+}  // namespace
+
+Result<Schema> Schema::parse(std::string_view text) {
+    SchemaParser parser;
+    try {
+        return parser.parse(text);
+    } catch (const BadSchema &bad) {
+        const std::string &place = parser.place();
+        return Status(Code::INVALID, (place.empty() ? "the schema" : "the schema of " + place) + ": " + bad.why);
+    }
+}
+
+Result<std::vector<std::string>> Schema::split_file(std::string_view text) {
+    try {
+        const Json root = parse_json(text);
+        if (!root.contains("types") || !root["types"].is_array()) {
+            throw BadSchema{"an object with the list \"types\" is expected"};
+        }
+        std::vector<std::string> schemas;
+        for (const Json &schema : root["types"]) {
+            schemas.push_back(schema.dump());
+        }
+        return schemas;
+    } catch (const BadSchema &bad) {
+        return Status(Code::INVALID, bad.why);
+    }
+}
+
+}  // namespace motet::contract
