@@ -1,34 +1,80 @@
-"""The properties of actors in motet/actor.h and docs/: the rows of core/<module>/properties.def."""
+"""The properties of actors: the rows of core/<module>/properties.def, and their lists in motet/actor.h and docs/."""
 import re
+from dataclasses import dataclass
 
 from tables.text import ROOT, replaced, table
 from tables.types import arguments
 
+#: The headings in motet/actor.h, and the first parts of the keys below them.
 GROUPS = {
-    "execution": "Execution:",
-    "supervision": "Supervision determines what happens when the actor fails:",
-    "placement": "Placement:",
-    "process": "A worker process:",
-    "kind": "Kinds:",
+    "Execution:": ("dispatcher", "mailbox", "stash-capacity"),
+    "Supervision determines what happens when the actor fails:": ("supervision",),
+    "Placement:": ("remote", "singleton", "partitions"),
+    "A worker process:": ("process",),
+    "Kinds:": ("router", "replicated-map"),
 }
+
+#: The rules of core/base/config/value.cpp that properties use.
+RULES = {"anything": "any text", "field": "the name of a field", "role-or-empty": "a role", "local-path": "paths of actors with commas"}
+
+
+@dataclass
+class Property:
+    key: str
+    #: A kind of settings, or "own" for a property with its own parser.
+    kind: str
+    default: str
+    accepts: str
+    needs: str
+    meaning: str
+
+    @property
+    def accepted(self):
+        """Describes the accepted values."""
+        match self.kind:
+            case "boolean":
+                return "on or off"
+            case "integer" | "real":
+                return self.accepts.replace("..", " to ")
+            case "duration":
+                return "a duration"
+            case "choice":
+                return " or ".join(self.accepts.replace("|", ", ").rsplit(", ", 1))
+            case "own":
+                return self.accepts
+        return RULES[self.accepts]
+
+    @property
+    def description(self):
+        return f"{self.meaning}. Needs {self.needs.replace('|', ' or ')}" if self.needs else self.meaning
 
 
 def read():
-    """Returns the columns of each row."""
     tables = "".join(path.read_text() for path in sorted(ROOT.glob("core/**/properties.def"), reverse=True))
-    return [arguments(text) for text in re.findall(r"^MOTET_PROPERTY\((.*)\)$", tables, re.MULTILINE)]
+    rows = []
+    for own, text in re.findall(r"^MOTET_PROPERTY(_TEXT)?\((.*)\)$", tables, re.MULTILINE):
+        key, *columns, _, meaning = arguments(text)
+        rows.append(Property(key, *(["own"] if own else []), *columns, meaning))
+    return rows
+
+
+def rows_of(rows, *beginnings):
+    return [row for row in rows if row.key.partition(".")[0] in beginnings]
 
 
 def c_list(rows):
     parts = []
-    for group, heading in GROUPS.items():
-        listed = [(f"{key} ({default})" if default else key, f"{meaning}. Accepted: {accepted}" if accepted else meaning) for of, key, accepted, default, meaning in rows if of == group]
+    for heading, beginnings in GROUPS.items():
+        listed = [
+            (f"{row.key} ({row.default})" if row.default else row.key, f"{row.description}. Accepted: {row.accepted}" if row.accepted else row.description)
+            for row in rows_of(rows, *beginnings)
+        ]
         parts.append(f" * {heading}\n *\n{table(listed, ' *   ')}\n *")
     return " *\n" + "\n".join(parts)
 
 
-def page_table(rows, group):
-    lines = [f"| `{key}` | {accepted} | {f'`{default}`' if default else ''} | {meaning} |" for of, key, accepted, default, meaning in rows if of == group]
+def page_table(rows):
+    lines = [f"| `{row.key}` | {row.accepted} | {f'`{row.default}`' if row.default else ''} | {row.description} |" for row in rows]
     return "|---|---|---|---|\n" + "\n".join(lines) + "\n"
 
 
@@ -40,6 +86,6 @@ def outputs():
     end = " * Since 0.1.\n */\nMOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_props_set"
     return {
         "capi/include/motet/actor.h": replaced(header, " * The properties, with their defaults in parentheses:", end, c_list(rows)),
-        "docs/actors.md": replaced(page, "| property | values | default | meaning |", "Durations have a unit:", page_table(rows, "supervision")),
-        "docs/worker-processes.md": replaced(workers, "| property | values | default | meaning |", "No shell runs", page_table(rows, "process")),
+        "docs/actors.md": replaced(page, "| property | values | default | meaning |", "Durations have a unit:", page_table(rows_of(rows, "supervision"))),
+        "docs/worker-processes.md": replaced(workers, "| property | values | default | meaning |", "No shell runs", page_table(rows_of(rows, "process"))),
     }

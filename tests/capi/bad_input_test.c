@@ -84,8 +84,6 @@ static void properties(void) {
                                                "-1ns",
                                                "5",
                                                "",
-                                               " 1s",
-                                               "1s ",
                                                "1 s",
                                                "soon",
                                                "1x",
@@ -114,6 +112,7 @@ static void properties(void) {
     };
     motet_props_t *props = motet_props_new(ignore, NULL);
     for (size_t i = 0; i < COUNT(durations); i++) {
+        CHECK_OK(motet_props_set(props, durations[i], " 1s "));
         for (size_t k = 0; k < COUNT(no_durations); k++) {
             CHECK_ERROR(MOTET_E_BAD_VALUE, durations[i], motet_props_set(props, durations[i], no_durations[k]));
             CHECK_ERROR(MOTET_E_BAD_VALUE, no_durations[k], motet_props_set(props, durations[i], no_durations[k]));
@@ -129,9 +128,6 @@ static void properties(void) {
     motet_config_t *config = motet_config_new();
     for (size_t i = 0; i < COUNT(settings); i++) {
         for (size_t k = 0; k < COUNT(no_durations); k++) {
-            if (strcmp(no_durations[k], " 1s") == 0 || strcmp(no_durations[k], "1s ") == 0) {
-                continue; /* settings may have spaces around them */
-            }
             CHECK_ERROR(MOTET_E_BAD_VALUE, "duration", motet_config_set(config, settings[i], no_durations[k]));
         }
     }

@@ -147,7 +147,8 @@ static void what_cannot_be_put_is_told(void) {
     CHECK_CODE(MOTET_E_INVALID, record_number(letter, "cause"));
 
     motet_props_t *props = motet_props_new(NULL, NULL);
-    CHECK_ERROR(MOTET_E_BAD_VALUE, "accepted is on or off", motet_props_set(props, "replicated-map", "maybe"));
+    CHECK_ERROR(MOTET_E_BAD_VALUE, "expected on, off, true or false",
+                motet_props_set(props, "replicated-map", "maybe"));
     motet_props_free(props);
     motet_ref_free(map);
     end_system(system);

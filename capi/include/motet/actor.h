@@ -99,18 +99,25 @@ motet_props_of_type(const char *type, MOTET_NULLABLE const uint8_t *data, size_t
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
 motet_system_register_actor(motet_system_t *system, const char *type, const motet_props_t *props);
 
-/* Sets a property. Durations have a unit, such as "500ms". Errors: UNKNOWN_KEY, BAD_VALUE, INVALID.
+/* Sets a property. Values are written as those of settings: durations have a unit, such as "500ms". A spawn fails with
+ * BAD_VALUE if a property lacks another one that it needs. Errors: UNKNOWN_KEY, BAD_VALUE, INVALID.
  *
  * The properties, with their defaults in parentheses:
  *
  * Execution:
  *
- *   dispatcher (default)                   the threads that run the handler. blocking: for handlers that wait. pinned:
- *                                          a thread of its own. Accepted: default, blocking, pinned or a dispatcher
- *                                          from the configuration
- *   mailbox                                the limits and priorities of the mailbox. Accepted: the name of a mailbox
- *                                          from the configuration
- *   stash-capacity (actor.stash-capacity)  how many messages the actor can stash. Accepted: 1 to 1000000000
+ *   dispatcher (default)  the threads that run the handler. blocking: for handlers that wait. pinned: a thread of its
+ *                         own. Accepted: default, blocking, pinned or a dispatcher from the configuration (internal is
+ *                         the engine's)
+ *   mailbox               the name of a mailbox from the configuration (actor.mailbox.<name>), which has its limits and
+ *                         priorities. Accepted: any text
+ *   mailbox.capacity      how many messages can wait, instead of the configured number. Accepted: 1 to 1000000000
+ *   mailbox.overflow      the effect of a full mailbox, instead of the configured one. drop-newest, drop-oldest: that
+ *                         message becomes a dead letter. fail-sender: as drop-newest, and the sender fails if it is an
+ *                         actor of this node. stop: as drop-newest, and the actor stops. Accepted: drop-newest,
+ *                         drop-oldest, fail-sender or stop
+ *   stash-capacity        how many messages the actor can stash, instead of actor.stash-capacity. Accepted: 1 to
+ *                         1000000000
  *
  * Supervision determines what happens when the actor fails:
  *
@@ -118,67 +125,73 @@ motet_system_register_actor(motet_system_t *system, const char *type, const mote
  *                                         restarts it again. Accepted: restart, stop, resume or escalate
  *   supervision.on.<CODE>                 the directive for failures with this code, such as TIMEOUT or FAILED. An
  *                                         actor that does not handle Terminated fails with UNHANDLED, and is stopped by
- *                                         default. Accepted: the same
+ *                                         default. Accepted: restart, stop, resume or escalate
  *   supervision.strategy (one-for-one)    all-for-one: a restart or stop also applies to the siblings. If one of them
  *                                         has no restart left, all are stopped. Accepted: one-for-one or all-for-one
  *   supervision.max-retries (-1)          how many restarts are allowed within the time of supervision.within. After
- *                                         that, the actor is stopped. Accepted: a number; -1: no limit
+ *                                         that, the actor is stopped. -1: no limit. Accepted: -1 to 2147483647
  *   supervision.within (0s)               the time in which restarts are counted. If only this is set, one restart is
- *                                         allowed. Accepted: a duration; 0s: no end
+ *                                         allowed. 0s: no end. Accepted: a duration
  *   supervision.backoff.min (0s)          the pause before a restart, which doubles with each further failure. Messages
  *                                         wait meanwhile. Without a pause, an actor that cannot start is stopped. One
  *                                         that cannot restart is stopped too, unless its restarts are limited.
- *                                         Accepted: a duration; 0s: no pause
- *   supervision.backoff.max (0s)          the longest pause. If it is shorter than the first one, all pauses are equal.
  *                                         Accepted: a duration
- *   supervision.backoff.random (0)        up to this share of the pause is added at random. Accepted: 0 to 1
+ *   supervision.backoff.max (0s)          the longest pause. If it is shorter than the first one, all pauses are equal.
+ *                                         Needs supervision.backoff.min or process.command. Accepted: a duration
+ *   supervision.backoff.random (0)        up to this share of the pause is added at random. Needs
+ *                                         supervision.backoff.min or process.command. Accepted: 0 to 1
  *   supervision.backoff.reset-after (0s)  after this time without a failure, the pauses begin with the shortest again.
- *                                         Accepted: a duration; 0s: (min + max) / 2
+ *                                         0s: (min + max) / 2. Needs supervision.backoff.min or process.command.
+ *                                         Accepted: a duration
  *
  * Placement:
  *
  *   remote (local)                   the node on which the actor is created. Needs props of a registered type. The
  *                                    local actor is then a proxy: it forwards messages, and its parent supervises the
- *                                    actor through it (docs/remoting.md). Accepted: the address of a node, or local
+ *                                    actor through it (docs/remoting.md). Accepted: the address of a node, such as
+ *                                    motet.tcp://System@host:2552, or local
  *   singleton (off)                  on: the cluster has one such actor, on the oldest member. The local actor forwards
  *                                    messages to it (docs/singleton.md). Accepted: on or off
- *   singleton.role                   only members with this role run the singleton. Accepted: a role; empty: all
- *                                    members
+ *   singleton.role                   only members with this role run the singleton. Needs singleton. Accepted: a role
  *   partitions                       the cluster has this number of such actors, distributed over its members. The
  *                                    local actor forwards each message to the one that is responsible for its key
  *                                    (docs/partitions.md). Accepted: 1 to 10000
- *   partitions.key                   the field of a message that contains its key. Accepted: the name of a field
- *   partitions.role                  only members with this role have partitions. Accepted: a role; empty: all members
+ *   partitions.key                   the field of a message that contains its key. Without it, each message needs an
+ *                                    envelope with a key. Needs partitions. Accepted: the name of a field
+ *   partitions.role                  only members with this role have partitions. Needs partitions. Accepted: a role
  *   partitions.strategy (balanced)   balanced: the numbers of partitions follow the weights exactly. stable: as few
- *                                    partitions as possible move. Accepted: balanced or stable
- *   partitions.family                partitions of these paths run on the same member if they have the same number.
- *                                    Accepted: paths with commas, one of which is its own; empty: none
- *   partitions.entities (off)        on: each key has its own actor, an entity. Accepted: on or off
- *   partitions.passivate-after (0s)  an entity stops when it has handled no message for this time. Accepted: a
- *                                    duration; 0s: never
- *   partitions.weight (100)          this node gets partitions in proportion to its weight. Accepted: 0 to 10000
- *   partitions.preferred             this node gets these partitions, in addition to those by its weight. Accepted:
- *                                    numbers and ranges, such as 0-9, 17; empty: none
+ *                                    partitions as possible move. Needs partitions. Accepted: balanced or stable
+ *   partitions.family                partitions of these paths run on the same member if they have the same number. One
+ *                                    of the paths is its own. Needs partitions. Accepted: paths of actors with commas
+ *   partitions.entities (off)        whether each key has its own actor, an entity. Needs partitions.key. Accepted: on
+ *                                    or off
+ *   partitions.passivate-after (0s)  an entity stops when it has handled no message for this time. 0s: never. Needs
+ *                                    partitions.entities. Accepted: a duration
+ *   partitions.weight (100)          this node gets partitions in proportion to its weight. Needs partitions. Accepted:
+ *                                    0 to 10000
+ *   partitions.preferred             this node gets these partitions, in addition to those by its weight. Needs
+ *                                    partitions. Accepted: at most 250 numbers or ranges with commas, such as 0-9, 17
  *
  * A worker process:
  *
  *   process.command              the actor runs in a new process of this command, which must register its type. The
  *                                local actor is then a proxy (docs/worker-processes.md). Accepted: a program and its
- *                                arguments, with quotes as in a shell; empty: none
- *   process.directory            the working directory of the process. Accepted: a directory; empty: that of this
- *                                process
- *   process.environment.<NAME>   a variable that the process gets in addition to those of this process. Accepted: any
- *                                text
+ *                                arguments, with closed quotes as in a shell, or nothing
+ *   process.directory            the working directory of the process. Without it, that of this process. Needs
+ *                                process.command. Accepted: any text
+ *   process.environment.<NAME>   a variable that the process gets in addition to those of this process. Needs
+ *                                process.command. Accepted: any text
  *   process.start-timeout (60s)  the time in which the process must start a system, register the type, and start the
- *                                actor. Accepted: a duration; 0s: no limit
+ *                                actor. 0s: no limit. Needs process.command. Accepted: a duration
  *   process.idle-timeout (0s)    the process ends after this time without a message. The next message starts it again.
- *                                Accepted: a duration; 0s: never
+ *                                0s: never. Needs process.command. Accepted: a duration
  *   process.stop-timeout (5s)    the time in which the process must exit when it is asked to. After that, it is killed.
- *                                Accepted: a duration; 0s: no time
+ *                                Needs process.command. Accepted: a duration
  *
  * Kinds:
  *
- *   router, router.*      the actor is a router (motet/router.h)
+ *   router                the actor is a router (motet/router.h)
+ *   router.<KEY>          a property of the router
  *   replicated-map (off)  on: the actor is a replicated map, and needs no handler (motet/map.h). Accepted: on or off
  *
  * Since 0.1.

@@ -52,6 +52,10 @@ std::vector<std::string> rest_of(const std::string &key, const std::vector<std::
 
 }  // namespace
 
+Status refuse_value(std::string_view key, std::string_view value, const std::string &expected) {
+    return {Code::BAD_VALUE, std::string(key) + ": " + quoted(value) + " is not accepted; expected " + expected};
+}
+
 Status Config::set(std::string_view key, std::string_view value) {
     auto found = find(key);
     if (!found.ok()) {
@@ -59,8 +63,7 @@ Status Config::set(std::string_view key, std::string_view value) {
     }
     const Setting &setting = *found.value().setting;
     if (!accepted(setting, trim(value))) {
-        return {Code::BAD_VALUE,
-                found.value().key + ": " + quoted(value) + " is not accepted; expected " + describe_accepted(setting)};
+        return refuse_value(found.value().key, value, describe_accepted(setting));
     }
     values_[found.value().key] = trim(value);
     return {};

@@ -61,4 +61,7 @@ class Config {
     std::vector<std::string> schemas_;
 };
 
+// Returns BAD_VALUE for a value of a setting or property. The message has no secrets.
+Status refuse_value(std::string_view key, std::string_view value, const std::string &expected);
+
 }  // namespace motet

@@ -73,7 +73,7 @@ bool is_version(std::string_view text) {
     return false;
 }
 
-bool is_file(std::string_view text) { return !text.empty(); }
+bool is_not_empty(std::string_view text) { return !text.empty(); }
 
 bool is_type_name(std::string_view text) {
     return !text.empty() && text.size() <= 255 && text.find('=') == std::string_view::npos;
@@ -150,7 +150,8 @@ constexpr Rule kRules[] = {
     {"type-name", is_type_name, "the name of a message type"},
     {"actor-type", is_type_name, "the name of an actor type, in which \"*\" and \"?\" match"},
     {"type-priority", is_type_priority, "the name of a message type, '=' and a number"},
-    {"file", is_file, "the path of a file"},
+    {"field", is_not_empty, "the name of a field"},
+    {"file", is_not_empty, "the path of a file"},
     {"file-or-empty", is_anything, "the path of a file, or nothing"},
     {"config-key", is_config_key, "a key of the configuration"},
     {"local-path", is_local_path, "the path of an actor from \"/\", such as /user/service, without * ? .. and #"},
@@ -185,28 +186,6 @@ std::string describe_range(const Setting &setting) {
         return " of at most " + std::string(maximum);
     }
     return " from " + std::string(minimum) + " to " + std::string(maximum);
-}
-
-bool is_choice(std::string_view choices, std::string_view text) {
-    while (true) {
-        size_t bar = choices.find('|');
-        if (choices.substr(0, bar) == text) {
-            return true;
-        }
-        if (bar == std::string_view::npos) {
-            return false;
-        }
-        choices.remove_prefix(bar + 1);
-    }
-}
-
-std::string describe_choices(std::string_view choices) {
-    std::string text;
-    for (char c : choices) {
-        text += c == '|' ? std::string(", ") : std::string(1, c);
-    }
-    size_t last = text.rfind(", ");
-    return last == std::string::npos ? text : text.replace(last, 2, " or ");
 }
 
 bool is_list(const Setting &setting, std::string_view text) {
@@ -254,6 +233,28 @@ std::vector<std::string> parse_list(std::string_view text) {
     }
 }
 
+std::optional<int> find_choice(std::string_view choices, std::string_view text) {
+    for (int position = 0;; ++position) {
+        const size_t bar = choices.find('|');
+        if (choices.substr(0, bar) == text) {
+            return position;
+        }
+        if (bar == std::string_view::npos) {
+            return std::nullopt;
+        }
+        choices.remove_prefix(bar + 1);
+    }
+}
+
+std::string describe_choices(std::string_view choices) {
+    std::string text;
+    for (char c : choices) {
+        text += c == '|' ? std::string(", ") : std::string(1, c);
+    }
+    size_t last = text.rfind(", ");
+    return last == std::string::npos ? text : text.replace(last, 2, " or ");
+}
+
 bool accepted(const Setting &setting, std::string_view text) {
     if (text.size() > kMaxValueSize) {
         return false;
@@ -270,7 +271,7 @@ bool accepted(const Setting &setting, std::string_view text) {
     case Kind::size:
         return in_range(setting, text, parse_size);
     case Kind::choice:
-        return is_choice(setting.accepts, text);
+        return find_choice(setting.accepts, text).has_value();
     case Kind::text:
         return rule_of(setting).holds(text);
     case Kind::list:

@@ -20,6 +20,12 @@ std::optional<Nanos> parse_duration(std::string_view text);
 std::optional<int64_t> parse_size(std::string_view text);
 std::vector<std::string> parse_list(std::string_view text);
 
+// Returns the position of a text in choices of the form "a|b|c".
+std::optional<int> find_choice(std::string_view choices, std::string_view text);
+
+// Returns "a, b or c" for "a|b|c".
+std::string describe_choices(std::string_view choices);
+
 // Returns whether a setting accepts this value.
 bool accepted(const Setting &setting, std::string_view text);
 

@@ -3,7 +3,6 @@
 #include "core/features/map/maps.h"
 #include "core/features/map/replicated_map.h"
 #include "core/local/actor/context.h"
-#include "core/local/actor/property_values.h"
 #include "core/local/actor/system.h"
 
 namespace motet {
@@ -27,29 +26,19 @@ class MapStrategy final : public SpawnStrategy {
     }
 };
 
-constexpr std::string_view kMapKeys[] = {
-#define MOTET_PROPERTY(group, key, ...) key,
-#include "core/features/map/properties.def"
-#undef MOTET_PROPERTY
-};
-
-std::optional<Status> set_map_property(Props &props, const std::string &key, const std::string &value) {
-    if (key != "replicated-map") {
-        return std::nullopt;
-    }
-    bool on = false;
-    Status set = property::set_switch(on, key, value);
-    if (set.ok()) {
-        props.strategies[SpawnStage::composition] = on ? std::make_shared<MapStrategy>() : nullptr;
-    }
-    return set;
+Status set_replicated_map(Props &props, const PropertyValue &value) {
+    props.strategies[SpawnStage::composition] = value.number() != 0 ? std::make_shared<MapStrategy>() : nullptr;
+    return {};
 }
+
+constexpr Property kMapProperties[] = {
+#include "core/features/map/properties.def"
+};
 
 Result<Ptr<Extension>> extend_with_maps(Config &) { return Ptr<Extension>(make_counted<Maps>()); }
 
 }  // namespace
 
-constinit const Module kMapModule{
-    .keys = kMapKeys, .set = set_map_property, .extend = extend_with_maps, .extends_simulated = true};
+constinit const Module kMapModule{.properties = kMapProperties, .extend = extend_with_maps, .extends_simulated = true};
 
 }  // namespace motet

@@ -32,7 +32,7 @@ struct AllocationStrategy {
     // Replaces each kNoOwner by the index of a candidate. REQUIRES: a candidate has a weight above 0.
     void (*assign)(std::span<const Candidate> candidates, std::vector<size_t> &owners);
 
-    // Returns all strategies. The first one is the default.
+    // Returns all strategies, in the order of properties.def. The first one is the default.
     static std::span<const AllocationStrategy> all();
 
     // Returns the first of the candidates with the highest rank, or kNoOwner. rank(index) returns an optional number;

@@ -6,25 +6,20 @@ namespace motet {
 
 namespace {
 
-constexpr std::string_view kRouterKeys[] = {
-#define MOTET_PROPERTY(group, key, ...) key,
-#include "core/features/router/properties.def"
-#undef MOTET_PROPERTY
-};
-
 bool is_of_router(std::string_view key) { return key == "router" || key.starts_with("router."); }
 
-std::optional<Status> set_router_property(Props &props, const std::string &key, const std::string &value) {
-    if (!is_of_router(key)) {
-        return std::nullopt;
-    }
+Status set_router_property(Props &props, const PropertyValue &value) {
     RouterSettings settings = router_of(props);
-    Status set = settings.set(key, value);
+    Status set = settings.set(value.key(), value.text());
     if (set.ok()) {
         set_router(props, std::move(settings));
     }
     return set;
 }
+
+constexpr Property kRouterProperties[] = {
+#include "core/features/router/properties.def"
+};
 
 Status deploy_router(Props &props, Properties &properties) {
     const auto router = properties.find("router");
@@ -48,6 +43,6 @@ Status deploy_router(Props &props, Properties &properties) {
 
 }  // namespace
 
-constinit const Module kRouterModule{.keys = kRouterKeys, .set = set_router_property, .deploy = deploy_router};
+constinit const Module kRouterModule{.properties = kRouterProperties, .deploy = deploy_router};
 
 }  // namespace motet

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <variant>
 
+#include "core/base/config/config.h"
 #include "core/base/config/value.h"
 #include "core/features/load/load_protocol.h"
 
@@ -127,7 +128,7 @@ using Part = double &(*)(Settings &);
 using Duration = Nanos &(*)(Settings &);
 using Setter = bool (*)(Settings &, std::string_view);
 
-struct Property {
+struct RouterProperty {
     std::string_view key;
     Owner owner;
     std::variant<Switch, WholeNumber, Part, Duration, Setter> place;
@@ -136,7 +137,7 @@ struct Property {
     std::string_view accepted = {};  // for a function
 };
 
-const Property kProperties[] = {
+const RouterProperty kProperties[] = {
 #define MOTET_ROUTER_PROPERTY(key, type, member, owner, least, most, ...)                                              \
     {key, owner, [](Settings &s) -> type & { return s.member; }, least, most},
 #define MOTET_ROUTER_TEXT(key, setter, owner, accepted, ...) {key, owner, setter, 0, 0, accepted},
@@ -144,7 +145,7 @@ const Property kProperties[] = {
 };
 
 // Stores a value. Returns false if it is not accepted.
-bool put(const Property &property, Settings &settings, std::string_view text) {
+bool put(const RouterProperty &property, Settings &settings, std::string_view text) {
     if (const auto *setter = std::get_if<Setter>(&property.place)) {
         return (*setter)(settings, text);
     }
@@ -168,7 +169,7 @@ bool put(const Property &property, Settings &settings, std::string_view text) {
     return number && *number >= static_cast<int64_t>(property.least) && *number <= static_cast<int64_t>(property.most);
 }
 
-std::string accepted(const Property &property) {
+std::string accepted(const RouterProperty &property) {
     if (std::holds_alternative<Setter>(property.place)) {
         return std::string(property.accepted);
     }
@@ -182,11 +183,6 @@ std::string accepted(const Property &property) {
     return std::string(whole ? "a whole number" : "a number") + " from " +
            std::to_string(static_cast<int64_t>(property.least)) + " to " +
            std::to_string(static_cast<int64_t>(property.most));
-}
-
-Status refuse(std::string_view key, std::string_view value, const std::string &accepted) {
-    return {Code::BAD_VALUE,
-            "props: " + std::string(key) + " = \"" + std::string(value) + "\": accepted is " + accepted};
 }
 
 Status contradiction(const std::string &text) { return {Code::BAD_VALUE, "props: " + text}; }
@@ -204,20 +200,20 @@ Status RouterSettings::set(std::string_view key, std::string_view value) {
     changed.given.emplace(key);
     if (key == "router") {
         if (!set_router(changed, value)) {
-            return refuse(key, value, routers());
+            return refuse_value(key, value, routers());
         }
     } else {
         auto property = std::find_if(std::begin(kProperties), std::end(kProperties),
-                                     [&](const Property &candidate) { return candidate.key == key; });
+                                     [&](const RouterProperty &candidate) { return candidate.key == key; });
         if (property == std::end(kProperties)) {
             std::string keys = "router";
-            for (const Property &known : kProperties) {
+            for (const RouterProperty &known : kProperties) {
                 keys += ", " + std::string(known.key);
             }
             return {Code::UNKNOWN_KEY, "props have no key \"" + std::string(key) + "\"; of a router there are " + keys};
         }
         if (!put(*property, changed, value)) {
-            return refuse(key, value, accepted(*property));
+            return refuse_value(key, value, accepted(*property));
         }
     }
     *this = std::move(changed);
@@ -228,7 +224,7 @@ Status RouterSettings::check() const {
     if (!given.contains("router")) {
         return contradiction(*given.begin() + " is set, but router is not: it is one of " + routers());
     }
-    for (const Property &property : kProperties) {
+    for (const RouterProperty &property : kProperties) {
         if (given.contains(property.key) && !property.owner.is(*this)) {
             return contradiction(std::string(property.key) + " is set, which is for " +
                                  std::string(property.owner.name) + ", but router is " + name() +

@@ -129,6 +129,6 @@ void Tickets::close(Nanos) { set_actor(nullptr); }
 
 static Result<Ptr<Extension>> make_tickets(Config &config) { return Ptr<Extension>(make_counted<Tickets>(config)); }
 
-constinit const Module kTicketModule{.keys = {}, .extend = make_tickets, .extends_simulated = true};
+constinit const Module kTicketModule{.extend = make_tickets, .extends_simulated = true};
 
 }  // namespace motet

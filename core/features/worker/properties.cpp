@@ -4,21 +4,13 @@
 #include "core/features/worker/worker_processes.h"
 #include "core/features/worker/worker_proxy.h"
 #include "core/local/actor/cell.h"
-#include "core/local/actor/property_values.h"
 #include "core/local/actor/system.h"
 
 namespace motet {
 
 namespace {
 
-constexpr std::string_view kVariable = "process.environment.";
 constexpr size_t kMaxWorkerArguments = Channel::kMaxPacket / 2;
-
-constexpr std::string_view kProcessKeys[] = {
-#define MOTET_PROPERTY(group, key, ...) key,
-#include "core/features/worker/properties.def"
-#undef MOTET_PROPERTY
-};
 
 // Returns why these props cannot run in a worker process of this system.
 Status check_worker(System &system, const Props &props) {
@@ -47,41 +39,38 @@ Status check_worker(System &system, const Props &props) {
 
 class ProcessStrategy final : public SpawnStrategy {
   public:
-    std::optional<Status> set(const std::string &key, const std::string &value);
-
-    bool applies(const System &) const override { return !settings_.command.words.empty(); }
+    bool applies(const System &) const override { return !worker.command.words.empty(); }
     Result<Ptr<Cell>> spawn(Cell &parent, const Props &props, ActorName name) const override;
 
-  private:
-    WorkerSettings settings_;
+    WorkerSettings worker;
 };
 
-std::optional<Status> ProcessStrategy::set(const std::string &key, const std::string &value) {
-    if (key == "process.command") {
-        std::optional<std::vector<std::string>> words = split_command(value);
-        if (!words) {
-            return property::refuse(key, value, "a program and its arguments, in which each quote is closed");
-        }
-        settings_.command.words = std::move(*words);
-    } else if (key == "process.directory") {
-        settings_.command.directory = value;
-    } else if (key.starts_with(kVariable) && key != kVariable && key.find('=') == std::string::npos) {
-        settings_.command.environment[key.substr(kVariable.size())] = value;
-    } else if (key == "process.start-timeout") {
-        return property::set_duration(settings_.start_timeout, "no limit", key, value);
-    } else if (key == "process.idle-timeout") {
-        return property::set_duration(settings_.idle_timeout, "never", key, value);
-    } else if (key == "process.stop-timeout") {
-        return property::set_duration(settings_.stop_timeout, "that it is killed at once", key, value);
-    } else {
-        return std::nullopt;
+WorkerSettings &worker_of(Props &props) { return own_strategy<ProcessStrategy>(props, SpawnStage::execution).worker; }
+
+Status set_command(Props &props, const PropertyValue &value) {
+    std::optional<std::vector<std::string>> words = split_command(value.given());
+    if (!words) {
+        return value.refusal();
     }
-    return Status();
+    worker_of(props).command.words = std::move(*words);
+    return {};
 }
+
+Status set_variable(Props &props, const PropertyValue &value) {
+    if (value.name().find('=') != std::string_view::npos) {
+        return {Code::UNKNOWN_KEY, std::string(value.key()) + ": the name of a variable cannot contain '='"};
+    }
+    worker_of(props).command.environment[std::string(value.name())] = value.given();
+    return {};
+}
+
+constexpr Property kProcessProperties[] = {
+#include "core/features/worker/properties.def"
+};
 
 Result<Ptr<Cell>> ProcessStrategy::spawn(Cell &parent, const Props &props, ActorName name) const {
     System &system = parent.system();
-    WorkerSettings settings = settings_;
+    WorkerSettings settings = worker;
     Status valid = check_worker(system, props);
     if (valid.ok()) {
         valid = settings.command.resolve();
@@ -98,8 +87,6 @@ Result<Ptr<Cell>> ProcessStrategy::spawn(Cell &parent, const Props &props, Actor
 
 }  // namespace
 
-constinit const Module kProcessModule{.keys = kProcessKeys,
-                                      .set = set_in_strategy<ProcessStrategy, SpawnStage::execution>,
-                                      .extend = WorkerProcesses::extend};
+constinit const Module kProcessModule{.properties = kProcessProperties, .extend = WorkerProcesses::extend};
 
 }  // namespace motet

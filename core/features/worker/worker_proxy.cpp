@@ -179,6 +179,7 @@ Ptr<const Props> worker_proxy_props(const Props &actor, WorkerSettings settings)
     props->make_handler_observer = actor.make_handler_observer;
     props->mailbox = actor.mailbox;
     props->mailbox_capacity = actor.mailbox_capacity;
+    props->mailbox_overflow = actor.mailbox_overflow;
     props->stash_capacity = actor.stash_capacity > 0 ? actor.stash_capacity : kMostWaitingForWorker;
     props->supervision = actor.supervision;
     const auto never_resume = [](Directive &directive) {  // only a restart has a pause before the next process

@@ -32,6 +32,22 @@ Ptr<const Props> ActorTypes::complete(Ptr<const Props> asked) const {
     whole->type = asked->type;
     whole->arguments = asked->arguments;
     whole->supervision = asked->supervision;
+    if (asked->dispatcher != "default") {
+        whole->dispatcher = asked->dispatcher;
+    }
+    const auto take_if_set = [&]<typename Value>(Value Props::*property) {
+        if ((*asked).*property != Value()) {
+            (*whole).*property = (*asked).*property;
+        }
+    };
+    take_if_set(&Props::mailbox);
+    take_if_set(&Props::mailbox_capacity);
+    take_if_set(&Props::mailbox_overflow);
+    take_if_set(&Props::stash_capacity);
+    if (asked->strategies[SpawnStage::execution]) {  // it replaces that of the type, with all of its properties
+        whole->changed.clear();
+    }
+    whole->changed.insert(whole->changed.end(), asked->changed.begin(), asked->changed.end());
     for (const SpawnStage stage : kSpawnStages) {
         if (stage < SpawnStage::composition || asked->strategies[stage]) {  // only the caller selects the node
             whole->strategies[stage] = asked->strategies[stage];

@@ -11,18 +11,18 @@ namespace {
 
 constexpr std::string_view kRest = "**";
 
-enum class Kind { exact, any, prefix, rest };
+enum class PatternKind { exact, any, prefix, rest };
 
-Kind kind_of(std::string_view pattern) {
+PatternKind kind_of(std::string_view pattern) {
     if (pattern == kRest) {
-        return Kind::rest;
+        return PatternKind::rest;
     }
-    return pattern == "*" ? Kind::any : pattern.ends_with('*') ? Kind::prefix : Kind::exact;
+    return pattern == "*" ? PatternKind::any : pattern.ends_with('*') ? PatternKind::prefix : PatternKind::exact;
 }
 
 bool matches_name(std::string_view pattern, std::string_view name) {
-    Kind kind = kind_of(pattern);
-    return kind == Kind::exact ? pattern == name : name.starts_with(pattern.substr(0, pattern.find('*')));
+    PatternKind kind = kind_of(pattern);
+    return kind == PatternKind::exact ? pattern == name : name.starts_with(pattern.substr(0, pattern.find('*')));
 }
 
 bool has_rest(const std::vector<std::string> &pattern) { return pattern.back() == kRest; }
@@ -42,10 +42,10 @@ bool before(const std::vector<std::string> &left, const std::vector<std::string>
     }
     return std::lexicographical_compare(left.begin(), left.end(), right.begin(), right.end(),
                                         [](const std::string &one, const std::string &other) {
-                                            Kind kind = kind_of(one);
-                                            return kind != kind_of(other) ? kind < kind_of(other)
-                                                   : kind == Kind::prefix ? one.size() > other.size()
-                                                                          : false;
+                                            PatternKind kind = kind_of(one);
+                                            return kind != kind_of(other)        ? kind < kind_of(other)
+                                                   : kind == PatternKind::prefix ? one.size() > other.size()
+                                                                                 : false;
                                         });
 }
 

@@ -50,6 +50,9 @@ Result<MailboxSettings> Mailboxes::of(const Props &props) const {
     settings.capacity = props.mailbox_capacity > 0 ? props.mailbox_capacity : capacity_;
     settings.size = size_;
     settings.may_act = props.may_act;
+    if (!props.mailbox_overflow.empty()) {
+        settings.overflow = overflow_named(props.mailbox_overflow);
+    }
     const std::string &name = props.mailbox;
     if (name.empty()) {
         return settings;
@@ -63,7 +66,9 @@ Result<MailboxSettings> Mailboxes::of(const Props &props) const {
         settings.capacity = config_.integer("actor.mailbox.<name>.capacity", name);
     }
     settings.size = config_.size("actor.mailbox.<name>.size", name);
-    settings.overflow = overflow_named(config_.text("actor.mailbox.<name>.overflow", name));
+    if (props.mailbox_overflow.empty()) {
+        settings.overflow = overflow_named(config_.text("actor.mailbox.<name>.overflow", name));
+    }
     settings.high_watermark = config_.integer("actor.mailbox.<name>.high-watermark", name);
     for (const std::string &item : config_.list("actor.mailbox.<name>.priorities", name)) {
         size_t equal = item.find('=');

@@ -5,13 +5,13 @@
 #pragma once
 
 #include <map>
-#include <optional>
+#include <memory>
 #include <span>
 #include <string>
-#include <string_view>
 
 #include "core/base/config/config.h"
 #include "core/local/actor/extensions.h"
+#include "core/local/actor/property.h"
 #include "core/local/actor/props.h"
 
 namespace motet {
@@ -19,12 +19,8 @@ namespace motet {
 using Properties = std::map<std::string, std::string>;
 
 struct Module {
-    // The keys in its properties.def.
-    std::span<const std::string_view> keys = {};
-
-    // Optional without keys. Sets a property, usually in a SpawnStrategy. Returns nothing for a key that the module
-    // does not have. Errors: UNKNOWN_KEY, BAD_VALUE. An error changes nothing.
-    std::optional<Status> (*set)(Props &props, const std::string &key, const std::string &value) = nullptr;
+    // The rows of its properties.def.
+    std::span<const Property> properties = {};
 
     // Optional, for properties that a deployment sets as a whole. Sets them, and removes them from properties.
     Status (*deploy)(Props &props, Properties &properties) = nullptr;
@@ -36,16 +32,12 @@ struct Module {
     bool extends_simulated = false;
 };
 
-// Is the Module::set of a module whose properties are those of one strategy. Strategy::set() has the same results.
-template <typename Strategy, SpawnStage stage>
-std::optional<Status> set_in_strategy(Props &props, const std::string &key, const std::string &value) {
+// Replaces the strategy of a stage by a copy, and returns the copy for a change of a property.
+template <typename Strategy> Strategy &own_strategy(Props &props, SpawnStage stage) {
     const auto *present = props.strategies.find<Strategy>(stage);
-    Strategy changed = present ? *present : Strategy();
-    std::optional<Status> set = changed.set(key, value);
-    if (set && set->ok()) {
-        props.strategies[stage] = std::make_shared<Strategy>(std::move(changed));
-    }
-    return set;
+    const auto copy = present ? std::make_shared<Strategy>(*present) : std::make_shared<Strategy>();
+    props.strategies[stage] = copy;
+    return *copy;
 }
 
 using Modules = std::span<const Module *const>;
@@ -53,7 +45,12 @@ using Modules = std::span<const Module *const>;
 // Sets one property. Errors: UNKNOWN_KEY, BAD_VALUE, with the accepted values. An error changes nothing.
 Status set_property(Modules modules, Props &props, const std::string &key, const std::string &value);
 
-// Sets the properties of a deployment. Errors: the same, for the first property that is rejected.
-Status deploy_properties(Modules modules, Props &props, Properties properties);
+// Sets the properties of a deployment. Two kinds of properties may then have no effect: those of a deployment for many
+// actors, and those that need a property which the deployment switches off.
+// Errors: those of set_property(), for the first property that is rejected.
+Status deploy_properties(Modules modules, Props &props, Properties properties, bool for_many);
+
+// Checks that no property lacks another one that it needs. Errors: BAD_VALUE.
+Status check_effects(const Props &props);
 
 }  // namespace motet

@@ -17,9 +17,10 @@ static bool has_only_values(const Props &props) {
 
 static auto values_of(const Props &props) {
     const Supervision &supervision = props.supervision;
-    return std::tie(props.dispatcher, props.mailbox, props.mailbox_capacity, props.stash_capacity, props.type,
-                    props.arguments, props.polled_props, props.stops_last, supervision.directive, supervision.by_code,
-                    supervision.all_for_one, supervision.max_retries, supervision.within, supervision.backoff);
+    return std::tie(props.dispatcher, props.mailbox, props.mailbox_capacity, props.mailbox_overflow, props.changed,
+                    props.stash_capacity, props.type, props.arguments, props.polled_props, props.stops_last,
+                    supervision.directive, supervision.by_code, supervision.all_for_one, supervision.max_retries,
+                    supervision.within, supervision.backoff);
 }
 
 Props::Props() = default;
@@ -34,11 +35,13 @@ Ptr<Props> Props::copy() const {
     result->dispatcher = dispatcher;
     result->mailbox = mailbox;
     result->mailbox_capacity = mailbox_capacity;
+    result->mailbox_overflow = mailbox_overflow;
     result->supervision = supervision;
     result->stash_capacity = stash_capacity;
     result->may_act = may_act;
     result->on_returned = on_returned;
     result->stops_last = stops_last;
+    result->changed = changed;
     result->type = type;
     result->arguments = arguments;
     result->polled = polled;

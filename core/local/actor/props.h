@@ -11,6 +11,7 @@
 #include "core/base/clock.h"
 #include "core/base/ref_counted.h"
 #include "core/base/status.h"
+#include "core/local/actor/property.h"
 #include "core/local/actor/spawn_strategy.h"
 #include "core/local/actor/supervisor.h"
 #include "core/local/message/message.h"
@@ -90,6 +91,7 @@ struct Props final : RefCounted {
     std::string dispatcher = "default";
     std::string mailbox;           // a configured name; empty: the default
     int64_t mailbox_capacity = 0;  // above 0: instead of what is configured
+    std::string mailbox_overflow;  // not empty: instead of what is configured
     Supervision supervision;
     int64_t stash_capacity = 0;     // above 0: instead of what is configured
     std::function<bool()> may_act;  // messages wait while it returns false; optional
@@ -97,6 +99,7 @@ struct Props final : RefCounted {
     std::function<void(const Cell &child, std::vector<Envelope *> &messages)> on_returned;
     // A parent stops it after its other children. While the system closes, it first handles their last messages.
     bool stops_last = false;
+    std::vector<ChangedProperty> changed;  // by set_property(), for check_effects()
 
     std::string type;                                       // the name of a registered type, or empty
     std::shared_ptr<const std::vector<uint8_t>> arguments;  // for its constructor, in MessagePack; optional

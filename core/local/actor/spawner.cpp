@@ -16,7 +16,7 @@ Status Spawner::read_deployments() {
     deployments_ = std::move(read.value());
     for (const Deployment &deployment : deployments_.all()) {
         Props props;
-        Status known = deploy_properties(modules_, props, deployment.properties);
+        Status known = deploy_properties(modules_, props, deployment.properties, false);
         if (known.ok()) {
             known = system_.dispatchers().check(props.dispatcher);
         }
@@ -41,7 +41,8 @@ Result<Ptr<const Props>> Spawner::deployed(const Cell &parent, const std::string
         return props;
     }
     Ptr<Props> changed = props->copy();
-    if (Status set = deploy_properties(modules_, *changed, deployment->properties); !set.ok()) {
+    const bool for_many = deployment->path.find('*') != std::string::npos;
+    if (Status set = deploy_properties(modules_, *changed, deployment->properties, for_many); !set.ok()) {
         return Status(set.code(), "actor.deployment.\"" + deployment->path + "\": " + set.message());
     }
     if (parent.routing()) {  // otherwise "/router/**" would turn routees into routers, without end
@@ -64,6 +65,11 @@ Result<Ptr<Cell>> Spawner::spawn(Cell &parent, Ptr<const Props> props, const std
             return std::move(changed.status());
         }
         props = std::move(changed.value());
+    }
+    if (!props->changed.empty()) {
+        if (const Status idle = check_effects(*props); !idle.ok()) {
+            return Status(idle.code(), "actor \"" + own_name.text() + "\": " + idle.message());
+        }
     }
     return spawn_from(kSpawnStages[0], parent, std::move(props), std::move(own_name));
 }

@@ -1,18 +1,11 @@
 #include "core/remote/peer/placement.h"
 
 #include "core/local/actor/cell.h"
-#include "core/local/actor/property_values.h"
 #include "core/remote/peer/remoting.h"
 
 namespace motet {
 
 namespace {
-
-constexpr std::string_view kPlacementKeys[] = {
-#define MOTET_PROPERTY(group, key, ...) key,
-#include "core/remote/peer/properties.def"
-#undef MOTET_PROPERTY
-};
 
 class RemoteStrategy final : public SpawnStrategy {
   public:
@@ -34,25 +27,26 @@ class RemoteStrategy final : public SpawnStrategy {
     const Address node_;
 };
 
-std::optional<Status> set_placement(Props &props, const std::string &key, const std::string &value) {
-    if (key != "remote") {
-        return std::nullopt;
-    }
-    if (value == "local") {
+Status set_placement(Props &props, const PropertyValue &value) {
+    if (value.text() == "local") {
         props.strategies[SpawnStage::placement] = nullptr;
         return Status();
     }
-    Result<Address> node = Address::parse(value);
+    Result<Address> node = Address::parse(std::string(value.text()));
     if (!node.ok() || !node.value().has_host()) {
-        return property::refuse(key, value, "the address of a node, such as motet.tcp://System@host:2552, or local");
+        return value.refusal();
     }
     place_on(props, std::move(node.value()));
     return Status();
 }
 
+constexpr Property kPlacementProperties[] = {
+#include "core/remote/peer/properties.def"
+};
+
 }  // namespace
 
-constinit const Module kRemoteModule{.keys = kPlacementKeys, .set = set_placement};
+constinit const Module kRemoteModule{.properties = kPlacementProperties};
 
 void place_on(Props &props, Address node) {
     props.strategies[SpawnStage::placement] = std::make_shared<RemoteStrategy>(std::move(node));
