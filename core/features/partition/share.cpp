@@ -80,7 +80,7 @@ std::optional<uint16_t> take_number(std::string_view &text) {
 std::optional<std::vector<Share::Range>> parse_ranges(std::string_view text) {
     std::vector<Share::Range> ranges;
     for (skip_spaces(text); !text.empty();) {
-        if (ranges.size() == Share::kMaxRanges || (!ranges.empty() && !take_sign(text, ','))) {
+        if (!ranges.empty() && !take_sign(text, ',')) {
             return std::nullopt;
         }
         const std::optional<uint16_t> first = take_number(text);
@@ -88,7 +88,13 @@ std::optional<std::vector<Share::Range>> parse_ranges(std::string_view text) {
         if (!first || !last || *last < *first) {
             return std::nullopt;
         }
-        ranges.push_back({*first, *last});
+        if (!ranges.empty() && ranges.back().last + 1 == *first) {  // the typed options list each number
+            ranges.back().last = *last;
+        } else if (ranges.size() < Share::kMaxRanges) {
+            ranges.push_back({*first, *last});
+        } else {
+            return std::nullopt;
+        }
     }
     return ranges;
 }

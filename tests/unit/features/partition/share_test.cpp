@@ -19,8 +19,18 @@ TEST(Share, PreferencesAreNumbersAndRanges) {
     EXPECT_EQ(share, Share());
 }
 
+TEST(Share, ConsecutiveNumbersAreOneRange) {
+    std::string numbers = "0";
+    for (int number = 1; number < 10'000; ++number) {
+        numbers += "," + std::to_string(number);
+    }
+    Share share;
+    ASSERT_TRUE(share.set_preferred(numbers).ok());
+    EXPECT_TRUE((share.preferred == std::vector<Share::Range>{{0, 9999}}));
+}
+
 TEST(Share, WrongPreferencesChangeNothing) {
-    std::string too_many = "0";
+    std::string too_many = "1";
     for (size_t i = 0; i < Share::kMaxRanges; ++i) {
         too_many += ",1";
     }
