@@ -49,14 +49,14 @@ type Props struct {
 	// or partitions with neither New nor Type never run on this node: the node only sends messages to them.
 	New func() Actor
 	// Type is used if New is nil. It is the name of a type that is registered where the actor is created, in any
-	// language. This is another node if the setting "remote" says so.
+	// language. OnNode selects another node.
 	Type string
 	// Arguments are the arguments for an actor of a Type: a value that messages can have; nil for none.
 	Arguments any
-	// Settings are properties, such as "supervision.directive": "stop". motet/actor.h lists them.
+	// Settings are properties whose keys and values come from a configuration. motet/actor.h lists them.
 	Settings map[string]string
-	// defaults are the properties of Pool, Group and ReplicatedMap. Settings override them, and they stay if
-	// Settings is replaced.
+	// defaults are the properties of typed options, such as those of Supervised and Pool. Settings override them, and
+	// they stay if Settings is replaced.
 	defaults map[string]string
 	// invalid is the error that Spawn returns for these props.
 	invalid error

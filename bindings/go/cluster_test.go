@@ -117,8 +117,7 @@ func TestASingletonMovesToTheNextInAge(t *testing.T) {
 	second := node(t, "second", first)
 	spawn := func(system *System, name string) *Ref {
 		till := Func(func(ctx *Context, message any) error { return ctx.Reply(carrier{Other: map[string]any{"node": name}}) })
-		till.Settings = map[string]string{"singleton": "on"}
-		ref, err := system.Spawn(till, "till")
+		ref, err := system.Spawn(Singleton(till, SingletonOptions{}), "till")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -149,8 +148,7 @@ func TestHandlerIsCancelledWhenItsNodeMayNoLongerAct(t *testing.T) {
 		close(cancelled)
 		return ctx.Err()
 	})
-	one.Settings = map[string]string{"singleton": "on"}
-	ref, err := system.Spawn(one, "one")
+	ref, err := system.Spawn(Singleton(one, SingletonOptions{}), "one")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -174,13 +172,12 @@ func TestHandlerIsCancelledWhenItsNodeMayNoLongerAct(t *testing.T) {
 func TestNodeThatOnlySendsNeedsNoHandler(t *testing.T) {
 	shop := node(t, "shop", nil)
 	other := node(t, "office", shop)
-	settings := map[string]string{"singleton": "on", "singleton.role": "shop"}
+	inShop := SingletonOptions{Role: "shop"}
 	till := Func(func(ctx *Context, message any) error { return ctx.Reply(message) })
-	till.Settings = settings
-	if _, err := shop.Spawn(till, "till"); err != nil {
+	if _, err := shop.Spawn(Singleton(till, inShop), "till"); err != nil {
 		t.Fatal(err)
 	}
-	ref, err := other.Spawn(Props{Settings: settings}, "till")
+	ref, err := other.Spawn(Singleton(Props{}, inShop), "till")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -202,8 +199,7 @@ func TestPartitionsGiveEachKeyToOneActor(t *testing.T) {
 				return ctx.Reply(carrier{Other: map[string]any{"node": name, "told": told, "key": ctx.Self().Name()}})
 			})
 		}}
-		account.Settings = map[string]string{"partitions": "20", "partitions.key": "value", "partitions.entities": "on"}
-		ref, err := system.Spawn(account, "accounts")
+		ref, err := system.Spawn(Partitions(account, 20, PartitionOptions{Key: "value", Entities: true}), "accounts")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -475,14 +471,14 @@ func TestActorsMadeByTheNameOfTheirTypeHereAndThere(t *testing.T) {
 	wantCode(t, err, ErrInvalid)
 	wantCode(t, Arguments{system: here}.Decode(greeter{}), ErrInvalid)
 
-	remote := map[string]string{"remote": there.Address(), "supervision.directive": "stop"}
+	stops := SupervisionOptions{Directive: DirectiveStop}
 	refs := map[string]*Ref{}
 	for name, props := range map[string]Props{
 		"plain":  {Type: "test.Greeter"},
-		"near":   {Type: "test.Greeter", Arguments: greeter{Greeting: "hi", Mark: "."}, Settings: map[string]string{"supervision.directive": "stop"}},
-		"far":    {Type: "test.Greeter", Arguments: map[string]any{"Mark": "?"}, Settings: remote},
-		"secret": {Type: "test.Secret", Settings: remote},
-		"wrong":  {Type: "test.Greeter", Arguments: 5, Settings: map[string]string{"supervision.directive": "stop"}},
+		"near":   Props{Type: "test.Greeter", Arguments: greeter{Greeting: "hi", Mark: "."}}.Supervised(stops),
+		"far":    Props{Type: "test.Greeter", Arguments: map[string]any{"Mark": "?"}}.Supervised(stops).OnNode(there.Address()),
+		"secret": Props{Type: "test.Secret"}.Supervised(stops).OnNode(there.Address()),
+		"wrong":  Props{Type: "test.Greeter", Arguments: 5}.Supervised(stops),
 	} {
 		ref, err := here.Spawn(props, name)
 		if err != nil {

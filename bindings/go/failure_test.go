@@ -119,10 +119,8 @@ func TestTheDirectiveStopStops(t *testing.T) {
 		return nil
 	})
 	life := make(chan any, 8)
-	child, err := system.Spawn(Props{
-		New:      func() Actor { return &fragile{life: life} },
-		Settings: map[string]string{"supervision.directive": "restart", "supervision.max-retries": "0"},
-	}, "")
+	child, err := system.Spawn(Props{New: func() Actor { return &fragile{life: life} }}.
+		Supervised(SupervisionOptions{Directive: DirectiveRestart, MaxRetries: Ptr(0)}), "")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,9 +11,7 @@ import (
 //
 //	motet.Pool(motet.Func(work), routing.RoundRobin{}, routing.Instances(5))
 func Pool(routee Props, logic routing.Logic, size routing.Size) Props {
-	routee.defaults = merged(map[string]string{"router": logic.Name() + "-pool"}, logic.Settings(), size.Settings())
-	routee.Settings = merged(routee.Settings)
-	return routee
+	return routee.with(map[string]string{"router": logic.Name() + "-pool"}, logic.Settings(), size.Settings())
 }
 
 // Group describes a group: a router that sends to existing actors on any node.

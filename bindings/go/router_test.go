@@ -184,10 +184,9 @@ func TestEachRouteeOfAPoolByCodeHasAnInstanceOfItsOwn(t *testing.T) {
 }
 
 func TestARouteeIsStoppedOrGoesOnAsItsSupervisionSays(t *testing.T) {
-	for directive, left := range map[string]int{"stop": 2, "resume": 3} {
+	for directive, left := range map[Directive]int{DirectiveStop: 2, DirectiveResume: 3} {
 		system, all := local(t), newWorkers()
-		props := all.props()
-		props.Settings = map[string]string{"supervision.directive": directive}
+		props := all.props().Supervised(SupervisionOptions{Directive: directive})
 		pool := spawnRouter(t, system, Pool(props, routing.RoundRobin{}, routing.Instances(3)), "")
 		askEach(t, pool, 3)
 		askToFail(t, pool)
@@ -200,8 +199,7 @@ func TestARouteeIsStoppedOrGoesOnAsItsSupervisionSays(t *testing.T) {
 
 func TestWhatARouteeEscalatesRestartsThePool(t *testing.T) {
 	system, all := local(t), newWorkers()
-	props := all.props()
-	props.Settings = map[string]string{"supervision.directive": "escalate"}
+	props := all.props().Supervised(SupervisionOptions{Directive: DirectiveEscalate})
 	pool := spawnRouter(t, system, Pool(props, routing.RoundRobin{}, routing.Instances(3)), "")
 	askEach(t, pool, 3)
 	tell(t, within(t), pool, job{"fail"})
@@ -406,7 +404,7 @@ func TestTheRouteesOfAPoolChange(t *testing.T) {
 
 func TestAPoolOfAsManyAsItTakes(t *testing.T) {
 	system, all := local(t), newWorkers()
-	size := routing.Pressure{UpperBound: 4, PressureThreshold: routing.To(0), RampupRate: routing.To(1.0), MessagesPerResize: 1}
+	size := routing.Pressure{UpperBound: 4, PressureThreshold: Ptr(0), RampupRate: Ptr(1.0), MessagesPerResize: 1}
 	pool := spawnRouter(t, system, Pool(all.props(), routing.SmallestMailbox{}, size), "")
 	eventually(t, "it has grown", func() bool {
 		tell(t, context.Background(), pool, job{"wait"})
@@ -449,8 +447,7 @@ func TestTheRouteesOfAPoolAreSpreadOverNodes(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	props := Pool(Props{Type: "test.Worker"}, routing.RoundRobin{}, routing.Instances(4))
-	props.Settings["router.target-nodes"] = here.Address() + "," + there.Address()
+	props := Pool(Props{Type: "test.Worker"}, routing.RoundRobin{}, routing.Instances(4)).AcrossNodes(here.Address(), there.Address())
 	pool := spawnRouter(t, here, props, "")
 	wantInstances(t, askEach(t, pool, 8), 1, 2, 101, 102)
 	if err := pool.Stop(); err != nil {

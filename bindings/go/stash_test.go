@@ -44,8 +44,7 @@ func TestWhatIsStashedComesNext(t *testing.T) {
 func TestAFullStashIsAnError(t *testing.T) {
 	system, ctx := local(t), within(t)
 	hoards := Func(func(ctx *Context, message any) error { return ctx.Stash() })
-	hoards.Settings = map[string]string{"stash-capacity": "1"}
-	hoarder, err := system.Spawn(hoards, "")
+	hoarder, err := system.Spawn(hoards.WithMailbox(MailboxOptions{StashCapacity: 1}), "")
 	if err != nil {
 		t.Fatal(err)
 	}

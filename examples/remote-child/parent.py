@@ -24,8 +24,8 @@ class Store(motet.Actor):
         self.closed = closed
 
     def pre_start(self, context):
-        props = motet.Props.of_type("shop.Shelf", stock=100).with_setting("remote", self.host)
-        self.shelf = context.watch(context.spawn(props.with_setting("supervision.max-retries", 1), "shelf"))
+        props = motet.Props.of_type("shop.Shelf", stock=100).on_node(self.host)
+        self.shelf = context.watch(context.spawn(props.supervised(max_retries=1), "shelf"))
 
     @motet.handles(Take)
     def take(self, context, _):

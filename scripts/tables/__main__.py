@@ -2,12 +2,15 @@
 import sys
 
 from tables import codes, core, cpp, documents, go, java, properties, python, routing_documents, routing_languages
+from tables import option_cpp, option_go, option_java, option_python
 from tables.text import ROOT
 
 
 def main():
     outputs = {}
     for module in (codes, core, documents, cpp, python, java, go, properties, routing_documents, routing_languages):
+        outputs |= module.outputs()
+    for module in (option_cpp, option_python, option_java, option_go):
         outputs |= module.outputs()
     stale = []
     for name, text in outputs.items():

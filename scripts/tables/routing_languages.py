@@ -20,7 +20,7 @@ def cpp_class(choice):
     kind = "resizer" if choice.is_resizer else "name"
     lines += [""] * bool(lines) + [f'    static constexpr const char *{kind} = "{choice.name}";']
     if choice.fields:
-        calls = "\n".join(f'        detail::set(props, "{field.key}", {field.name});' for field in choice.fields)
+        calls = "\n".join(f'        detail::set_if_given(props, "{field.key}", {field.name});' for field in choice.fields)
         lines += ["", "    void describe(Props &props) const {", calls, "    }"]
     else:
         lines += ["", "    void describe(Props &) const {}"]
@@ -35,33 +35,15 @@ def cpp(choices):
 // set by their keys.
 #pragma once
 
+#include <motet/property_text.hpp>
 #include <motet/props.hpp>
 
-#include <charconv>
 #include <chrono>
-#include <iterator>
 #include <string>
 
 namespace motet::routing {{
 
 using std::chrono::nanoseconds;
-
-namespace detail {{
-inline void set(Props &props, const char *key, nanoseconds value) {{ props.set(key, std::to_string(value.count()) + "ns"); }}
-inline void set(Props &props, const char *key, int value) {{ props.set(key, std::to_string(value)); }}
-
-// std::to_string() would use the decimal separator of the locale.
-inline void set(Props &props, const char *key, double value) {{
-    char digits[32];
-    props.set(key, {{digits, std::to_chars(std::begin(digits), std::end(digits), value).ptr}});
-}}
-
-inline void set(Props &props, const char *key, const std::string &value) {{
-    if (!value.empty()) {{
-        props.set(key, value);
-    }}
-}}
-}}  // namespace detail
 
 {chr(10).join(map(cpp_class, choices))}
 }}  // namespace motet::routing
@@ -217,8 +199,8 @@ def go_class(choice):
     if not choice.is_resizer:
         parts.append(f'// Name is "{choice.name}".\nfunc ({name}) Name() string {{ return "{choice.name}" }}\n')
     if choice.fields:
-        first = f'settings{{"router.resizer": "{choice.name}"}}' if choice.is_resizer else "settings{}"
-        calls = ".\n\t\t".join(f'put("{field.key}", {receiver}.{camel(field.name)})' for field in choice.fields)
+        first = f'property.Set{{"router.resizer": "{choice.name}"}}' if choice.is_resizer else "property.Set{}"
+        calls = ".\n\t\t".join(f'Put("{field.key}", {receiver}.{camel(field.name)})' for field in choice.fields)
         parts.append(f"// Settings returns the properties that describe it.\nfunc ({receiver} {name}) Settings() map[string]string {{\n\treturn {first}.\n\t\t{calls}\n}}\n")
     return "\n".join(parts)
 
@@ -228,7 +210,11 @@ def go(choices):
 
 package routing
 
-import "time"
+import (
+\t"time"
+
+\t"motet.dev/motet/internal/property"
+)
 
 {chr(10).join(map(go_class, choices))}"""
 

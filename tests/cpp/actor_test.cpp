@@ -186,7 +186,7 @@ TEST(CppActor, HandlerThatWaitsOnTheDefaultDispatcherIsRefused) {
         EXPECT_EQ(error.code(), motet::Code::invalid_state);
         EXPECT_NE(std::string(error.what()).find("co_await"), std::string::npos) << error.what();
     }
-    motet::Ref patient = system.spawn(waiting().set("dispatcher", "blocking"));
+    motet::Ref patient = system.spawn(motet::with_dispatcher(waiting(), motet::Dispatcher::blocking));
     EXPECT_EQ(system.ask<Number>(patient, Number{8}, patience).get().number, 8);
     system.close(patience);
 }

@@ -19,7 +19,7 @@ TEST(CppRemoting, CreatesActorsOnOtherNodes) {
                              context.reply(Text{std::string(with.begin(), with.end())});
                          }));
     motet::Props worker = motet::Props::of_type("test.Worker", {'h', 'i'});
-    const motet::Ref ref = here.spawn(worker.set("remote", there.address()), "worker");
+    const motet::Ref ref = here.spawn(motet::on_node(std::move(worker), there.address()), "worker");
     EXPECT_EQ(here.ask<Text>(ref, Ping{}, patience).get(), Text{"hi"});
     EXPECT_EQ(ref.path().rfind(here.address() + "/user/worker", 0), 0u);
     here.close(patience);

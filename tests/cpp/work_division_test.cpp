@@ -33,9 +33,11 @@ TEST(CppPartitions, PartitionsFollowANewShare) {
     motet::TestKit kit;
     motet::System first = start_member(kit, 1);
     motet::System second = start_member(kit, 2);
-    const auto locators = [] { return locator().set("partitions", "4").set("partitions.key", "number"); };
+    const auto locators = [](int weight = 100) {
+        return motet::partitions(locator(), 4, {.key = "number", .weight = weight});
+    };
     first.spawn(locators(), "locators");
-    const motet::Ref there = second.spawn(locators().set("partitions.weight", "0"), "locators");
+    const motet::Ref there = second.spawn(locators(0), "locators");
     motet::Probe sender(second);
     EXPECT_EQ(handled_by(second, sender, there), 0);
     const auto share =
@@ -56,7 +58,7 @@ TEST(CppRouter, AdaptiveSendsLessToABusyMember) {
     idle.tell(idle.ref("/system/load"), motet::load::SetLoad{"gpu", 0});
     busy.tell(busy.ref("/system/load"), motet::load::SetLoad{"gpu", 80});
     const motet::Ref router =
-        idle.spawn(motet::group(motet::routing::Adaptive{"gpu"}, {"/user/locator"}).set("router.cluster", "on"));
+        idle.spawn(motet::across_cluster(motet::group(motet::routing::Adaptive{"gpu"}, {"/user/locator"})));
     motet::Probe sender(idle);
     kit.advance(patience);
     EXPECT_NEAR(handled_by(busy, sender, router), 10, 1);  // the weights are 1 and 1/9

@@ -94,9 +94,9 @@ class Member:
         self._is_member = settings.get("cluster.enabled") != "off"
         if not self._is_member:
             return
-        keepers = motet.Props(self._handle).with_setting("partitions", PARTITIONS).with_setting("partitions.key", "key")
+        keepers = motet.partitions(self._handle, PARTITIONS, key="key")
         self.keepers = self.system.spawn(keepers, "keepers")
-        self.one = self.system.spawn(motet.Props(self._handle).with_setting("singleton", "on"), "one")
+        self.one = self.system.spawn(motet.singleton(self._handle), "one")
         self._map = self.system.spawn(motet.replicated_map(), "map")
         self.system.spawn(motet.Props(_LastWriter, self._count))
         for path in f"/topics/node-{number}", "/services/ledger":

@@ -192,8 +192,8 @@ class Polyglot(unittest.IsolatedAsyncioTestCase):
         for name, peer in self.peers.items():
             with self.subTest(name):
                 address = peer.path.partition("/user")[0]
-                props = motet.Props.of_type("peer.Peer").with_setting("remote", address)
-                created = self.system.spawn(props.with_setting("supervision.directive", "resume"))
+                props = motet.Props.of_type("peer.Peer").on_node(address)
+                created = self.system.spawn(props.supervised(directive=motet.Directive.RESUME))
                 with self.assertRaises(motet.Error) as raised:
                     await created.ask(Fail(), timeout=PATIENCE)
                 self.assertIn(f"boom-{name}", str(raised.exception))

@@ -311,7 +311,7 @@ class Readme(unittest.TestCase):
         self.take("toml", "motet.toml", "docs/singleton.md")
         program = (self.folder / "shop.py").read_text()
         for by_code, by_configuration in (
-            ('.with_setting("singleton", "on")', ""),
+            ("motet.singleton(motet.Props(Till, node))", "motet.Props(Till, node)"),
             ('"log.level": "error"', '"log.level": "error", "cluster.roles": "shop"'),
             ("})", '}, file="motet.toml")'),
         ):
@@ -325,7 +325,8 @@ class Readme(unittest.TestCase):
         output = self.take("python", "parent.py", "docs/worker-processes.md", 1, of=2)
         self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "parent.py"), output)
         self.take("toml", "motet.toml", "docs/worker-processes.md")
-        program = re.sub(r"\.with_setting\(.*", "", (self.folder / "parent.py").read_text())
+        program = re.sub(r"motet\.worker_process\((.*), \[.*", r"\1", (self.folder / "parent.py").read_text())
+        self.assertNotIn("worker_process", program)
         (self.folder / "parent.py").write_text(program.replace("})", '}, file="motet.toml")'))
         self.environment["PATH"] = "/usr/bin"
         self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "parent.py"), output)
@@ -365,8 +366,8 @@ class Readme(unittest.TestCase):
         output = self.take("python", "bank.py", "docs/partitions.md", 0, of=5)
         self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "bank.py"), output)
         self.take("toml", "motet.toml", "docs/partitions.md", of=2)
-        program = re.sub(r"\n +\.with_setting\(.*\)", "", (self.folder / "bank.py").read_text())
-        self.assertNotIn('"partitions"', program)
+        program = re.sub(r"motet\.partitions\(Account, .*?\)", "Account", (self.folder / "bank.py").read_text())
+        self.assertNotIn("motet.partitions", program)
         (self.folder / "bank.py").write_text(program.replace("})", '}, file="motet.toml")'))
         self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "bank.py"), output)
 

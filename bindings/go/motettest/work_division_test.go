@@ -53,14 +53,13 @@ func handledBy(member *motet.System, sender *Probe, target *motet.Ref) (handled 
 
 func TestPartitionsFollowANewShare(t *testing.T) {
 	Run(t, 1, func(ctx context.Context, kit *Kit) {
-		spawnLocators := func(member *motet.System, weight string) *motet.Ref {
-			props := motet.Func(locator)
-			props.Settings = map[string]string{"partitions": "4", "partitions.key": "key", "partitions.weight": weight}
+		spawnLocators := func(member *motet.System, weight int) *motet.Ref {
+			props := motet.Partitions(motet.Func(locator), 4, motet.PartitionOptions{Key: "key", Weight: &weight})
 			return spawnWith(t, member, "locators", props)
 		}
 		first, second := startMember(t, ctx), startMember(t, ctx)
-		spawnLocators(first, "100")
-		there, sender := spawnLocators(second, "0"), NewProbe(t, second, "")
+		spawnLocators(first, 100)
+		there, sender := spawnLocators(second, 0), NewProbe(t, second, "")
 		kit.Advance(time.Minute)
 		if handled := handledBy(second, sender, there); handled != 0 {
 			t.Errorf("the member with the weight 0 has handled %d of 100", handled)
@@ -91,8 +90,7 @@ func TestAdaptiveRouterSendsLessToABusyMember(t *testing.T) {
 			return member
 		}
 		idle, busy := startWorker(0), startWorker(80)
-		props := motet.Group(routing.Adaptive{Figures: "gpu"}, "/user/locator")
-		props.Settings["router.cluster"] = "on"
+		props := motet.Group(routing.Adaptive{Figures: "gpu"}, "/user/locator").AcrossCluster(motet.ClusterRouterOptions{})
 		router := spawnWith(t, idle, "", props)
 		kit.Advance(time.Minute)
 		// The weights are 1 and 1/9.

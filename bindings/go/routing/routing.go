@@ -1,16 +1,11 @@
 // Package routing has logics, which choose the routee for a message, and sizes of pools. Use them with motet.Pool
 // and motet.Group.
 //
-// Fields with the zero value have their defaults. Fields that can be set to zero are pointers: see To. docs/routers.md
-// describes all properties. Set others by their keys in motet.Props.Settings.
+// Fields with the zero value have their defaults. Fields that can be set to zero are pointers: see motet.Ptr.
+// docs/routers.md describes all properties. Set others by their keys in motet.Props.Settings.
 package routing
 
-import (
-	"fmt"
-	"reflect"
-	"strconv"
-	"time"
-)
+import "strconv"
 
 // Logic chooses the routee for a message.
 type Logic interface {
@@ -38,30 +33,4 @@ type Instances int
 // Settings returns the properties that describe it.
 func (i Instances) Settings() map[string]string {
 	return map[string]string{"router.instances": strconv.Itoa(int(i))}
-}
-
-// To returns a pointer to a value, for fields that can be set to zero: Pressure{PressureThreshold: routing.To(0)}.
-func To[T any](value T) *T { return &value }
-
-// settings are properties, without those that are not set.
-type settings map[string]string
-
-// put adds a property unless it is zero or a nil pointer. A pointer to zero is a property.
-func (s settings) put(key string, value any) settings {
-	of := reflect.ValueOf(value)
-	if of.IsZero() {
-		return s
-	}
-	if of.Kind() == reflect.Pointer {
-		of = of.Elem()
-	}
-	switch value := of.Interface().(type) {
-	case time.Duration:
-		s[key] = strconv.FormatInt(value.Nanoseconds(), 10) + "ns"
-	case float64:
-		s[key] = strconv.FormatFloat(value, 'f', -1, 64)
-	default:
-		s[key] = fmt.Sprint(value)
-	}
-	return s
 }

@@ -2,7 +2,11 @@
 
 package routing
 
-import "time"
+import (
+	"time"
+
+	"motet.dev/motet/internal/property"
+)
 
 // RoundRobin chooses each routee in turn.
 type RoundRobin struct{ plain }
@@ -36,8 +40,8 @@ func (Adaptive) Name() string { return "adaptive" }
 
 // Settings returns the properties that describe it.
 func (a Adaptive) Settings() map[string]string {
-	return settings{}.
-		put("router.figures", a.Figures)
+	return property.Set{}.
+		Put("router.figures", a.Figures)
 }
 
 // Balancing chooses the first routee that is idle: all routees share one mailbox, with the limit of their props. Only
@@ -65,8 +69,8 @@ func (ScatterGather) Name() string { return "scatter-gather" }
 
 // Settings returns the properties that describe it.
 func (s ScatterGather) Settings() map[string]string {
-	return settings{}.
-		put("router.within", s.Within)
+	return property.Set{}.
+		Put("router.within", s.Within)
 }
 
 // TailChopping chooses a random routee, then another one after each interval, until one replies. The sender receives
@@ -85,9 +89,9 @@ func (TailChopping) Name() string { return "tail-chopping" }
 
 // Settings returns the properties that describe it.
 func (t TailChopping) Settings() map[string]string {
-	return settings{}.
-		put("router.within", t.Within).
-		put("router.interval", t.Interval)
+	return property.Set{}.
+		Put("router.within", t.Within).
+		Put("router.interval", t.Interval)
 }
 
 // ConsistentHashing chooses the routee that is responsible for the key of the message. When routees are added or
@@ -106,9 +110,9 @@ func (ConsistentHashing) Name() string { return "consistent-hashing" }
 
 // Settings returns the properties that describe it.
 func (c ConsistentHashing) Settings() map[string]string {
-	return settings{}.
-		put("router.hash-key", c.HashKey).
-		put("router.virtual-nodes-factor", c.VirtualNodesFactor)
+	return property.Set{}.
+		Put("router.hash-key", c.HashKey).
+		Put("router.virtual-nodes-factor", c.VirtualNodesFactor)
 }
 
 // Pressure adds routees when all are busy, and removes some when few are.
@@ -132,14 +136,14 @@ type Pressure struct {
 
 // Settings returns the properties that describe it.
 func (p Pressure) Settings() map[string]string {
-	return settings{"router.resizer": "pressure"}.
-		put("router.resizer.lower-bound", p.LowerBound).
-		put("router.resizer.upper-bound", p.UpperBound).
-		put("router.resizer.pressure-threshold", p.PressureThreshold).
-		put("router.resizer.rampup-rate", p.RampupRate).
-		put("router.resizer.backoff-threshold", p.BackoffThreshold).
-		put("router.resizer.backoff-rate", p.BackoffRate).
-		put("router.resizer.messages-per-resize", p.MessagesPerResize)
+	return property.Set{"router.resizer": "pressure"}.
+		Put("router.resizer.lower-bound", p.LowerBound).
+		Put("router.resizer.upper-bound", p.UpperBound).
+		Put("router.resizer.pressure-threshold", p.PressureThreshold).
+		Put("router.resizer.rampup-rate", p.RampupRate).
+		Put("router.resizer.backoff-threshold", p.BackoffThreshold).
+		Put("router.resizer.backoff-rate", p.BackoffRate).
+		Put("router.resizer.messages-per-resize", p.MessagesPerResize)
 }
 
 // OptimalSizeExploring looks for the size with the highest throughput.
@@ -154,8 +158,8 @@ type OptimalSizeExploring struct {
 
 // Settings returns the properties that describe it.
 func (o OptimalSizeExploring) Settings() map[string]string {
-	return settings{"router.resizer": "optimal-size-exploring"}.
-		put("router.resizer.lower-bound", o.LowerBound).
-		put("router.resizer.upper-bound", o.UpperBound).
-		put("router.resizer.action-interval", o.ActionInterval)
+	return property.Set{"router.resizer": "optimal-size-exploring"}.
+		Put("router.resizer.lower-bound", o.LowerBound).
+		Put("router.resizer.upper-bound", o.UpperBound).
+		Put("router.resizer.action-interval", o.ActionInterval)
 }

@@ -6,6 +6,8 @@ import (
 	"time"
 )
 
+func to[T any](value T) *T { return &value }
+
 func TestSettingsHaveWhatIsSet(t *testing.T) {
 	for _, test := range []struct {
 		of   interface{ Settings() map[string]string }
@@ -15,7 +17,7 @@ func TestSettingsHaveWhatIsSet(t *testing.T) {
 		{ScatterGather{}, map[string]string{}},
 		{TailChopping{Interval: time.Millisecond}, map[string]string{"router.interval": "1000000ns"}},
 		{ConsistentHashing{HashKey: "name", VirtualNodesFactor: 5}, map[string]string{"router.hash-key": "name", "router.virtual-nodes-factor": "5"}},
-		{Pressure{PressureThreshold: To(0), BackoffRate: To(0.0), BackoffThreshold: To(0.25)}, map[string]string{
+		{Pressure{PressureThreshold: to(0), BackoffRate: to(0.0), BackoffThreshold: to(0.25)}, map[string]string{
 			"router.resizer": "pressure", "router.resizer.pressure-threshold": "0", "router.resizer.backoff-rate": "0",
 			"router.resizer.backoff-threshold": "0.25",
 		}},

@@ -210,11 +210,11 @@ def test_directives_decide_what_a_failure_does():
     async def main(system):
         notes = []
         props = motet.Props(Fragile, notes)
-        resumed = system.spawn(props.with_setting("supervision.directive", "resume"))
+        resumed = system.spawn(props.supervised(directive=motet.Directive.RESUME))
         resumed.tell(Add(-1))
         resumed.tell(Add(5))
         await until(lambda: notes == ["new", "pre_start", 5], "going on")
-        stopped = system.spawn(props.with_setting("supervision.directive", "stop"))
+        stopped = system.spawn(props.supervised(directive=motet.Directive.STOP))
         stopped.tell(Add(-1))
         await until(lambda: notes[-1] == "post_stop", "the stop")
         await until(lambda: stopped.tell(Add(1)) is motet.Code.STOPPED, "being stopped")
@@ -324,7 +324,7 @@ def test_supervision_can_decide_by_the_code():
                     raise ValueError
                 await silent.ask(message, timeout=0.001)
 
-        counter = system.spawn(motet.Props(Counter).with_setting("supervision.on.TIMEOUT", "resume"))
+        counter = system.spawn(motet.Props(Counter).supervised(on={motet.Code.TIMEOUT: motet.Directive.RESUME}))
         for number in 1, 1, 0, 1:
             counter.tell(Add(number))
         await until(lambda: len(counts) == 4, "the messages")
@@ -617,7 +617,7 @@ def test_what_is_stashed_comes_next_and_keeps_its_sender(waits):
             assert context.unstash_all() == 4 and context.unstash_all() == 0
 
     async def main(system):
-        shop = system.spawn(motet.Props(Shop).with_setting("stash-capacity", 4))
+        shop = system.spawn(motet.Props(Shop).with_mailbox(stash_capacity=4))
         await until(lambda: kept, "the message of the timer")
         for message in (Add(1), Add(2)):
             shop.tell(message)
@@ -636,7 +636,7 @@ def test_a_full_stash_is_an_error():
         def hoard(context, message):
             context.stash()
 
-        hoarder = system.spawn(motet.Props(hoard).with_setting("stash-capacity", 1))
+        hoarder = system.spawn(motet.Props(hoard).with_mailbox(stash_capacity=1))
         hoarder.tell(Add(1))
         with pytest.raises(motet.Error, match="test.Total"):
             await hoarder.ask(Total())

@@ -291,7 +291,7 @@ def test_an_ask_by_a_cluster_router_before_the_node_is_up_says_so():
     async def story():
         async with motet.System(MEMBER) as first, motet.System(MEMBER) as second:
             await first.cluster.wait_up(60)
-            group = motet.group(routing.RoundRobin(), ["/user/echo"]).with_setting("router.cluster", "on")
+            group = motet.group(routing.RoundRobin(), ["/user/echo"]).across_cluster()
             with pytest.raises(motet.Error, match="not up in its cluster yet"):
                 await second.spawn(group, "group").ask(Ping())
 

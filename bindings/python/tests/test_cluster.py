@@ -292,8 +292,8 @@ def test_a_rolling_restart_loses_nothing():
                 return worker
 
             workers = [await start(), await start()]
-            group = motet.group(motet.routing.RoundRobin(), ["/user/worker"]).with_setting("router.cluster", "on")
-            router = customer.spawn(group.with_setting("router.allow-local-routees", "off"))
+            group = motet.group(motet.routing.RoundRobin(), ["/user/worker"])
+            router = customer.spawn(group.across_cluster(allow_local_routees=False))
             while len((await router.ask(motet.router.GetRoutees())).routees) < len(workers):
                 await asyncio.sleep(0.01)
             asking, answered = True, 0
@@ -327,7 +327,7 @@ def test_a_singleton_moves_to_the_next_in_age():
                 context.reply(Said(f"{message.text} at the {self.node}"))
 
         def spawn(system, node):
-            return system.spawn(motet.Props(Till, node).with_setting("singleton", "on"), "till")
+            return system.spawn(motet.singleton(motet.Props(Till, node)), "till")
 
         first = motet.System(REMOTE)
         first.cluster.join(first.address)
@@ -368,19 +368,18 @@ def test_actors_made_by_the_name_of_their_type_here_and_there():
                 here.register_actor("motet.Greeter", Greeter)
             with pytest.raises(motet.Error, match="no actor type"):
                 here.spawn(motet.Props.of_type("test.Nothing"))
-            stops = ("supervision.directive", "stop")
-            near = here.spawn(motet.Props.of_type("test.Greeter", "hi").with_setting(*stops), "near")
+            near = here.spawn(motet.Props.of_type("test.Greeter", "hi").supervised(directive=motet.Directive.STOP), "near")
             said = await near.ask(Said("there"))
             assert said.text == "hi there!" and said.who == near
             again = here.spawn(motet.Props.of_type("test.Greeter"), "again")
             assert (await again.ask(Said("you"))).text == "hello you!"
-            marked = motet.Props.of_type("test.Greeter", mark="?").with_setting(*stops)
-            far = here.spawn(marked.with_setting("remote", there.address), "far")
+            marked = motet.Props.of_type("test.Greeter", mark="?").supervised(directive=motet.Directive.STOP)
+            far = here.spawn(marked.on_node(there.address), "far")
             said = await far.ask(Said("you"))
             assert said.text == "hello you?" and said.who.path.startswith(there.address)
 
             watcher = Probe(here)
-            secret = here.spawn(motet.Props.of_type("test.Secret").with_setting("remote", there.address), "secret")
+            secret = here.spawn(motet.Props.of_type("test.Secret").on_node(there.address), "secret")
             watcher.watch(secret)
             await watcher.expect_terminated(secret)  # because it was refused
             for failing in (far, near):

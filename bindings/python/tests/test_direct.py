@@ -131,7 +131,7 @@ def test_other_targets_get_a_copy():
     async def main(system):
         seen, note = [], Note()
         props = motet.Props(Recorder, seen)
-        for other in (motet.pool(props, motet.routing.RoundRobin(), 2), props.with_setting("mailbox", "newest")):
+        for other in (motet.pool(props, motet.routing.RoundRobin(), 2), props.with_mailbox(name="newest")):
             received = await arrives(system.spawn(other), seen, note)
             assert received == note and received is not note
 
@@ -421,7 +421,7 @@ def test_a_waiting_handler_can_fail_and_the_actor_resume():
             if message.word == "fail":
                 raise RuntimeError("as told")
 
-        target = system.spawn(motet.Props(fail_later).with_setting("supervision.directive", "resume"))
+        target = system.spawn(motet.Props(fail_later).supervised(directive=motet.Directive.RESUME))
         for note in (Note("fail"), Note("a"), Note("fail", padding=LARGE), Note("b")):
             target.tell(note)
         await until(lambda: words(seen) == "fail a fail b", "all are handled")
@@ -459,7 +459,7 @@ def test_unstashed_messages_come_before_direct_ones():
 def test_a_reply_to_a_full_mailbox_is_ok():
     async def main(system):
         seen, gate, codes = [], asyncio.Event(), []
-        asker = system.spawn(motet.Props(Recorder, seen, gate).with_setting("mailbox", "small"))
+        asker = system.spawn(motet.Props(Recorder, seen, gate).with_mailbox(name="small"))
         await arrives(asker, seen, Note("wait"))
         assert [asker.tell(Note("a")) for _ in range(7)][-1] is Code.MAILBOX_FULL
         replier = system.spawn(lambda context, message: codes.append(context.reply(message)))
@@ -474,7 +474,7 @@ def test_a_reply_to_a_full_mailbox_is_ok():
 def test_a_full_mailbox_refuses_until_it_is_writable():
     async def main(system):
         seen, gate, letters = [], asyncio.Event(), dead_letters(system)
-        target = system.spawn(motet.Props(Recorder, seen, gate).with_setting("mailbox", "small"))
+        target = system.spawn(motet.Props(Recorder, seen, gate).with_mailbox(name="small"))
         await arrives(target, seen, Note("wait"))
         codes = [target.tell(Note("a")) for _ in range(7)]
         assert codes == [Code.OK] * 5 + [Code.MAILBOX_FULL] * 2  # the first one does not count

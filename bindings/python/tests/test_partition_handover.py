@@ -23,16 +23,8 @@ class Loaded:
     pass
 
 
-def props(behavior, *args, **settings):
-    described = motet.Props(behavior, *args)
-    for key, value in settings.items():
-        described = described.with_setting(key.replace("__", ".").replace("_", "-"), value)
-    return described
-
-
-def per_key(behavior, *args, **settings):
-    settings = {"partitions__key": "key", "partitions__entities": "on", **settings}
-    return props(behavior, *args, partitions=10, **settings)
+def per_key(behavior, *args, **options):
+    return motet.partitions(motet.Props(behavior, *args), 10, key="key", entities=True, **options)
 
 
 async def start(described, settings=SETTINGS):
@@ -98,7 +90,7 @@ def test_handler_is_cancelled_when_its_node_may_no_longer_act():
     record = Recorder()
 
     async def story():
-        system, one = await start(props(record.work, singleton="on"), {**SETTINGS, "shutdown.when-downed": "off"})
+        system, one = await start(motet.singleton(record.work), {**SETTINGS, "shutdown.when-downed": "off"})
         one.tell(Work("a", 1, 60))
         await asyncio.sleep(5)
         system.cluster.down(system.address)
@@ -114,8 +106,8 @@ def test_next_singleton_does_what_the_last_had_no_time_for():
     record = Recorder()
 
     async def story():
-        first, one = await start(props(record.work, singleton="on"))
-        second, _ = await start(props(record.work, singleton="on"))
+        first, one = await start(motet.singleton(record.work))
+        second, _ = await start(motet.singleton(record.work))
         await asyncio.sleep(5)
         for number in range(300):
             one.tell(Work("a", number, 0.1))
@@ -221,7 +213,7 @@ def test_failed_singleton_is_reported_by_all_nodes():
             raise AssertionError
 
     async def story():
-        ones = [(await start(props(One, singleton="on")))[1] for _ in range(3)]
+        ones = [(await start(motet.singleton(One)))[1] for _ in range(3)]
         await asyncio.sleep(10)
         begin = asyncio.get_running_loop().time()
         for one in ones:
@@ -246,7 +238,7 @@ def test_busy_actor_is_not_idle():
             await asyncio.sleep(work.seconds)
 
     async def story():
-        _, sleepers = await start(per_key(Sleeper, partitions__passivate_after="2s"))
+        _, sleepers = await start(per_key(Sleeper, passivate_after=2))
         for key, seconds in ("reference", 0), ("timer", 0), ("handler", 9), ("idle", 0):
             sleepers.tell(Work(key, 0, seconds))
         await asyncio.sleep(0.1)
@@ -298,9 +290,9 @@ def test_actor_knows_its_key():
 
 def test_node_that_only_sends_needs_no_handler():
     async def story():
-        worker = props(lambda context, work: context.reply(work), singleton="on", singleton__role="shop")
+        worker = motet.singleton(lambda context, work: context.reply(work), role="shop")
         _, one = await start(worker, {**SETTINGS, "cluster.roles": "shop"})
-        _, sender = await start(props(None, singleton="on", singleton__role="shop"))
+        _, sender = await start(motet.singleton(None, role="shop"))
         assert await sender.ask(Work("a"), timeout=20) == Work("a")
         assert await one.ask(Work("a"), timeout=20) == Work("a")
 
@@ -320,7 +312,7 @@ def test_only_a_broadcast_reaches_several_entities():
         context.reply(Loaded())
 
     async def story():
-        system, customers = await start(props(customer, partitions=1, partitions__key="key", partitions__entities="on"))
+        system, customers = await start(motet.partitions(customer, 1, key="key", entities=True))
 
         async def receivers(message):
             handled.clear()
@@ -364,10 +356,10 @@ def test_stashed_content_of_envelopes_reaches_the_next_entity(moves):
 
     async def story():
         stashes = [True]
-        described = per_key(Hoarder, lambda: stashes[0], handled, partitions__passivate_after="0s" if moves else "4s")
+        described = per_key(Hoarder, lambda: stashes[0], handled, passivate_after=0 if moves else 4)
         first, customers = await start(described)
         if moves:
-            _, customers = await start(described.with_setting("partitions.weight", "0"))
+            _, customers = await start(motet.partitions(described, 10, weight=0))
             await asyncio.sleep(10)
         asks = [asyncio.ensure_future(customers.ask(order(key, 0), 60)) for key in keys]
         await asyncio.sleep(1)

@@ -94,8 +94,8 @@ def test_each_routee_of_a_pool_by_code_has_an_instance_of_its_own():
 
 def test_a_routee_is_stopped_or_goes_on_as_its_supervision_says():
     async def main(system):
-        for directive, left in (("stop", 2), ("resume", 3)):
-            props = pool_of().with_setting("supervision.directive", directive)
+        for directive, left in ((motet.Directive.STOP, 2), (motet.Directive.RESUME, 3)):
+            props = pool_of().supervised(directive=directive)
             pool = system.spawn(props, directive)
             before = {said.instance for said in await ask_each(pool, "abc")}
             with pytest.raises(motet.FailedError):
@@ -112,7 +112,7 @@ def test_a_routee_is_stopped_or_goes_on_as_its_supervision_says():
 
 def test_what_a_routee_escalates_restarts_the_pool():
     async def main(system):
-        props = pool_of().with_setting("supervision.directive", "escalate")
+        props = pool_of().supervised(directive=motet.Directive.ESCALATE)
         pool = system.spawn(props, "pool")
         await ask_each(pool, "abc")
         pool.tell(Job("fail"))
@@ -178,7 +178,7 @@ def test_a_router_that_is_refused_leaves_nothing():
         with pytest.raises(motet.Error, match="taken"):
             system.spawn(pool_of(), "taken")
         with pytest.raises(motet.Error, match="no-such"):
-            system.spawn(pool_of(motet.Props(Worker).with_setting("mailbox", "no-such")), "pool")
+            system.spawn(pool_of(motet.Props(Worker).with_mailbox(name="no-such")), "pool")
         await until(lambda: len(system._node.scheduler.cells) == 1, "nothing is kept of what was refused")
 
     run_local(main)
@@ -211,7 +211,7 @@ def test_the_routees_of_a_pool_are_spread_over_nodes():
             here.register_actor("test.Worker", Worker)
             there.register_actor("test.Worker", Far)
             props = pool_of(motet.Props.of_type("test.Worker"), instances=4)
-            pool = here.spawn(props.with_setting("router.target-nodes", f"{here.address},{there.address}"), "pool")
+            pool = here.spawn(props.across_nodes([here.address, there.address]), "pool")
             done = await ask_each(pool, "abcdabcd")
             assert {said.instance for said in done} == {1, 2, 3, 4}
             assert [said.name for said in done].count("far") == 4

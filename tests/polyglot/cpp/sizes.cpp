@@ -19,8 +19,8 @@ static motet::Props echo() {
     return motet::actor([](motet::Context &context, const Blob &blob) { context.reply(blob); });
 }
 
-static motet::Props entities() {
-    return echo().set("partitions", "1").set("partitions.key", "key").set("partitions.entities", "on");
+static motet::Props entities(int weight = 100) {
+    return motet::partitions(echo(), 1, {.key = "key", .entities = true, .weight = weight});
 }
 
 static void ask(motet::System &system, const char *path, const motet::Ref &target, std::span<char *> sizes) {
@@ -51,6 +51,6 @@ int main(int argc, char **argv) {
     const std::span<char *> sizes(argv + 2, argv + argc);
     ask(here, "local", here.spawn(echo()), sizes);
     ask(here, "remote", here.ref(there.spawn(echo()).path()), sizes);
-    ask(here, "entity", here.spawn(entities().set("partitions.weight", "0"), "entities"), sizes);
+    ask(here, "entity", here.spawn(entities(0), "entities"), sizes);
     ask(here, "worker", here.spawn(motet::Props::of_type("test.Echo").set("process.command", argv[1])), sizes);
 }

@@ -2,6 +2,7 @@ import dev.motet.Actor;
 import dev.motet.ActorRef;
 import dev.motet.ActorSystem;
 import dev.motet.MessageType;
+import dev.motet.Partitions;
 import dev.motet.Props;
 import java.time.Duration;
 import java.util.Arrays;
@@ -33,11 +34,11 @@ public class Sizes {
             system.cluster().awaitUp(PATIENCE);
         }
         Props echo = Props.of(() -> ECHO);
-        Props entities = echo.with("partitions", "1").with("partitions.key", "key").with("partitions.entities", "on");
+        Props entities = Props.partitions(echo, Partitions.of(1).key("key").entities());
         there.spawn(entities, "entities");
         ask("local", here.spawn(echo), arguments);
         ask("remote", here.ref(there.spawn(echo).path()), arguments);
-        ask("entity", here.spawn(entities.with("partitions.weight", "0"), "entities"), arguments);
+        ask("entity", here.spawn(Props.partitions(entities, Partitions.of(1).weight(0)), "entities"), arguments);
         ask("worker", here.spawn(Props.ofType("test.Echo", null).with("process.command", arguments[0])), arguments);
     }
 

@@ -20,12 +20,11 @@ async def send(here: motet.System, there: motet.System, command: str, sizes: lis
     for system in there, here:
         system.cluster.join(there.address)
         await system.cluster.wait_up()
-    entities = motet.Props(echo).with_setting("partitions", "1").with_setting("partitions.key", "key").with_setting("partitions.entities", "on")
-    there.spawn(entities, "entities")
+    there.spawn(motet.partitions(echo, 1, key="key", entities=True), "entities")
     targets = {
         "local": here.spawn(echo),
         "remote": here.ref(there.spawn(echo).path),
-        "entity": here.spawn(entities.with_setting("partitions.weight", "0"), "entities"),
+        "entity": here.spawn(motet.partitions(echo, 1, key="key", entities=True, weight=0), "entities"),
         "worker": here.spawn(motet.Props.of_type("test.Echo").with_setting("process.command", command)),
     }
     for path, target in targets.items():

@@ -48,6 +48,7 @@
 #include <motet/log.hpp>
 #include <motet/map.hpp>
 #include <motet/message.hpp>
+#include <motet/options.hpp>
 #include <motet/props.hpp>
 #include <motet/quorum_lease.hpp>
 #include <motet/ref.hpp>

@@ -1,6 +1,6 @@
 // Props: the description from which actors are created.
 //
-//     motet::Props props = motet::actor<Worker>().set("supervision.max-retries", "3");
+//     motet::Props props = motet::supervised(motet::actor<Worker>(), {.max_retries = 3});
 //     system.spawn(props, "worker");
 #pragma once
 
@@ -33,7 +33,8 @@ class Props {
     // Props without a handler: for a singleton or partitions to which this node only sends.
     static Props none() { return Props(motet_props_new(nullptr, nullptr)); }
 
-    // Sets a property, such as "dispatcher" or "supervision.max-retries". motet_props_set() lists them.
+    // Sets a property whose key and value come from a configuration. motet_props_set() lists them. In code, use the
+    // functions of motet/options.hpp.
     Props &set(const std::string &key, const std::string &value) & {
         detail::check(motet_props_set(props_.get(), detail::to_text(key), detail::to_text(value)));
         return *this;

@@ -10,6 +10,7 @@
 #pragma once
 
 #include <motet/message.hpp>
+#include <motet/property_text.hpp>
 #include <motet/props.hpp>
 #include <motet/router.h>
 #include <motet/routing.hpp>
@@ -48,12 +49,8 @@ Props pool(Props routee, const Logic &logic, const Resizer &resizer) {
 
 // Creates props for a group: motet::group(motet::routing::Random{}, {"/user/a", "motet.tcp://Other@host:2551/user/b"}).
 template <class Logic> Props group(const Logic &logic, const std::vector<std::string> &paths) {
-    std::string list;
-    for (const std::string &path : paths) {
-        list += (list.empty() ? "" : ",") + path;
-    }
     Props props = Props::none();
-    props.set("router", std::string(Logic::name) + "-group").set("router.paths", list);
+    props.set("router", std::string(Logic::name) + "-group").set("router.paths", detail::property_text(paths));
     logic.describe(props);
     return props;
 }

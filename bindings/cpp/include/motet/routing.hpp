@@ -5,33 +5,15 @@
 // set by their keys.
 #pragma once
 
+#include <motet/property_text.hpp>
 #include <motet/props.hpp>
 
-#include <charconv>
 #include <chrono>
-#include <iterator>
 #include <string>
 
 namespace motet::routing {
 
 using std::chrono::nanoseconds;
-
-namespace detail {
-inline void set(Props &props, const char *key, nanoseconds value) { props.set(key, std::to_string(value.count()) + "ns"); }
-inline void set(Props &props, const char *key, int value) { props.set(key, std::to_string(value)); }
-
-// std::to_string() would use the decimal separator of the locale.
-inline void set(Props &props, const char *key, double value) {
-    char digits[32];
-    props.set(key, {digits, std::to_chars(std::begin(digits), std::end(digits), value).ptr});
-}
-
-inline void set(Props &props, const char *key, const std::string &value) {
-    if (!value.empty()) {
-        props.set(key, value);
-    }
-}
-}  // namespace detail
 
 // Each routee in turn.
 struct RoundRobin {
@@ -64,7 +46,7 @@ struct Adaptive {
     static constexpr const char *name = "adaptive";
 
     void describe(Props &props) const {
-        detail::set(props, "router.figures", figures);
+        detail::set_if_given(props, "router.figures", figures);
     }
 };
 
@@ -91,7 +73,7 @@ struct ScatterGather {
     static constexpr const char *name = "scatter-gather";
 
     void describe(Props &props) const {
-        detail::set(props, "router.within", within);
+        detail::set_if_given(props, "router.within", within);
     }
 };
 
@@ -106,8 +88,8 @@ struct TailChopping {
     static constexpr const char *name = "tail-chopping";
 
     void describe(Props &props) const {
-        detail::set(props, "router.within", within);
-        detail::set(props, "router.interval", interval);
+        detail::set_if_given(props, "router.within", within);
+        detail::set_if_given(props, "router.interval", interval);
     }
 };
 
@@ -125,8 +107,8 @@ struct ConsistentHashing {
     static constexpr const char *name = "consistent-hashing";
 
     void describe(Props &props) const {
-        detail::set(props, "router.hash-key", hash_key);
-        detail::set(props, "router.virtual-nodes-factor", virtual_nodes_factor);
+        detail::set_if_given(props, "router.hash-key", hash_key);
+        detail::set_if_given(props, "router.virtual-nodes-factor", virtual_nodes_factor);
     }
 };
 
@@ -152,13 +134,13 @@ struct Pressure {
     static constexpr const char *resizer = "pressure";
 
     void describe(Props &props) const {
-        detail::set(props, "router.resizer.lower-bound", lower_bound);
-        detail::set(props, "router.resizer.upper-bound", upper_bound);
-        detail::set(props, "router.resizer.pressure-threshold", pressure_threshold);
-        detail::set(props, "router.resizer.rampup-rate", rampup_rate);
-        detail::set(props, "router.resizer.backoff-threshold", backoff_threshold);
-        detail::set(props, "router.resizer.backoff-rate", backoff_rate);
-        detail::set(props, "router.resizer.messages-per-resize", messages_per_resize);
+        detail::set_if_given(props, "router.resizer.lower-bound", lower_bound);
+        detail::set_if_given(props, "router.resizer.upper-bound", upper_bound);
+        detail::set_if_given(props, "router.resizer.pressure-threshold", pressure_threshold);
+        detail::set_if_given(props, "router.resizer.rampup-rate", rampup_rate);
+        detail::set_if_given(props, "router.resizer.backoff-threshold", backoff_threshold);
+        detail::set_if_given(props, "router.resizer.backoff-rate", backoff_rate);
+        detail::set_if_given(props, "router.resizer.messages-per-resize", messages_per_resize);
     }
 };
 
@@ -175,9 +157,9 @@ struct OptimalSizeExploring {
     static constexpr const char *resizer = "optimal-size-exploring";
 
     void describe(Props &props) const {
-        detail::set(props, "router.resizer.lower-bound", lower_bound);
-        detail::set(props, "router.resizer.upper-bound", upper_bound);
-        detail::set(props, "router.resizer.action-interval", action_interval);
+        detail::set_if_given(props, "router.resizer.lower-bound", lower_bound);
+        detail::set_if_given(props, "router.resizer.upper-bound", upper_bound);
+        detail::set_if_given(props, "router.resizer.action-interval", action_interval);
     }
 };
 

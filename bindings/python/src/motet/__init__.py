@@ -16,6 +16,8 @@ from motet import _load, _native, routing, signals  # _load first, as it says wh
 from motet import cluster, load, partition, remoting, router, ticket, topic
 from motet import map as map
 from motet._codes import Code
+from motet._kinds import partitions, singleton, worker_process
+from motet._options import AllocationStrategy, Directive, Overflow, SupervisionStrategy
 from motet.actor import UNHANDLED, Actor, Props, group, handles, pool, replicated_map
 from motet.cluster import Cluster, QuorumLease, Suspicion
 from motet.codecs import Codec, register_codec
@@ -39,11 +41,13 @@ __version__ = _native.VERSION_STRING
 __all__ = [
     "Actor",
     "ActorRef",
+    "AllocationStrategy",
     "ClosedError",
     "Cluster",
     "Code",
     "Codec",
     "Context",
+    "Directive",
     "Discovery",
     "Error",
     "Events",
@@ -51,6 +55,7 @@ __all__ = [
     "InvalidError",
     "Lease",
     "Message",
+    "Overflow",
     "Peer",
     "Props",
     "QuorumLease",
@@ -58,6 +63,7 @@ __all__ = [
     "ShutdownReason",
     "ShutdownTask",
     "Span",
+    "SupervisionStrategy",
     "Suspicion",
     "System",
     "TimeoutError",
@@ -70,6 +76,7 @@ __all__ = [
     "load",
     "message",
     "partition",
+    "partitions",
     "pool",
     "register_codec",
     "remoting",
@@ -77,7 +84,9 @@ __all__ = [
     "router",
     "routing",
     "settings_of",
+    "singleton",
     "ticket",
     "topic",
+    "worker_process",
 ]
 __all__ += signals.__all__

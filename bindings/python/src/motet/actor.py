@@ -7,6 +7,7 @@ import enum
 from collections.abc import Awaitable, Callable, Iterable, Mapping
 from typing import TYPE_CHECKING, Any, ClassVar, TypeVar
 
+from motet._options import PropsOptions
 from motet.messages import Message
 from motet.routing import Logic, Resizer
 
@@ -97,14 +98,14 @@ class FunctionActor(Actor):
         self.receive = function  # type: ignore[assignment, method-assign]
 
 
-class Props:
+class Props(PropsOptions):
     """Describes an actor: its class and the arguments of the constructor, or its function; and its properties.
 
     behavior can be None for a singleton or partitions that never run on this node. The node then only sends messages to
     them.
     """
 
-    __slots__ = ("behavior", "args", "kwargs", "settings", "type_name")
+    __slots__ = ("behavior", "args", "kwargs", "type_name")
 
     def __init__(self, behavior: type[Actor] | Handler | None, *args: Any, **kwargs: Any) -> None:
         if behavior is not None and not (issubclass(behavior, Actor) if isinstance(behavior, type) else callable(behavior)):
@@ -114,29 +115,20 @@ class Props:
         self.behavior: type[Actor] | Handler | None = behavior
         self.args = args
         self.kwargs = kwargs
-        self.settings: Mapping[str, str] = {}
+        self.settings = {}
         self.type_name = ""
 
     @classmethod
     def of_type(cls, type_name: str, *args: Any, **kwargs: Any) -> Props:
         """Describes an actor by the name of a registered type. It can be registered in any language.
 
-        The actor is created on this node, or on the one in the property "remote". Give its arguments by position or by
+        The actor is created on this node, or on the one that `on_node` names. Give its arguments by position or by
         name, but not both. They can have all types that messages can have.
         """
         if args and kwargs:
             raise TypeError("an actor of a type is made with positional arguments or with arguments by name, not with both")
         made = cls.__new__(cls)
         made.behavior, made.args, made.kwargs, made.settings, made.type_name = None, args, kwargs, {}, type_name
-        return made
-
-    def with_setting(self, key: str, value: object) -> Props:
-        """Returns a copy with one more property, such as ("supervision.directive", "stop").
-
-        `motet_props_set` in motet/actor.h lists the properties. They are checked when the actor is spawned.
-        """
-        made = copy.copy(self)
-        made.settings = {**self.settings, key: str(value)}
         return made
 
     def _with_arguments(self, arguments: Any) -> Props:
@@ -162,17 +154,20 @@ class Props:
         return instance
 
 
+def props_of(actor: type[Actor] | Handler | Props | None) -> Props:
+    return actor if isinstance(actor, Props) else Props(actor)
+
+
 def pool(routee: type[Actor] | Handler | Props, logic: Logic, size: int | Resizer) -> Props:
     """Describes a pool: a router that creates its routees and supervises them.
 
         system.spawn(motet.pool(Worker, motet.routing.RoundRobin(), 5), "workers")
 
-    size: the number of routees, or a resizer that changes it. The properties of the props, such as
-    "supervision.directive", apply to each routee.
+    size: the number of routees, or a resizer that changes it. The properties of the props, such as their
+    supervision, apply to each routee.
     """
-    made = routee if isinstance(routee, Props) else Props(routee)
     settings = size.settings() if isinstance(size, Resizer) else {"router.instances": str(size)}
-    return _router(made, f"{logic.name}-pool", logic, settings)
+    return _router(props_of(routee), f"{logic.name}-pool", logic, settings)
 
 
 def group(logic: Logic, paths: Iterable[str]) -> Props:
@@ -193,6 +188,4 @@ def replicated_map() -> Props:
 
 
 def _router(props: Props, kind: str, logic: Logic, settings: Mapping[str, object]) -> Props:
-    for key, value in {"router": kind, **logic.settings(), **settings}.items():
-        props = props.with_setting(key, value)
-    return props
+    return props._with({"router": kind, **logic.settings(), **settings})

@@ -21,7 +21,7 @@ def make_config(settings: Mapping[str, object] | None, file: str | os.PathLike[s
     if environment:
         _native.config_load_environment(config)
     for key, value in (settings or {}).items():
-        _native.config_set(config, key, _text(value))
+        _native.config_set(config, key, setting_text(value))
     return config
 
 
@@ -39,12 +39,12 @@ def settings_of(arguments: list[str]) -> dict[str, str]:
     return settings
 
 
-def _text(value: object) -> str:
+def setting_text(value: object) -> str:
     """Converts a value to a setting: on and off, durations with a unit, lists with commas."""
     if isinstance(value, bool):
         return "on" if value else "off"
     if isinstance(value, timedelta):
-        return f"{round(value.total_seconds() * 1000)}ms"
+        return f"{value // timedelta(microseconds=1)}us" if value.microseconds % 1000 else f"{value // timedelta(milliseconds=1)}ms"
     if isinstance(value, (list, tuple, set, frozenset)):
-        return ",".join(map(_text, value))
+        return ",".join(map(setting_text, value))
     return str(value)

@@ -43,10 +43,8 @@ func ask(ctx context.Context, path string, target *motet.Ref) {
 	}
 }
 
-func entities(weight string) motet.Props {
-	props := motet.Func(echo)
-	props.Settings = map[string]string{"partitions": "1", "partitions.key": "key", "partitions.entities": "on", "partitions.weight": weight}
-	return props
+func entities(weight int) motet.Props {
+	return motet.Partitions(motet.Func(echo), 1, motet.PartitionOptions{Key: "key", Entities: true, Weight: &weight})
 }
 
 func main() {
@@ -64,10 +62,10 @@ func main() {
 		check(system.Cluster().Join(there.Address()))
 		check(system.Cluster().WaitUp(ctx))
 	}
-	must(there.Spawn(entities("100"), "entities"))
+	must(there.Spawn(entities(100), "entities"))
 	ask(ctx, "local", must(here.Spawn(motet.Func(echo), "")))
 	ask(ctx, "remote", must(here.Ref(must(there.Spawn(motet.Func(echo), "")).String())))
-	ask(ctx, "entity", must(here.Spawn(entities("0"), "entities")))
+	ask(ctx, "entity", must(here.Spawn(entities(0), "entities")))
 	ask(ctx, "worker", must(here.Spawn(motet.Props{Type: "test.Echo", Settings: map[string]string{"process.command": os.Args[1]}}, "")))
 	check(here.Close(ctx))
 	check(there.Close(ctx))

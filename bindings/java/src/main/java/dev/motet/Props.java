@@ -34,7 +34,7 @@ public final class Props {
 
     /**
      * Describes an actor by the name of a registered type. It can be registered in any language. The actor is created
-     * on this node ({@link ActorSystem#registerActor}), or on the one in the property "remote".
+     * on this node ({@link ActorSystem#registerActor}), or on the one that {@link #onNode} names.
      *
      * @param arguments the arguments for the actor, a value that messages can have; null if there are none
      */
@@ -43,10 +43,8 @@ public final class Props {
     }
 
     /**
-     * Returns a copy with one more property, such as "supervision.directive". {@code motet_props_set()} in
-     * motet/actor.h lists them. Use "dispatcher" = "blocking" for an actor that waits for something slow, such as a
-     * database. Each of its handlers then has a thread of its own. Invalid properties are rejected when the actor is
-     * spawned.
+     * Returns a copy with one more property, for keys and values that come from a configuration. {@code
+     * motet_props_set()} in motet/actor.h lists them. Invalid properties are rejected when the actor is spawned.
      */
     public Props with(String key, String value) {
         return with(Map.of(key, value));
@@ -58,9 +56,76 @@ public final class Props {
         return new Props(factory, type, arguments, more);
     }
 
+    /** Returns a copy with rules for the failures of the actor: {@code supervised(Supervision.of().maxRetries(3))}. */
+    public Props supervised(Supervision supervision) {
+        return with(supervision.settings);
+    }
+
+    /** Returns a copy whose actor pauses before each restart. Messages wait meanwhile. */
+    public Props withBackoff(Backoff backoff) {
+        return with(backoff.settings);
+    }
+
+    /** Returns a copy with another mailbox or stash: {@code withMailbox(Mailbox.of().capacity(100))}. */
+    public Props withMailbox(Mailbox mailbox) {
+        return with(mailbox.settings);
+    }
+
+    /**
+     * Returns a copy for an actor that waits for something slow, such as a database. Each of its handlers has a thread
+     * of its own.
+     */
+    public Props blocking() {
+        return with("dispatcher", "blocking");
+    }
+
+    /**
+     * Returns a copy whose actor is created on another node. The props name a type that is registered there.
+     *
+     * @param address the address of the node, such as motet.tcp://System@host:2552
+     */
+    public Props onNode(String address) {
+        return with("remote", address);
+    }
+
+    /** Returns a copy of a pool that creates its routees on these nodes in turn, of a type that is registered there. */
+    public Props acrossNodes(String... addresses) {
+        return with("router.target-nodes", PropertyText.of(addresses));
+    }
+
+    /** Returns a copy of a pool or group whose routees are on the members of the cluster (docs/routers.md). */
+    public Props acrossCluster(ClusterRouter options) {
+        return with(options.settings);
+    }
+
+    /**
+     * Describes partitions: the cluster has a fixed number of such actors, distributed over its members. Each node
+     * spawns them under the same name, and forwards each message to the actor that is responsible for its key. Example:
+     * {@code Props.partitions(Props.of(Account::new), Partitions.of(50).key("customer").entities())}.
+     */
+    public static Props partitions(Props actor, Partitions partitions) {
+        return actor.with(partitions.settings);
+    }
+
+    /**
+     * Describes a singleton: the cluster has one such actor, on its oldest member. Each node spawns it under the same
+     * name, and forwards messages to it. Example: {@code Props.singleton(Props.of(Till::new), Singleton.of())}.
+     */
+    public static Props singleton(Props actor, Singleton singleton) {
+        return actor.with(singleton.settings);
+    }
+
+    /**
+     * Describes an actor that runs in a new process, which registers its type. Example: {@code
+     * Props.workerProcess(Props.ofType("text.Shouter", null), WorkerProcess.of("./worker"))}.
+     */
+    public static Props workerProcess(Props actor, WorkerProcess process) {
+        return actor.with(process.settings);
+    }
+
     /**
      * Describes a pool: a router that creates its routees and supervises them. {@code Props.pool(Props.of(Worker::new),
-     * new Routing.RoundRobin(), 5)} has five workers. The properties of the props, such as "supervision.directive",
+     * new Routing.RoundRobin(), 5)} has five workers. The properties of the props, such as their supervision,
      * apply to each routee.
      */
     public static Props pool(Props routee, Routing.Logic logic, int instances) {

@@ -532,11 +532,11 @@ class ActorTest {
         CountDownLatch never = new CountDownLatch(1);
         int many = 8 * Runtime.getRuntime().availableProcessors();
         for (int i = 0; i < many; i++) {
-            String dispatcher = i % 2 == 0 ? "blocking" : "pinned";
-            system.spawn(Props.of(() -> (context, message) -> {
+            Props waiting = Props.of(() -> (context, message) -> {
                 probe.ref().tell(message);
                 never.await();
-            }).with("dispatcher", dispatcher)).tell(new Number(i));
+            });
+            system.spawn(i % 2 == 0 ? waiting.blocking() : waiting.with("dispatcher", "pinned")).tell(new Number(i));
         }
         for (int i = 0; i < many; i++) {
             probe.expect(Number.class);

@@ -226,7 +226,7 @@ class ClusterTest {
 
     private static ActorRef spawnSingleton(ActorSystem system, String node) {
         Props till = Props.of(() -> (context, message) -> context.reply(new ActorTest.Text(node)));
-        return system.spawn(till.with("singleton", "on"), "till");
+        return system.spawn(Props.singleton(till, Singleton.of()), "till");
     }
 
     @Test
@@ -248,7 +248,7 @@ class ClusterTest {
                     throw interrupted;
                 }
             });
-            system.spawn(one.with("singleton", "on"), "one").tell(new ActorTest.Text("work"));
+            system.spawn(Props.singleton(one, Singleton.of()), "one").tell(new ActorTest.Text("work"));
             assertEquals("begun", told.poll(60, TimeUnit.SECONDS));
             system.cluster().down(system.address());
             assertEquals("interrupted", told.poll(60, TimeUnit.SECONDS));
@@ -264,8 +264,8 @@ class ClusterTest {
             office.cluster().join(shop.address());
             office.cluster().awaitUp(LONG);
             Props till = Props.of(() -> (context, message) -> context.reply(message));
-            shop.spawn(till.with("singleton", "on").with("singleton.role", "shop"), "till");
-            Props none = Props.of(null).with("singleton", "on").with("singleton.role", "shop");
+            shop.spawn(Props.singleton(till, Singleton.of().role("shop")), "till");
+            Props none = Props.singleton(Props.of(null), Singleton.of().role("shop"));
             ActorTest.Text bread = new ActorTest.Text("bread");
             assertEquals(bread, office.spawn(none, "till").ask(bread, LONG).get(60, TimeUnit.SECONDS));
         }
@@ -301,11 +301,7 @@ class ClusterTest {
             return (context, message) -> context.reply(new ActorTest.Text(
                     told.incrementAndGet() + "\t" + system.address() + "\t" + context.self().name()));
         });
-        return system.spawn(
-                account.with("partitions", "20")
-                        .with("partitions.key", "text")
-                        .with("partitions.entities", "on"),
-                "accounts");
+        return system.spawn(Props.partitions(account, Partitions.of(20).key("text").entities()), "accounts");
     }
 
     record Greeting(String words, String mark) {}
@@ -341,12 +337,12 @@ class ClusterTest {
                     () -> here.registerActor("motet.Greeter", Greeting.class, ClusterTest::greeter));
             assertThrows(MotetException.class, () -> here.spawn(Props.ofType("test.Nothing", null)));
 
-            Props plain = Props.ofType("test.Greeter", null).with("supervision.directive", "stop");
-            Props marked = Props.ofType("test.Greeter", new Greeting("hi", "?")).with("supervision.directive", "stop");
+            Props plain = Props.ofType("test.Greeter", null).supervised(Supervision.of().directive(Directive.STOP));
+            Props marked = Props.ofType("test.Greeter", new Greeting("hi", "?")).supervised(Supervision.of().directive(Directive.STOP));
             ActorRef near = here.spawn(plain);
-            ActorRef far = here.spawn(marked.with("remote", there.address()));
-            ActorRef secret = here.spawn(Props.ofType("test.Secret", null).with("remote", there.address()));
-            ActorRef wrong = here.spawn(Props.ofType("test.Greeter", 5).with("supervision.directive", "stop"));
+            ActorRef far = here.spawn(marked.onNode(there.address()));
+            ActorRef secret = here.spawn(Props.ofType("test.Secret", null).onNode(there.address()));
+            ActorRef wrong = here.spawn(Props.ofType("test.Greeter", 5).supervised(Supervision.of().directive(Directive.STOP)));
             ActorTest.Text you = new ActorTest.Text("you");
             assertEquals(new ActorTest.Text("hello you!"), near.ask(you, LONG).get(60, TimeUnit.SECONDS));
             assertEquals(new ActorTest.Text("hi you?"), far.ask(you, LONG).get(60, TimeUnit.SECONDS));

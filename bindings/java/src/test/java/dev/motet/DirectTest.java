@@ -359,7 +359,7 @@ class DirectTest {
             }
             new Thread(task).start();
         }).register(Item.class)) {
-            ActorRef actor = own.spawn(Props.of(() -> (context, message) -> seen.add(message)).with("supervision.directive", "stop"));
+            ActorRef actor = own.spawn(Props.of(() -> (context, message) -> seen.add(message)).supervised(Supervision.of().directive(Directive.STOP)));
             actor.tell(new Item(0));
             expectNumbers(0);
             rejects.set(true);

@@ -124,7 +124,7 @@ class LifeTest {
 
     @Test
     void supervisionDecidesAndTheWatcherIsTold() {
-        ActorRef living = system.spawn(Props.of(Living::new).with("supervision.directive", "stop"));
+        ActorRef living = system.spawn(Props.of(Living::new).supervised(Supervision.of().directive(Directive.STOP)));
         CountDownLatch watching = new CountDownLatch(1);
         ActorRef watcher = system.spawn(Props.of(() -> new Actor() {
             @Override
@@ -164,7 +164,7 @@ class LifeTest {
                     throw new IllegalStateException();
                 }
             }
-        }).with("supervision.on.TIMEOUT", "resume"));
+        }).supervised(Supervision.of().on(Code.TIMEOUT, Directive.RESUME)));
         for (String told : List.of("ask", "ask", "fail", "ask")) {
             counter.tell(text(told), probe.ref());
         }
@@ -404,7 +404,7 @@ class LifeTest {
                     context.stash();
                 }
             }
-        }).with("stash-capacity", "2"));
+        }).withMailbox(Mailbox.of().stashCapacity(2)));
         for (String word : List.of("first", "second", "open", "third")) {
             shop.tell(text(word), probe.ref());
         }
@@ -415,7 +415,7 @@ class LifeTest {
 
     @Test
     void aFullStashFailsTheActor() {
-        ActorRef hoarder = system.spawn(Props.of(() -> (context, message) -> context.stash()).with("stash-capacity", "1"));
+        ActorRef hoarder = system.spawn(Props.of(() -> (context, message) -> context.stash()).withMailbox(Mailbox.of().stashCapacity(1)));
         hoarder.tell(text("first"));
         Throwable failure = ActorTest.failure(hoarder.ask(text("second"), LONG));
         assertTrue(failure.getMessage().contains("mailbox"), failure.getMessage());

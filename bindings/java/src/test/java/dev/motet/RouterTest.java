@@ -136,8 +136,8 @@ class RouterTest {
 
     @Test
     void aRouteeIsStoppedOrGoesOnAsItsSupervisionSays() throws Exception {
-        for (var directive : Map.of("stop", 2, "resume", 3).entrySet()) {
-            Props routee = worker().with("supervision.directive", directive.getKey());
+        for (var directive : Map.of(Directive.STOP, 2, Directive.RESUME, 3).entrySet()) {
+            Props routee = worker().supervised(Supervision.of().directive(directive.getKey()));
             ActorRef pool = system.spawn(Props.pool(routee, new Routing.RoundRobin(), 3));
             Set<Integer> before = new HashSet<>(askEach(pool, 3));
             askToFail(pool);
@@ -150,7 +150,7 @@ class RouterTest {
 
     @Test
     void whatARouteeEscalatesRestartsThePool() throws Exception {
-        Props routee = worker().with("supervision.directive", "escalate");
+        Props routee = worker().supervised(Supervision.of().directive(Directive.ESCALATE));
         ActorRef pool = system.spawn(Props.pool(routee, new Routing.RoundRobin(), 3));
         askEach(pool, 3);
         pool.tell(new Job("fail"));
@@ -237,7 +237,7 @@ class RouterTest {
                 return new Worker();
             });
             ActorRef pool = here.spawn(Props.pool(Props.ofType("test.Worker", null), new Routing.RoundRobin(), 4)
-                    .with("router.target-nodes", here.address() + "," + there.address()));
+                    .acrossNodes(here.address(), there.address()));
             assertEquals(Set.of(1, 2, 3, 4), new HashSet<>(askEach(pool, 8)));
             assertEquals(2, far.get());
             pool.stop();

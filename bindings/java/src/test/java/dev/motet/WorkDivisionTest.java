@@ -47,9 +47,9 @@ class WorkDivisionTest {
     void partitionsFollowANewShare() throws Exception {
         TestKit.run(1, kit -> {
             try (ActorSystem first = startMember(); ActorSystem second = startMember()) {
-                Props locators = locator().with("partitions", "4").with("partitions.key", "key");
+                Props locators = Props.partitions(locator(), Partitions.of(4).key("key"));
                 ActorRef here = first.spawn(locators, "locators");
-                ActorRef there = second.spawn(locators.with("partitions.weight", "0"), "locators");
+                ActorRef there = second.spawn(Props.partitions(locators, Partitions.of(4).weight(0)), "locators");
                 assertEquals(0, handledBy(second, here));
                 assertEquals(new PartitionShare(7, "0-3"), there.ask(new SetPartitionShare(7, "0-3"), LONG).join());
                 Await.until(() -> handledBy(second, here) == 100, LONG);
@@ -66,7 +66,7 @@ class WorkDivisionTest {
                 idle.ref("/system/load").tell(new SetLoad("gpu", 0));
                 busy.ref("/system/load").tell(new SetLoad("gpu", 80));
                 ActorRef router = idle.spawn(
-                        Props.group(new Routing.Adaptive("gpu"), List.of("/user/locator")).with("router.cluster", "on"));
+                        Props.group(new Routing.Adaptive("gpu"), List.of("/user/locator")).acrossCluster(ClusterRouter.of()));
                 Await.until(() -> handledBy(busy, router) == 10, LONG); // the weights are 1 and 1/9
             }
         });

@@ -1,0 +1,43 @@
+package dev.motet;
+
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/** Writes the values of typed options as the texts of properties. */
+final class PropertyText {
+    private PropertyText() {}
+
+    static String of(Object value) {
+        if (value instanceof Duration time) {
+            return TimeUnit.NANOSECONDS.convert(time) + "ns";
+        }
+        if (value instanceof Enum<?> word) {
+            return word.name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+        if (value instanceof String[] items) {
+            return Arrays.stream(items).map(PropertyText::of).collect(Collectors.joining(","));
+        }
+        if (value instanceof int[] numbers) {
+            return Arrays.stream(numbers).sorted().mapToObj(Integer::toString).collect(Collectors.joining(","));
+        }
+        return Objects.requireNonNull(value, "the value of an option").toString();
+    }
+
+    /** Quotes each word as for a shell. No words become one empty word, which the engine rejects as a program. */
+    static String commandLine(String[] words) {
+        return Arrays.stream(words).map(word -> word.replace("'", "'\\''")).collect(Collectors.joining("' '", "'", "'"));
+    }
+
+    /** Returns a copy of properties with one more. */
+    static Map<String, String> added(Map<String, String> properties, String key, Object value) {
+        Map<String, String> more = new LinkedHashMap<>(properties);
+        more.put(key, of(value));
+        return more;
+    }
+}

@@ -1,0 +1,124 @@
+"""The typed options of actors: the properties that they set, and what the engine rejects."""
+
+import asyncio
+import pathlib
+import shlex
+from datetime import timedelta
+
+import pytest
+
+import motet
+from motet import Directive
+from motet.testkit import TestKit
+
+SETTINGS = {"log.level": "off", "cluster.seed-nodes": "motet.tcp://motet@10.0.0.1:2551"}
+
+
+@motet.message("test.options.Payment")
+class Payment:
+    customer: str
+    amount: int
+
+
+class Account(motet.Actor):
+    def __init__(self):
+        self.balance = 0
+
+    def receive(self, context, payment):
+        self.balance += payment.amount
+        context.reply(Payment(payment.customer, self.balance))
+
+
+def simulate(story):
+    async def main():
+        async with motet.System(SETTINGS) as system:
+            await system.cluster.wait_up(60)
+            await story(system)
+
+    TestKit(1).run(main())
+
+
+def test_each_customer_has_an_entity_until_it_is_idle():
+    async def story(system):
+        accounts = system.spawn(motet.partitions(Account, 1000, key="customer", entities=True, passivate_after=60, preferred=range(1000)), "accounts")
+
+        async def pay(customer):
+            return (await accounts.ask(Payment(customer, 1), timeout=60)).amount
+
+        assert [await pay(customer) for customer in ("Ada", "Bob", "Ada")] == [1, 1, 2]
+        await asyncio.sleep(200)
+        assert await pay("Ada") == 1
+
+    simulate(story)
+
+
+def test_a_full_mailbox_drops_the_oldest_message():
+    async def story(system):
+        amounts = []
+        props = motet.Props(lambda context, payment: amounts.append(payment.amount))
+        actor = system.spawn(props.with_mailbox(capacity=2, overflow=motet.Overflow.DROP_OLDEST))
+        for amount in range(5):
+            actor.tell(Payment("Ada", amount))
+        await asyncio.sleep(1)
+        assert amounts == [3, 4]
+
+    simulate(story)
+
+
+def test_options_set_only_their_properties():
+    plain = motet.Props(Account)
+    props = (
+        plain.supervised(on={motet.Code.TIMEOUT: Directive.RESUME}, max_retries=0, within=1.5)
+        .supervised(strategy=motet.SupervisionStrategy.ALL_FOR_ONE)
+        .with_backoff(timedelta(microseconds=250), random=0.25)
+    )
+    assert props.settings == {
+        "supervision.on.TIMEOUT": "resume",
+        "supervision.max-retries": "0",
+        "supervision.within": "1500000000ns",
+        "supervision.strategy": "all-for-one",
+        "supervision.backoff.min": "250us",
+        "supervision.backoff.random": "0.25",
+    }
+    assert plain.settings == {}
+
+
+def test_the_words_of_a_command_stay_apart():
+    worker = motet.worker_process(motet.Props.of_type("test.Worker"), [pathlib.Path("/my worker"), "it's", ""], environment={"A": "b"})
+    assert shlex.split(worker.settings["process.command"]) == ["/my worker", "it's", ""]
+    assert worker.settings["process.environment.A"] == "b"
+
+
+def test_a_text_is_not_taken_for_a_list():
+    with pytest.raises(TypeError, match="list"):
+        motet.worker_process(Account, "./worker")
+    with pytest.raises(TypeError, match="list"):
+        motet.partitions(Account, 5, family="/user/accounts")
+
+
+@pytest.mark.parametrize(
+    "props, text",
+    [
+        (motet.partitions(Account, 0), "from 1 to 10000"),
+        (motet.partitions(Account, 5, key="customer", passivate_after=60), "set partitions.entities"),
+        (motet.Props(Account).with_setting("partitions.key", "customer"), "set partitions,"),
+        (motet.Props(Account).with_backoff(0, max=30), "set supervision.backoff.min"),
+        (motet.Props(Account).supervised(within=float("inf")), "a duration"),
+    ],
+)
+def test_a_wrong_option_fails_the_spawn(props, text):
+    async def story(system):
+        with pytest.raises(motet.Error, match=text) as refused:
+            system.spawn(props)
+        assert refused.value.code == motet.Code.BAD_VALUE
+
+    simulate(story)
+
+
+def test_properties_take_the_values_of_settings():
+    async def story(system):
+        props = motet.Props(Account).with_setting("supervision.within", timedelta(seconds=5))
+        system.spawn(props.with_setting("singleton", True), "one")
+        system.spawn(props.with_setting("partitions", 10).with_setting("partitions.preferred", [1, 2]), "many")
+
+    simulate(story)

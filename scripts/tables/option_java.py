@@ -1,0 +1,89 @@
+"""The typed options of actors in Java: a class for each feature. Props has the methods that take them."""
+from tables import options
+from tables.text import camel, lower_first, wrap
+
+FOLDER = "bindings/java/src/main/java/dev/motet"
+CLASSES = {"Partition": "Partitions"}
+TYPES = {
+    "boolean": "boolean",
+    "integer": "int",
+    "real": "double",
+    "duration": "Duration",
+    "text": "String",
+    "list": "String...",
+    "command": "String...",
+    "numbers": "int...",
+}
+#: The parameters of the method that adds one entry.
+ENTRIES = {"directives": ("Code code, Directive directive", "code.name()", "directive"), "variables": ("String name, String value", "name", "value")}
+
+
+def javadoc(text, indent=""):
+    text = text.replace("<", "&lt;").replace(">", "&gt;")
+    return f"{indent}/** {text} */" if len(indent + text) < 110 else f"{indent}/**\n{wrap(text, f'{indent} * ')}\n{indent} */"
+
+
+def source(body):
+    imports = "".join(f"import java.{package}.{name};\n" for package, name in (("time", "Duration"), ("util", "Map")) if name in body)
+    return f"package dev.motet;\n\n{imports}{chr(10) * bool(imports)}// {options.MARK}.\n\n{body}"
+
+
+def enum(of):
+    constants = ",\n".join(f"    {options.constant(word).upper()}" for word in of.words)
+    return f"{javadoc(of.meaning)}\npublic enum {of.name} {{\n{constants}\n}}\n"
+
+
+def method(name, option):
+    variable = lower_first(camel(option.name))
+    if option.type in ENTRIES:
+        parameters, end, value = ENTRIES[option.type]
+        key = f'"{option.key}" + PropertyText.of({end})'
+    else:
+        parameters, key, value = f"{TYPES.get(option.type, option.type)} {variable}", f'"{option.key}"', variable
+    if option.type == "boolean" and option.default == "off":
+        return f"""{javadoc(f"Switches on {option.key}: {option.meaning}.", "    ")}
+    public {name} {variable}() {{
+        return new {name}(PropertyText.added(settings, {key}, true));
+    }}
+"""
+    return f"""{javadoc(f"Sets {option.key.rstrip('.')}: {option.description}.", "    ")}
+    public {name} {variable}({parameters}) {{
+        return new {name}(PropertyText.added(settings, {key}, {value}));
+    }}
+"""
+
+
+def feature(name, of):
+    parameter, first, meaning = "", f'Map.of("{of.switch}", "on")' if of.switch else "Map.of()", ""
+    for option in of.required:
+        parameter = f"{TYPES[option.type]} {option.name}"
+        first = f'Map.of("{option.key}", PropertyText.{"commandLine" if option.type == "command" else "of"}({option.name}))'
+        meaning = f" {{@code {option.name}}} is {option.description}."
+    heading = (
+        f"The options of {{@link Props#{lower_first(camel(of.function))}}}. Immutable: each method returns a copy. The values are checked when"
+        " the actor is spawned. One that is out of range or has no effect is an error with the code BAD_VALUE."
+    )
+    return f"""{javadoc(heading)}
+public final class {name} {{
+    final Map<String, String> settings;
+
+    private {name}(Map<String, String> settings) {{
+        this.settings = settings;
+    }}
+
+{javadoc("Starts with no option set." + meaning, "    ")}
+    public static {name} of({parameter}) {{
+        return new {name}({first});
+    }}
+
+{chr(10).join(method(name, option) for option in of.options)}}}
+"""
+
+
+def outputs():
+    bodies = {of.name: enum(of) for of in options.enums()}
+    for of in options.features():
+        if of.options:
+            name = CLASSES.get(of.name, of.name)
+            bodies[name] = feature(name, of)
+    return {f"{FOLDER}/{name}.java": source(body) for name, body in bodies.items()}

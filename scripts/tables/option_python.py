@@ -1,0 +1,100 @@
+"""The typed options of actors in Python."""
+from tables import options
+from tables.text import wrap
+
+HINTS = {
+    "boolean": "bool",
+    "integer": "int",
+    "real": "float",
+    "duration": "float | timedelta",
+    "text": "str",
+    "list": "Iterable[str]",
+    "command": "Iterable[str | PathLike[str]]",
+    "numbers": "Iterable[int]",
+    "directives": "Mapping[Code, Directive]",
+    "variables": "Mapping[str, str]",
+}
+CONVERSIONS = {"duration": "duration", "list": "items", "numbers": "numbers", "command": "command_line"}
+
+
+def enum(of):
+    members = "".join(f'    {options.constant(word).upper()} = "{word}"\n' for word in of.words)
+    return f'class {of.name}(StrEnum):\n    """{of.meaning}"""\n\n{members}'
+
+
+def entry(option):
+    if option.type in ("directives", "variables"):
+        return f'**_properties.below("{option.key}", {option.name})'
+    return f'"{option.key}": ' + (f"_properties.{CONVERSIONS[option.type]}({option.name})" if option.type in CONVERSIONS else option.name)
+
+
+def function(of):
+    """A function for a kind of actor, else a method."""
+    parameters = ["actor: type[Actor] | Handler | Props | None" if of.is_kind else "self"]
+    parameters += [f"{option.name}: {HINTS[option.type]}" for option in of.required]
+    parameters += ["*"] * bool(of.options) + [f"{option.name}: {HINTS.get(option.type, option.type)} | None = None" for option in of.options]
+    width = 120 if of.is_kind else 116
+    first, _, rest = of.meaning.partition(". ")
+    text = [wrap(f'"""{first.rstrip(".")}.', "    ", width=width), *([wrap(rest, "    ", width=width)] if rest else [])]
+    described = [(option.name, option.description + (". A number means seconds" if option.type == "duration" else "")) for option in of.required + of.options]
+    if of.is_kind:
+        described.insert(0, ("actor", "its class, function or props" + ("" if of.name == "WorkerProcess" else ". None: this node only sends messages")))
+    text.append("\n".join(wrap(f"{name}: {meaning}.", "    ", "        ", width) for name, meaning in described))
+    entries = [f'"{of.switch}": True'] * bool(of.switch) + list(map(entry, of.required + of.options))
+    lines = [f"def {of.function}(", *(f"    {parameter}," for parameter in parameters), f") -> {'Props' if of.is_kind else 'Self'}:"]
+    lines += ["\n\n".join(text), '    """', "    properties = {", *(f"        {line}," for line in entries), "    }"]
+    lines.append(f"    return {'props_of(actor)' if of.is_kind else 'self'}._with(properties)")
+    indent = "" if of.is_kind else "    "
+    return "".join(f"{indent}{line}\n" if line else "\n" for line in "\n".join(lines).split("\n"))
+
+
+def outputs():
+    features = options.features()
+    gap = "\n\n"
+    return {
+        "bindings/python/src/motet/_options.py": f'''"""The typed options of Props, and their enums.
+
+{options.MARK}.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from datetime import timedelta
+from enum import StrEnum
+from typing import Self
+
+from motet import _properties
+from motet._codes import Code
+
+
+{gap.join(map(enum, options.enums()))}
+
+class PropsOptions(_properties.Properties):
+    """The methods of Props that set properties.
+
+    Each returns a copy. An option that is None leaves its property unchanged. The values are checked when the actor is
+    spawned: one that is out of range or has no effect raises an error with the code BAD_VALUE.
+    """
+
+    __slots__ = ()
+
+{chr(10).join(function(of) for of in features if not of.is_kind)}''',
+        "bindings/python/src/motet/_kinds.py": f'''"""Partitions, singletons and worker processes.
+
+{options.MARK}.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from datetime import timedelta
+from os import PathLike
+
+from motet import _properties
+from motet._options import AllocationStrategy
+from motet.actor import Actor, Handler, Props, props_of
+
+
+{gap.join(function(of) for of in features if of.is_kind)}''',
+    }
