@@ -36,7 +36,7 @@ public class Host {
 
     public static void main(String[] arguments) {
         Config config = new Config().set("remote.creation.allow", "shop.*").loadEnvironment();
-        try (ActorSystem system = ActorSystem.start(config).register(Take.class, Stock.class)) {
+        try (ActorSystem system = ActorSystem.start(config.register(Take.class, Stock.class))) {
             system.registerActor("shop.Shelf", Delivery.class, Shelf::new);
             System.out.println(system.address());
             system.awaitClosed();

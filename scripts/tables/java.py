@@ -10,7 +10,7 @@ MARK = upper_first(mark("the tables of the modules in core"))
 
 TYPES = {
     "text": "String",
-    "optional_text": "String",
+    "optional_text": "@Nullable String",
     "prefix": "String",
     "boolean": "boolean",
     "integer": "long",
@@ -28,7 +28,7 @@ TYPES = {
     "member_list": "List<Member>",
     "entry_list": "List<Entry>",
     "sender": "ActorRef",
-    "optional_sender": "ActorRef",
+    "optional_sender": "@Nullable ActorRef",
     "any": "Object",
     "ref": "ActorRef",
     "ref_list": "List<ActorRef>",
@@ -38,7 +38,7 @@ TYPES = {
 }
 
 #: The classes of dev.motet that the packages of features import.
-OWN = ("ActorRef", "Code", "Signal")
+OWN = ("ActorRef", "Code", "Nullable", "Signal")
 IMPORTS = {"Duration": "java.time.Duration", "List": "java.util.List", "Map": "java.util.Map"}
 
 MEMBER = types.Field("member", "member", "the member")
@@ -46,7 +46,7 @@ MEMBER = types.Field("member", "member", "the member")
 HAS_ROLE = """ {
     /** Returns whether the member has a role. */
     public boolean hasRole(String role) {
-        return roles != null && roles.contains(role);
+        return roles.contains(role);
     }
 }"""
 

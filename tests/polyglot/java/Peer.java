@@ -4,6 +4,7 @@ import dev.motet.ActorSystem;
 import dev.motet.Config;
 import dev.motet.Context;
 import dev.motet.MessageType;
+import dev.motet.Nullable;
 import dev.motet.Props;
 import dev.motet.Terminated;
 import dev.motet.map.AddToCounter;
@@ -47,7 +48,7 @@ public final class Peer implements Actor {
 
     /** The result of an ask. The actor sends it to itself. */
     @MessageType("peer.java.Asked")
-    record Asked(Object value, String error) {}
+    record Asked(Object value, @Nullable String error) {}
 
     private static final Duration STEP_TIMEOUT = Duration.ofSeconds(50);
 
@@ -170,8 +171,8 @@ public final class Peer implements Actor {
     }
 
     public static void main(String[] arguments) {
-        ActorSystem system = ActorSystem.start(new Config().loadEnvironment().loadArguments(arguments));
-        system.register(Echo.class, Fail.class, Stop.class, Run.class, Spawn.class, Spawned.class, Finish.class, Asked.class);
+        ActorSystem system = ActorSystem.start(new Config().loadEnvironment().loadArguments(arguments)
+                .register(Echo.class, Fail.class, Stop.class, Run.class, Spawn.class, Spawned.class, Finish.class, Asked.class));
         system.ref("/topics/peers").tell(new Subscribe(system.spawn(Props.of(Peer::new), "peer")));
         system.registerActor("peer.Peer", Object.class, made -> new Peer());
         ActorRef board = system.spawn(Props.replicatedMap(), "board");

@@ -1,6 +1,7 @@
 import dev.motet.Actor;
 import dev.motet.ActorRef;
 import dev.motet.ActorSystem;
+import dev.motet.Config;
 import dev.motet.MessageType;
 import dev.motet.Partitions;
 import dev.motet.Props;
@@ -43,12 +44,12 @@ public class Sizes {
     }
 
     public static void main(String[] arguments) {
-        try (ActorSystem here = ActorSystem.start().register(Blob.class)) {
+        try (ActorSystem here = ActorSystem.start(new Config().register(Blob.class))) {
             if (arguments.length == 0) {
                 here.registerActor("test.Echo", Object.class, unused -> ECHO).awaitClosed();
                 return;
             }
-            try (ActorSystem there = ActorSystem.start().register(Blob.class)) {
+            try (ActorSystem there = ActorSystem.start(new Config().register(Blob.class))) {
                 send(here, there, arguments);
             }
         }

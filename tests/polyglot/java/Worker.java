@@ -1,5 +1,6 @@
 import dev.motet.ActorRef;
 import dev.motet.ActorSystem;
+import dev.motet.Config;
 import dev.motet.MessageType;
 import dev.motet.Props;
 import java.time.Duration;
@@ -13,7 +14,7 @@ public class Worker {
     record Reply(String text, long pid) {}
 
     public static void main(String[] arguments) {
-        try (ActorSystem system = ActorSystem.start().register(Request.class, Reply.class)) {
+        try (ActorSystem system = ActorSystem.start(new Config().register(Request.class, Reply.class))) {
             if (arguments[0].equals("parent")) {
                 ActorRef worker = system.spawn(Props.ofType("test.Worker", null).with("process.command", arguments[1]), "worker");
                 System.out.println(worker.ask(new Request(""), Duration.ofSeconds(60), Reply.class).join().text());

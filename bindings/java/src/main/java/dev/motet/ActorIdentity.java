@@ -8,4 +8,4 @@ package dev.motet;
  * @param ref the actor; null if there is no such actor
  * @param correlation the value of the Identify
  */
-public record ActorIdentity(ActorRef ref, Object correlation) implements Signal {}
+public record ActorIdentity(@Nullable ActorRef ref, Object correlation) implements Signal {}

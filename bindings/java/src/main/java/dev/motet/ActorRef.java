@@ -61,19 +61,25 @@ public final class ActorRef {
     }
 
     /**
-     * Sends a message, and returns a future of a reply of a known type. If the reply has another type, the future
-     * fails.
+     * Sends a message, and returns a future of a reply of a known type, which it registers. If the reply has another type,
+     * the future fails with {@link Code#MISFIT}.
      */
     public <T> CompletableFuture<T> ask(Object message, Duration timeout, Class<T> answer) {
-        if (answer.isAnnotationPresent(MessageType.class)) {
-            system.types().register(answer);
-        }
+        system.types().expect(answer);
         return ask(message, timeout).thenApply(value -> {
             if (!answer.isInstance(value)) {
-                throw MotetException.of(Code.INVALID, this + " answered with " + value + ", not with " + answer.getName());
+                throw MotetException.of(Code.MISFIT, this + " answered with " + value + ", not with " + answer.getName());
             }
             return answer.cast(value);
         });
+    }
+
+    /**
+     * Returns this reference with a protocol, so that the compiler checks its messages and replies. The caller states
+     * that the actor follows this protocol; nothing is sent.
+     */
+    public <P> Ref<P> as(Class<P> protocol) {
+        return new Ref<>(this);
     }
 
     /**

@@ -45,6 +45,7 @@ public final class ActorSystem implements AutoCloseable {
         address = Buffers.text(buffer -> Motet.system_address(handle, buffer));
         String name = address.replaceAll("^.*://|@.*$", "");
         types = new Types(handle, this::ref);
+        config.declarations().forEach(types.declarations()::add);
         threads = executor == null && simulation == null ? new Threads(name) : null;
         Executor handlers = simulation != null ? simulation : threads != null ? threads.handlers
                 : actor -> Threads.execute(executor, actor);
@@ -92,20 +93,27 @@ public final class ActorSystem implements AutoCloseable {
     }
 
     /**
-     * Registers records with a {@link MessageType}, so that their messages arrive as these records. This is not
-     * necessary for messages that are only sent.
+     * Registers message types after the start, as {@link Config#register(Class...)} does before it. The other nodes
+     * compare them with their own types, but only after this node has joined.
      */
     public ActorSystem register(Class<?>... records) {
         for (Class<?> record : records) {
-            types.register(record);
+            types.declarations().add(record);
         }
         return this;
     }
 
-    /** Registers a record without this annotation, or a class for a codec of the program. */
-    public ActorSystem register(String type, Class<?> record) {
-        types.register(type, record);
+    /** Registers a class under a name after the start, as {@link Config#register(String, Class, String...)} does before it. */
+    public ActorSystem register(String type, Class<?> record, String... was) {
+        types.declarations().add(type, record, List.of(was));
         return this;
+    }
+
+    /** Returns the schemas of all registered types as JSON, the file for {@code motet types --check} (docs/contracts.md). */
+    public String schemas() {
+        long[] out = new long[1];
+        Motet.system_schemas(handle, out);
+        return Span.text(out[0]);
     }
 
     /** Registers a codec for all message types whose names end with "+name". */
@@ -133,6 +141,11 @@ public final class ActorSystem implements AutoCloseable {
      */
     public <T> ActorSystem registerActor(String type, Class<T> arguments, Function<T, ? extends Actor> factory) {
         Objects.requireNonNull(factory, "factory");
+        try {
+            Forms.of(arguments == null ? Object.class : arguments);
+        } catch (Misfit misfit) {
+            throw misfit.as(Code.INVALID, "the arguments of \"" + type + "\": ");
+        }
         runner.register(type, payload -> factory.apply(
                 payload.length == 0 ? null : arguments.cast(Decoder.decode(payload, arguments, this::ref))));
         return this;

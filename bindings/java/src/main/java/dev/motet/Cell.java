@@ -79,8 +79,9 @@ final class Cell implements Runnable {
     /** Sends a direct message to this actor. Returns null if the message must take the way of the engine. */
     Code tell(Object message, ActorRef sender, byte[] trace) {
         DirectMailbox target = mailbox;
-        Copier.Budget budget = new Copier.Budget();
-        Object copy = target == null || trace != null && Span.isSampled(trace) ? null : runner.types().copy(message, budget);
+        Types types = runner.types();
+        Budget budget = types.budget();
+        Object copy = target == null || trace != null && Span.isSampled(trace) ? null : types.copy(message, budget);
         if (copy == null) {
             return null;
         }

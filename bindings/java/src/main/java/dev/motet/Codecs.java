@@ -24,17 +24,22 @@ final class Codecs {
         codecs.put("raw", new Raw());
     }
 
-    /** Makes sure that messages of a type can be values of a class; with a codec of the program any may. */
-    static void check(String type, Class<?> values) {
-        String name = Motet.type_codec(type);
-        boolean one = name.equals("utf8") || name.equals("raw");
-        if (one && Shape.of(values).keys.length != 1) {
-            throw MotetException.of(Code.INVALID, "message type \"" + type + "\": a record for " + name
-                    + " has one component, whose value is the payload");
+    /** Returns the type in the schema of a class with a codec, and adds its records. A codec of the program takes any class. */
+    static Object schemaOf(String codec, Class<?> type, Map<String, Object> records) {
+        return switch (codec) {
+            case "msgpack", "json" -> Forms.ofMessage(type).schema(records);
+            case "utf8" -> single(type, String.class, "text");
+            case "raw" -> single(type, byte[].class, "bytes");
+            default -> "opaque";
+        };
+    }
+
+    private static String single(Class<?> record, Class<?> component, String word) {
+        Shape shape = Shape.of(record);
+        if (shape.parts.length != 1 || shape.parts[0].getType() != component) {
+            throw new Misfit("a record for this codec has one component, a " + component.getSimpleName() + " with the payload");
         }
-        if (name.equals("msgpack") || name.equals("json")) {
-            Components.check(type, values);
-        }
+        return word;
     }
 
     void register(String name, Codec codec) {
@@ -61,35 +66,52 @@ final class Codecs {
     static byte[] encode(Codec codec, Object value) {
         try {
             return codec.encode(value);
-        } catch (MotetException refused) {
+        } catch (MotetException | Misfit refused) {
             throw refused;
-        } catch (Misfit misfit) {
-            throw MotetException.of(Code.INVALID, "a message cannot be sent: " + misfit.getMessage());
         } catch (Exception refused) {
-            throw MotetException.of(Code.INVALID, "a value cannot be encoded: " + refused);
+            throw new Misfit("the value cannot be encoded: " + refused);
         }
     }
 
     static Object decode(Codec codec, byte[] payload, Class<?> type) {
         try {
             return codec.decode(payload, type);
-        } catch (MotetException refused) {
+        } catch (MotetException.Closed | Misfit refused) {
             throw refused;
         } catch (Exception refused) {
-            throw MotetException.of(Code.MALFORMED, "the payload cannot be decoded: " + refused);
+            throw new Misfit("the payload cannot be decoded: " + (refused instanceof MotetException ? refused.getMessage() : refused));
         }
     }
 
     private final class MessagePack implements Codec {
         @Override
         public byte[] encode(Object value) {
-            return Encoder.encode(value);
+            return new Encoder(false).writePayload(value);
         }
 
         @Override
         public Object decode(byte[] payload, Class<?> type) {
-            return Decoder.decode(payload, type == null ? Object.class : type, refs);
+            return read(payload, type);
         }
+    }
+
+    private Object read(byte[] msgpack, Class<?> type) {
+        return new Decoder(msgpack, refs).readPayload(type == null ? ScalarForm.ANY : Forms.of(type));
+    }
+
+    static byte[] toJson(byte[] msgpack) {
+        long[] made = new long[1];
+        Motet.json_from_msgpack(msgpack, made);
+        return take(made[0]);
+    }
+
+    static byte[] fromJson(byte[] json) {
+        if (json.length == 0) {
+            return json;
+        }
+        long[] made = new long[1];
+        Motet.json_to_msgpack(json, made);
+        return take(made[0]);
     }
 
     /** Returns the bytes that a call of the C interface made, and frees them there. */
@@ -104,20 +126,12 @@ final class Codecs {
     private final class Json implements Codec {
         @Override
         public byte[] encode(Object value) {
-            long[] made = new long[1];
-            Motet.json_from_msgpack(Encoder.encode(value), made);
-            return take(made[0]);
+            return toJson(new Encoder(true).writePayload(value));
         }
 
         @Override
         public Object decode(byte[] payload, Class<?> type) {
-            byte[] value = payload;
-            if (payload.length > 0) {
-                long[] made = new long[1];
-                Motet.json_to_msgpack(payload, made);
-                value = take(made[0]);
-            }
-            return Decoder.decode(value, type == null ? Object.class : type, refs);
+            return read(fromJson(payload), type);
         }
     }
 

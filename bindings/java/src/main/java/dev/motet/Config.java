@@ -4,6 +4,8 @@ import dev.motet.internal.ffi.Motet;
 import java.lang.ref.Cleaner;
 import java.lang.ref.Reference;
 import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
 
 /**
  * The settings of a system. docs/configuration.md lists all keys. An unknown key or an invalid value fails with a
@@ -13,6 +15,7 @@ import java.nio.file.Path;
 public final class Config implements AutoCloseable {
     private long handle; // 0 after close()
     private final Cleaner.Cleanable cleanable;
+    private final Declarations declarations = new Declarations(type -> Motet.config_declare(handle(), type.schema()));
     private System.Logger logger;
 
     /** Creates a configuration with the defaults. */
@@ -57,6 +60,35 @@ public final class Config implements AutoCloseable {
             set(argument.substring(2, equals), argument.substring(equals + 1));
         }
         return this;
+    }
+
+    /**
+     * Registers records with a {@link MessageType}, so that their messages arrive as these records. A sealed interface
+     * stands for all its records, and a {@link Request} also registers its reply. The nodes compare these types when this
+     * one joins (docs/contracts.md). A record that is not registered here is registered when it is first sent.
+     *
+     * <p>Fails with a {@link MotetException.Invalid} that names the component if a message cannot have its type.
+     */
+    public Config register(Class<?>... records) {
+        for (Class<?> record : records) {
+            declarations.add(record);
+        }
+        return kept();
+    }
+
+    /**
+     * Registers a record without this annotation, or a class for a codec of the program. A class has one name for sending,
+     * so another one is rejected.
+     *
+     * @param was former names, whose messages also arrive as this class
+     */
+    public Config register(String type, Class<?> record, String... was) {
+        declarations.add(type, record, List.of(was));
+        return kept();
+    }
+
+    Collection<Declarations.Declaration> declarations() {
+        return declarations.all();
     }
 
     /** Sets the logger for systems that are started with these settings; null: standard error. */

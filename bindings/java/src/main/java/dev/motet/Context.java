@@ -66,6 +66,11 @@ public final class Context {
         return self.answer(sender(), message);
     }
 
+    /** Replies as {@link #reply(Object)} does. The compiler checks that the reply is that of the request. */
+    public <R> Code reply(Request<?, R> request, R reply) {
+        return reply(reply);
+    }
+
     /**
      * Passes the current message to another actor. The sender stays the same, so replies go to the first sender. The
      * sender of a timer's message is this actor.
@@ -184,7 +189,8 @@ public final class Context {
 
     /**
      * Starts a timer, which sends this actor a message after a delay. A new timer with an equal key replaces the old
-     * one. All timers end with the instance of the actor.
+     * one. All timers end with the instance of the actor. The message can be any object; one with a message type must be
+     * valid for sending.
      */
     public void startTimer(Object key, Object message, Duration delay) {
         startTimer(key, message, delay, null, false);

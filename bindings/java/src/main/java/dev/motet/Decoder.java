@@ -1,6 +1,5 @@
 package dev.motet;
 
-import java.lang.reflect.Type;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -16,64 +15,107 @@ import java.util.function.Function;
  * bytes. Lists grow as their elements are read.
  */
 final class Decoder {
+    private static final byte NIL = (byte) 0xc0;
+
     private final byte[] payload;
     private int position;
     private final Function<String, ActorRef> refs;
+    private boolean isSkipping;
 
-    private Decoder(byte[] payload, Function<String, ActorRef> refs) {
+    Decoder(byte[] payload, Function<String, ActorRef> refs) {
         this.payload = payload;
         this.refs = refs;
     }
 
-    /** Reads a payload as a value of a type. An empty payload is null, or a record with all components at their defaults. */
-    static Object decode(byte[] payload, Type type, Function<String, ActorRef> refs) {
-        Class<?> record = type instanceof Class<?> c && c.isRecord() ? c : null;
+    /** Reads a payload as a value of a class, or fails with MISFIT. */
+    static Object decode(byte[] payload, Class<?> type, Function<String, ActorRef> refs) {
         try {
-            if (payload.length == 0) {
-                return Conversion.convert(record == null ? null : Map.of(), type);
-            }
-            Decoder decoder = new Decoder(payload, refs);
-            Object value = record == null ? Conversion.convert(decoder.read(0), type) : decoder.readRecord(record);
-            if (decoder.position < payload.length) {
-                throw malformed((payload.length - decoder.position) + " bytes stand behind the value");
-            }
-            return value;
+            return new Decoder(payload, refs).readPayload(Forms.of(type));
         } catch (Misfit misfit) {
-            throw MotetException.of(Code.MALFORMED, "the payload cannot be read: " + misfit.getMessage());
+            throw misfit.as(Code.MISFIT, "the payload cannot be read: ");
         }
     }
 
-    private static MotetException malformed(String why) {
-        return MotetException.of(Code.MALFORMED, "the payload is not a MessagePack value: " + why);
+    /** Reads the whole payload. An empty one is nil, and nil is a record without fields. */
+    Object readPayload(Form form) {
+        if (payload.length == 0) {
+            return new Decoder(new byte[] {NIL}, refs).readPayload(form);
+        }
+        Object value = form instanceof RecordForm record && readNil() ? record.read(this, 0, 0) : form.read(this, 0);
+        if (position < payload.length) {
+            throw malformed((payload.length - position) + " bytes stand behind the value");
+        }
+        return value;
     }
 
-    /** Reads the outer record directly, without a temporary map. Nearly all messages are records. */
-    private Object readRecord(Class<?> type) {
-        Shape shape = Shape.of(type);
-        int format = (int) unsigned(1);
-        if (!isMap(format)) {
-            position = 0;
-            Object value = read(0);
-            return Conversion.convert(value == null ? Map.of() : value, type); // Nil is a record without components.
+    private static Misfit malformed(String why) {
+        return new Misfit("the payload is not a MessagePack value: " + why);
+    }
+
+    int position() {
+        return position;
+    }
+
+    void seek(int earlier) {
+        position = earlier;
+    }
+
+    /** Returns another decoder for the value at a position. */
+    Decoder at(int earlier) {
+        Decoder other = new Decoder(payload, refs);
+        other.position = earlier;
+        return other;
+    }
+
+    /** Reads nil if it comes next. */
+    boolean readNil() {
+        boolean isNil = peek() == (NIL & 0xff);
+        position += isNil ? 1 : 0;
+        return isNil;
+    }
+
+    /** Reads these bytes if they come next. */
+    boolean readExactly(byte[] bytes) {
+        if (bytes.length > payload.length - position) {
+            return false;
         }
-        Object[] values = new Object[shape.keys.length];
-        Arrays.fill(values, Conversion.MISSING);
-        for (int left = mapSize(format); left > 0; left--) {
-            Object key = read(1);
-            int index = key instanceof String name ? shape.index(name) : -1;
-            Object value = readWithin(key, 1);
-            if (index >= 0) {
-                if (values[index] != Conversion.MISSING) {
-                    throw new Misfit("the field " + key + " comes twice");
-                }
-                values[index] = value;
+        for (int i = 0; i < bytes.length; i++) {
+            if (payload[position + i] != bytes[i]) {
+                return false;
             }
         }
-        return Conversion.make(shape, values);
+        position += bytes.length;
+        return true;
     }
 
-    /** depth: the number of lists and maps around the value. */
-    private Object read(int depth) {
+    /** Reads the start of a list. Returns -1 and reads nothing if another value comes next. */
+    int readListSize() {
+        int format = peek();
+        if (!isList(format)) {
+            return -1;
+        }
+        position++;
+        return listSize(format);
+    }
+
+    /** Reads the start of a map, and returns its size. */
+    int expectMap(int depth) {
+        if (!isMap(peek())) {
+            throw Misfit.expected("a map", read(depth));
+        }
+        return mapSize((int) unsigned(1));
+    }
+
+    /** Reads a value that the program does not get. It can have unknown extensions and arrays; they and references stay unread. */
+    Object skip(int depth) {
+        isSkipping = true;
+        Object value = read(depth);
+        isSkipping = false;
+        return value;
+    }
+
+    /** Reads a value without a type. depth: the number of lists and maps around it. */
+    Object read(int depth) {
         int format = (int) unsigned(1);
         if (format < 0x80 || format >= 0xe0) {
             return (long) (byte) format;
@@ -82,10 +124,11 @@ final class Decoder {
             return text(format & 0x1f);
         }
         if (isMap(format)) {
-            return readMap(mapSize(format), within(depth));
+            Map<Object, Object> map = readMap(mapSize(format), ScalarForm.ANY, ScalarForm.ANY, depth);
+            return !isSkipping && ArrayForm.TAG.equals(map.get(UnionForm.KEY)) ? ArrayForm.fromMap(map) : map;
         }
-        if (format < 0xa0) {
-            return readList(format & 0x0f, within(depth));
+        if (isList(format)) {
+            return readList(listSize(format), Encoder.within(depth));
         }
         return switch (format) {
             case 0xc0 -> null;
@@ -94,22 +137,34 @@ final class Decoder {
             case 0xc4, 0xc5, 0xc6 -> block(unsigned(1 << format - 0xc4));
             case 0xc7, 0xc8, 0xc9 -> readExtension(unsigned(1 << format - 0xc7));
             case 0xca -> (double) Float.intBitsToFloat((int) unsigned(4));
-            case 0xcb -> Double.longBitsToDouble((long) Encoder.INT64.get(payload, skip(8)));
+            case 0xcb -> Double.longBitsToDouble((long) Encoder.INT64.get(payload, advance(8)));
             case 0xcc, 0xcd, 0xce -> unsigned(1 << format - 0xcc);
             case 0xcf -> {
-                long number = (long) Encoder.INT64.get(payload, skip(8));
+                long number = (long) Encoder.INT64.get(payload, advance(8));
                 yield number >= 0 ? (Object) number : BigInteger.valueOf(number & Long.MAX_VALUE).setBit(63);
             }
-            case 0xd0 -> (long) payload[skip(1)];
-            case 0xd1 -> (long) (short) Encoder.INT16.get(payload, skip(2));
-            case 0xd2 -> (long) (int) Encoder.INT32.get(payload, skip(4));
-            case 0xd3 -> (long) Encoder.INT64.get(payload, skip(8));
+            case 0xd0 -> (long) payload[advance(1)];
+            case 0xd1 -> (long) (short) Encoder.INT16.get(payload, advance(2));
+            case 0xd2 -> (long) (int) Encoder.INT32.get(payload, advance(4));
+            case 0xd3 -> (long) Encoder.INT64.get(payload, advance(8));
             case 0xd4, 0xd5, 0xd6, 0xd7, 0xd8 -> readExtension(1 << format - 0xd4);
             case 0xd9, 0xda, 0xdb -> text(unsigned(1 << format - 0xd9));
-            case 0xdc, 0xdd -> readList(size(unsigned(2 << format - 0xdc), 1), within(depth));
             default -> throw malformed("byte " + (position - 1) + " is 0x" + Integer.toHexString(format)
                     + ", which begins no value");
         };
+    }
+
+    private int peek() {
+        check(1);
+        return payload[position] & 0xff;
+    }
+
+    private static boolean isList(int format) {
+        return format >= 0x90 && format < 0xa0 || format == 0xdc || format == 0xdd;
+    }
+
+    private int listSize(int format) {
+        return size(format < 0xa0 ? format & 0x0f : unsigned(2 << format - 0xdc), 1);
     }
 
     private static boolean isMap(int format) {
@@ -126,24 +181,9 @@ final class Decoder {
         return (int) elements;
     }
 
-    private static int within(int depth) {
-        if (depth == Encoder.DEPTH_MAX) {
-            throw new Misfit("nested deeper than " + Encoder.DEPTH_MAX);
-        }
-        return depth + 1;
-    }
-
-    private Object readWithin(Object key, int depth) {
-        try {
-            return read(depth);
-        } catch (Misfit misfit) {
-            throw misfit.withinKey(key);
-        }
-    }
-
     /** Java decodes invalid UTF-8 as U+FFFD, without an error. So a text with this character is checked again. */
     private String text(long length) {
-        int start = skip(length);
+        int start = advance(length);
         String text = new String(payload, start, (int) length, StandardCharsets.UTF_8);
         if (text.indexOf('\ufffd') >= 0) {
             byte[] again = text.getBytes(StandardCharsets.UTF_8);
@@ -166,29 +206,42 @@ final class Decoder {
         return list;
     }
 
-    private Map<Object, Object> readMap(int size, int depth) {
+    /** Reads the entries of a map of this size. depth: that of the map. */
+    Map<Object, Object> readMap(int size, Form keys, Form values, int depth) {
+        int inner = Encoder.within(depth);
         Map<Object, Object> map = new LinkedHashMap<>();
         for (int left = size; left > 0; left--) {
-            Object key = read(depth);
-            map.put(key, readWithin(key, depth));
+            Object key = keys.read(this, inner);
+            try {
+                map.put(key, values.read(this, inner));
+            } catch (Misfit misfit) {
+                throw misfit.withinKey(key);
+            }
         }
         if (map.size() != size) {
-            throw new Misfit("a key of the map comes twice");
+            throw new Misfit("a key of the map is there twice");
         }
         return map;
     }
 
     private Object readExtension(long length) {
-        int type = payload[skip(1)];
+        int type = payload[advance(1)];
         check(length);
         if (type == Encoder.EXTENSION_TIMESTAMP) {
             return timestamp(length);
         }
+        if (isSkipping) {
+            return block(length);
+        }
         if (type != Encoder.EXTENSION_REF) {
-            throw malformed("extension type " + type + " is not known, only " + Encoder.EXTENSION_REF + " (a reference) and "
+            throw new Misfit("extension type " + type + " is not known, only " + Encoder.EXTENSION_REF + " (a reference) and "
                     + Encoder.EXTENSION_TIMESTAMP + " (a timestamp)");
         }
-        return refs.apply(text(length));
+        try {
+            return refs.apply(text(length));
+        } catch (MotetException.Invalid invalid) {
+            throw new Misfit(invalid.getMessage());
+        }
     }
 
     private Instant timestamp(long length) {
@@ -198,12 +251,12 @@ final class Decoder {
             seconds = unsigned(4);
             nanoseconds = 0;
         } else if (length == 8) {
-            long both = (long) Encoder.INT64.get(payload, skip(8));
+            long both = (long) Encoder.INT64.get(payload, advance(8));
             seconds = both & ((1L << 34) - 1);
             nanoseconds = both >>> 34;
         } else if (length == 12) {
             nanoseconds = unsigned(4);
-            seconds = (long) Encoder.INT64.get(payload, skip(8));
+            seconds = (long) Encoder.INT64.get(payload, advance(8));
         }
         if (nanoseconds < 0 || nanoseconds > 999_999_999 || seconds < Instant.MIN.getEpochSecond()
                 || seconds > Instant.MAX.getEpochSecond()) {
@@ -213,18 +266,18 @@ final class Decoder {
     }
 
     private byte[] block(long length) {
-        return Arrays.copyOfRange(payload, skip(length), position);
+        return Arrays.copyOfRange(payload, advance(length), position);
     }
 
     /** Reads an unsigned number of 1, 2 or 4 bytes. */
     private long unsigned(int bytes) {
-        int start = skip(bytes);
+        int start = advance(bytes);
         return bytes == 1 ? payload[start] & 0xffL : bytes == 2 ? (short) Encoder.INT16.get(payload, start) & 0xffffL
                 : (int) Encoder.INT32.get(payload, start) & 0xffff_ffffL;
     }
 
-    /** Skips this many bytes and returns their start. */
-    private int skip(long bytes) {
+    /** Passes this many bytes and returns their start. */
+    private int advance(long bytes) {
         check(bytes);
         int start = position;
         position += (int) bytes;

@@ -51,7 +51,7 @@ sealed class DirectMessage implements Incoming {
 
         @Override
         Object open(Types types) {
-            Object copy = types.copy(message, new Copier.Budget());
+            Object copy = types.copy(message, types.budget());
             return copy != null ? copy : message;
         }
     }

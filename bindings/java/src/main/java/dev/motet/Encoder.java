@@ -2,7 +2,6 @@ package dev.motet;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
-import java.lang.reflect.Array;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
@@ -10,10 +9,8 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -33,26 +30,34 @@ final class Encoder {
     static final VarHandle INT32 = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     static final VarHandle INT64 = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
-    private static final int USUAL_BYTES = 256;
-    private static final int BYTES_MAX = Integer.MAX_VALUE - 8; // The JVM does not support longer arrays.
+    static final int BYTES_MAX = Integer.MAX_VALUE - 8; // The JVM does not support longer arrays.
 
+    private static final int USUAL_BYTES = 256;
+
+    private final boolean isForJson;
     private byte[] out = new byte[USUAL_BYTES];
     private int end;
 
-    private Encoder() {}
-
-    static byte[] encode(Object value) {
-        Encoder encoder = new Encoder();
-        try {
-            encoder.write(value, 0);
-        } catch (Misfit misfit) {
-            throw MotetException.of(Code.INVALID, "a message cannot be sent: " + misfit.getMessage());
-        }
-        return Arrays.copyOf(encoder.out, encoder.end);
+    Encoder(boolean isForJson) {
+        this.isForJson = isForJson;
     }
 
-    /** depth: the number of lists, maps and records around the value. */
-    private void write(Object value, int depth) {
+    /** Returns the bytes of a value, or fails with INVALID. */
+    static byte[] encode(Object value) {
+        try {
+            return new Encoder(false).writePayload(value);
+        } catch (Misfit misfit) {
+            throw misfit.as(Code.INVALID, "a message cannot be sent: ");
+        }
+    }
+
+    byte[] writePayload(Object value) {
+        write(value, 0);
+        return Arrays.copyOf(out, end);
+    }
+
+    /** Writes a value without a declared type. depth: the number of lists, maps and records around it. */
+    void write(Object value, int depth) {
         if (value == null) {
             writeFormat(0xc0, 0, 0);
         } else if (value instanceof String text) {
@@ -61,12 +66,12 @@ final class Encoder {
             writeNumber(number);
         } else if (value instanceof Boolean truth) {
             writeFormat(truth ? 0xc3 : 0xc2, 0, 0);
-        } else if (value instanceof Record record) {
-            writeRecord(record, within(depth));
+        } else if (value instanceof Record) {
+            Forms.of(value.getClass()).write(this, value, depth);
         } else if (value instanceof Map<?, ?> map) {
-            writeMap(map, within(depth));
+            writeMap(map, ScalarForm.ANY, ScalarForm.ANY, depth);
         } else if (value instanceof Collection<?> collection) {
-            writeList(collection, within(depth));
+            writeList(collection, ScalarForm.ANY, depth);
         } else if (value instanceof byte[] bytes) {
             writeBlock(0xc4, bytes);
         } else if (value instanceof ActorRef ref) {
@@ -76,7 +81,8 @@ final class Encoder {
         }
     }
 
-    private static int within(int depth) {
+    /** Returns the depth inside a list, map or record. */
+    static int within(int depth) {
         if (depth == DEPTH_MAX) {
             throw new Misfit("nested deeper than " + DEPTH_MAX);
         }
@@ -87,28 +93,36 @@ final class Encoder {
         if (value instanceof Code code) {
             writeInteger(code.number());
         } else if (value instanceof Enum<?> constant) {
-            writeText(constant.name());
+            Forms.of(constant.getDeclaringClass()).write(this, value, depth);
         } else if (value instanceof Instant moment) {
             writeTimestamp(moment);
         } else if (value instanceof Duration duration) {
             writeInteger(nanoseconds(duration));
         } else if (value instanceof Optional<?> optional) {
-            if (optional.isPresent() && optional.get() instanceof Optional<?> inner && inner.isEmpty()) {
-                throw new Misfit("an Optional that holds an empty one would arrive as an empty Optional");
+            write(contentOf(optional), depth);
+        } else if (value instanceof Ref<?> ref) {
+            write(ref.untyped(), depth);
+        } else if (value instanceof NdArray array) {
+            if (isForJson) {
+                throw new Misfit("JSON has no arrays with a shape; use a message type without +json, or a list");
             }
-            write(optional.orElse(null), depth);
-        } else if (value instanceof Character || Conversion.TEXTS.containsKey(value.getClass())) {
+            write(ArrayForm.toMap(array), depth);
+        } else if (ScalarForm.of(value.getClass()) != null && value.getClass() != Object.class) { // All others are sent as text.
             writeText(value.toString());
         } else if (value.getClass().isArray()) {
-            List<Object> elements = new ArrayList<>();
-            for (int i = 0; i < Array.getLength(value); i++) {
-                elements.add(Array.get(value, i));
-            }
-            writeList(elements, within(depth));
+            writeList(ListForm.view(value), ScalarForm.ANY, depth);
         } else {
             throw new Misfit("a value of " + value.getClass().getName() + " cannot be part of a message: use records, maps,"
                     + " collections, text, numbers, booleans, byte[], times and ActorRef");
         }
+    }
+
+    /** Returns null for an empty Optional. */
+    static Object contentOf(Optional<?> optional) {
+        if (optional.orElse(null) instanceof Optional<?> inner && inner.isEmpty()) {
+            throw new Misfit("an Optional that holds an empty one would arrive as an empty Optional");
+        }
+        return optional.orElse(null);
     }
 
     private void writeText(String text) {
@@ -159,13 +173,15 @@ final class Encoder {
         }
     }
 
-    private void writeList(Collection<?> elements, int depth) {
+    /** depth: that of the list. */
+    void writeList(Collection<?> elements, Form item, int depth) {
+        int inner = within(depth);
         int size = elements.size();
         writeSize(0x90, 0xdc, size);
         int index = 0;
         try {
             for (Object element : elements) {
-                write(element, depth);
+                item.write(this, element, inner);
                 index++;
             }
         } catch (Misfit misfit) {
@@ -174,9 +190,11 @@ final class Encoder {
         checkSize(size, index);
     }
 
-    private void writeMap(Map<?, ?> map, int depth) {
+    /** depth: that of the map. */
+    void writeMap(Map<?, ?> map, Form keys, Form values, int depth) {
+        int inner = within(depth);
         int size = map.size();
-        writeSize(0x80, 0xde, size);
+        writeMapSize(size);
         int written = 0;
         Class<?> kind = null; // Only keys of different classes can be sent as the same value, such as 1 and 1L.
         boolean mixed = false;
@@ -185,37 +203,27 @@ final class Encoder {
             mixed |= kind != null && key != null && key.getClass() != kind;
             kind = key == null ? kind : key.getClass();
             try {
-                write(key, depth);
-                write(entry.getValue(), depth);
+                keys.write(this, key, inner);
+                values.write(this, entry.getValue(), inner);
                 written++;
             } catch (Misfit misfit) {
                 throw misfit.withinKey(key);
             }
         }
         checkSize(size, written);
-        if (mixed && map.keySet().stream().map(Encoder::sent).distinct().count() < map.size()) {
-            throw new Misfit("two keys of the map are sent as the same value");
+        if (mixed) {
+            checkDistinct(map.keySet(), "keys of the map");
         }
     }
 
-    /** Returns a value that is equal for all keys that are sent as the same value. */
-    private static Object sent(Object key) {
-        return key instanceof Number number && !(key instanceof Double || key instanceof Float || key instanceof BigDecimal)
-                ? new BigInteger(number.toString())
-                : key instanceof Enum<?> constant ? constant.name() : key instanceof Float real ? (Object) (double) real : key;
+    void writeMapSize(int size) {
+        writeSize(0x80, 0xde, size);
     }
 
-    private void writeRecord(Record record, int depth) {
-        Shape shape = Shape.of(record.getClass());
-        writeSize(0x80, 0xde, shape.keys.length);
-        int i = 0;
-        try {
-            for (; i < shape.keys.length; i++) {
-                writeBytes(shape.encodedKeys[i]);
-                write(shape.get(record, i), depth);
-            }
-        } catch (Misfit misfit) {
-            throw misfit.withinKey(shape.keys[i]);
+    /** Throws if two values that differ in Java have the same encoding. */
+    static void checkDistinct(Collection<?> values, String what) {
+        if (values.stream().map(value -> ByteBuffer.wrap(encode(value))).distinct().count() < values.size()) {
+            throw new Misfit("two " + what + " are sent as the same value");
         }
     }
 
@@ -309,7 +317,7 @@ final class Encoder {
         }
     }
 
-    private void writeBytes(byte[] bytes) {
+    void writeBytes(byte[] bytes) {
         int start = grow(bytes.length); // Call this first: it may replace the array.
         System.arraycopy(bytes, 0, out, start, bytes.length);
     }

@@ -81,7 +81,8 @@ final class Handler {
         }
         Throwable origin = failure instanceof CompletionException || failure instanceof ExecutionException
                 ? failure.getCause() : failure;
-        return origin instanceof MotetException ours && ours.code().number() < 0 && ours.code() != Code.UNHANDLED
+        return origin instanceof MotetException ours && ours.code().number() < 0
+                && ours.code() != Code.UNHANDLED && ours.code() != Code.MISFIT // With these two, the actor would not fail.
                 ? ours.code() : Code.FAILED;
     }
 

@@ -14,4 +14,10 @@ public @interface MessageType {
      * is the name of a {@link Codec}.
      */
     String value();
+
+    /** Former names. Their messages also arrive as this record, which is always sent under its present name. */
+    String[] was() default {};
+
+    /** Whether this program never sends the type to other nodes. They then need not be able to read its version of it. */
+    boolean receiveOnly() default false;
 }

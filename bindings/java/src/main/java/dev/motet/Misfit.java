@@ -1,6 +1,9 @@
 package dev.motet;
 
-/** Why a value cannot travel, or cannot be read, and where it stands. */
+import java.util.List;
+import java.util.Map;
+
+/** Why a value cannot be sent or read, or why a type cannot be part of a message, and at which place. */
 final class Misfit extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -17,9 +20,27 @@ final class Misfit extends RuntimeException {
         this.why = why;
     }
 
+    /** found: a value as the decoder returns it without a type. */
+    static Misfit expected(String what, Object found) {
+        return new Misfit(what + " is expected, not " + describe(found));
+    }
+
+    private static String describe(Object value) {
+        return value instanceof String text ? String.format("\"%.40s\"", text)
+                : value == null ? "nil"
+                : value instanceof Double ? "a float"
+                : value instanceof byte[] ? "bytes"
+                : value instanceof List ? "a list"
+                : value instanceof Map ? "a map" : value.toString();
+    }
+
     /** The same with an outer place before its own. */
     Misfit within(String outer) {
         return new Misfit(outer + place, why);
+    }
+
+    Misfit withinField(String name) {
+        return within("." + name);
     }
 
     Misfit withinItem(int index) {
@@ -27,7 +48,11 @@ final class Misfit extends RuntimeException {
     }
 
     Misfit withinKey(Object key) {
-        return within(key instanceof String name ? "." + name : "[" + key + "]");
+        return within("[" + describe(key) + "]");
+    }
+
+    MotetException as(Code code, String prefix) {
+        return MotetException.of(code, prefix + getMessage());
     }
 
     /** Without control characters, which keys and texts of a message may have. */

@@ -7,11 +7,9 @@ import java.lang.invoke.MethodType;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.RecordComponent;
-import java.lang.reflect.Type;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.Locale;
-import java.util.Map;
+import java.util.Set;
 
 /** The components of a record class with their keys in messages, and its constructor. Made once for each class. */
 final class Shape {
@@ -22,42 +20,48 @@ final class Shape {
         }
     };
 
-    /** Whether the engine defines the message. Then its keys have underscores; others equal the component names. */
+    /** Whether the engine defines the message. Then its keys have underscores. */
     final boolean signal;
 
+    final Class<?> type;
+    final RecordComponent[] parts;
+    final Annotations[] annotations;
+    final boolean[] nullable;
     final String[] keys;
     final byte[][] encodedKeys;
-    final MethodHandle[] accessors;
-    final Type[] types;
-    private final Map<String, Integer> indexes = new HashMap<>();
+    private final MethodHandle[] accessors;
     private final MethodHandle constructor;
 
     private Shape(Class<?> type) {
         if (!type.isRecord()) {
             throw MotetException.of(Code.INVALID, type.getName()
-                    + " is not a record: send a record, or Message(type, value) with a map");
+                    + " is not a record: send a record (in Kotlin a @JvmRecord), or Message(type, value) with a map");
         }
+        this.type = type;
         signal = Signal.class.isAssignableFrom(type) || type == Member.class;
-        RecordComponent[] components = type.getRecordComponents();
-        keys = new String[components.length];
-        encodedKeys = new byte[components.length][];
-        accessors = new MethodHandle[components.length];
-        types = new Type[components.length];
+        parts = type.getRecordComponents();
+        annotations = new Annotations[parts.length];
+        nullable = new boolean[parts.length];
+        keys = new String[parts.length];
+        encodedKeys = new byte[parts.length][];
+        accessors = new MethodHandle[parts.length];
+        Set<String> nullableFields = signal ? Set.of() : ClassFile.nullableFields(type);
         try {
-            for (int i = 0; i < components.length; i++) {
-                keys[i] = signal ? underscored(components[i].getName()) : components[i].getName();
-                encodedKeys[i] = Encoder.encode(keys[i]);
-                components[i].getAccessor().setAccessible(true);
-                accessors[i] = MethodHandles.lookup().unreflect(components[i].getAccessor())
-                        .asType(MethodType.methodType(Object.class, Object.class));
-                types[i] = components[i].getGenericType();
-                indexes.put(keys[i], i);
-            }
-            Class<?>[] raw = Arrays.stream(components).map(RecordComponent::getType).toArray(Class<?>[]::new);
+            Class<?>[] raw = Arrays.stream(parts).map(RecordComponent::getType).toArray(Class<?>[]::new);
             Constructor<?> canonical = type.getDeclaredConstructor(raw);
             canonical.setAccessible(true);
             constructor = MethodHandles.lookup().unreflectConstructor(canonical).asSpreader(Object[].class, raw.length)
                     .asType(MethodType.methodType(Object.class, Object[].class));
+            for (int i = 0; i < parts.length; i++) {
+                String name = parts[i].getName();
+                annotations[i] = Annotations.of(parts[i], canonical.getParameters()[i]);
+                nullable[i] = annotations[i].isNullable() || nullableFields.contains(name);
+                keys[i] = signal ? underscored(name) : annotations[i].name(name);
+                encodedKeys[i] = Encoder.encode(keys[i]);
+                parts[i].getAccessor().setAccessible(true);
+                accessors[i] = MethodHandles.lookup().unreflect(parts[i].getAccessor())
+                        .asType(MethodType.methodType(Object.class, Object.class));
+            }
         } catch (InaccessibleObjectException error) {
             throw MotetException.of(Code.INVALID, type.getName() + " cannot be read: its module must open the package "
                     + type.getPackageName() + " to dev.motet");
@@ -72,7 +76,7 @@ final class Shape {
 
     /** Returns the index of the component with this key, or -1. */
     int index(String key) {
-        return indexes.getOrDefault(key, -1);
+        return Arrays.asList(keys).indexOf(key);
     }
 
     Object get(Object value, int index) {

@@ -30,12 +30,13 @@ final class Timers {
         if (interval != null && interval.isZero()) { // Which for the engine means once.
             throw MotetException.of(Code.INVALID, "the interval of timer " + key + " must be above 0");
         }
+        Timer timer = new Timer(key, runner.types().snapshot(message), interval == null);
         long number = numbers.getOrDefault(key, last + 1);
         byte[] payload = ByteBuffer.allocate(Long.BYTES).putLong(number).array();
         runner.startTimer(actor, number, delay, interval, fixedRate, payload, trace);
         last = Math.max(last, number);
         numbers.put(key, number);
-        timers.put(number, new Timer(key, runner.types().snapshot(message), interval == null));
+        timers.put(number, timer);
     }
 
     void cancel(Object key) {

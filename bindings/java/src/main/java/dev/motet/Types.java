@@ -1,5 +1,6 @@
 package dev.motet;
 
+import dev.motet.Declarations.Declaration;
 import dev.motet.internal.ffi.Motet;
 import dev.motet.map.Entries;
 import dev.motet.map.Entry;
@@ -11,6 +12,7 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -22,20 +24,20 @@ final class Types {
     private final long system;
     private final Function<String, ActorRef> refs;
     private final Codecs codecs;
-    private final Copiers copiers;
+    private final Declarations declarations = new Declarations(this::install);
+    private final Set<Class<?>> replies = ConcurrentHashMap.newKeySet();
     private final Map<Integer, Codec> codecsOfTypes = new ConcurrentHashMap<>();
     private final Map<String, Integer> numbers = new ConcurrentHashMap<>();
     private final Map<Integer, String> names = new ConcurrentHashMap<>();
-    private final Map<Integer, Class<?>> records = new ConcurrentHashMap<>();
+    private final Map<Integer, Declaration> records = new ConcurrentHashMap<>();
     private final Map<Class<?>, Integer> numbersOfRecords = new ConcurrentHashMap<>();
     // Of the records that can be direct messages. Each tell reads it, so a change replaces it.
-    private volatile IdentityHashMap<Class<?>, Copier> direct = new IdentityHashMap<>();
+    private volatile IdentityHashMap<Class<?>, RecordForm> direct = new IdentityHashMap<>();
 
     Types(long system, Function<String, ActorRef> refs) {
         this.system = system;
         this.refs = refs;
         this.codecs = new Codecs(refs);
-        this.copiers = new Copiers(system);
     }
 
     Codecs codecs() {
@@ -45,82 +47,91 @@ final class Types {
     /** A message ready to be sent. */
     record Outgoing(int type, byte[] payload) {}
 
-    /** Says which record messages of a type are read as. */
-    void register(String name, Class<?> record) {
-        int number = number(name);
-        if (records.get(number) != record) {
-            Codecs.check(name, record);
-        }
-        Class<?> other = records.putIfAbsent(number, record);
-        if (other != null && other != record) {
-            throw MotetException.of(Code.INVALID, "message type \"" + name + "\" is " + other.getName()
-                    + " already, it cannot be " + record.getName() + " too");
-        }
-        numbersOfRecords.put(record, number);
-        setCopier(record, Motet.type_codec(name).equals("msgpack") ? copiers.ofRecord(record) : null);
+    Declarations declarations() {
+        return declarations;
     }
 
-    private synchronized void setCopier(Class<?> record, Copier copier) {
-        if (direct.get(record) != copier) {
-            IdentityHashMap<Class<?>, Copier> changed = new IdentityHashMap<>(direct);
-            changed.put(record, copier);
+    /** Runs under the lock of the declarations. */
+    private void install(Declaration declaration) {
+        List<Integer> all = declaration.names().stream().map(this::number).toList();
+        Motet.system_declare(system, declaration.schema());
+        all.forEach(number -> records.put(number, declaration));
+        numbersOfRecords.put(declaration.type(), all.get(0));
+        if (Motet.type_codec(declaration.name()).equals("msgpack")) {
+            IdentityHashMap<Class<?>, RecordForm> changed = new IdentityHashMap<>(direct);
+            changed.put(declaration.type(), (RecordForm) Forms.of(declaration.type()));
             direct = changed;
         }
     }
 
-    /** The same under the name that the record's own annotation gives it. */
+    /** Returns the number for sending a record. Registers it if necessary. */
     int register(Class<?> record) {
-        MessageType annotation = record.getAnnotation(MessageType.class);
-        if (annotation == null) {
-            throw MotetException.of(Code.INVALID, record.getName() + " has no message type: annotate the record with"
-                    + " @MessageType(name), register it under a name, or send a Message(type, value)");
+        if (!numbersOfRecords.containsKey(record) && !Forms.isUnion(record)) {
+            declarations.add(record);
         }
-        register(annotation.value(), record);
-        return numbersOfRecords.get(record);
+        Integer number = numbersOfRecords.get(record);
+        if (number == null) {
+            throw MotetException.of(Code.INVALID, record.getName() + " is not one message type: name one of its records");
+        }
+        return number;
+    }
+
+    /** Registers the annotated records of a type that an ask expects. */
+    void expect(Class<?> reply) {
+        if (!replies.contains(reply)) {
+            Declarations.membersOf(reply).stream().filter(member -> member.isAnnotationPresent(MessageType.class)).forEach(declarations::add);
+            replies.add(reply);
+        }
+    }
+
+    Budget budget() {
+        return new Budget(system);
     }
 
     /** Returns a direct message: the record itself if it is immutable, or a copy. Returns null if it must be encoded. */
-    Object copy(Object message, Copier.Budget budget) {
-        Copier copier = message == null ? null : direct.get(message.getClass());
+    Object copy(Object message, Budget budget) {
+        RecordForm form = message == null ? null : direct.get(message.getClass());
         try {
-            Object copy = copier == null ? null : copier.copy(message, budget);
+            Object copy = form == null ? null : form.copyMessage(message, budget);
             return budget.fits() ? copy : null;
         } catch (RuntimeException ofProgram) { // A constructor or a collection. The engine's way reports it.
             return null;
         }
     }
 
-    /** Returns a source of messages with the present value of this one. An object that cannot be sent stays as it is. */
+    /** Returns a source of messages with the present value of this one. An object without a message type stays as it is. */
     Supplier<Object> snapshot(Object message) {
         Class<?> type = message == null ? Object.class : message.getClass();
         if (type == Message.class || numbersOfRecords.containsKey(type) || type.isAnnotationPresent(MessageType.class)) {
-            try {
-                Outgoing sent = outgoing(message);
-                incoming(sent.type(), sent.payload(), null);
-                return () -> incoming(sent.type(), sent.payload().clone(), null);
-            } catch (RuntimeException invalid) {
-                // The message of a timer never leaves its actor.
-            }
+            Outgoing sent = outgoing(message);
+            incoming(sent.type(), sent.payload().clone(), null);
+            return () -> incoming(sent.type(), sent.payload().clone(), null);
         }
         return () -> message;
     }
 
+    private Outgoing encode(int type, Object value) {
+        try {
+            return new Outgoing(type, Codecs.encode(codec(type), value));
+        } catch (Misfit misfit) {
+            throw misfit.within(name(type)).as(Code.INVALID, "a message cannot be sent: ");
+        }
+    }
+
     Outgoing outgoing(Object message) {
         if (message instanceof Message named) {
-            int number = number(named.type());
-            return new Outgoing(number, Codecs.encode(codec(number), named.value()));
+            return encode(number(named.type()), named.value());
         }
         if (message == null) {
             throw MotetException.of(Code.INVALID, "null is not a message");
         }
         Integer number = numbersOfRecords.get(message.getClass());
         if (number != null) {
-            return new Outgoing(number, Codecs.encode(codec(number), message));
+            return encode(number, message);
         }
         int reserved = SignalTypes.numberOf(message);
         if (reserved == 0) {
-            int registered = register(message.getClass());
-            return new Outgoing(registered, Codecs.encode(codec(registered), message));
+            return encode(register(message.getClass()), message);
         }
         return new Outgoing(reserved, reservedPayload(message));
     }
@@ -170,7 +181,7 @@ final class Types {
     private static <T> T field(Object encoded, String name, Class<T> type) {
         Object value = encoded instanceof Map<?, ?> fields ? fields.get(name) : null;
         if (!type.isInstance(value)) {
-            throw MotetException.of(Code.MALFORMED, "the payload cannot be read: the field " + name + " of an entry is not a "
+            throw MotetException.of(Code.MISFIT, "the payload cannot be read: the field " + name + " of an entry is not a "
                     + type.getSimpleName());
         }
         return type.cast(value);
@@ -185,9 +196,17 @@ final class Types {
         byte[] payload = field(encoded, "payload", byte[].class);
         try {
             return new Entry(key, incoming(number(type), payload, null));
-        } catch (MotetException unreadable) {
-            throw MotetException.of(unreadable.code(), "the entry \"" + key + "\" of type " + type + " cannot be read: "
-                    + unreadable.getMessage());
+        } catch (MotetException unreadable) { // One such entry must not hide the others.
+            return new Entry(key, new Message(type, untyped(type, payload)));
+        }
+    }
+
+    /** Returns the value of a payload without a type, or its bytes if no codec reads it. */
+    private Object untyped(String type, byte[] payload) {
+        try {
+            return Codecs.decode(codecs.of(type), payload, null);
+        } catch (MotetException | Misfit unreadable) {
+            return payload;
         }
     }
 
@@ -200,12 +219,30 @@ final class Types {
             List<?> entries = field(encoded, "entries", List.class);
             return new Entries(entries.stream().map(this::entry).toList());
         }
-        Class<?> record = records.get(type);
-        if (record != null) {
-            return Codecs.decode(codec(type), payload, record);
+        Declaration record = records.get(type);
+        Signal signal = record == null && SignalTypes.reserved(type) ? SignalTypes.read(type, payload, sender, refs) : null;
+        if (signal != null) {
+            return signal;
         }
-        Signal signal = SignalTypes.reserved(type) ? SignalTypes.read(type, payload, sender, refs) : null;
-        return signal != null ? signal : new Message(name(type), Codecs.decode(codec(type), payload, null));
+        try {
+            return record != null ? Codecs.decode(codec(type), payload, record.type())
+                    : new Message(name(type), Codecs.decode(codec(type), payload, null));
+        } catch (Misfit misfit) {
+            throw explain(record, payload, misfit.within(name(type)).as(Code.MISFIT, ""));
+        }
+    }
+
+    /** Returns the error in the words of the engine, which are the same in all languages. It knows no constructors. */
+    private static MotetException explain(Declaration record, byte[] payload, MotetException own) {
+        String codec = record == null ? "" : Motet.type_codec(record.name());
+        try {
+            if (codec.equals("msgpack") || codec.equals("json")) {
+                Motet.schema_check(record.schema(), codec.equals("json") ? Codecs.fromJson(payload) : payload);
+            }
+            return own;
+        } catch (MotetException found) {
+            return found.code() == Code.MISFIT ? found : own;
+        }
     }
 
     private Codec codec(int type) {

@@ -137,7 +137,7 @@ class ActorTest {
     @MessageType("test.Picky")
     record Picky(String text) {
         Picky {
-            if (text == null) {
+            if (text.isEmpty()) {
                 throw new AssertionError("a text is missing");
             }
         }
@@ -146,7 +146,7 @@ class ActorTest {
     @Test
     void anAnswerThatCannotBeMadeFailsTheAsk() {
         system.register(Picky.class);
-        ActorRef careless = spawn((context, message) -> context.reply(new Message("test.Picky", Map.of())));
+        ActorRef careless = spawn((context, message) -> context.reply(new Message("test.Picky", Map.of("text", ""))));
         CompletableFuture<Object> answer = careless.ask(new Number(7), LONG);
         Throwable told = assertThrows(ExecutionException.class, () -> answer.get(60, TimeUnit.SECONDS)).getCause();
         assertEquals("a text is missing", assertInstanceOf(AssertionError.class, told).getMessage());

@@ -376,7 +376,7 @@ class ClusterTest {
         assertEquals(text, far.ask(text, LONG).get(60, TimeUnit.SECONDS));
 
         Probe probe = new Probe(one);
-        ActorTest.Refs refs = new ActorTest.Refs(probe.ref(), null, far);
+        ActorTest.Refs refs = new ActorTest.Refs(probe.ref(), List.of(), far);
         far.tell(refs, probe.ref());
         Probe.Received received = probe.next();
         assertEquals(refs, received.message());

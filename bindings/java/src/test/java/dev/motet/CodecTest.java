@@ -23,8 +23,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Deque;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -32,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -50,7 +47,7 @@ class CodecTest {
     record Point(int x, double y) {}
 
     record Everything(
-            byte small, short two, int four, long eight, Integer boxed, float single, double twice, boolean truth, char letter,
+            byte small, short two, int four, long eight, @Nullable Integer boxed, float single, double twice, boolean truth, char letter,
             String text, byte[] bytes, List<Point> points, Map<String, List<Integer>> table, Set<String> set, Colour colour,
             Optional<Point> maybe, Optional<Point> none, int[] array, Point inner, Object any, BigInteger big) {}
 
@@ -141,7 +138,6 @@ class CodecTest {
         Declared sent = new Declared(new ArrayList<>(List.of(point)), new HashMap<>(Map.of("a", point)),
                 new HashSet<>(Set.of(point)), List.of(point));
         assertEquals(sent, decode(Encoder.encode(sent), Declared.class));
-        Components.check("test.Declared", Declared.class);
     }
 
     record Texts(BigDecimal price, Instant when, Duration within, UUID id, LocalDate day, LocalTime at, LocalDateTime local) {}
@@ -155,59 +151,9 @@ class CodecTest {
         assertEquals(Map.of("price", "12.50", "when", sent.when(), "within", -1_500_000_000L, "id",
                 "00000000-0000-0001-0000-000000000002", "day", "2026-01-02", "at", "03:04", "local",
                 "2026-01-02T03:04:05.000000006"), decode(payload, Object.class));
-        assertTells(() -> decode(Encoder.encode(Map.of("price", 2.5)), Texts.class), Code.MALFORMED, "price", "BigDecimal", "2.5");
-        assertTells(() -> decode(Encoder.encode(Map.of("when", "soon")), Texts.class), Code.MALFORMED, "when", "Instant", "soon");
-        assertTells(() -> decode(Encoder.encode(Map.of("id", "1-1-1-1-1")), Texts.class), Code.MALFORMED, "id", "UUID");
-    }
-
-    record Maybe(Optional<Optional<Long>> twice, List<String> list, Map<String, Long> map, int[] array, byte[] bytes, Long boxed) {}
-
-    @Test
-    void whatIsNotSetIsNullAndWhatDidNotComeIsEmpty() {
-        Maybe none = new Maybe(Optional.empty(), null, null, null, null, null);
-        assertEquals(none, decode(Encoder.encode(none), Maybe.class));
-        Maybe missing = (Maybe) decode(Encoder.encode(Map.of()), Maybe.class);
-        assertEquals(Optional.empty(), missing.twice());
-        assertEquals(List.of(), missing.list());
-        assertEquals(Map.of(), missing.map());
-        assertEquals(0, missing.array().length + missing.bytes().length);
-        assertNull(missing.boxed());
-        Maybe seven = new Maybe(Optional.of(Optional.of(7L)), null, null, null, null, null);
-        assertEquals(seven, decode(Encoder.encode(seven), Maybe.class));
-        Maybe unclear = new Maybe(Optional.of(Optional.empty()), null, null, null, null, null);
-        assertTells(() -> Encoder.encode(unclear), Code.INVALID, "twice", "Optional");
-    }
-
-    sealed interface Animal permits Cat {}
-
-    record Cat(String name) implements Animal {}
-
-    record Box<T>(T content) {}
-
-    record Tree(Point point, List<Tree> branches) {}
-
-    record Sorted(List<Map<String, SortedSet<String>>> words) {}
-
-    record Queued(Deque<String> words) {}
-
-    record Counted(EnumMap<Colour, Integer> colours) {}
-
-    record Kept(Animal animal) {}
-
-    record Boxed(Box<Point> box) {}
-
-    record Nested(Optional<Kept> kept) {}
-
-    @Test
-    void aComponentThatCouldNeverBeReadIsRefusedByName() {
-        assertTells(() -> Components.check("test.Sorted", Sorted.class), Code.INVALID, "test.Sorted", "words", "SortedSet");
-        assertTells(() -> Components.check("test.Queued", Queued.class), Code.INVALID, "words", "Deque");
-        assertTells(() -> Components.check("test.Counted", Counted.class), Code.INVALID, "colours", "EnumMap");
-        assertTells(() -> Components.check("test.Boxed", Boxed.class), Code.INVALID, "box", "Box");
-        assertTells(() -> Components.check("test.Nested", Nested.class), Code.INVALID, "kept.animal", "Animal");
-        for (Class<?> good : List.of(Everything.class, Texts.class, Tree.class, Box.class)) {
-            Components.check("test.Good", good);
-        }
+        assertTells(() -> decode(Encoder.encode(Map.of("price", 2.5)), Texts.class), Code.MISFIT, "price: a decimal is expected");
+        assertTells(() -> decode(Encoder.encode(Map.of("when", "soon")), Texts.class), Code.MISFIT, "when: a point in time", "soon");
+        assertTells(() -> decode(Encoder.encode(Map.of("id", "1-1-1-1-1")), Texts.class), Code.MISFIT, "id", "UUID");
     }
 
     private static Everything withoutArrays(Everything e) {
@@ -216,38 +162,30 @@ class CodecTest {
     }
 
     @Test
-    void whatDidNotComeHasItsDefaultAndWhatIsNotKnownIsIgnored() {
-        assertEquals(new Point(3, 0), decode(Encoder.encode(Map.of("x", 3, "colour", "red")), Point.class));
-        assertEquals(new Point(0, 0), decode(new byte[0], Point.class));
-        assertEquals(new Point(0, 0), decode(Encoder.encode(null), Point.class));
-        assertEquals(Optional.empty(), ((Everything) decode(new byte[0], Everything.class)).maybe());
-    }
-
-    @Test
     void aValueThatDoesNotFitIsNamed() {
-        assertTells(() -> decode(Encoder.encode(Map.of("value", 300)), Small.class), Code.MALFORMED, "value", "byte", "300");
+        assertTells(() -> decode(Encoder.encode(Map.of("value", 300)), Small.class), Code.MISFIT, "value", "-128 to 127", "300");
         assertTells(() -> decode(Encoder.encode(Map.of("deep", List.of(Map.of("k", Map.of("x", "no"))))), Inner.class),
-                Code.MALFORMED, "deep[0].k.x", "int", "no");
-        assertTells(() -> decode(Encoder.encode("text"), Point.class), Code.MALFORMED, "Point", "text");
-        assertTells(() -> decode(Encoder.encode(Map.of("x", "a\0b" + "c".repeat(1000))), Point.class), Code.MALFORMED,
-                "x: int was expected, but String a b" + "c".repeat(37) + " came");
-        assertTells(() -> decode(Encoder.encode(Map.of("colour", "BLUE")), Everything.class), Code.MALFORMED, "colour", "BLUE");
+                Code.MISFIT, "deep[0][\"k\"].x", "integer", "no");
+        assertTells(() -> decode(Encoder.encode("text"), Point.class), Code.MISFIT, "a map is expected", "text");
+        assertTells(() -> decode(Encoder.encode(Map.of("x", "a\0b" + "c".repeat(1000))), Point.class), Code.MISFIT,
+                "x: an integer from -2147483648 to 2147483647 is expected, not \"a b" + "c".repeat(37) + "\"");
+        assertTells(() -> decode(Encoder.encode(Map.of("colour", "BLUE")), Everything.class), Code.MISFIT, "colour", "BLUE");
     }
 
     @Test
     void aNumberIsNeitherRoundedNorMadeOfNothing() {
-        assertEquals(new Point(0, 1e19), decode(Encoder.encode(Map.of("y", new BigInteger("10000000000000000000"))), Point.class));
-        assertTells(() -> decode(Encoder.encode(Map.of("y", (1L << 53) + 1)), Point.class), Code.MALFORMED, "y", "double");
-        assertTells(() -> decode(Encoder.encode(Map.of("single", 1e300)), Everything.class), Code.MALFORMED, "single", "float");
-        assertTells(() -> decode(Encoder.encode(Collections.singletonMap("x", null)), Point.class), Code.MALFORMED, "x", "int");
-        assertTells(() -> decode(Encoder.encode(Map.of("array", Arrays.asList(1, null))), Everything.class), Code.MALFORMED,
+        assertEquals(new Point(0, 1e19), decode(Encoder.encode(Map.of("x", 0, "y", BigInteger.TEN.pow(19))), Point.class));
+        assertTells(() -> decode(Encoder.encode(Map.of("y", (1L << 53) + 1)), Point.class), Code.MISFIT, "y: a float");
+        assertTells(() -> decode(Encoder.encode(Map.of("single", 1e300)), Everything.class), Code.MISFIT, "single", "float");
+        assertTells(() -> decode(Encoder.encode(Collections.singletonMap("x", null)), Point.class), Code.MISFIT, "x", "int");
+        assertTells(() -> decode(Encoder.encode(Map.of("array", Arrays.asList(1, null))), Everything.class), Code.MISFIT,
                 "array[1]", "int");
     }
 
     @Test
     void whatCannotBeSentIsNamed() {
-        assertTells(() -> Encoder.encode(Map.of("a", List.of("x", "caf\ud83d"))), Code.INVALID, "a[1]", "surrogate");
-        assertTells(() -> Encoder.encode(Map.of("a", Duration.ofDays(200_000))), Code.INVALID, "a:", "292 years");
+        assertTells(() -> Encoder.encode(Map.of("a", List.of("x", "caf\ud83d"))), Code.INVALID, "[\"a\"][1]", "surrogate");
+        assertTells(() -> Encoder.encode(Map.of("a", Duration.ofDays(200_000))), Code.INVALID, "[\"a\"]:", "292 years");
         assertTells(() -> Encoder.encode(Map.of(1, "a", 1L, "b")), Code.INVALID, "same value");
         assertTells(() -> Encoder.encode(new Object[] {Thread.currentThread()}), Code.INVALID, "java.lang.Thread");
         assertTells(() -> Encoder.encode(BigInteger.ONE.shiftLeft(64)), Code.INVALID, "18446744073709551616");
@@ -262,20 +200,20 @@ class CodecTest {
         byte[] payload = Encoder.encode(Map.of("list", List.of("some text", 1.5, 1L << 40), "bytes", new byte[300]));
         for (int length = 1; length < payload.length; length++) {
             byte[] cut = Arrays.copyOf(payload, length);
-            assertTells(() -> decode(cut, Object.class), Code.MALFORMED);
+            assertTells(() -> decode(cut, Object.class), Code.MISFIT);
         }
-        assertTells(() -> decode(Arrays.copyOf(payload, payload.length + 1), Object.class), Code.MALFORMED, "behind");
-        assertTells(() -> decode(new byte[] {(byte) 0xc1}, Object.class), Code.MALFORMED);
+        assertTells(() -> decode(Arrays.copyOf(payload, payload.length + 1), Object.class), Code.MISFIT, "behind");
+        assertTells(() -> decode(new byte[] {(byte) 0xc1}, Object.class), Code.MISFIT);
         for (int longest : new int[] {0xdd, 0xdf, 0xdb, 0xc6, 0xc9}) { // Headers for 2 and 4 GiB.
             for (int first : new int[] {0x7f, 0xff}) {
                 byte[] header = {(byte) longest, (byte) first, (byte) 0xff, (byte) 0xff, (byte) 0xff, 1};
-                assertTells(() -> decode(header, Object.class), Code.MALFORMED, "it has 6 bytes, but needs at least");
+                assertTells(() -> decode(header, Object.class), Code.MISFIT, "it has 6 bytes, but needs at least");
             }
         }
-        assertTells(() -> decode(new byte[] {(byte) 0xd4, 9, 0}, Object.class), Code.MALFORMED, "extension type 9");
+        assertTells(() -> decode(new byte[] {(byte) 0xd4, 9, 0}, Object.class), Code.MISFIT, "extension type 9");
         byte[] deep = new byte[100];
         Arrays.fill(deep, (byte) 0x91);
-        assertTells(() -> decode(deep, Object.class), Code.MALFORMED, "nested");
+        assertTells(() -> decode(deep, Object.class), Code.MISFIT, "nested");
     }
 
     @Test
@@ -287,7 +225,7 @@ class CodecTest {
             try {
                 Decoder.decode(noise, Object.class, path -> null);
             } catch (MotetException refused) {
-                assertEquals(Code.MALFORMED, refused.code());
+                assertEquals(Code.MISFIT, refused.code());
             }
         }
     }

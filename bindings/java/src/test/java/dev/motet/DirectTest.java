@@ -38,14 +38,15 @@ class DirectTest {
     private static final byte[] LARGE = new byte[2000];
 
     @MessageType("direct.Item")
-    record Item(int sender, int number, byte[] data) {
+    record Item(int sender, int number, @Nullable byte[] data) {
         Item(int number) {
             this(0, number, SMALL);
         }
     }
 
     @MessageType("direct.Values")
-    record Values(List<String> texts, Map<String, Item> items, Optional<Duration> time, Object any, ActorRef ref) {}
+    record Values(@Nullable List<String> texts, @Nullable Map<String, Item> items, Optional<Duration> time, Object any,
+            @Nullable ActorRef ref) {}
 
     private final ActorSystem system = start(new Config());
     private final BlockingQueue<Object> seen = new LinkedBlockingQueue<>();
@@ -387,8 +388,8 @@ class DirectTest {
     void aReferenceOfAnotherSystemIsEncoded() throws Exception {
         try (ActorSystem other = start(new Config().set("system.name", "other"))) {
             Values values = new Values(null, null, Optional.empty(), null, new Probe(other).ref());
-            assertSame(values, other.types().copy(values, new Copier.Budget()));
-            assertNull(system.types().copy(values, new Copier.Budget()));
+            assertSame(values, other.types().copy(values, other.types().budget()));
+            assertNull(system.types().copy(values, system.types().budget()));
         }
     }
 

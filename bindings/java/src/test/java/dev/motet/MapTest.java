@@ -1,9 +1,10 @@
 package dev.motet;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.motet.internal.ffi.Motet;
 import dev.motet.map.AddToCounter;
 import dev.motet.map.AddToSet;
 import dev.motet.map.DataUpdated;
@@ -20,6 +21,7 @@ import dev.motet.map.SetFlag;
 import dev.motet.map.SetRegister;
 import dev.motet.map.SubscribeData;
 import dev.motet.map.SubscribeEntries;
+import dev.motet.testkit.Probe;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -86,11 +88,27 @@ class MapTest {
     }
 
     @Test
-    void anEntryThatCannotBeReadIsNamed() throws Exception {
-        shop.tell(new PutEntry("price/bread", new Price(3)));
-        shop.tell(new PutEntry("price/apples", new Message("test.Price", Map.of("amount", "two"))));
-        MotetException told = ActorTest.failure(shop.ask(new GetEntries("price/"), LONG));
-        assertTrue(told.getMessage().contains("price/apples") && told.getMessage().contains("amount"), told::getMessage);
+    void anEntryThatDoesNotFitHasNoType() throws Exception {
+        Entry apples = new Entry("price/apples", new Message("test.Price", Map.of("amount", "two")));
+        Entry bread = new Entry("price/bread", new Price(3));
+        shop.tell(new PutEntry(apples.key(), apples.value()));
+        shop.tell(new PutEntry(bread.key(), bread.value()));
+        assertEquals(new Entries(List.of(apples, bread)), ask(new GetEntries("price/")));
+        Probe subscriber = new Probe(system);
+        subscriber.tell(shop, new SubscribeEntries("price/"));
+        subscriber.expect(apples);
+        subscriber.expect(bread);
+    }
+
+    @Test
+    void anEntryThatNoCodecReadsHasItsBytes() throws Exception {
+        byte[] payload = {(byte) 0xc1};
+        for (String type : List.of("test.Price", "test.Price+unknown")) {
+            Entry entry = (Entry) system.types().incoming(
+                    Motet.TYPE_ENTRY, Encoder.encode(Map.of("key", "a", "type", type, "payload", payload)), null);
+            assertEquals(type, ((Message) entry.value()).type());
+            assertArrayEquals(payload, (byte[]) ((Message) entry.value()).value());
+        }
     }
 
     @Test

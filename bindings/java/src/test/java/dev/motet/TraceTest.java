@@ -62,7 +62,7 @@ class TraceTest {
         assertFalse(finished.orphaned());
         assertFalse(finished.duration().plus(finished.uncertainty()).isZero());
         ExecutionException second = assertThrows(
-                ExecutionException.class, () -> tickets.ask(new FinishSpan(ticket, null, null), LONG).get());
+                ExecutionException.class, () -> tickets.ask(new FinishSpan(ticket), LONG).get());
         assertEquals(Code.INVALID_STATE, ((MotetException) second.getCause()).code());
     }
 

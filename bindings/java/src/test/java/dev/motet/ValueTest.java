@@ -51,7 +51,7 @@ class ValueTest {
     }
 
     private Object direct(Object message) {
-        Object copy = system.types().copy(message, new Copier.Budget());
+        Object copy = system.types().copy(message, system.types().budget());
         assertNotNull(copy);
         return copy;
     }

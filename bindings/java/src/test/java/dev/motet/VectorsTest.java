@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.file.Files;
@@ -30,12 +29,12 @@ class VectorsTest {
     @MessageType("vector.Sample")
     record Sample(
             boolean flag, int small, BigInteger large, double ratio, String text, List<Long> numbers, Inner inner,
-            Inner nothing, Map<String, Long> pages, ActorRef who) {}
+            @Nullable Inner nothing, Map<String, Long> pages, ActorRef who) {}
 
     @MessageType("vector.Sample+json")
     record SampleJson(
             boolean flag, int small, BigInteger large, double ratio, String text, List<Long> numbers, Inner inner,
-            Inner nothing, Map<String, Long> pages, ActorRef who) {}
+            @Nullable Inner nothing, Map<String, Long> pages, ActorRef who) {}
 
     @MessageType("vector.Line+utf8")
     record Line(String text) {}
@@ -96,13 +95,6 @@ class VectorsTest {
     @MessageType("vector.Color")
     record ColorHolder(Color content) {}
 
-    /** An empty list, map or byte array of other languages is null in Java. */
-    private static String describeNull(Type type) {
-        String name = type.getTypeName();
-        return name.startsWith("java.util.List") ? "[]" : name.startsWith("java.util.Map") ? "{}"
-                : name.equals("byte[]") ? "x" : "nil";
-    }
-
     private static String describe(Object value) {
         if (value == null || value instanceof Optional<?> none && none.isEmpty()) {
             return "nil";
@@ -144,7 +136,7 @@ class VectorsTest {
             List<String> fields = new ArrayList<>();
             for (int i = 0; i < shape.keys.length; i++) {
                 Object field = shape.get(record, i);
-                fields.add("'" + shape.keys[i] + "': " + (field == null ? describeNull(shape.types[i]) : describe(field)));
+                fields.add("'" + shape.keys[i] + "': " + describe(field));
             }
             return "{" + String.join(", ", fields) + "}";
         }
@@ -171,7 +163,7 @@ class VectorsTest {
                 if (notes.contains("java")) {
                     MotetException refusal = assertThrows(MotetException.class,
                             () -> system.types().incoming(type, payload, null), parts[2]);
-                    assertEquals(Code.MALFORMED, refusal.code());
+                    assertEquals(Code.MISFIT, refusal.code());
                     assertTrue(parts[0].equals("vector.Any") || refusal.getMessage().contains("content"), refusal.getMessage());
                     continue;
                 }

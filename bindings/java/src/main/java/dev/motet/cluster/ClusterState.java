@@ -1,5 +1,6 @@
 package dev.motet.cluster;
 
+import dev.motet.Nullable;
 import java.util.List;
 import java.util.Map;
 
@@ -17,6 +18,6 @@ import java.util.Map;
 public record ClusterState(
         List<Member> members,
         List<String> unreachable,
-        String leader,
+        @Nullable String leader,
         Map<String, String> roleLeaders)
         implements ClusterEvent {}

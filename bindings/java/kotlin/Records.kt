@@ -1,0 +1,68 @@
+// Data classes of Kotlin as messages. The program fails if a value does not arrive as it should.
+import com.fasterxml.jackson.annotation.JsonAlias
+import com.fasterxml.jackson.annotation.JsonProperty
+import dev.motet.*
+import java.time.Duration
+
+interface Shop
+
+enum class Size { SMALL, @JsonProperty("xl") LARGE, @Fallback OTHER }
+
+sealed interface Payment
+
+@JvmRecord
+data class Card(val number: String) : Payment
+
+@Fallback
+@JvmRecord
+data class Unknown(val note: String?) : Payment
+
+@JvmRecord
+data class Page<T>(val items: List<T>)
+
+@MessageType("kotlin.Order")
+@JvmRecord
+data class Order(
+    val accountId: String,
+    @JsonProperty("what") @JsonAlias("article") val item: String,
+    @Field(orElse = "1", was = ["amount"]) val count: Int = 1,
+    val note: String?,
+    val discount: Long?,
+    val size: Size,
+    val payments: Page<Payment>,
+    @ArrayOf(dtype = [DType.F32], rank = 1) val weights: NdArray?,
+) : Request<Shop, Receipt>
+
+@MessageType("kotlin.Receipt")
+@JvmRecord
+data class Receipt(val order: Order)
+
+@MessageType("kotlin.Plain")
+data class Plain(val text: String)
+
+fun expectEqual(expected: Any?, found: Any?) = check(expected == found) { "$expected is expected, not $found" }
+
+fun expectFailure(words: String, call: () -> Any?) {
+    val failure = runCatching(call).exceptionOrNull()
+    check(words in failure.toString()) { "an error with \"$words\" is expected, not $failure" }
+}
+
+fun main() {
+    val timeout = Duration.ofSeconds(60)
+    ActorSystem.start(Config().set("remote.enabled", "off").set("log.level", "off").register(Order::class.java)).use { system ->
+        val actor = system.spawn(Props.of { Actor { context, order -> context.reply(order as Order, Receipt(order)) } })
+        val shop: Ref<Shop> = actor.`as`(Shop::class.java)
+        val order = Order("a1", "tea", 2, null, 5, Size.LARGE, Page(listOf(Card("7"))), NdArray.of(floatArrayOf(1f)))
+        expectEqual(order, shop.ask(order, timeout).join().order)
+
+        val payments = mapOf("items" to listOf(mapOf("\$type" to "Voucher")))
+        val fields = mapOf("account_id" to "a1", "article" to "tea", "size" to "huge", "payments" to payments)
+        fun ask(value: Any) = actor.ask(Message("kotlin.Order", value), timeout, Receipt::class.java).join().order
+        val read = Order("a1", "tea", 1, null, null, Size.OTHER, Page(listOf(Unknown(null))), null)
+        expectEqual(read, ask(fields))
+        expectEqual(read.copy(item = "milk", count = 3, size = Size.LARGE), ask(fields + mapOf("what" to "milk", "amount" to 3, "size" to "xl")))
+        expectFailure("kotlin.Order.accountId: the field is missing") { ask(fields - "account_id") }
+        expectFailure("kotlin.Order.weights: an array of f32") { ask(fields + ("weights" to NdArray.of(intArrayOf(1)))) }
+        expectFailure("@JvmRecord") { system.register(Plain::class.java) }
+    }
+}

@@ -1,0 +1,241 @@
+package dev.motet;
+
+import java.lang.invoke.MethodType;
+import java.lang.reflect.AnnotatedArrayType;
+import java.lang.reflect.AnnotatedParameterizedType;
+import java.lang.reflect.AnnotatedType;
+import java.lang.reflect.AnnotatedWildcardType;
+import java.lang.reflect.GenericArrayType;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.lang.reflect.TypeVariable;
+import java.lang.reflect.WildcardType;
+import java.nio.Buffer;
+import java.nio.charset.StandardCharsets;
+import java.time.OffsetDateTime;
+import java.time.chrono.ChronoZonedDateTime;
+import java.util.ArrayList;
+import java.util.Calendar;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Date;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Makes the {@link Form} of a class from its declaration. For a type that a message cannot have, a {@link Misfit} names the cure. */
+final class Forms {
+    private static final Set<Class<?>> LISTS =
+            Set.of(Collection.class, List.class, ArrayList.class, Set.class, HashSet.class, LinkedHashSet.class);
+    private static final Set<Class<?>> MAPS = Set.of(Map.class, HashMap.class, LinkedHashMap.class);
+    private static final int EXPANSIONS_MAX = 8; // Of a generic record within itself, each time with other arguments.
+
+    private static final ClassValue<Form> KNOWN = new ClassValue<>() {
+        @Override
+        protected Form computeValue(Class<?> type) {
+            return new Forms(false).root(type);
+        }
+    };
+
+    private final boolean isStrict;
+    private final Map<String, Form> made = new LinkedHashMap<>(); // Records and unions, which can contain themselves.
+    private final List<Class<?>> unfinished = new ArrayList<>();
+
+    private Forms(boolean isStrict) {
+        this.isStrict = isStrict;
+    }
+
+    /** Returns the form for values of a class. Type arguments that are not known stand for any value. */
+    static Form of(Class<?> type) {
+        return type == Object.class ? ScalarForm.ANY : KNOWN.get(type);
+    }
+
+    /** Returns the form of a message type. All type arguments must be known. */
+    static Form ofMessage(Class<?> record) {
+        return new Forms(true).root(Shape.of(record).type);
+    }
+
+    private Form root(Class<?> type) {
+        Form form = type.isArray() && type != byte[].class ? new ListForm(type, root(type.getComponentType())) : of(type, null, null);
+        for (Form each : made.values()) {
+            if (each instanceof RecordForm record) {
+                record.verify();
+            }
+        }
+        return form;
+    }
+
+    /** variables: the type arguments of the record around it. array: what the component demands of its arrays, or null. */
+    private Form of(AnnotatedType declared, Map<Type, Form> variables, ArrayOf array) {
+        Type type = declared.getType();
+        Form form;
+        if (declared instanceof AnnotatedWildcardType wildcard) {
+            form = of(wildcard.getAnnotatedUpperBounds()[0], variables, array);
+        } else if (type instanceof TypeVariable<?>) {
+            form = variables.containsKey(type) ? variables.get(type)
+                    : unknown("the type " + type + " is not known; register a record whose component gives it, such as Page<Item>");
+        } else if (declared instanceof AnnotatedArrayType items && type != byte[].class) {
+            Form item = of(items.getAnnotatedGenericComponentType(), variables, array);
+            form = new ListForm(erase(type), item);
+        } else if (erase(type) == Ref.class) {
+            form = ScalarForm.of(Ref.class);
+        } else {
+            List<Form> arguments = declared instanceof AnnotatedParameterizedType generic ? new ArrayList<>() : null;
+            for (int i = 0; arguments != null && i < erase(type).getTypeParameters().length; i++) {
+                arguments.add(of(((AnnotatedParameterizedType) declared).getAnnotatedActualTypeArguments()[i], variables, array));
+            }
+            form = of(erase(type), arguments, array);
+        }
+        return new Annotations(declared).isNullable() && !erase(type).isPrimitive() ? OptionalForm.nullable(form) : form;
+    }
+
+    /** arguments: null if the type has none. */
+    private Form of(Class<?> type, List<Form> arguments, ArrayOf array) {
+        Form scalar = ScalarForm.of(MethodType.methodType(type).wrap().returnType());
+        if (scalar != null) {
+            return scalar;
+        } else if (type == NdArray.class) {
+            return array == null ? new ArrayForm(null, -1) : new ArrayForm(array.dtype().length == 0 ? null : array.dtype()[0], array.rank());
+        } else if (type.isEnum()) {
+            return new EnumForm(type);
+        } else if (type.isRecord() || isUnion(type)) {
+            Map<Type, Form> variables = new HashMap<>();
+            for (int i = 0; arguments != null && i < arguments.size(); i++) {
+                variables.put(type.getTypeParameters()[i], arguments.get(i));
+            }
+            return type.isRecord() ? record(type, variables) : union(type, variables);
+        } else if (type != Optional.class && !LISTS.contains(type) && !MAPS.contains(type)) {
+            throw new Misfit("a message cannot have a " + type.getName() + "; " + cure(type));
+        }
+        List<Form> parts = arguments != null ? arguments
+                : Collections.nCopies(2, unknown("the raw type " + type.getSimpleName() + " needs type arguments; use Object for any value"));
+        return type == Optional.class ? OptionalForm.optional(parts.get(0))
+                : LISTS.contains(type) ? new ListForm(type, parts.get(0)) : new MapForm(type, parts.get(0), parts.get(1));
+    }
+
+    private Form unknown(String why) {
+        if (isStrict) {
+            throw new Misfit(why);
+        }
+        return ScalarForm.ANY;
+    }
+
+    static boolean isUnion(Class<?> type) {
+        return type.isInterface() && type.isSealed();
+    }
+
+    private static String cure(Class<?> type) {
+        return Set.class.isAssignableFrom(type) ? "use a Set"
+                : Iterable.class.isAssignableFrom(type) && type.getPackageName().matches("java\\.(util|lang).*") ? "use a List"
+                : Map.class.isAssignableFrom(type) ? "use a Map"
+                : Buffer.class.isAssignableFrom(type) ? "use a byte[] or an NdArray"
+                : Date.class.isAssignableFrom(type) || Calendar.class.isAssignableFrom(type) || type == OffsetDateTime.class
+                        || ChronoZonedDateTime.class.isAssignableFrom(type) ? "use an Instant"
+                : type.getName().startsWith("java.util.Optional") ? "use an Optional"
+                : type.getName().startsWith("java.") ? "use a String, a number, a record, or another type of docs/values.md"
+                : type.isInterface() ? "make it a sealed interface of records" : "make it a record, in Kotlin with @JvmRecord";
+    }
+
+    private static String nameOf(Class<?> type, Map<Type, Form> variables) {
+        return type.getName() + (variables.isEmpty() ? "" : List.of(type.getTypeParameters()).stream()
+                .map(variable -> variables.containsKey(variable) ? variables.get(variable).name : "?")
+                .collect(Collectors.joining(", ", "<", ">")));
+    }
+
+    private RecordForm record(Class<?> type, Map<Type, Form> variables) {
+        String name = nameOf(type, variables);
+        if (made.get(name) instanceof RecordForm known) {
+            return known;
+        }
+        if (Collections.frequency(unfinished, type) == EXPANSIONS_MAX) {
+            throw new Misfit(type.getName() + " contains itself with ever new type arguments; use the same ones");
+        }
+        Shape shape = Shape.of(type);
+        RecordForm form = new RecordForm(shape, name);
+        made.put(name, form);
+        unfinished.add(type);
+        for (int i = 0; i < shape.parts.length; i++) {
+            try {
+                form.define(i, component(shape, i, variables), defaultOf(shape.annotations[i].find(Field.class)));
+            } catch (Misfit misfit) {
+                throw misfit.withinField(shape.parts[i].getName());
+            }
+        }
+        unfinished.remove(unfinished.size() - 1);
+        return form;
+    }
+
+    private Form component(Shape shape, int index, Map<Type, Form> variables) {
+        RecordComponent component = shape.parts[index];
+        if (shape.signal && component.getType() == long.class && shape.keys[index].endsWith("uid")) {
+            return ScalarForm.ID;
+        }
+        if (shape.signal && shape.keys[index].equals("ref")) { // The sender, which is not in the payload.
+            return OptionalForm.nullable(ScalarForm.of(ActorRef.class));
+        }
+        ArrayOf array = shape.annotations[index].find(ArrayOf.class);
+        if (array != null && (array.dtype().length > 1 || array.rank() < -1 || array.rank() > NdArray.RANK_MAX
+                || !component.getGenericType().getTypeName().contains(NdArray.class.getName()))) {
+            throw new Misfit("@ArrayOf needs an NdArray, at most one dtype, and a rank from 0 to " + NdArray.RANK_MAX);
+        }
+        Form form = of(component.getAnnotatedType(), variables, array);
+        if (shape.nullable[index] && component.getType().isPrimitive()) {
+            throw new Misfit("a " + component.getType() + " cannot be @Nullable; use " + form.name);
+        }
+        return shape.nullable[index] ? OptionalForm.nullable(form) : form;
+    }
+
+    private static byte[] defaultOf(Field field) {
+        try {
+            return field == null || field.orElse().isEmpty() ? null : Codecs.fromJson(field.orElse().getBytes(StandardCharsets.UTF_8));
+        } catch (MotetException invalid) {
+            throw new Misfit("orElse must be JSON, with text in quotes: " + invalid.getMessage());
+        }
+    }
+
+    private Form union(Class<?> type, Map<Type, Form> variables) {
+        String name = nameOf(type, variables);
+        if (!made.containsKey(name)) {
+            UnionForm form = new UnionForm(type, name);
+            made.put(name, form);
+            addMembers(form, type, variables);
+        }
+        return made.get(name);
+    }
+
+    private void addMembers(UnionForm union, Class<?> type, Map<Type, Form> variables) {
+        for (Class<?> member : type.getPermittedSubclasses()) {
+            Map<Type, Form> inherited = new HashMap<>();
+            for (Type parent : member.getGenericInterfaces()) {
+                Type[] arguments = parent instanceof ParameterizedType generic && generic.getRawType() == type
+                        ? generic.getActualTypeArguments() : new Type[0];
+                for (int i = 0; i < arguments.length; i++) {
+                    if (arguments[i] instanceof TypeVariable<?> && variables.containsKey(type.getTypeParameters()[i])) {
+                        inherited.put(arguments[i], variables.get(type.getTypeParameters()[i]));
+                    }
+                }
+            }
+            if (member.isRecord()) {
+                union.add(record(member, inherited));
+            } else if (isUnion(member)) {
+                addMembers(union, member, inherited);
+            } else {
+                throw new Misfit(type.getName() + " permits " + member.getName() + "; make that a record or a sealed interface");
+            }
+        }
+    }
+
+    static Class<?> erase(Type type) {
+        return type instanceof ParameterizedType generic ? (Class<?>) generic.getRawType()
+                : type instanceof GenericArrayType array ? erase(array.getGenericComponentType()).arrayType()
+                : type instanceof TypeVariable<?> variable ? erase(variable.getBounds()[0])
+                : type instanceof WildcardType wildcard ? erase(wildcard.getUpperBounds()[0]) : (Class<?>) type;
+    }
+}

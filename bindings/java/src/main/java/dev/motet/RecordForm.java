@@ -1,0 +1,195 @@
+package dev.motet;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+/** A record. It is sent as a map with a field for each component. */
+final class RecordForm extends Form {
+    private static final Object MISSING = new Object();
+
+    private final Shape shape;
+    private final Form[] forms;
+    private final byte[][] defaults; // Encoded, because each message needs an object of its own. Null: none.
+    private final Names names = new Names(); // The index of a field for its name, and ~index for its former names.
+    private final int[] objects; // The components that are not primitive numbers. A direct message needs only these.
+    private final int fixedBytes;
+
+    /** The caller then defines each field. A record can contain itself, so its form must exist before theirs. */
+    RecordForm(Shape shape, String name) {
+        super(shape.type, name);
+        this.shape = shape;
+        int count = shape.keys.length;
+        forms = new Form[count];
+        defaults = new byte[count][];
+        objects = IntStream.range(0, count)
+                .filter(i -> !shape.parts[i].getType().isPrimitive() || shape.parts[i].getType() == char.class).toArray();
+        fixedBytes = Budget.CONTAINER + Arrays.stream(shape.encodedKeys).mapToInt(key -> key.length).sum()
+                + Budget.NUMBER * (count - objects.length);
+    }
+
+    /** orElse: the encoded default; null for none. */
+    void define(int index, Form form, byte[] orElse) {
+        forms[index] = form;
+        defaults[index] = orElse;
+        names.add(shape.keys[index], index);
+        shape.annotations[index].was().forEach(former -> names.add(former, ~index));
+        if (names.find(UnionForm.KEY) != null) {
+            throw new Misfit("the name \"" + UnionForm.KEY + "\" is reserved for tags; choose another one with @Field");
+        }
+    }
+
+    /** Checks the defaults, when all forms are complete. */
+    void verify() {
+        for (int i = 0; i < forms.length; i++) {
+            String component = name + "." + shape.parts[i].getName();
+            if (defaults[i] != null) {
+                try {
+                    absent(i, 0);
+                } catch (Misfit misfit) {
+                    throw new Misfit("the default of " + component + " does not fit: " + misfit.getMessage());
+                }
+            } else if (type.isAnnotationPresent(Fallback.class) && !(forms[i] instanceof OptionalForm)) {
+                throw new Misfit("a @Fallback has no required components; make " + component + " optional, or give it a default");
+            }
+        }
+    }
+
+    @Override
+    Object read(Decoder in, int depth) {
+        return read(in, in.expectMap(depth), depth);
+    }
+
+    /** Reads the fields of a map of this size. */
+    Object read(Decoder in, int size, int depth) {
+        int inner = Encoder.within(depth);
+        Object[] values = new Object[forms.length];
+        Arrays.fill(values, MISSING);
+        int[] former = null; // The position of the value with a former name, for each field; 0: none.
+        int next = 0;
+        for (int left = size; left > 0; left--) {
+            int index = next;
+            if (next == forms.length || !in.readExactly(shape.encodedKeys[next])) {
+                Integer found = names.find(in.skip(inner));
+                if (found == null || found < 0) {
+                    if (found != null) {
+                        former = former != null ? former : new int[forms.length];
+                        former[~found] = former[~found] != 0 ? former[~found] : in.position();
+                    }
+                    in.skip(inner);
+                    continue;
+                }
+                index = found;
+            }
+            if (values[index] != MISSING) {
+                throw new Misfit("the field is there twice").withinField(shape.keys[index]);
+            }
+            values[index] = readField(in, index, inner);
+            next = index + 1;
+        }
+        for (int i = 0; i < values.length; i++) {
+            if (values[i] == MISSING) {
+                values[i] = former == null || former[i] == 0 ? absent(i, inner) : readField(in.at(former[i]), i, inner);
+            }
+        }
+        return make(values);
+    }
+
+    private Object readField(Decoder in, int index, int depth) {
+        try {
+            return forms[index].read(in, depth);
+        } catch (Misfit misfit) {
+            throw misfit.withinField(shape.keys[index]);
+        }
+    }
+
+    private Object absent(int index, int depth) {
+        if (defaults[index] != null) {
+            return readField(new Decoder(defaults[index], RecordForm::refuseRef), index, depth);
+        }
+        if (forms[index] instanceof OptionalForm optional) {
+            return optional.none();
+        }
+        throw new Misfit("the field is missing").withinField(shape.keys[index]);
+    }
+
+    private static ActorRef refuseRef(String path) {
+        throw new Misfit("a default cannot have a reference");
+    }
+
+    private Object make(Object[] values) {
+        try {
+            return shape.make(values);
+        } catch (RuntimeException ofProgram) {
+            throw new Misfit("the constructor of " + type.getSimpleName() + " throws " + Handler.describe(ofProgram));
+        }
+    }
+
+    @Override
+    void write(Encoder out, Object value, int depth) {
+        check(value);
+        write(out, value, null, depth);
+    }
+
+    /** tag: null outside a union. */
+    void write(Encoder out, Object value, String tag, int depth) {
+        int inner = Encoder.within(depth);
+        out.writeMapSize(forms.length + (tag == null ? 0 : 1));
+        if (tag != null) {
+            out.write(UnionForm.KEY, inner);
+            out.write(tag, inner);
+        }
+        int i = 0;
+        try {
+            for (; i < forms.length; i++) {
+                out.writeBytes(shape.encodedKeys[i]);
+                forms[i].write(out, shape.get(value, i), inner);
+            }
+        } catch (Misfit misfit) {
+            throw misfit.withinField(shape.keys[i]);
+        }
+    }
+
+    @Override
+    Object copy(Object value, Budget budget) {
+        return type.isInstance(value) ? copyMessage(value, budget) : budget.refuse();
+    }
+
+    /** Copies a value that is known to be of this record. */
+    Object copyMessage(Object value, Budget budget) {
+        Object[] components = null;
+        budget.spend(fixedBytes);
+        for (int i = 0; i < objects.length && budget.fits(); i++) {
+            Object component = shape.get(value, objects[i]);
+            Object copy = forms[objects[i]].copy(component, budget);
+            if (copy != component) {
+                components = components != null ? components : shape.components(value);
+                components[objects[i]] = copy;
+            }
+        }
+        return components != null && budget.fits() ? shape.make(components) : value;
+    }
+
+    @Override
+    Object schema(Map<String, Object> records) {
+        List<Object> fields = new ArrayList<>();
+        if (records.putIfAbsent(name, fields) == null) {
+            for (int i = 0; i < forms.length; i++) {
+                Map<String, Object> field = new LinkedHashMap<>();
+                field.put("name", shape.keys[i]);
+                field.put("type", forms[i].schema(records));
+                if (!shape.annotations[i].was().isEmpty()) {
+                    field.put("was", shape.annotations[i].was());
+                }
+                if (defaults[i] != null) {
+                    field.put("default", new Decoder(defaults[i], RecordForm::refuseRef).read(0));
+                }
+                fields.add(field);
+            }
+        }
+        return Map.of("record", name);
+    }
+}

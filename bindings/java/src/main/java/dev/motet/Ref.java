@@ -1,0 +1,58 @@
+package dev.motet;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A reference to an actor of a protocol, from {@link ActorRef#as}. The compiler accepts only the {@link Command}s and
+ * {@link Request}s of this protocol and of those that it extends, and knows the type of each reply. In a message it is a
+ * reference like any other.
+ *
+ * @param <P> the protocol
+ */
+public final class Ref<P> {
+    private final ActorRef untyped;
+
+    Ref(ActorRef untyped) {
+        this.untyped = untyped;
+    }
+
+    /** Sends a message, as {@link ActorRef#tell(Object)} does. */
+    public Code tell(Command<? super P> message) {
+        return untyped.tell(message);
+    }
+
+    /** Sends a message with another sender, which receives the replies; null for none. */
+    public Code tell(Command<? super P> message, ActorRef sender) {
+        return untyped.tell(message, sender);
+    }
+
+    /**
+     * Sends a request, and returns a future of its reply, as {@link ActorRef#ask(Object, Duration)} does. For a reply of
+     * another type, the future fails with {@link Code#MISFIT}.
+     */
+    @SuppressWarnings("unchecked")
+    public <R> CompletableFuture<R> ask(Request<? super P, R> request, Duration timeout) {
+        return untyped.ask(request, timeout, (Class<R>) Declarations.replyOf(request.getClass()));
+    }
+
+    /** Returns the reference without a protocol, for all other uses. */
+    public ActorRef untyped() {
+        return untyped;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Ref<?> ref && untyped.equals(ref.untyped);
+    }
+
+    @Override
+    public int hashCode() {
+        return untyped.hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return untyped.toString();
+    }
+}
