@@ -54,7 +54,7 @@ def command_line(words: Iterable[str | os.PathLike[str]]) -> str:
     """No words become one empty word, which the engine rejects as a program."""
     if isinstance(words, str):
         raise TypeError(f"a list of the program and its arguments is expected, not the text {words!r}")
-    return shlex.join(map(os.fspath, words)) or "''"
+    return shlex.join([os.fspath(word) for word in words]) or "''"
 
 
 def below(prefix: str, values: Mapping[Any, object] | None) -> dict[str, object]:
