@@ -34,7 +34,7 @@ MOTET_MESSAGE(Transfer, "savina.Transfer");
 MOTET_MESSAGE(Deposit, "savina.Deposit");
 MOTET_MESSAGE(Deposited, "savina.Deposited");
 MOTET_MESSAGE(Transferred, "savina.Transferred");
-MOTET_MESSAGE(Done, "savina.Done");
+MOTET_MESSAGE(Done, "savina.bank.Done");
 
 namespace {
 

@@ -25,9 +25,9 @@ struct Done {
 
 MOTET_MESSAGE(Neighbours, "savina.Neighbours");
 MOTET_MESSAGE(Ping, "savina.Ping");
-MOTET_MESSAGE(Pong, "savina.Pong");
+MOTET_MESSAGE(Pong, "savina.big.Pong");
 MOTET_MESSAGE(Await, "savina.Await");
-MOTET_MESSAGE(Done, "savina.Done");
+MOTET_MESSAGE(Done, "savina.big.Done");
 
 namespace {
 

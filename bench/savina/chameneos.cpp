@@ -3,7 +3,7 @@
 #include "bench/savina/savina.h"
 
 enum class Colour { red, yellow, blue };
-MSGPACK_ADD_ENUM(Colour)
+MOTET_ENUM_NUMBERS(Colour, red, yellow, blue)
 
 namespace {
 

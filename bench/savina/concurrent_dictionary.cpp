@@ -32,7 +32,7 @@ MOTET_MESSAGE(Start, "savina.Start");
 MOTET_MESSAGE(Read, "savina.Read");
 MOTET_MESSAGE(Write, "savina.Write");
 MOTET_MESSAGE(Result, "savina.Result");
-MOTET_MESSAGE(Done, "savina.Done");
+MOTET_MESSAGE(Done, "savina.dictionary.Done");
 
 namespace {
 

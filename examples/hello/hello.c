@@ -3,6 +3,12 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+/* The schema of a request. Nodes compare it with theirs, and the engine checks payloads against it. */
+static const char greet_schema[] = "{\"name\": \"hello.Greet\", \"type\": {\"record\": \"Greet\"},"
+                                   " \"records\": {\"Greet\": [{\"name\": \"name\", \"type\": \"text\"}]}}";
 
 static void check(motet_error_t *error) {
     if (error != NULL) {
@@ -23,14 +29,18 @@ static void pack(msgpack_sbuffer *buffer, const char *key, const char *format, i
     msgpack_pack_str_with_body(&packer, value, (size_t)length);
 }
 
-/* The one text in a message; end with msgpack_unpacked_destroy(). */
-static msgpack_object_str unpack(msgpack_unpacked *unpacked, const motet_message_t *message) {
-    const char *data = (const char *)motet_message_data(message);
+/* Returns the text of a field, whose name can be in any case. End with msgpack_unpacked_destroy(). */
+static msgpack_object_str unpack(msgpack_unpacked *unpacked, const motet_message_t *message, const char *name) {
     msgpack_unpacked_init(unpacked);
-    if (msgpack_unpack_next(unpacked, data, motet_message_size(message), NULL) != MSGPACK_UNPACK_SUCCESS) {
-        return (msgpack_object_str){0, ""};
+    msgpack_unpack_next(unpacked, (const char *)motet_message_data(message), motet_message_size(message), NULL);
+    for (uint32_t i = 0; unpacked->data.type == MSGPACK_OBJECT_MAP && i < unpacked->data.via.map.size; i++) {
+        const msgpack_object_kv *field = &unpacked->data.via.map.ptr[i];
+        if (field->key.type == MSGPACK_OBJECT_STR && field->val.type == MSGPACK_OBJECT_STR &&
+            field->key.via.str.size == strlen(name) && strncasecmp(field->key.via.str.ptr, name, strlen(name)) == 0) {
+            return field->val.via.str;
+        }
     }
-    return unpacked->data.via.map.ptr[0].val.via.str;
+    return (msgpack_object_str){0, ""};
 }
 
 static int32_t greet(motet_context_t *context, const motet_message_t *message, void *state) {
@@ -39,9 +49,15 @@ static int32_t greet(motet_context_t *context, const motet_message_t *message, v
     if (motet_message_type(message) != motet_system_type(system, "hello.Greet")) {
         return MOTET_E_UNHANDLED;
     }
+    motet_error_t *misfit = motet_schema_check(greet_schema, motet_message_data(message), motet_message_size(message));
+    if (misfit != NULL) {
+        motet_context_fail(context, MOTET_E_MISFIT, motet_error_message(misfit));
+        motet_error_free(misfit);
+        return MOTET_E_MISFIT;
+    }
     msgpack_unpacked request;
     msgpack_sbuffer reply;
-    msgpack_object_str name = unpack(&request, message);
+    msgpack_object_str name = unpack(&request, message, "name");
     pack(&reply, "text", "Hello, %.*s!", (int)name.size, name.ptr);
     motet_type_t type = motet_system_type(system, "hello.Greeting");
     int32_t code = motet_context_reply(context, type, (const uint8_t *)reply.data, reply.size);
@@ -55,7 +71,9 @@ int main(void) {
     motet_ref_t *greeter = NULL;
     motet_future_t *future = NULL;
     motet_props_t *props = motet_props_new(greet, NULL);
-    check(motet_system_start(NULL, &system));
+    motet_config_t *config = motet_config_new();
+    check(motet_config_declare(config, greet_schema));
+    check(motet_system_start(config, &system));
     check(motet_system_spawn(system, props, "greeter", &greeter));
 
     msgpack_sbuffer request;
@@ -65,7 +83,7 @@ int main(void) {
     check(motet_future_wait(future));
 
     msgpack_unpacked reply;
-    msgpack_object_str text = unpack(&reply, motet_future_reply(future));
+    msgpack_object_str text = unpack(&reply, motet_future_reply(future), "text");
     printf("%.*s\n", (int)text.size, text.ptr);
 
     msgpack_unpacked_destroy(&reply);
@@ -73,6 +91,7 @@ int main(void) {
     motet_future_free(future);
     motet_ref_free(greeter);
     motet_props_free(props);
+    motet_config_free(config);
     check(motet_system_close(system, 5000));
     motet_system_free(system);
     return 0;

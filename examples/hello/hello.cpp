@@ -5,13 +5,16 @@
 
 using namespace std::chrono_literals;
 
-struct Greet {
-    std::string name;
-    MOTET_FIELDS(name)
-};
+struct Greeter {};
 struct Greeting {
     std::string text;
     MOTET_FIELDS(text)
+};
+struct Greet {
+    using Protocol = Greeter;
+    using Reply = Greeting;
+    std::string name;
+    MOTET_FIELDS(name)
 };
 MOTET_MESSAGE(Greet, "hello.Greet");
 MOTET_MESSAGE(Greeting, "hello.Greeting");
@@ -21,8 +24,8 @@ int main() {
     auto greet = [](motet::Context &context, const Greet &greet) {
         context.reply(Greeting{"Hello, " + greet.name + "!"});
     };
-    motet::Ref greeter = system.spawn(motet::actor(greet), "greeter");
-    Greeting greeting = system.ask<Greeting>(greeter, Greet{"world"}, 5s).get();
+    motet::TypedRef<Greeter> greeter(system.spawn(motet::actor(greet), "greeter"));
+    Greeting greeting = system.ask(greeter, Greet{"world"}, 5s).get();
     std::cout << greeting.text << "\n";
     system.close(5s);
 }

@@ -52,7 +52,8 @@ def struct(name, meaning, fields, from_message=False):
     keys = [field.name for field in fields if field.type not in types.OUTSIDE]
     body = "\n".join(lines) + (HAS_ROLE if "roles" in keys else "")
     body += f"\n    static {name} from(const Message &message);" if from_message else ""
-    body += f"\n    MOTET_FIELDS({', '.join(keys)})" if keys else ""
+    for macro in ("MOTET_FIELDS", "MOTET_DEFAULTS") if keys else ():  # a sender may leave out any field
+        body += f"\n    {macro}({', '.join(keys)})"
     return f"{comment(meaning, fields)}\nstruct {name} {{\n{body}\n}};\n"
 
 

@@ -2,13 +2,6 @@
 
 #include <stdexcept>
 
-// A message named like Number, with a field of another type. A newer program may have this.
-struct NewNumber {
-    std::string number;
-    MOTET_FIELDS(number)
-};
-MOTET_MESSAGE(NewNumber, "test.Number");
-
 namespace {
 
 // Voice is an actor class with a constructor, several messages and a state.
@@ -157,10 +150,14 @@ TEST(CppActor, PayloadThatDoesNotFitIsADeadLetter) {
             context.reply(Number{all});
         }));
     EXPECT_EQ(system.ask<Number>(sum, Number{5}, patience).get().number, 5);
-    system.tell(sum, NewNumber{"six"});
+    // A newer program has another field. The router passes its payload on.
+    const motet::Ref router = system.spawn(motet::group(motet::routing::RoundRobin{}, {sum.path()}));
+    motet::router::Broadcast newer(Text{"six"});
+    newer.type = "test.Number";
+    system.tell(router, newer);
     EXPECT_EQ(letters->take(1)[0].cause, motet::Code::misfit);
     try {
-        (void)system.ask<Number>(sum, NewNumber{"six"}, patience).get();
+        (void)system.ask<Number>(router, newer, patience).get();
         FAIL() << "answered";
     } catch (const motet::Error &error) {
         EXPECT_EQ(error.code(), motet::Code::misfit);

@@ -12,8 +12,10 @@
 #include <unordered_map>
 
 enum class Key { minor = 1, major = 2 };
-enum class Clef { treble, bass };
-MSGPACK_ADD_ENUM(Clef);
+MOTET_ENUM_NUMBERS(Key, minor, major)
+enum class Clef : std::int8_t { unknown = -1, treble = 1, bass = 2 };
+MOTET_ENUM_NUMBERS(Clef, unknown, treble, bass)
+MOTET_ENUM_FALLBACK(Clef, unknown)
 enum class Mode { slow, fast };
 MOTET_ENUM(Mode, slow, fast)
 
@@ -32,9 +34,10 @@ struct Forms {
     std::map<std::string, std::int32_t> pages;
     bool operator==(const Forms &) const = default;
     MOTET_FIELDS(small, large, natural, real, half, loud, key, text, bars, pages)
+    MOTET_DEFAULTS(small, large, natural, real, half, loud, key, text, bars, pages)
 };
 
-// A field may have any name, and an enum may be described for msgpack-cxx.
+// A field may have any name.
 struct Staff {
     Clef use = Clef::treble;
     std::map<Key, std::vector<Key>> names;
@@ -45,6 +48,7 @@ struct Staff {
 struct Tree {
     std::vector<Tree> children;
     MOTET_FIELDS(children)
+    MOTET_DEFAULTS(children)
 };
 
 // Described only for msgpack-cxx.
@@ -58,7 +62,7 @@ using Payload = std::vector<std::uint8_t>;
 
 template <class Value> Payload encoded(const Value &value) {
     Payload payload;
-    motet::detail::encode(value, [&](motet::Bytes bytes) {
+    motet::detail::encode(value, "test.Value", [&](motet::Bytes bytes) {
         payload.assign(bytes.begin(), bytes.end());
         return 0;
     });
@@ -73,7 +77,7 @@ template <class Value> std::string refusal(const Payload &payload) {
     try {
         decoded<Value>(payload);
     } catch (const motet::Error &error) {
-        EXPECT_EQ(error.code(), motet::Code::malformed);
+        EXPECT_EQ(error.code(), motet::Code::misfit);
         return error.what();
     }
     return "accepted";
@@ -89,7 +93,7 @@ Payload field(const std::string &name, const Payload &value) {
     return payload;
 }
 
-const std::string kDoesNotFit = "the payload of test.Value does not fit: ";
+const std::string kDoesNotFit = "test.Value.";
 
 TEST(CppCodec, EverySizeOfNumberTextAndArray) {
     for (int bits = 0; bits < 63; ++bits) {
@@ -124,6 +128,10 @@ TEST(CppCodec, EnumsAreNumbers) {
     const Staff staff{Clef::bass, {{Key::minor, {Key::major, Key::minor}}}};
     EXPECT_EQ(decoded<Staff>(encoded(staff)), staff);
     EXPECT_EQ(encoded(Key::major), Payload{2});
+    EXPECT_EQ(refusal<Key>({3}), "test.Value: a declared number of the enum is expected, not 3");
+    EXPECT_EQ(decoded<Clef>({3}), Clef::unknown);
+    EXPECT_EQ(encoded(Clef::unknown), Payload{0xff});
+    EXPECT_NE(refusal<Clef>({0xc3}), "accepted");
 }
 
 TEST(CppCodec, NumbersMayBeLongerThanTheyMust) {
@@ -140,15 +148,15 @@ TEST(CppCodec, WhatDoesNotFitIsNamed) {
     const std::string small = kDoesNotFit + "small: an integer from -128 to 127 is expected, not ";
     EXPECT_EQ(refusal<Forms>(field("small", {0xcc, 0x80})), small + "128");
     EXPECT_EQ(refusal<Forms>(field("small", {0xd1, 0xff, 0x7f})), small + "-129");
-    EXPECT_EQ(refusal<Forms>(field("small", {0xc0})), small + "nil; only a std::optional can be nil");
+    EXPECT_EQ(refusal<Forms>(field("small", {0xc0})), small + "nil");
     EXPECT_EQ(refusal<Forms>(field("natural", {0xff})),
               kDoesNotFit + "natural: an integer from 0 to 18446744073709551615 is expected, not -1");
     EXPECT_EQ(refusal<Forms>(field("loud", {0x01})), kDoesNotFit + "loud: a boolean is expected, not 1");
     EXPECT_EQ(refusal<Forms>(field("bars", {0x92, 0x90, 0x91, 0x80})),
               kDoesNotFit + "bars[1][0]: an integer from -2147483648 to 2147483647 is expected, not a map");
     EXPECT_EQ(refusal<Forms>(field("pages", {0x81, 0xa1, 'a', 0xa0})),
-              kDoesNotFit + "pages.a: an integer from -2147483648 to 2147483647 is expected, not text");
-    EXPECT_EQ(refusal<Forms>({0x91, 0xc1}), "the payload of test.Value is not MessagePack");
+              kDoesNotFit + "pages[\"a\"]: an integer from -2147483648 to 2147483647 is expected, not text");
+    EXPECT_EQ(refusal<Forms>({0x81, 0xc1}), "test.Value: the payload is not MessagePack: parse error");
 }
 
 // Kinds has fields without their own format in MessagePack, and containers of the standard library.
@@ -164,6 +172,7 @@ struct Kinds {
     Mode mode = Mode::slow;
     bool operator==(const Kinds &) const = default;
     MOTET_FIELDS(when, within, tags, table, pair, two, three, maybe, mode)
+    MOTET_DEFAULTS(when, within, tags, table, pair, two, three, maybe, mode)
 };
 
 TEST(CppCodec, TimesContainersAndNamesSurvive) {
@@ -183,7 +192,8 @@ TEST(CppCodec, TimesContainersAndNamesSurvive) {
     EXPECT_EQ(refusal<Kinds>(field("tags", {0x92, 0xa1, 'a', 0xa1, 'a'})),
               kDoesNotFit + "tags: an item of a set comes twice");
     EXPECT_EQ(refusal<Kinds>(field("two", {0x91, 0x01})), kDoesNotFit + "two: 2 items are expected, not 1");
-    EXPECT_EQ(refusal<Kinds>(field("mode", {0xa1, 'x'})), kDoesNotFit + "mode: one of slow, fast is expected, not x");
+    EXPECT_EQ(refusal<Kinds>(field("mode", {0xa1, 'x'})),
+              kDoesNotFit + "mode: one of slow, fast is expected, not \"x\"");
 }
 
 template <class Value> std::string unsent(const Value &value) {
@@ -197,20 +207,22 @@ template <class Value> std::string unsent(const Value &value) {
 }
 
 struct Doubt {
-    std::vector<std::optional<std::optional<std::int32_t>>> values;
+    std::vector<std::optional<motet::Ref>> values;
     std::chrono::hours within{};
     MOTET_FIELDS(values, within)
 };
 
 TEST(CppCodec, WhatCannotBeSentIsNamed) {
-    const std::string refused = "a message cannot be sent: ";
+    const std::string refused = "a message cannot be sent: test.Value.";
     Forms forms;
     forms.text = "caf\xe9";
     EXPECT_EQ(unsent(forms), refused + "text: the text is not UTF-8; std::vector<unsigned char> holds any bytes");
     forms.text = "caf\xc3\xa9";
     EXPECT_EQ(unsent(forms), "sent");
-    EXPECT_EQ(unsent(Doubt{{1, std::optional<std::int32_t>()}, {}}),
-              refused + "values[1]: an optional that holds an empty value would arrive as an empty optional");
+    EXPECT_EQ(unsent(Doubt{{std::nullopt, motet::Ref()}, {}}),
+              refused + "values[1]: the reference is empty; a std::optional<motet::Ref> can have no actor");
+    EXPECT_EQ(unsent(Staff{static_cast<Clef>(9), {}}),
+              refused + "use: the enum has no declared member with the number 9");
     EXPECT_EQ(unsent(Doubt{{}, std::chrono::hours::max()}),
               refused + "within: a duration has 64 bits of nanoseconds, at most 292 years");
     Tree tree;
@@ -235,7 +247,7 @@ TEST(CppCodec, WhatIsNotKnownIsSkippedWhateverItIs) {
                        0xa1, 'g',  0xdf, 0,    0,   0,    1,    0xa0, 0xdc, 0, 0,  // a map with an empty array
                        0xa1, 'h',  0xce, 0,    0,   0,    1};                      // a number
     EXPECT_EQ(decoded<Forms>(unknown).text, "la");
-    for (std::size_t size = 0; size < unknown.size(); ++size) {
+    for (std::size_t size = 1; size < unknown.size(); ++size) {
         EXPECT_NE(refusal<Forms>({unknown.begin(), unknown.begin() + static_cast<std::ptrdiff_t>(size)}), "accepted");
     }
 }
@@ -259,6 +271,8 @@ TEST(CppCodec, StructsThatOnlyMsgpackKnowsTravelToo) {
     Plain back = decoded<Plain>(encoded(plain));
     EXPECT_EQ(back.number, 7);
     EXPECT_EQ(back.forms, plain.forms);
+    EXPECT_EQ(refusal<Plain>(field("forms", field("small", {0xc0}))),
+              kDoesNotFit + "small: an integer from -128 to 127 is expected, not nil");
 }
 
 struct Holder {

@@ -2,12 +2,13 @@
 #include "support.h"
 
 #include <algorithm>
+#include <optional>
 
 namespace {
 
 struct Job {
     std::int64_t id = 0;
-    motet::Ref who;
+    std::optional<motet::Ref> who;
     double ratio = 0;
     std::vector<std::string> tags;
     MOTET_FIELDS(id, who, ratio, tags)
@@ -100,17 +101,18 @@ template <class T> std::string refusal(std::string_view payload) {
 
 TEST(CppCodecs, WhatTheyDoNotReadOrWriteIsRefused) {
     EXPECT_EQ(refusal<Job>("[1,"),
-              "the text is not JSON: [json.exception.parse_error.101] parse error at line 1, column 4: "
+              "test.Job+json: the text is not JSON: [json.exception.parse_error.101] parse error at line 1, column 4: "
               "syntax error while parsing value - unexpected end of input; expected '[', '{', or a "
               "literal");
-    EXPECT_EQ(refusal<Job>("[1]"), "the payload of test.Job+json does not fit: a map is expected, not a list");
-    EXPECT_EQ(refusal<Line>("\xff"), "the payload of test.Line+utf8 is not UTF-8");
-    EXPECT_EQ(refusal<Backwards>("\xff"), "this cannot be turned");
+    EXPECT_EQ(refusal<Job>("[1]"), "test.Job+json: a map is expected, not a list");
+    EXPECT_EQ(refusal<Line>("\xff"), "test.Line+utf8: the payload is not UTF-8");
+    EXPECT_EQ(refusal<Backwards>("\xff"), "test.Backwards+reverse: this cannot be turned");
     try {
         payload_of(Picture{{1}});
         ADD_FAILURE() << "JSON has no binaries";
     } catch (const motet::Error &refused) {
-        EXPECT_STREQ(refused.what(), "the value cannot be JSON: JSON has no binaries");
+        EXPECT_STREQ(refused.what(), "a message cannot be sent: test.Picture+json.pixels: JSON has no bytes; remove "
+                                     "+json from the name of the message");
     }
 }
 

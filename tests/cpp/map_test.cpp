@@ -24,6 +24,21 @@ TEST(CppMap, KeepsTypedValues) {
     system.close(patience);
 }
 
+TEST(CppMap, EntryThatDoesNotFitHidesNoOther) {
+    motet::System system(quiet());
+    const motet::Ref map = system.spawn(motet::replicated_map(), "map");
+    motet::map::PutEntry newer("a", Number{7});
+    newer.type = "test.Text";
+    system.tell(map, newer);
+    system.tell(map, motet::map::PutEntry("b", Text{"fits"}));
+    const auto all = system.ask<motet::map::Entries>(map, motet::map::GetEntries{""}, patience).get().entries;
+    ASSERT_EQ(all.size(), 2u);
+    EXPECT_EQ(error_of([&] { return all[0].value<Text>(); }), "MISFIT: test.Text.text: the field is missing");
+    EXPECT_EQ(all[0].payload, newer.payload);
+    EXPECT_EQ(all[1].value<Text>(), Text{"fits"});
+    system.close(patience);
+}
+
 TEST(CppMap, SubscribersAreTold) {
     motet::System system(quiet());
     const motet::Ref map = system.spawn(motet::replicated_map(), "map");

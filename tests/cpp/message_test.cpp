@@ -11,7 +11,7 @@ struct Score {
     std::vector<motet::Ref> voices;
     std::map<std::string, std::vector<motet::Ref>> sections;
     std::optional<motet::Ref> conductor;
-    motet::Ref nobody;
+    std::optional<motet::Ref> nobody;
     std::vector<std::uint8_t> cover;
     double tempo = 0;
     MOTET_FIELDS(title, voices, sections, conductor, nobody, cover, tempo)
@@ -22,6 +22,7 @@ struct OldScore {
     std::string title;
     int pages = 12;
     MOTET_FIELDS(title, pages)
+    MOTET_DEFAULTS(pages)
 };
 
 }  // namespace
@@ -54,7 +55,7 @@ TEST(CppMessage, RefsTravelAtAnyDepth) {
 }
 
 TEST(CppMessage, UnknownFieldsAreSkippedAndMissingOnesKeepTheirDefault) {
-    motet::detail::encode(Score{"Missa", {}, {}, {}, {}, {}, 1}, [](motet::Bytes bytes) {
+    motet::detail::encode_message(Score{"Missa", {}, {}, {}, {}, {}, 1}, [](motet::Bytes bytes) {
         auto old = motet::detail::decode<OldScore>(nullptr, bytes, "test.OldScore");
         EXPECT_EQ(old.title, "Missa");
         EXPECT_EQ(old.pages, 12);
@@ -66,24 +67,25 @@ std::string refusal(std::initializer_list<std::uint8_t> payload) {
     try {
         motet::detail::decode<Text>(nullptr, motet::Bytes(payload.begin(), payload.size()), "test.Text");
     } catch (const motet::Error &error) {
-        EXPECT_EQ(error.code(), motet::Code::malformed);
+        EXPECT_EQ(error.code(), motet::Code::misfit);
         return error.what();
     }
     return "accepted";
 }
 
 TEST(CppMessage, MalformedPayloadsAreNamed) {
-    EXPECT_EQ(refusal({}), "the payload of test.Text is not MessagePack: insufficient bytes");
-    EXPECT_EQ(refusal({0xc1}), "the payload of test.Text is not MessagePack: parse error");
-    EXPECT_EQ(refusal({0x80, 0x80}), "the payload of test.Text has bytes after its end");
-    EXPECT_EQ(refusal({0x81, 0xa4, 't', 'e', 'x', 't', 0x07}),
-              "the payload of test.Text does not fit: text: text is expected, not 7");
-    EXPECT_EQ(refusal({0x07}), "the payload of test.Text does not fit: a map is expected, not 7");
+    EXPECT_EQ(refusal({}), "test.Text.text: the field is missing");
+    EXPECT_EQ(refusal({0x81}), "test.Text: the payload is not MessagePack: insufficient bytes");
+    EXPECT_EQ(refusal({0xc1}), "test.Text: the payload is not MessagePack: parse error");
+    EXPECT_EQ(refusal({0x81, 0xa4, 't', 'e', 'x', 't', 0xa0, 0x80}), "test.Text: the payload has bytes after its end");
+    EXPECT_EQ(refusal({0x81, 0xa4, 't', 'e', 'x', 't', 0x07}), "test.Text.text: text is expected, not 7");
+    EXPECT_EQ(refusal({0x07}), "test.Text: a map is expected, not 7");
 }
 
 TEST(CppMessage, DeclaredLengthsBeyondThePayloadAllocateNothing) {
     for (std::uint8_t head : {0xdd, 0xdf, 0xc6, 0xdb, 0xc9}) {
-        EXPECT_NE(refusal({head, 0xff, 0xff, 0xff, 0xff, 0x00}).find("is not MessagePack"), std::string::npos);
+        EXPECT_NE(refusal({0x81, 0xa0, head, 0xff, 0xff, 0xff, 0xff, 0x00}).find("is not MessagePack"),
+                  std::string::npos);
     }
     std::vector<std::uint8_t> deep(100000, 0x91);
     EXPECT_THROW(motet::detail::decode<Text>(nullptr, deep, "test.Text"), motet::Error);
@@ -108,7 +110,7 @@ TEST(CppMessage, PayloadThatDoesNotFitIsADeadLetter) {
 }
 
 TEST(CppMessage, EmptyStructsAreEmptyMaps) {
-    motet::detail::encode(Ping{}, [](motet::Bytes bytes) {
+    motet::detail::encode_message(Ping{}, [](motet::Bytes bytes) {
         EXPECT_EQ(bytes.size(), 1u);
         EXPECT_EQ(bytes[0], 0x80);
         return 0;

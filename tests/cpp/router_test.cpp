@@ -8,13 +8,13 @@ namespace {
 struct RoutedJob {
     std::string customer;
     std::int64_t number = 0;
-    MSGPACK_DEFINE_MAP(customer, number)
+    MOTET_FIELDS(customer, number)
 };
 
 // Names the worker that has done a job.
 struct Done {
     std::string routee;
-    MSGPACK_DEFINE_MAP(routee)
+    MOTET_FIELDS(routee)
 };
 
 }  // namespace

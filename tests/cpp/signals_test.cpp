@@ -105,15 +105,25 @@ TEST(CppSignals, AllVectorsAreDecoded) {
     motet::System system(quiet());
     std::multimap<std::string, Vector> vectors = read_vectors();
     EXPECT_GT(vectors.size(), 60u);
-#define MOTET_TYPE(number, Name, ...) check<motet::Name>(system, #Name, vectors);
+#define MOTET_TYPE(number, Name, ...) check<scope::Name>(system, #Name, vectors);
 #define MOTET_INTERNAL(...)
 #define MOTET_STRUCT(...)
 #define MOTET_FIELD(...)
 #define MOTET_FIELDS_OF(...)
 #define MOTET_TOPIC(...)
+    {
+        namespace scope = motet::cluster;
 #include "../../core/cluster/state/events.def"
+    }
+    {
+        namespace scope = motet;
+#include "../../core/features/contract/messages.def"
 #include "../../core/local/message/signals.def"
+    }
+    {
+        namespace scope = motet::remoting;
 #include "../../core/remote/peer/events.def"
+    }
     EXPECT_TRUE(vectors.empty()) << vectors.begin()->first;
     system.close(patience);
 }

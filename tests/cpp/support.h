@@ -17,6 +17,32 @@ using namespace std::chrono_literals;
 
 inline bool contains(const std::string &text, const std::string &part) { return text.find(part) != std::string::npos; }
 
+inline std::string hex(motet::Bytes bytes) {
+    std::string text;
+    for (const std::uint8_t byte : bytes) {
+        text += {"0123456789abcdef"[byte >> 4], "0123456789abcdef"[byte & 15]};
+    }
+    return text;
+}
+
+inline std::vector<std::uint8_t> bytes_of(const std::string &digits) {
+    std::vector<std::uint8_t> bytes;
+    for (std::size_t i = 0; i < digits.size(); i += 2) {
+        bytes.push_back(static_cast<std::uint8_t>(std::stoi(digits.substr(i, 2), nullptr, 16)));
+    }
+    return bytes;
+}
+
+// Returns the name and the text of the Error that a call throws.
+template <class Call> std::string error_of(Call &&call) {
+    try {
+        (void)call();
+    } catch (const motet::Error &error) {
+        return std::string(error.name()) + ": " + error.what();
+    }
+    return "no error";
+}
+
 // The timeout of a test for expected events.
 inline constexpr auto patience = 60s;
 

@@ -82,24 +82,6 @@ MOTET_MESSAGE(VectorBlob, "vector.Blob+raw");
 
 namespace {
 
-std::string hex(std::span<const std::uint8_t> bytes) {
-    std::string text;
-    for (const std::uint8_t byte : bytes) {
-        char digits[3];
-        std::snprintf(digits, sizeof digits, "%02x", byte);
-        text += digits;
-    }
-    return text;
-}
-
-std::vector<std::uint8_t> bytes_of(const std::string &hex) {
-    std::vector<std::uint8_t> bytes;
-    for (std::size_t i = 0; i < hex.size(); i += 2) {
-        bytes.push_back(static_cast<std::uint8_t>(std::stoi(hex.substr(i, 2), nullptr, 16)));
-    }
-    return bytes;
-}
-
 std::string describe_value(const std::string &value) { return "'" + value + "'"; }
 std::string describe_value(const std::vector<std::uint8_t> &value) { return "x" + hex(value); }
 std::string describe_value(Color value) { return value == Color::RED ? "'RED'" : "'GREEN'"; }

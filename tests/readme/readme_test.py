@@ -156,7 +156,7 @@ class Readme(unittest.TestCase):
         self.assertEqual(self.run_program("./hello"), "Hello, world!\n")
 
     def test_embedding_in_c(self):
-        output = self.take("c", "words.c", "docs/embedding-in-c.md")
+        output = self.take("c", "words.c", "docs/embedding-in-c.md", of=2)
         self.assertEqual(self.run_commands("docs/embedding-in-c.md"), output)
 
     def test_cpp(self):

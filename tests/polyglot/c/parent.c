@@ -4,7 +4,7 @@
 #include <stdio.h>
 
 int main(int argc, char **argv) {
-    static const uint8_t empty_map[] = {0x80};
+    static const uint8_t payload[] = {0x81, 0xa6, 'a', 'c', 't', 'i', 'o', 'n', 0xa0}; /* {"action": ""} */
     motet_system_t *system = program_start(NULL);
     motet_props_t *props = motet_props_of_type("test.Worker", NULL, 0);
     program_check(motet_props_set(props, "process.command", argv[argc - 1]));
@@ -13,7 +13,7 @@ int main(int argc, char **argv) {
 
     motet_future_t *future = NULL;
     const motet_type_t request = motet_system_type(system, "test.Request");
-    program_check(motet_ref_ask(worker, request, empty_map, sizeof empty_map, 60000, NULL, 0, &future));
+    program_check(motet_ref_ask(worker, request, payload, sizeof payload, 60000, NULL, 0, &future));
     program_check(motet_future_wait(future));
     const motet_message_t *reply = motet_future_reply(future);
     fwrite(motet_message_data(reply), 1, motet_message_size(reply), stdout);

@@ -116,7 +116,7 @@ template <class Class, class... M> class Instance<Class, Messages<M...>> {
             object_.receive(context, T{message});
             return true;
         } else {
-            if (type != handled) {
+            if (type != handled && !is_former_type<T>(message.system(), type)) {
                 return false;
             }
             using Result = decltype(object_.receive(context, std::declval<T>()));

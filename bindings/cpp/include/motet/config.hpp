@@ -6,13 +6,16 @@
 #pragma once
 
 #include <motet/config.h>
+#include <motet/contract.h>
 #include <motet/error.hpp>
 #include <motet/log.hpp>
+#include <motet/message.hpp>
 
 #include <memory>
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 namespace motet {
 
@@ -20,11 +23,14 @@ namespace motet {
 // itself, so calls can be chained. A function that throws has not changed the settings.
 class Config {
   public:
-    Config() : config_(motet_config_new(), motet_config_free) {
-        if (config_ == nullptr) {
-            throw std::bad_alloc();
-        }
-        set("system.language", "cpp");
+    // Also declares every type that has a MOTET_MESSAGE in the program, so that the node compares them with those of a
+    // cluster before it joins. Throws Code::already_exists if two different structs have the same name.
+    Config() : Config(detail::Declaration::schemas()) {}
+
+    // Creates settings that declare only these message types. Other types are declared when a system first uses them.
+    // Use this in a test that runs two versions of a message on two nodes.
+    template <Sendable... T> static Config with_messages() {
+        return Config(std::vector<detail::Declaration::MakeSchema>{&detail::schema_of<T>...});
     }
 
     // Sets one value. Throws an Error for an unknown key or an invalid value, which names them and what is accepted.
@@ -79,6 +85,17 @@ class Config {
     [[nodiscard]] const motet_config_t *get() const { return config_.get(); }
 
   private:
+    explicit Config(const std::vector<detail::Declaration::MakeSchema> &schemas)
+        : config_(motet_config_new(), motet_config_free) {
+        if (config_ == nullptr) {
+            throw std::bad_alloc();
+        }
+        set("system.language", "cpp");
+        for (const auto schema : schemas) {
+            detail::check(motet_config_declare(config_.get(), schema().c_str()));
+        }
+    }
+
     std::unique_ptr<motet_config_t, decltype(&motet_config_free)> config_;
 };
 

@@ -58,19 +58,20 @@ class Context {
 
     // Sends a message from this actor, in the current trace. Returns Code::ok if the message was accepted; see
     // motet_ref_tell().
-    template <Sendable T> Code tell(const Ref &target, const T &message) {
+    template <Sendable T, Takes<T> Target = Ref> Code tell(const Target &target, const T &message) {
+        const Ref &ref = target;
         return send(message, [&](motet_type_t type, Bytes bytes) {
-            return motet_context_tell(context_, target.get(), type, bytes.data(), bytes.size());
+            return motet_context_tell(context_, ref.get(), type, bytes.data(), bytes.size());
         });
     }
 
     // Does the same with another sender, which receives the replies.
-    template <Sendable T> Code tell(const Ref &target, const T &message, const Ref &sender) {
+    template <Sendable T, Takes<T> Target = Ref> Code tell(const Target &target, const T &message, const Ref &sender) {
         return system().tell(target, message, sender, trace());
     }
 
     // Does the same in another trace, such as that of a Span.
-    template <Sendable T> Code tell(const Ref &target, const T &message, const Trace &trace) {
+    template <Sendable T, Takes<T> Target = Ref> Code tell(const Target &target, const T &message, const Trace &trace) {
         return system().tell(target, message, self(), trace);
     }
 
@@ -103,8 +104,8 @@ class Context {
 
     // Sends a message in the current trace, and returns a future of the reply. In a coroutine, wait for it with
     // co_await. In other handlers, use pipe_to() to send the reply to this actor, or then() to call a function.
-    template <Sendable Reply, SendableArgument T>
-    [[nodiscard]] detail::Asked<Reply, T> ask(const Ref &target, T &&message, Duration timeout) {
+    template <class Reply = void, SendableArgument T, Answers<T, Reply> Target = Ref>
+    [[nodiscard]] detail::Asked<detail::ReplyTo<Reply, T>, T> ask(const Target &target, T &&message, Duration timeout) {
         return system().template ask<Reply>(target, std::forward<T>(message), timeout, trace());
     }
 
@@ -122,8 +123,8 @@ class Context {
     [[nodiscard]] Future<Stopped> graceful_stop(const Ref &target, Duration timeout) {
         return system().graceful_stop(target, timeout);
     }
-    template <SendableArgument T>
-    [[nodiscard]] detail::Asked<Stopped, T> graceful_stop(const Ref &target, Duration timeout, T &&message) {
+    template <SendableArgument T, Takes<T> Target = Ref>
+    [[nodiscard]] detail::Asked<Stopped, T> graceful_stop(const Target &target, Duration timeout, T &&message) {
         return system().graceful_stop(target, timeout, std::forward<T>(message));
     }
 

@@ -35,9 +35,15 @@ class Events {
     template <Sendable Event> void subscribe(const Ref &subscriber) const {
         (void)detail::check_number(detail::type_of<Event>(system_), message_name<Event>::value);
         subscribe(subscriber, message_name<Event>::value);
+        for (const char *former : detail::options_of<Event>.was) {
+            subscribe(subscriber, former);
+        }
     }
     template <Sendable Event> void unsubscribe(const Ref &subscriber) const {
         unsubscribe(subscriber, message_name<Event>::value);
+        for (const char *former : detail::options_of<Event>.was) {
+            unsubscribe(subscriber, former);
+        }
     }
 
     // The same for all events of a family: system.events().subscribe<motet::cluster::AnyMemberEvent>(ref).

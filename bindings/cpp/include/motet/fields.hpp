@@ -1,45 +1,87 @@
-// Fields: declares the fields of a struct and the names of an enum, so that they can be sent in messages.
+// Fields: declares the fields of a struct and the members of an enum, so that they can be sent in messages.
 //
-//     enum class Color { red, green };
-//     MOTET_ENUM(Color, red, green)
+//     enum class Color { red, green, other };
+//     MOTET_ENUM(Color, red, green, other)
+//     MOTET_ENUM_FALLBACK(Color, other)
 //
 //     struct Paint {
 //         Color color = Color::red;
 //         int liters = 0;
-//         MOTET_FIELDS(color, liters)
+//         int coats = 2;
+//         MOTET_FIELDS(color, liters, coats)
+//         MOTET_DEFAULTS(coats)
+//         MOTET_NAMES(liters, .was = {"volume"})
 //     };
+//
+// Readers compare the names of fields and members in lower case and without _ and -. So account_id, accountId and
+// AccountID are the same name.
 #pragma once
 
-#ifndef MSGPACK_NO_BOOST
-#define MSGPACK_NO_BOOST
-#endif
-#include <msgpack.hpp>
+#include <motet/names.hpp>
 
-#include <algorithm>
 #include <array>
 #include <cstddef>
-#include <optional>
 #include <string_view>
 #include <type_traits>
 #include <utility>
 
 // Declares the fields of a struct that are sent. Use it inside the struct: MOTET_FIELDS(id, text). The struct is
-// encoded as a map with these names, in every language. It also becomes a type of msgpack-cxx. The names inside the
-// macro begin with motet_, so that no field has the same name.
+// encoded as a map with these names, in every language. A message is rejected if it lacks one of them, unless the field
+// is optional or in MOTET_DEFAULTS.
+//
+// A derived struct that adds fields declares all of them again, with their defaults and names.
 #define MOTET_FIELDS(...)                                                                                              \
-    MSGPACK_DEFINE_MAP(__VA_ARGS__)                                                                                    \
     static constexpr std::string_view motet_field_names = #__VA_ARGS__;                                                \
-    template <class MotetUse> bool motet_use_fields(MotetUse &&motet_use) { return motet_use(__VA_ARGS__); }           \
-    template <class MotetUse> bool motet_use_fields(MotetUse &&motet_use) const { return motet_use(__VA_ARGS__); }
+    static constexpr std::string_view motet_defaults(...) { return {}; }                                               \
+    static constexpr ::motet::detail::Names motet_names(...) { return {}; }                                            \
+    void motet_declares_fields() const {}                                                                              \
+    template <class MotetUse> auto motet_use_fields(MotetUse &&motet_use) { return motet_use(__VA_ARGS__); }           \
+    template <class MotetUse> auto motet_use_fields(MotetUse &&motet_use) const { return motet_use(__VA_ARGS__); }
 
-// Declares the names of an enum. Use it in the namespace of the enum: MOTET_ENUM(Color, red, green). The enum is then
-// encoded as text. Without it, an enum is encoded as its number.
+// Lists the fields that a message may lack: MOTET_DEFAULTS(retries). Such a field gets the value that it has in a new
+// struct. A missing optional field that is not listed is empty.
+#define MOTET_DEFAULTS(...)                                                                                            \
+    static constexpr std::string_view motet_defaults(int) { return #__VA_ARGS__; }
+
+// Gives a field another name in messages, and up to 8 former names that are only read. Use it after MOTET_FIELDS:
+// MOTET_NAMES(kind, .name = "class", .was = {"type"}). Each of the two can be left out.
+#define MOTET_NAMES(field, ...)                                                                                        \
+    static_assert(::motet::detail::position_in(motet_field_names, #field) >= 0,                                        \
+                  "MOTET_NAMES names a field that is not sent; add it to MOTET_FIELDS");                               \
+    static constexpr ::motet::detail::Names motet_names(                                                               \
+        ::motet::detail::Position<::motet::detail::position_in(motet_field_names, #field)>) {                          \
+        return {__VA_ARGS__};                                                                                          \
+    }
+
+// Sets the tag of a struct in a std::variant. Use it inside the struct: MOTET_TAG("deposit"). The default is the name
+// from MOTET_MESSAGE without its codec, or else the name of the struct without its namespace.
+#define MOTET_TAG(tag) static constexpr std::string_view motet_tag = tag;
+
+// Makes a struct the member of a std::variant that stands for unknown tags. Use it inside the struct. The struct has no
+// required fields.
+#define MOTET_FALLBACK() static constexpr bool motet_fallback = true;
+
+// Declares the members of an enum, which are sent as their names. Use it in the namespace of the enum:
+// MOTET_ENUM(Color, red, green).
 #define MOTET_ENUM(Type, ...)                                                                                          \
-    constexpr auto motet_enum_values(Type) {                                                                           \
+    MOTET_ENUM_NUMBERS(Type, __VA_ARGS__)                                                                              \
+    [[maybe_unused]] constexpr std::string_view motet_enum_names(Type) { return #__VA_ARGS__; }
+
+// Declares the members of an enum, which are sent as their numbers. Use it only if each member has a fixed number.
+#define MOTET_ENUM_NUMBERS(Type, ...)                                                                                  \
+    [[maybe_unused]] constexpr auto motet_enum_values(Type) {                                                          \
         using enum Type;                                                                                               \
         return std::array{__VA_ARGS__};                                                                                \
-    }                                                                                                                  \
-    constexpr std::string_view motet_enum_names(Type) { return #__VA_ARGS__; }
+    }
+
+// Declares the member of an enum that stands for unknown ones: MOTET_ENUM_FALLBACK(Color, other). Without a fallback, a
+// message with an unknown member is rejected.
+#define MOTET_ENUM_FALLBACK(Type, member)                                                                              \
+    [[maybe_unused]] constexpr Type motet_enum_fallback(Type) { return Type::member; }
+
+// Allows fields of a type with an adaptor for msgpack-cxx. Use it in the global namespace: MOTET_ADAPTED(Point). Only
+// the adaptor checks such a value, and its schema is "any". A struct with MSGPACK_DEFINE does not need this macro.
+#define MOTET_ADAPTED(...) template <> inline constexpr bool motet::detail::is_adapted<__VA_ARGS__> = true
 
 namespace motet::detail {
 
@@ -48,64 +90,109 @@ concept HasFields = requires {
     Value::motet_field_names;
 };
 
-// Splits "id, text" into names.
-template <std::size_t count> constexpr std::array<std::string_view, count> split_names(std::string_view names) {
-    std::array<std::string_view, count> parts;
-    for (std::string_view &part : parts) {
-        part = names.substr(0, names.find(','));
-        names.remove_prefix(std::min(names.size(), part.size() + 1));
-        part.remove_prefix(std::min(part.size(), part.find_first_not_of(' ')));
-        part = part.substr(0, part.find(' '));
+template <class Value>
+concept DefinesMsgpack = requires {
+    &Value::msgpack_unpack;
+};
+
+template <class Value> inline constexpr bool is_adapted = DefinesMsgpack<Value>;
+
+template <int position> struct Position {};
+
+struct Field {
+    std::string_view name;  // in messages
+    FormerNames was{};
+    bool has_default = false;
+};
+
+template <class Value, int... position> constexpr auto list_fields(std::integer_sequence<int, position...>) {
+    constexpr std::size_t count = sizeof...(position);
+    const auto members = split_names<count>(Value::motet_field_names);
+    const std::array<Names, count> names{Value::motet_names(Position<position>{})...};
+    std::array<Field, count> fields{};
+    for (std::size_t i = 0; i != count; ++i) {
+        fields[i] = {names[i].name != nullptr ? std::string_view(names[i].name) : members[i], names[i].was,
+                     position_in(Value::motet_defaults(0), members[i]) >= 0};
     }
-    return parts;
+    return fields;
 }
 
-// Calls use(name, index, field) for each field until it returns true. Returns whether it did. The names are constants
-// for the compiler.
-template <class Value, class Use> bool any_field(Value &value, Use &&use) {
-    return value.motet_use_fields([&](auto &...fields) {
-        static constexpr auto names = split_names<sizeof...(fields)>(std::remove_const_t<Value>::motet_field_names);
-        return [&]<int... index>(std::integer_sequence<int, index...>) {
-            return (use(names[static_cast<std::size_t>(index)], index, fields) || ...);
-        }
-        (std::make_integer_sequence<int, sizeof...(fields)>());
-    });
+// The fields of a struct, in the order of MOTET_FIELDS. An empty struct needs no macro.
+template <class Value> inline constexpr std::array<Field, 0> fields_of{};
+template <HasFields Value>
+inline constexpr auto
+    fields_of<Value> = list_fields<Value>(std::make_integer_sequence<int, count_names(Value::motet_field_names)>());
+
+template <class Value> constexpr std::size_t count_defaults() {
+    std::size_t count = 0;
+    for (const Field &field : fields_of<Value>) {
+        count += field.has_default ? 1 : 0;
+    }
+    return count;
 }
 
-// Calls use(field) for the field with this name. Returns the index of the field, or -1 if there is none.
-template <HasFields Value, class Use> int with_field(Value &value, std::string_view name, Use &&use) {
-    int found = -1;
-    any_field(value, [&](std::string_view field_name, int index, auto &field) {
-        return name == field_name && (found = index, use(field), true);
-    });
-    return found;
+template <class... Type> struct Types {};
+
+struct ListTypes {
+    template <class... Type> Types<Type...> operator()(Type &...) const { return {}; }
+};
+
+template <class Value> auto list_field_types() {
+    if constexpr (HasFields<Value>) {
+        return decltype(std::declval<Value &>().motet_use_fields(ListTypes{})){};
+    } else {
+        return Types<>{};
+    }
 }
 
-// Calls use(name, field) for each field.
-template <HasFields Value, class Use> void for_each_field(const Value &value, Use &&use) {
-    any_field(value, [&](std::string_view name, int, const auto &field) { return use(name, field), false; });
+template <class Value> using FieldTypes = decltype(list_field_types<Value>());
+
+// Calls use(field) for the field at this position.
+template <class Value, class Use> void with_field(Value &value, std::size_t position, Use &&use) {
+    if constexpr (HasFields<Value>) {
+        value.motet_use_fields([&](auto &...fields) {
+            [[maybe_unused]] std::size_t at = 0;
+            (void)((at++ == position && (use(fields), true)) || ...);
+        });
+    }
+}
+
+// Calls use(name, field) for each field. The names are constants for the compiler.
+template <class Value, class Use> void for_each_field(const Value &value, Use &&use) {
+    if constexpr (HasFields<Value>) {
+        value.motet_use_fields([&](const auto &...fields) {
+            [&]<std::size_t... at>(std::index_sequence<at...>) { (use(fields_of<Value>[at].name, fields), ...); }
+            (std::make_index_sequence<sizeof...(fields)>());
+        });
+    }
 }
 
 template <class Value>
-concept NamedEnum = std::is_enum_v<Value> && requires(Value value) {
+concept DeclaredEnum = std::is_enum_v<Value> && requires(Value value) {
+    motet_enum_values(value);
+};
+
+template <class Value>
+concept NamedEnum = DeclaredEnum<Value> && requires(Value value) {
     motet_enum_names(value);
 };
 
-// The name of an enum value; empty for a number without a name.
-template <NamedEnum Value> constexpr std::string_view name_of(Value value) {
-    constexpr auto values = motet_enum_values(Value{});
-    constexpr auto names = split_names<values.size()>(motet_enum_names(Value{}));
-    const auto found = std::find(values.begin(), values.end(), value);
-    return found == values.end() ? std::string_view() : names[static_cast<std::size_t>(found - values.begin())];
-}
+template <class Value>
+concept EnumWithFallback = requires(Value value) {
+    motet_enum_fallback(value);
+};
 
-template <NamedEnum Value> constexpr std::optional<Value> value_named(std::string_view name) {
-    for (Value value : motet_enum_values(Value{})) {
-        if (name_of(value) == name) {
-            return value;
-        }
+template <DeclaredEnum Value> inline constexpr auto enum_values = motet_enum_values(Value{});
+template <NamedEnum Value>
+inline constexpr auto enum_names = split_names<enum_values<Value>.size()>(motet_enum_names(Value{}));
+
+// The position of a value among the declared members of its enum; their number if it is not declared.
+template <DeclaredEnum Value> constexpr std::size_t position_of(Value value) {
+    std::size_t position = 0;
+    while (position < enum_values<Value>.size() && enum_values<Value>[position] != value) {
+        ++position;
     }
-    return std::nullopt;
+    return position;
 }
 
 }  // namespace motet::detail

@@ -41,18 +41,20 @@ struct PutEntry {
     std::string type;
     std::vector<std::uint8_t> payload;
     bool ephemeral = false;  // removed when this node is no longer a member of the cluster
-    MSGPACK_DEFINE_MAP(key, type, payload, ephemeral)
+    MOTET_FIELDS(key, type, payload, ephemeral)
+    MOTET_DEFAULTS(type, payload, ephemeral)
 };
 
 // The value of a key.
 struct Entry {
-    // The value; nothing if there is none. Throws an Error if it is of another type.
+    // The value; nothing if there is none. Throws Code::misfit if it is of another type, or does not fit. The
+    // entry keeps its type and payload, and other entries are not affected.
     template <Sendable T> [[nodiscard]] std::optional<T> value() const {
         if (type.empty()) {
             return std::nullopt;
         }
-        if (type != message_name<T>::value) {
-            throw Error(Code::malformed,
+        if (!detail::has_name<T>(type)) {
+            throw Error(Code::misfit,
                         "the value of \"" + key + "\" is a " + type + ", not a " + message_name<T>::value);
         }
         return detail::decode_message<T>(system, payload);
@@ -65,6 +67,7 @@ struct Entry {
     std::vector<std::uint8_t> payload;
     motet_system_t *system = nullptr;
     MOTET_FIELDS(key, type, payload)
+    MOTET_DEFAULTS(type, payload)
 };
 
 // Several entries, in the order of their keys.

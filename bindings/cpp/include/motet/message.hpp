@@ -13,9 +13,14 @@
 #include <motet/codec.h>
 #include <motet/codec.hpp>
 #include <motet/message.h>
+#include <motet/schema.hpp>
 #include <motet/system.h>
 #include <motet/trace.hpp>
+#include <motet/types.h>
 
+#include <algorithm>
+#include <concepts>
+#include <exception>
 #include <iterator>
 #include <memory>
 #include <string>
@@ -25,20 +30,7 @@
 
 namespace motet {
 
-// message_name<T>::value is the name of the message type T. It is the same in every language. Define it with
-// MOTET_MESSAGE.
-template <class T> struct message_name;
-
-// message_type<T>::value is the number of a message type of the engine.
-template <class T> struct message_type;
-
-// A type that can be sent: a struct with a name.
-template <class T>
-concept Sendable = requires {
-    { message_name<T>::value } -> std::convertible_to<const char *>;
-};
-
-// The same for the type of an argument T &&.
+// Whether an argument of the type T && can be sent.
 template <class T>
 concept SendableArgument = Sendable<std::remove_cvref_t<T>>;
 
@@ -52,22 +44,74 @@ template <class T> struct payload_codec;
 // Gives a struct its name as a message. Use it at namespace scope: MOTET_MESSAGE(Job, "demo.Job"). The part after a '+'
 // is the codec: json, utf8, raw, or a codec of the program. With utf8 and raw, the struct has one field, and its value
 // is the payload. Without a codec in the name, the payload is MessagePack.
-#define MOTET_MESSAGE(Type, Name)                                                                                      \
-    template <> struct motet::message_name<Type> { static constexpr const char *value = Name; }
+//
+// Options can follow the name, in this order:
+//
+//     .was = {"demo.Task"}  up to 8 former names with the same codec. They are read, but never sent
+//     .receive_only = true  this program never sends the type, so other nodes are compared only as its senders
+//
+// Each motet::Config declares all message types of the program, so that nodes compare them before they join.
+#define MOTET_MESSAGE(Type, ...)                                                                                       \
+    template <> struct motet::message_name<Type> {                                                                     \
+        static constexpr motet::detail::MessageOptions options{.name = __VA_ARGS__};                                   \
+        static constexpr const char *value = options.name;                                                             \
+        static_assert(motet::detail::has_one_codec(options), "a former name has another codec; give it a struct");     \
+        static inline const motet::detail::Declaration declaration{&motet::detail::schema_of<Type>};                   \
+    }
 
-// Does the same for a message type of the engine, which has a fixed number.
+// Gives a message type of the engine its name and its fixed number. It has no schema.
 #define MOTET_ENGINE_MESSAGE(Type, Name, Number)                                                                       \
-    MOTET_MESSAGE(Type, Name);                                                                                         \
+    template <> struct motet::message_name<Type> { static constexpr const char *value = Name; };                       \
     template <> struct motet::message_type<Type> { static constexpr motet_type_t value = Number; }
 
 namespace detail {
 
-// The codec in the name of a message type.
-template <Sendable T> constexpr std::string_view codec_of() {
-    const std::string_view name = message_name<T>::value;
-    const std::size_t plus = name.find('+');
-    return plus == std::string_view::npos ? "msgpack" : name.substr(plus + 1);
+template <class T> std::string schema_of() { return Schema::of<T>(); }
+
+constexpr bool has_one_codec(const MessageOptions &options) {
+    return std::all_of(options.was.begin(), options.was.end(),
+                       [&](const char *former) { return codec_in(former) == codec_in(options.name); });
 }
+
+// Whether this is the name of T, or a former one.
+template <Sendable T> bool has_name(std::string_view name) {
+    const FormerNames &was = options_of<T>.was;
+    return name == message_name<T>::value || std::find(was.begin(), was.end(), name) != was.end();
+}
+
+template <class T>
+concept ForEveryActor = EngineMessage<T> &&
+    (message_type<T>::value == MOTET_TYPE_POISON_PILL || message_type<T>::value == MOTET_TYPE_KILL ||
+     message_type<T>::value == MOTET_TYPE_IDENTIFY);
+
+template <class T, class Protocol>
+concept InProtocol = std::same_as<typename T::Protocol, Protocol> || std::derived_from<Protocol, typename T::Protocol>;
+
+// The reply to a T: the type that the caller names, or else T::Reply.
+template <class Named, class T> struct ReplyType { using type = Named; };
+template <class T>
+requires requires { typename T::Reply; }
+struct ReplyType<void, T> {
+    using type = typename T::Reply;
+};
+template <class Named, class T> using ReplyTo = typename ReplyType<Named, std::remove_cvref_t<T>>::type;
+
+}  // namespace detail
+
+// Whether a reference takes a message. A Ref takes all messages, and a TypedRef those of its protocol.
+template <class Target, class T>
+concept Takes = std::convertible_to<const Target &, const Ref &> &&
+    (!detail::is_typed_ref<Target> || detail::ForEveryActor<std::remove_cvref_t<T>> ||
+     detail::InProtocol<std::remove_cvref_t<T>, typename Target::Protocol>);
+
+// Whether a reference can be asked with a message. Reply: the type that the caller names, or void. For a TypedRef, the
+// message must declare this reply.
+template <class Target, class T, class Reply>
+concept Answers = Takes<Target, T> && Sendable<detail::ReplyTo<Reply, T>> &&
+    (!detail::is_typed_ref<Target> || detail::ForEveryActor<std::remove_cvref_t<T>> ||
+     std::same_as<detail::ReplyTo<Reply, T>, typename std::remove_cvref_t<T>::Reply>);
+
+namespace detail {
 
 // Whether the payload is the value of the only field.
 template <Sendable T> constexpr bool is_one_field() { return codec_of<T>() == "utf8" || codec_of<T>() == "raw"; }
@@ -83,14 +127,15 @@ template <class Convert, class Use> auto converted(Convert *convert, Bytes bytes
 // Encodes a message with the codec of its type. Passes the bytes to use(), which must not keep them.
 template <Sendable T, class Use> auto encode_message(const T &message, Use &&use) {
     if constexpr (codec_of<T>() == "msgpack") {
-        return encode(message, std::forward<Use>(use));
+        return encode(message, message_name<T>::value, std::forward<Use>(use));
     } else if constexpr (codec_of<T>() == "json") {
-        return encode(message, [&](Bytes value) { return converted(motet_json_from_msgpack, value, use); });
+        return encode(
+            message, message_name<T>::value,
+            [&](Bytes value) { return converted(motet_json_from_msgpack, value, use); }, true);
     } else if constexpr (is_one_field<T>()) {
         Bytes bytes;
         message.motet_use_fields([&](const auto &only) {
             bytes = Bytes(reinterpret_cast<const std::uint8_t *>(std::data(only)), std::size(only));
-            return true;
         });
         if (codec_of<T>() == "utf8" && motet_utf8_valid(bytes.data(), bytes.size()) == 0) {
             throw Error(Code::invalid, "a message cannot be sent: its text is not UTF-8");
@@ -102,48 +147,107 @@ template <Sendable T, class Use> auto encode_message(const T &message, Use &&use
     }
 }
 
-// Decodes the payload of a message with the codec of its type. Throws an Error if the payload does not match the type.
-template <Sendable T> T decode_message(motet_system_t *system, Bytes payload) {
-    const char *name = message_name<T>::value;
-    if constexpr (codec_of<T>() == "msgpack") {
-        return decode<T>(system, payload, name);
-    } else if constexpr (codec_of<T>() == "json") {
-        return payload.empty() ? decode<T>(system, payload, name)
-                               : converted(motet_json_to_msgpack, payload,
-                                           [&](Bytes value) { return decode<T>(system, value, name); });
-    } else if constexpr (is_one_field<T>()) {
-        if (codec_of<T>() == "utf8" && motet_utf8_valid(payload.data(), payload.size()) == 0) {
-            refuse_payload(name, "is not UTF-8");
-        }
-        T value{};
-        value.motet_use_fields([&](auto &only) {
-            only.assign(payload.begin(), payload.end());
-            return true;
-        });
-        return value;
+// Replaces the description of a misfit with that of the engine, which is the same in every language.
+inline void explain_misfit(Declaration::MakeSchema schema, Bytes payload) {
+    motet_error_t *error = motet_schema_check(schema().c_str(), payload.data(), payload.size());
+    if (motet_error_code(error) == MOTET_E_MISFIT) {
+        check(error);
+    }
+    motet_error_free(error);
+}
+
+template <Sendable T> T decode_msgpack(motet_system_t *system, Bytes payload) {
+    if constexpr (EngineMessage<T> && std::is_empty_v<T>) {
+        return {};  // the payload of an Identify is any value
     } else {
-        return payload_codec<T>::decode(payload);
+        try {
+            return decode<T>(system, payload, message_name<T>::value);
+        } catch (const Error &error) {
+            if constexpr (!EngineMessage<T>) {
+                if (error.code() == Code::misfit) {
+                    explain_misfit(&schema_of<T>, payload);
+                }
+            }
+            throw;
+        }
     }
 }
 
-// The number of a message type in a system. Each thread remembers the last system. This is safe because handles of
-// systems are never reused.
+// Calls the decoder of another codec. Its failures are misfits.
+template <class Decode> auto decode_with(const char *name, Decode &&decode_payload) {
+    try {
+        return decode_payload();
+    } catch (const std::bad_alloc &) {
+        throw;
+    } catch (const std::exception &error) {
+        refuse_payload(name, error.what());
+    }
+}
+
+// Decodes the payload of a message with the codec of its type. Throws Code::misfit if it does not fit the type.
+template <Sendable T> T decode_message(motet_system_t *system, Bytes payload) {
+    [[maybe_unused]] const char *name = message_name<T>::value;
+    if constexpr (codec_of<T>() == "msgpack") {
+        return decode_msgpack<T>(system, payload);
+    } else if constexpr (codec_of<T>() == "json") {
+        std::unique_ptr<motet_bytes_t, FreeBytes> value;
+        if (!payload.empty()) {
+            motet_bytes_t *out = nullptr;
+            decode_with(name, [&] { check(motet_json_to_msgpack(payload.data(), payload.size(), &out)); });
+            value.reset(out);
+            payload = Bytes(motet_bytes_data(out), motet_bytes_size(out));
+        }
+        return decode_msgpack<T>(system, payload);
+    } else if constexpr (is_one_field<T>()) {
+        if (codec_of<T>() == "utf8" && motet_utf8_valid(payload.data(), payload.size()) == 0) {
+            refuse_payload(name, "the payload is not UTF-8");
+        }
+        T value{};
+        value.motet_use_fields([&](auto &only) { only.assign(payload.begin(), payload.end()); });
+        return value;
+    } else {
+        return decode_with(name, [&] { return payload_codec<T>::decode(payload); });
+    }
+}
+
+// The number of a message type in a system, or a negative code. The first use declares the type, which the
+// configuration of the system may lack. Each thread remembers the last system. This is safe because handles of systems
+// are never reused.
 template <Sendable T> motet_type_t type_of(motet_system_t *system) {
-    if constexpr (requires { message_type<T>::value; }) {
+    if constexpr (EngineMessage<T>) {
         return message_type<T>::value;
     } else {
         thread_local motet_system_t *known_system = nullptr;
         thread_local motet_type_t known_type = 0;
         if (known_system != system) {
-            motet_type_t type = motet_system_type(system, message_name<T>::value);
+            static constinit DeclaredSystems declared;
+            const motet_type_t type = motet_system_type(system, message_name<T>::value);
             if (type <= 0) {
                 return type;
+            }
+            if (const std::int32_t code = declared.declare(system, &schema_of<T>); code != MOTET_OK) {
+                return code;
             }
             known_system = system;
             known_type = type;
         }
         return known_type;
     }
+}
+
+// Whether this is the number of a former name of T. A name has one number in the whole process.
+template <Sendable T> bool is_former_type([[maybe_unused]] motet_system_t *system, [[maybe_unused]] motet_type_t type) {
+    constexpr std::size_t count = options_of<T>.was.size();
+    if constexpr (count > 0) {
+        thread_local motet_type_t known[count] = {};
+        for (std::size_t i = 0; i < count; ++i) {
+            known[i] = known[i] > 0 ? known[i] : motet_system_type(system, options_of<T>.was.names[i]);
+            if (known[i] == type) {
+                return true;
+            }
+        }
+    }
+    return false;
 }
 
 }  // namespace detail
@@ -170,13 +274,16 @@ class Message {
 
     [[nodiscard]] Trace trace() const { return Trace(motet_message_trace(message_)); }
 
-    template <Sendable T> [[nodiscard]] bool is() const { return type() == detail::type_of<T>(system_); }
+    // Whether the message has the name of T, or a former one.
+    template <Sendable T> [[nodiscard]] bool is() const {
+        return type() == detail::type_of<T>(system_) || detail::is_former_type<T>(system_, type());
+    }
 
-    // Decodes the message as a T. Throws an Error if it is of another type, or if its payload does not match the type.
+    // Decodes the message as a T. Throws Code::misfit if it is of another type, or if its payload does not fit.
     template <Sendable T> [[nodiscard]] T as() const {
         if (!is<T>()) {
-            throw Error(Code::malformed, std::string("a message of type ") + std::string(type_name()) + " is not a " +
-                                             message_name<T>::value);
+            throw Error(Code::misfit, std::string("a message of type ") + std::string(type_name()) + " is not a " +
+                                          message_name<T>::value);
         }
         if constexpr (requires { T::from(*this); }) {
             return T::from(*this);

@@ -7,9 +7,7 @@
 #endif
 #include <msgpack.hpp>
 
-#include <array>
 #include <cstddef>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <type_traits>
@@ -27,13 +25,13 @@ class Misfit : public msgpack::type_error {
 
     // Adds an outer level to the place. The place grows from the inside: "[3].count", then ".items[3].count".
     void within(std::string_view outer) { place_.insert(0, outer); }
-    void within_field(std::string_view name) { within("." + std::string(name)); }
-    void within_item(std::size_t index) { within("[" + std::to_string(index) + "]"); }
+    [[gnu::noinline]] void within_field(std::string_view name) { within("." + std::string(name)); }
+    [[gnu::noinline]] void within_item(std::size_t index) { within("[" + std::to_string(index) + "]"); }
 
-    // The message, such as "items[3].count: ...".
-    [[nodiscard]] std::string text() const {
-        return (place_.empty() ? "" : place_.substr(place_[0] == '.' ? 1 : 0) + ": ") + why_;
-    }
+    // The description for a message of this type, such as "shop.Basket.items[3].count: ...".
+    [[nodiscard]] std::string text(std::string_view type) const { return std::string(type) + place_ + ": " + why_; }
+
+    [[nodiscard]] const char *what() const noexcept override { return why_.c_str(); }
 
   private:
     std::string place_;
@@ -55,7 +53,7 @@ class Nested {
   public:
     explicit Nested(std::size_t &depth) : depth_(depth) {
         if (depth_ == max_depth) {
-            throw Misfit("nested deeper than " + std::to_string(max_depth));
+            refuse();
         }
         ++depth_;
     }
@@ -64,62 +62,17 @@ class Nested {
     Nested &operator=(const Nested &) = delete;
 
   private:
+    [[noreturn, gnu::noinline]] static void refuse() {
+        throw Misfit("nested deeper than " + std::to_string(max_depth));
+    }
+
     std::size_t &depth_;
-};
-
-// Vectors and arrays of these types are encoded as bytes.
-template <class Item>
-inline constexpr bool is_byte =
-    std::is_same_v<Item, char> || std::is_same_v<Item, unsigned char> || std::is_same_v<Item, std::byte>;
-
-// Containers that are encoded as lists and maps. Containers outside of the standard library work too, if they have
-// these functions.
-template <class Value>
-concept Container = requires(Value &value) {
-    typename Value::value_type;
-    value.clear();
-    value.begin();
-    value.size();
-}
-&&!std::is_convertible_v<Value, std::string_view>;
-
-template <class Value>
-concept MapContainer = Container<Value> && requires {
-    typename Value::mapped_type;
-};
-
-template <class Value>
-concept SetContainer = Container<Value> && !MapContainer<Value> && requires {
-    typename Value::key_type;
-};
-
-template <class Value>
-concept ListContainer = Container<Value> && requires(Value &value) {
-    value.emplace_back();
-};
-
-template <class Value> inline constexpr bool is_array = false;
-template <class Item, std::size_t size> inline constexpr bool is_array<std::array<Item, size>> = true;
-
-template <class Value>
-concept Tuple = requires {
-    std::tuple_size<Value>::value;
-}
-&&!is_array<Value>;
-
-template <class Value> inline constexpr bool is_optional = false;
-template <class Value> inline constexpr bool is_optional<std::optional<Value>> = true;
-
-template <class Value> struct Bytewise : std::false_type {};
-template <class Value>
-requires ListContainer<Value> || is_array<Value>
-struct Bytewise<Value> : std::bool_constant<is_byte<typename Value::value_type>> {
 };
 
 // Adds the key of a map to the place.
 template <class Key> void within_key(Misfit &misfit, const Key &key) {
     if constexpr (std::is_convertible_v<Key, std::string_view>) {
-        misfit.within_field(key);
+        misfit.within("[\"" + std::string(key) + "\"]");
     } else if constexpr (std::is_integral_v<Key>) {
         misfit.within("[" + std::to_string(key) + "]");
     } else {

@@ -22,6 +22,7 @@
 //
 //   for                   read
 //   the basics            system.hpp, actor.hpp, context.hpp, message.hpp, ref.hpp, future.hpp, task.hpp, signals.hpp
+//   values in messages    fields.hpp, array.hpp
 //   settings              config.hpp, props.hpp, log.hpp, keys.hpp
 //   clusters              cluster.hpp, quorum_lease.hpp, discovery.hpp, lease.hpp, map.hpp
 //   distribution of work  router.hpp
@@ -30,6 +31,7 @@
 #pragma once
 
 #include <motet/actor.hpp>
+#include <motet/array.hpp>
 #include <motet/behavior.hpp>
 #include <motet/cluster.hpp>
 #include <motet/code.hpp>

@@ -1,26 +1,32 @@
 // Reader: decodes MessagePack to C++ values, without a copy of the payload. Internal: programs do not need this header.
-//
-// It handles structs with MOTET_FIELDS, references, times and containers. msgpack-cxx handles all other types.
 #pragma once
 
-#include <motet/fields.hpp>
+#include <motet/forms.hpp>
 #include <motet/message.h>
 #include <motet/misfit.hpp>
 #include <motet/ref.hpp>
 #include <motet/scanner.hpp>
+#include <motet/system.h>
 #include <motet/text.hpp>
 #include <motet/time.hpp>
 
+#include <algorithm>
+#include <array>
 #include <bit>
+#include <bitset>
 #include <cmath>
 #include <cstdint>
 #include <cstring>
 #include <limits>
+#include <memory>
+#include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <tuple>
 #include <type_traits>
 #include <utility>
+#include <variant>
 
 namespace motet {
 
@@ -42,12 +48,6 @@ class DecodingScope {
     motet_system_t *previous_;
 };
 
-inline Ref resolve(motet_system_t *system, std::string_view path) {
-    motet_ref_t *ref = nullptr;
-    check(motet_system_ref(system, to_text(std::string(path)), &ref));
-    return Ref(ref);
-}
-
 // Throws msgpack::unpack_error if the payload is not MessagePack. Throws a Misfit, or another msgpack::type_error, if
 // it does not match the type.
 class Reader : public Scanner {
@@ -55,43 +55,46 @@ class Reader : public Scanner {
     Reader(motet_system_t *system, Bytes payload) : Scanner(payload), system_(system) {}
 
     template <class Value> void read(Value &value) {
-        if constexpr (HasFields<Value>) {
+        constexpr Form form = form_of<Value>;
+        if constexpr (form == Form::record) {
             read_fields(value);
-        } else if constexpr (std::is_same_v<Value, bool>) {
+        } else if constexpr (form == Form::boolean) {
             value = expect(Kind::boolean, "a boolean").value != 0;
-        } else if constexpr (std::is_integral_v<Value>) {
-            value = read_integer<Value>();
-        } else if constexpr (NamedEnum<Value>) {
-            value = read_name<Value>();
-        } else if constexpr (std::is_enum_v<Value>) {
-            value = static_cast<Value>(read_integer<std::underlying_type_t<Value>>());
-        } else if constexpr (std::is_floating_point_v<Value>) {
+        } else if constexpr (form == Form::integer) {
+            value = static_cast<Value>(read_integer<NumberOf<Value>>());
+        } else if constexpr (form == Form::enumeration) {
+            value = read_enum<Value>();
+        } else if constexpr (form == Form::real) {
             value = read_real<Value>();
-        } else if constexpr (std::is_same_v<Value, std::string>) {
+        } else if constexpr (form == Form::text) {
             value = read_text();
-        } else if constexpr (std::is_same_v<Value, Ref>) {
-            value = read_ref();
-        } else if constexpr (is_moment<Value>) {
+        } else if constexpr (form == Form::ref) {
+            value = Value(read_ref());
+        } else if constexpr (form == Form::time) {
             value = moment_of<typename Value::duration>(read_time());
-        } else if constexpr (is_duration<Value>) {
+        } else if constexpr (form == Form::duration) {
             value = duration_of<Value>(std::chrono::nanoseconds(read_integer<std::int64_t>()));
-        } else if constexpr (is_optional<Value>) {
+        } else if constexpr (form == Form::optional) {
             read_optional(value);
-        } else if constexpr (Bytewise<Value>::value) {
+        } else if constexpr (form == Form::variant) {
+            read_variant(value);
+        } else if constexpr (form == Form::array) {
+            read_array(value);
+        } else if constexpr (form == Form::bytes) {
             read_bytes(value);
-        } else if constexpr (MapContainer<Value>) {
+        } else if constexpr (form == Form::map) {
             read_map(value);
-        } else if constexpr (SetContainer<Value> || ListContainer<Value>) {
+        } else if constexpr (form == Form::list || form == Form::set) {
             read_list(value);
-        } else if constexpr (is_array<Value> || Tuple<Value>) {
+        } else if constexpr (form == Form::tuple) {
             read_tuple(value);
-        } else {
-            read_other(value);
+        } else if constexpr (form == Form::adapted) {
+            read_adapted(value);
         }
     }
 
   private:
-    [[noreturn]] static void refuse(const std::string &wanted, Head found) {
+    [[noreturn, gnu::noinline]] static void refuse(std::string_view wanted, Head found) {
         static constexpr const char *names[] = {"nil",  "a boolean", "",       "",      "the float ",
                                                 "text", "bytes",     "a list", "a map", "an extension"};
         std::string text = names[static_cast<int>(found.kind)];
@@ -101,10 +104,12 @@ class Reader : public Scanner {
             text = std::to_string(static_cast<std::int64_t>(found.value));
         } else if (found.kind == Kind::real) {
             text += std::to_string(std::bit_cast<double>(found.value));
-        } else if (found.kind == Kind::nil) {
-            text += "; only a std::optional can be nil";
         }
-        throw Misfit(wanted + " is expected, not " + text);
+        throw Misfit(std::string(wanted) + " is expected, not " + text);
+    }
+
+    [[noreturn, gnu::noinline]] static void refuse_integer(std::int64_t least, std::uint64_t most, Head found) {
+        refuse("an integer from " + std::to_string(least) + " to " + std::to_string(most), found);
     }
 
     Head expect(Kind kind, const char *wanted) {
@@ -115,15 +120,6 @@ class Reader : public Scanner {
         return head;
     }
 
-    // Other languages send nil for a container that is not set. It becomes an empty container.
-    std::uint64_t expect_size(Kind kind, const char *wanted) {
-        Head head = next();
-        if (head.kind != kind && head.kind != Kind::nil) {
-            refuse(wanted, head);
-        }
-        return head.value;
-    }
-
     template <class Number> Number read_integer() {
         Head head = next();
         using Limits = std::numeric_limits<Number>;
@@ -132,18 +128,57 @@ class Reader : public Scanner {
                         : head.kind == Kind::negative &&
                               static_cast<std::int64_t>(head.value) >= static_cast<std::int64_t>(Limits::min());
         if (!fits) {
-            refuse("an integer from " + std::to_string(Limits::min()) + " to " + std::to_string(Limits::max()), head);
+            refuse_integer(Limits::min(), Limits::max(), head);
         }
         return static_cast<Number>(head.value);
     }
 
-    template <class Value> Value read_name() {
-        const std::string name(read_text());
-        const std::optional<Value> value = value_named<Value>(name);
-        if (!value) {
-            throw Misfit("one of " + std::string(motet_enum_names(Value{})) + " is expected, not " + name);
+    [[noreturn]] static void refuse_name(std::span<const std::string_view> names, std::string_view found) {
+        std::string list;
+        for (const std::string_view name : names) {
+            list += (list.empty() || name.empty() ? "" : ", ") + std::string(name);
         }
-        return *value;
+        throw Misfit("one of " + list + " is expected, not " + '"' + std::string(found) + '"');
+    }
+
+    // The position of a name; the number of names if it is not there.
+    static std::size_t find_name(std::span<const std::string_view> names, std::string_view name) {
+        auto found = std::find(names.begin(), names.end(), name);
+        if (found == names.end()) {
+            found = std::find_if(names.begin(), names.end(), [&](auto other) { return same_name(other, name); });
+        }
+        return static_cast<std::size_t>(found - names.begin());
+    }
+
+    template <class Value> Value read_enum() {
+        const auto &values = enum_values<Value>;
+        if constexpr (NamedEnum<Value>) {
+            const std::string_view name = read_text();
+            if (const std::size_t position = find_name(enum_names<Value>, name); position < values.size()) {
+                return values[position];
+            }
+            if constexpr (!EnumWithFallback<Value>) {
+                refuse_name(enum_names<Value>, name);
+            }
+        } else {
+            const Head head = next();
+            for (const Value value : values) {
+                const Kind kind = std::is_signed_v<NumberOf<Value>> && static_cast<std::int64_t>(value) < 0
+                                      ? Kind::negative
+                                      : Kind::positive;
+                if (head.kind == kind && head.value == static_cast<std::uint64_t>(value)) {
+                    return value;
+                }
+            }
+            if (!EnumWithFallback<Value> || (head.kind != Kind::positive && head.kind != Kind::negative)) {
+                refuse("a declared number of the enum", head);
+            }
+        }
+        if constexpr (EnumWithFallback<Value>) {
+            return motet_enum_fallback(Value{});
+        } else {
+            return values[0];  // not reached
+        }
     }
 
     // A float with fewer bits takes the nearest value. An integer must be exact.
@@ -151,8 +186,8 @@ class Reader : public Scanner {
         Head head = next();
         if (head.kind == Kind::real) {
             const auto value = std::bit_cast<double>(head.value);
-            if (std::abs(value) > std::numeric_limits<Real>::max() && !std::isinf(value)) {
-                refuse("a float of " + std::to_string(8 * sizeof(Real)) + " bits", head);
+            if (sizeof(Real) == 4 && std::abs(value) >= 0x1.ffffffp127 && !std::isinf(value)) {
+                refuse("a float of 32 bits", head);  // it would be rounded to infinity
             }
             return static_cast<Real>(value);
         }
@@ -178,34 +213,206 @@ class Reader : public Scanner {
         return characters(head.value);
     }
 
-    // A Ref is extension 1 with its full path; an empty one is nil.
+    // A Ref is extension 1 with its full path.
     Ref read_ref() {
-        Head head = next();
-        return head.kind == Kind::nil ? Ref() : resolve(system_, read_extension(head, MOTET_EXTENSION_REF, "a ref"));
+        const std::string path(read_extension(next(), MOTET_EXTENSION_REF, "a ref"));
+        motet_ref_t *ref = nullptr;
+        try {
+            check(motet_system_ref(system_, to_text(path), &ref));
+        } catch (const Error &error) {
+            if (error.code() == Code::closed || error.code() == Code::no_memory) {
+                throw;
+            }
+            throw Misfit(error.what());
+        }
+        return Ref(ref);
     }
 
     Timestamp read_time() { return read_timestamp(read_extension(next(), timestamp_extension, "a timestamp")); }
 
-    template <class Value> void read_optional(std::optional<Value> &value) {
+    template <class Value> void read_optional(Value &value) {
         if (!left_.empty() && left_[0] == 0xc0) {
             skip();
             value.reset();
-        } else {
+        } else if constexpr (requires { value.emplace(); }) {
             read(value.emplace());
+        } else {
+            auto content = std::make_unique<ContentOf<Value>>();
+            read(*content);
+            value = std::move(content);
         }
     }
 
-    template <class Value> void read_bytes(Value &value) {
-        const Bytes bytes = take(expect_size(Kind::binary, "bytes"));
-        if constexpr (is_array<Value>) {
-            expect_count(bytes.size(), value.size());
-        } else {
-            value.resize(bytes.size());
+    // The encoding of the next value.
+    Form peek() {
+        static constexpr Form forms[] = {Form::nil,  Form::boolean, Form::integer, Form::integer, Form::real,
+                                         Form::text, Form::bytes,   Form::list,    Form::map};
+        if (Reader map = *this; map.find_tag() && map.read_key() == array_tag) {
+            return Form::array;
         }
-        if (!bytes.empty()) {
-            std::memcpy(value.data(), bytes.data(), bytes.size());
+        Reader ahead = *this;
+        const Kind kind = ahead.next().kind;
+        if (kind == Kind::extension) {
+            return static_cast<std::int8_t>(ahead.take_number(0)) == timestamp_extension ? Form::time : Form::ref;
+        }
+        return forms[static_cast<int>(kind)];
+    }
+
+    // Reads the key of an entry, or a tag; nothing if it is not text.
+    std::optional<std::string_view> read_key() {
+        const Head key = next();
+        if (key.kind != Kind::text) {
+            skip_rest(key);
+            return std::nullopt;
+        }
+        return characters(key.value);
+    }
+
+    // Moves to the tag of the next value. Returns false if that is not a map with a tag.
+    bool find_tag() {
+        const Head head = next();
+        for (std::uint64_t left = head.kind == Kind::map ? head.value : 0; left > 0; --left) {
+            if (read_key() == tag_key) {
+                return true;
+            }
+            skip();
+        }
+        return false;
+    }
+
+    // The position of the member whose tag the next value has.
+    std::size_t find_tagged(std::span<const std::string_view> tags, std::size_t fallback) const {
+        Reader ahead = *this;
+        const bool has_tag = ahead.find_tag();
+        std::size_t position = 0;
+        locate(
+            [&] {
+                if (!has_tag) {
+                    throw Misfit("the field is missing");
+                }
+                const std::string_view tag = ahead.read_text();
+                position = static_cast<std::size_t>(std::find(tags.begin(), tags.end(), tag) - tags.begin());
+                position = position == tags.size() || tag.empty() ? fallback : position;
+                if (position == tags.size()) {
+                    refuse_name(tags, tag);
+                }
+            },
+            [](Misfit &misfit) { misfit.within_field(tag_key); });
+        return position;
+    }
+
+    // The position of the member for an encoding. A float also reads an integer, and a list an array.
+    std::size_t find_member(std::span<const Form> encodings, Form found) {
+        for (const Form wanted : {found, found == Form::integer ? Form::real
+                                         : found == Form::array ? Form::list
+                                                                : found}) {
+            if (const auto member = std::find(encodings.begin(), encodings.end(), wanted); member != encodings.end()) {
+                return static_cast<std::size_t>(member - encodings.begin());
+            }
+        }
+        refuse("a member of the variant", next());
+    }
+
+    template <class... Member> void read_variant(std::variant<Member...> &value) {
+        using Members = Union<Member...>;
+        const Form found = peek();
+        const std::size_t position = Members::tagged && found == Form::map
+                                         ? find_tagged(Members::tags, Members::fallback)
+                                         : find_member(Members::encodings, found);
+        std::size_t at = 0;
+        (void)((at++ == position && (read_member(value.template emplace<Member>()), true)) || ...);
+    }
+
+    void read_member(std::monostate &) { skip(); }
+    template <class Value> void read_member(Value &value) { read(value); }
+
+    // The entries of an array, whose data are still in the payload.
+    struct ArrayParts {
+        DType dtype{};
+        Shape shape;
+        Bytes data;
+    };
+
+    ArrayParts read_array_parts() {
+        static constexpr std::array<std::string_view, 4> keys{tag_key, "dtype", "shape", "data"};
+        Nested nested(depth_);
+        ArrayParts parts;
+        std::bitset<keys.size()> seen;
+        for (std::uint64_t left = expect(Kind::map, "an array").value; left > 0; --left) {
+            const auto key = static_cast<std::size_t>(std::find(keys.begin(), keys.end(), read_key()) - keys.begin());
+            if (key == keys.size()) {
+                skip();
+                continue;
+            }
+            mark(seen, key, keys[key]);
+            locate([&] { read_array_part(parts, key); }, [&](Misfit &misfit) { misfit.within_field(keys[key]); });
+        }
+        for (std::size_t key = 0; key < keys.size(); ++key) {
+            if (!seen[key]) {
+                refuse_field(keys[key], "the field is missing");
+            }
+        }
+        refuse_if(array_problem(parts.dtype, parts.shape, parts.data));
+        return parts;
+    }
+
+    void read_array_part(ArrayParts &parts, std::size_t key) {
+        if (key == 0) {
+            if (const std::string_view tag = read_text(); tag != array_tag) {
+                refuse_name({&array_tag, 1}, tag);
+            }
+        } else if (key == 1) {
+            const std::string_view name = read_text();
+            const auto *found = std::find(dtype_names.begin(), dtype_names.end(), name);
+            if (found == dtype_names.end()) {
+                refuse_name(dtype_names, name);
+            }
+            parts.dtype = static_cast<DType>(found - dtype_names.begin());
+        } else if (key == 2) {
+            Nested nested(depth_);
+            for (std::uint64_t left = expect(Kind::array, "a list").value; left > 0; --left) {
+                parts.shape.push_back(read_integer<std::size_t>());
+            }
+        } else {
+            parts.data = take(expect(Kind::binary, "bytes").value);
         }
     }
+
+    static void refuse_if(const std::string &problem) {
+        if (!problem.empty()) {
+            throw Misfit(problem);
+        }
+    }
+
+    template <class Value> void read_array(Value &value) {
+        ArrayParts parts = read_array_parts();
+        if constexpr (!std::is_same_v<Value, AnyArray>) {
+            refuse_if(array_mismatch(parts.dtype, parts.shape.size(), Value::element_type, Value::required_rank));
+        }
+        value = Value(AnyArray(parts.dtype, std::move(parts.shape), parts.data));
+    }
+
+    // Fills a list from the bytes of its items.
+    template <class Value> static void fill(Value &value, Bytes bytes) {
+        using Item = typename Value::value_type;
+        if constexpr (is_std_array<Value>) {
+            expect_count(bytes.size() / sizeof(Item), value.size());
+        } else {
+            value.resize(bytes.size() / sizeof(Item));
+        }
+        if constexpr (requires { value.data(); }) {
+            if (!bytes.empty()) {
+                std::memcpy(value.data(), bytes.data(), bytes.size());
+            }
+        } else {
+            for (Item &item : value) {
+                std::memcpy(&item, bytes.data(), sizeof item);
+                bytes = bytes.subspan(sizeof item);
+            }
+        }
+    }
+
+    template <class Value> void read_bytes(Value &value) { fill(value, take(expect(Kind::binary, "bytes").value)); }
 
     static void expect_count(std::uint64_t found, std::size_t wanted) {
         if (found != wanted) {
@@ -214,17 +421,32 @@ class Reader : public Scanner {
     }
 
     template <class Value> void read_list(Value &value) {
+        using Item = typename Value::value_type;
+        if constexpr (form_of<Value> == Form::list && (form_of<Item> == Form::integer || form_of<Item> == Form::real)) {
+            if (at_map() && peek() == Form::array) {
+                const ArrayParts parts = read_array_parts();
+                refuse_if(array_mismatch(parts.dtype, parts.shape.size(), dtype_of<NumberOf<Item>>(), 1));
+                fill(value, parts.data);
+                return;
+            }
+        }
         Nested nested(depth_);
-        value.clear();
-        const std::uint64_t size = expect_size(Kind::array, "a list");
+        const std::uint64_t size = expect(Kind::array, "a list").value;
+        if constexpr (is_std_array<Value>) {
+            expect_count(size, value.size());
+        } else {
+            value.clear();
+        }
         std::uint64_t index = 0;
         locate(
             [&] {
                 for (; index < size; ++index) {
-                    if constexpr (ListContainer<Value> && !std::is_same_v<typename Value::value_type, bool>) {
+                    if constexpr (is_std_array<Value>) {
+                        read(value[index]);
+                    } else if constexpr (ListContainer<Value> && !std::is_same_v<Item, bool>) {
                         read(value.emplace_back());
                     } else {
-                        typename Value::value_type item{};
+                        Item item{};
                         read(item);
                         value.insert(value.end(), std::move(item));
                     }
@@ -239,7 +461,7 @@ class Reader : public Scanner {
     template <class Value> void read_map(Value &value) {
         Nested nested(depth_);
         value.clear();
-        const std::uint64_t size = expect_size(Kind::map, "a map");
+        const std::uint64_t size = expect(Kind::map, "a map").value;
         for (std::uint64_t left = size; left > 0; --left) {
             typename Value::key_type key{};
             typename Value::mapped_type item{};
@@ -256,44 +478,128 @@ class Reader : public Scanner {
         Nested nested(depth_);
         expect_count(expect(Kind::array, "a list").value, std::tuple_size_v<Value>);
         std::size_t index = 0;
-        locate(
-            [&] {
-                if constexpr (is_array<Value>) {
-                    for (; index < value.size(); ++index) {
-                        read(value[index]);
-                    }
-                } else {
-                    std::apply([&](auto &...items) { ((read(items), ++index), ...); }, value);
-                }
-            },
-            [&](Misfit &misfit) { misfit.within_item(index); });
+        locate([&] { std::apply([&](auto &...items) { ((read(items), ++index), ...); }, value); },
+               [&](Misfit &misfit) { misfit.within_item(index); });
     }
 
-    // Skips fields that the struct does not have. Missing fields keep their values.
-    template <HasFields Value> void read_fields(Value &value) {
+    [[noreturn]] static void refuse_field(std::string_view name, const char *why) {
+        Misfit misfit(why);
+        misfit.within_field(name);
+        throw misfit;
+    }
+
+    template <class Seen> static void mark(Seen &seen, std::size_t position, std::string_view name) {
+        if (seen[position]) {
+            refuse_field(name, "the field is there twice");
+        }
+        seen[position] = true;
+    }
+
+    // The position of the field with this present name; the number of fields if there is none.
+    static std::size_t find_field(std::span<const Field> fields, std::string_view name) {
+        std::size_t position = 0;
+        while (position < fields.size() && !same_name(fields[position].name, name)) {
+            ++position;
+        }
+        return position;
+    }
+
+    // Does the same, faster if the spelling is the same: the compiler knows these names.
+    template <class Value, std::size_t... at>
+    static std::size_t find_field(std::string_view name, std::index_sequence<at...>) {
+        std::size_t position = 0;
+        const bool exact = ((name == fields_of<Value>[at].name && (position = at, true)) || ...);
+        return exact ? position : find_field(fields_of<Value>, name);
+    }
+
+    // Moves from the start of a map to the value with a former name of a field. Returns false if there is none.
+    bool find_former(const Field &field) {
+        for (std::uint64_t left = field.was.size() > 0 ? next().value : 0; left > 0; --left) {
+            const std::optional<std::string_view> key = read_key();
+            for (const char *former : field.was) {
+                if (key && same_name(*key, former)) {
+                    return true;
+                }
+            }
+            skip();
+        }
+        return false;
+    }
+
+    template <class Value> void read_field(Value &value, std::size_t position) {
+        locate([&] { with_field(value, position, [&](auto &field) { this->read(field); }); },
+               [&](Misfit &misfit) { misfit.within_field(fields_of<Value>[position].name); });
+    }
+
+    void skip_tag() {
+        if (read_key() == array_tag) {
+            throw Misfit("a map is expected, not an array");
+        }
+    }
+
+    // Skips entries that the struct does not have.
+    template <class Value> void read_fields(Value &value) {
+        constexpr std::size_t count = fields_of<Value>.size();
+        if constexpr (count_defaults<Value>() > 0) {
+            if (depth_ > 0) {
+                value = Value{};  // the outer struct may have given it other values than its defaults
+            }
+        }
         Nested nested(depth_);
-        std::uint64_t seen = 0;  // the fields of a struct are at most 64
+        const std::uint8_t *map = left_.data();
+        std::bitset<count + 1> seen;  // the last one is the tag
+        std::size_t found = 0;
         for (std::uint64_t left = expect(Kind::map, "a map").value; left > 0; --left) {
-            Head key = next();
+            const Head key = next();
             if (key.kind != Kind::text) {
                 skip_rest(key);
                 skip();
                 continue;
             }
             const std::string_view name = characters(key.value);
-            const int index = with_field(value, name, [&](auto &field) {
-                locate([&] { read(field); }, [&](Misfit &misfit) { misfit.within_field(name); });
-            });
-            if (index < 0) {
+            const std::size_t position = find_field<Value>(name, std::make_index_sequence<count>());
+            if (position != count) {
+                mark(seen, position, fields_of<Value>[position].name);
+                read_field(value, position);
+                ++found;
+            } else if (name == tag_key) {
+                mark(seen, count, tag_key);
+                skip_tag();
+            } else {
                 skip();
-            } else if ((std::exchange(seen, seen | std::uint64_t{1} << index) >> index & 1) != 0) {
-                throw Misfit("the field " + std::string(name) + " comes twice");
+            }
+        }
+        for (std::size_t position = 0; found != count; ++position) {
+            if (!seen[position]) {
+                read_missing(value, position, map);
+                ++found;
             }
         }
     }
 
-    template <class Value> void read_other(Value &value) {
-        static_assert(!std::is_same_v<Value, std::string_view>, "a field owns its text: std::string");
+    // Fills a field whose present name is not in the map, which begins at this address.
+    template <class Value>
+    [[gnu::noinline]] void read_missing(Value &value, std::size_t position, const std::uint8_t *map) const {
+        static constexpr std::uint8_t nil[] = {0xc0};
+        static constexpr auto optional = []<class... Type>(Types<Type...>) {
+            return std::array<bool, sizeof...(Type)>{can_be_nil<Type>...};
+        }(FieldTypes<Value>{});
+        const Field &field = fields_of<Value>[position];
+        Reader other = *this;
+        other.left_ = Bytes(map, left_.data() + left_.size());
+        if (!other.find_former(field)) {
+            if (field.has_default) {
+                return;
+            }
+            if (!optional[position]) {
+                refuse_field(field.name, "the field is missing");
+            }
+            other.left_ = nil;
+        }
+        other.read_field(value, position);
+    }
+
+    template <class Value> void read_adapted(Value &value) {
         Bytes from = left_;
         skip();
         std::size_t size = from.size() - left_.size();

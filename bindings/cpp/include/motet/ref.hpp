@@ -11,8 +11,10 @@
 #include <motet/ref.h>
 
 #include <chrono>
+#include <concepts>
 #include <functional>
 #include <string>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -114,8 +116,49 @@ class Ref {
     motet_ref_t *ref_ = nullptr;
 };
 
+// A reference to an actor that takes the messages of one protocol. The compiler rejects all other messages, and knows
+// the type of each reply. A protocol is an empty struct, and each message names it:
+//
+//     struct Greeter {};
+//     struct Greet {
+//         using Protocol = Greeter;
+//         using Reply = Greeting; // only for a message that is asked
+//         std::string name;
+//         MOTET_FIELDS(name)
+//     };
+//
+//     motet::TypedRef<Greeter> greeter(system.spawn(motet::actor<Host>()));
+//     Greeting greeting = system.ask(greeter, Greet{"world"}, 5s).get();
+//
+// A protocol includes the messages of its base classes. Every protocol includes PoisonPill, Kill and Identify.
+template <class P> class TypedRef : public Ref {
+  public:
+    using Protocol = P;
+
+    TypedRef() = default;
+    // States that the actor takes the messages of this protocol. Nothing checks this.
+    explicit TypedRef(Ref ref) : Ref(std::move(ref)) {}
+    // Converts to a protocol with fewer messages. For any other protocol, convert untyped().
+    template <class Other>
+    requires std::derived_from<Other, P> TypedRef(const TypedRef<Other> &other) : Ref(other) {}
+    template <class Other>
+    requires(!std::derived_from<Other, P>) TypedRef(const TypedRef<Other> &other)
+    = delete;
+
+    // The same reference, which takes every message.
+    [[nodiscard]] Ref untyped() const { return *this; }
+};
+
+namespace detail {
+template <class Value> inline constexpr bool is_typed_ref = false;
+template <class P> inline constexpr bool is_typed_ref<TypedRef<P>> = true;
+template <class Value> inline constexpr bool is_ref = std::is_same_v<Value, Ref> || is_typed_ref<Value>;
+}  // namespace detail
+
 }  // namespace motet
 
 template <> struct std::hash<motet::Ref> {
     std::size_t operator()(const motet::Ref &ref) const { return motet_ref_hash(ref.get()); }
 };
+
+template <class P> struct std::hash<motet::TypedRef<P>> : std::hash<motet::Ref> {};

@@ -69,7 +69,7 @@ struct Broadcast {
 
     std::string type;
     std::vector<std::uint8_t> payload;
-    MSGPACK_DEFINE_MAP(type, payload)
+    MOTET_FIELDS(type, payload)
 };
 
 // Contains a message and its key, by which the router chooses the routee. The key is a string or an integer.
@@ -84,7 +84,7 @@ template <class Key> struct ConsistentHashableEnvelope {
     Key key{};
     std::string type;
     std::vector<std::uint8_t> payload;
-    MSGPACK_DEFINE_MAP(key, type, payload)
+    MOTET_FIELDS(key, type, payload)
 };
 template <class T> ConsistentHashableEnvelope(const char *, const T &) -> ConsistentHashableEnvelope<std::string>;
 template <class Key, class T> ConsistentHashableEnvelope(Key, const T &) -> ConsistentHashableEnvelope<Key>;
@@ -111,7 +111,7 @@ template <class Key> struct ChildEnvelope : router::ConsistentHashableEnvelope<K
     using router::ConsistentHashableEnvelope<Key>::type;
     using router::ConsistentHashableEnvelope<Key>::payload;
     std::string path;
-    MSGPACK_DEFINE_MAP(key, path, type, payload)
+    MOTET_FIELDS(key, path, type, payload)
 };
 template <class T> ChildEnvelope(const char *, std::string, const T &) -> ChildEnvelope<std::string>;
 template <class Key, class T> ChildEnvelope(Key, std::string, const T &) -> ChildEnvelope<Key>;

@@ -34,9 +34,16 @@ class Scanner {
         std::uint64_t value;
     };
 
+    [[nodiscard]] bool at_map() const {
+        return !left_.empty() && ((left_[0] & 0xf0) == 0x80 || left_[0] == 0xde || left_[0] == 0xdf);
+    }
+
+    // Failures have their own functions, so that the compiler inlines the short rest.
+    [[noreturn, gnu::noinline]] static void refuse_end() { throw msgpack::insufficient_bytes("insufficient bytes"); }
+
     Bytes take(std::uint64_t size) {
         if (size > left_.size()) {
-            throw msgpack::insufficient_bytes("insufficient bytes");
+            refuse_end();
         }
         Bytes taken = left_.first(size);
         left_ = left_.subspan(size);
@@ -62,8 +69,8 @@ class Scanner {
     }
 
     // The first byte determines the form of a value. Forms of one kind with different sizes have adjacent numbers.
-    Head next() {
-        auto first = static_cast<int>(take_number(0));
+    [[gnu::always_inline]] Head next() {
+        const int first = take(1)[0];
         if (first <= 0x7f) {
             return {Kind::positive, static_cast<std::uint64_t>(first)};
         }
@@ -79,7 +86,7 @@ class Scanner {
         return first >= 0xe0 ? signed_number(first - 0x100) : next_marked(first);
     }
 
-    Head next_marked(int first) {
+    [[gnu::noinline]] Head next_marked(int first) {
         if (first == 0xc0) {
             return {Kind::nil, 0};
         }

@@ -42,6 +42,7 @@ struct PreRestart {
     std::string type;
     std::vector<std::uint8_t> message;
     MOTET_FIELDS(code, error, type, message)
+    MOTET_DEFAULTS(code, error, type, message)
 };
 
 // The actor was restarted. The new instance receives this message.
@@ -52,6 +53,7 @@ struct PostRestart {
     Code code = Code::ok;
     std::string error;
     MOTET_FIELDS(code, error)
+    MOTET_DEFAULTS(code, error)
 };
 
 // A watched actor has stopped, or its node was lost. A watcher that does not handle this message fails.
@@ -65,6 +67,7 @@ struct Terminated {
     bool address_terminated = false;
     static Terminated from(const Message &message);
     MOTET_FIELDS(existence_confirmed, address_terminated)
+    MOTET_DEFAULTS(existence_confirmed, address_terminated)
 };
 
 // An actor has stopped. This is the reply to a graceful stop. The receiver does not need to watch the actor.
@@ -78,6 +81,7 @@ struct Stopped {
     bool address_terminated = false;
     static Stopped from(const Message &message);
     MOTET_FIELDS(existence_confirmed, address_terminated)
+    MOTET_DEFAULTS(existence_confirmed, address_terminated)
 };
 
 // Stops the actor that receives it, after the messages that it already has.
@@ -105,6 +109,7 @@ struct Failure {
     Code code = Code::failed;
     std::string error;
     MOTET_FIELDS(code, error)
+    MOTET_DEFAULTS(code, error)
 };
 
 // An actor can accept a message, or never will. This is the reply to a request for such a notice.
@@ -118,6 +123,7 @@ struct Writable {
     std::string error;
     static Writable from(const Message &message);
     MOTET_FIELDS(code, error)
+    MOTET_DEFAULTS(code, error)
 };
 
 // The actor has handled no message for the time of its receive timeout.
@@ -126,6 +132,7 @@ struct Writable {
 struct ReceiveTimeout {
     std::chrono::nanoseconds timeout{};
     MOTET_FIELDS(timeout)
+    MOTET_DEFAULTS(timeout)
 };
 
 // A message was not delivered. Subscribers of "dead-letters" receive this event.
@@ -150,6 +157,7 @@ struct DeadLetter {
     std::vector<std::string> hops;
     std::int64_t passed_on = 0;
     MOTET_FIELDS(cause, type, target, sender, size, limit, trace, hops, passed_on)
+    MOTET_DEFAULTS(cause, type, target, sender, size, limit, trace, hops, passed_on)
 };
 
 // The mailbox of an actor has reached its high watermark. Subscribers of "mailboxes" receive this event.
@@ -162,6 +170,7 @@ struct MailboxHighWatermark {
     std::int64_t waiting = 0;
     std::int64_t capacity = 0;
     MOTET_FIELDS(actor, waiting, capacity)
+    MOTET_DEFAULTS(actor, waiting, capacity)
 };
 
 // This node and another one declare a message type in ways that do not match. Subscribers of "contracts" receive this
@@ -177,6 +186,7 @@ struct ContractMismatch {
     bool incompatible = false;
     std::string description;
     MOTET_FIELDS(type, node, incompatible, description)
+    MOTET_DEFAULTS(type, node, incompatible, description)
 };
 
 }  // namespace motet
@@ -207,6 +217,7 @@ struct Member {
     }
 
     MOTET_FIELDS(address, uid, status, previous_status, roles, up_number, version)
+    MOTET_DEFAULTS(address, uid, status, previous_status, roles, up_number, version)
 };
 
 // The cluster has this state at the moment, as this node sees it. A subscriber receives it first. It is empty before
@@ -222,6 +233,7 @@ struct ClusterState {
     std::optional<std::string> leader;
     std::map<std::string, std::string> role_leaders;
     MOTET_FIELDS(members, unreachable, leader, role_leaders)
+    MOTET_DEFAULTS(members, unreachable, leader, role_leaders)
 };
 
 // The member has joined, and is not up yet.
@@ -263,6 +275,7 @@ struct MemberReadyForShutdown : Member {};
 struct LeaderChanged {
     std::optional<std::string> leader;
     MOTET_FIELDS(leader)
+    MOTET_DEFAULTS(leader)
 };
 
 // The members with a role have another leader, or none.
@@ -273,6 +286,7 @@ struct RoleLeaderChanged {
     std::string role;
     std::optional<std::string> leader;
     MOTET_FIELDS(role, leader)
+    MOTET_DEFAULTS(role, leader)
 };
 
 // Some members have prevented convergence for 3 s, or the cluster converges again. Such members are unreachable, or
@@ -282,6 +296,7 @@ struct RoleLeaderChanged {
 struct ConvergenceBlocked {
     std::vector<std::string> members;
     MOTET_FIELDS(members)
+    MOTET_DEFAULTS(members)
 };
 
 // A node was refused. Both the refused node and the one that refused it publish this event.
@@ -294,6 +309,7 @@ struct JoinRefused {
     Code code = Code::ok;
     std::string error;
     MOTET_FIELDS(address, code, error)
+    MOTET_DEFAULTS(address, code, error)
 };
 
 // A member has set or removed values of its data, or a new member has data. The state of the cluster has the values.
@@ -306,6 +322,7 @@ struct MemberDataChanged {
     std::uint64_t uid = 0;
     std::vector<std::string> keys;
     MOTET_FIELDS(address, uid, keys)
+    MOTET_DEFAULTS(address, uid, keys)
 };
 
 // The membership of this node ends. Its removal follows.
@@ -314,6 +331,7 @@ struct MemberDataChanged {
 struct ClusterShuttingDown {
     bool downed = false;
     MOTET_FIELDS(downed)
+    MOTET_DEFAULTS(downed)
 };
 
 }  // namespace motet::cluster
@@ -334,6 +352,7 @@ struct RemotingEvent {
     bool inbound = false;
     std::string cause;
     MOTET_FIELDS(local, remote, uid, inbound, cause)
+    MOTET_DEFAULTS(local, remote, uid, inbound, cause)
 };
 
 // This node accepts connections. Later subscribers receive this event first.
@@ -375,6 +394,7 @@ struct GetRoutees {};
 struct Routees {
     std::vector<Ref> routees;
     MOTET_FIELDS(routees)
+    MOTET_DEFAULTS(routees)
 };
 
 // Adds a routee to a router. If the reference has an incarnation, it is removed when the actor stops.
@@ -383,6 +403,7 @@ struct Routees {
 struct AddRoutee {
     Ref routee;
     MOTET_FIELDS(routee)
+    MOTET_DEFAULTS(routee)
 };
 
 // Removes a routee from a router. If the pool created it, it stops after the messages that it already has.
@@ -391,6 +412,7 @@ struct AddRoutee {
 struct RemoveRoutee {
     Ref routee;
     MOTET_FIELDS(routee)
+    MOTET_DEFAULTS(routee)
 };
 
 // Adds routees to a pool, or removes some. At least one stays.
@@ -399,6 +421,7 @@ struct RemoveRoutee {
 struct AdjustPoolSize {
     std::int64_t change = 0;
     MOTET_FIELDS(change)
+    MOTET_DEFAULTS(change)
 };
 
 }  // namespace motet::router
@@ -411,6 +434,7 @@ namespace motet::map {
 struct GetEntry {
     std::string key;
     MOTET_FIELDS(key)
+    MOTET_DEFAULTS(key)
 };
 
 // Requests several entries of a replicated map. The reply is an Entries of up to 16 MiB, and comes at once. If they are
@@ -420,6 +444,7 @@ struct GetEntry {
 struct GetEntries {
     std::string prefix;
     MOTET_FIELDS(prefix)
+    MOTET_DEFAULTS(prefix)
 };
 
 // Subscribes the sender to entries. It receives an Entry for each present one, and then for each change, until it
@@ -429,6 +454,7 @@ struct GetEntries {
 struct SubscribeEntries {
     std::string prefix;
     MOTET_FIELDS(prefix)
+    MOTET_DEFAULTS(prefix)
 };
 
 // Adds to a counter of a replicated map. Concurrent additions all count. The reply is a DataUpdated.
@@ -441,6 +467,7 @@ struct AddToCounter {
     std::int64_t amount = 0;
     std::string consistency = "local";
     MOTET_FIELDS(key, amount, consistency)
+    MOTET_DEFAULTS(key, amount, consistency)
 };
 
 // Adds an element to a set of a replicated map. The reply is a DataUpdated.
@@ -453,6 +480,7 @@ struct AddToSet {
     std::string element;
     std::string consistency = "local";
     MOTET_FIELDS(key, element, consistency)
+    MOTET_DEFAULTS(key, element, consistency)
 };
 
 // Removes an element from a set of a replicated map. A concurrent addition of the element wins. The reply is a
@@ -466,6 +494,7 @@ struct RemoveFromSet {
     std::string element;
     std::string consistency = "local";
     MOTET_FIELDS(key, element, consistency)
+    MOTET_DEFAULTS(key, element, consistency)
 };
 
 // Switches a flag of a replicated map on or off. Of concurrent changes, on wins. The reply is a DataUpdated.
@@ -478,6 +507,7 @@ struct SetFlag {
     bool on = false;
     std::string consistency = "local";
     MOTET_FIELDS(key, on, consistency)
+    MOTET_DEFAULTS(key, on, consistency)
 };
 
 // Stores a text in a register of a replicated map. The last writer wins. The reply is a DataUpdated.
@@ -490,6 +520,7 @@ struct SetRegister {
     std::string value;
     std::string consistency = "local";
     MOTET_FIELDS(key, value, consistency)
+    MOTET_DEFAULTS(key, value, consistency)
 };
 
 // Removes the counters, sets, flags and registers at a key of a replicated map and below it. The reply is a
@@ -501,6 +532,7 @@ struct RemoveData {
     std::string key;
     std::string consistency = "local";
     MOTET_FIELDS(key, consistency)
+    MOTET_DEFAULTS(key, consistency)
 };
 
 // Requests the counters, sets, flags and registers at a key of a replicated map and below it. The reply is a
@@ -512,6 +544,7 @@ struct GetData {
     std::string key;
     std::string consistency = "local";
     MOTET_FIELDS(key, consistency)
+    MOTET_DEFAULTS(key, consistency)
 };
 
 // Subscribes the sender to the counters, sets, flags and registers at a key and below it. It receives a MergedData at
@@ -521,6 +554,7 @@ struct GetData {
 struct SubscribeData {
     std::string key;
     MOTET_FIELDS(key)
+    MOTET_DEFAULTS(key)
 };
 
 // A change of a counter, set, flag or register has reached the requested copies.
@@ -529,6 +563,7 @@ struct SubscribeData {
 struct DataUpdated {
     std::string key;
     MOTET_FIELDS(key)
+    MOTET_DEFAULTS(key)
 };
 
 // A replicated map has these counters, sets, flags and registers at a key and below it.
@@ -545,6 +580,7 @@ struct MergedData {
     std::vector<std::string> flags;
     std::map<std::string, std::string> registers;
     MOTET_FIELDS(key, counters, sets, flags, registers)
+    MOTET_DEFAULTS(key, counters, sets, flags, registers)
 };
 
 }  // namespace motet::map
@@ -561,6 +597,7 @@ struct Subscribe {
     Ref subscriber;
     std::optional<std::string> group;
     MOTET_FIELDS(subscriber, group)
+    MOTET_DEFAULTS(subscriber, group)
 };
 
 // Removes an actor from a topic or a service. The reply is an Unsubscribed.
@@ -569,6 +606,7 @@ struct Subscribe {
 struct Unsubscribe {
     Ref subscriber;
     MOTET_FIELDS(subscriber)
+    MOTET_DEFAULTS(subscriber)
 };
 
 // All members that can be reached have stored a subscription.
@@ -597,6 +635,7 @@ struct GetListing {};
 struct WatchListing {
     Ref watcher;
     MOTET_FIELDS(watcher)
+    MOTET_DEFAULTS(watcher)
 };
 
 // The reply to GetListing, and the message for the watchers of a topic or a service.
@@ -607,6 +646,7 @@ struct Listing {
     std::string path;
     std::vector<Ref> actors;
     MOTET_FIELDS(path, actors)
+    MOTET_DEFAULTS(path, actors)
 };
 
 }  // namespace motet::topic
@@ -619,6 +659,7 @@ namespace motet::load {
 struct GetLoads {
     std::string figure;
     MOTET_FIELDS(figure)
+    MOTET_DEFAULTS(figure)
 };
 
 // Makes /system/load send the Loads of a figure to an actor: now and after each interval with a change, until the actor
@@ -630,6 +671,7 @@ struct WatchLoads {
     std::string figure;
     Ref watcher;
     MOTET_FIELDS(figure, watcher)
+    MOTET_DEFAULTS(figure, watcher)
 };
 
 // Sets a figure of the program for this node. The request has no reply.
@@ -640,6 +682,7 @@ struct SetLoad {
     std::string figure;
     std::int64_t value = 0;
     MOTET_FIELDS(figure, value)
+    MOTET_DEFAULTS(figure, value)
 };
 
 // The reply to GetLoads, and the message for the watchers of a figure.
@@ -650,6 +693,7 @@ struct Loads {
     std::string figure;
     std::map<std::string, std::int64_t> values;
     MOTET_FIELDS(figure, values)
+    MOTET_DEFAULTS(figure, values)
 };
 
 }  // namespace motet::load
@@ -667,6 +711,7 @@ struct FinishSpan {
     std::string error;
     std::map<std::string, std::string> attributes;
     MOTET_FIELDS(ticket, error, attributes)
+    MOTET_DEFAULTS(ticket, error, attributes)
 };
 
 // The reply to the one FinishSpan that has finished a span.
@@ -680,6 +725,7 @@ struct SpanFinished {
     std::chrono::nanoseconds uncertainty{};
     bool orphaned = false;
     MOTET_FIELDS(duration, uncertainty, orphaned)
+    MOTET_DEFAULTS(duration, uncertainty, orphaned)
 };
 
 }  // namespace motet::ticket
@@ -696,6 +742,7 @@ struct SetPartitionShare {
     std::int64_t weight = 100;
     std::string preferred;
     MOTET_FIELDS(weight, preferred)
+    MOTET_DEFAULTS(weight, preferred)
 };
 
 // The reply to an ask with a SetPartitionShare. The partitions move after it.
@@ -706,6 +753,7 @@ struct PartitionShare {
     std::int64_t weight = 0;
     std::string preferred;
     MOTET_FIELDS(weight, preferred)
+    MOTET_DEFAULTS(weight, preferred)
 };
 
 }  // namespace motet::partition

@@ -64,6 +64,11 @@ class SystemView {
         }
     }
 
+    // The schemas of the message types of this system, as the JSON file that `motet types --check` reads.
+    [[nodiscard]] std::string schemas() const {
+        return detail::made_text([&](motet_bytes_t **out) { return motet_system_schemas(system_, out); });
+    }
+
     // Liveness probe: throws Code::invalid_state if the process must be restarted. See motet_system_check_alive().
     void check_alive() const { detail::check(motet_system_check_alive(system_)); }
 
@@ -124,36 +129,40 @@ class SystemView {
     [[nodiscard]] Future<Stopped> graceful_stop(const Ref &target, Duration timeout) const {
         return graceful_stop(target, timeout, PoisonPill{});
     }
-    template <SendableArgument T>
-    [[nodiscard]] detail::Asked<Stopped, T> graceful_stop(const Ref &target, Duration timeout, T &&message) const {
+    template <SendableArgument T, Takes<T> Target = Ref>
+    [[nodiscard]] detail::Asked<Stopped, T> graceful_stop(const Target &target, Duration timeout, T &&message) const {
+        const Ref &ref = target;
         return asking<Stopped, T>(message, [&](motet_type_t type, Bytes bytes, motet_future_t **future) {
-            return motet_ref_graceful_stop(target.get(), type, bytes.data(), bytes.size(), timeout.milliseconds(),
-                                           future);
+            return motet_ref_graceful_stop(ref.get(), type, bytes.data(), bytes.size(), timeout.milliseconds(), future);
         });
     }
 
     // Sends a message from code that is not in an actor. Returns Code::ok if the message was accepted; it can still be
     // lost. See motet_ref_tell() for the other codes.
-    template <Sendable T>
-    Code tell(const Ref &target, const T &message, const Ref &sender = {}, const Trace &trace = {}) const {
+    template <Sendable T, Takes<T> Target = Ref>
+    Code tell(const Target &target, const T &message, const Ref &sender = {}, const Trace &trace = {}) const {
+        const Ref &ref = target;
         motet_type_t type = detail::type_of<T>(system_);
         if (type < 0) {
             return static_cast<Code>(type);
         }
         return detail::encode_message(message, [&](Bytes bytes) {
-            return static_cast<Code>(motet_ref_tell(target.get(), sender.get(), type, bytes.data(), bytes.size(),
-                                                    trace.data(), trace.size()));
+            return static_cast<Code>(
+                motet_ref_tell(ref.get(), sender.get(), type, bytes.data(), bytes.size(), trace.data(), trace.size()));
         });
     }
 
-    // Sends a message and returns a future of the reply, which is the first message that comes back.
-    template <Sendable Reply, SendableArgument T>
-    [[nodiscard]] detail::Asked<Reply, T> ask(const Ref &target, T &&message, Duration timeout,
-                                              const Trace &trace = {}) const {
-        return asking<Reply, T>(message, [&](motet_type_t type, Bytes bytes, motet_future_t **future) {
-            return motet_ref_ask(target.get(), type, bytes.data(), bytes.size(), timeout.milliseconds(), trace.data(),
-                                 trace.size(), future);
-        });
+    // Sends a message and returns a future of the reply, which is the first message that comes back. Name the type
+    // of the reply, as in ask<Price>(...), unless the message declares it with `using Reply = Price;`.
+    template <class Reply = void, SendableArgument T, Answers<T, Reply> Target = Ref>
+    [[nodiscard]] detail::Asked<detail::ReplyTo<Reply, T>, T> ask(const Target &target, T &&message, Duration timeout,
+                                                                  const Trace &trace = {}) const {
+        const Ref &ref = target;
+        return asking<detail::ReplyTo<Reply, T>, T>(
+            message, [&](motet_type_t type, Bytes bytes, motet_future_t **future) {
+                return motet_ref_ask(ref.get(), type, bytes.data(), bytes.size(), timeout.milliseconds(), trace.data(),
+                                     trace.size(), future);
+            });
     }
 
     // Publish and subscribe within this system.
@@ -211,7 +220,7 @@ class SystemView {
 // before.
 class System : public SystemView {
   public:
-    System() : SystemView(start(nullptr)) {}
+    System() : System(Config()) {}
     explicit System(const Config &config) : SystemView(start(config.get())) {}
     // Takes the ownership of a system of the C interface.
     explicit System(motet_system_t *owned) : SystemView(owned) {}

@@ -157,7 +157,13 @@ class Probe {
 
     // Expects that the next message is a T, and returns it.
     template <Sendable T> T expect(milliseconds within = patience) {
-        detail::check(motet_probe_expect(probe_.get(), type<T>(), within.count()));
+        std::vector<motet_type_t> types{type<T>()};
+        for (const char *former : detail::options_of<T>.was) {
+            types.push_back(detail::check_number(motet_system_type(system_.get(), former), former));
+        }
+        detail::check(types.size() == 1
+                          ? motet_probe_expect(probe_.get(), types[0], within.count())
+                          : motet_probe_expect_any_of(probe_.get(), types.data(), types.size(), within.count()));
         return message().template as<T>();
     }
 
@@ -221,7 +227,9 @@ class Probe {
     Code forward(const Ref &target) { return static_cast<Code>(motet_probe_forward(probe_.get(), target.get())); }
 
     // Sends a message. The probe is the sender, so it receives the replies.
-    template <Sendable T> Code tell(const Ref &target, const T &told) { return system_.tell(target, told, ref()); }
+    template <Sendable T, Takes<T> Target = Ref> Code tell(const Target &target, const T &told) {
+        return system_.tell(target, told, ref());
+    }
 
     Code watch(const Ref &target) {
         return static_cast<Code>(motet_ref_watch(motet_probe_ref(probe_.get()), target.get()));

@@ -1,20 +1,22 @@
 // Writer: encodes C++ values as MessagePack. Internal: programs do not need this header.
-//
-// It handles structs with MOTET_FIELDS and containers. msgpack-cxx and codec.hpp handle all other types.
 #pragma once
 
-#include <motet/fields.hpp>
+#include <motet/forms.hpp>
+#include <motet/message.h>
 #include <motet/misfit.hpp>
 #include <motet/text.hpp>
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <memory>
+#include <span>
 #include <string>
 #include <string_view>
 #include <tuple>
 #include <type_traits>
 #include <utility>
+#include <variant>
 
 namespace motet::detail {
 
@@ -33,9 +35,12 @@ class Buffer {
     void clear() { size_ = 0; }
     [[nodiscard]] const char *data() const { return bytes_.get(); }
     [[nodiscard]] std::size_t size() const { return size_; }
+    [[nodiscard]] std::span<const std::uint8_t> bytes() const {
+        return {reinterpret_cast<const std::uint8_t *>(data()), size_};
+    }
 
   private:
-    void grow(std::size_t size) {
+    [[gnu::noinline]] void grow(std::size_t size) {
         capacity_ = std::max({std::size_t{256}, 2 * capacity_, size_ + size});
         auto bytes = std::make_unique_for_overwrite<char[]>(capacity_);
         std::copy_n(bytes_.get(), size_, bytes.get());
@@ -50,40 +55,66 @@ class Buffer {
 // Throws a Misfit for a value that cannot be encoded.
 class Writer {
   public:
-    explicit Writer(Buffer &buffer) : buffer_(buffer), packer_(buffer) {}
+    // for_json: the result is converted to JSON.
+    explicit Writer(Buffer &buffer, bool for_json = false) : buffer_(buffer), packer_(buffer), for_json_(for_json) {}
 
     template <class Value> void write(const Value &value) {
-        if constexpr (HasFields<Value>) {
+        constexpr Form form = form_of<Value>;
+        if constexpr (form == Form::record) {
             write_fields(value);
-        } else if constexpr (is_optional<Value>) {
-            write_optional(value);
-        } else if constexpr (std::is_same_v<Value, std::string>) {
+        } else if constexpr (form == Form::integer) {
+            packer_.pack(static_cast<NumberOf<Value>>(value));
+        } else if constexpr (form == Form::text) {
             write_text(value);
-        } else if constexpr (Bytewise<Value>::value) {
-            packer_.pack_bin(size(value));
-            packer_.pack_bin_body(reinterpret_cast<const char *>(value.data()), size(value));
-        } else if constexpr (MapContainer<Value>) {
+        } else if constexpr (form == Form::enumeration) {
+            write_enum(value);
+        } else if constexpr (form == Form::ref) {
+            write_ref(value);
+        } else if constexpr (form == Form::time) {
+            pack_timestamp(packer_, timestamp_of(value));
+        } else if constexpr (form == Form::duration) {
+            packer_.pack_int64(nanoseconds_of(value).count());
+        } else if constexpr (form == Form::optional) {
+            write_optional(value);
+        } else if constexpr (form == Form::variant) {
+            write_variant(value);
+        } else if constexpr (form == Form::array) {
+            write_array(value);
+        } else if constexpr (form == Form::bytes) {
+            write_bytes(value);
+        } else if constexpr (form == Form::map) {
             write_map(value);
-        } else if constexpr (SetContainer<Value> || ListContainer<Value> || is_array<Value>) {
+        } else if constexpr (form == Form::list || form == Form::set) {
             write_list(value);
-        } else if constexpr (Tuple<Value>) {
+        } else if constexpr (form == Form::tuple) {
             write_tuple(value);
-        } else if constexpr (std::is_empty_v<Value>) {
-            packer_.pack_map(0);
-        } else {
+        } else if constexpr (form != Form::rejected) {
             packer_.pack(value);
         }
     }
 
   private:
+    [[noreturn, gnu::noinline]] static void refuse_size(std::size_t count) {
+        throw Misfit("at most 4294967295 items or bytes are allowed, not " + std::to_string(count));
+    }
+
     template <class Value> static std::uint32_t size(const Value &value) {
+        if (value.size() > UINT32_MAX) {
+            refuse_size(value.size());
+        }
         return static_cast<std::uint32_t>(value.size());
     }
 
-    // Most text is short. It is then written together with its length.
     void write_text(std::string_view text) {
         if (text.size() < 32) {
             expect_text(text);
+        }
+        write_name(text);
+    }
+
+    // Writes text from the source code. Most text is short, and is then written together with its length.
+    [[gnu::always_inline]] void write_name(std::string_view text) {
+        if (text.size() < 32) {
             char *bytes = buffer_.add(text.size() + 1);
             *bytes = static_cast<char>(0xa0 | text.size());
             std::copy_n(text.data(), text.size(), bytes + 1);
@@ -92,24 +123,97 @@ class Writer {
         }
     }
 
-    template <class Value> void write_fields(const Value &value) {
+    template <class Value> void write_bytes(const Value &value) {
+        if (for_json_) {
+            throw Misfit("JSON has no bytes; remove +json from the name of the message");
+        }
+        packer_.pack_bin(size(value));
+        if constexpr (requires { value.data(); }) {
+            buffer_.write(reinterpret_cast<const char *>(value.data()), value.size());
+        } else {
+            std::transform(value.begin(), value.end(), buffer_.add(value.size()),
+                           [](auto byte) { return static_cast<char>(byte); });
+        }
+    }
+
+    template <class Value> void write_enum(Value value) {
+        const std::size_t position = position_of(value);
+        const auto number = static_cast<NumberOf<Value>>(value);
+        if (position == enum_values<Value>.size()) {
+            throw Misfit("the enum has no declared member with the number " + std::to_string(number));
+        }
+        if constexpr (NamedEnum<Value>) {
+            write_name(enum_names<Value>[position]);
+        } else {
+            packer_.pack(number);
+        }
+    }
+
+    void write_ref(const Ref &ref) {
+        if (!ref) {
+            throw Misfit("the reference is empty; a std::optional<motet::Ref> can have no actor");
+        }
+        const std::string path = ref.path();
+        packer_.pack_ext(path.size(), MOTET_EXTENSION_REF);
+        buffer_.write(path.data(), path.size());
+    }
+
+    void write_array(const AnyArray &array) {
+        if (for_json_) {
+            throw Misfit("JSON has no arrays; remove +json from the name of the message");
+        }
         Nested nested(depth_);
-        std::uint32_t count = 0;
-        for_each_field(value, [&](std::string_view, const auto &) { ++count; });
-        packer_.pack_map(count);
+        packer_.pack_map(4);
+        for (const std::string_view text :
+             std::array<std::string_view, 5>{tag_key, array_tag, "dtype", name_of(array.dtype()), "shape"}) {
+            write_name(text);
+        }
+        write_list(array.shape());
+        write_name("data");
+        write_bytes(array.bytes());
+    }
+
+    template <class... Member> void write_variant(const std::variant<Member...> &value) {
+        if (value.valueless_by_exception()) {
+            throw Misfit("the variant has no value");
+        }
+        (write_member<Union<Member...>::tagged>(std::get_if<Member>(&value)), ...);
+    }
+
+    template <bool tagged, class Value> void write_member(const Value *value) {
+        if (value == nullptr) {
+            return;
+        }
+        if constexpr (std::is_same_v<Value, std::monostate>) {
+            packer_.pack_nil();
+        } else if constexpr (is_record<Value>) {
+            write_fields<tagged>(*value);
+        } else {
+            write(*value);
+        }
+    }
+
+    template <bool tagged = false, class Value> void write_fields(const Value &value) {
+        Nested nested(depth_);
+        packer_.pack_map(size(fields_of<Value>) + (tagged ? 1 : 0));
+        if constexpr (tagged) {
+            constexpr std::string_view tag = tag_of<Value>();
+            write_name(tag_key);
+            write_name(tag);
+        }
         std::string_view name;
         locate(
             [&] {
                 for_each_field(value, [&](std::string_view field_name, const auto &field) {
                     name = field_name;
-                    write_text(field_name);
+                    write_name(field_name);
                     write(field);
                 });
             },
             [&](Misfit &misfit) { misfit.within_field(name); });
     }
 
-    // An optional that contains nil would be decoded as an empty optional, so it is rejected.
+    // An adaptor can write nil. An optional that contains it would be decoded as an empty optional, so it is rejected.
     template <class Value> void write_optional(const Value &value) {
         const std::size_t begin = buffer_.size();
         if (!value) {
@@ -142,7 +246,7 @@ class Writer {
         locate(
             [&] {
                 for (const auto &item : value) {
-                    write(item);
+                    write<typename Value::value_type>(item);
                     ++index;
                 }
             },
@@ -159,6 +263,7 @@ class Writer {
 
     Buffer &buffer_;
     msgpack::packer<Buffer> packer_;
+    bool for_json_;
     std::size_t depth_ = 0;
 };
 

@@ -1,0 +1,340 @@
+// Schema: describes a message type to the engine, which compares it with those of other nodes (docs/contracts.md).
+// Internal: programs do not need this header.
+#pragma once
+
+#include <motet/codec.hpp>
+#include <motet/contract.h>
+#include <motet/forms.hpp>
+#include <motet/trace.hpp>
+
+#include <algorithm>
+#include <array>
+#include <atomic>
+#include <cstddef>
+#include <mutex>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+// A schema is made once, so the compiler need not spend time on making this code fast.
+#define MOTET_RARELY [[gnu::cold, gnu::noinline]]
+
+namespace motet::detail {
+
+// Writes the JSON text of one schema.
+class Schema {
+  public:
+    template <Sendable T> MOTET_RARELY static std::string of() {
+        constexpr std::string_view codec = codec_of<T>();
+        Schema schema(options_of<T>);
+        if constexpr (requires { typename T::Reply; }) {
+            static_assert(Sendable<typename T::Reply>, "a Reply is a message; give it a name with MOTET_MESSAGE");
+            schema.add(R"(,"reply":)").quoted(message_name<typename T::Reply>::value);
+        }
+        schema.add(R"(,"type":)");
+        if constexpr (codec == "msgpack" || codec == "json") {
+            schema.type<T>();
+        } else {
+            schema.quoted(codec == "utf8" ? "text" : codec == "raw" ? "bytes" : "opaque");
+        }
+        return schema.finish();
+    }
+
+  private:
+    using Describe = void (Schema::*)();
+
+    struct Record {
+        std::string_view full_name;
+        std::string key;
+        Describe fields;
+    };
+
+    MOTET_RARELY explicit Schema(const MessageOptions &options) {
+        add(R"({"language":"cpp","name":)").quoted(options.name).former_names(options.was);
+        add(options.receive_only ? R"(,"receive-only":true)" : "");
+    }
+
+    MOTET_RARELY std::string finish() {
+        add(R"(,"records":{)");
+        for (std::size_t i = 0; i < records_.size(); ++i) {  // the fields can add records
+            item().quoted(records_[i].key).add(":[");
+            (this->*records_[i].fields)();
+            add("]");
+        }
+        return add("}}").text_;
+    }
+
+    MOTET_RARELY Schema &add(std::string_view json) {
+        text_ += json;
+        return *this;
+    }
+
+    // Begins an item of a list or object.
+    Schema &item() { return add(text_.back() == '[' || text_.back() == '{' ? "" : ","); }
+
+    MOTET_RARELY Schema &quoted(std::string_view text) {
+        text_ += '"';
+        for (const char &letter : text) {
+            add(letter == '"' || letter == '\\' ? "\\" : "").add({&letter, 1});
+        }
+        return add("\"");
+    }
+
+    MOTET_RARELY void former_names(const FormerNames &names) {
+        add(R"(,"was":[)");
+        for (const char *name : names) {
+            item().quoted(name);
+        }
+        add("]");
+    }
+
+    template <class Value> MOTET_RARELY void type() {
+        constexpr Form form = form_of<Value>;
+        if constexpr (form == Form::record) {
+            record(full_name<Value>(), &Schema::fields<Value>);
+        } else if constexpr (form == Form::boolean || form == Form::integer || form == Form::real) {
+            quoted(name_of(dtype_of<NumberOf<Value>>()));
+        } else if constexpr (form == Form::enumeration) {
+            enumeration<Value>();
+        } else if constexpr (form == Form::optional) {
+            wrap("optional", &Schema::type<ContentOf<Value>>);
+        } else if constexpr (form == Form::list || form == Form::set) {
+            wrap(form == Form::list ? "list" : "set", &Schema::type<typename Value::value_type>);
+        } else if constexpr (form == Form::map) {
+            wrap("map", &Schema::types<typename Value::key_type, typename Value::mapped_type>);
+        } else if constexpr (form == Form::tuple) {
+            tuple<Value>(std::make_index_sequence<std::tuple_size_v<Value>>());
+        } else if constexpr (form == Form::variant) {
+            variant(static_cast<const Value *>(nullptr));
+        } else if constexpr (std::is_same_v<Value, AnyArray>) {
+            add(R"({"array":"any"})");
+        } else if constexpr (form == Form::array) {
+            add(R"({"array":)").quoted(name_of(Value::element_type));
+            add(Value::required_rank == any_rank ? "" : R"(,"rank":)" + std::to_string(Value::required_rank)).add("}");
+        } else {
+            quoted(word_of(form));
+        }
+    }
+
+    static constexpr std::string_view word_of(Form form) {
+        switch (form) {
+        case Form::text:
+            return "text";
+        case Form::bytes:
+            return "bytes";
+        case Form::time:
+            return "time";
+        case Form::duration:
+            return "duration";
+        case Form::ref:
+            return "ref";
+        default:
+            return "any";
+        }
+    }
+
+    MOTET_RARELY void wrap(std::string_view word, Describe content) {
+        add("{").quoted(word).add(":");
+        (this->*content)();
+        add("}");
+    }
+
+    template <class... Value> void types() {
+        add("[");
+        (item().template type<Value>(), ...);
+        add("]");
+    }
+
+    template <class Value, std::size_t... at> void tuple(std::index_sequence<at...>) {
+        wrap("tuple", &Schema::types<std::tuple_element_t<at, Value>...>);
+    }
+
+    template <class Value> void enumeration() {
+        const auto member = [this](Value value) {
+            if constexpr (NamedEnum<Value>) {
+                quoted(enum_names<Value>[position_of(value)]);
+            } else {
+                add(std::to_string(static_cast<NumberOf<Value>>(value)));
+            }
+        };
+        add(R"({"enum":[)");
+        for (const Value value : enum_values<Value>) {
+            item();
+            member(value);
+        }
+        add("]");
+        if constexpr (EnumWithFallback<Value>) {
+            add(R"(,"fallback":)");
+            member(motet_enum_fallback(Value{}));
+        }
+        add("}");
+    }
+
+    template <class Value> static constexpr Describe describe_member() {
+        if constexpr (std::is_same_v<Value, std::monostate>) {
+            return nullptr;
+        } else {
+            return &Schema::type<Value>;
+        }
+    }
+
+    template <class... Member> void variant(const std::variant<Member...> *) {
+        static constexpr Describe members[] = {describe_member<Member>()...};
+        variant(members, Union<Member...>::tags, Union<Member...>::fallback);
+    }
+
+    // The members with tags form one union, which is one alternative among the others.
+    MOTET_RARELY void variant(std::span<const Describe> members, std::span<const std::string_view> tags,
+                              std::size_t fallback) {
+        const bool optional = std::find(members.begin(), members.end(), nullptr) != members.end();
+        const auto untagged = static_cast<std::size_t>(std::count(tags.begin(), tags.end(), ""));
+        const bool has_union = untagged < tags.size();
+        const bool either = untagged - (optional ? 1 : 0) + (has_union ? 1 : 0) != 1;
+        add(optional ? R"({"optional":)" : "").add(either ? R"({"either":[)" : "");
+        if (has_union) {
+            add(R"({"union":{)");
+            for (std::size_t i = 0; i < members.size(); ++i) {
+                if (!tags[i].empty()) {
+                    (item().quoted(tags[i]).add(":").*members[i])();
+                }
+            }
+            add("}");
+            if (fallback < tags.size()) {
+                add(R"(,"fallback":)").quoted(tags[fallback]);
+            }
+            add("}");
+        }
+        for (std::size_t i = 0; i < members.size(); ++i) {
+            if (tags[i].empty() && members[i] != nullptr) {
+                ((either ? item() : *this).*members[i])();
+            }
+        }
+        add(either ? "]}" : "").add(optional ? "}" : "");
+    }
+
+    MOTET_RARELY void record(std::string_view name, Describe describe_fields) {
+        auto found = std::find_if(records_.begin(), records_.end(),
+                                  [&](const Record &other) { return other.full_name == name; });
+        if (found == records_.end()) {
+            std::string key(simple_name(name));
+            if (std::any_of(records_.begin(), records_.end(), [&](const Record &other) { return other.key == key; })) {
+                key += "#" + std::to_string(records_.size());
+            }
+            found = records_.insert(found, {name, key, describe_fields});
+        }
+        add(R"({"record":)").quoted(found->key).add("}");
+    }
+
+    template <class Value> MOTET_RARELY void fields() { fields_with<Value>(FieldTypes<Value>{}); }
+
+    template <class Value, class... Type> void fields_with(Types<Type...>) {
+        const std::array<Describe, sizeof...(Type)> describe_types{&Schema::type<Type>...};
+        for (std::size_t i = 0; i != describe_types.size(); ++i) {
+            field(fields_of<Value>[i], describe_types[i]);
+            if constexpr (count_defaults<Value>() > 0) {
+                if (fields_of<Value>[i].has_default) {
+                    default_value(&write_default<Value>, i);
+                }
+            }
+            add("}");
+        }
+    }
+
+    MOTET_RARELY void field(const Field &described, Describe describe_type) {
+        item().add(R"({"name":)").quoted(described.name).former_names(described.was);
+        (add(R"(,"type":)").*describe_type)();
+    }
+
+    template <class Value> MOTET_RARELY static void write_default(Buffer &buffer, std::size_t position) {
+        const Value value{};
+        with_field(value, position, [&](const auto &member) { Writer(buffer).write(member); });
+    }
+
+    // A default that differs between two new structs is computed, and so is one that JSON cannot show.
+    MOTET_RARELY void default_value(void (*write)(Buffer &, std::size_t), std::size_t position) {
+        const auto json = [&]() -> std::string {
+            try {
+                Buffer buffer;
+                write(buffer, position);
+                return made_text([&](motet_bytes_t **out) {
+                    return motet_json_from_msgpack(buffer.bytes().data(), buffer.size(), out);
+                });
+            } catch (const Misfit &) {
+                return {};
+            } catch (const Error &) {
+                return {};
+            }
+        };
+        const std::string value = json();
+        add(value.empty() || value != json() ? R"(,"computed-default":true)" : R"(,"default":)" + value);
+    }
+
+    std::string text_;
+    std::vector<Record> records_;
+};
+
+// A message type of this program. MOTET_MESSAGE creates one before main() begins.
+class Declaration {
+  public:
+    using MakeSchema = std::string (*)();
+
+    MOTET_RARELY explicit Declaration(MakeSchema schema) : schema_(schema) {
+        const std::lock_guard lock(all().mutex);
+        all().list.push_back(this);
+    }
+    MOTET_RARELY ~Declaration() {
+        const std::lock_guard lock(all().mutex);
+        std::erase(all().list, this);
+    }
+    Declaration(const Declaration &) = delete;
+    Declaration &operator=(const Declaration &) = delete;
+
+    static std::vector<MakeSchema> schemas() {
+        const std::lock_guard lock(all().mutex);
+        std::vector<MakeSchema> schemas;
+        for (const Declaration *declaration : all().list) {
+            schemas.push_back(declaration->schema_);
+        }
+        return schemas;
+    }
+
+  private:
+    struct All {
+        std::mutex mutex;
+        std::vector<const Declaration *> list;
+    };
+
+    [[gnu::visibility("default")]] static All &all() {
+        static All declarations;
+        return declarations;
+    }
+
+    MakeSchema schema_;
+};
+
+// The last systems to which one type was declared. Handles of systems are never reused.
+class DeclaredSystems {
+  public:
+    // Declares the type to a system that may lack it. Returns the code of a failure.
+    MOTET_RARELY std::int32_t declare(motet_system_t *system, Declaration::MakeSchema schema) {
+        if (std::find(systems_.begin(), systems_.end(), system) != systems_.end()) {
+            return MOTET_OK;
+        }
+        motet_error_t *error = motet_system_declare(system, schema().c_str());
+        const std::int32_t code = motet_error_code(error);
+        motet_error_free(error);
+        if (code == MOTET_OK) {
+            systems_[count_++ % systems_.size()] = system;
+        }
+        return code;
+    }
+
+  private:
+    std::array<std::atomic<motet_system_t *>, 64> systems_{};
+    std::atomic<std::size_t> count_{0};
+};
+
+}  // namespace motet::detail
+
+#undef MOTET_RARELY
