@@ -100,6 +100,7 @@ static PyTypeObject *make_scheduler_class() {
                                    object_field("variables", offsetof(SchedulerBase, variables)),
                                    object_field("context_class", offsetof(SchedulerBase, context_class)),
                                    object_field("accepted", offsetof(SchedulerBase, accepted)),
+                                   object_field("find_trace", offsetof(SchedulerBase, find_trace)),
                                    object_field("ready", offsetof(SchedulerBase, ready)),
                                    flag_field("scheduled", offsetof(SchedulerBase, scheduled)),
                                    flag_field("simulated", offsetof(SchedulerBase, simulated)),

@@ -137,6 +137,7 @@ struct SchedulerBase : Instance<SchedulerBase> {
     PyObject *variables;
     PyObject *context_class;
     PyObject *accepted;
+    PyObject *find_trace;  // a function that replaces the trace of the scope, or None
     PyObject *ready;
     int64_t deadline;
     // For may_continue().
@@ -149,7 +150,8 @@ struct SchedulerBase : Instance<SchedulerBase> {
     bool closed;
 
     void each_object(auto visit) {
-        for (PyObject **field : {&dispatcher, &cells, &shapes, &variables, &context_class, &accepted, &ready}) {
+        for (PyObject **field :
+             {&dispatcher, &cells, &shapes, &variables, &context_class, &accepted, &find_trace, &ready}) {
             visit(*field);
         }
     }

@@ -18,7 +18,12 @@ Object RefBase::tell(PyObject *message, PyObject *sender) {
     const Object from = Object::share(sender != Py_None ? RefBase::from(sender)->handle
                                       : scope           ? scope->self_handle
                                                         : Py_None);
-    const Object trace = Object::share(scope && scope->node == node ? scope->trace : Py_None);
+    PyObject *find_trace = SchedulerBase::from(scheduler.get())->find_trace;
+    const Object trace = find_trace != Py_None ? Object(PyObject_CallNoArgs(find_trace))
+                                               : Object::share(scope && scope->node == node ? scope->trace : Py_None);
+    if (!trace) {
+        return Object();
+    }
     Object code = SchedulerBase::from(scheduler.get())->send(handle, message, from.get(), trace.get());
     return code.get() == Py_None ? call_method(object(), constants.tell_encoded, message, from.get(), trace.get())
                                  : std::move(code);

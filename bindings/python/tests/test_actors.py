@@ -722,7 +722,7 @@ def test_a_handler_has_context_variables_of_its_own():
 
     request.set("of the program")
     run_local(main)
-    assert seen == ["of the program"] * 24
+    assert seen == ["none"] * 24
 
 
 def test_the_message_of_a_timer_may_be_forwarded():

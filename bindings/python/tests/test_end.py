@@ -82,7 +82,7 @@ def test_a_handler_that_does_not_end_is_cut_off_with_the_loop(caplog, monkeypatc
 
     system = asyncio.run(main())
     assert system.closed
-    assert [record.name for record in caplog.records] == ["motet"] and "was left open" in caplog.text
+    assert {record.name for record in caplog.records} == {"motet"} and "was left open" in caplog.text
 
 
 def test_another_loop_closes_a_system_whose_loop_stands_still():

@@ -3,13 +3,14 @@
 import asyncio
 import gc
 import logging
+import os
 import subprocess
 import sys
 import threading
 import warnings
 
 import pytest
-from conftest import PATIENCE, await_threads, run_local
+from conftest import PATIENCE, await_threads, run_local, script, until
 
 import motet
 
@@ -106,21 +107,44 @@ system = motet.System({"remote.host": "127.0.0.1"}, log=logging.getLogger("engin
     assert "INFO motet: listening at motet.tcp://motet@127.0.0.1:" in ended.stderr
 
 
-def test_a_logger_that_blocks_stops_no_actor():
+def test_lines_go_to_the_logger_motet_by_default(caplog, capfd):
+    async def main():
+        async with motet.System({"remote.host": "127.0.0.1"}) as system:
+            await fails(system)
+
+    with caplog.at_level(logging.INFO):
+        asyncio.run(main())
+    found = {(record.name, record.levelname, record.category) for record in caplog.records}
+    assert found >= {("motet", "INFO", "remote"), ("motet", "ERROR", "actor")}
+    assert capfd.readouterr().err == ""
+
+
+def test_a_program_without_logging_sees_its_lines():
+    ended = script("""
+with motet.System({"remote.enabled": False}) as system:
+    system.spawn(lambda context, message: 1 / 0).tell(motet.Message("test.Pay", 1))""")
+    assert ended.stderr.count("is restarted: ZeroDivisionError") == 1, ended.stderr
+    assert ended.stderr.count("Traceback (most recent call last)") == 1, ended.stderr
+
+
+def test_a_blocked_logger_stops_no_actor_and_hides_no_warning(capfd):
     released, lines = threading.Event(), []
 
     class Blocked(logging.Handler):
         def emit(self, record):
-            released.wait()
-            lines.append(record.getMessage())
+            released.wait(2 * PATIENCE)
+            lines.append(self.format(record))
+
+    def printed():
+        return os.pread(2, os.fstat(2).st_size, 0)  # readouterr() would lose what is written meanwhile
 
     async def main():
         async with motet.System({"remote.enabled": False}, log=logger) as system:
             for _ in range(1100):
                 await fails(system)
+            await until(lambda: printed().count(b"Traceback (most") == 1100, "all are in standard error")
             released.set()
-            while not any(line.endswith("dropped: the logger was blocked") for line in lines):
-                await asyncio.sleep(0.01)
+            await until(lambda: sum("Traceback (most" in line for line in lines) == 1100, "the logger has all")
 
     logger = logging.Logger("blocked")
     logger.addHandler(Blocked())

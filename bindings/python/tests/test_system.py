@@ -76,6 +76,29 @@ def test_another_loop_may_close_and_wait():
         assert system.closed
 
 
+def test_a_plain_thread_waits_for_an_ask():
+    async def main(system):
+        echo = system.spawn(lambda context, message: context.reply(motet.Message("test.Trace", motet.current_traceparent())))
+        with system.span("request") as span:
+            reply = await asyncio.to_thread(lambda: system.run(echo.ask(motet.Message("test.Hello"), PATIENCE)))
+        assert reply.value == span.traceparent
+        return system, echo
+
+    system, echo = run_local(main)
+    with pytest.raises(motet.ClosedError):
+        system.run(echo.ask(motet.Message("test.Hello")))
+
+
+def test_run_does_not_wait_for_a_loop_that_has_stopped():
+    async def start():
+        return motet.System(LOCAL)
+
+    with asyncio.Runner() as runner:
+        system = runner.run(start())
+        with pytest.raises(RuntimeError, match="does not run"):
+            system.run(asyncio.sleep(0))
+
+
 def test_the_two_ways_are_not_mixed():
     async def main(system):
         with pytest.raises(RuntimeError, match="async with"):

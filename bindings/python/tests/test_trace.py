@@ -192,7 +192,7 @@ def test_baggage_goes_down_but_not_up(tmp_path, ratio):
 
         refs = [system.spawn(hop) for _ in range(3)]
         with system.span("start") as span:
-            span.add_baggage("plan=gold")
+            span.add_baggage("flag,plan=gold,city=New York,")
             with pytest.raises(motet.Error, match="NUL character"):
                 span.set_baggage("plan", "free\0not")
             await refs[2].ask(Hop(2))

@@ -33,7 +33,7 @@ from motet.refs import ActorRef
 from motet.shutdown import Shutdown, ShutdownReason, ShutdownTask
 from motet.signals import *  # noqa: F403
 from motet.system import Peer, System
-from motet.trace import Span, current_traceparent
+from motet.trace import Span, TraceBridge, current_traceparent
 
 __version__ = _native.VERSION_STRING
 
@@ -67,6 +67,7 @@ __all__ = [
     "Suspicion",
     "System",
     "TimeoutError",
+    "TraceBridge",
     "UNHANDLED",
     "cluster",
     "create_keys",

@@ -124,13 +124,15 @@ class Cell(_native.CellBase):
             waiting[0].cancel("this node has lost the right to act for the cluster while the message was handled")
 
     def variables_for(self, trace: bytes | None) -> contextvars.Context:
-        """Returns context variables for one handler. What a handler sets is not seen by the next."""
+        """Returns context variables for one handler. They have nothing of the program, or of an earlier handler."""
         known = self.scheduler.variables
         if trace is None and (copy := known.get(self)):
             return copy()
-        variables = self.node.variables.copy()
+        variables = contextvars.Context()
         variables.run(current.set, HandlerScope(self.node, self, trace))
         if trace is not None:
+            if self.node.bridge is not None:
+                variables.run(self.node.share_trace, trace)
             return variables
         if len(known) >= _MOST_VARIABLES:
             known.clear()

@@ -1,21 +1,19 @@
-"""The log of a system: a logger of the program writes the lines of the engine and of this binding.
+"""The log of a system: a thread passes the lines of the engine and of this binding to a logger of the program.
 
-Knows the engine's log and its levels. Must never keep a program from ending: its thread is a daemon.
+Knows the engine's log and its levels. Must never wait for the logger in another thread, or keep a program from ending.
 """
 
 from __future__ import annotations
 
-import collections
 import contextvars
+import itertools
 import logging
-import os
 import sys
 import threading
-import time
 from typing import Any
 
 from motet import _native
-from motet.errors import ClosedError
+from motet.errors import ClosedError, sayable
 
 _LEVELS = {
     _native.LOG_DEBUG: logging.DEBUG,
@@ -23,127 +21,89 @@ _LEVELS = {
     _native.LOG_WARNING: logging.WARNING,
     _native.LOG_ERROR: logging.ERROR,
 }
-
-
+_NUMBERS = {level: number for number, level in _LEVELS.items()}
 _NAMES = {"debug": logging.DEBUG, "info": logging.INFO, "warning": logging.WARNING, "error": logging.ERROR}
 
-
-class _Writer:
-    """Passes records to their loggers in a thread, so that a slow or blocked logger does not stop the event loop."""
-
-    MOST = 1000  # records that wait; further ones are dropped and counted
-
-    def __init__(self) -> None:
-        self._lock = threading.RLock()  # the garbage collector may log while it is held
-        self._records: collections.deque[tuple[contextvars.Context, logging.Logger, logging.LogRecord]] = collections.deque()
-        self._thread: threading.Thread | None = None
-        self._dropped = 0
-        self._slow = False  # the last record took long
-        self._progress_at = 0.0
-
-    def add(self, logger: logging.Logger, record: logging.LogRecord) -> None:
-        """Waits for a logger that has been quick so far, so that the lines of a program keep their order."""
-        with self._lock:
-            if len(self._records) >= self.MOST:
-                self._dropped += 1
-                return
-            self._records.append((contextvars.copy_context(), logger, record))
-            if self._thread is not None:
-                return
-            thread = self._thread = threading.Thread(target=self._run, name="motet-log", daemon=True)
-            self._progress_at = time.monotonic()
-        try:
-            if sys.is_finalizing():
-                raise RuntimeError("no thread starts while the interpreter ends")
-            thread.start()
-        except RuntimeError:
-            self._run()
-            return
-        if not self._slow:
-            thread.join(1.0)
-
-    def flush(self) -> None:
-        """Waits for the last records, unless their logger has taken none for a second."""
-        while self._thread not in (None, threading.current_thread()) and time.monotonic() < self._progress_at + 1.0:
-            time.sleep(0.01)
-
-    def _run(self) -> None:
-        while True:
-            with self._lock:
-                if not self._records:
-                    self._thread = None
-                    return
-                context, logger, record = self._records.popleft()
-                dropped, self._dropped = (0, self._dropped) if self._records else (self._dropped, 0)
-            begun = time.monotonic()
-            try:
-                context.run(_write, logger, record)
-                if dropped:
-                    text = f"{dropped} lines of the log were dropped: the logger was blocked"
-                    _write(logger, logger.makeRecord(logger.name, logging.WARNING, "", 0, text, (), None, extra={"category": "system"}))
-            except Exception:  # of a filter or a handler, which must not end the log
-                sys.excepthook(*sys.exc_info())
-            self._progress_at = time.monotonic()
-            self._slow = self._progress_at - begun > 0.1
-
-
-def _write(logger: logging.Logger, record: logging.LogRecord) -> None:
-    """Without a handler, takes no lock of logging or of sys.stderr, for which the end of the program would wait."""
-    fallback = logging.lastResort
-    if logger.hasHandlers() or fallback is None or sys.stderr is not sys.__stderr__:
-        logger.handle(record)
-    elif not logger.disabled and logger.filter(record) and record.levelno >= fallback.level:
-        left = (fallback.format(record) + "\n").encode(errors="backslashreplace")
-        while left:
-            left = left[os.write(2, left):]
-
-
-writer = _Writer()
-os.register_at_fork(after_in_child=writer.__init__)  # type: ignore[misc]
-
-
-class SystemLog(logging.LoggerAdapter[logging.Logger]):
-    """Writes the lines of this binding, such as tracebacks, if the level of their category allows them."""
-
-    def __init__(self, logger: logging.Logger | None, config: Any, category: str) -> None:
-        """logger: None for the logger "motet"."""
-        super().__init__(logger or logging.getLogger("motet"), {"category": category})
-        level = _native.config_get(config, f"log.category.{category}")
-        self._level = _NAMES.get(level or "", logging.CRITICAL + 1)
-
-    def isEnabledFor(self, level: int) -> bool:
-        return level >= self._level and super().isEnabledFor(level)
-
-    def log(self, level: int, msg: object, *args: object, exc_info: Any = None, **_: Any) -> None:
-        if self.isEnabledFor(level):
-            error = sys.exc_info()[1] if exc_info is True else exc_info
-            info = (type(error), error, error.__traceback__) if error else None
-            file, line, function, _stack = self.logger.findCaller(stacklevel=2)
-            writer.add(self.logger, self.logger.makeRecord(self.logger.name, level, file, line, msg, args, info, function, self.extra))
+#: For how many of its last lines this binding keeps the record. The logger gets older ones as text.
+_MOST_RECORDS = 1000
 
 
 class LogReader:
     """A log of the engine, and the thread that passes its lines to a logger."""
 
-    def __init__(self, logger: logging.Logger, config: Any) -> None:
-        """Selects this log for systems that are started with this configuration."""
+    def __init__(self, logger: logging.Logger | None, config: Any) -> None:
+        """Selects this log for systems that are started with this configuration. logger: None for the logger "motet"."""
+        self.logger = logger or logging.getLogger("motet")
+        self._system = _native.config_get(config, "system.name") or ""
         self._handle = _native.log_new()
+        self._tags = itertools.count(1)
+        self._records: dict[int, tuple[contextvars.Context, logging.LogRecord]] = {}  # by the tag of their line
+        self._closed = False
         _native.config_set_log(config, self._handle)
-        self._thread = threading.Thread(target=self._read, args=(logger,), name="motet-log", daemon=True)
+        self._thread = threading.Thread(target=self._read, name="motet-log", daemon=True)
         self._thread.start()
 
+    def add(self, category: str, record: logging.LogRecord) -> None:
+        """Puts a record among the lines of the engine. The logger gets it with the present context variables."""
+        text, tag = sayable(logging.Formatter().format(record)), next(self._tags)
+        if not self._closed:
+            self._records[tag] = contextvars.copy_context(), record
+            self._records.pop(tag - _MOST_RECORDS, None)
+        _native.log_add(self._handle, _NUMBERS[record.levelno], self._system, category, text, tag)
+
     def close(self) -> None:
-        """Waits briefly until the last lines are written. Further calls have no effect."""
+        """Waits for the last lines, unless the logger is blocked. Later lines go to standard error. Idempotent."""
+        if self._closed:
+            return
+        self._closed = True
+        is_reader = threading.current_thread() is self._thread  # which may be the one that collects a system
+        is_written = not is_reader and _native.log_flush(self._handle) == 0
         _native.log_close(self._handle)
-        if threading.current_thread() is not self._thread:  # which may be the one that collects a system
+        if is_written:
             self._thread.join(1.0)
 
-    def _read(self, logger: logging.Logger) -> None:
+    def _read(self) -> None:
         while True:
             try:
-                line = _native.log_take(self._handle, -1)
+                self._write(_native.log_take(self._handle, -1))
             except ClosedError:
+                self._records.clear()
                 return
-            level = _LEVELS[_native.log_line_level(line)]
-            extra = {"category": _native.log_line_category(line)}
-            logger.log(level, "%s: %s", _native.log_line_system(line), _native.log_line_text(line), extra=extra)
+            except Exception:  # of a filter or a handler, which must not end the log
+                sys.excepthook(*sys.exc_info())
+
+    def _write(self, line: Any) -> None:
+        """The engine counts the line as written when this function has dropped it."""
+        logger, number = self.logger, _native.log_line_level(line)
+        system, category, text = _native.log_line_system(line), _native.log_line_category(line), _native.log_line_text(line)
+        own = self._records.pop(_native.log_line_tag(line), None)
+        if not logger.hasHandlers() and sys.stderr is sys.__stderr__:
+            # The program has not set up logging. The engine takes no lock for which the end of the program would wait.
+            if not logger.disabled and _LEVELS[number] >= logger.level:
+                _native.log_add(None, number, system, category, text, 0)
+        elif logger.isEnabledFor(_LEVELS[number]):
+            if own is not None:
+                own[0].run(logger.handle, own[1])
+                return
+            record = logger.makeRecord(logger.name, _LEVELS[number], "", 0, "%s: %s", (system, text), None, extra={"category": category})
+            logged = _native.log_line_time(line)
+            record.created, record.msecs = logged / 1e9, logged // 1_000_000 % 1000
+            logger.handle(record)
+
+
+class SystemLog(logging.LoggerAdapter[logging.Logger]):
+    """Writes the lines of this binding, such as tracebacks, if the level of their category allows them."""
+
+    def __init__(self, reader: LogReader, config: Any, category: str) -> None:
+        super().__init__(reader.logger, {"category": category})
+        self._reader, self._category = reader, category
+        level = _native.config_get(config, f"log.category.{category}")
+        self._level = _NAMES.get(level or "", logging.CRITICAL + 1)
+
+    def log(self, level: int, msg: object, *args: object, exc_info: Any = None, **_: Any) -> None:
+        if level >= self._level:
+            error = sys.exc_info()[1] if exc_info is True else exc_info
+            info = (type(error), error, error.__traceback__) if error else None
+            file, line, function, _stack = self.logger.findCaller(stacklevel=2)
+            record = self.logger.makeRecord(self.logger.name, level, file, line, msg, args, info, function, self.extra)
+            self._reader.add(self._category, record)

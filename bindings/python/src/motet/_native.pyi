@@ -114,6 +114,7 @@ class SchedulerBase:
     context_class: type[Context]
     # The result of send() for a message that was accepted.
     accepted: Code
+    find_trace: Callable[[], bytes | None] | None
     ready: list[Cell]
     # The event loop is going to call run_ready().
     scheduled: bool

@@ -11,7 +11,6 @@ import concurrent.futures
 import contextlib
 import contextvars
 import itertools
-import logging
 import threading
 from collections.abc import AsyncGenerator, Callable, Coroutine
 from typing import TYPE_CHECKING, Any, TypeVar
@@ -19,7 +18,7 @@ from typing import TYPE_CHECKING, Any, TypeVar
 from motet import _native
 from motet._codec import Codec
 from motet._codes import Code
-from motet._log import SystemLog
+from motet._log import LogReader, SystemLog
 from motet._requests import Requests
 from motet._runner import ActorRunner
 from motet._scheduler import Scheduler
@@ -32,15 +31,17 @@ from motet.signals import PoisonPill
 
 if TYPE_CHECKING:
     from motet.system import System
+    from motet.trace import TraceBridge
 
 _T = TypeVar("_T")
 
 class Node:
     """One running system. Handlers run on loop; everything else may be called from any thread."""
 
-    def __init__(self, system: System, config: Any, loop: asyncio.AbstractEventLoop, log: logging.Logger | None) -> None:
+    def __init__(self, system: System, config: Any, loop: asyncio.AbstractEventLoop, log: LogReader, bridge: TraceBridge | None) -> None:
         self.system = system
         self.loop = loop
+        self.bridge = bridge
         self.log = SystemLog(log, config, "system")
         self.actor_log = SystemLog(log, config, "actor")
         #: No handler runs, and none will run.
@@ -55,8 +56,6 @@ class Node:
         self.codec = Codec(self)
         self.requests = Requests(self)
         self.tick_type = self.codec.number(TICK)
-        #: Those of the code that made the system; each handler has a copy.
-        self.variables = contextvars.copy_context()
         self.scheduler = Scheduler(self)
         self.runner = ActorRunner(self)
         #: For actors and asks.
@@ -79,7 +78,7 @@ class Node:
     def attach(self) -> None:
         """Has the loop wake up for work; on the loop's own thread."""
         self._descriptor = _native.dispatcher_fd(self.dispatcher)
-        self.loop.add_reader(self._descriptor, _Reader(self))
+        contextvars.Context().run(self.loop.add_reader, self._descriptor, _Reader(self))
 
     def close_with_loop(self) -> None:
         """Has the loop of a program close the system when it ends; on the loop's own thread.
@@ -132,8 +131,24 @@ class Node:
 
     def trace(self) -> bytes | None:
         """Returns the trace context of the running code, if that works for this node."""
+        if self.bridge is not None:
+            traceparent, baggage = self.bridge.current()
+            try:
+                return (_native.trace_import(self.any_handle, traceparent, baggage) or None) if traceparent or baggage else None
+            except Error:  # the system has closed, which the call with this trace reports
+                return None
         scope = current.get()
         return scope.trace if scope is not None and scope.node is self else None
+
+    def share_trace(self, trace: bytes | None) -> Callable[[], object]:
+        """Makes a trace context the current one of the bridge. Returns a function that restores the previous one."""
+        if self.bridge is None or trace is None:
+            return lambda: None
+        try:
+            baggage = _native.trace_baggage_header(self.any_handle, trace).decode()
+        except Error:  # the system has closed
+            baggage = ""
+        return self.bridge.enter(_native.trace_format(trace), baggage)
 
     async def graceful_stop(self, target: Any, message: Any, timeout: float) -> None:
         """Stops an actor. Its end is reported like the reply to an ask."""

@@ -40,6 +40,7 @@ def _at_exit() -> None:
     for system in list(_living):
         if not system.closed and not system._node.forked:
             system._end_with_program()
+        system._log.close()
 
 
 def _in_forked_child() -> None:

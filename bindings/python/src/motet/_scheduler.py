@@ -39,6 +39,7 @@ class Scheduler(_native.SchedulerBase):
         self.ready = []
         self.context_class = Context
         self.accepted = Code.OK
+        self.find_trace = None if node.bridge is None else node.trace
         self.simulated = isinstance(node.loop, SimulatedLoop)
         #: The handlers that wait, by their actors.
         self.waiting: dict[object, tuple[asyncio.Task[None], HandlerScope]] = {}

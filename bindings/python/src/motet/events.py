@@ -42,8 +42,8 @@ class Events:
         node = self._node
         number, data = node.codec.encode(event)
         scope = current.get()
-        sender, trace = (scope.self_handle, scope.trace) if scope is not None and scope.node is node else (None, None)
-        count = _native.system_publish(node.handle, sender, number, data, trace)
+        sender = scope.self_handle if scope is not None and scope.node is node else None
+        count = _native.system_publish(node.handle, sender, number, data, node.trace())
         if count < 0:
             raise make_error(count, f"publishing {node.codec.name(number)}: {_native.code_text(count)}")
         return count

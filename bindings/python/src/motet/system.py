@@ -6,12 +6,14 @@ If a program ends without closing its system, the system closes itself. In a for
 from __future__ import annotations
 
 import asyncio
+import concurrent.futures
 import contextlib
 import contextvars
 import logging
 import os
 import threading
 import time
+import weakref
 from collections.abc import Coroutine, Mapping
 from dataclasses import dataclass
 from types import TracebackType
@@ -19,7 +21,7 @@ from typing import Any, TypeVar
 
 from motet import _native, _process
 from motet._codes import Code
-from motet._log import LogReader, writer
+from motet._log import LogReader
 from motet._node import Node
 from motet._scope import outside_spans
 from motet._watchdog import LAST_HANDLER, WATCH, Watchdog
@@ -31,7 +33,7 @@ from motet.events import Events
 from motet.refs import LOOK, ActorRef
 from motet.shutdown import Shutdown, ShutdownReason
 from motet.signals import ActorIdentity, Identify
-from motet.trace import Span
+from motet.trace import Span, TraceBridge
 
 _T = TypeVar("_T")
 
@@ -84,20 +86,23 @@ class System:
         file: str | os.PathLike[str] | None = None,
         environment: bool = False,
         log: logging.Logger | None = None,
+        trace_bridge: TraceBridge | None = None,
     ) -> None:
         """Starts a system.
 
         The settings come from these sources; later ones override earlier ones: the defaults, the TOML file, the
         environment variables MOTET_*, and `settings`. docs/configuration.md lists all keys.
 
-        log: writes the log lines of the engine, for example `logging.getLogger("motet")`. None: they go to standard
-        error.
+        log: writes the log lines. None: the logger "motet". If it has no handlers, the lines go to standard error.
+
+        trace_bridge: shares the current span and baggage with a tracing library: `motet.opentelemetry.Bridge()`.
 
         Raises motet.InvalidError for an unknown key or an invalid value.
         """
         _process.check()
         config = make_config(settings, file, environment)
-        self._log = None if log is None else LogReader(log, config)
+        self._log = LogReader(log, config)
+        weakref.finalize(self, self._log.close).atexit = False  # at exit, the system closes first
         self._thread: threading.Thread | None = None
         self._exit: BaseException | None = None
         try:
@@ -106,11 +111,11 @@ class System:
             loop = asyncio.new_event_loop()
             self._thread = threading.Thread(target=self._serve, name="motet", daemon=True)
         try:
-            self._node = Node(self, config, loop, log)
+            self._node = Node(self, config, loop, self._log, trace_bridge)
         except BaseException:
             if self._thread is not None:
                 loop.close()
-            self._end_log()
+            self._log.close()
             raise
         self._node.attach()
         self.cluster = Cluster(self._node)
@@ -236,21 +241,28 @@ class System:
     def run(self, work: Coroutine[Any, Any, _T]) -> _T:
         """Runs a coroutine on the event loop of this system, and returns its result.
 
-        For programs without an event loop.
+        Call it in any thread but that of this loop: in a program without an event loop, or in a thread of a web server.
+        Raises RuntimeError in the thread of the loop, and if the loop of the program does not run.
 
         After the system has closed, the coroutine runs on a new event loop. Calls that need the system raise
         motet.ClosedError, and `close` has no effect.
         """
-        if self._thread is None or threading.current_thread() is self._thread:
+        loop = self._node.loop
+        if asyncio._get_running_loop() is loop:
             work.close()
-            raise RuntimeError("system.run() is for programs without an event loop; here, await instead")
+            raise RuntimeError("system.run() would block the event loop of the system; here, await instead")
         if self._node.forked:
             work.close()
             raise make_error(Code.FORKED)
         future = None
         try:
-            future = self._node.submit(work)
-            return asyncio.run(work) if future is None else future.result()
+            future = None if self._thread is None and self.closed else self._node.submit(work)
+            if future is None:
+                return asyncio.run(work)
+            while self._thread is None and not concurrent.futures.wait([future], WATCH).done:
+                if not loop.is_running() and not future.done():
+                    raise self._node.closed_error() if self.closed else RuntimeError("system.run(): the event loop of the system does not run")
+            return future.result()
         finally:
             if future is not None:
                 future.cancel()
@@ -306,7 +318,7 @@ class System:
         if node.forked:
             return
         if node.closed and self.uid == 0:
-            self._end_log()
+            self._log.close()
             return
         scope = outside_spans()
         if scope is not None and scope.node is node:
@@ -323,7 +335,7 @@ class System:
             _native.dispatcher_close(node.dispatcher)
             if node.loop is asyncio.get_running_loop() or not node.loop.is_running():
                 node.finish()
-            self._end_log()
+        self._log.close()  # not after an error, which the caller may log
 
     async def _wait_for_loop(self) -> None:
         """Waits until the event loop of a system without a node has noticed this, unless a handler blocks that loop."""
@@ -345,6 +357,8 @@ class System:
                 await self.close()
         except Error as failure:
             self._note(failure, error)
+        finally:
+            self._log.close()
 
     def __enter__(self) -> System:
         if self._thread is None:
@@ -365,6 +379,7 @@ class System:
             with contextlib.suppress(RuntimeError):  # the loop has ended
                 self._node.loop.call_soon_threadsafe(self._node.finish)
             self._thread.join(None if self.closed else LAST_HANDLER)
+            self._log.close()
         if self._exit is not None:
             raise self._exit
 
@@ -381,11 +396,6 @@ class System:
         if error is None:
             raise failure
         self._node.log.warning("%r: %s", self, failure)
-
-    def _end_log(self) -> None:
-        writer.flush()
-        if self._log is not None:
-            self._log.close()
 
     def _serve(self) -> None:
         """Runs the event loop of a system that was created outside of a coroutine, in its own thread.
@@ -411,7 +421,7 @@ class System:
             self._node.log.warning("%r: %s", self, failure)
         finally:
             self._node.finish()
-            self._end_log()
+            self._log.close()
 
     async def _close_at_end(self) -> None:
         """Closes a system that the program left open, so that the other nodes do not see a crash."""
@@ -419,6 +429,7 @@ class System:
             await self.close(LAST_CLOSE)
         except Error as failure:
             self._node.log.warning("%r was left open, and cut off at the end of the program: %s", self, failure)
+            self._log.close()
 
     def _end_with_program(self) -> None:
         loop = self._node.loop
