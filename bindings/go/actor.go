@@ -92,13 +92,15 @@ type Context struct {
 
 type actorKey struct{}
 
-// Value returns the values of the system's context. It also contains the actor and the trace, for this package.
+// Value returns the values of the TraceBridge. It also contains the actor and the trace, for this package.
 func (c *Context) Value(key any) any {
 	switch key.(type) {
 	case actorKey:
 		return c.cell
 	case traceKey:
 		return c.trace
+	case traceOriginKey:
+		return c
 	}
 	return c.Context.Value(key)
 }
@@ -165,7 +167,7 @@ func (c *Context) Reply(message any) error {
 		return err
 	}
 	defer data.free()
-	code := raw.Ref_reply(c.cell.self.handle, c.senderHandle(), number, data.Bytes(), data.trace(c))
+	code := raw.Ref_reply(c.cell.self.handle, c.senderHandle(), number, data.Bytes(), data.trace(c.trace))
 	return codeError(code, func() string { return fmt.Sprintf("replying with %T", message) })
 }
 

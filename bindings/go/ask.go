@@ -148,7 +148,7 @@ func (r *Ref) question(ctx context.Context, message any, send func(question) err
 	if err != nil {
 		return nil, err
 	}
-	if err := send(question{handle, correlation, number, data.Bytes(), milliseconds(timeout), data.trace(ctx)}); err != nil {
+	if err := send(question{handle, correlation, number, data.Bytes(), milliseconds(timeout), data.trace(s.traceOf(ctx))}); err != nil {
 		s.asks.take(correlation)
 		return nil, err
 	}

@@ -119,6 +119,7 @@ func (c *cell) handleDelivery(e *executor) (Code, string) {
 	if d.trace != (Trace{}) {
 		trace := d.trace
 		ctx.trace = &trace
+		ctx.Context = c.self.system.shareTrace(ctx.Context, ctx.trace)
 	}
 	switch int(d.number) {
 	case raw.TYPE_PRE_START:
@@ -205,7 +206,7 @@ func (c *cell) stop(ctx *Context) error {
 }
 
 func (c *cell) postStop(ctx *Context) error {
-	ctx.Context = context.Background()
+	ctx.Context = c.self.system.shareTrace(context.Background(), ctx.trace)
 	if hook, ok := c.instance.(PostStopper); ok {
 		return hook.PostStop(ctx)
 	}

@@ -1,7 +1,6 @@
 package motet
 
 import (
-	"context"
 	"fmt"
 	"reflect"
 	"sync"
@@ -58,9 +57,8 @@ func encodePayload(message any) (*payload, error) {
 
 func (p *payload) Bytes() []byte { return p.data }
 
-// trace returns the trace of a context for the C interface. It is valid until the payload is freed.
-func (p *payload) trace(ctx context.Context) []byte {
-	trace := traceOf(ctx)
+// trace returns a copy of a trace for the C interface. It is valid until the payload is freed.
+func (p *payload) trace(trace *Trace) []byte {
 	if trace == nil {
 		return nil
 	}

@@ -83,6 +83,6 @@ func (e Events) Publish(ctx context.Context, event any) (int, error) {
 	if actor := actorOf(ctx); actor != nil {
 		sender = actor.self.handle
 	}
-	count := int(raw.System_publish(e.system.handle, sender, number, data.Bytes(), data.trace(ctx)))
+	count := int(raw.System_publish(e.system.handle, sender, number, data.Bytes(), data.trace(e.system.traceOf(ctx))))
 	return count, codeError(count, func() string { return fmt.Sprintf("publishing %T", event) })
 }

@@ -2,10 +2,8 @@ package motet
 
 import (
 	"fmt"
-	"log"
+	"runtime"
 	"runtime/debug"
-	"strings"
-	"sync/atomic"
 	"time"
 
 	"motet.dev/motet/internal/raw"
@@ -34,29 +32,26 @@ type LogLine struct {
 	Text string
 }
 
+// defaultLog writes the lines of a system without Config.Log. If it is nil, the engine writes them to standard error.
+var defaultLog func(LogLine)
+
 // logReader is a log of the engine, and the goroutine that passes its lines to the program.
 type logReader struct {
-	write  func(LogLine)
+	// handle is 0 for standard error. It is freed with the logReader, because a handler can outlast its system.
 	handle uintptr
-	done   chan struct{}
+	system string
 	// off has the categories of this package whose errors are not logged.
 	off map[string]bool
-	// stuck counts the lines of this package that were not written within logPatience, and still are not.
-	stuck    atomic.Int32
-	dropped  atomic.Int64
-	written  atomic.Int64
-	released atomic.Int32
 }
 
-// logPatience is the longest wait for the logger of the program.
-const logPatience = time.Second
-
-// readLog passes the log lines of systems that are started with settings to the program. Without a function, they
-// go to standard error.
+// readLog passes the log lines of systems that are started with settings to the program.
 func readLog(write func(LogLine), settings uintptr) (*logReader, error) {
-	r := &logReader{write: write, off: map[string]bool{}}
+	r := &logReader{system: raw.Config_get(settings, "system.name"), off: map[string]bool{}}
 	for _, category := range []string{"actor", "cluster", "system"} {
 		r.off[category] = raw.Config_get(settings, "log.category."+category) == "off"
+	}
+	if write == nil {
+		write = defaultLog
 	}
 	if write == nil {
 		return r, nil
@@ -64,95 +59,44 @@ func readLog(write func(LogLine), settings uintptr) (*logReader, error) {
 	if r.handle = raw.Log_new(); r.handle == 0 {
 		return nil, ErrNoMemory
 	}
-	r.done = make(chan struct{})
-	go r.read()
-	return r, takeError(raw.Config_set_log(settings, r.handle))
+	runtime.SetFinalizer(r, func(r *logReader) { raw.Log_free(r.handle) })
+	if err := takeError(raw.Config_set_log(settings, r.handle)); err != nil {
+		return nil, err
+	}
+	go r.read(write)
+	return r, nil
 }
 
-func (r *logReader) read() {
-	defer close(r.done)
-	defer r.release()
+func (r *logReader) read(write func(LogLine)) {
+	defer runtime.KeepAlive(r)
 	for {
 		var line uintptr
 		if takeError(raw.Log_take(r.handle, -1, &line)) != nil {
 			return
 		}
-		taken := LogLine{
+		write(LogLine{
 			Level:    LogLevel(raw.Log_line_level(line)),
 			Time:     time.Unix(0, raw.Log_line_time(line)),
 			System:   raw.Log_line_system(line),
 			Category: raw.Log_line_category(line),
 			Text:     raw.Log_line_text(line),
-		}
-		raw.Log_line_free(line)
-		r.write(taken)
-		r.written.Add(1)
+		})
+		raw.Log_line_free(line) // The engine now counts it as written.
 	}
 }
 
-// close returns when the last line was written, unless the logger is blocked.
+// close returns when the last line was written, unless the logger is blocked. Later lines go to standard error.
 func (r *logReader) close() {
-	if r.handle != 0 {
-		raw.Log_close(r.handle)
-		r.release()
-		for before := int64(-1); before != r.written.Load(); {
-			before = r.written.Load()
-			awaitLogger(r.done)
-		}
-	}
-}
-
-// release frees the log when both close and read are done with it.
-func (r *logReader) release() {
-	if r.released.Add(1) == 2 {
-		raw.Log_free(r.handle)
-	}
-}
-
-func awaitLogger(done <-chan struct{}) bool {
-	select {
-	case <-done:
-		return true
-	case <-time.After(logPatience):
-		return false
-	}
-}
-
-// writeOwn writes a line of this package. While the logger is blocked, lines are dropped and counted.
-func (r *logReader) writeOwn(line LogLine) {
-	if r.stuck.Load() > 0 {
-		r.dropped.Add(1)
-		return
-	}
-	write := r.write
-	if write == nil {
-		write = func(line LogLine) { log.Print("motet: " + line.Text) }
-	}
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		if dropped := r.dropped.Swap(0); dropped > 0 {
-			text := fmt.Sprintf("%d lines of the log were dropped: the logger was blocked", dropped)
-			write(LogLine{Level: LogWarning, Time: line.Time, System: line.System, Category: "system", Text: text})
-		}
-		write(line)
-	}()
-	if !awaitLogger(done) {
-		r.stuck.Add(1)
-		go func() {
-			<-done
-			r.stuck.Add(-1)
-		}()
-	}
+	raw.Log_flush(r.handle)
+	raw.Log_close(r.handle)
+	runtime.KeepAlive(r)
 }
 
 // logPanic logs a panic as an error, with the stack of the calling goroutine.
 func (s *System) logPanic(category string, where, reason any) {
-	if s.logs.off[category] {
-		return
+	if r := s.logs; !r.off[category] {
+		text := fmt.Sprintf("panic in %s: %v\n%s", where, reason, debug.Stack())
+		raw.Log_add(r.handle, raw.LOG_ERROR, r.system, category, escapeNul(text), 0)
+		runtime.KeepAlive(r)
 	}
-	text := fmt.Sprintf("panic in %s: %v\n%s", where, reason, debug.Stack())
-	_, name, _ := strings.Cut(s.address, "://")
-	name, _, _ = strings.Cut(name, "@")
-	s.logs.writeOwn(LogLine{Level: LogError, Time: time.Now(), System: name, Category: category, Text: text})
 }

@@ -2,6 +2,8 @@ package motet
 
 import (
 	"context"
+	"os"
+	"os/exec"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -56,7 +58,16 @@ func TestTheLevelOfTheCategoryAppliesToPanics(t *testing.T) {
 	}
 }
 
-func TestALoggerThatBlocksStopsNeitherActorsNorTheClose(t *testing.T) {
+func TestABlockedLoggerStopsNothingAndHidesNoError(t *testing.T) {
+	if os.Getenv("BLOCKED_LOGGER") == "" {
+		command := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
+		command.Env = append(os.Environ(), "BLOCKED_LOGGER=1")
+		printed, err := command.CombinedOutput()
+		if count := strings.Count(string(printed), " error motet actor: panic in "); err != nil || count != 100 {
+			t.Errorf("%d stacks in standard error, %v:\n%.2000s", count, err, printed)
+		}
+		return
+	}
 	blocked := make(chan struct{})
 	defer close(blocked)
 	settings := map[string]string{"remote.enabled": "off"}
@@ -68,7 +79,7 @@ func TestALoggerThatBlocksStopsNeitherActorsNorTheClose(t *testing.T) {
 		_, err = Ask[any](within(t), mustSpawn(t, system, "", func(*Context, any) error { panic("no stock") }), text{})
 		wantCode(t, err, ErrFailed)
 	}
-	if err := system.Close(within(t)); err != nil || system.logs.dropped.Load() != 99 {
-		t.Error(err, system.logs.dropped.Load())
+	if err := system.Close(within(t)); err != nil {
+		t.Error(err)
 	}
 }

@@ -144,7 +144,7 @@ func (r *Ref) TellAs(ctx context.Context, sender *Ref, message any) error {
 	code := notDirect
 	if target := r.cell(); target != nil {
 		if from := sender.cell(); from != nil || sender == nil {
-			code = target.tell(actorOf(ctx), sourceOf(from, traceOf(ctx)), message)
+			code = target.tell(actorOf(ctx), sourceOf(from, r.system.traceOf(ctx)), message)
 		}
 	}
 	return r.finishTell(ctx, code, sender, message)
@@ -173,7 +173,7 @@ func (r *Ref) finishTell(ctx context.Context, code Code, sender *Ref, message an
 		return err
 	}
 	defer data.free()
-	return codeError(raw.Ref_tell(handle, from, number, data.Bytes(), data.trace(ctx)), doing)
+	return codeError(raw.Ref_tell(handle, from, number, data.Bytes(), data.trace(r.system.traceOf(ctx))), doing)
 }
 
 // sizeOf returns the size of a message's payload.
@@ -242,7 +242,7 @@ func (r *Ref) StopContext(ctx context.Context) error {
 		return err
 	}
 	defer r.release()
-	return codeError(raw.Ref_stop_in_trace(handle, traceOf(ctx).bytes()), func() string { return fmt.Sprintf("stopping %s", r) })
+	return codeError(raw.Ref_stop_in_trace(handle, r.system.traceOf(ctx).bytes()), func() string { return fmt.Sprintf("stopping %s", r) })
 }
 
 // readText returns a text of any length that a function of the C interface writes to a buffer.

@@ -17,6 +17,7 @@ type System struct {
 	handle     uintptr
 	dispatcher uintptr
 	logs       *logReader
+	bridge     TraceBridge
 	address    string
 	// ctx is the parent of every actor's context. It is canceled before the system stops its actors.
 	ctx    cancelable
@@ -49,7 +50,7 @@ type System struct {
 }
 
 // Start starts a system. If cluster.seed-nodes is set, it begins to join the cluster. When ctx ends, the system
-// closes, as with Close. The contexts of handlers contain the values of ctx.
+// closes, as with Close. The contexts of handlers do not contain the values of ctx, such as its span.
 func Start(ctx context.Context, config Config) (*System, error) {
 	if version := raw.Version_abi(); version != raw.ABI_VERSION {
 		return nil, &Error{Code: CodeInvalidState, Message: fmt.Sprintf(
@@ -77,11 +78,11 @@ func Start(ctx context.Context, config Config) (*System, error) {
 		logs.close()
 		return nil, err
 	}
-	s := &System{handle: handle, logs: logs, done: make(chan struct{}), endSigterm: endSigterm, world: world, cells: map[uint64]*cell{}}
+	s := &System{handle: handle, logs: logs, bridge: config.TraceBridge, done: make(chan struct{}), endSigterm: endSigterm, world: world, cells: map[uint64]*cell{}}
 	s.asks.waiting = map[uint64]chan answer{}
 	s.executors.world = world
 	s.requests.init()
-	s.ctx.Context, s.cancel = context.WithCancel(ctx)
+	s.ctx.Context, s.cancel = context.WithCancel(world.With(context.Background()))
 	s.address = readText(func(buffer []byte) int64 { return raw.System_address(s.handle, buffer) })
 	if err := s.startRunner(); err != nil {
 		s.cancel()
@@ -181,7 +182,7 @@ func (s *System) Spawn(props Props, name string) (*Ref, error) {
 
 // SpawnContext is like Spawn, but the creation of the actor belongs to the trace of ctx.
 func (s *System) SpawnContext(ctx context.Context, props Props, name string) (*Ref, error) {
-	return s.spawn(spawner{trace: traceOf(ctx).bytes()}, props, name)
+	return s.spawn(spawner{trace: s.traceOf(ctx).bytes()}, props, name)
 }
 
 // spawner is the parent of a new actor, and the trace of its creation.

@@ -3,6 +3,7 @@ package motet
 import (
 	"context"
 	"errors"
+	"fmt"
 	"runtime"
 	"strings"
 	"testing"
@@ -62,15 +63,15 @@ func TestCloseFromAHandler(t *testing.T) {
 }
 
 func TestTheEndOfTheContextCloses(t *testing.T) {
-	ctx, cancel := context.WithCancel(context.WithValue(context.Background(), valueKey{}, "seen"))
+	ctx, cancel := context.WithCancel(context.WithValue(context.Background(), valueKey{}, "of the start"))
 	system, err := Start(ctx, Config{Settings: map[string]string{"remote.enabled": "off", "log.level": "off"}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	reader := mustSpawn(t, system, "", func(ctx *Context, message any) error {
-		return ctx.Reply(text{Value: ctx.Value(valueKey{}).(string)})
+		return ctx.Reply(text{Value: fmt.Sprint(ctx.Value(valueKey{}))})
 	})
-	if reply, err := Ask[text](within(t), reader, text{}); err != nil || reply.Value != "seen" {
+	if reply, err := Ask[text](within(t), reader, text{}); err != nil || reply.Value != "<nil>" {
 		t.Errorf("%v, %v", reply, err)
 	}
 	cancel()

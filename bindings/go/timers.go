@@ -59,7 +59,7 @@ func (c *Context) startTimer(key int64, delay, interval time.Duration, fixedRate
 	if fixedRate {
 		err = takeError(raw.Dispatcher_timer_fixed_rate(s.dispatcher, actor, key, int64(delay), int64(interval), number, data.Bytes()))
 	} else {
-		err = takeError(raw.Dispatcher_timer(s.dispatcher, actor, key, int64(delay), int64(interval), number, data.Bytes(), data.trace(c)))
+		err = takeError(raw.Dispatcher_timer(s.dispatcher, actor, key, int64(delay), int64(interval), number, data.Bytes(), data.trace(c.trace)))
 	}
 	if err != nil {
 		return err

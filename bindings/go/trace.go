@@ -17,9 +17,12 @@ var _ = [1]struct{}{}[len(Trace{})-raw.TRACE_SIZE]
 
 type traceKey struct{}
 
+// traceOriginKey finds the context as it was when its trace was set.
+type traceOriginKey struct{}
+
 // WithTrace returns a context that contains a trace.
 func WithTrace(ctx context.Context, trace Trace) context.Context {
-	return context.WithValue(ctx, traceKey{}, &trace)
+	return context.WithValue(context.WithValue(ctx, traceOriginKey{}, ctx), traceKey{}, &trace)
 }
 
 // TraceFrom returns the trace in a context; the zero value if there is none.
@@ -69,7 +72,10 @@ func ParseTrace(traceparent string) (Trace, error) {
 }
 
 // Span is a step of the work in a trace. Use it in one goroutine at a time.
-type Span struct{ handle uintptr }
+type Span struct {
+	system *System
+	handle uintptr
+}
 
 // StartSpan starts a span. Its parent is the trace of ctx; without one, it starts a new trace. Messages that are
 // sent with the returned context belong to the span. Call End when the work is done. After an error, the span is
@@ -78,18 +84,19 @@ func (s *System) StartSpan(ctx context.Context, name string) (context.Context, *
 	if err := checkName("the name of a span", name); err != nil {
 		return ctx, &Span{}, err
 	}
-	var parent []byte
-	if trace := TraceFrom(ctx); trace != (Trace{}) {
-		parent = trace[:]
-	}
-	span := &Span{}
-	if err := takeError(raw.Span_start(s.handle, name, parent, &span.handle)); err != nil {
+	var handle uintptr
+	if err := takeError(raw.Span_start(s.handle, name, s.traceOf(ctx).bytes(), &handle)); err != nil {
 		return ctx, &Span{}, err
 	}
-	return WithTrace(ctx, span.trace()), span, nil
+	span := &Span{system: s, handle: handle}
+	return span.enter(ctx), span, nil
 }
 
-func (s *Span) trace() Trace { return *(*Trace)(unsafe.Pointer(raw.Span_trace(s.handle))) }
+// enter returns a context in which this span is the current one.
+func (s *Span) enter(ctx context.Context) context.Context {
+	trace := *(*Trace)(unsafe.Pointer(raw.Span_trace(s.handle)))
+	return WithTrace(s.system.shareTrace(ctx, &trace), trace)
+}
 
 // SetBaggage adds a key with its value to the baggage of the span. Messages that are sent with the returned context
 // belong to the span, and have the baggage.
@@ -112,7 +119,7 @@ func (s *Span) changeBaggage(ctx context.Context, text string, change func() err
 	if err := change(); err != nil {
 		return ctx, err
 	}
-	return WithTrace(ctx, s.trace()), nil
+	return s.enter(ctx), nil
 }
 
 // Baggage returns the value of a key in the baggage of the trace of ctx; "" if there is none.
@@ -120,14 +127,14 @@ func (s *System) Baggage(ctx context.Context, key string) (string, error) {
 	if err := checkText("the key of baggage", key); err != nil {
 		return "", err
 	}
-	trace := TraceFrom(ctx)
-	return madeText(func(out *uintptr) error { return takeError(raw.Trace_baggage(s.handle, trace[:], key, out)) })
+	trace := s.traceOf(ctx).bytes()
+	return madeText(func(out *uintptr) error { return takeError(raw.Trace_baggage(s.handle, trace, key, out)) })
 }
 
 // BaggageHeader returns the baggage of the trace of ctx as the value of a baggage header; "" if there is none.
 func (s *System) BaggageHeader(ctx context.Context) (string, error) {
-	trace := TraceFrom(ctx)
-	return madeText(func(out *uintptr) error { return takeError(raw.Trace_baggage_header(s.handle, trace[:], out)) })
+	trace := s.traceOf(ctx).bytes()
+	return madeText(func(out *uintptr) error { return takeError(raw.Trace_baggage_header(s.handle, trace, out)) })
 }
 
 // Set adds an attribute, as text.

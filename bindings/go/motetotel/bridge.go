@@ -1,0 +1,52 @@
+// Package motetotel connects Motet to OpenTelemetry. It is a module of its own, so that Motet does not depend on that.
+//
+//	system, err := motet.Start(ctx, motet.Config{TraceBridge: motetotel.Bridge{}})
+//
+// See docs/services.md.
+package motetotel
+
+import (
+	"context"
+	"net/url"
+	"sort"
+	"strings"
+
+	"go.opentelemetry.io/otel/baggage"
+	"go.opentelemetry.io/otel/propagation"
+	"go.opentelemetry.io/otel/trace"
+)
+
+// Bridge is a motet.TraceBridge. Messages get the span and the baggage of their context. The context of a handler has
+// those of its message.
+type Bridge struct{}
+
+// Current returns the values of the headers traceparent and baggage for a context.
+//
+// It does not use the propagator for baggage: that writes the members in any order, and older versions write a space
+// as "+", which other languages read as a plus sign.
+func (Bridge) Current(ctx context.Context) (traceparent, header string) {
+	if span := trace.SpanContextFromContext(ctx); span.IsValid() {
+		traceparent = "00-" + span.TraceID().String() + "-" + span.SpanID().String() + "-" + span.TraceFlags().String()
+	}
+	var members []string
+	for _, member := range baggage.FromContext(ctx).Members() {
+		members = append(members, member.Key()+"="+url.PathEscape(member.Value()))
+	}
+	sort.Strings(members)
+	return traceparent, strings.Join(members, ",")
+}
+
+// Enter returns a context with the span and the baggage of these headers. It leaves out members that OpenTelemetry
+// rejects.
+func (Bridge) Enter(ctx context.Context, traceparent, header string) context.Context {
+	var all baggage.Baggage
+	for _, text := range strings.Split(header, ",") {
+		text, _, _ = strings.Cut(text, ";")
+		key, value, _ := strings.Cut(text, "=")
+		if member, err := baggage.NewMember(key, strings.ReplaceAll(value, "+", "%2B")); err == nil {
+			all, _ = all.SetMember(member)
+		}
+	}
+	ctx = baggage.ContextWithBaggage(ctx, all)
+	return propagation.TraceContext{}.Extract(ctx, propagation.MapCarrier{"traceparent": traceparent})
+}

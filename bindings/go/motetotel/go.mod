@@ -1,0 +1,8 @@
+module motet.dev/motet/motetotel
+
+go 1.19
+
+require (
+	go.opentelemetry.io/otel v1.17.0
+	go.opentelemetry.io/otel/trace v1.17.0
+)

@@ -1,0 +1,52 @@
+package motet
+
+import (
+	"context"
+
+	"motet.dev/motet/internal/raw"
+)
+
+// TraceBridge shares the span and the baggage of a context with a tracing library. The module
+// motet.dev/motet/motetotel has one for OpenTelemetry.
+//
+// Both methods use the values of the headers traceparent and baggage (W3C). An empty value means that there is none.
+// Any goroutine can call them.
+type TraceBridge interface {
+	// Current returns the span and the baggage that the library has in ctx. Messages and spans of Motet get them. The
+	// results must be equal for contexts with equal content.
+	Current(ctx context.Context) (traceparent, baggage string)
+	// Enter returns a child of ctx in which the library finds this span and this baggage.
+	Enter(ctx context.Context, traceparent, baggage string) context.Context
+}
+
+// traceOf returns the trace for messages that are sent with a context; nil if there is none.
+func (s *System) traceOf(ctx context.Context) *Trace {
+	if _, isHandler := ctx.(*Context); isHandler || s.bridge == nil {
+		return traceOf(ctx)
+	}
+	traceparent, baggage := s.bridge.Current(ctx)
+	var traceparentBefore, baggageBefore string
+	if origin, ok := ctx.Value(traceOriginKey{}).(context.Context); ok {
+		traceparentBefore, baggageBefore = s.bridge.Current(origin)
+	}
+	if traceparent == traceparentBefore && baggage == baggageBefore { // The trace of Motet is the newer one.
+		return traceOf(ctx)
+	}
+	// It fails if the system has closed, which the call with this trace reports.
+	imported, _ := madeText(func(out *uintptr) error {
+		return takeError(raw.Trace_import(s.handle, escapeNul(traceparent), escapeNul(baggage), out))
+	})
+	if imported == "" {
+		return nil
+	}
+	return (*Trace)([]byte(imported))
+}
+
+// shareTrace returns a context in which the library of the bridge finds a trace. trace may be nil.
+func (s *System) shareTrace(ctx context.Context, trace *Trace) context.Context {
+	if trace == nil || s.bridge == nil {
+		return ctx
+	}
+	baggage, _ := madeText(func(out *uintptr) error { return takeError(raw.Trace_baggage_header(s.handle, trace[:], out)) })
+	return s.bridge.Enter(ctx, trace.String(), baggage)
+}
