@@ -1,5 +1,9 @@
 /** Motet: actors that form a cluster, in Java. */
+@SuppressWarnings("requires-automatic")
 module dev.motet {
+    requires static io.opentelemetry.api;
+    requires static io.opentelemetry.context;
+
     exports dev.motet;
     exports dev.motet.cluster;
     exports dev.motet.load;
@@ -7,6 +11,7 @@ module dev.motet {
     exports dev.motet.partition;
     exports dev.motet.remoting;
     exports dev.motet.router;
+    exports dev.motet.opentelemetry;
     exports dev.motet.testkit;
     exports dev.motet.ticket;
     exports dev.motet.topic;

@@ -44,7 +44,7 @@ public final class ActorRef {
      */
     public Code tell(Object message) {
         Scope scope = Scope.current();
-        return scope == null ? tell(message, null, null) : tell(message, scope.self(), scope.trace());
+        return tell(message, scope == null ? null : scope.self(), system.trace(scope));
     }
 
     /** Sends a message with another sender, which receives the replies; null for none. */

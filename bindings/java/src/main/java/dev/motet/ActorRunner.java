@@ -50,8 +50,7 @@ final class ActorRunner {
         batch = new Batch(new RefCache(system));
         Simulation simulation = Simulation.current();
         if (simulation == null) {
-            thread = new Thread(this::poll, "motet-poll-" + name);
-            thread.setDaemon(true);
+            thread = Threads.daemon(this::poll, "motet-poll-" + name);
             thread.start();
         } else {
             thread = null;

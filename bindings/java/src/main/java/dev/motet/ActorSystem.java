@@ -18,12 +18,14 @@ import java.util.function.Function;
  * also from virtual threads.
  *
  * <p>Its threads are daemons, so a program that only serves must wait in {@link #awaitClosed()}. If the JVM ends while
- * the system is open, also after SIGTERM or {@code System.exit}, the system closes first, within ten seconds.
+ * the system is open, also after SIGTERM or {@code System.exit}, the system closes first, within ten seconds. See
+ * {@link Config#setCloseAtExit}.
  */
 public final class ActorSystem implements AutoCloseable {
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
 
-    private final LogReader log; // null: standard error
+    private final LogReader log;
+    private final TraceBridge bridge; // null: none
     private final BindingLog actorLog;
     private final BindingLog systemLog;
     private final long handle;
@@ -32,15 +34,17 @@ public final class ActorSystem implements AutoCloseable {
     private final ActorRunner runner;
     private final Threads threads; // null: the executor of the program
     private final Shutdown shutdown = new Shutdown(this);
-    private final Thread atExit = new Thread(this::closeAtExit, "motet-exit");
+    private final Thread atExit;
     private final ReentrantLock ending = new ReentrantLock();
     private volatile boolean closed; // written under ending
 
     private ActorSystem(Config config, Executor executor) {
         Simulation simulation = Simulation.current();
-        actorLog = new BindingLog(config, "actor");
-        systemLog = new BindingLog(config, "system");
-        log = config.logger() == null ? null : new LogReader(config.logger());
+        bridge = config.traceBridge();
+        log = new LogReader(config);
+        atExit = new Thread(config.closesAtExit() ? this::closeAtExit : log::beforeExit, "motet-exit");
+        actorLog = new BindingLog(log, config, "actor");
+        systemLog = new BindingLog(log, config, "system");
         handle = start(config, simulation, log);
         address = Buffers.text(buffer -> Motet.system_address(handle, buffer));
         String name = address.replaceAll("^.*://|@.*$", "");
@@ -59,16 +63,13 @@ public final class ActorSystem implements AutoCloseable {
     private static long start(Config config, Simulation simulation, LogReader log) {
         long[] out = new long[1];
         try {
-            Motet.config_set_log(config.handle(), log == null ? 0 : log.handle());
             if (simulation == null) {
                 Motet.system_start(config.handle(), out);
             } else {
                 Motet.testkit_start(simulation.handle(), 0, config.handle(), out);
             }
         } catch (RuntimeException refused) {
-            if (log != null) {
-                log.close();
-            }
+            log.close();
             throw refused;
         }
         Reference.reachabilityFence(config);
@@ -342,6 +343,7 @@ public final class ActorSystem implements AutoCloseable {
 
     private void closeAtExit() {
         try {
+            log.beforeExit();
             runner.endExiting();
             shutDown(ShutdownReason.PROCESS_EXIT, null, EXIT_TIMEOUT.toMillis());
         } catch (MotetException failed) {
@@ -374,9 +376,7 @@ public final class ActorSystem implements AutoCloseable {
                 threads.end();
             }
             Motet.system_free(handle);
-            if (log != null) {
-                log.close();
-            }
+            log.close();
             removeExitHook();
         } finally {
             ending.unlock();
@@ -419,7 +419,47 @@ public final class ActorSystem implements AutoCloseable {
 
     /** The trace for messages of the present thread; null if there is none. */
     byte[] trace() {
-        Scope scope = Scope.current();
-        return scope == null ? null : scope.trace();
+        return trace(Scope.current());
+    }
+
+    /** Does the same. scope: that of the present thread, or null. */
+    byte[] trace(Scope scope) {
+        return bridge != null ? importTrace(bridge.current()) : scope == null ? null : scope.trace();
+    }
+
+    private byte[] importTrace(TraceBridge.Headers headers) {
+        if (headers.traceparent().isEmpty() && headers.baggage().isEmpty()) {
+            return null;
+        }
+        long[] out = new long[1];
+        try {
+            Motet.trace_import(handle, headers.traceparent(), headers.baggage(), out);
+        } catch (MotetException.Closed ended) {
+            return null; // The call with this trace reports it.
+        }
+        byte[] trace = Codecs.take(out[0]);
+        return trace.length == 0 ? null : trace;
+    }
+
+    /**
+     * Makes a trace current in the library of the bridge; null stands for no trace. Returns a function that restores the
+     * previous one, or null if there is no bridge.
+     */
+    Runnable shareTrace(byte[] trace) {
+        return bridge == null ? null : bridge.enter(headersOf(trace));
+    }
+
+    private TraceBridge.Headers headersOf(byte[] trace) {
+        if (trace == null) {
+            return new TraceBridge.Headers("", "");
+        }
+        String traceparent = Objects.requireNonNullElse(Span.format(trace), "");
+        long[] out = new long[1];
+        try {
+            Motet.trace_baggage_header(handle, trace, out);
+        } catch (MotetException.Closed ended) {
+            return new TraceBridge.Headers(traceparent, "");
+        }
+        return new TraceBridge.Headers(traceparent, Span.text(out[0]));
     }
 }

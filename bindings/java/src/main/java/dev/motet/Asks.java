@@ -127,8 +127,11 @@ final class Asks {
             return;
         }
         CompletableFuture<Object> future = ask.future();
-        Scope outer = new Scope(system, null, delivery.trace() == null ? ask.trace() : delivery.trace()).enter();
+        byte[] trace = delivery.trace() == null ? ask.trace() : delivery.trace();
+        Scope outer = new Scope(system, null, trace).enter();
+        Runnable unshare = null;
         try {
+            unshare = system.shareTrace(trace);
             if (delivery.kind() == Motet.DELIVERY_FAILURE) {
                 String text = new String(delivery.payload(), StandardCharsets.UTF_8);
                 future.completeExceptionally(MotetException.of(Code.of(delivery.type()), text));
@@ -139,6 +142,9 @@ final class Asks {
             future.completeExceptionally(unreadable);
         } finally {
             Scope.restore(outer);
+            if (unshare != null) {
+                unshare.run();
+            }
         }
     }
 

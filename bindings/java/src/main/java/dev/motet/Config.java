@@ -17,6 +17,8 @@ public final class Config implements AutoCloseable {
     private final Cleaner.Cleanable cleanable;
     private final Declarations declarations = new Declarations(type -> Motet.config_declare(handle(), type.schema()));
     private System.Logger logger;
+    private TraceBridge traceBridge;
+    private boolean closeAtExit = true;
 
     /** Creates a configuration with the defaults. */
     public Config() {
@@ -91,10 +93,37 @@ public final class Config implements AutoCloseable {
         return declarations.all();
     }
 
-    /** Sets the logger for systems that are started with these settings; null: standard error. */
+    /** Sets the logger for systems that are started with these settings; null: the logger "dev.motet". */
     public Config setLogger(System.Logger logger) {
         this.logger = logger;
         return this;
+    }
+
+    /**
+     * Lets systems share spans and baggage with a tracing library, such as {@link
+     * dev.motet.opentelemetry.OpenTelemetryBridge}; null, the default: with none.
+     */
+    public Config setTraceBridge(TraceBridge bridge) {
+        traceBridge = bridge;
+        return this;
+    }
+
+    /**
+     * Sets whether a shutdown hook closes systems when the JVM ends; by default it does. Turn this off if a framework
+     * closes the system after its last request, as Spring does with a bean. Shutdown hooks run at the same time, so the
+     * requests that are under way would fail.
+     */
+    public Config setCloseAtExit(boolean close) {
+        closeAtExit = close;
+        return this;
+    }
+
+    TraceBridge traceBridge() {
+        return traceBridge;
+    }
+
+    boolean closesAtExit() {
+        return closeAtExit;
     }
 
     System.Logger logger() {

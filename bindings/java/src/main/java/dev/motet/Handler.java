@@ -26,8 +26,10 @@ final class Handler {
      * @param rejection if it is not null, the message fails with it, and no code of the actor runs
      */
     static Failed call(Context context, Slice slice, Incoming message, Throwable rejection) {
+        Runnable unshare = null;
         try {
             begin(context, slice, message);
+            unshare = context.system().shareTrace(message.trace());
             if (rejection != null) {
                 throw rejection;
             } else if (message instanceof DirectMessage direct) {
@@ -40,6 +42,9 @@ final class Handler {
             return failed(context, message, thrown);
         } finally {
             slice.current = null;
+            if (unshare != null) {
+                unshare.run();
+            }
         }
     }
 

@@ -1,57 +1,97 @@
 package dev.motet;
 
 import dev.motet.internal.ffi.Motet;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.lang.System.Logger.Level;
+import java.lang.ref.Reference;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 
-/** A log of the engine, and the thread that passes its lines to a logger of the program. */
+/** A log of the engine, and the thread that passes its lines to a logger of the program. No other thread calls that. */
 final class LogReader {
+    /** The levels by their numbers in the engine. */
+    private static final List<Level> LEVELS = List.of(Level.DEBUG, Level.INFO, Level.WARNING, Level.ERROR);
+    /** For how many of its last lines this binding keeps the exception. The logger gets older ones as text. */
+    private static final int MOST_EXCEPTIONS = 1000;
+
+    private record Own(String text, Throwable thrown) {}
+
     private final long handle = Motet.log_new();
-    private final AtomicBoolean released = new AtomicBoolean();
-    private final Thread thread;
-    private volatile long written;
+    private final String system;
+    private final System.Logger logger;
+    private final boolean isDefault;
+    private final AtomicLong tags = new AtomicLong();
+    private final Map<Long, Own> waiting = new ConcurrentHashMap<>(); // by the tag of their line
+    private final AtomicBoolean closed = new AtomicBoolean();
 
-    LogReader(System.Logger logger) {
-        thread = new Thread(() -> read(logger), "motet-log");
-        thread.setDaemon(true);
-        thread.start();
+    /** Selects this log for the next system that is started with the configuration. */
+    LogReader(Config config) {
+        Handles.freeWith(this, handle, Motet::log_free);
+        system = config.get("system.name");
+        isDefault = config.logger() == null;
+        logger = isDefault ? System.getLogger("dev.motet") : config.logger();
+        Motet.config_set_log(config.handle(), handle);
+        Threads.daemon(this::read, "motet-log").start();
     }
 
-    long handle() {
-        return handle;
+    /** Puts a line among those of the engine. thrown: null for none. */
+    void add(Level level, String category, String text, Throwable thrown) {
+        long tag = tags.incrementAndGet();
+        StringWriter whole = new StringWriter().append(text);
+        if (thrown != null) {
+            thrown.printStackTrace(new PrintWriter(whole.append('\n')));
+            if (!closed.get()) {
+                waiting.put(tag, new Own(text, thrown));
+            }
+        }
+        waiting.remove(tag - MOST_EXCEPTIONS);
+        Motet.log_add(handle, LEVELS.indexOf(level), system, category, whole.toString().stripTrailing().replace('\0', ' '), tag);
+        Reference.reachabilityFence(this);
     }
 
-    /** Returns when the last line has been written, unless the logger is blocked. */
-    void close() {
-        Motet.log_close(handle);
-        release();
-        long before;
-        do {
-            before = written;
-        } while (!BindingLog.awaitLogger(thread) && written != before);
-    }
-
-    /** Frees the log when both close() and the thread are done with it. */
-    private void release() {
-        if (released.getAndSet(true)) {
-            Motet.log_free(handle);
+    /** Called when the JVM ends. java.util.logging then removes its handlers, and the default logger would lose lines. */
+    void beforeExit() {
+        if (isDefault) {
+            close();
         }
     }
 
-    private void read(System.Logger logger) {
+    /** Returns when the last line has been written, unless the logger is blocked. Later lines go to standard error. */
+    void close() {
+        if (!closed.getAndSet(true)) {
+            Motet.log_flush(handle);
+            Motet.log_close(handle);
+            Reference.reachabilityFence(this);
+        }
+    }
+
+    private void read() {
         long[] line = new long[1];
         while (take(line)) {
             try {
-                logger.log(
-                        level(Motet.log_line_level(line[0])),
-                        Motet.log_line_system(line[0]) + ": " + Motet.log_line_text(line[0]));
+                write(line[0]);
             } catch (RuntimeException ofTheLogger) {
                 ofTheLogger.printStackTrace();
             } finally {
-                Motet.log_line_free(line[0]);
-                written++;
+                Motet.log_line_free(line[0]); // The engine now counts it as written.
             }
         }
-        release();
+        waiting.clear();
+        Reference.reachabilityFence(this);
+    }
+
+    private void write(long line) {
+        Level level = LEVELS.get(Motet.log_line_level(line));
+        Own own = waiting.remove(Motet.log_line_tag(line));
+        if (own != null) {
+            logger.log(level, own.text(), own.thrown());
+        } else {
+            logger.log(level, Motet.log_line_system(line) + ": " + Motet.log_line_text(line));
+        }
     }
 
     private boolean take(long[] line) {
@@ -61,14 +101,5 @@ final class LogReader {
         } catch (MotetException.Closed ended) {
             return false;
         }
-    }
-
-    private static System.Logger.Level level(int number) {
-        return switch (number) {
-            case Motet.LOG_DEBUG -> System.Logger.Level.DEBUG;
-            case Motet.LOG_INFO -> System.Logger.Level.INFO;
-            case Motet.LOG_WARNING -> System.Logger.Level.WARNING;
-            default -> System.Logger.Level.ERROR;
-        };
     }
 }

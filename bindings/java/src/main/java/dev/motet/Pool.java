@@ -55,8 +55,7 @@ final class Pool implements Executor {
     Pool(String name) {
         this.name = name;
         virtual = Runtime.version().feature() >= FIRST_VIRTUAL_JDK ? virtualThreads(name + "virtual-") : null;
-        monitor = new Thread(this::monitor, name + "watch");
-        monitor.setDaemon(true);
+        monitor = Threads.daemon(this::monitor, name + "watch");
         monitor.start();
     }
 
@@ -104,7 +103,7 @@ final class Pool implements Executor {
         private int looksAsleep;
 
         private Worker(Pool pool, String name) {
-            super(name);
+            super(null, null, name, 0, false); // It does not inherit the thread-local values of its creator.
             this.pool = pool;
             setDaemon(true);
         }

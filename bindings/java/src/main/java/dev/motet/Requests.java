@@ -105,8 +105,7 @@ final class Requests {
             work.run();
             return;
         }
-        Thread thread = new Thread(work, "motet-request-" + number);
-        thread.setDaemon(true);
+        Thread thread = Threads.daemon(work, "motet-request-" + number);
         thread.start();
     }
 

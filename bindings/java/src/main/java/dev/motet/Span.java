@@ -3,13 +3,18 @@ package dev.motet;
 import dev.motet.internal.ffi.Motet;
 import dev.motet.ticket.FinishSpan;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Deque;
 
 /**
  * A step of the work in a trace. Until it is closed, it is the current span of the thread that has started it. Any
- * thread can close it, and spans can be closed in any order.
+ * thread can close it, and spans can be closed in any order. With a {@link TraceBridge}, the rules of its library apply:
+ * OpenTelemetry needs the same thread, and the innermost span first.
  */
 public final class Span implements AutoCloseable {
+    private final ActorSystem system;
     private final Scope own;
+    private final Deque<Runnable> unshare = new ArrayDeque<>(0);
     private long handle;
     private Code code = Code.OK;
     private String text;
@@ -18,7 +23,9 @@ public final class Span implements AutoCloseable {
         long[] out = new long[1];
         Motet.span_start(system.handle(), name, parent, out);
         handle = out[0];
+        this.system = system;
         own = Scope.enterSpan(readTrace());
+        share();
     }
 
     /** Adds an attribute. It has no effect after {@link #handOff}: use the attributes of {@link FinishSpan}. */
@@ -74,6 +81,7 @@ public final class Span implements AutoCloseable {
     public synchronized void close() {
         if (handle != 0) {
             own.end();
+            unshare.forEach(Runnable::run);
             Motet.span_end(handle, code.number(), text);
             handle = 0;
         }
@@ -84,7 +92,8 @@ public final class Span implements AutoCloseable {
     }
 
     static String format(byte[] trace) {
-        return trace == null ? null : Buffers.text(buffer -> Motet.trace_format(trace, buffer));
+        String traceparent = trace == null ? "" : Buffers.text(buffer -> Motet.trace_format(trace, buffer));
+        return traceparent.isEmpty() ? null : traceparent; // A context can have only baggage.
     }
 
     /** The context in the value of a traceparent header; null if it is malformed. */
@@ -104,7 +113,15 @@ public final class Span implements AutoCloseable {
         }
         change.run();
         own.setTrace(readTrace());
+        share();
         return this;
+    }
+
+    private void share() {
+        Runnable restore = system.shareTrace(own.trace());
+        if (restore != null) {
+            unshare.push(restore);
+        }
     }
 
     /** Returns a new array, because earlier messages can still have the previous one. */

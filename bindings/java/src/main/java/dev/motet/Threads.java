@@ -54,6 +54,13 @@ final class Threads {
         }
     }
 
+    /** Creates a daemon that does not inherit the thread-local values of the caller, such as its request. */
+    static Thread daemon(Runnable work, String name) {
+        Thread thread = new Thread(null, work, name, 0, false);
+        thread.setDaemon(true);
+        return thread;
+    }
+
     private static Executor newBlocking() {
         LinkedTransferQueue<Runnable> queue = new LinkedTransferQueue<>() {
             private static final long serialVersionUID = 1;
@@ -63,10 +70,7 @@ final class Threads {
                 return tryTransfer(task); // Only to an idle thread; else the pool starts another one.
             }
         };
-        return new ThreadPoolExecutor(0, Pool.MOST, KEEP_SECONDS, TimeUnit.SECONDS, queue, task -> {
-            Thread thread = new Thread(task, "motet-blocking");
-            thread.setDaemon(true);
-            return thread;
-        }, (task, pool) -> queue.put(task));
+        return new ThreadPoolExecutor(0, Pool.MOST, KEEP_SECONDS, TimeUnit.SECONDS, queue,
+                task -> daemon(task, "motet-blocking"), (task, pool) -> queue.put(task));
     }
 }

@@ -95,6 +95,27 @@ class ExitTest {
         }
     }
 
+    /** A framework with a shutdown hook, in which it finishes a request and then closes the system. */
+    public static final class Framework {
+        private Framework() {}
+
+        public static void main(String[] arguments) {
+            ActorSystem system = ActorSystem.start(member().setCloseAtExit(false));
+            ActorRef echo = system.spawn(Props.of(() -> (context, message) -> context.reply(message)));
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+                System.out.println("closed by itself: " + system.awaitClosed(Duration.ofMillis(500)));
+                echo.ask(new ActorTest.Number(1), Duration.ofSeconds(60)).join();
+                system.close();
+                System.out.println(system.shutdown().reason());
+            }));
+        }
+    }
+
+    @Test
+    void aFrameworkMayCloseTheSystemInItsOwnHook() throws Exception {
+        assertEquals(List.of("closed by itself: false", "ACTOR_SYSTEM_TERMINATE"), Jvm.run(directory, true, Framework.class));
+    }
+
     private static Config member() {
         return new Config().set("log.level", "off").set("remote.host", "127.0.0.1");
     }

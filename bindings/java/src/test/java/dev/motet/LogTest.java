@@ -35,7 +35,7 @@ class LogTest {
 
         @Override
         public void log(Level level, ResourceBundle bundle, String text, Throwable thrown) {
-            lines.add(level + " " + text);
+            lines.add(level + " " + text + " with " + thrown);
         }
 
         @Override
@@ -54,6 +54,8 @@ class LogTest {
             };
             system.spawn(Props.of(() -> clerk), "clerk").tell(new ActorTest.Text("money"));
             String line = logger.lines.poll(60, TimeUnit.SECONDS);
+            assertTrue(line.endsWith(" with java.lang.IllegalStateException: the till is {0} empty"), line);
+            line = logger.lines.poll(60, TimeUnit.SECONDS);
             assertTrue(line.startsWith("ERROR shop: motet://shop/user/clerk"), line);
             assertTrue(line.endsWith("is restarted: IllegalStateException: the till is {0} empty"), line);
         }
@@ -78,7 +80,7 @@ class LogTest {
         }
     }
 
-    /** Lets handlers fail while the logger of the engine and the one of stack traces block. */
+    /** Lets handlers fail while the default logger blocks. */
     static final class Blocked {
         public static void main(String[] arguments) {
             CompletableFuture<Void> released = new CompletableFuture<>();
@@ -88,7 +90,7 @@ class LogTest {
                     released.join();
                 }
             }));
-            Config config = new Config().set("remote.enabled", "off").setLogger(System.getLogger("engine"));
+            Config config = new Config().set("remote.enabled", "off");
             int failed = 0;
             try (ActorSystem system = ActorSystem.start(config)) {
                 Actor clerk = (context, message) -> {
@@ -105,8 +107,26 @@ class LogTest {
     }
 
     @Test
-    void aLoggerThatBlocksStopsNeitherActorsNorTheClose(@TempDir Path directory) throws Exception {
-        assertEquals(List.of("100 have failed"), Jvm.run(directory, true, Blocked.class));
+    void aBlockedLoggerStopsNothingAndHidesNoError(@TempDir Path directory) throws Exception {
+        List<String> lines = Jvm.run(directory, true, Blocked.class);
+        assertTrue(lines.contains("100 have failed"), lines::toString);
+        assertEquals(100, lines.stream().filter("java.lang.IllegalStateException: no stock"::equals).count());
+    }
+
+    /** Ends while its system is open. A task of the shutdown fails after java.util.logging may have ended. */
+    static final class Exiting {
+        public static void main(String[] arguments) {
+            ActorSystem system = ActorSystem.start(new Config().set("remote.enabled", "off"));
+            system.shutdown().add("service-stop", "store", () -> {
+                throw new IllegalStateException("the disk is full");
+            });
+        }
+    }
+
+    @Test
+    void errorsAtTheEndOfTheJvmAreNotLost(@TempDir Path directory) throws Exception {
+        List<String> lines = Jvm.run(directory, true, Exiting.class);
+        assertTrue(lines.contains("java.lang.IllegalStateException: the disk is full"), lines::toString);
     }
 
     @Test
