@@ -4,6 +4,7 @@
 #include "capi/src/guard.h"
 #include "capi/src/objects.h"
 #include "core/base/log_queue.h"
+#include "core/base/standard_error.h"
 
 using motet::Result;
 using motet::Status;
@@ -90,7 +91,9 @@ int64_t motet_log_line_tag(const motet_log_line_t *line) { return line == nullpt
 void motet_log_line_free(motet_log_line_t *line) { delete line; }
 
 int32_t motet_log_flush(motet_log_t *log) {
-    return log == nullptr || log->inherited() || log->queue->flush() ? MOTET_OK : MOTET_E_TIMEOUT;
+    const bool is_written = log == nullptr || log->inherited() || log->queue->flush();
+    motet::flush_standard_error();  // a program in Go ends without atexit
+    return is_written ? MOTET_OK : MOTET_E_TIMEOUT;
 }
 
 void motet_log_close(motet_log_t *log) {
