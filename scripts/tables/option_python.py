@@ -30,7 +30,7 @@ def entry(option):
 
 def function(of):
     """A function for a kind of actor, else a method."""
-    parameters = ["actor: type[Actor] | Handler | Props | None" if of.is_kind else "self"]
+    parameters = ["actor: type[Actor[P]] | Handler[P] | Props[P] | None" if of.is_kind else "self"]
     parameters += [f"{option.name}: {HINTS[option.type]}" for option in of.required]
     parameters += ["*"] * bool(of.options) + [f"{option.name}: {HINTS.get(option.type, option.type)} | None = None" for option in of.options]
     width = 120 if of.is_kind else 116
@@ -41,7 +41,7 @@ def function(of):
         described.insert(0, ("actor", "its class, function or props" + ("" if of.name == "WorkerProcess" else ". None: this node only sends messages")))
     text.append("\n".join(wrap(f"{name}: {meaning}.", "    ", "        ", width) for name, meaning in described))
     entries = [f'"{of.switch}": True'] * bool(of.switch) + list(map(entry, of.required + of.options))
-    lines = [f"def {of.function}(", *(f"    {parameter}," for parameter in parameters), f") -> {'Props' if of.is_kind else 'Self'}:"]
+    lines = [f"def {of.function}(", *(f"    {parameter}," for parameter in parameters), f") -> {'Props[P]' if of.is_kind else 'Self'}:"]
     lines += ["\n\n".join(text), '    """', "    properties = {", *(f"        {line}," for line in entries), "    }"]
     lines.append(f"    return {'props_of(actor)' if of.is_kind else 'self'}._with(properties)")
     indent = "" if of.is_kind else "    "
@@ -94,6 +94,7 @@ from os import PathLike
 from motet import _properties
 from motet._options import AllocationStrategy
 from motet.actor import Actor, Handler, Props, props_of
+from motet.protocols import P
 
 
 {gap.join(function(of) for of in features if of.is_kind)}''',

@@ -125,7 +125,7 @@ static bool make_constants() {
         {&constants.resume, "resume"},       {&constants.refuse, "refuse"},
         {&constants.fields_of, "fields_of"}, {&constants.schedule, "schedule"},
         {&constants.scheduler, "scheduler"}, {&constants.tell_encoded, "_tell_encoded"},
-        {&constants.complete, "complete"}};
+        {&constants.complete, "complete"},   {&constants.tag, "$type"}};
     for (const auto &[constant, text] : names) {
         if (!(*constant = PyUnicode_InternFromString(text))) {
             return false;
@@ -156,7 +156,7 @@ bool add_classes(PyObject *module) {
             return false;
         }
     }
-    return PyModule_AddObjectRef(module, "current_scope", constants.current_scope) == 0;
+    return PyModule_AddObjectRef(module, "current_scope", constants.current_scope) == 0 && add_value_functions(module);
 }
 
 }  // namespace motet::python

@@ -180,6 +180,7 @@ struct Constants {
     PyObject *run_in_variables;  // contextvars.Context.run
     PyObject *handle_message;    // a function of a context, which calls its handler
     PyObject *receive, *variables_for, *resume, *complete, *refuse, *fields_of, *schedule, *scheduler, *tell_encoded;
+    PyObject *tag;  // the key that names the type of a map
 };
 inline Constants constants;
 
@@ -188,10 +189,11 @@ inline CellBase *as_cell(PyObject *object) {
     return PyObject_TypeCheck(object, constants.cell_class) ? CellBase::from(object) : nullptr;
 }
 
-// Copies a message if it is small, and its fields have their shapes (_shapes.py). fields: None fits no message.
+// Copies a message if it is small, and its fields have their shapes (_types.py). fields: None fits no message.
 Copy copy_message(PyObject *message, PyObject *fields, SchedulerBase &scheduler);
 
-// Returns false after an exception.
+// These return false after an exception.
 bool add_classes(PyObject *module);
+bool add_value_functions(PyObject *module);
 
 }  // namespace motet::python

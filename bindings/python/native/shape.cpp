@@ -4,7 +4,7 @@ namespace motet::python {
 
 namespace {
 
-// Copies the values of one message that have their shapes, and adds up their sizes. _shapes.py describes shapes. Each
+// Copies the values of one message that have their shapes, and adds up their sizes. _types.py describes shapes. Each
 // function returns the value itself if no part of it can change, and nothing if it does not fit.
 class Copier {
   public:
@@ -28,12 +28,12 @@ class Copier {
             return copy_items(
                 value, [parts](Py_ssize_t) { return parts; }, depth + 1);
         }
-        if (PyFrozenSet_CheckExact(parts)) {
-            return share_if(PySet_Contains(parts, value) == 1 && fits_simple(value), value);
-        }
-        if (!PyTuple_CheckExact(parts)) {
+        if (parts == Py_Ellipsis) {
             PyObject *handle = RefBase::from(value)->handle;
             return share_if(handle && scheduler_.cell_of(handle), value);
+        }
+        if (!PyTuple_CheckExact(parts)) {
+            return share_if(PySequence_Contains(parts, value) == 1 && fits_simple(value), value);
         }
         if (PyDict_CheckExact(value)) {
             return copy_entries(value, parts, depth + 1);
@@ -129,7 +129,7 @@ class Copier {
     }
 
     Object copy_entries(PyObject *map, PyObject *shapes, int depth) {
-        Object made(PyDict_New());
+        Object made(PyDict_Contains(map, constants.tag) == 0 ? PyDict_New() : nullptr);  // it can arrive as an array
         PyObject *key, *item;
         for (Py_ssize_t position = 0; made && PyDict_Next(map, &position, &key, &item);) {
             const Object held[] = {Object::share(key), Object::share(item)};

@@ -80,7 +80,7 @@ def test_an_answer_that_cannot_be_read_fails_its_ask_alone():
         echo = system.spawn(lambda context, message: context.reply(message))
         question = motet.Message("test.Question", 7)
         answers = await asyncio.gather(picky.ask(question), echo.ask(question), return_exceptions=True)
-        assert isinstance(answers[0], motet.InvalidError) and "test.Picky" in str(answers[0])
+        assert answers[0].code is motet.Code.MISFIT and "test.Picky: Unsayable" in str(answers[0])
         assert answers[1] == question
 
     run_local(main)

@@ -202,14 +202,17 @@ UNCHANGED = [
     (uuid.UUID, uuid.UUID(int=1)),
     (datetime.date, datetime.date(2026, 1, 2)),
     (Tree, Tree(1.0, [Tree(2.0)])),
+    (Tree | Oak, Oak(1.0)),
+    (motet.Int8, -128),
+    (motet.Float32, 0.5),
 ]
 
 #: The hint, the value that is sent, and the value that arrives.
 COPIED = [
     (float, 1, 1.0),
+    (motet.Float32, 0.1, 0.10000000149011612),
     (str, Text("a"), "a"),
     (bytes, bytearray(b"a"), b"a"),
-    (bytes, None, b""),
     (list[int], (1,), [1]),
     (tuple[int, ...], [1], (1,)),
     (list[float], [1.0, 2], [1.0, 2.0]),
@@ -217,9 +220,6 @@ COPIED = [
     (Any, (1,), [1]),
     (Any, Tree(1.0), {"size": 1.0, "children": []}),
     (Color, "red", Color.RED),
-    (Color | str, Color.RED, "red"),
-    (list[int] | tuple[int, ...], (1,), [1]),
-    (Tree, Oak(1.0), Tree(1.0)),
     (Tree, Tree(1.0, [Tree(2)]), Tree(1.0, [Tree(2.0)])),
     (Doubled, Doubled(1), Doubled(2)),
     (datetime.datetime, datetime.datetime.fromisoformat("2026-01-02T03:00+01:00"), datetime.datetime.fromisoformat("2026-01-02T02:00Z")),
@@ -260,17 +260,14 @@ def test_large_and_converted_values_are_copied():
 
 def test_invalid_values_fail_as_if_they_were_encoded():
     async def main(system):
-        seen, letters, cycle = [], dead_letters(system), []
+        seen, cycle = [], []
         cycle.append(cycle)
         target = system.spawn(motet.Props(Recorder, seen))
         for hint, value in [(int, 2**64), (str, "\ud800"), (Any, object()), (Any, cycle)]:
-            with pytest.raises((TypeError, ValueError)):
+            with pytest.raises(ValueError):
                 target.tell(message_with(hint, value))
         with pytest.raises(TypeError, match="is not a message"):
             target.tell(Tree(1.0))
-        for hint, value in [(int, "a"), (int, True), (Literal["a"], "b"), (tuple[int, int], (1,)), (dict[str, int], {1: 1})]:
-            target.tell(message_with(hint, value))
-            assert (await letters.expect(motet.DeadLetter)).cause is Code.UNHANDLED
         assert not seen
 
     run_local(main)

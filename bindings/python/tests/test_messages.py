@@ -7,7 +7,6 @@ import decimal
 import enum
 import functools
 import pickle
-import re
 import uuid
 from typing import Any
 
@@ -79,7 +78,7 @@ def test_every_kind_of_value_survives_the_round_trip():
 
 @motet.message("test.Payment")
 class Payment:
-    at: datetime.datetime | None = None
+    at: datetime.datetime | motet.LocalDateTime | None = None
     day: datetime.date | None = None
     within: datetime.timedelta | None = None
     amount: decimal.Decimal | None = None
@@ -118,19 +117,6 @@ def test_nanoseconds_are_kept():
     run_local(main)
 
 
-@pytest.mark.parametrize(
-    ("value", "text"),
-    [
-        ({"number": None}, "number: int was expected, not None; a field with the hint int | None takes it"),
-        ({"number": "5"}, "number: int was expected, not str '5'"),
-        ({"number": True}, "number: int was expected, not bool True"),
-    ],
-)
-def test_what_a_hint_does_not_take_is_named(value, text):
-    with pytest.raises(ValueError, match=re.escape(text)):
-        messages.read(Inner, value)
-
-
 def test_a_message_is_a_frozen_dataclass_unless_it_is_one_already():
     with pytest.raises(dataclasses.FrozenInstanceError):
         Inner().number = 1
@@ -154,11 +140,11 @@ def test_a_message_with_a_ref_is_copied_but_not_pickled():
 def test_keys_without_field_are_ignored_and_missing_ones_take_defaults():
     assert messages.read(Outer, {"id": 1, "later": 2}) == Outer(1)
     assert messages.read(Inner, None) == Inner()
-    with pytest.raises(ValueError, match="'id'"):
+    with pytest.raises(ValueError, match="id: the field is missing"):
         messages.read(Outer, {})
-    with pytest.raises(ValueError, match="'green' is not a valid Colour"):
+    with pytest.raises(ValueError, match='colour: one of red, blue is expected, not "green"'):
         messages.read(Outer, {"id": 1, "colour": "green"})
-    with pytest.raises(ValueError, match="a map was expected, not list"):
+    with pytest.raises(ValueError, match="a map is expected"):
         messages.read(Outer, [1])
 
 
@@ -178,8 +164,8 @@ def test_an_unregistered_type_arrives_by_name():
     [
         (object(), TypeError, "is not a message: register"),
         ("text", TypeError, "str is not a message"),
-        (motet.Message("test.Any", object()), TypeError, "cannot be part of a message"),
-        (motet.Message("test.Any", {"a": [1, object()]}), TypeError, r"a\[1\]: .* cannot be part of a message"),
+        (motet.Message("test.Any", object()), ValueError, "cannot be part of a message"),
+        (motet.Message("test.Any", {"a": [1, object()]}), ValueError, r"a\[1\]: .* cannot be part of a message"),
         (motet.Message("test.Any", {"a": "\ud83d"}), ValueError, "a: .*surrogates not allowed"),
         (motet.Message("test.Any", functools.reduce(lambda deep, _: [deep], range(66))), ValueError, "nested deeper than 64"),
         (motet.Message("test.Any", {"a": datetime.timedelta(days=200_000)}), ValueError, "a: .*292 years"),
@@ -338,7 +324,7 @@ def test_codecs_that_cannot_be():
             motet.register_codec(name, Reverse())
     with pytest.raises(ValueError, match="already"):
         motet.register_codec("reverse", Reverse())
-    with pytest.raises(ValueError, match="one field"):
+    with pytest.raises(TypeError, match="one field"):
         motet.message("test.Two+raw")(type("Two", (), {"__annotations__": {"a": bytes, "b": bytes}}))
     with pytest.raises(ValueError, match="behind the"):
         motet.message("test.Two+")

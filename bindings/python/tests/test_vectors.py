@@ -25,19 +25,19 @@ class Color(enum.Enum):
     GREEN = "GREEN"
 
 
-#: Messages with one field, "content". Python has one type for all integers, and one for floats.
+#: Messages with one field, "content".
 CONTENTS = {
-    "Int8": int,
-    "Int32": int,
-    "Int64": int,
-    "Uint64": int,
-    "Float32": float,
+    "Int8": motet.Int8,
+    "Int32": motet.Int32,
+    "Int64": motet.Int64,
+    "Uint64": motet.UInt64,
+    "Float32": motet.Float32,
     "Float64": float,
     "Text": str,
     "Bytes": bytes,
     "List": list[int],
     "Map": dict[str, int],
-    "Names": dict[int, str],
+    "Names": dict[motet.Int32, str],
     "Time": datetime.datetime,
     "Duration": datetime.timedelta,
     "Id": uuid.UUID,

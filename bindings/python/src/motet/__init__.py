@@ -19,6 +19,7 @@ from motet._codes import Code
 from motet._kinds import partitions, singleton, worker_process
 from motet._options import AllocationStrategy, Directive, Overflow, SupervisionStrategy
 from motet.actor import UNHANDLED, Actor, Props, group, handles, pool, replicated_map
+from motet.arrays import Array
 from motet.cluster import Cluster, QuorumLease, Suspicion
 from motet.codecs import Codec, register_codec
 from motet.config import settings_of
@@ -26,9 +27,11 @@ from motet.context import Context
 from motet.discovery import Discovery
 from motet.errors import ClosedError, Error, FailedError, InvalidError, TimeoutError
 from motet.events import Events
+from motet.fields import ArrayOf, Fallback, Float32, Int8, Int16, Int32, Int64, LocalDateTime, Tag, UInt8, UInt16, UInt32, UInt64, field
 from motet.keys import create_keys
 from motet.lease import Lease
 from motet.messages import Message, message
+from motet.protocols import Command, Request
 from motet.refs import ActorRef
 from motet.shutdown import Shutdown, ShutdownReason, ShutdownTask
 from motet.signals import *  # noqa: F403
@@ -42,23 +45,34 @@ __all__ = [
     "Actor",
     "ActorRef",
     "AllocationStrategy",
+    "Array",
+    "ArrayOf",
     "ClosedError",
     "Cluster",
     "Code",
     "Codec",
+    "Command",
     "Context",
     "Directive",
     "Discovery",
     "Error",
     "Events",
     "FailedError",
+    "Fallback",
+    "Float32",
+    "Int16",
+    "Int32",
+    "Int64",
+    "Int8",
     "InvalidError",
     "Lease",
+    "LocalDateTime",
     "Message",
     "Overflow",
     "Peer",
     "Props",
     "QuorumLease",
+    "Request",
     "Shutdown",
     "ShutdownReason",
     "ShutdownTask",
@@ -66,12 +80,18 @@ __all__ = [
     "SupervisionStrategy",
     "Suspicion",
     "System",
+    "Tag",
     "TimeoutError",
     "TraceBridge",
+    "UInt16",
+    "UInt32",
+    "UInt64",
+    "UInt8",
     "UNHANDLED",
     "cluster",
     "create_keys",
     "current_traceparent",
+    "field",
     "group",
     "handles",
     "load",

@@ -164,7 +164,7 @@ class Cell(_native.CellBase):
         try:
             message = node.codec.decode(number, data, context._sender)
         except (ValueError, Error) as error:
-            return _Unreadable(describe(error))
+            return _Unreadable(str(error) or describe(error))
         if self.needs_resume and isinstance(message, Terminated) and message.ref in self.extras.unwatched:
             return None
         context._message = message

@@ -7,8 +7,6 @@ Must never know actors, and how bytes are sent.
 from __future__ import annotations
 
 import contextlib
-import dataclasses
-import enum
 import threading
 from collections import deque
 from collections.abc import Callable
@@ -17,30 +15,31 @@ from typing import TYPE_CHECKING, Any
 import msgpack
 
 from motet import _native
+from motet._classes import is_record
 from motet._codes import Code
-from motet._shapes import field_shapes
+from motet._types import ANY, Unreadable
 from motet._signals import TOPICS, read_signal, signal_types, write_signal
+from motet.arrays import ARRAY, Array, is_array, number_of, write_array
 from motet.codecs import BUILT_IN, codec_of, registered
-from motet.errors import Error, make_error
-from motet.messages import Message, class_of, fields_of, reader_of, type_name_of
+from motet.errors import ClosedError, Error, InvalidError, make_error
+from motet.messages import PLAIN, Message, MessageType, is_registered, record_of, type_named, type_of
 from motet.refs import ActorRef
 from motet.signals import Signal
-from motet.values import plain, with_moments
+from motet.values import Misfit, plain, shown, within
 
 if TYPE_CHECKING:
     from motet._node import Node
 
 _FIRST_USER = _native.TYPE_FIRST_USER
 _REF = _native.EXTENSION_REF
+_UNPACKABLE = (TypeError, ValueError, OverflowError, RecursionError)
 
 #: How deep lists, maps and dataclasses can be nested, in every language.
 _MOST_DEPTH = 64
+_TOO_DEEP = f"nested deeper than {_MOST_DEPTH}"
 
 #: All bytes that do not begin a list or a map.
 _NO_HEADS = bytes(byte for byte in range(256) if not (0x80 <= byte <= 0x9F or 0xDC <= byte <= 0xDF))
-
-#: The first bytes of a timestamp. Other values can contain the same bytes.
-_TIMESTAMPS = (b"\xd6\xff", b"\xd7\xff", b"\xc7\x0c\xff")
 
 
 class Codec:
@@ -55,7 +54,7 @@ class Codec:
         self._local = threading.local()  # a packer must not be shared between threads
 
     def encode(self, message: Any) -> tuple[int, bytes]:
-        """Returns the type number and payload. TypeError and ValueError name the value that cannot be sent."""
+        """Returns the type number and payload. Raises TypeError for what is not a message, and ValueError for a wrong field."""
         cls = type(message)
         known = self._encoders.get(cls)
         if known is not None:
@@ -69,46 +68,64 @@ class Codec:
             return known[0], known[1](value)
         if (signal := write_signal(message, self._wrapped)) is not None:
             return signal[0], self.pack(signal[1])
-        name = type_name_of(cls)
-        codec = codec_of(name)
-        encode = self._encoder(codec)
-        if codec in ("utf8", "raw"):
-            known = self.number(name), lambda message: encode(next(iter(fields_of(message).values())))
-        elif codec in BUILT_IN:
-            known = self.number(name), lambda message: encode(fields_of(message))
-        else:
-            known = self.number(name), encode
-        self._encoders[cls] = known
+        typed = type_of(cls)
+        known = self._encoders[cls] = self.number(typed.name), self._typed_encoder(typed)
         return known[0], known[1](message)
 
     def snapshot(self, message: Any) -> Callable[[], Any]:
-        """Returns a source of messages with the present value of this one. An object that cannot be sent stays as it is."""
-        with contextlib.suppress(Exception):
+        """Returns a source of messages with the present value of this one.
+
+        Raises the errors of `encode` for an object of a registered class. Any other object that cannot be sent stays as it is.
+        """
+        try:
             number, data = self.encode(message)
             if number >= _FIRST_USER:
                 self.decode(number, data, None)
                 return lambda: self.decode(number, data, None)
+        except Exception:
+            if is_registered(type(message)):
+                raise
         return lambda: message
+
+    def declare(self, known: MessageType) -> None:
+        """Tells the engine of a type that was registered after the start."""
+        if not self._node.forked:
+            with contextlib.suppress(ClosedError):
+                _native.system_declare(self._node.any_handle, known.schema)
 
     def field_shapes(self, cls: type) -> list[Any] | None:
         """Returns the shapes of the fields of a message class; None if its messages must always be encoded."""
         try:
-            name = type_name_of(cls)
-            self.number(name)  # a dead letter needs it, also after the system has closed
+            known = type_of(cls)
+            self.number(known.name)  # a dead letter needs it, also after the system has closed
         except (TypeError, Error):
             return None
-        return field_shapes(cls) if codec_of(name) == "msgpack" and class_of(name) is cls else None
+        return known.shapes if type_named(known.name) is known else None
 
     def number_of(self, cls: type) -> int:
         """Returns the type number of a message class."""
-        return self.number(type_name_of(cls))
+        return self.number(type_of(cls).name)
+
+    def check_reply(self, request: Any, reply: Any) -> None:
+        """Raises an error if a reply does not have the type that the class of its request declares."""
+        known = type_of(type(request))
+        if not isinstance(reply, known.replies):
+            wanted = " or ".join(_name_of(cls) for cls in known.replies)
+            found = reply.type_name if type(reply) is Message else _name_of(type(reply))
+            raise make_error(Code.MISFIT, f"the reply to {known.name}: {wanted} is expected, not {found}")
 
     def _wrapped(self, message: Any) -> dict[str, Any]:
         number, data = self.encode(message)
         return {"type": self.name(number), "payload": data}
 
     def _unwrapped(self, type_name: str, data: bytes) -> Any:
-        return self.decode(self.number(type_name), data, None)
+        """Returns a message that is inside another one. If it does not fit its class, it has none."""
+        number = self.number(type_name)
+        with contextlib.suppress(ValueError):
+            return self.decode(number, data, None)
+        with contextlib.suppress(ValueError):
+            return self._untyped_decoder(type_name)(data)
+        return Message(type_name, data)
 
     def decode(self, number: int, data: bytes, sender: Any) -> Any:
         """Returns a message: a value of its registered class, a signal, or a Message. Raises ValueError if it is malformed.
@@ -122,10 +139,13 @@ class Codec:
         decoder = self._decoders.get(number)
         if decoder is None:
             name = self.name(number)
-            cls = class_of(name)
-            decoder = self._decoder(codec_of(name), name, cls)
-            if cls is not None:  # otherwise it can be registered later
-                self._decoders[self.number(name)] = decoder
+            try:
+                known = type_named(name)
+            except TypeError as error:  # its hints
+                raise Misfit(str(error)) from None
+            if known is None:  # it can be registered later
+                return self._untyped_decoder(name)(data)
+            decoder = self._decoders[self.number(name)] = self._typed_decoder(known)
         return decoder(data)
 
     def number(self, name: str) -> int:
@@ -149,7 +169,8 @@ class Codec:
             return [TOPICS[events]]
         if issubclass(events, Signal):
             return [self.name(number) for number in signal_types(events)] or [f"motet.{events.__name__}"]
-        return [self.name(self.number(type_name_of(events)))]
+        known = type_of(events)
+        return [self.name(self.number(name)) for name in (known.name, *known.was)]
 
     def name(self, number: int) -> str:
         """Returns the name of a received type number. Only numbers that this program has asked for keep their names."""
@@ -160,61 +181,116 @@ class Codec:
         if codec == "msgpack":
             return self.pack
         if codec == "json":
-            return lambda value: _native.json_from_msgpack(self.pack(value))
+            return lambda value: _json_of(self.pack(value))
         if codec == "utf8":
             return _encode_text
         return _encode_bytes if codec == "raw" else registered(codec).encode
 
-    def _decoder(self, codec: str, name: str, cls: type | None) -> Callable[[bytes], Any]:
-        """Returns the function that decodes a payload to a message."""
+    def _typed_encoder(self, known: MessageType) -> Callable[[Any], bytes]:
+        encode = self._encoder(known.codec)
+        if known.record is None:
+            return encode
+        write = known.record.write
+        if known.codec in PLAIN:
+            encode = lambda fields, encode=encode: encode(*fields.values())  # type: ignore[misc]  # noqa: E731
+
+        def encode_fields(message: Any) -> bytes:
+            try:
+                return encode(write(message))
+            except Misfit as error:
+                raise within(known.name, error) from None
+            except RecursionError:
+                raise Misfit(_TOO_DEEP, known.name) from None
+
+        return encode_fields
+
+    def _untyped_decoder(self, name: str) -> Callable[[bytes], Message]:
+        codec = codec_of(name)
         if codec not in BUILT_IN:
-            decode = registered(codec).decode
-            return lambda data: _decoded(decode, data, cls) if cls else Message(name, _decoded(decode, data, None))
-        read: Callable[[bytes], Any]
-        if codec == "msgpack":
-            read = self.unpack
-        elif codec == "json":
-            read = lambda data: self.unpack(_native.json_to_msgpack(data) if data else data)  # noqa: E731
-        else:
-            read = bytes if codec == "raw" else bytes.decode
-        if cls is None:
-            return lambda data: Message(name, read(data))
-        make = cls if codec in ("utf8", "raw") else reader_of(cls)
-        return lambda data: make(read(data))
+            return lambda data: Message(name, _decoded(registered(codec).decode, data, None))
+        if codec in PLAIN:
+            return lambda data: Message(name, data if codec == "raw" else data.decode())
+        return lambda data: Message(name, self.unpack(_from_json(data) if codec == "json" else data))
+
+    def _typed_decoder(self, known: MessageType) -> Callable[[bytes], Any]:
+        if known.record is None:
+            decode = registered(known.codec).decode
+            return lambda data: _decoded(decode, data, known.cls)
+        read, parse = known.record.read, self._parse
+        if known.codec in PLAIN:
+            key = known.record.fields[0].name
+            return lambda data: read({key: data if known.codec == "raw" else data.decode()})
+
+        def decode_fields(data: bytes) -> Any:
+            try:
+                value = parse(data)
+                return read({} if value is None else value)
+            except ValueError as error:
+                raise _explained(known, data, error) from None
+
+        return decode_fields if known.codec == "msgpack" else lambda data: decode_fields(_from_json(data))
 
     def pack(self, value: Any) -> bytes:
-        """Encodes a value as MessagePack. TypeError and ValueError name the place of an invalid part."""
+        """Encodes a value as MessagePack. A ValueError names the place of an invalid part."""
         packer = getattr(self._local, "packer", None)
         if packer is None:
             packer = self._local.packer = msgpack.Packer(default=_plain)
         try:
             packed: bytes = packer.pack(value)
-        except (TypeError, ValueError, OverflowError) as error:
+        except _UNPACKABLE as error:
             raise _located(packer.pack, value, error) from None
         if len(packed) > _MOST_DEPTH and len(packed.translate(None, _NO_HEADS)) > _MOST_DEPTH:  # it may be nested too deep
             try:
                 _native.msgpack_check(packed)
             except Error as error:
-                raise ValueError(str(error)) from None
+                raise Misfit(str(error)) from None
         return packed
 
     def unpack(self, data: bytes) -> Any:
-        """Decodes a value from MessagePack; None for no bytes. Raises ValueError or Error if it is malformed."""
+        """Decodes a value without a type from MessagePack; None for no bytes. Raises ValueError if it is malformed."""
+        return ANY.read(self._parse(data))
+
+    def _parse(self, data: bytes) -> Any:
+        """Returns the value that a kind reads."""
         if not data:
             return None
         _native.msgpack_check(data)
         try:
-            value = msgpack.unpackb(data, ext_hook=self._extension, strict_map_key=False)
+            return msgpack.unpackb(data, ext_hook=self._extension, strict_map_key=False)
         except TypeError as error:  # a map key that Python cannot hash
             raise ValueError(str(error)) from None
-        if b"\xff" in data and any(head in data for head in _TIMESTAMPS):
-            return with_moments(value)
-        return value
 
     def _extension(self, code: int, data: bytes) -> Any:
-        if code == _REF:
-            return self._node.ref(data.decode())
-        raise ValueError(f"the extension type {code} of MessagePack is not known")
+        try:
+            return self._node.ref(data.decode()) if code == _REF else Unreadable(f"the extension type {code} is not known")
+        except ValueError as error:
+            return Unreadable(str(error))
+
+
+def _name_of(cls: type) -> str:
+    return type_of(cls).name if is_registered(cls) else cls.__name__
+
+
+def _explained(known: MessageType, data: bytes, error: ValueError) -> Misfit:
+    """The error for a payload that the reader has rejected. The words of the engine are the same in all languages."""
+    try:
+        _native.schema_check(known.schema, data)
+    except Error as verdict:
+        return Misfit(verdict.message)
+    return within(known.name, error)
+
+
+def _from_json(data: bytes) -> bytes:
+    return _native.json_to_msgpack(data) if data else data
+
+
+def _json_of(packed: bytes) -> bytes:
+    try:
+        return _native.json_from_msgpack(packed)
+    except InvalidError:
+        if ARRAY.encode() in packed:
+            raise Misfit("JSON has no arrays of numbers with a shape: use the default codec, or a list") from None
+        raise
 
 
 def _encode_text(value: Any) -> bytes:
@@ -238,38 +314,36 @@ def _decoded(decode: Callable[[bytes, type | None], Any], data: bytes, cls: type
 
 
 def _plain(value: Any) -> Any:
-    """Encodes values without a form in MessagePack: refs, dataclasses inside messages, enums, sets, times."""
-    if hasattr(value, "__dataclass_fields__"):
-        return fields_of(value)
+    """Converts a value that MessagePack lacks: a reference, or any value in a field without a type."""
     if isinstance(value, ActorRef):
         return msgpack.ExtType(_REF, value.path.encode())
     if isinstance(value, (set, frozenset, deque)):
         return list(value)
-    if isinstance(value, enum.Enum):
-        return value.value
     if isinstance(value, int):
         raise ValueError(f"{value} cannot be part of a message: integers have 64 bits, from -2**63 to 2**64 - 1")
-    known = plain(value)
-    return fields_of(value) if known is NotImplemented else known
+    if (known := plain(value)) is not NotImplemented or (known := number_of(value)) is not value:
+        return known
+    if is_array(value):
+        return write_array(Array.of(value))
+    if is_record(type(value)):
+        return record_of(value.__class__).write(value)
+    raise TypeError(f"{value!r:.80} of {type(value).__qualname__} cannot be part of a message")
 
 
-def _located(pack: Callable[[Any], bytes], value: Any, error: Exception) -> Exception:
+def _located(pack: Callable[[Any], bytes], value: Any, error: Exception) -> Misfit:
     """Returns the error of a value that cannot be encoded, with the place of its first invalid part."""
     place = ""
     for _ in range(_MOST_DEPTH):
+        with contextlib.suppress(*_UNPACKABLE):
+            value = _plain(value)
         parts = value if isinstance(value, dict) else dict(enumerate(value)) if isinstance(value, (list, tuple)) else {}
-        if dataclasses.is_dataclass(value):
-            parts = fields_of(value)
         for key, part in parts.items():
             try:
                 pack(part)
-            except (TypeError, ValueError, OverflowError) as inner:
-                place += f".{key}" if isinstance(key, str) else f"[{key!r}]"
+            except _UNPACKABLE as inner:
+                place += f".{key}" if isinstance(key, str) and key.isidentifier() else f"[{shown(key)}]"
                 value, error = part, inner
                 break
         else:
-            break
-    else:
-        return ValueError(f"nested deeper than {_MOST_DEPTH}")
-    kind = TypeError if isinstance(error, TypeError) else ValueError
-    return kind(f"{place.removeprefix('.')}: {error}" if place else str(error))
+            return Misfit(_TOO_DEEP) if isinstance(error, RecursionError) else within(place, error)
+    return Misfit(_TOO_DEEP)

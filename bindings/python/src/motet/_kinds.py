@@ -12,10 +12,11 @@ from os import PathLike
 from motet import _properties
 from motet._options import AllocationStrategy
 from motet.actor import Actor, Handler, Props, props_of
+from motet.protocols import P
 
 
 def partitions(
-    actor: type[Actor] | Handler | Props | None,
+    actor: type[Actor[P]] | Handler[P] | Props[P] | None,
     count: int,
     *,
     key: str | None = None,
@@ -26,7 +27,7 @@ def partitions(
     passivate_after: float | timedelta | None = None,
     weight: int | None = None,
     preferred: Iterable[int] | None = None,
-) -> Props:
+) -> Props[P]:
     """Describes partitions: the cluster has a fixed number of such actors, distributed over its members.
 
     Each node spawns them under the same name, and forwards each message to the actor that is responsible for its key
@@ -60,10 +61,10 @@ def partitions(
 
 
 def singleton(
-    actor: type[Actor] | Handler | Props | None,
+    actor: type[Actor[P]] | Handler[P] | Props[P] | None,
     *,
     role: str | None = None,
-) -> Props:
+) -> Props[P]:
     """Describes a singleton: the cluster has one such actor, on its oldest member.
 
     Each node spawns it under the same name, and forwards messages to it (docs/singleton.md).
@@ -79,7 +80,7 @@ def singleton(
 
 
 def worker_process(
-    actor: type[Actor] | Handler | Props | None,
+    actor: type[Actor[P]] | Handler[P] | Props[P] | None,
     command: Iterable[str | PathLike[str]],
     *,
     directory: str | None = None,
@@ -87,7 +88,7 @@ def worker_process(
     start_timeout: float | timedelta | None = None,
     idle_timeout: float | timedelta | None = None,
     stop_timeout: float | timedelta | None = None,
-) -> Props:
+) -> Props[P]:
     """Describes an actor that runs in a new process.
 
     The props name a type that this process registers (docs/worker-processes.md).

@@ -40,7 +40,19 @@ Request: TypeAlias = tuple[int, int, int, bytes]
 # Of a handler that has not returned None: its context, context variables, result and exception.
 Outcome: TypeAlias = tuple[Context, contextvars.Context | None, Any, BaseException | None]
 
-# The base classes are in bindings/python/native.
+# These functions and the base classes are in bindings/python/native.
+
+def have_types(items: list[Any], types: frozenset[type]) -> bool:
+    """Whether each item has exactly one of the types."""
+
+def has_entries(value: Any, types: tuple[frozenset[type], frozenset[type]]) -> bool:
+    """Whether a value is a dict without the key "$type", whose keys and items have exactly such types."""
+
+def is_plain(value: Any) -> bool:
+    """Whether an unpacked value has no extension, and no map with the key "$type"."""
+
+def copy_dlpack(capsule: object) -> tuple[int, int, tuple[int, ...], bytes]:
+    """Returns the code and the bits of the elements of a tensor, its shape, and its data in C order."""
 
 class ScopeBase:
     node: Node

@@ -26,6 +26,8 @@ from motet._scope import HandlerScope, current, outside_spans
 from motet._simulated import SimulatedLoop
 from motet._timers import TICK
 from motet.errors import Error, describe, make_error
+from motet.messages import all_types, listen
+from motet.protocols import Request
 from motet.refs import LOOK, ActorRef
 from motet.signals import PoisonPill
 
@@ -49,11 +51,15 @@ class Node:
         #: The loop has ended before the system. The system closes for this reason.
         self.loop_ended = False
         self.forked = False
+        declared = all_types()
+        for known in declared:
+            _native.config_declare(config, known.schema)
         start = loop.start_system if isinstance(loop, SimulatedLoop) else _native.system_start
         #: Of the system, also when that is closed.
         self.any_handle = start(config)
         self.dispatcher = _native.dispatcher_new(self.any_handle)
         self.codec = Codec(self)
+        listen(self.codec, declared)
         self.requests = Requests(self)
         self.tick_type = self.codec.number(TICK)
         self.scheduler = Scheduler(self)
@@ -125,7 +131,10 @@ class Node:
                 )
             if self.closed:  # finish() may have come too early to see this ask
                 raise self.closed_error()
-            return await future
+            reply = await future
+            if isinstance(message, Request) and send is _native.dispatcher_ask:
+                self.codec.check_reply(message, reply)
+            return reply
         finally:
             del self._asks[correlation]
 
@@ -256,14 +265,14 @@ class Node:
             endings = list(self._endings)
         if not self.loop.is_closed():
             self.loop.remove_reader(self._descriptor)
-        if self._guard is not None and not self._guard.ag_running:
+        if self._guard is not None and not self._guard.ag_running:  # type: ignore[attr-defined]
             with contextlib.suppress(StopIteration):
                 self._guard.aclose().send(None)
         self.scheduler.close()
         for task in list(self._running):  # handlers that were cut off
             if self.loop.is_closed():  # it can cancel nothing
                 task._log_destroy_pending = False  # type: ignore[attr-defined]
-                task.get_coro().close()  # type: ignore[union-attr]
+                task.get_coro().close()
             elif task is not asyncio.current_task(self.loop):
                 task.cancel()
         for future in list(self._asks.values()):
@@ -286,8 +295,8 @@ class Node:
         try:
             answer = self.codec.decode(number, data, sender)
         except Exception as error:
-            malformed = make_error(Code.MALFORMED, f"reply {self.codec.name(number)}: {describe(error)}")
-            _settle(future, future.set_exception, malformed)
+            reason = str(error) if isinstance(error, ValueError) else describe(error)
+            _settle(future, future.set_exception, make_error(Code.MISFIT, f"reply {self.codec.name(number)}: {reason}"))
         else:
             _settle(future, future.set_result, answer)
 

@@ -32,6 +32,7 @@ class Timers:
     def start(self, key: object, delay: float, message: Any, interval: float | None, fixed_rate: bool, trace: bytes | None) -> None:
         number = self._numbers.get(key, self._last + 1)
         node = self._cell.node
+        source = node.codec.snapshot(message)
         timer = (node.dispatcher, self._cell.number, number, _nanoseconds(delay), _nanoseconds(interval or 0), node.tick_type)
         if fixed_rate:
             _native.dispatcher_timer_fixed_rate(*timer, number.to_bytes(8, "little"))
@@ -39,7 +40,7 @@ class Timers:
             _native.dispatcher_timer(*timer, number.to_bytes(8, "little"), trace)
         self._last = max(self._last, number)
         self._numbers[key] = number
-        self._timers[number] = (key, node.codec.snapshot(message), interval is None)
+        self._timers[number] = (key, source, interval is None)
 
     def cancel(self, key: object) -> None:
         number = self._numbers.pop(key, None)

@@ -5,10 +5,11 @@ from __future__ import annotations
 import copy
 import enum
 from collections.abc import Awaitable, Callable, Iterable, Mapping
-from typing import TYPE_CHECKING, Any, ClassVar, TypeVar
+from typing import TYPE_CHECKING, Any, ClassVar, Generic, TypeAlias, TypeVar
 
 from motet._options import PropsOptions
 from motet.messages import Message
+from motet.protocols import P, P_co
 from motet.routing import Logic, Resizer
 
 if TYPE_CHECKING:
@@ -26,7 +27,7 @@ class _Unhandled(enum.Enum):
 UNHANDLED = _Unhandled.UNHANDLED
 
 #: An actor without a class: a plain or async function f(context, message).
-Handler = Callable[["Context", Any], Any]
+Handler: TypeAlias = Callable[["Context[P]", Any], Any]
 
 
 def handles(*types: type | str) -> Callable[[_Function], _Function]:
@@ -42,7 +43,7 @@ def handles(*types: type | str) -> Callable[[_Function], _Function]:
     return mark
 
 
-class Actor:
+class Actor(Generic[P_co]):
     """The base class of actors. Methods can be plain or `async def`. All run on the event loop of the system.
 
         class Counter(motet.Actor):
@@ -56,6 +57,8 @@ class Actor:
 
     A plain method must not block. While an async method waits, other actors run, but this actor handles no other
     message. If a method raises an exception, the actor fails, and its supervisor decides what happens.
+
+    `class Counter(motet.Actor[Counting])` has a protocol (motet.Request), and `spawn` returns a typed reference to it.
     """
 
     _handlers: ClassVar[Mapping[type | str, str]] = {}
@@ -98,7 +101,7 @@ class FunctionActor(Actor):
         self.receive = function  # type: ignore[assignment, method-assign]
 
 
-class Props(PropsOptions):
+class Props(PropsOptions, Generic[P_co]):
     """Describes an actor: its class and the arguments of the constructor, or its function; and its properties.
 
     behavior can be None for a singleton or partitions that never run on this node. The node then only sends messages to
@@ -107,7 +110,7 @@ class Props(PropsOptions):
 
     __slots__ = ("behavior", "args", "kwargs", "type_name")
 
-    def __init__(self, behavior: type[Actor] | Handler | None, *args: Any, **kwargs: Any) -> None:
+    def __init__(self, behavior: type[Actor[P_co]] | Handler[P_co] | None, *args: Any, **kwargs: Any) -> None:
         if behavior is not None and not (issubclass(behavior, Actor) if isinstance(behavior, type) else callable(behavior)):
             raise TypeError(f"{behavior!r} is not a behavior: give a subclass of motet.Actor or a function")
         if not isinstance(behavior, type) and (args or kwargs):
@@ -154,11 +157,11 @@ class Props(PropsOptions):
         return instance
 
 
-def props_of(actor: type[Actor] | Handler | Props | None) -> Props:
+def props_of(actor: type[Actor[P]] | Handler[P] | Props[P] | None) -> Props[P]:
     return actor if isinstance(actor, Props) else Props(actor)
 
 
-def pool(routee: type[Actor] | Handler | Props, logic: Logic, size: int | Resizer) -> Props:
+def pool(routee: type[Actor[P]] | Handler[P] | Props[P], logic: Logic, size: int | Resizer) -> Props[P]:
     """Describes a pool: a router that creates its routees and supervises them.
 
         system.spawn(motet.pool(Worker, motet.routing.RoundRobin(), 5), "workers")

@@ -5,12 +5,13 @@ It stays valid after the handler, in tasks that the handler started.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Generic
 
 from motet import _native
 from motet._codes import Code
 from motet.actor import Handler, Props
 from motet.errors import Error, make_error
+from motet.protocols import P, P_co
 from motet.refs import ActorRef, outcome, refusal
 
 if TYPE_CHECKING:
@@ -20,13 +21,16 @@ if TYPE_CHECKING:
 _OK = Code.OK  # a lookup in an enum is slow
 
 
-class Context(_native.ContextBase):
-    """What an actor can do while it handles a message. It stays valid in tasks that the handler has started."""
+class Context(_native.ContextBase, Generic[P_co]):
+    """What an actor can do while it handles a message. It stays valid in tasks that the handler has started.
+
+    A function whose first parameter is a `Context[Greeter]` is an actor with this protocol.
+    """
 
     __slots__ = ()
 
     @property
-    def self(self) -> ActorRef:
+    def self(self) -> ActorRef[P_co]:
         """The actor itself."""
         return ActorRef(self._cell.node, self._cell)
 
@@ -84,7 +88,7 @@ class Context(_native.ContextBase):
             self._cell.wake()  # a task can call this after its handler has ended
         return count
 
-    def spawn(self, behavior: type[Actor] | Handler | Props, name: str | None = None) -> ActorRef:
+    def spawn(self, behavior: type[Actor[P]] | Handler[P] | Props[P], name: str | None = None) -> ActorRef[P]:
         """Creates a child of this actor, which supervises it. behavior: as for `System.spawn`."""
         return self._cell.node.runner.spawn(behavior, name, parent=self._cell)
 

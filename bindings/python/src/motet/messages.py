@@ -1,22 +1,34 @@
-"""Messages: dataclasses with a registered type name."""
+"""Messages: classes with a registered type name."""
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
+import functools
+import json
+import sys
+import threading
 import typing
-from collections.abc import Callable
-from typing import Any, TypeVar
+import weakref
+from collections.abc import Callable, Iterable
+from types import FrameType
+from typing import Any, Protocol, TypeVar
 
-from motet._hints import kind_of
+from motet import _native
+from motet._classes import is_of_library, is_typed_dict
+from motet._hints import UNIONS, Hints, bound_variables, unwrap
+from motet._types import Records
+from motet._records import Record
 from motet.codecs import BUILT_IN, codec_of
-from motet.values import Misfit, within
+from motet.errors import InvalidError
+from motet.fields import names_of
+from motet.protocols import Request
 
 _Class = TypeVar("_Class", bound=type)
 _Value = TypeVar("_Value")
 
-_names: dict[type, str] = {}
-_classes: dict[str, type] = {}
-_readers: dict[type, _Reader] = {}
+#: The codecs whose payload is the value of one field, and its type.
+PLAIN = {"utf8": "text", "raw": "bytes"}
 
 
 @dataclasses.dataclass(frozen=True, slots=True)
@@ -27,123 +39,222 @@ class Message:
     value: Any = None
 
 
-@typing.dataclass_transform(frozen_default=True)
-def message(name: str) -> Callable[[_Class], _Class]:
-    """Registers a class as a message type. If it is not a dataclass yet, it becomes a frozen one.
+class MessageType:
+    """A registered class. It is incomplete as long as its hints name a class that is not defined yet."""
+
+    #: None for a codec of the program.
+    record: Record | None = None
+    #: The shapes of its fields; None if its messages must always be encoded.
+    shapes: list[Any] | None = None
+    #: The classes that its reply can have.
+    replies: tuple[type, ...] = (object,)
+    #: Its schema for the engine; empty while it is incomplete.
+    schema = ""
+    #: Whether it has raised an error. Like one at the registration, that stops only one start of a system.
+    has_failed = False
+
+    def __init__(self, cls: type, name: str, was: tuple[str, ...], receive_only: bool, frame: FrameType | None) -> None:
+        self.cls, self.name, self.was, self.codec = cls, name, was, codec_of(name)
+        self._receive_only = receive_only
+        #: Of the function that defines the class. Its hints can name the variables.
+        self._frame = frame
+
+    def complete(self) -> None:
+        """Raises NameError if the type stays incomplete, and TypeError if messages cannot have one of its hints."""
+        hints = Hints(self._tag_of, self._frame.f_locals if self._frame else {})
+        records: Records = {}
+        described: dict[str, Any] = {"name": self.name, "language": "python", "type": PLAIN.get(self.codec, "opaque")}
+        if self.codec in BUILT_IN:
+            self.record = record = hints.record(self.cls)
+            if self.codec not in PLAIN:
+                described |= {"type": record.schema(records), "records": records}
+            elif [field.kind.word for field in record.fields] != [PLAIN[self.codec]]:
+                raise TypeError(f"a class for {self.codec} has one field of {PLAIN[self.codec]}, whose value is the payload")
+            self.shapes = record.shape().get(self.cls) if self.codec == "msgpack" else None
+        if issubclass(self.cls, Request):
+            self.replies = self._replies(hints)
+        reply = self.name if self.replies == (self.cls,) else getattr(_types.get(self.replies[0]), "name", None)
+        extras = {"was": self.was, "receive-only": self._receive_only, "reply": len(self.replies) == 1 and reply}
+        schema = json.dumps(described | {key: value for key, value in extras.items() if value})
+        try:
+            _native.schema_verify(schema)
+        except InvalidError as error:
+            raise TypeError(str(error)) from None
+        self.schema, self._frame = schema, None
+
+    def _tag_of(self, cls: type) -> str:
+        return self.name.partition("+")[0] if cls is self.cls else _tag_of(cls)
+
+    def _replies(self, hints: Hints) -> tuple[type, ...]:
+        *_, hint = bound_variables(self.cls, ())[Request].values() or [Any]
+        hint, _ = unwrap(hints.resolve(hint, self.cls))
+        replies = typing.get_args(hint) if typing.get_origin(hint) in UNIONS else (object if hint is Any else hint,)
+        for reply in replies:
+            if reply not in (object, self.cls, *_types) and not (isinstance(reply, type) and reply.__module__.startswith("motet.")):
+                raise TypeError(f"its reply {getattr(reply, '__name__', reply)} is not a message: register that class first")
+        return replies
+
+
+class Listener(Protocol):
+    def declare(self, known: MessageType) -> None: ...
+
+
+#: For all changes of the registry. A hint can import a module, which registers more classes.
+_lock = threading.RLock()
+_types: dict[type, MessageType] = {}
+#: By their present and former names.
+_by_name: dict[str, MessageType] = {}
+_listeners: weakref.WeakSet[Listener] = weakref.WeakSet()
+
+
+@typing.dataclass_transform(frozen_default=True, field_specifiers=(dataclasses.field,))
+def message(name: str, *, was: str | Iterable[str] = (), receive_only: bool = False) -> Callable[[_Class], _Class]:
+    """Registers a class as a message type, for all systems of this process.
 
         @motet.message("demo.Job")
         class Job:
             id: int
             text: str = ""
 
-    Use the same name in every language and process. Each field is sent with its name. When a message arrives, unknown
-    fields are ignored, and missing fields get their defaults.
+    A dataclass or a class of pydantic, attrs or msgspec stays as it is. Any other class becomes a frozen dataclass.
+    Use the same name in every language and process. docs/values.md has the rules for fields.
+
+    was: former names of the type, which are still read. receive_only: promises that this program never sends the type, so
+    other nodes need not be able to read it. A node compares the types that it has at its start when it joins a cluster.
 
     The part of the name after a '+' is the codec, as in "demo.Job+json". With utf8 and raw, the class has one field,
     and its value is the payload. With a codec of the program (motet.register_codec), the class stays unchanged.
-    """
-    if not 1 <= len(name) <= 255 or not name.isascii() or not name.isprintable() or name.startswith("motet."):
-        raise ValueError(f"message type {name!r}: 1 to 255 printable ASCII characters, not starting with 'motet.'")
 
-    codec = codec_of(name)
+    Raises TypeError for a hint that messages cannot have. If a hint names a class that is defined later, the error comes
+    when a system starts or the type is first used. Raises ValueError for a name that is invalid or taken.
+    """
+    names = (name, *names_of(was))
+    for each in names:
+        if not 1 <= len(each) <= 255 or not each.isascii() or not each.isprintable() or each.startswith("motet."):
+            raise ValueError(f"message type {each!r}: 1 to 255 printable ASCII characters, not starting with 'motet.'")
+        if codec_of(each) != codec_of(name):
+            raise ValueError(f"message type {name!r}: its former name {each!r} must have the same codec")
 
     def register(cls: _Class) -> _Class:
-        made: Any = cls
-        if codec in BUILT_IN and not dataclasses.is_dataclass(cls):
-            made = dataclasses.dataclass(frozen=True, slots=True)(cls)
-        if codec in ("utf8", "raw") and len(dataclasses.fields(made)) != 1:
-            raise ValueError(f"message type {name!r}: a class for {codec} has one field, whose value is the payload")
-        other = _classes.get(name)
-        if other is not None and (other.__module__, other.__qualname__) != (made.__module__, made.__qualname__):
-            raise ValueError(f"message type {name!r} is already the class {other.__module__}.{other.__qualname__}")
-        _names[made] = name
-        _classes[name] = made
+        made = _with_fields(cls) if codec_of(name) in BUILT_IN else cls
+        _add(MessageType(made, name, names[1:], receive_only, _defining_frame(cls)))
         return typing.cast(_Class, made)
 
     return register
 
 
-def type_name_of(cls: type) -> str:
-    """The type name with which a message class was registered."""
+def _defining_frame(cls: type) -> FrameType | None:
+    function = cls.__qualname__.rpartition(".<locals>.")[0]
+    frame: FrameType | None = sys._getframe() if function else None
+    while frame is not None and frame.f_code.co_qualname != function:
+        frame = frame.f_back
+    return frame
+
+
+def _with_fields(cls: type) -> type:
+    if is_typed_dict(cls) or issubclass(cls, tuple):
+        raise TypeError(f"{cls.__qualname__} can be the hint of a field, but not a message: use a dataclass")
+    if is_of_library(cls) or "__dataclass_fields__" in vars(cls):
+        return cls
+    of_base = getattr(cls, "__dataclass_params__", None)
+    return dataclasses.dataclass(frozen=of_base is None or of_base.frozen, slots=True)(cls)
+
+
+def _add(new: MessageType) -> None:
+    cls = new.cls
+    with _lock:
+        if cls in _types:
+            raise ValueError(f"{cls.__qualname__} is already the message type {_types[cls].name!r}: give former names with was=")
+        for name in (new.name, *new.was):
+            other = _by_name[name].cls if name in _by_name else cls
+            if (other.__module__, other.__qualname__) != (cls.__module__, cls.__qualname__):  # a notebook defines it again
+                raise ValueError(f"message type {name!r} is already the class {other.__module__}.{other.__qualname__}")
+        with contextlib.suppress(NameError):
+            _complete(new)
+        _types[cls] = new
+        _by_name.update(dict.fromkeys((new.name, *new.was), new))
+
+
+def _complete(known: MessageType) -> None:
     try:
-        return _names[cls]
-    except KeyError:
+        known.complete()
+    except TypeError as error:
+        raise TypeError(f"message type {known.name!r}: {error}") from None
+    try:
+        for listener in list(_listeners):
+            listener.declare(known)
+    except BaseException:
+        known.schema = ""
+        raise
+
+
+def _completed(known: MessageType) -> MessageType:
+    with _lock:
+        try:
+            if not known.schema:
+                known.has_failed = True
+                _complete(known)
+                known.has_failed = False
+        except NameError as error:
+            raise TypeError(f"message type {known.name!r}: {error}; an import for type checkers alone is not enough") from None
+    return known
+
+
+def all_types() -> list[MessageType]:
+    """The types of this process. Raises TypeError if one is still incomplete."""
+    with _lock:
+        return [_completed(known) for name, known in list(_by_name.items()) if name == known.name and not known.has_failed]
+
+
+def listen(listener: Listener, declared: list[MessageType]) -> None:
+    """Passes all other complete types to a listener, now and later."""
+    with _lock:
+        _listeners.add(listener)
+        for known in {known for known in _by_name.values() if known.schema}.difference(declared):
+            listener.declare(known)
+
+
+def is_registered(cls: type) -> bool:
+    return cls in _types
+
+
+def type_of(cls: type) -> MessageType:
+    """The type with which a class was registered."""
+    if cls not in _types:
         raise TypeError(
             f"{cls.__module__}.{cls.__qualname__} is not a message: "
             "register the class with @motet.message(name), or send a motet.Message(type_name, value)"
-        ) from None
+        )
+    known = _types[cls]
+    return known if known.schema else _completed(known)
 
 
-def class_of(name: str) -> type | None:
-    """The class for a type name; None if this process has none."""
-    return _classes.get(name)
+def type_named(name: str) -> MessageType | None:
+    """The type with this present or former name; None if this process has none."""
+    known = _by_name.get(name)
+    return known if known is None or known.schema else _completed(known)
 
 
-def fields_of(value: Any) -> dict[str, Any]:
-    """The fields of a dataclass as the map that is sent. Inner values stay unchanged."""
-    cls = type(value)
-    names = _field_names.get(cls)
-    if names is None:
-        if not dataclasses.is_dataclass(cls):
-            raise TypeError(f"{value!r:.80} of {cls.__qualname__} cannot be part of a message")
-        names = _field_names[cls] = tuple(field.name for field in dataclasses.fields(cls))
-    fields = {}
-    for name in names:  # a comprehension would be a call more for each message
-        fields[name] = getattr(value, name)
-    return fields
+def _tag_of(cls: type) -> str:
+    return _types[cls].name.partition("+")[0] if cls in _types else cls.__name__.partition("[")[0]
 
 
-_field_names: dict[type, tuple[str, ...]] = {}
+@functools.lru_cache(maxsize=4096)
+def record_of(cls: type) -> Record:
+    """The kind of a class that need not be registered: a signal, or a value in a field without a type."""
+    record = type_of(cls).record if cls in _types else None
+    try:
+        return record or Hints(_tag_of, {}, any_for_variables=True).record(cls)
+    except NameError as error:
+        raise TypeError(str(error)) from None
+
+
+def fields_of(signal: Any) -> dict[str, Any]:
+    """The fields of a signal as the map that is sent. Inner values stay unchanged."""
+    return {field.name: getattr(signal, field.attribute) for field in record_of(signal.__class__).fields}
 
 
 def read(cls: type[_Value], value: Any) -> _Value:
-    """Creates a dataclass from the map that has arrived. Raises ValueError with the field that does not match."""
-    made: _Value = reader_of(cls)(value)
+    """Creates an object from the map that has arrived. Raises ValueError with the field that does not fit."""
+    made: _Value = record_of(typing.cast(type, cls)).read({} if value is None else value)
     return made
-
-
-def reader_of(cls: type) -> Callable[[Any], Any]:
-    """Returns a function that creates values of a dataclass. Keep it if many values arrive."""
-    reader = _readers.get(cls)
-    if reader is None:
-        reader = _readers[cls] = _Reader(cls)
-    return reader
-
-
-class _Missing:
-    """The type of the placeholder for a missing field."""
-
-
-_MISSING = _Missing()
-
-
-class _Reader:
-    """Creates values of one dataclass."""
-
-    def __init__(self, cls: type) -> None:
-        try:
-            hints = typing.get_type_hints(cls)
-        except NameError as error:
-            raise ValueError(f"{cls.__qualname__}: {error} where messages are read; an import for type checkers alone is not enough") from None
-        self._class = cls
-        self._fields = frozenset(field.name for field in dataclasses.fields(cls) if field.init)
-        kinds = {name: kind_of(hints[name], reader_of) for name in self._fields}
-        self._kinds = [(name, kind.as_it_is | {_Missing}, kind.convert) for name, kind in kinds.items() if kind]
-
-    def __call__(self, value: Any) -> Any:
-        if value is None:
-            value = {}
-        if not isinstance(value, dict):
-            raise Misfit(f"{self._class.__qualname__}: a map was expected, not {type(value).__name__}")
-        fields = value if value.keys() == self._fields else {k: v for k, v in value.items() if k in self._fields}
-        for name, as_it_is, convert in self._kinds:
-            item = fields.get(name, _MISSING)
-            if type(item) not in as_it_is:
-                try:
-                    fields[name] = convert(item)
-                except (TypeError, ValueError) as error:
-                    raise within(f".{name}", error) from None
-        try:
-            return self._class(**fields)
-        except Exception as error:  # a field without default that did not come, or what the class itself checks
-            raise Misfit(f"{self._class.__qualname__}: {error}") from None

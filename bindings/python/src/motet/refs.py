@@ -3,14 +3,18 @@
 from __future__ import annotations
 
 import asyncio
-from typing import TYPE_CHECKING, Any, NoReturn
+from typing import TYPE_CHECKING, Any, Generic, NoReturn, TypeVar, overload
 
 from motet import _native
 from motet._codes import Code
 from motet.errors import ClosedError, make_error
+from motet.protocols import Command, NoProtocol, P_co, Request
 
 if TYPE_CHECKING:
     from motet._node import Node
+    from motet.signals import Signal
+
+_R = TypeVar("_R")
 
 _OK = Code.OK
 #: How often, in seconds, a coroutine looks at what the engine does not tell the event loop.
@@ -19,10 +23,13 @@ LOOK = 0.002
 _RAISED = frozenset({Code.INVALID, Code.FORKED})
 
 
-class ActorRef(_native.RefBase):
+class ActorRef(_native.RefBase, Generic[P_co]):
     """A reference to an actor on any node. It can be compared, hashed, and sent in messages.
 
     It stays valid after the actor has stopped. Messages then become dead letters.
+
+    For type checkers, an `ActorRef[Greeter]` takes only the messages of this protocol (motet.Request) and those of the
+    engine. A plain `ActorRef` takes all messages, and converts to and from every typed one.
     """
 
     __slots__ = ("_path",)
@@ -58,11 +65,27 @@ class ActorRef(_native.RefBase):
             return refusal(error.code)
         return outcome(_native.ref_tell(self._handle, sender, number, data, trace))
 
+    if TYPE_CHECKING:
+
+        @overload
+        def tell(self, message: Command[P_co] | Signal, sender: ActorRef | None = None) -> Code: ...
+        @overload
+        def tell(self: ActorRef[NoProtocol], message: object, sender: ActorRef | None = None) -> Code: ...
+        def tell(self, message: Any, sender: ActorRef | None = None) -> Code:
+            return super().tell(message, sender)
+
+    @overload
+    async def ask(self, message: Request[P_co, _R], timeout: float = 5.0) -> _R: ...
+    @overload
+    async def ask(self, message: Signal, timeout: float = 5.0) -> Any: ...
+    @overload
+    async def ask(self: ActorRef[NoProtocol], message: object, timeout: float = 5.0) -> Any: ...
     async def ask(self, message: Any, timeout: float = 5.0) -> Any:
         """Sends a message, and returns the first reply. Waits at most timeout seconds.
 
         Raises motet.TimeoutError if there is no reply in this time; the message names the target and the type. Raises
-        motet.Error with the code of the failure if the actor failed, or if the message was not delivered.
+        motet.Error with the code of the failure if the actor failed, or if the message was not delivered; with
+        Code.MISFIT also if the reply does not fit its class, or is not the one that a motet.Request declares.
         """
         return await self._node.ask(self._handle, message, timeout)
 

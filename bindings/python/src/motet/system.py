@@ -30,6 +30,8 @@ from motet.cluster import Cluster
 from motet.config import make_config
 from motet.errors import Error, make_error
 from motet.events import Events
+from motet.messages import all_types
+from motet.protocols import P
 from motet.refs import LOOK, ActorRef
 from motet.shutdown import Shutdown, ShutdownReason
 from motet.signals import ActorIdentity, Identify
@@ -97,7 +99,8 @@ class System:
 
         trace_bridge: shares the current span and baggage with a tracing library: `motet.opentelemetry.Bridge()`.
 
-        Raises motet.InvalidError for an unknown key or an invalid value.
+        Raises motet.InvalidError for an unknown key or an invalid value, and TypeError if a hint of a registered message
+        class is still not defined.
         """
         _process.check()
         config = make_config(settings, file, environment)
@@ -145,6 +148,11 @@ class System:
         """Returns the metrics of this node, as text for Prometheus (docs/metrics.md)."""
         return _native.system_metrics(self._node.handle)
 
+    def schemas(self) -> str:
+        """Returns the schemas of all message types as JSON, for `motet types --check` (docs/contracts.md)."""
+        all_types()  # which completes and declares the types that had to wait for a later class
+        return _native.system_schemas(self._node.handle).decode()
+
     def check_alive(self) -> None:
         """Liveness probe: raises motet.Error with Code.INVALID_STATE if the process must be restarted.
 
@@ -168,7 +176,7 @@ class System:
     def closed(self) -> bool:
         return self._node.closed
 
-    def spawn(self, behavior: type[Actor] | Handler | Props, name: str | None = None) -> ActorRef:
+    def spawn(self, behavior: type[Actor[P]] | Handler[P] | Props[P], name: str | None = None) -> ActorRef[P]:
         """Creates an actor below /user. behavior: an Actor class, a function f(context, message), or Props."""
         return self._node.runner.spawn(behavior, name)
 

@@ -7,6 +7,8 @@ from __future__ import annotations
 
 import datetime
 import decimal
+import enum
+import json
 import uuid
 from collections.abc import Callable
 from typing import Any
@@ -14,6 +16,16 @@ from typing import Any
 from msgpack import Timestamp
 
 EPOCH = datetime.datetime(1970, 1, 1, tzinfo=datetime.timezone.utc)
+
+#: The key that names the type of a map: a member of a union, or an array.
+TAG = "$type"
+
+_FOLDED = str.maketrans("ABCDEFGHIJKLMNOPQRSTUVWXYZ", "abcdefghijklmnopqrstuvwxyz", "_-")
+
+
+def fold(name: str) -> str:
+    """The form in which names of fields and members are compared."""
+    return name.translate(_FOLDED)
 
 
 class Misfit(ValueError):
@@ -33,7 +45,21 @@ def within(place: str, error: Exception) -> Misfit:
 
 
 def within_key(key: Any, error: Exception) -> Misfit:
-    return within(f".{key}" if isinstance(key, str) and key.isprintable() else f"[{key!r:.40}]", error)
+    return within(f"[{shown(key)}]", error)
+
+
+def expected(what: str, value: Any, place: str = "") -> Misfit:
+    """The error for a value of another type."""
+    return Misfit(f"{what} {'are' if what == 'bytes' else 'is'} expected, not {shown(value)}", place)
+
+
+def shown(value: Any) -> str:
+    """A short text for a value in an error."""
+    if type(value) is str:
+        return json.dumps(value[:40], ensure_ascii=False)
+    if value is None or type(value) in (bool, float) or (type(value) is int and value.bit_length() < 128):
+        return repr(value)
+    return f"an object of {type(value).__qualname__}"
 
 
 class _Finer:
@@ -68,7 +94,7 @@ def moment(seconds: int, nanoseconds: int) -> datetime.datetime:
         raise Misfit(f"a datetime is in the years 1 to 9999, not {seconds} s after 1970") from None
     if rest:
         time = Moment.combine(time.date(), time.timetz())
-        time.nanosecond = rest  # type: ignore[attr-defined]
+        time.nanosecond = rest
     return time
 
 
@@ -82,16 +108,16 @@ def span(nanoseconds: int) -> datetime.timedelta:
     return duration
 
 
-def _plain_moment(time: datetime.datetime) -> Timestamp | str:
+def plain_moment(time: datetime.datetime) -> Timestamp | str:
     """A timestamp; a time without a zone is ambiguous, and travels as text."""
-    if time.tzinfo is None:
+    if time.utcoffset() is None:
         return time.isoformat()
     since = time - EPOCH
     nanoseconds = since.microseconds * 1000 + getattr(time, "nanosecond", 0)
     return Timestamp(since.days * 86_400 + since.seconds, nanoseconds)
 
 
-def _plain_span(duration: datetime.timedelta) -> int:
+def plain_span(duration: datetime.timedelta) -> int:
     microseconds = duration // datetime.timedelta(microseconds=1)
     nanoseconds = microseconds * 1000 + getattr(duration, "nanosecond", 0)
     if not -(2**63) <= nanoseconds < 2**63:
@@ -99,14 +125,24 @@ def _plain_span(duration: datetime.timedelta) -> int:
     return nanoseconds
 
 
+def plain_member(member: enum.Enum) -> str | int:
+    """The number of an IntEnum, or a value that is text, or else the name: other numbers are often only positions."""
+    if isinstance(member, enum.Flag):
+        raise Misfit(f"{member!r} is a Flag: send its value, or a set of the members of an Enum")
+    if isinstance(member, int):
+        return int(member)
+    return member.value if type(member.value) is str else member.name
+
+
 #: What each type travels as.
 _PLAIN: dict[type, Callable[[Any], Any]] = {
-    datetime.datetime: _plain_moment,
+    datetime.datetime: plain_moment,
     datetime.date: datetime.date.isoformat,
     datetime.time: datetime.time.isoformat,
-    datetime.timedelta: _plain_span,
+    datetime.timedelta: plain_span,
     decimal.Decimal: str,
     uuid.UUID: str,
+    enum.Enum: plain_member,
 }
 
 
@@ -116,24 +152,3 @@ def plain(value: Any) -> Any:
         if cls in _PLAIN:
             return _PLAIN[cls](value)
     return NotImplemented
-
-
-def with_moments(value: Any) -> Any:
-    """An unpacked value with a datetime for each timestamp."""
-    if type(value) is Timestamp:
-        return moment(value.seconds, value.nanoseconds)
-    if type(value) is list:
-        for index, item in enumerate(value):
-            try:
-                value[index] = with_moments(item)
-            except ValueError as error:
-                raise within(f"[{index}]", error) from None
-    elif type(value) is dict:
-        for key, item in value.items():
-            try:
-                value[key] = with_moments(item)
-            except ValueError as error:
-                raise within_key(key, error) from None
-        if any(type(key) is Timestamp for key in value):
-            return {with_moments(key): item for key, item in value.items()}
-    return value

@@ -1,0 +1,139 @@
+"""Classes: lists the fields of dataclasses, typed dicts, and the classes of pydantic, attrs and msgspec.
+
+Knows how each library declares a field. Must never import one of them, nor know what a hint means.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import inspect
+import sys
+import typing
+from collections.abc import Iterator, Mapping
+from typing import Annotated, Any, NamedTuple
+
+#: In place of a default: there is none; a function makes it. In place of a hint: the annotations have it.
+REQUIRED, COMPUTED, ANNOTATED = object(), object(), object()
+
+
+class Declared(NamedTuple):
+    """A field as its class declares it."""
+
+    attribute: str
+    #: Its name in messages.
+    name: str
+    #: Its keyword in the constructor; None if that does not take it.
+    parameter: str | None
+    default: Any
+    hint: Any = ANNOTATED
+    #: More names that its library reads.
+    aliases: tuple[str, ...] = ()
+
+
+def is_typed_dict(cls: type) -> bool:
+    return issubclass(cls, dict) and hasattr(cls, "__total__")  # also one of typing_extensions
+
+
+def is_of_library(cls: type) -> bool:
+    return any(hasattr(cls, mark) for mark in ("__pydantic_validator__", "__attrs_attrs__", "__struct_fields__"))
+
+
+def is_record(cls: type) -> bool:
+    return dataclasses.is_dataclass(cls) or is_of_library(cls) or is_typed_dict(cls)
+
+
+def own_annotations(cls: type) -> Mapping[str, Any]:
+    """Those of the class without its bases. A name that is not defined yet stays a forward reference."""
+    if sys.version_info >= (3, 14):
+        import annotationlib
+
+        return annotationlib.get_annotations(cls, format=annotationlib.Format.FORWARDREF)
+    return inspect.get_annotations(cls)
+
+
+def declared_fields(cls: Any) -> list[Declared]:
+    """Raises TypeError for a class that cannot be made from its fields, and NameError for one that is not complete."""
+    if is_typed_dict(cls):
+        return [Declared(key, key, key, REQUIRED if key in cls.__required_keys__ else COMPUTED) for key in own_annotations(cls)]
+    if hasattr(cls, "__pydantic_validator__"):
+        return list(_of_pydantic(cls))
+    if hasattr(cls, "__struct_fields__"):
+        return list(_of_msgspec(cls))
+    is_attrs = hasattr(cls, "__attrs_attrs__")
+    for base in cls.__mro__:
+        if ("__attrs_attrs__" if is_attrs else "__dataclass_fields__") in vars(base):
+            break
+        if any("ClassVar" not in str(hint) for hint in own_annotations(base).values()):
+            raise TypeError(f"{base.__qualname__} adds fields, so it needs the decorator of its base class too")
+    return list(_of_attrs(cls) if is_attrs else _of_dataclass(cls))
+
+
+def only_stores_fields(cls: Any) -> bool:
+    """Whether this is a dataclass whose constructor does nothing but store all fields."""
+    code = getattr(cls.__init__, "__code__", None)
+    return (
+        dataclasses.is_dataclass(cls)
+        and code is not None
+        and code.co_filename == "<string>"  # dataclasses has written it
+        and set(code.co_varnames[1 : code.co_argcount + code.co_kwonlyargcount]) == {field.name for field in dataclasses.fields(cls)}
+        and not hasattr(cls, "__post_init__")
+    )
+
+
+def _of_dataclass(cls: Any) -> Iterator[Declared]:
+    fields = dataclasses.fields(cls)
+    for name, parameter in inspect.signature(cls).parameters.items():
+        is_needed = parameter.default is parameter.empty and parameter.kind not in (parameter.VAR_KEYWORD, parameter.VAR_POSITIONAL)
+        if is_needed and all(field.name != name for field in fields):
+            raise TypeError(f"the constructor needs {name}, which is not a field: make it one, or give it a default")
+    for field in fields:
+        default = field.default
+        if default is dataclasses.MISSING:
+            default = REQUIRED if field.init and field.default_factory is dataclasses.MISSING else COMPUTED
+        yield Declared(field.name, field.name, field.name if field.init else None, default)
+
+
+def _of_attrs(cls: Any) -> Iterator[Declared]:
+    attr = sys.modules["attr"]
+    for field in cls.__attrs_attrs__:
+        default = field.default
+        if default is attr.NOTHING:
+            default = REQUIRED if field.init else COMPUTED
+        elif isinstance(default, attr.Factory) or field.converter is not None:
+            default = COMPUTED
+        is_annotated = any(field.name in own_annotations(base) for base in cls.__mro__)
+        if not is_annotated and field.type is None:
+            raise TypeError(f"the field {field.name} has no hint: give it one, or typing.Any for every value")
+        yield Declared(field.name, field.alias, field.alias if field.init else None, default, ANNOTATED if is_annotated else field.type)
+
+
+def _of_msgspec(cls: Any) -> Iterator[Declared]:
+    none = sys.modules["msgspec"].NODEFAULT
+    defaults = [none] * (len(cls.__struct_fields__) - len(cls.__struct_defaults__)) + list(cls.__struct_defaults__)
+    for attribute, name, default in zip(cls.__struct_fields__, cls.__struct_encode_fields__, defaults, strict=True):
+        is_factory = type(default).__module__.startswith("msgspec") and type(default).__name__ == "Factory"
+        yield Declared(attribute, name, attribute, REQUIRED if default is none else COMPUTED if is_factory else default)
+
+
+def _of_pydantic(cls: Any) -> Iterator[Declared]:
+    is_model = hasattr(cls, "model_rebuild")
+    if not cls.__pydantic_complete__:  # which raises a NameError
+        cls.model_rebuild() if is_model else sys.modules["pydantic.dataclasses"].rebuild_dataclass(cls)
+    config = cls.model_config if is_model else cls.__pydantic_config__
+    by_name = config.get("populate_by_name") or config.get("validate_by_name")
+    for attribute, field in (cls.model_fields if is_model else cls.__pydantic_fields__).items():
+        if field.exclude:
+            if field.is_required():
+                raise TypeError(f"the field {attribute} is excluded, so it needs a default")
+            continue
+        alias = field.validation_alias if config.get("validate_by_alias", True) else None
+        aliases = [each for each in getattr(alias, "choices", [alias]) if isinstance(each, str)]
+        if alias is None or by_name:
+            aliases.append(attribute)
+        if not aliases:
+            raise TypeError(f"the field {attribute} has only a path as its alias: set validate_by_name=True")
+        default = REQUIRED if field.is_required() else field.default
+        if field.default_factory is not None or (default is not REQUIRED and (field.validate_default or config.get("validate_default"))):
+            default = COMPUTED
+        hint = typing.cast(Any, Annotated)[field.annotation, *field.metadata] if field.metadata else field.annotation
+        yield Declared(attribute, field.serialization_alias or attribute, aliases[0], default, hint, tuple(aliases))

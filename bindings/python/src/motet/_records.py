@@ -1,0 +1,214 @@
+"""Records: the kinds of classes with fields, and of unions of them.
+
+Knows how the keys of a map find their fields. Must never know hints, message types or systems.
+"""
+
+from __future__ import annotations
+
+import json
+import sys
+from typing import Any, NamedTuple
+
+from motet._classes import COMPUTED, REQUIRED, is_typed_dict, only_stores_fields
+from motet._types import Kind, Optional, Records, Shape
+from motet.arrays import ARRAY
+from motet.errors import describe
+from motet.values import TAG, Misfit, expected, fold, within
+
+
+class Field(NamedTuple):
+    attribute: str
+    name: str
+    was: tuple[str, ...]
+    #: Its keyword in the constructor; None if it is set afterwards.
+    parameter: str | None
+    default: Any
+    kind: Kind
+
+
+class Record(Kind):
+    """A class. Its fields are set later, because they can contain the class itself."""
+
+    encodings = frozenset({dict})
+
+    def __init__(self, cls: Any, key: str) -> None:
+        self.cls, self.what = cls, cls.__name__
+        #: Its name among the records of a schema.
+        self._key = key
+        self._shape: list[Any] | None = None
+        #: An object of a generic model of pydantic need not have the class with the arguments.
+        self._origin = getattr(cls, "__pydantic_generic_metadata__", {}).get("origin") or cls
+        self._allows_extras = getattr(cls, "model_config", {}).get("extra") == "allow"
+
+    def set_fields(self, fields: list[Field]) -> None:
+        self.fields = fields
+        self._present = {spelling: field.name for field in fields for spelling in (fold(field.name), field.name)}
+        self._former = {fold(name): field.name for field in fields for name in field.was}
+        self._names = frozenset(field.name for field in fields)
+        self._unset = [field for field in fields if field.default is REQUIRED]
+        self._renamed = [field for field in fields if field.parameter != field.name]
+        self._readers = {field.name: (field.kind.as_it_is, field.kind.read) for field in fields}
+        self._writers = [(field.attribute, field.name, field.kind.as_it_is, field.kind.write) for field in fields]
+
+    def read(self, value: Any) -> Any:
+        if type(value) is not dict:
+            raise expected("a map", value)
+        if value.keys() != self._names:
+            value = self._match(value)
+        readers = self._readers
+        try:
+            for name, item in value.items():
+                as_it_is, read = readers[name]
+                if type(item) not in as_it_is:
+                    value[name] = read(item)
+        except (TypeError, ValueError) as error:
+            raise within(f".{name}", error) from None
+        try:
+            return self._make_renamed(value) if self._renamed else self.cls(**value)
+        except Exception as error:  # what the class itself checks
+            raise _refusal(error) from None
+
+    def _match(self, value: dict[Any, Any]) -> dict[str, Any]:
+        """Returns the values of the known fields, by their own names."""
+        found: dict[str, Any] = {}
+        former: dict[str, Any] = {}
+        for key, item in value.items():
+            name = self._present.get(key)
+            if name is None and type(key) is str:
+                key = fold(key)
+                name = self._present.get(key)
+            if name is not None:
+                if name in found:
+                    raise Misfit("the field is there twice", f".{name}")
+                found[name] = item
+            elif key in self._former:
+                former.setdefault(self._former[key], item)
+            elif key == TAG and value.get(TAG) == ARRAY:
+                raise Misfit("a map is expected, not an array")
+        if former:
+            found = former | found
+        for field in self._unset:
+            if field.name not in found:
+                if not isinstance(field.kind, Optional):
+                    raise Misfit("the field is missing", f".{field.name}")
+                found[field.name] = None
+        return found
+
+    def _make_renamed(self, value: dict[str, Any]) -> Any:
+        renamed = [(field, value.pop(field.name)) for field in self._renamed if field.name in value]
+        made = self.cls(**value, **{field.parameter: item for field, item in renamed if field.parameter})
+        for field, item in renamed:
+            if not field.parameter:
+                object.__setattr__(made, field.attribute, item)
+        return made
+
+    def write(self, value: Any) -> dict[str, Any]:
+        if type(value) is not self.cls and type(value) is not self._origin:
+            if isinstance(value, self.cls):
+                raise Misfit(f"{type(value).__name__} would arrive as its base class {self.what}: list both in a union")
+            raise expected(self.what, value)
+        if self._allows_extras and value.model_extra:
+            raise Misfit("the class has no such field: declare it", f".{next(iter(value.model_extra))}")
+        written = {}
+        try:
+            for attribute, name, as_it_is, write in self._writers:
+                item = getattr(value, attribute)
+                written[name] = item if type(item) in as_it_is else write(item)
+        except (AttributeError, TypeError, ValueError) as error:
+            raise within(f".{name}", error) from None
+        return written
+
+    def schema(self, records: Records) -> Any:
+        if self._key not in records:
+            described = records[self._key] = []
+            described += [_schema_of(field, records) for field in self.fields]
+        return {"record": self._key}
+
+    def shape(self) -> Shape:
+        if self._shape is None and only_stores_fields(self.cls):
+            self._shape = [bool(self.cls.__dataclass_params__.frozen)]
+            for field in self.fields:
+                self._shape += sys.intern(field.attribute), field.kind.shape()
+        return {} if self._shape is None else {self.cls: self._shape}
+
+
+class _TypedDict(Record):
+    def write(self, value: Any) -> dict[str, Any]:
+        if not isinstance(value, dict):
+            raise expected("a dict", value)
+        written = {}
+        for field in self.fields:
+            try:
+                if field.attribute in value:
+                    written[field.name] = field.kind.write(value[field.attribute])
+                elif field.default is REQUIRED:
+                    raise Misfit("the field is missing")
+            except (TypeError, ValueError) as error:
+                raise within(f".{field.name}", error) from None
+        if len(written) != len(value):
+            other = next(key for key in value if all(key != field.attribute for field in self.fields))
+            raise Misfit(f"{self.what} has no such field", f".{other}")
+        return written
+
+
+def new_record(cls: type, key: str) -> Record:
+    return (_TypedDict if is_typed_dict(cls) else Record)(cls, key)
+
+
+def _refusal(error: Exception) -> Misfit:
+    """The misfit for an exception of a constructor. One of pydantic knows the field."""
+    if type(error).__module__.startswith("pydantic") and hasattr(error, "errors"):
+        first = error.errors()[0]
+        return Misfit(first["msg"], "".join(f"[{part}]" if type(part) is int else f".{part}" for part in first["loc"]))
+    return Misfit(describe(error))
+
+
+def _schema_of(field: Field, records: Records) -> dict[str, Any]:
+    described = {"name": field.name, "type": field.kind.schema(records)} | ({"was": field.was} if field.was else {})
+    if field.default is REQUIRED or (field.default is None and isinstance(field.kind, Optional)):
+        return described
+    try:
+        if field.default is not COMPUTED:
+            default = field.kind.write(field.default)
+            if json.loads(json.dumps(default, allow_nan=False, ensure_ascii=False).encode()) == default:
+                return described | {"default": default}
+    except (TypeError, ValueError):  # JSON cannot show it
+        pass
+    return described | {"computed-default": True}
+
+
+class Tagged(Kind):
+    """A union of records."""
+
+    encodings = frozenset({dict})
+
+    def __init__(self, members: dict[str, Record], fallback: str | None = None) -> None:
+        self.members, self.fallback = members, fallback
+        self.what = f"one of {', '.join(members)}"
+        self._tags = {cls: tag for tag, record in members.items() for cls in (record._origin, record.cls)}
+
+    def read(self, value: Any) -> Any:
+        if type(value) is not dict:
+            raise expected("a map", value)
+        if TAG not in value:
+            raise Misfit("the field is missing", f".{TAG}")
+        tag = value.pop(TAG)
+        if type(tag) is str:
+            if tag in self.members:
+                return self.members[tag].read(value)
+            if self.fallback is not None and tag != ARRAY:
+                return self.members[self.fallback].read(value)
+        raise expected(self.what, tag, f".{TAG}")
+
+    def write(self, value: Any) -> Any:
+        tag = self._tags.get(type(value))
+        if tag is None:
+            raise expected(self.what, value)
+        return {TAG: tag, **self.members[tag].write(value)}
+
+    def schema(self, records: Records) -> Any:
+        members = {tag: record.schema(records) for tag, record in self.members.items()}
+        return {"union": members} | ({} if self.fallback is None else {"fallback": self.fallback})
+
+    def shape(self) -> Shape:
+        return {cls: fields for record in self.members.values() for cls, fields in record.shape().items()}
