@@ -85,12 +85,14 @@ func TestSpawnAndStopBelongToTheTraceOfTheContext(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	tell(t, ctx, mustSpawn(t, system, "", func(ctx *Context, _ any) error { return actor.StopContext(ctx) }), text{})
-	for _, step := range []string{"start", "stop"} {
+	wantTrace := func(step string) {
 		if got, want := expect[Trace](t, traces), TraceFrom(ctx); string(got[:17]) != string(want[:17]) {
 			t.Errorf("the %s has the trace %q, not %q", step, got, want)
 		}
 	}
+	wantTrace("start") // An actor that is stopped before it has started runs no hook.
+	tell(t, ctx, mustSpawn(t, system, "", func(ctx *Context, _ any) error { return actor.StopContext(ctx) }), text{})
+	wantTrace("stop")
 }
 
 // wantExported runs a function in a system, and expects texts in the spans that the system has exported.
