@@ -189,6 +189,14 @@ def test_the_sender_names_the_field(wire, hint, value, error):
     assert re.fullmatch(r"wire\.T\d+" + re.escape(error), wire.refuses(holder(hint)(value)))
 
 
+def test_the_sender_refuses_a_value_that_is_nested_too_deeply(wire):
+    node, items = Node([]), 0
+    for _ in range(32):
+        node, items = Node([node]), [[items]]
+    for message in (holder(Node)(node), holder(list[Any])(items)):
+        assert "nested deeper than 64" in wire.refuses(message)
+
+
 @pytest.mark.parametrize(
     ("hint", "payload"),
     [

@@ -191,7 +191,9 @@ class Codec:
         if known.record is None:
             return encode
         write = known.record.write
-        if known.codec in PLAIN:
+        if known.codec == "msgpack" and known.most_levels <= _MOST_DEPTH:
+            encode = self._pack_any_depth
+        elif known.codec in PLAIN:
             encode = lambda fields, encode=encode: encode(*fields.values())  # type: ignore[misc]  # noqa: E731
 
         def encode_fields(message: Any) -> bytes:
@@ -232,6 +234,15 @@ class Codec:
 
     def pack(self, value: Any) -> bytes:
         """Encodes a value as MessagePack. A ValueError names the place of an invalid part."""
+        packed = self._pack_any_depth(value)
+        if len(packed) > _MOST_DEPTH and len(packed.translate(None, _NO_HEADS)) > _MOST_DEPTH:  # it may be nested too deep
+            try:
+                _native.msgpack_check(packed)
+            except Error as error:
+                raise Misfit(str(error)) from None
+        return packed
+
+    def _pack_any_depth(self, value: Any) -> bytes:
         packer = getattr(self._local, "packer", None)
         if packer is None:
             packer = self._local.packer = msgpack.Packer(default=_plain)
@@ -239,11 +250,6 @@ class Codec:
             packed: bytes = packer.pack(value)
         except _UNPACKABLE as error:
             raise _located(packer.pack, value, error) from None
-        if len(packed) > _MOST_DEPTH and len(packed.translate(None, _NO_HEADS)) > _MOST_DEPTH:  # it may be nested too deep
-            try:
-                _native.msgpack_check(packed)
-            except Error as error:
-                raise Misfit(str(error)) from None
         return packed
 
     def unpack(self, data: bytes) -> Any:

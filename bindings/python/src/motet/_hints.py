@@ -10,6 +10,7 @@ import contextlib
 import datetime
 import decimal
 import enum
+import math
 import sys
 import types
 import typing
@@ -82,6 +83,8 @@ class Hints:
         """local_names: those of the function in which the classes are defined."""
         self._tag_of, self._local_names, self._any_for_variables = tag_of, local_names, any_for_variables
         self._records: list[tuple[Record, tuple[Any, ...]]] = []
+        #: No value of the class is nested deeper than this.
+        self.most_levels = 2.0  # an array has two
 
     def record(self, cls: type) -> Record:
         root = self._record(cls, ())
@@ -108,12 +111,14 @@ class Hints:
     def _record(self, cls: type, arguments: tuple[Any, ...]) -> Record:
         for record, known in self._records:
             if record.cls is cls and known == arguments:
+                self.most_levels = math.inf  # it may contain itself
                 return record
         same_name = sum(record.what == cls.__name__ for record, _ in self._records)
         if len(self._records) > _MOST_RECORDS or sum(record.cls is cls for record, _ in self._records) > _DEEPEST:
             raise TypeError(f"{cls.__name__} contains itself with ever new arguments: give it the same ones")
         record = new_record(cls, f"{cls.__name__}#{same_name + 1}" if same_name else cls.__name__)
         self._records.append((record, arguments))
+        self.most_levels += 1
         return record
 
     def _fields(self, cls: type, arguments: tuple[Any, ...]) -> list[Field]:
@@ -146,10 +151,13 @@ class Hints:
     def _kind(self, hint: Any, depth: int) -> Kind:
         if depth > _DEEPEST:
             raise TypeError("the hint contains itself: use a class with fields for the part that repeats, or typing.Any")
+        self.most_levels += 1
         return self._marked(*unwrap(hint), depth + 1)
 
     def _marked(self, hint: Any, marks: list[Any], depth: int) -> Kind:
         kind = self._bare(hint, depth)
+        if kind is ANY:
+            self.most_levels = math.inf
         for mark in marks:
             if isinstance(mark, Names):
                 raise TypeError("motet.field() applies to the whole hint, once: Annotated[int | None, motet.field(...)]")

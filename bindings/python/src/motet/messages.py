@@ -46,6 +46,8 @@ class MessageType:
     record: Record | None = None
     #: The shapes of its fields; None if its messages must always be encoded.
     shapes: list[Any] | None = None
+    #: No payload of it is nested deeper than this.
+    most_levels = 0.0
     #: The classes that its reply can have.
     replies: tuple[type, ...] = (object,)
     #: Its schema for the engine; empty while it is incomplete.
@@ -66,6 +68,7 @@ class MessageType:
         described: dict[str, Any] = {"name": self.name, "language": "python", "type": PLAIN.get(self.codec, "opaque")}
         if self.codec in BUILT_IN:
             self.record = record = hints.record(self.cls)
+            self.most_levels = hints.most_levels
             if self.codec not in PLAIN:
                 described |= {"type": record.schema(records), "records": records}
             elif [field.kind.word for field in record.fields] != [PLAIN[self.codec]]:
