@@ -2,13 +2,6 @@ package motet
 
 import "reflect"
 
-// ReplicatedMap describes a replicated map. Each node that wants a copy spawns it under the same name:
-//
-//	prices, err := system.Spawn(motet.ReplicatedMap(), "prices")
-func ReplicatedMap() Props {
-	return Props{defaults: map[string]string{"replicated-map": "on"}, Settings: map[string]string{}}
-}
-
 // wrapEntry returns the fields of a PutEntry.
 func (s *System) wrapEntry(put PutEntry) (map[string]any, error) {
 	fields := map[string]any{}

@@ -1,7 +1,10 @@
 package motet
 
 import (
+	"context"
+	"errors"
 	"reflect"
+	"strconv"
 	"testing"
 )
 
@@ -11,103 +14,157 @@ type price struct {
 
 func init() { Register[price]("test.Price") }
 
-func openShop(t *testing.T) (*System, *Ref) {
+func openShop(t *testing.T) (*System, ReplicatedMap) {
 	t.Helper()
 	system := local(t)
-	shop, err := system.Spawn(ReplicatedMap(), "shop")
-	if err != nil {
-		t.Fatal(err)
-	}
+	shop, err := system.ReplicatedMap("shop")
+	succeed(t, err)
 	return system, shop
 }
 
-func TestWhatIsPutIntoAMapIsThere(t *testing.T) {
-	_, shop := openShop(t)
-	for _, step := range []struct {
-		message any
-		value   any
-	}{
-		{PutEntry{Key: "price/bread", Value: price{3}}, price{3}},
-		{GetEntry{Key: "price/bread"}, price{3}},
-		{PutEntry{Key: "price/bread", Value: Message{Type: "motet.ActorIdentity", Value: "any type"}}, ActorIdentity{Correlation: "any type"}},
-		{PutEntry{Key: "price/bread"}, nil},
-		{GetEntry{Key: "price/bread"}, nil},
-	} {
-		entry, err := Ask[Entry](within(t), shop, step.message)
-		if err != nil || entry != (Entry{"price/bread", step.value}) {
-			t.Fatalf("%#v is answered with %#v, %v", step.message, entry, err)
+func succeed(t *testing.T, errs ...error) {
+	t.Helper()
+	for i, err := range errs {
+		if err != nil {
+			t.Fatalf("call %d: %v", i+1, err)
 		}
 	}
-	for key, amount := range map[string]int64{"price/bread": 3, "price/apples": 2, "hours": 9} {
-		if _, err := Ask[Entry](within(t), shop, PutEntry{Key: key, Value: price{amount}}); err != nil {
-			t.Fatal(err)
-		}
+}
+
+func wantValue[T any](t *testing.T, of merging[T], want T) {
+	t.Helper()
+	if got, err := of.Get(within(t), All); err != nil || !reflect.DeepEqual(got, want) {
+		t.Fatalf("%#v, %v; wanted %#v", got, err, want)
 	}
-	want := Entries{[]Entry{{"price/apples", price{2}}, {"price/bread", price{3}}}}
-	if all, err := Ask[Entries](within(t), shop, GetEntries{Prefix: "price/"}); err != nil || !reflect.DeepEqual(all, want) {
+}
+
+func wantChange[T any](t *testing.T, changes *Changes[T], want T) {
+	t.Helper()
+	if got, err := changes.Next(within(t)); err != nil || !reflect.DeepEqual(got, want) {
+		t.Fatalf("%#v, %v; wanted %#v", got, err, want)
+	}
+}
+
+// endOf skips the remaining changes.
+func endOf[T any](t *testing.T, changes *Changes[T]) (err error) {
+	for ctx := within(t); err == nil; {
+		_, err = changes.Next(ctx)
+	}
+	return err
+}
+
+func TestEntriesArePutReadAndRemoved(t *testing.T) {
+	system, shop := openShop(t)
+	ctx := within(t)
+	again, err := system.ReplicatedMap("shop")
+	succeed(t, err, shop.Put(ctx, "price/bread", price{3}), again.Put(ctx, "price/apples", price{2}),
+		shop.Put(ctx, "hours", Message{Type: "motet.ActorIdentity", Value: "any type"}))
+	var bread price
+	if found, err := again.Get(ctx, "price/bread", &bread); !found || err != nil || bread != (price{3}) {
+		t.Fatal(found, err, bread)
+	}
+	var hours any
+	if _, err := shop.Get(ctx, "hours", &hours); err != nil || hours != any(ActorIdentity{Correlation: "any type"}) {
+		t.Fatal(err, hours)
+	}
+	want := []Entry{{"price/apples", price{2}}, {"price/bread", price{3}}}
+	if all, err := shop.Entries(ctx, "price/"); err != nil || !reflect.DeepEqual(all, want) {
 		t.Fatalf("%#v, %v", all, err)
 	}
-	if _, err := Ask[Entry](within(t), shop, PutEntry{Value: price{3}}); err == nil {
-		t.Fatal("a value was put under no key")
+	succeed(t, shop.Remove(ctx, "price/bread"))
+	if found, err := shop.Get(ctx, "price/bread", &bread); found || err != nil {
+		t.Fatal(found, err)
+	}
+	_, err = shop.Get(ctx, "hours", &bread)
+	wantCode(t, err, ErrMisfit)
+	_, err = shop.Get(ctx, "hours", bread)
+	wantCode(t, err, ErrInvalid)
+	wantCode(t, shop.Put(ctx, "", price{3}), ErrInvalid)
+	wantCode(t, shop.Put(ctx, "hours", nil), ErrInvalid)
+	wantCode(t, ReplicatedMap{}.Remove(ctx, "hours"), ErrInvalid)
+	for _, name := range []string{"", "a/b"} {
+		_, err = system.ReplicatedMap(name)
+		wantCode(t, err, ErrBadName)
 	}
 }
 
-func TestSubscribersOfAMapAreTold(t *testing.T) {
-	system, shop := openShop(t)
-	told := make(chan any, 10)
-	reader := Func(func(ctx *Context, message any) error {
-		if _, ok := message.(price); ok {
-			return shop.TellAs(ctx, ctx.Self(), SubscribeEntries{Prefix: "price/"})
-		}
-		told <- message
-		return nil
-	})
-	for _, message := range []any{PutEntry{Key: "price/bread", Value: price{3}}, PutEntry{Key: "hours", Value: price{9}}} {
-		if err := shop.Tell(within(t), message); err != nil {
-			t.Fatal(err)
-		}
-	}
-	ref, err := system.Spawn(reader, "")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_ = ref.Tell(within(t), price{})
-	if first := <-told; first != any(Entry{"price/bread", price{3}}) {
-		t.Fatalf("told %#v first", first)
-	}
-	_ = shop.Tell(within(t), PutEntry{Key: "price/bread", Value: price{4}})
-	if next := <-told; next != any(Entry{"price/bread", price{4}}) {
-		t.Fatalf("told %#v then", next)
-	}
-}
-
-func TestDataThatMerges(t *testing.T) {
+func TestValuesWithOneKeyAreSeparate(t *testing.T) {
 	_, shop := openShop(t)
-	for _, change := range []any{
-		AddToCounter{Key: "cart", Amount: -3, Consistency: "majority"},
-		AddToSet{Key: "cart", Element: "tea"},
-		RemoveData{Key: "cart"},
-		AddToCounter{Key: "cart", Amount: -4},
-		AddToSet{Key: "cart", Element: "bread"},
-		AddToSet{Key: "cart", Element: "milk"},
-		RemoveFromSet{Key: "cart", Element: "bread"},
-		SetFlag{Key: "cart", On: true},
-		SetRegister{Key: "cart", Value: "ring twice"},
-	} {
-		if reply, err := Ask[DataUpdated](within(t), shop, change); err != nil || reply.Key != "cart" {
-			t.Fatalf("%#v is answered with %#v, %v", change, reply, err)
+	ctx := context.Background()
+	counter, items, paid, note := shop.Counter("a"), shop.Set("a"), shop.Flag("a"), shop.LWWRegister("a")
+	succeed(t, shop.Flag("a/below").Set(ctx, true, Local))
+	wantValue(t, paid.merging, false)
+	succeed(t, counter.Add(ctx, -3, Majority), items.Add(ctx, "tea", ""), items.Add(ctx, "milk", Local),
+		items.Remove(ctx, "tea", All), paid.Set(ctx, true, Local), note.Set(ctx, "ring", Local))
+	wantValue(t, counter.merging, -3)
+	wantValue(t, items.merging, []string{"milk"})
+	wantValue(t, paid.merging, true)
+	wantValue(t, note.merging, "ring")
+	wantValue(t, shop.Data("a").merging, MergedData{
+		"a", map[string]int64{"a": -3}, map[string][]string{"a": {"milk"}}, []string{"a", "a/below"}, map[string]string{"a": "ring"},
+	})
+	succeed(t, shop.Data("a").Remove(ctx, Local))
+	wantValue(t, counter.merging, 0)
+	wantCode(t, counter.Add(ctx, 1, "most"), ErrInvalid)
+}
+
+func TestAHandlerWaitsForChanges(t *testing.T) {
+	system, shop := openShop(t)
+	counting := mustSpawn(t, system, "", func(ctx *Context, _ any) error {
+		visits := shop.Counter("visits")
+		changes, err := visits.Changes(ctx)
+		for count := int64(0); err == nil; {
+			if count, err = changes.Next(ctx); count == 3 {
+				return ctx.Reply(price{count})
+			} else if err == nil {
+				err = visits.Add(ctx, 1, Local)
+			}
+		}
+		return err
+	})
+	_, err := Ask[price](within(t), counting, price{})
+	succeed(t, err)
+}
+
+func TestChangesEndWithTheReason(t *testing.T) {
+	system, shop := openShop(t)
+	ctx := within(t)
+	invalid, err := shop.Counter("slash/").Changes(ctx)
+	succeed(t, err, shop.Put(ctx, "first", price{0}))
+	wantCode(t, endOf(t, invalid), ErrInvalid)
+
+	short, cancel := context.WithCancel(ctx)
+	left, err := shop.Changes(short, "")
+	cancel()
+	if succeed(t, err); !errors.Is(endOf(t, left), context.Canceled) {
+		t.Fatal(endOf(t, left))
+	}
+
+	other, err := system.ReplicatedMap("other")
+	succeed(t, err)
+	stopped, err := other.Flag("open").Changes(ctx)
+	succeed(t, err)
+	wantChange(t, stopped, false)
+	succeed(t, other.Ref().Stop())
+	wantCode(t, endOf(t, stopped), ErrStopped)
+
+	closed, err := shop.Changes(ctx, "")
+	succeed(t, err)
+	wantChange(t, closed, Entry{"first", price{0}})
+	succeed(t, shop.Remove(ctx, "first"))
+	wantChange(t, closed, Entry{"first", nil})
+	succeed(t, system.Close(ctx))
+	wantCode(t, endOf(t, closed), ErrClosed)
+}
+
+func TestUnreadChangesAreBounded(t *testing.T) {
+	changes := &Changes[int]{key: strconv.Itoa, unread: map[string]int{}}
+	for key := 1; key < mostUnread; key++ {
+		if !changes.put(key) {
+			t.Fatal("full at", key)
 		}
 	}
-	want := MergedData{
-		Key:       "cart",
-		Counters:  map[string]int64{"cart": -4},
-		Sets:      map[string][]string{"cart": {"milk"}},
-		Flags:     []string{"cart"},
-		Registers: map[string]string{"cart": "ring twice"},
-	}
-	for _, read := range []any{GetData{Key: "cart", Consistency: "all"}, SubscribeData{Key: "cart"}} {
-		if cart, err := Ask[MergedData](within(t), shop, read); err != nil || !reflect.DeepEqual(cart, want) {
-			t.Fatalf("%#v is answered with %#v, %v", read, cart, err)
-		}
+	if !changes.put(1) || changes.put(0) {
+		t.Fatal("only a new key must be too much")
 	}
 }

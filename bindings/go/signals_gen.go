@@ -75,6 +75,19 @@ type RemotingDetails struct {
 // Details returns the fields of the event.
 func (d RemotingDetails) Details() RemotingDetails { return d }
 
+// Consistency is how many copies of a replicated map take part in a request before it has a reply. The zero value is
+// Local.
+type Consistency string
+
+const (
+	// Local is only the copy that receives the request.
+	Local Consistency = "local"
+	// Majority is more than half of the copies.
+	Majority Consistency = "majority"
+	// All is all copies.
+	All Consistency = "all"
+)
+
 // Terminated reports that a watched actor has stopped, or its node was lost. A watcher that does not handle this
 // message fails.
 type Terminated struct {
@@ -381,8 +394,8 @@ type AddToCounter struct {
 	Key string `msgpack:"key"`
 	// Amount is the amount; a negative one subtracts.
 	Amount int64 `msgpack:"amount"`
-	// Consistency is the copies that have the change before the reply: "local" (also if empty), "majority" or "all".
-	Consistency string `msgpack:"consistency"`
+	// Consistency is the copies that have the change before the reply.
+	Consistency Consistency `msgpack:"consistency"`
 }
 
 // AddToSet adds an element to a set of a replicated map. The reply is a DataUpdated.
@@ -391,8 +404,8 @@ type AddToSet struct {
 	Key string `msgpack:"key"`
 	// Element is the element, up to 1,024 bytes.
 	Element string `msgpack:"element"`
-	// Consistency is the copies that have the change before the reply: "local" (also if empty), "majority" or "all".
-	Consistency string `msgpack:"consistency"`
+	// Consistency is the copies that have the change before the reply.
+	Consistency Consistency `msgpack:"consistency"`
 }
 
 // RemoveFromSet removes an element from a set of a replicated map. A concurrent addition of the element wins. The reply
@@ -402,8 +415,8 @@ type RemoveFromSet struct {
 	Key string `msgpack:"key"`
 	// Element is the element, up to 1,024 bytes.
 	Element string `msgpack:"element"`
-	// Consistency is the copies that have the change before the reply: "local" (also if empty), "majority" or "all".
-	Consistency string `msgpack:"consistency"`
+	// Consistency is the copies that have the change before the reply.
+	Consistency Consistency `msgpack:"consistency"`
 }
 
 // SetFlag switches a flag of a replicated map on or off. Of concurrent changes, on wins. The reply is a DataUpdated.
@@ -412,8 +425,8 @@ type SetFlag struct {
 	Key string `msgpack:"key"`
 	// On reports whether the flag is on.
 	On bool `msgpack:"on"`
-	// Consistency is the copies that have the change before the reply: "local" (also if empty), "majority" or "all".
-	Consistency string `msgpack:"consistency"`
+	// Consistency is the copies that have the change before the reply.
+	Consistency Consistency `msgpack:"consistency"`
 }
 
 // SetRegister stores a text in a register of a replicated map. The last writer wins. The reply is a DataUpdated.
@@ -422,8 +435,8 @@ type SetRegister struct {
 	Key string `msgpack:"key"`
 	// Value is the text, up to 1 MiB.
 	Value string `msgpack:"value"`
-	// Consistency is the copies that have the change before the reply: "local" (also if empty), "majority" or "all".
-	Consistency string `msgpack:"consistency"`
+	// Consistency is the copies that have the change before the reply.
+	Consistency Consistency `msgpack:"consistency"`
 }
 
 // RemoveData removes the counters, sets, flags and registers at a key of a replicated map and below it. The reply is a
@@ -431,8 +444,8 @@ type SetRegister struct {
 type RemoveData struct {
 	// Key is the key: 1 to 1,024 bytes, without a slash at the end.
 	Key string `msgpack:"key"`
-	// Consistency is the copies that have the change before the reply: "local" (also if empty), "majority" or "all".
-	Consistency string `msgpack:"consistency"`
+	// Consistency is the copies that have the change before the reply.
+	Consistency Consistency `msgpack:"consistency"`
 }
 
 // GetData requests the counters, sets, flags and registers at a key of a replicated map and below it. The reply is a
@@ -440,8 +453,8 @@ type RemoveData struct {
 type GetData struct {
 	// Key is the key; empty: all keys.
 	Key string `msgpack:"key"`
-	// Consistency is the copies that are merged before the reply: "local" (also if empty), "majority" or "all".
-	Consistency string `msgpack:"consistency"`
+	// Consistency is the copies that are merged before the reply.
+	Consistency Consistency `msgpack:"consistency"`
 }
 
 // SubscribeData subscribes the sender to the counters, sets, flags and registers at a key and below it. It receives a

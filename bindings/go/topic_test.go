@@ -1,51 +1,51 @@
 package motet
 
 import (
+	"context"
 	"reflect"
 	"testing"
 )
 
 func TestSubscribersOfATopicReceiveAndAreListed(t *testing.T) {
-	system := local(t)
-	prices, err := system.Ref("/topics/prices")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, group := range []string{"", "readers"} {
-		reader, received := probe(t, system)
-		if reply, err := Ask[Subscribed](within(t), prices, Subscribe{reader, group}); err != nil || !reply.Ref.Equal(prices) {
-			t.Fatalf("%#v, %v", reply, err)
-		}
-		if err := prices.Tell(within(t), price{3}); err != nil || expect[price](t, received) != (price{3}) {
-			t.Fatal("the message did not arrive:", err)
-		}
-		listing, err := Ask[Listing](within(t), prices, GetListing{})
-		if err != nil || len(listing.Actors) != 1 || !listing.Actors[0].Equal(reader) {
-			t.Fatalf("%#v, %v", listing, err)
-		}
-		if _, err := Ask[Unsubscribed](within(t), prices, Unsubscribe{reader}); err != nil {
-			t.Fatal(err)
+	system, ctx := local(t), within(t)
+	prices, err := system.Topic("prices")
+	alone, all := probe(t, system)
+	first, ofFirst := probe(t, system)
+	second, ofSecond := probe(t, system)
+	succeed(t, err, prices.Subscribe(ctx, alone),
+		prices.SubscribeInGroup(ctx, first, "readers"), prices.SubscribeInGroup(ctx, second, "readers"),
+		prices.Publish(ctx, price{1}), prices.Publish(ctx, price{2}))
+	for _, pair := range [][2]chan any{{all, all}, {ofFirst, ofSecond}} {
+		if sum := expect[price](t, pair[0]).Amount + expect[price](t, pair[1]).Amount; sum != 3 {
+			t.Fatal("the sum is", sum)
 		}
 	}
+	succeed(t, prices.Unsubscribe(ctx, first), prices.Unsubscribe(ctx, second))
+	if actors, err := prices.Actors(ctx); err != nil || len(actors) != 1 || !actors[0].Equal(alone) {
+		t.Fatal(actors, err)
+	}
+	required, err := system.RequiredTopic("empty")
+	succeed(t, err)
+	wantCode(t, required.Publish(ctx, price{}), ErrStopped)
+	_, err = system.Topic("*")
+	wantCode(t, err, ErrBadName)
 }
 
-func TestAWatcherReceivesEachListing(t *testing.T) {
-	system := local(t)
-	tills, err := system.Ref("/services/tills")
-	if err != nil {
-		t.Fatal(err)
-	}
-	watcher, listings := probe(t, system)
+func TestChangesOfAServiceHaveItsActors(t *testing.T) {
+	system, ctx := local(t), within(t)
+	tills, err := system.Service("tills")
+	succeed(t, err)
+	changes, err := tills.Changes(ctx)
 	till, _ := probe(t, system)
-	for _, step := range []struct {
-		request any
-		listed  int
-	}{{WatchListing{watcher}, 0}, {Subscribe{Subscriber: till}, 1}, {Unsubscribe{till}, 0}} {
-		tell(t, within(t), tills, step.request)
-		listing := expect[Listing](t, listings)
-		if listing.Path != "/services/tills" || len(listing.Actors) != step.listed || step.listed == 1 && !listing.Actors[0].Equal(till) {
-			t.Fatalf("after %T: %+v", step.request, listing)
+	for listed, change := range []func(context.Context, *Ref) error{tills.Add, tills.Remove} {
+		actors, failure := changes.Next(ctx)
+		if len(actors) != listed || listed == 1 && !actors[0].Equal(till) {
+			t.Fatal(listed, actors, failure)
 		}
+		succeed(t, err, failure, change(ctx, till))
+	}
+	if actors, err := changes.Next(ctx); err != nil || len(actors) != 0 {
+		t.Fatal(actors, err)
 	}
 }
 

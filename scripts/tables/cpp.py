@@ -1,6 +1,6 @@
 """The messages of the engine in C++: motet/signals.hpp."""
 from tables import types
-from tables.text import mark, table, upper_first, wrap
+from tables.text import aligned, mark, table, upper_first, wrap
 
 #: The type of a field, and its value in a new struct.
 TYPES = {
@@ -19,7 +19,7 @@ TYPES = {
     "text_map": ("std::map<std::string, std::string>", ""),
     "integer_map": ("std::map<std::string, std::int64_t>", ""),
     "text_list_map": ("std::map<std::string, std::vector<std::string>>", ""),
-    "consistency": ("std::string", ' = "local"'),
+    "consistency": ("Consistency", " = Consistency::local"),
     "member_list": ("std::vector<Member>", ""),
     "sender": ("Ref", ""),
     "optional_sender": ("Ref", ""),
@@ -37,7 +37,7 @@ HAS_ROLE = """
 
 def comment(meaning, fields):
     text = wrap(meaning, "// ")
-    return f"{text}\n//\n{table([(field.name, field.meaning) for field in fields], '//   ')}" if fields else text
+    return f"{text}\n//\n{table([(field.name, field.typed_meaning) for field in fields], '//   ')}" if fields else text
 
 
 def has_sender(message):
@@ -71,8 +71,14 @@ def within(namespace, declarations):
     return f"namespace {scope(namespace)} {{\n\n{chr(10).join(declarations)}\n}}  // namespace {scope(namespace)}\n"
 
 
+def consistency():
+    members = aligned([(f"    {word},", f"// {meaning}") for word, meaning in types.CONSISTENCIES.items()], "  ")
+    return f"// {types.CONSISTENCY}\nenum class Consistency {{\n{members}\n}};\nMOTET_ENUM(Consistency, {', '.join(types.CONSISTENCIES)})\n"
+
+
 def declarations(messages):
-    return [*(struct(shared.name, shared.meaning, shared.fields) for shared in types.structs_of(messages)), *map(declaration, messages)]
+    enums = [consistency()] if messages[0].module == "map" else []
+    return [*enums, *(struct(shared.name, shared.meaning, shared.fields) for shared in types.structs_of(messages)), *map(declaration, messages)]
 
 
 def engine_message(message):

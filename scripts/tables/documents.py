@@ -135,6 +135,7 @@ The messages of a feature are in its namespace: `motet::cluster::MemberUp` in C+
 | Python, Java | Events about a member, such as `MemberUp`, have it in the field `member` |
 | C++ | `Identify` and `ActorIdentity` have no `correlation`. It is the payload, which `Message::data()` returns |
 | Python, Java, Go | `PreStart`, `PostStop`, `PreRestart` and `PostRestart` are methods of the actor |
+| C++, Python, Java, Go | `consistency` is a `Consistency`, which is an enum |
 | Python | Times are in seconds |
 | Go | A `Failure` is an `*Error`. `uid` is `UID` |
 

@@ -19,7 +19,7 @@ TYPES = {
     "text_map": ("map[string]string", ""),
     "integer_map": ("map[string]int64", ""),
     "text_list_map": ("map[string][]string", ""),
-    "consistency": ("string", ""),
+    "consistency": ("Consistency", ""),
     "member_list": ("[]Member", ""),
     "entry_list": ("[]Entry", ""),
     "sender": ("*Ref", ""),
@@ -41,7 +41,7 @@ def go_name(field):
 
 def field_lines(field):
     kind, none = TYPES[field.type]
-    meaning = re.sub(r"\bnone\b", none, field.meaning) if none else field.meaning
+    meaning = re.sub(r"\bnone\b", none, field.meaning) if none else field.typed_meaning
     verb = "reports" if meaning.startswith("whether") else "are" if kind.startswith(("[]", "map")) else "is"
     key = "-" if field.type in types.OUTSIDE or field.type in types.INNER else field.name
     options = ",nullable" if field.type == "optional_text" else ""
@@ -62,6 +62,12 @@ def declaration(message):
 
 def embedded(name):
     return "RemotingDetails" if name == "RemotingEvent" else name
+
+
+def consistency():
+    members = "".join(f'\t// {camel(word)} is {lower_first(meaning)}\n\t{camel(word)} Consistency = "{word}"\n' for word, meaning in types.CONSISTENCIES.items())
+    heading = wrap(f"Consistency is {lower_first(types.CONSISTENCY)} The zero value is Local.", "// ")
+    return f"{heading}\ntype Consistency string\n\nconst (\n{members})\n"
 
 
 def mapping(rows):
@@ -121,6 +127,7 @@ type RemotingEvent interface {{
 // Details returns the fields of the event.
 func (d RemotingDetails) Details() RemotingDetails {{ return d }}
 
+{consistency()}
 {chr(10).join(map(declaration, messages))}
 {markers}
 

@@ -23,7 +23,7 @@ TYPES = {
     "text_map": "Map<String, String>",
     "integer_map": "Map<String, Long>",
     "text_list_map": "Map<String, List<String>>",
-    "consistency": "String",
+    "consistency": "Consistency",
     "member": "Member",
     "member_list": "List<Member>",
     "entry_list": "List<Entry>",
@@ -38,7 +38,7 @@ TYPES = {
 }
 
 #: The classes of dev.motet that the packages of features import.
-OWN = ("ActorRef", "Code", "Nullable", "Signal")
+OWN = ("ActorRef", "Code", "Field", "Nullable", "Signal")
 IMPORTS = {"Duration": "java.time.Duration", "List": "java.util.List", "Map": "java.util.Map"}
 
 MEMBER = types.Field("member", "member", "the member")
@@ -58,7 +58,7 @@ def component(name):
 def meaning_of(field):
     if field.type == "id":
         return f"{field.meaning}; 64 bits without a sign"
-    return field.meaning.replace("none", "null") if field.type.startswith("optional") else field.meaning
+    return field.meaning.replace("none", "null") if field.type.startswith("optional") else field.typed_meaning
 
 
 def linked(text, names):
@@ -104,8 +104,8 @@ def shorter_constructor(message):
         given, values = fields[:1], [component(fields[0].name), '""', "Map.of()"]
         meaning = "The same without an error and without attributes."
     elif fields and fields[-1].type == "consistency":
-        given, values = fields[:-1], [*(component(field.name) for field in fields[:-1]), '"local"']
-        meaning = 'The same with consistency = "local".'
+        given, values = fields[:-1], [*(component(field.name) for field in fields[:-1]), "Consistency.LOCAL"]
+        meaning = "The same with the consistency LOCAL."
     else:
         return " {}"
     parameters = ", ".join(f"{TYPES[field.type]} {component(field.name)}" for field in given)
@@ -133,6 +133,11 @@ def sealed(name, base, meaning, permitted, fields=()):
     accessors = "".join(f"\n{javadoc(f'Returns {meaning_of(field)}.', indent='    ')}\n    {TYPES[field.type]} {component(field.name)}();\n" for field in fields)
     listed = ",\n                ".join(permitted)
     return f"{javadoc(meaning)}\npublic sealed interface {name} extends {base}\n        permits {listed} {{{accessors}}}\n"
+
+
+def consistency():
+    members = ",\n".join(f'{javadoc(meaning, indent="    ")}\n    @Field(name = "{word}")\n    {word.upper()}' for word, meaning in types.CONSISTENCIES.items())
+    return f"{javadoc(types.CONSISTENCY)}\npublic enum Consistency {{\n{members}\n}}\n"
 
 
 def interface_of(message):
@@ -163,6 +168,7 @@ def shared_types(messages, structs):
         ("cluster", "Member"): record("Member", member.meaning, member.fields, "", HAS_ROLE),
         ("cluster", "ClusterEvent"): sealed("ClusterEvent", "Signal", cluster, ["MemberEvent", *of("ClusterEvent")]),
         ("cluster", "MemberEvent"): sealed("MemberEvent", "ClusterEvent", change, of("MemberEvent"), [MEMBER]),
+        ("map", "Consistency"): consistency(),
         ("remoting", "RemotingEvent"): sealed("RemotingEvent", "Signal", event.meaning, of("RemotingEvent"), event.fields),
     }
 

@@ -27,7 +27,7 @@ TYPES = {
     "text_map": ("dict[str, str]", "field(default_factory=dict)"),
     "integer_map": ("dict[str, int]", "field(default_factory=dict)"),
     "text_list_map": ("dict[str, tuple[str, ...]]", "field(default_factory=dict)"),
-    "consistency": ("str", '"local"'),
+    "consistency": ("Consistency", "Consistency.LOCAL"),
     "member": ("Member", ""),
     "member_list": ("tuple[Member, ...]", "()"),
     "entry_list": ("tuple[Entry, ...]", "()"),
@@ -67,7 +67,7 @@ def docstring(text):
 
 def attribute(field, needed):
     hint, default = TYPES[field.type]
-    meaning = f"{field.meaning}, in seconds" if field.type == "duration" else field.meaning
+    meaning = f"{field.meaning}, in seconds" if field.type == "duration" else field.typed_meaning
     value = f" = {default}" if default and not needed else ""
     return wrap(f"{upper_first(meaning)}.", "    #: ") + f"\n    {field.name}: {hint}{value}\n"
 
@@ -121,19 +121,25 @@ def shared_classes(namespace, structs):
     }.get(namespace, [])
 
 
+def consistency():
+    members = "".join(f'    #: {meaning}\n    {word.upper()} = "{word}"\n' for word, meaning in types.CONSISTENCIES.items())
+    return f"class Consistency(StrEnum):\n{docstring(types.CONSISTENCY)}\n\n{members}"
+
+
 def imports(code, namespace):
     def used(*names):
         return [name for name in names if re.search(rf"(: |= |@|\[|\(){name}\b", re.sub(r"#:.*", "", code))]
 
-    standard = {"dataclasses": used("dataclass", "field"), "typing": used("Any")}
+    standard = {"dataclasses": used("dataclass", "field"), "enum": used("StrEnum"), "typing": used("Any")}
     own = {"motet._codes": used("Code"), "motet.refs": used("ActorRef"), "motet.signals": used("Signal") if namespace else []}
     return "\n".join("".join(f"from {source} import {', '.join(names)}\n" for source, names in block.items() if names) for block in (standard, own))
 
 
 def module(namespace, messages, structs):
-    shared = shared_classes(namespace, structs)
-    code = "\n\n".join([*(dataclass(*row) for row in shared), *map(declaration, messages)])
-    names = sorted([*(row[0] for row in shared), *(message.name for message in messages)])
+    classes = {"Consistency": consistency()} if namespace == "map" else {}
+    classes |= {row[0]: dataclass(*row) for row in shared_classes(namespace, structs)}
+    classes |= {message.name: declaration(message) for message in messages}
+    code, names = "\n\n".join(classes.values()), sorted(classes)
     title, meaning = MODULES[messages[0].module]
     return f'''"""{title}. {meaning}
 

@@ -13,12 +13,25 @@ MODULES = "message cluster remote router map topic load ticket partition client 
 #: The namespaces in C++, Python and Java that do not have the name of their module. Empty: that of Motet itself.
 NAMESPACES = {"message": "", "remote": "remoting", "contract": ""}
 
+CONSISTENCY = "How many copies of a replicated map take part in a request before it has a reply."
+#: The words of a field of the type consistency. The first one is the default.
+CONSISTENCIES = {
+    "local": "Only the copy that receives the request.",
+    "majority": "More than half of the copies.",
+    "all": "All copies.",
+}
+
 
 @dataclass
 class Field:
     name: str
     type: str
     meaning: str
+
+    @property
+    def typed_meaning(self):
+        """The meaning without the accepted words, which are an enum in C++, Python, Java and Go."""
+        return self.meaning.partition(": ")[0] if self.type == "consistency" else self.meaning
 
 
 @dataclass

@@ -1,37 +1,53 @@
 #include "support.h"
 
-#include <atomic>
+#include <motet/testkit.hpp>
+
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
 
 namespace {
 
+using motet::map::Consistency;
+
+template <class Value> motet::Code failure_of_request(motet::Future<Value> future) {
+    try {
+        future.get();
+    } catch (const motet::Error &error) {
+        return error.code();
+    }
+    return motet::Code::ok;
+}
+
 TEST(CppMap, KeepsTypedValues) {
     motet::System system(quiet());
-    const motet::Ref map = system.spawn(motet::replicated_map(), "map");
-    const auto put =
-        system.ask<motet::map::Entry>(map, motet::map::PutEntry("greeting", Text{"hello"}), patience).get();
-    EXPECT_EQ(put.value<Text>(), Text{"hello"});
-    const auto entry = system.ask<motet::map::Entry>(map, motet::map::GetEntry{"greeting"}, patience).get();
-    EXPECT_EQ(entry.key, "greeting");
-    EXPECT_EQ(entry.value<Text>(), Text{"hello"});
-    EXPECT_THROW((void)entry.value<Number>(), motet::Error);
-    (void)system.ask<motet::map::Entry>(map, motet::map::PutEntry("farewell", Text{"bye"}), patience).get();
-    const auto all = system.ask<motet::map::Entries>(map, motet::map::GetEntries{""}, patience).get().entries;
-    ASSERT_EQ(all.size(), 2u);
-    EXPECT_EQ(all[0].key, "farewell");
-    EXPECT_EQ(all[1].value<Text>(), Text{"hello"});
-    system.tell(map, motet::map::PutEntry("greeting"));
-    EXPECT_FALSE(system.ask<motet::map::Entry>(map, motet::map::GetEntry{"greeting"}, patience).get().value<Text>());
+    const auto map = system.replicated_map("map");
+    map.put("text/greeting", Text{"hello"}).get();
+    map.put("text/farewell", Text{"bye"}).get();
+    map.put("number", Number{1}).get();
+    EXPECT_EQ(system.replicated_map("map").get<Text>("text/greeting").get(), Text{"hello"});
+    const auto texts = map.entries("text/").get();
+    ASSERT_EQ(texts.size(), 2u);
+    EXPECT_EQ(texts[0].key, "text/farewell");
+    EXPECT_EQ(texts[1].value<Text>(), Text{"hello"});
+    EXPECT_THROW(map.get<Text>("number").get(), motet::Error);
+    map.remove("text/greeting").get();
+    EXPECT_FALSE(map.get<Text>("text/greeting").get());
+    EXPECT_EQ(failure_of_request(map.remove("")), motet::Code::invalid);
+    EXPECT_THROW(system.replicated_map(""), motet::Error);
+    EXPECT_THROW(system.replicated_map("a/b"), motet::Error);
     system.close(patience);
 }
 
 TEST(CppMap, EntryThatDoesNotFitHidesNoOther) {
     motet::System system(quiet());
-    const motet::Ref map = system.spawn(motet::replicated_map(), "map");
+    const auto map = system.replicated_map("map");
     motet::map::PutEntry newer("a", Number{7});
     newer.type = "test.Text";
-    system.tell(map, newer);
-    system.tell(map, motet::map::PutEntry("b", Text{"fits"}));
-    const auto all = system.ask<motet::map::Entries>(map, motet::map::GetEntries{""}, patience).get().entries;
+    system.tell(map.ref(), newer);
+    map.put("b", Text{"fits"}).get();
+    const auto all = map.entries().get();
     ASSERT_EQ(all.size(), 2u);
     EXPECT_EQ(error_of([&] { return all[0].value<Text>(); }), "MISFIT: test.Text.text: the field is missing");
     EXPECT_EQ(all[0].payload, newer.payload);
@@ -39,44 +55,105 @@ TEST(CppMap, EntryThatDoesNotFitHidesNoOther) {
     system.close(patience);
 }
 
-TEST(CppMap, SubscribersAreTold) {
+TEST(CppMap, ValuesWithOneKeyAreSeparate) {
     motet::System system(quiet());
-    const motet::Ref map = system.spawn(motet::replicated_map(), "map");
-    Box<std::string> heard;
-    const auto reader = motet::actor([&](motet::Context &context, const Ping &) {
-        context.tell(map, motet::map::SubscribeEntries{"a/"});
-        context.become([&](motet::Context &, const motet::map::Entry &entry) {
-            heard.put(entry.key + "=" + (entry.value<Text>() ? entry.value<Text>()->text : "none"));
-        });
-    });
-    system.tell(map, motet::map::PutEntry("a/1", Text{"one"}));
-    system.tell(map, motet::map::PutEntry("b/1", Text{"no"}));
-    system.tell(system.spawn(reader), Ping{});
-    EXPECT_EQ(heard.take(1), std::vector<std::string>{"a/1=one"});
-    system.tell(map, motet::map::PutEntry("a/1"));
-    EXPECT_EQ(heard.take(2).back(), "a/1=none");
+    const auto map = system.replicated_map("map");
+    system.tell(map.ref(), motet::map::AddToCounter{"a/below", 9, Consistency::all});
+    map.counter("a").add(-3, Consistency::majority).get();
+    map.set("a").add("tea").get();
+    map.set("a").add("milk").get();
+    map.set("a").remove("tea").get();
+    map.flag("a").set(true).get();
+    map.lww_register("a").set("ring").get();
+    EXPECT_EQ(map.counter("a").get().get(), -3);
+    EXPECT_EQ(map.set("a").get().get(), std::set<std::string>{"milk"});
+    EXPECT_TRUE(map.flag("a").get().get());
+    EXPECT_EQ(map.lww_register("a").get().get(), "ring");
+    EXPECT_EQ(map.data().get().get().counters.at("a/below"), 9);
+    map.data("a").remove().get();
+    EXPECT_TRUE(map.set("a").get().get().empty());
+    EXPECT_FALSE(map.flag("a").get().get());
+    EXPECT_FALSE(map.lww_register("a").get().get());
+    Box<std::int64_t> counts;
+    map.counter("a").get().then([&](const motet::Outcome<std::int64_t> &count) { counts.put(count.value()); });
+    EXPECT_EQ(counts.take(1).back(), 0);
     system.close(patience);
 }
 
-TEST(CppMap, HasDataThatMerges) {
-    motet::System system(quiet());
-    const motet::Ref map = system.spawn(motet::replicated_map(), "map");
-    const motet::map::AddToCounter add{"cart/sum", -3, "majority"};
-    EXPECT_EQ(system.ask<motet::map::DataUpdated>(map, add, patience).get().key, "cart/sum");
-    system.tell(map, motet::map::AddToSet{"cart/items", "tea"});
-    system.tell(map, motet::map::AddToSet{"cart/items", "milk"});
-    system.tell(map, motet::map::RemoveFromSet{"cart/items", "tea"});
-    system.tell(map, motet::map::SetFlag{"cart/paid", true});
-    system.tell(map, motet::map::SetRegister{"cart/note", "ring twice"});
-    const auto cart = system.ask<motet::map::MergedData>(map, motet::map::GetData{"cart"}, patience).get();
-    EXPECT_EQ(cart.counters.at("cart/sum"), -3);
-    EXPECT_EQ(cart.sets.at("cart/items"), std::vector<std::string>{"milk"});
-    EXPECT_EQ(cart.flags, std::vector<std::string>{"cart/paid"});
-    EXPECT_EQ(cart.registers.at("cart/note"), "ring twice");
-    system.tell(map, motet::map::RemoveData{"cart"});
-    EXPECT_TRUE(
-        system.ask<motet::map::MergedData>(map, motet::map::SubscribeData{"cart"}, patience).get().counters.empty());
+TEST(CppMap, ChangesEndWithTheirSubscription) {
+    motet::TestKit kit;
+    motet::System system = kit.start(quiet());
+    const auto map = system.replicated_map("map");
+    map.put("a/1", Text{"one"}).get();
+    map.put("b/1", Text{"no"}).get();
+    std::vector<std::string> entries;
+    std::vector<std::optional<std::string>> notes;
+    motet::Subscription of_entries = map.changes("a/", [&](const motet::Outcome<motet::map::Entry> &entry) {
+        entries.push_back(entry.value().key + "=" + entry.value().value<Text>().value_or(Text{"none"}).text);
+    });
+    motet::Subscription of_note =
+        map.lww_register("note").changes([&](const auto &note) { notes.push_back(note.value()); });
+    kit.advance(1s);
+    map.remove("a/1").get();
+    map.flag("note").set(true).get();
+    kit.advance(1s);
+    of_entries = {};
+    map.put("a/2", Text{"late"}).get();
+    map.lww_register("note").set("ring").get();
+    kit.advance(1s);
+    EXPECT_EQ(entries, (std::vector<std::string>{"a/1=one", "a/1=none"}));
     system.close(patience);
+    EXPECT_EQ(notes, (std::vector<std::optional<std::string>>{std::nullopt, "ring"}));
+}
+
+TEST(CppMap, ChangesEndWithTheReason) {
+    motet::System system(quiet());
+    const auto map = system.replicated_map("map");
+    Box<motet::Code> codes;
+    const auto note = [&](const auto &change) { codes.put(change ? motet::Code::ok : change.error().code()); };
+    const motet::Subscription invalid = map.counter("slash/").changes(note);
+    EXPECT_EQ(codes.take(1).back(), motet::Code::invalid);
+    const motet::Subscription stopped = map.flag("open").changes(note);
+    EXPECT_EQ(codes.take(2).back(), motet::Code::ok);
+    map.ref().stop();
+    EXPECT_EQ(codes.take(3).back(), motet::Code::stopped);
+    system.close(patience);
+}
+
+TEST(CppMap, HandlersChangeItUntilTheClose) {
+    motet::TestKit kit;
+    const auto start = [&](int node) {
+        return kit.start(motet::Config()
+                             .set("log.level", "off")
+                             .set("system.name", "Kit")
+                             .set("cluster.seed-nodes", "motet.tcp://Kit@10.0.0.1:2551"),
+                         node);
+    };
+    motet::System first = start(1);
+    motet::System second = start(2);
+    const auto visits = first.replicated_map("shop").counter("visits");
+    const motet::Ref visitor = second.spawn(motet::actor(
+        [](motet::Context &context, const Text &text) -> motet::Task<> {
+            const auto shop = context.system().replicated_map("shop").in(context);
+            co_await shop.counter("visits").add(1, Consistency::all);
+            co_await shop.put_ephemeral("till", text);
+            const std::int64_t count = co_await shop.counter("visits").get();
+            context.reply(Number{count});
+        },
+        [](motet::Context &context, const motet::PostStop &) {
+            context.system().tell(context.system().replicated_map("shop").ref(),
+                                  motet::map::AddToCounter{"visits", 10});
+        }));
+    EXPECT_EQ(second.ask<Number>(visitor, Text{"open"}, patience).get().number, 1);
+    kit.advance(5s);
+    EXPECT_EQ(first.replicated_map("shop").get<Text>("till").get(), Text{"open"});
+    kit.block(1, 2);
+    EXPECT_EQ(failure_of_request(visits.with_timeout(1s).get(Consistency::majority)), motet::Code::timeout);
+    kit.heal(1, 2);
+    second.close(patience);
+    kit.advance(10s);
+    EXPECT_EQ(visits.get().get(), 11);
+    EXPECT_FALSE(first.replicated_map("shop").get<Text>("till").get());
 }
 
 }  // namespace

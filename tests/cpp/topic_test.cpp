@@ -4,18 +4,53 @@ namespace {
 
 TEST(CppTopics, SubscriberReceivesAndIsListed) {
     motet::System system(quiet());
-    const motet::Ref news = system.ref("/topics/news");
+    const auto news = system.topic("news");
     const auto [texts, props] = collector<Text>();
-    const motet::Ref reader = system.spawn(props);
-    EXPECT_EQ(
-        system.ask<motet::topic::Subscribed>(news, motet::topic::Subscribe{reader, "readers"}, patience).get().ref,
-        news);
-    system.tell(news, Text{"rain"});
+    const motet::Ref first = system.spawn(props);
+    const motet::Ref second = system.spawn(props);
+    news.subscribe(first, "readers").get();
+    news.subscribe(second, "readers").get();
+    news.publish(Text{"rain"});
     EXPECT_EQ(texts->take(1), std::vector{Text{"rain"}});
-    EXPECT_EQ(system.ask<motet::topic::Listing>(news, motet::topic::GetListing{}, patience).get().actors,
-              std::vector{reader});
-    (void)system.ask<motet::topic::Unsubscribed>(news, motet::topic::Unsubscribe{reader}, patience).get();
-    EXPECT_TRUE(system.ask<motet::topic::Listing>(news, motet::topic::GetListing{}, patience).get().actors.empty());
+    news.unsubscribe(second).get();
+    EXPECT_EQ(news.actors().get(), std::vector{first});
+    EXPECT_EQ(system.topic("empty").publish(Ping{}), motet::Code::ok);
+    EXPECT_EQ(system.required_topic("empty").publish(Ping{}), motet::Code::stopped);
+    system.close(patience);
+    EXPECT_EQ(texts->size(), 1u);
+}
+
+TEST(CppTopics, HandlerIsTheSenderInItsTrace) {
+    motet::System system(quiet());
+    Box<std::pair<motet::Ref, std::string>> origins;
+    const motet::Ref reader = system.spawn(motet::actor([&](motet::Context &context, const Ping &) {
+        origins.put({context.sender(), context.trace().format()});
+    }));
+    const auto news = system.topic("news");
+    news.subscribe(reader).get();
+    const motet::Ref publisher = system.spawn(
+        motet::actor([news](motet::Context &context, const Ping &ping) { news.in(context).publish(ping); }));
+    const motet::Span span = system.span("publish");
+    system.tell(publisher, Ping{}, {}, span.trace());
+    const auto [sender, traceparent] = origins.take(1).back();
+    EXPECT_EQ(sender, publisher);
+    EXPECT_TRUE(contains(traceparent, span.trace().format().substr(3, 32))) << traceparent;
+    system.close(patience);
+}
+
+TEST(CppServices, ChangesHaveItsActors) {
+    motet::System system(quiet());
+    const auto tills = system.service("tills");
+    Box<std::vector<motet::Ref>> listings;
+    const motet::Subscription changes = tills.changes([&](const auto &actors) { listings.put(actors.value()); });
+    EXPECT_TRUE(listings.take(1).back().empty());
+    const motet::Ref till =
+        system.spawn(motet::actor([](motet::Context &context, const Text &text) { context.reply(text); }));
+    tills.add(till).get();
+    EXPECT_EQ(listings.take(2).back(), std::vector{till});
+    EXPECT_EQ(system.ask<Text>(tills.ref(), Text{"open"}, patience).get(), Text{"open"});
+    tills.remove(till).get();
+    EXPECT_TRUE(listings.take(3).back().empty());
     system.close(patience);
 }
 

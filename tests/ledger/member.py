@@ -97,7 +97,7 @@ class Member:
         keepers = motet.partitions(self._handle, PARTITIONS, key="key")
         self.keepers = self.system.spawn(keepers, "keepers")
         self.one = self.system.spawn(motet.singleton(self._handle), "one")
-        self._map = self.system.spawn(motet.replicated_map(), "map")
+        self._map = self.system.replicated_map("map", timeout=60)
         self.system.spawn(motet.Props(_LastWriter, self._count))
         for path in f"/topics/node-{number}", "/services/ledger":
             self.system.ref(path).tell(motet.topic.Subscribe(self.system.spawn(self._handle)))
@@ -105,14 +105,14 @@ class Member:
 
     def _count(self) -> None:
         self.notes.changes += 1
-        self._map.tell(motet.map.AddToCounter(str(self.number), 1))
+        self._map.ref.tell(motet.map.AddToCounter(str(self.number), 1))
 
     async def wait_up(self, timeout: float) -> None:
         await self.system.cluster.wait_up(timeout)
         self.notes.up = self._clock()
 
     async def read_map(self) -> None:
-        self.notes.counters = dict((await self._map.ask(motet.map.GetData(""), timeout=60)).counters)
+        self.notes.counters = dict((await self._map.data().get()).counters)
 
     async def _handle(self, context: motet.Context, message: motet.Message) -> None:
         if pause := message.value["pause"]:
@@ -130,14 +130,14 @@ class Member:
         self._last += 1
         if way == "all":
             self.notes.published[f"{self.number} {self._last}"] = self._clock()
-            self.system.ref("/topics/all").tell(motet.Message("news.Text", f"{self.number} {self._last}"))
+            self.system.topic("all").publish(motet.Message("news.Text", f"{self.number} {self._last}"))
             return
         if way == "actor":
             target, actor = str(to), self.system.ref(f"{others[to]}/user/worker-{chance.randrange(WORKERS)}")
         elif way == "topic":
-            target, actor = f"topic.{to}", self.system.ref(f"/topics/node-{to};required")
+            target, actor = f"topic.{to}", self.system.topic(f"node-{to}", required=True).ref
         else:
-            target, actor = way, {"partitions": self.keepers, "singleton": self.one, "service": self.system.ref("/services/ledger")}[way]
+            target, actor = way, {"partitions": self.keepers, "singleton": self.one, "service": self.system.service("ledger").ref}[way]
         type = f"ledger.{self.number}.{target}"
         pause = chance.choice([0, 0, 0, 0, 0, 0.001, 0.1])
         value = {"number": self._last, "key": chance.randrange(100), "pause": pause}

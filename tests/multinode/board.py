@@ -23,19 +23,21 @@ class Note:
 async def main(host, port, *settings):
     pairs = dict(zip(settings[::2], settings[1::2]))
     async with motet.System({"remote.host": host, "remote.port": port, "log.level": "error", **pairs}) as system:
-        board = system.spawn(motet.replicated_map(), "board")
+        board = system.replicated_map("board", timeout=60)
         print("ready", flush=True)
         while line := await asyncio.to_thread(sys.stdin.readline):
             command, key, *text = line.split()
-            message = motet.map.PutEntry(key, Note(*text), command == "here") if text else motet.map.GetEntry(key)
             if command == "members":
                 print(sum(member.status == key for member in system.cluster.state().members), flush=True)
             elif command == "tell":
-                board.tell(message)
+                board.ref.tell(motet.map.PutEntry(key, Note(*text)))
                 print("told", flush=True)
+            elif text:
+                await board.put(key, Note(*text), ephemeral=command == "here")
+                print(*text, flush=True)
             else:
-                entry = await board.ask(message, timeout=60)
-                print(entry.value.text if entry.value else "-", flush=True)
+                note = await board.get(key, Note)
+                print(note.text if note else "-", flush=True)
 
 
 asyncio.run(main(*sys.argv[1:]))

@@ -88,19 +88,6 @@ class Written:
     by: str
 
 
-class Reader(motet.Actor):
-    """Passes on the events of a replicated map."""
-
-    def __init__(self, board, told):
-        self.board, self.told = board, told
-
-    def pre_start(self, context):
-        self.board.tell(motet.map.SubscribeEntries("languages/"), sender=context.self)
-
-    def receive(self, context, message):
-        self.told.put_nowait(message)
-
-
 class Polyglot(unittest.IsolatedAsyncioTestCase):
     @classmethod
     def setUpClass(cls):
@@ -167,22 +154,21 @@ class Polyglot(unittest.IsolatedAsyncioTestCase):
     async def test_what_each_has_put_into_a_replicated_map_is_on_all(self):
         """The replica of each node informs the driver."""
         for name, peer in self.peers.items():
-            board = self.system.ref(peer.path.partition("/user")[0] + "/user/board")
+            board = self.system.replicated_map(self.system.ref(peer.path.partition("/user")[0] + "/user/board"), timeout=PATIENCE)
             with self.subTest(name):
-                told, entries = asyncio.Queue(), {}
-                self.system.spawn(motet.Props(Reader, board, told))
+                changes, entries = board.changes("languages/"), {}
                 while len(entries) < len(self.peers):  # both replicas may have started before they knew of each other
-                    entry = await asyncio.wait_for(told.get(), PATIENCE)
+                    entry = await asyncio.wait_for(anext(changes), PATIENCE)
                     entries[entry.key] = entry.value
                 self.assertEqual(entries, {f"languages/{writer}": Written(writer) for writer in self.peers})
 
     async def test_what_each_has_added_to_a_counter_counts_once_on_all(self):
         """Each language adds one digit of the sum."""
         for name, peer in self.peers.items():
-            board = self.system.ref(peer.path.partition("/user")[0] + "/user/board")
+            board = self.system.replicated_map(self.system.ref(peer.path.partition("/user")[0] + "/user/board"), timeout=PATIENCE)
 
             async def has_the_sum():
-                self.assertEqual((await board.ask(motet.map.GetData("sum"), PATIENCE)).counters, {"sum": 54321})
+                self.assertEqual(await board.counter("sum").get(), 54321)
                 return True
 
             with self.subTest(name):
@@ -201,12 +187,12 @@ class Polyglot(unittest.IsolatedAsyncioTestCase):
                 self.assertEqual(echo.value, "made there")
 
     async def test_a_published_message_reaches_all_languages(self):
-        topic, listings, echoes = self.system.ref("/topics/peers"), asyncio.Queue(), asyncio.Queue()
-        topic.tell(motet.topic.WatchListing(self.system.spawn(lambda context, listing: listings.put_nowait(listing))))
-        while len((await asyncio.wait_for(listings.get(), PATIENCE)).actors) < len(self.peers):
+        topic, echoes = self.system.topic("peers"), asyncio.Queue()
+        listings = topic.changes()
+        while len(await asyncio.wait_for(anext(listings), PATIENCE)) < len(self.peers):
             pass
         publisher = self.system.spawn(lambda context, echo: echoes.put_nowait((context.sender.path.partition("#")[0], echo)))
-        topic.tell(Echo("to all"), sender=publisher)
+        topic.ref.tell(Echo("to all"), sender=publisher)
         replies = [await asyncio.wait_for(echoes.get(), PATIENCE) for _ in self.peers]
         self.assertCountEqual(replies, [(peer.path, Echo("to all")) for peer in self.peers.values()])
 

@@ -376,9 +376,14 @@ class Readme(unittest.TestCase):
         self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "prices.py"), output)
         self.take("toml", "motet.toml", "docs/replicated-map.md")
         program = (self.folder / "prices.py").read_text().replace("})", '}, file="motet.toml")')
-        self.assertEqual(program.count("motet.replicated_map()"), 2)
-        (self.folder / "prices.py").write_text(program.replace("motet.replicated_map()", "lambda context, message: None"))
+        program, count = re.subn(r'(\w+)\.replicated_map\("prices"\)', r'\1.replicated_map(\1.spawn(print, "prices"))', program)
+        self.assertEqual(count, 2)
+        (self.folder / "prices.py").write_text(program)
         self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "prices.py"), output)
+
+    def test_handles(self):
+        output = self.take("python", "changes.py", "docs/handles.md")
+        self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "changes.py"), output)
 
     def test_merging_data(self):
         output = self.take("python", "visits.py", "docs/merging-data.md")

@@ -195,7 +195,7 @@ def test_an_entry_that_does_not_fit_arrives_without_its_class():
         async with motet.System({"log.level": "off"}) as system:
             system.cluster.join(system.address)
             await system.cluster.wait_up()
-            paints = system.spawn(motet.replicated_map(), "paints")
+            paints = system.replicated_map("paints").ref
             for key, value in values.items():
                 assert (await paints.ask(motet.map.PutEntry(key, value))).value == value
             entries = (await paints.ask(motet.map.GetEntries(""))).entries

@@ -16,20 +16,43 @@ class News:
 
 def test_a_service_is_found_watched_and_asked():
     async def main(system):
-        tills = system.ref("/services/tills")
+        tills = system.service("tills")
         with pytest.raises(motet.Error, match="no actor is subscribed"):
-            await tills.ask(News("open?"))
-        watcher = Probe(system)
-        tills.tell(motet.topic.WatchListing(watcher.ref))
-        await watcher.expect(motet.topic.Listing("/services/tills"))
+            await tills.ref.ask(News("open?"))
+        listings = tills.changes()
+        assert await anext(listings) == ()
         till = system.spawn(lambda context, message: context.reply(message))
-        assert await tills.ask(motet.topic.Subscribe(till)) == motet.topic.Subscribed(tills)
-        await watcher.expect(motet.topic.Listing("/services/tills", (till,)))
-        assert (await tills.ask(motet.topic.GetListing())).actors == (till,)
-        assert await tills.ask(News("open?")) == News("open?")
-        assert await system.resolve("/services/tills") == tills
-        till.stop()
-        await watcher.expect(motet.topic.Listing("/services/tills"))
+        await tills.add(till)
+        assert await anext(listings) == await tills.actors() == (till,)
+        assert await tills.ref.ask(News("open?")) == News("open?")
+        assert await system.resolve("/services/tills") == tills.ref
+        await tills.remove(till)
+        assert await anext(listings) == ()
+        await system.close()
+        assert [actors async for actors in listings] == []
+
+    run_local(main)
+
+
+def test_a_topic_reaches_subscribers_and_groups():
+    async def main(system):
+        news = system.topic("news/eu")
+        alone, first, second = Probe(system), Probe(system), Probe(system)
+        await news.subscribe(alone.ref)
+        await news.subscribe(first.ref, group="readers")
+        await news.subscribe(second.ref, group="readers")
+        publisher = system.spawn(lambda context, message: context.system.topic("news/eu").publish(message))
+        publisher.tell(News("rain"))
+        publisher.tell(News("sun"))
+        assert [await alone.expect(News), await alone.expect(News), alone.sender] == [News("rain"), News("sun"), publisher]
+        assert {(await probe.expect(News)).text for probe in (first, second)} == {"rain", "sun"}
+        await news.unsubscribe(alone.ref)
+        assert set(await news.actors()) == {first.ref, second.ref}
+        assert system.topic("empty").publish(News("lost")) is motet.Code.OK
+        assert system.topic("empty", required=True).publish(News("lost")) is motet.Code.STOPPED
+        with pytest.raises(motet.Error) as raised:
+            system.topic("news/*")
+        assert raised.value.code is motet.Code.BAD_NAME
 
     run_local(main)
 
@@ -41,10 +64,10 @@ def test_a_client_publishes_and_reads_the_load():
             member.cluster.join(member.address)
             await member.cluster.wait_up()
             reader = Probe(member)
-            await member.ref("/topics/news").ask(motet.topic.Subscribe(reader.ref, "readers"), 60)
+            await member.topic("news", timeout=60).subscribe(reader.ref, "readers")
             member.ref("/system/load").tell(motet.load.SetLoad("gpu", 70))
             async with motet.System({**settings, "cluster.client.initial-contacts": member.address}) as client:
-                client.ref("/topics/news").tell(News("rain"))
+                client.topic("news").publish(News("rain"))
                 await reader.expect(News("rain"), 60)
                 load, watcher = client.ref("/system/load"), Probe(client)
                 load.tell(motet.load.WatchLoads("gpu", watcher.ref))

@@ -173,12 +173,13 @@ int main(int argc, char **argv) try {
     pthread_sigmask(SIG_BLOCK, &ending, nullptr);
 
     motet::System system(motet::Config().load_environment().load_arguments(argc, argv));
-    system.tell(system.ref("/topics/peers"), motet::topic::Subscribe{system.spawn(motet::actor<Passive>(), "peer")});
+    const motet::Ref peer = system.spawn(motet::actor<Passive>(), "peer");
     system.register_actor("peer.Peer", motet::actor<Passive>());
-    const motet::Ref board = system.spawn(motet::replicated_map(), "board");
-    system.tell(board, motet::map::PutEntry("languages/cpp", Written{"cpp"}));
-    system.tell(board, motet::map::AddToCounter{"sum", 20, "local"});
+    const auto board = system.replicated_map("board");
     system.cluster().wait_up(60s);
+    system.topic("peers").subscribe(peer).get();
+    board.put("languages/cpp", Written{"cpp"}).get();
+    board.counter("sum").add(20).get();
     std::cout << "ready " << system.address() << std::endl;
 
     int received = 0;

@@ -111,30 +111,30 @@ func serve(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	topic, err := system.Ref("/topics/peers")
+	topic, err := system.Topic("peers")
 	if err != nil {
-		return err
-	}
-	if err := topic.Tell(ctx, motet.Subscribe{Subscriber: subscriber}); err != nil {
 		return err
 	}
 	makePeer := func(motet.Arguments) (motet.Actor, error) { return peer{}, nil }
 	if err := system.RegisterActor("peer.Peer", makePeer); err != nil {
 		return err
 	}
-	board, err := system.Spawn(motet.ReplicatedMap(), "board")
+	board, err := system.ReplicatedMap("board")
 	if err != nil {
-		return err
-	}
-	if err := board.Tell(ctx, motet.PutEntry{Key: "languages/go", Value: written{"go"}}); err != nil {
-		return err
-	}
-	if err := board.Tell(ctx, motet.AddToCounter{Key: "sum", Amount: 300}); err != nil {
 		return err
 	}
 	limited, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	if err := system.Cluster().WaitUp(limited); err != nil {
+		return err
+	}
+	if err := topic.Subscribe(limited, subscriber); err != nil {
+		return err
+	}
+	if err := board.Put(limited, "languages/go", written{"go"}); err != nil {
+		return err
+	}
+	if err := board.Counter("sum").Add(limited, 300, motet.Local); err != nil {
 		return err
 	}
 	fmt.Println("ready", system.Address())

@@ -7,10 +7,8 @@ import dev.motet.MessageType;
 import dev.motet.Nullable;
 import dev.motet.Props;
 import dev.motet.Terminated;
-import dev.motet.map.AddToCounter;
-import dev.motet.map.PutEntry;
+import dev.motet.map.ReplicatedMap;
 import dev.motet.ticket.FinishSpan;
-import dev.motet.topic.Subscribe;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -173,12 +171,13 @@ public final class Peer implements Actor {
     public static void main(String[] arguments) {
         ActorSystem system = ActorSystem.start(new Config().loadEnvironment().loadArguments(arguments)
                 .register(Echo.class, Fail.class, Stop.class, Run.class, Spawn.class, Spawned.class, Finish.class, Asked.class));
-        system.ref("/topics/peers").tell(new Subscribe(system.spawn(Props.of(Peer::new), "peer")));
+        ActorRef peer = system.spawn(Props.of(Peer::new), "peer");
         system.registerActor("peer.Peer", Object.class, made -> new Peer());
-        ActorRef board = system.spawn(Props.replicatedMap(), "board");
-        board.tell(new PutEntry("languages/java", new Written("java")));
-        board.tell(new AddToCounter("sum", 4000));
+        ReplicatedMap board = system.replicatedMap("board");
         system.cluster().awaitUp(Duration.ofSeconds(60));
+        system.topic("peers").subscribe(peer).join();
+        board.put("languages/java", new Written("java")).join();
+        board.counter("sum").add(4000).join();
         System.out.println("ready " + system.address());
         system.awaitClosed();
     }

@@ -144,12 +144,13 @@ def expect(what: str, got: Any, wanted: Any) -> None:
 
 async def main(arguments: list[str]) -> None:
     async with motet.System(motet.settings_of(arguments), environment=True) as system:
-        system.ref("/topics/peers").tell(motet.topic.Subscribe(system.spawn(Peer, "peer")))
+        peer = system.spawn(Peer, "peer")
         system.register_actor("peer.Peer", Peer)
-        board = system.spawn(motet.replicated_map(), "board")
-        board.tell(motet.map.PutEntry("languages/python", Written("python")))
-        board.tell(motet.map.AddToCounter("sum", 50000))
+        board = system.replicated_map("board")
         await system.cluster.wait_up(60)
+        await system.topic("peers").subscribe(peer)
+        await board.put("languages/python", Written("python"))
+        await board.counter("sum").add(50000)
         print(f"ready {system.address}", flush=True)
         await system.run_until_terminated()
 

@@ -20,7 +20,7 @@
 namespace motet {
 
 namespace detail {
-template <Sendable Reply> class Answer;
+template <class Reply> class Answer;
 }
 
 // A value, or the Error that explains why there is none.
@@ -48,16 +48,25 @@ template <class Value> class Outcome {
 
 // The reply to a message. Outside of actors, get() waits for it, and then() calls a function. In an actor, use co_await
 // or pipe_to().
-template <Sendable Reply> class Future {
+template <class Reply> class Future {
   public:
-    Future(motet_system_t *system, motet_future_t *owned) : system_(system), future_(owned, motet_future_free) {}
+    // Makes the value of a future from the message that is the reply.
+    using Read = Reply (*)(const Message &);
+
+    Future(motet_system_t *system, motet_future_t *owned, Read read = decode)
+        : system_(system), future_(owned, motet_future_free), read_(read) {}
+
+    // Returns a future of the same reply, whose value a function makes. This future cannot be used afterwards.
+    template <class Value> [[nodiscard]] Future<Value> read_with(Value (*read)(const Message &)) && {
+        return Future<Value>(system_, future_.release(), read);
+    }
 
     // Waits for the reply, at most until the timeout of the ask. Throws an Error if there is none. It blocks the
     // thread. In a handler, it works only on dispatchers for that, such as "blocking" and "pinned". On the dispatcher
     // "default" it throws Code::invalid_state; use co_await there.
-    [[nodiscard]] Reply get() {
+    Reply get() {
         detail::check(motet_future_wait(future_.get()));
-        return Message(system_, motet_future_reply(future_.get())).template as<Reply>();
+        return read_(Message(system_, motet_future_reply(future_.get())));
     }
 
     // Whether the future is complete: it has the reply, or the ask has failed. Does not wait.
@@ -83,14 +92,15 @@ template <Sendable Reply> class Future {
         }
         struct Waiting {
             motet_system_t *system;
+            Read read;
             Use use;
         };
-        auto waiting = std::make_unique<Waiting>(Waiting{system_, std::move(use)});
+        auto waiting = std::make_unique<Waiting>(Waiting{system_, read_, std::move(use)});
         motet_future_then(
             future_.release(),
             [](std::int32_t code, const char *message, const motet_message_t *reply, void *argument) noexcept {
                 std::unique_ptr<Waiting> done(static_cast<Waiting *>(argument));
-                done->use(outcome(done->system, code, message, reply));
+                done->use(outcome(done->system, done->read, code, message, reply));
             },
             waiting.release());
     }
@@ -110,13 +120,15 @@ template <Sendable Reply> class Future {
   private:
     friend class detail::Answer<Reply>;
 
-    static Outcome<Reply> outcome(motet_system_t *system, std::int32_t code, const char *message,
+    static Reply decode(const Message &reply) { return reply.as<Reply>(); }
+
+    static Outcome<Reply> outcome(motet_system_t *system, Read read, std::int32_t code, const char *message,
                                   const motet_message_t *reply) {
         if (reply == nullptr) {
             return Error(static_cast<Code>(code), message != nullptr ? message : motet_code_text(code));
         }
         try {
-            return Message(system, reply).template as<Reply>();
+            return read(Message(system, reply));
         } catch (const Error &error) {
             return error;
         }
@@ -124,6 +136,7 @@ template <Sendable Reply> class Future {
 
     motet_system_t *system_;
     std::unique_ptr<motet_future_t, decltype(&motet_future_free)> future_;
+    Read read_;
 };
 
 namespace detail {
@@ -138,7 +151,11 @@ inline constexpr bool breaks_in_co_await =
 template <class T> inline constexpr bool breaks_in_co_await = false;
 #endif
 
-template <Sendable Reply> class FutureOfTemporary : public Future<Reply> { using Future<Reply>::Future; };
+template <Sendable Reply> class FutureOfTemporary : public Future<Reply> {
+  public:
+    using Future<Reply>::Future;
+    explicit FutureOfTemporary(Future<Reply> &&future) : Future<Reply>(std::move(future)) {}
+};
 
 // The type of future that ask() returns for an argument of the type T &&.
 template <Sendable Reply, class T>

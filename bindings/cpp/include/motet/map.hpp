@@ -1,14 +1,9 @@
-// Replicated map: an eventually consistent key-value store. Every node that uses it holds a full copy. See motet/map.h.
-//
-//     motet::Ref prices = system.spawn(motet::replicated_map(), "prices"); // on each node, under the same name
-//     system.tell(prices, motet::map::PutEntry("bread", Price{250}));
-//     motet::map::Entry entry = system.ask<motet::map::Entry>(prices, motet::map::GetEntry{"bread"}, 5s).get();
-//     std::optional<Price> price = entry.value<Price>();
+// The messages of replicated maps that contain other messages. motet/signals.hpp has the others, and
+// motet/replicated_map.hpp has the handle that sends them.
 #pragma once
 
 #include <motet/map.h>
 #include <motet/message.hpp>
-#include <motet/props.hpp>
 #include <motet/signals.hpp>
 
 #include <optional>
@@ -16,9 +11,6 @@
 #include <vector>
 
 namespace motet {
-
-// Creates props for a replicated map. Each node that wants a copy spawns it under the same name.
-inline Props replicated_map() { return Props::none().set("replicated-map", "on"); }
 
 namespace map {
 

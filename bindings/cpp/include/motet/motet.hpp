@@ -24,8 +24,8 @@
 //   the basics            system.hpp, actor.hpp, context.hpp, message.hpp, ref.hpp, future.hpp, task.hpp, signals.hpp
 //   values in messages    fields.hpp, array.hpp
 //   settings              config.hpp, props.hpp, log.hpp, keys.hpp
-//   clusters              cluster.hpp, quorum_lease.hpp, discovery.hpp, lease.hpp, map.hpp
-//   distribution of work  router.hpp
+//   clusters              cluster.hpp, quorum_lease.hpp, discovery.hpp, lease.hpp, replicated_map.hpp
+//   distribution of work  router.hpp, topic.hpp
 //   operation             shutdown.hpp, trace.hpp, dead_letters.hpp, remoting.hpp
 //   tests                 testkit.hpp
 #pragma once
@@ -55,9 +55,11 @@
 #include <motet/quorum_lease.hpp>
 #include <motet/ref.hpp>
 #include <motet/remoting.hpp>
+#include <motet/replicated_map.hpp>
 #include <motet/router.hpp>
 #include <motet/shutdown.hpp>
 #include <motet/signals.hpp>
 #include <motet/system.hpp>
 #include <motet/task.hpp>
+#include <motet/topic.hpp>
 #include <motet/trace.hpp>

@@ -428,6 +428,14 @@ struct AdjustPoolSize {
 
 namespace motet::map {
 
+// How many copies of a replicated map take part in a request before it has a reply.
+enum class Consistency {
+    local,     // Only the copy that receives the request.
+    majority,  // More than half of the copies.
+    all,       // All copies.
+};
+MOTET_ENUM(Consistency, local, majority, all)
+
 // Requests an Entry from a replicated map. The reply comes at once.
 //
 //   key  the key
@@ -461,11 +469,11 @@ struct SubscribeEntries {
 //
 //   key          the key: 1 to 1,024 bytes, without a slash at the end
 //   amount       the amount; a negative one subtracts
-//   consistency  the copies that have the change before the reply: "local" (also if empty), "majority" or "all"
+//   consistency  the copies that have the change before the reply
 struct AddToCounter {
     std::string key;
     std::int64_t amount = 0;
-    std::string consistency = "local";
+    Consistency consistency = Consistency::local;
     MOTET_FIELDS(key, amount, consistency)
     MOTET_DEFAULTS(key, amount, consistency)
 };
@@ -474,11 +482,11 @@ struct AddToCounter {
 //
 //   key          the key: 1 to 1,024 bytes, without a slash at the end
 //   element      the element, up to 1,024 bytes
-//   consistency  the copies that have the change before the reply: "local" (also if empty), "majority" or "all"
+//   consistency  the copies that have the change before the reply
 struct AddToSet {
     std::string key;
     std::string element;
-    std::string consistency = "local";
+    Consistency consistency = Consistency::local;
     MOTET_FIELDS(key, element, consistency)
     MOTET_DEFAULTS(key, element, consistency)
 };
@@ -488,11 +496,11 @@ struct AddToSet {
 //
 //   key          the key: 1 to 1,024 bytes, without a slash at the end
 //   element      the element, up to 1,024 bytes
-//   consistency  the copies that have the change before the reply: "local" (also if empty), "majority" or "all"
+//   consistency  the copies that have the change before the reply
 struct RemoveFromSet {
     std::string key;
     std::string element;
-    std::string consistency = "local";
+    Consistency consistency = Consistency::local;
     MOTET_FIELDS(key, element, consistency)
     MOTET_DEFAULTS(key, element, consistency)
 };
@@ -501,11 +509,11 @@ struct RemoveFromSet {
 //
 //   key          the key: 1 to 1,024 bytes, without a slash at the end
 //   on           whether the flag is on
-//   consistency  the copies that have the change before the reply: "local" (also if empty), "majority" or "all"
+//   consistency  the copies that have the change before the reply
 struct SetFlag {
     std::string key;
     bool on = false;
-    std::string consistency = "local";
+    Consistency consistency = Consistency::local;
     MOTET_FIELDS(key, on, consistency)
     MOTET_DEFAULTS(key, on, consistency)
 };
@@ -514,11 +522,11 @@ struct SetFlag {
 //
 //   key          the key: 1 to 1,024 bytes, without a slash at the end
 //   value        the text, up to 1 MiB
-//   consistency  the copies that have the change before the reply: "local" (also if empty), "majority" or "all"
+//   consistency  the copies that have the change before the reply
 struct SetRegister {
     std::string key;
     std::string value;
-    std::string consistency = "local";
+    Consistency consistency = Consistency::local;
     MOTET_FIELDS(key, value, consistency)
     MOTET_DEFAULTS(key, value, consistency)
 };
@@ -527,10 +535,10 @@ struct SetRegister {
 // DataUpdated.
 //
 //   key          the key: 1 to 1,024 bytes, without a slash at the end
-//   consistency  the copies that have the change before the reply: "local" (also if empty), "majority" or "all"
+//   consistency  the copies that have the change before the reply
 struct RemoveData {
     std::string key;
-    std::string consistency = "local";
+    Consistency consistency = Consistency::local;
     MOTET_FIELDS(key, consistency)
     MOTET_DEFAULTS(key, consistency)
 };
@@ -539,10 +547,10 @@ struct RemoveData {
 // MergedData.
 //
 //   key          the key; empty: all keys
-//   consistency  the copies that are merged before the reply: "local" (also if empty), "majority" or "all"
+//   consistency  the copies that are merged before the reply
 struct GetData {
     std::string key;
-    std::string consistency = "local";
+    Consistency consistency = Consistency::local;
     MOTET_FIELDS(key, consistency)
     MOTET_DEFAULTS(key, consistency)
 };

@@ -25,6 +25,14 @@
 
 namespace motet {
 
+namespace map {
+class ReplicatedMap;
+}
+namespace topic {
+class Service;
+class Topic;
+}  // namespace topic
+
 // A system that another object owns. It can be copied. After the system has closed, functions throw or return
 // Code::closed.
 class SystemView {
@@ -164,6 +172,17 @@ class SystemView {
                                      trace.size(), future);
             });
     }
+
+    // Returns the topic with a name, such as "orders" or "orders/eu". Every node has all topics. It drops a message
+    // without subscribers; for required_topic(), that is a dead letter. These three functions throw Code::bad_name for
+    // an invalid name, and need motet/topic.hpp.
+    [[nodiscard]] motet::topic::Topic topic(const std::string &name) const;
+    [[nodiscard]] motet::topic::Topic required_topic(const std::string &name) const;
+    [[nodiscard]] motet::topic::Service service(const std::string &name) const;
+
+    // Returns this node's copy of a replicated map. The first call with a name creates it, as /user/NAME. Throws
+    // Code::bad_name if the name is not valid for an actor. Needs motet/replicated_map.hpp.
+    map::ReplicatedMap replicated_map(const std::string &name) const;
 
     // Publish and subscribe within this system.
     [[nodiscard]] Events events() const { return Events(system_); }

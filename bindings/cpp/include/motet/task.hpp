@@ -80,7 +80,7 @@ class Handling : public std::enable_shared_from_this<Handling> {
 };
 
 // Waits for a future.
-template <Sendable Reply> class Answer {
+template <class Reply> class Answer {
   public:
     Answer(Future<Reply> future, Handling &handling) : future_(std::move(future)), handling_(handling) {}
 
@@ -93,8 +93,7 @@ template <Sendable Reply> class Answer {
             motet_context_then(handling_.context(), future_.future_.release(), go_on, waiting.get(),
                                [](void *state) { delete static_cast<Waiting *>(state); });
         if (code != MOTET_OK) {
-            throw Error(static_cast<Code>(code),
-                        std::string("co_await of a ") + message_name<Reply>::value + ": " + motet_code_text(code));
+            throw Error(static_cast<Code>(code), std::string("co_await of a future: ") + motet_code_text(code));
         }
         (void)waiting.release();
     }
@@ -113,7 +112,8 @@ template <Sendable Reply> class Answer {
         auto &waiting = *static_cast<Waiting *>(state);
         try {
             Answer &answer = *waiting.answer;
-            answer.outcome_.emplace(Future<Reply>::outcome(answer.future_.system_, code, message, reply));
+            answer.outcome_.emplace(
+                Future<Reply>::outcome(answer.future_.system_, answer.future_.read_, code, message, reply));
             waiting.handling->run(context, answer.point_);
             return MOTET_OK;
         } catch (...) {
@@ -145,7 +145,7 @@ class TaskPromise {
     void unhandled_exception() noexcept { failure_ = std::current_exception(); }
 
     // A task can wait only for a future or another task. Anything else could continue it outside of its actor.
-    template <Sendable Reply> Answer<Reply> await_transform(Future<Reply> &&future) {
+    template <class Reply> Answer<Reply> await_transform(Future<Reply> &&future) {
         return Answer<Reply>(std::move(future), *handling_);
     }
     template <Sendable Reply> void await_transform(FutureOfTemporary<Reply> &&) = delete;  // name the message before

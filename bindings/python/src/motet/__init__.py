@@ -18,7 +18,7 @@ from motet import map as map
 from motet._codes import Code
 from motet._kinds import partitions, singleton, worker_process
 from motet._options import AllocationStrategy, Directive, Overflow, SupervisionStrategy
-from motet.actor import UNHANDLED, Actor, Props, group, handles, pool, replicated_map
+from motet.actor import UNHANDLED, Actor, Props, group, handles, pool
 from motet.arrays import Array
 from motet.cluster import Cluster, QuorumLease, Suspicion
 from motet.codecs import Codec, register_codec
@@ -101,7 +101,6 @@ __all__ = [
     "pool",
     "register_codec",
     "remoting",
-    "replicated_map",
     "router",
     "routing",
     "settings_of",

@@ -181,14 +181,5 @@ def group(logic: Logic, paths: Iterable[str]) -> Props:
     return _router(Props.of_type(""), f"{logic.name}-group", logic, {"router.paths": ",".join(paths)})
 
 
-def replicated_map() -> Props:
-    """Describes a replicated map. Each node that wants a copy spawns it under the same name.
-
-        prices = system.spawn(motet.replicated_map(), "prices")
-        await prices.ask(motet.map.PutEntry("bread", Price(250)))
-    """
-    return Props.of_type("").with_setting("replicated-map", "on")
-
-
 def _router(props: Props, kind: str, logic: Logic, settings: Mapping[str, object]) -> Props:
     return props._with({"router": kind, **logic.settings(), **settings})

@@ -20,6 +20,7 @@ from types import TracebackType
 from typing import Any, TypeVar
 
 from motet import _native, _process
+from motet._changes import TIMEOUT
 from motet._codes import Code
 from motet._log import LogReader
 from motet._node import Node
@@ -30,11 +31,13 @@ from motet.cluster import Cluster
 from motet.config import make_config
 from motet.errors import Error, make_error
 from motet.events import Events
+from motet.map import ReplicatedMap
 from motet.messages import all_types
 from motet.protocols import P
 from motet.refs import LOOK, ActorRef
 from motet.shutdown import Shutdown, ShutdownReason
 from motet.signals import ActorIdentity, Identify
+from motet.topic import Service, Topic
 from motet.trace import Span, TraceBridge
 
 _T = TypeVar("_T")
@@ -207,6 +210,33 @@ class System:
         if identity.ref is None:
             raise make_error(Code.NOT_FOUND, f"no actor is at {path}")
         return identity.ref
+
+    def topic(self, name: str, *, required: bool = False, timeout: float = TIMEOUT) -> Topic:
+        """Returns the topic with a name, such as "orders" or "orders/eu". Every node has all topics.
+
+        required: a message without subscribers is a dead letter, instead of being dropped. timeout: the seconds that
+        each request waits. Raises motet.Error with Code.BAD_NAME for an invalid name.
+        """
+        return Topic(self.ref(f"/topics/{name};required" if required else f"/topics/{name}"), timeout)
+
+    def service(self, name: str, *, timeout: float = TIMEOUT) -> Service:
+        """Returns the service with a name. Names, timeout and errors are those of `topic`."""
+        return Service(self.ref(f"/services/{name}"), timeout)
+
+    def replicated_map(self, name: str | ActorRef, *, timeout: float = TIMEOUT) -> ReplicatedMap:
+        """Returns this node's copy of a replicated map. The first call with a name creates it, as /user/NAME.
+
+        With a reference instead of a name, it returns the copy that this refers to, on any node. timeout: the seconds
+        that each request waits. Raises motet.Error with Code.BAD_NAME if the name is not valid for an actor.
+        """
+        if not isinstance(name, str):
+            return ReplicatedMap(name, timeout)
+        try:
+            self.spawn(Props.of_type("").with_setting("replicated-map", "on"), name)
+        except Error as error:
+            if error.code not in (Code.ALREADY_EXISTS, Code.CLOSED):  # a closing system still has its maps
+                raise
+        return ReplicatedMap(self.ref(f"/user/{name}"), timeout)
 
     def peers(self) -> tuple[Peer, ...]:
         """Returns all nodes with which this system has exchanged data or tried to, in the order of their addresses."""

@@ -1,7 +1,11 @@
 package dev.motet;
 
+import dev.motet.internal.Changes;
 import dev.motet.internal.Simulation;
 import dev.motet.internal.ffi.Motet;
+import dev.motet.map.ReplicatedMap;
+import dev.motet.topic.Service;
+import dev.motet.topic.Topic;
 import java.lang.ref.Reference;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,6 +27,10 @@ import java.util.function.Function;
  */
 public final class ActorSystem implements AutoCloseable {
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
+
+    static {
+        Changes.setAtEnd((system, call) -> system.runner.atEnd(call));
+    }
 
     private final LogReader log;
     private final TraceBridge bridge; // null: none
@@ -175,6 +183,39 @@ public final class ActorSystem implements AutoCloseable {
             }
             return identity.ref();
         });
+    }
+
+    /**
+     * Returns the topic with a name, such as "orders" or "orders/eu". Every node has all topics. It drops a message
+     * without subscribers. Fails with {@link Code#BAD_NAME} for an invalid name.
+     */
+    public Topic topic(String name) {
+        return new Topic(this, ref("/topics/".concat(name)));
+    }
+
+    /** Returns the same topic as {@link #topic}, but a message without subscribers is a dead letter. */
+    public Topic requiredTopic(String name) {
+        return topic(name.concat(";required"));
+    }
+
+    /** Returns the service with a name. Names and failures are those of {@link #topic}. */
+    public Service service(String name) {
+        return new Service(this, ref("/services/".concat(name)));
+    }
+
+    /**
+     * Returns this node's copy of a replicated map. The first call with a name creates it, as /user/NAME. Fails with
+     * {@link Code#BAD_NAME} if the name is not valid for an actor.
+     */
+    public ReplicatedMap replicatedMap(String name) {
+        try {
+            spawn(Props.ofType("", null).with("replicated-map", "on"), Objects.requireNonNull(name, "name"));
+        } catch (MotetException refused) {
+            if (refused.code() != Code.ALREADY_EXISTS && refused.code() != Code.CLOSED) { // A closing system has its maps.
+                throw refused;
+            }
+        }
+        return new ReplicatedMap(this, ref("/user/" + name));
     }
 
     /** Returns all nodes with which this system has exchanged data or tried to, in the order of their addresses. */

@@ -151,12 +151,4 @@ public final class Props {
                 .with("router.paths", String.join(",", paths))
                 .with(logic.settings());
     }
-
-    /**
-     * Describes a replicated map. Each node that wants a copy spawns it under the same name: {@code
-     * system.spawn(Props.replicatedMap(), "prices")}.
-     */
-    public static Props replicatedMap() {
-        return ofType("", null).with("replicated-map", "on");
-    }
 }

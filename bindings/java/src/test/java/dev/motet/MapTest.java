@@ -2,133 +2,210 @@ package dev.motet;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.motet.internal.ffi.Motet;
 import dev.motet.map.AddToCounter;
-import dev.motet.map.AddToSet;
+import dev.motet.map.Consistency;
+import dev.motet.map.Counter;
 import dev.motet.map.DataUpdated;
-import dev.motet.map.Entries;
 import dev.motet.map.Entry;
-import dev.motet.map.GetData;
-import dev.motet.map.GetEntries;
-import dev.motet.map.GetEntry;
 import dev.motet.map.MergedData;
-import dev.motet.map.PutEntry;
-import dev.motet.map.RemoveData;
-import dev.motet.map.RemoveFromSet;
-import dev.motet.map.SetFlag;
-import dev.motet.map.SetRegister;
-import dev.motet.map.SubscribeData;
+import dev.motet.map.Merging;
+import dev.motet.map.ReplicatedMap;
 import dev.motet.map.SubscribeEntries;
 import dev.motet.testkit.Probe;
+import dev.motet.testkit.TestKit;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** Replicated maps: put, get, remove and subscribe with typed values. */
+/** Replicated maps: their handles, their messages, and publishers of changes. */
 class MapTest {
-    private static final Duration LONG = Duration.ofSeconds(60);
+    private static final Duration MOMENT = Duration.ofSeconds(1);
 
     @MessageType("test.Price")
     record Price(long amount) {}
 
-    private ActorSystem system;
-    private ActorRef shop;
-
-    @BeforeEach
-    void start() {
-        system = ActorSystem.start(new Config().set("remote.enabled", "off").set("log.level", "off"))
-                .register(Price.class);
-        shop = system.spawn(Props.replicatedMap(), "shop");
+    private static ActorSystem startAlone() {
+        return ActorSystem.start(new Config().set("remote.enabled", "off").set("log.level", "off")).register(Price.class);
     }
 
-    @AfterEach
-    void close() {
-        system.close();
+    private static ActorSystem startMember() {
+        return ActorSystem.start(new Config().set("log.level", "off").set("system.name", "Kit")
+                .set("cluster.seed-nodes", "motet.tcp://Kit@10.0.0.1:2551"));
     }
 
-    private Object ask(Object message) throws Exception {
-        return shop.ask(message, LONG).get();
+    private static void withShop(Consumer<ReplicatedMap> test) {
+        try (ActorSystem system = startAlone()) {
+            test.accept(system.replicatedMap("shop"));
+        }
     }
 
-    @Test
-    void whatIsPutIsThere() throws Exception {
-        Entry bread = new Entry("price/bread", new Price(3));
-        assertEquals(bread, ask(new PutEntry("price/bread", new Price(3))));
-        assertEquals(bread, ask(new GetEntry("price/bread")));
-        Entry apples = new Entry("price/apples", new Price(2));
-        assertEquals(apples, ask(new PutEntry("price/apples", new Price(2))));
-        assertEquals(new Entries(List.of(apples, bread)), ask(new GetEntries("price/")));
-        shop.tell(new PutEntry("price/bread", null));
-        assertEquals(new Entry("price/bread", null), ask(new GetEntry("price/bread")));
-        assertThrows(ExecutionException.class, () -> ask(new PutEntry("", new Price(3))));
+    private static Code codeOf(CompletableFuture<?> request) {
+        return ActorTest.failure(request).code();
     }
 
     @Test
-    void dataThatMerges() throws Exception {
-        assertEquals(new DataUpdated("cart/sum"), ask(new AddToCounter("cart/sum", -3, "majority")));
-        shop.tell(new AddToSet("cart/items", "tea"));
-        shop.tell(new AddToSet("cart/items", "milk"));
-        shop.tell(new RemoveFromSet("cart/items", "tea"));
-        shop.tell(new SetFlag("cart/paid", true));
-        shop.tell(new SetRegister("cart/note", "ring twice"));
-        MergedData cart = new MergedData("cart", Map.of("cart/sum", -3L), Map.of("cart/items", List.of("milk")),
-                List.of("cart/paid"), Map.of("cart/note", "ring twice"));
-        assertEquals(cart, ask(new GetData("cart", "all")));
-        shop.tell(new RemoveData("cart"));
-        assertEquals(new MergedData("", Map.of(), Map.of(), List.of(), Map.of()), ask(new SubscribeData("")));
+    void entriesArePutReadAndRemoved() {
+        withShop(shop -> {
+            shop.put("price/bread", new Price(3)).join();
+            shop.put("price/apples", new Price(2)).join();
+            shop.put("hours", new Message("test.Hours", "9-17")).join();
+            assertEquals(Optional.of(new Price(3)), shop.get("price/bread", Price.class).join());
+            assertEquals(List.of(Map.entry("price/apples", new Price(2)), Map.entry("price/bread", new Price(3))),
+                    List.copyOf(shop.entries("price/", Price.class).join().entrySet()));
+            shop.remove("price/bread").join();
+            assertEquals(Optional.empty(), shop.get("price/bread", Price.class).join());
+            assertEquals(Code.MISFIT, codeOf(shop.get("hours", Price.class)));
+            assertEquals(Code.INVALID, codeOf(shop.put("", new Price(3))));
+            assertThrows(NullPointerException.class, () -> shop.put("hours", null));
+        });
     }
 
     @Test
-    void anEntryThatDoesNotFitHasNoType() throws Exception {
-        Entry apples = new Entry("price/apples", new Message("test.Price", Map.of("amount", "two")));
-        Entry bread = new Entry("price/bread", new Price(3));
-        shop.tell(new PutEntry(apples.key(), apples.value()));
-        shop.tell(new PutEntry(bread.key(), bread.value()));
-        assertEquals(new Entries(List.of(apples, bread)), ask(new GetEntries("price/")));
-        Probe subscriber = new Probe(system);
-        subscriber.tell(shop, new SubscribeEntries("price/"));
-        subscriber.expect(apples);
-        subscriber.expect(bread);
+    void valuesWithOneKeyAreSeparate() {
+        withShop(shop -> {
+            List<Merging<?>> values = List.of(shop.counter("a"), shop.set("a"), shop.flag("a"), shop.lwwRegister("a"));
+            shop.counter("a").add(-3, Consistency.MAJORITY).join();
+            shop.set("a").add("tea").join();
+            shop.set("a").add("milk").join();
+            shop.set("a").remove("tea", Consistency.ALL).join();
+            shop.flag("a").set(true).join();
+            shop.lwwRegister("a").set("ring").join();
+            assertEquals(List.of(-3L, Set.of("milk"), true, Optional.of("ring")),
+                    values.stream().map(value -> value.get().join()).toList());
+            assertEquals(new MergedData("", Map.of("a", -3L), Map.of("a", List.of("milk")), List.of("a"), Map.of("a", "ring")),
+                    shop.data("").get().join());
+            shop.data("a").remove().join();
+            assertEquals(List.of(0L, Set.of(), false, Optional.empty()), values.stream().map(value -> value.get().join()).toList());
+        });
+    }
+
+    @Test
+    void anEntryThatDoesNotFitHasNoType() {
+        withShop(shop -> {
+            Message apples = new Message("test.Price", Map.of("amount", "two"));
+            shop.put("price/apples", apples).join();
+            shop.put("price/bread", new Price(3)).join();
+            assertEquals(Map.of("price/apples", apples, "price/bread", new Price(3)), shop.entries("price/", Object.class).join());
+            MotetException told = ActorTest.failure(shop.entries("price/", Price.class));
+            assertTrue(told.getMessage().contains("price/apples"), told::getMessage);
+            Collector<Entry> subscriber = new Collector<>(shop.changes("price/"), 2);
+            assertEquals(new Entry("price/apples", apples), subscriber.await(0));
+            assertEquals(new Entry("price/bread", new Price(3)), subscriber.await(1));
+        });
     }
 
     @Test
     void anEntryThatNoCodecReadsHasItsBytes() throws Exception {
         byte[] payload = {(byte) 0xc1};
-        for (String type : List.of("test.Price", "test.Price+unknown")) {
-            Entry entry = (Entry) system.types().incoming(
-                    Motet.TYPE_ENTRY, Encoder.encode(Map.of("key", "a", "type", type, "payload", payload)), null);
-            assertEquals(type, ((Message) entry.value()).type());
-            assertArrayEquals(payload, (byte[]) ((Message) entry.value()).value());
+        try (ActorSystem system = startAlone()) {
+            for (String type : List.of("test.Price", "test.Price+unknown")) {
+                Entry entry = (Entry) system.types().incoming(
+                        Motet.TYPE_ENTRY, Encoder.encode(Map.of("key", "a", "type", type, "payload", payload)), null);
+                assertEquals(type, ((Message) entry.value()).type());
+                assertArrayEquals(payload, (byte[]) ((Message) entry.value()).value());
+            }
         }
     }
 
     @Test
-    void subscribersAreTold() throws Exception {
-        BlockingQueue<Object> told = new LinkedBlockingQueue<>();
-        shop.tell(new PutEntry("price/bread", new Price(3)));
-        shop.tell(new PutEntry("hours", new Price(9)));
-        system.spawn(Props.of(() -> new Actor() {
-            @Override
-            public void preStart(Context context) {
-                context.tell(shop, new SubscribeEntries("price/"));
-            }
+    void anActorCanTellTheMessages() {
+        try (ActorSystem system = startAlone()) {
+            system.replicatedMap("shop").put("bread", new Price(3)).join();
+            Probe reader = new Probe(system);
+            reader.tell(system.replicatedMap("shop").ref(), new SubscribeEntries(""));
+            reader.expect(new Entry("bread", new Price(3)));
+            reader.tell(system.replicatedMap("shop").ref(), new AddToCounter("sum", 1));
+            reader.expect(new DataUpdated("sum"));
+        }
+    }
 
-            @Override
-            public void receive(Context context, Object message) {
-                told.add(message);
+    @Test
+    void subscriberWithoutDemandGetsTheLatest() throws Exception {
+        TestKit.run(1, kit -> {
+            ActorSystem system = startAlone();
+            ReplicatedMap shop = system.replicatedMap("shop");
+            Collector<Entry> prices = new Collector<>(shop.changes("price/"), 1);
+            Collector<Long> visits = new Collector<>(shop.counter("visits").changes(), 1);
+            Collector<Long> leaving = new Collector<>(shop.counter("visits").changes(), Long.MAX_VALUE);
+            kit.advance(MOMENT);
+            leaving.subscription.cancel();
+            system.ref("/user/*").tell(new Price(0)); // It also reaches the actors of the subscriptions.
+            for (int amount = 1; amount <= 100; amount++) {
+                shop.put("price/bread", new Price(amount)).join();
+                shop.put("hours", new Price(amount)).join();
+                shop.counter("visits").add(1).join();
+                kit.advance(MOMENT);
             }
-        }));
-        assertEquals(new Entry("price/bread", new Price(3)), told.poll(LONG.toSeconds(), TimeUnit.SECONDS));
-        shop.tell(new PutEntry("price/bread", new Price(4)));
-        assertEquals(new Entry("price/bread", new Price(4)), told.poll(LONG.toSeconds(), TimeUnit.SECONDS));
+            visits.subscription.request(Long.MAX_VALUE);
+            visits.subscription.request(Long.MAX_VALUE);
+            shop.flag("visits").set(true).join();
+            kit.advance(MOMENT);
+            system.close();
+            assertEquals(List.of(0L, 100L, Collector.COMPLETE), visits.signals);
+            assertEquals(List.of(0L), leaving.signals);
+            prices.subscription.request(5);
+            assertEquals(List.of(new Entry("price/bread", new Price(1)), new Entry("price/bread", new Price(100)), Collector.COMPLETE),
+                    prices.signals);
+        });
+    }
+
+    @Test
+    void changesEndWithTheReason() {
+        ActorSystem system = startAlone();
+        ReplicatedMap shop = system.replicatedMap("shop");
+        assertEquals(Code.INVALID, new Collector<>(shop.counter("slash/").changes(), 1).failure().code());
+        assertInstanceOf(IllegalArgumentException.class, new Collector<>(shop.changes(""), 0).await(0));
+        Collector<Boolean> stopped = new Collector<>(shop.flag("open").changes(), 1);
+        assertEquals(false, stopped.await(0));
+        shop.ref().stop();
+        assertEquals(Code.STOPPED, assertInstanceOf(MotetException.class, stopped.await(1)).code());
+        system.close();
+        assertEquals(Code.CLOSED, new Collector<>(shop.changes(""), 1).failure().code());
+    }
+
+    @Test
+    void handlersChangeAMapUntilTheClose() throws Exception {
+        TestKit.run(1, kit -> {
+            ActorSystem first = startMember();
+            ActorSystem second = startMember();
+            ReplicatedMap shop = first.replicatedMap("shop");
+            Counter visits = shop.counter("visits");
+            second.spawn(Props.of(() -> new Actor() {
+                @Override
+                public void preStart(Context context) {
+                    context.system().replicatedMap("shop").counter("visits").add(1, Consistency.ALL);
+                }
+
+                @Override
+                public void receive(Context context, Object message) {}
+
+                @Override
+                public void postStop(Context context) {
+                    context.system().replicatedMap("shop").counter("visits").add(10);
+                }
+            }));
+            second.cluster().awaitUp(Duration.ofSeconds(60));
+            kit.advance(Duration.ofSeconds(5));
+            second.replicatedMap("shop").putEphemeral("till", new Price(1)).join();
+            assertEquals(Optional.of(new Price(1)), shop.get("till", Price.class).join());
+            kit.block(1, 2);
+            assertEquals(1, visits.get().join());
+            assertEquals(Code.TIMEOUT, codeOf(shop.withTimeout(MOMENT).counter("visits").get(Consistency.MAJORITY)));
+            kit.heal(1, 2);
+            second.close();
+            kit.advance(Duration.ofSeconds(10));
+            assertEquals(11, visits.get().join());
+            assertEquals(Map.of(), shop.entries("", Object.class).join());
+        });
     }
 }

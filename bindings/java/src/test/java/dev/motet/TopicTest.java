@@ -6,13 +6,8 @@ import dev.motet.load.GetLoads;
 import dev.motet.load.Loads;
 import dev.motet.load.SetLoad;
 import dev.motet.testkit.Probe;
-import dev.motet.topic.GetListing;
-import dev.motet.topic.Listing;
-import dev.motet.topic.Subscribe;
-import dev.motet.topic.Subscribed;
-import dev.motet.topic.Unsubscribe;
-import dev.motet.topic.Unsubscribed;
-import dev.motet.topic.WatchListing;
+import dev.motet.topic.Service;
+import dev.motet.topic.Topic;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -25,30 +20,45 @@ class TopicTest {
     @MessageType("test.News")
     record News(String text) {}
 
-    @Test
-    void serviceIsFoundAndAsked() throws Exception {
-        try (ActorSystem system = ActorSystem.start(new Config().set("remote.enabled", "off").set("log.level", "off"))) {
-            ActorRef echoes = system.ref("/services/echoes");
-            ActorRef echo = system.spawn(Props.of(() -> (context, message) -> context.reply(message)));
-            assertEquals(new Subscribed(echoes), echoes.ask(new Subscribe(echo), LONG).get());
-            assertEquals(new News("rain"), echoes.ask(new News("rain"), LONG).get());
-            assertEquals(new Listing("/services/echoes", List.of(echo)), echoes.ask(new GetListing(), LONG).get());
-            assertEquals(new Unsubscribed(echoes), echoes.ask(new Unsubscribe(echo), LONG).get());
-        }
+    private static ActorSystem startAlone() {
+        return ActorSystem.start(new Config().set("remote.enabled", "off").set("log.level", "off")).register(News.class);
     }
 
     @Test
-    void watcherReceivesEachListing() {
-        try (ActorSystem system = ActorSystem.start(new Config().set("remote.enabled", "off").set("log.level", "off"))) {
-            ActorRef tills = system.ref("/services/tills");
-            ActorRef till = system.spawn(Props.of(() -> (context, message) -> {}));
-            Probe watcher = new Probe(system);
-            tills.tell(new WatchListing(watcher.ref()));
-            watcher.expect(new Listing("/services/tills", List.of()));
-            tills.tell(new Subscribe(till));
-            watcher.expect(new Listing("/services/tills", List.of(till)));
-            tills.tell(new Unsubscribe(till));
-            watcher.expect(new Listing("/services/tills", List.of()));
+    void serviceIsFoundWatchedAndAsked() {
+        Collector<List<ActorRef>> listings;
+        try (ActorSystem system = startAlone()) {
+            Service echoes = system.service("echoes").withTimeout(LONG);
+            listings = new Collector<>(echoes.changes(), Long.MAX_VALUE);
+            assertEquals(List.of(), listings.await(0));
+            ActorRef echo = system.spawn(Props.of(() -> (context, message) -> context.reply(message)));
+            echoes.add(echo).join();
+            assertEquals(List.of(echo), listings.await(1));
+            assertEquals(List.of(echo), echoes.actors().join());
+            assertEquals(new News("rain"), echoes.ref().ask(new News("rain"), LONG).join());
+            echoes.remove(echo).join();
+            assertEquals(List.of(), listings.await(2));
+        }
+        assertEquals(Collector.COMPLETE, listings.await(3));
+    }
+
+    @Test
+    void topicReachesSubscribersAndGroups() {
+        try (ActorSystem system = startAlone()) {
+            Topic news = system.topic("news");
+            Probe alone = new Probe(system);
+            List<Probe> readers = List.of(new Probe(system), new Probe(system));
+            news.subscribe(alone.ref()).join();
+            readers.forEach(reader -> news.subscribe(reader.ref(), "readers").join());
+            news.publish(new News("rain"));
+            news.publish(new News("sun"));
+            alone.expect(new News("rain"));
+            alone.expect(new News("sun"));
+            assertEquals(List.of("rain", "sun"), readers.stream().map(reader -> reader.expect(News.class).text()).sorted().toList());
+            readers.forEach(reader -> news.unsubscribe(reader.ref()).join());
+            assertEquals(List.of(alone.ref()), news.actors().join());
+            assertEquals(Code.OK, system.topic("empty").publish(new News("lost")));
+            assertEquals(Code.STOPPED, system.requiredTopic("empty").publish(new News("lost")));
         }
     }
 

@@ -7,11 +7,11 @@ package dev.motet.map;
  *
  * @param key the key: 1 to 1,024 bytes, without a slash at the end
  * @param amount the amount; a negative one subtracts
- * @param consistency the copies that have the change before the reply: "local" (also if empty), "majority" or "all"
+ * @param consistency the copies that have the change before the reply
  */
-public record AddToCounter(String key, long amount, String consistency) {
-    /** The same with consistency = "local". */
+public record AddToCounter(String key, long amount, Consistency consistency) {
+    /** The same with the consistency LOCAL. */
     public AddToCounter(String key, long amount) {
-        this(key, amount, "local");
+        this(key, amount, Consistency.LOCAL);
     }
 }

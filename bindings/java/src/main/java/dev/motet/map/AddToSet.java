@@ -7,11 +7,11 @@ package dev.motet.map;
  *
  * @param key the key: 1 to 1,024 bytes, without a slash at the end
  * @param element the element, up to 1,024 bytes
- * @param consistency the copies that have the change before the reply: "local" (also if empty), "majority" or "all"
+ * @param consistency the copies that have the change before the reply
  */
-public record AddToSet(String key, String element, String consistency) {
-    /** The same with consistency = "local". */
+public record AddToSet(String key, String element, Consistency consistency) {
+    /** The same with the consistency LOCAL. */
     public AddToSet(String key, String element) {
-        this(key, element, "local");
+        this(key, element, Consistency.LOCAL);
     }
 }

@@ -7,11 +7,11 @@ package dev.motet.map;
  * MergedData}.
  *
  * @param key the key; empty: all keys
- * @param consistency the copies that are merged before the reply: "local" (also if empty), "majority" or "all"
+ * @param consistency the copies that are merged before the reply
  */
-public record GetData(String key, String consistency) {
-    /** The same with consistency = "local". */
+public record GetData(String key, Consistency consistency) {
+    /** The same with the consistency LOCAL. */
     public GetData(String key) {
-        this(key, "local");
+        this(key, Consistency.LOCAL);
     }
 }

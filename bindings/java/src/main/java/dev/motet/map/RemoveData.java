@@ -7,11 +7,11 @@ package dev.motet.map;
  * DataUpdated}.
  *
  * @param key the key: 1 to 1,024 bytes, without a slash at the end
- * @param consistency the copies that have the change before the reply: "local" (also if empty), "majority" or "all"
+ * @param consistency the copies that have the change before the reply
  */
-public record RemoveData(String key, String consistency) {
-    /** The same with consistency = "local". */
+public record RemoveData(String key, Consistency consistency) {
+    /** The same with the consistency LOCAL. */
     public RemoveData(String key) {
-        this(key, "local");
+        this(key, Consistency.LOCAL);
     }
 }

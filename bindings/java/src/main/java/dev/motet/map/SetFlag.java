@@ -7,11 +7,11 @@ package dev.motet.map;
  *
  * @param key the key: 1 to 1,024 bytes, without a slash at the end
  * @param on whether the flag is on
- * @param consistency the copies that have the change before the reply: "local" (also if empty), "majority" or "all"
+ * @param consistency the copies that have the change before the reply
  */
-public record SetFlag(String key, boolean on, String consistency) {
-    /** The same with consistency = "local". */
+public record SetFlag(String key, boolean on, Consistency consistency) {
+    /** The same with the consistency LOCAL. */
     public SetFlag(String key, boolean on) {
-        this(key, on, "local");
+        this(key, on, Consistency.LOCAL);
     }
 }

@@ -7,11 +7,11 @@ package dev.motet.map;
  *
  * @param key the key: 1 to 1,024 bytes, without a slash at the end
  * @param value the text, up to 1 MiB
- * @param consistency the copies that have the change before the reply: "local" (also if empty), "majority" or "all"
+ * @param consistency the copies that have the change before the reply
  */
-public record SetRegister(String key, String value, String consistency) {
-    /** The same with consistency = "local". */
+public record SetRegister(String key, String value, Consistency consistency) {
+    /** The same with the consistency LOCAL. */
     public SetRegister(String key, String value) {
-        this(key, value, "local");
+        this(key, value, Consistency.LOCAL);
     }
 }
