@@ -64,6 +64,12 @@ file(GLOB python_files CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/src/motet/*.py ${
     ${PROJECT_SOURCE_DIR}/src/motet/py.typed)
 file(MAKE_DIRECTORY ${package_dir})
 file(REMOVE ${package_dir}/_native.${Python3_SOABI}.so)  # of an older commit; Python would prefer it
+file(GLOB links ${package_dir}/*.py)
+foreach(link ${links})
+    if(NOT EXISTS ${link})  # its file was removed, and type checkers would fail on it
+        file(REMOVE ${link})
+    endif()
+endforeach()
 foreach(file ${python_files})
     get_filename_component(name ${file} NAME)
     file(CREATE_LINK ${file} ${package_dir}/${name} SYMBOLIC)
