@@ -39,6 +39,13 @@ struct ControlOptions {
 // Sends a command to a running node, and prints the reply.
 ExitCode control_node(const std::string &command, const ControlOptions &options);
 
+struct CheckOptions {
+    std::vector<std::string> files;  // the older releases, and the new one last
+    bool strict = false;             // a suspect difference fails too
+};
+// Compares files with message types, and prints the differences.
+ExitCode check_types(const CheckOptions &options, bool json);
+
 struct KeygenOptions {
     std::string authorized_keys;
     std::vector<std::string> names;    // with authorized_keys: NAME=ADDRESS of nodes. Otherwise one file

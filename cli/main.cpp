@@ -28,6 +28,7 @@ constexpr ControlCommand kControlCommands[] = {
     {"alive", Address::none, "whether the node works"},
     {"ready", Address::none, "whether the node can receive work"},
     {"metrics", Address::none, "the metrics of a node, for Prometheus"},
+    {"types", Address::none, "the message types of a node; with --json as a file for --check"},
     {"join", Address::required, "the node joins through the seeds ADDRESS[,...]; its own address starts a cluster"},
     {"leave", Address::optional, "a member leaves, by default the node itself"},
     {"down", Address::required, "declare a member down"},
@@ -79,6 +80,14 @@ void add_control(CLI::App &program, const ControlCommand &row, ControlOptions &o
     command->add_flag("--json", options.json, kJson);
 }
 
+void add_check(CLI::App &command, CheckOptions &options) {
+    CLI::Option *check = command.add_option("--check", options.files,
+                                            "instead, compare the files of older releases with that of a new one;\n"
+                                            "fails if a type is incompatible");
+    check->type_name("OLD... NEW")->expected(2, -1);
+    command.add_flag("--strict", options.strict, "also fail if a type is suspect")->needs(check);
+}
+
 void add_keygen(CLI::App &program, KeygenOptions &options) {
     CLI::App *command =
         program.add_subcommand("keygen", "create keys for remote.curve, and the list of authorized keys");
@@ -124,6 +133,7 @@ std::string version() {
 ExitCode run(CLI::App &program, int argc, char **argv) {
     NodeOptions node;
     ControlOptions control;
+    CheckOptions check;
     KeygenOptions keygen;
     WireOptions wire;
     program.get_formatter()->label("Usage", "usage");
@@ -134,6 +144,7 @@ ExitCode run(CLI::App &program, int argc, char **argv) {
     for (const ControlCommand &row : kControlCommands) {
         add_control(program, row, control);
     }
+    add_check(*program.get_subcommand("types"), check);
     add_keygen(program, keygen);
     add_wire(program, wire);
 
@@ -143,10 +154,11 @@ ExitCode run(CLI::App &program, int argc, char **argv) {
         throw UsageError("a command is missing");
     }
     const std::string command = program.get_subcommands().front()->get_name();
-    const ExitCode code = command == "node"     ? run_node(node)
-                          : command == "keygen" ? make_keys(keygen)
-                          : command == "wire"   ? print_frames(wire)
-                                                : control_node(command, control);
+    const ExitCode code = command == "node"      ? run_node(node)
+                          : command == "keygen"  ? make_keys(keygen)
+                          : command == "wire"    ? print_frames(wire)
+                          : !check.files.empty() ? check_types(check, control.json)
+                                                 : control_node(command, control);
     if (!std::cout.flush()) {
         throw std::runtime_error("the command has run, but standard output cannot be written");
     }

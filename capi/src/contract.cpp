@@ -3,6 +3,7 @@
 #include "capi/src/config.h"
 #include "capi/src/objects.h"
 #include "core/features/contract/contracts.h"
+#include "core/features/contract/mismatch.h"
 #include "core/features/contract/payload_check.h"
 
 using motet::Contracts;
@@ -13,6 +14,7 @@ using motet::Status;
 using motet::capi::find_node;
 using motet::capi::guard;
 using motet::capi::null_argument;
+using motet::contract::Catalog;
 using motet::contract::Schema;
 
 namespace {
@@ -21,7 +23,17 @@ Result<Schema> to_schema(const char *schema) {
     return schema == nullptr ? null_argument("schema") : Schema::parse(schema);
 }
 
-Contracts &contracts_of(const Node &node) { return *node.system().extensions().find<Contracts>(); }
+// name: of the argument.
+Result<Catalog> to_catalog(const char *file, const std::string &name) {
+    if (file == nullptr) {
+        return null_argument(name.c_str());
+    }
+    Result<Catalog> catalog = Catalog::parse(file);
+    if (!catalog.ok()) {
+        return Status(motet::Code::INVALID, "the " + name + " file: " + catalog.status().message());
+    }
+    return catalog;
+}
 
 }  // namespace
 
@@ -59,7 +71,7 @@ motet_error_t *motet_system_declare(motet_system_t *system, const char *schema) 
             return null_argument("schema");
         }
         Result<Ptr<Node>> node = find_node(system);
-        return node.ok() ? contracts_of(*node.value()).declare(schema) : std::move(node.status());
+        return node.ok() ? Contracts::of(node.value()->system()).declare(schema) : std::move(node.status());
     });
 }
 
@@ -73,7 +85,27 @@ motet_error_t *motet_system_schemas(motet_system_t *system, motet_bytes_t **out)
         if (!node.ok()) {
             return std::move(node.status());
         }
-        *out = new motet_bytes{contracts_of(*node.value()).json()};
+        *out = new motet_bytes{Contracts::of(node.value()->system()).catalog().json()};
+        return {};
+    });
+}
+
+motet_error_t *motet_schemas_compare(const char *older, const char *newer, motet_bytes_t **out) {
+    return guard([&]() -> Status {
+        if (out == nullptr) {
+            return null_argument("out");
+        }
+        *out = nullptr;
+        Result<Catalog> before = to_catalog(older, "older");
+        Result<Catalog> after = to_catalog(newer, "newer");
+        if (!before.ok() || !after.ok()) {
+            return std::move((before.ok() ? after : before).status());
+        }
+        std::string lines;
+        for (const motet::contract::Mismatch &found : compare_releases(before.value(), after.value())) {
+            lines += std::string(name_of(found.verdict)) + '\t' + found.describe("old", "new") + '\n';
+        }
+        *out = new motet_bytes{std::move(lines)};
         return {};
     });
 }

@@ -67,7 +67,7 @@ Status why_ended(const Node &node) {
     case motet::ShutdownReason::cluster_join_unsuccessful:
         return ended(Code::JOIN_REFUSED, "no cluster accepted this node");
     case motet::ShutdownReason::incompatible_configuration_detected:
-        return ended(Code::INCOMPATIBLE, "its configuration does not match that of the cluster");
+        return ended(Code::INCOMPATIBLE, "its configuration or a message type does not match that of the cluster");
     default:
         return {};
     }

@@ -102,7 +102,8 @@ Status Node::begin(std::unique_ptr<Transport> transport) {
                         std::string hindrance = cluster ? cluster->hindrance() : std::string();
                         return hindrance.empty() && singletons ? singletons->mismatch() : hindrance;
                     });
-    return control_.open(config, system_->log(), cluster_, *health_, [this] { return metrics(); });
+    return control_.open(config, system_->log(), cluster_, *health_,
+                         {[this] { return metrics(); }, [this] { return Contracts::of(*system_).catalog(); }});
 }
 
 Status Node::export_spans(std::unique_ptr<SpanSink> sink) {
@@ -132,6 +133,8 @@ Status Node::begin_as_client() {
 
 Status Node::begin_membership() {
     ClusterHooks hooks = make_cluster_hooks(remoting_, shutdown_, system_->config().boolean("shutdown.when-downed"));
+    Contracts &contracts = Contracts::of(*system_);
+    hooks.vet = std::bind_front(&Contracts::vet, &contracts);
     Result<Ptr<Cluster>> cluster = Cluster::create(system_, std::move(hooks));
     if (!cluster.ok()) {
         return std::move(cluster.status());
@@ -153,6 +156,7 @@ Status Node::begin_membership() {
         return opened;
     }
     add_cluster_tasks();
+    contracts.attach(cluster_);
     cluster_->start();
     return {};
 }

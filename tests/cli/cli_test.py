@@ -47,6 +47,29 @@ class Usage(Scratch):
             self.assertIn(named, done.stderr.splitlines()[0])
             self.assertIn("usage:", done.stderr)
 
+    def test_types_of_releases_are_checked(self):
+        for name, fields in {"1": [{"default": 1}], "2": [{"default": 2}], "3": [{"type": "text", "default": ""}], "4": []}.items():
+            records = {"Order": [{"name": "count", "type": "i32", **field} for field in fields]}
+            schema = {"name": "shop.Order", "type": {"record": "Order"}, "records": records}
+            (self.folder / name).write_text(json.dumps({"types": [schema]}))
+        for arguments, code, verdicts in (
+            (["1", "1"], 0, []),
+            (["1", "2"], 0, ["suspect"] * 2),
+            (["1", "2", "--strict"], 1, ["suspect"] * 2),
+            (["4", "3"], 0, []),
+            (["1", "4", "3"], 1, ["incompatible"] * 2 + ["suspect"] * 2),
+        ):
+            done = self.run_motet("types", "--check", *arguments)
+            self.assertEqual((done.returncode, [line.split("\t")[1] for line in done.stdout.splitlines()]), (code, verdicts))
+        self.assertEqual(json.loads(self.run_motet("types", "--json", "--check", "1", "3").stdout)[0], {
+            "old": "1", "verdict": "incompatible",
+            "description": "shop.Order.count: the writer has i32, and the reader has text (writer: old; reader: new)"})
+        (self.folder / "empty").write_text("")
+        for arguments, code, named in ((["1", "empty"], 1, "newer file: it is not JSON"), (["none", "1"], 1, '"none"'), (["1"], 2, "--check")):
+            done = self.run_motet("types", "--check", *arguments)
+            self.assertEqual((done.returncode, done.stdout), (code, ""))
+            self.assertIn(named, done.stderr)
+
     def test_without_a_node_it_says_so(self):
         done = self.run_motet("status", "--socket", "nowhere")
         self.assertEqual((done.returncode, done.stdout), (3, ""))
@@ -248,7 +271,7 @@ class Nodes(Scratch):
     def test_the_document_names_every_command_and_code(self):
         text = DOCUMENT.read_text()
         usage = "".join(self.run_motet(*command, "--help").stdout for command in ([], ["node"], ["status"]))
-        for word in ("status", "members", "leader", "unreachable", "metrics", "join", "leave", "down", "dead", "is-singleton",
+        for word in ("status", "members", "leader", "unreachable", "metrics", "join", "leave", "down", "dead", "is-singleton", "types",
                      "prepare-for-full-shutdown", "--json", "--socket", "--config", "--set", "--events", "--timeout"):
             self.assertIn(f"`{word}", text)
             self.assertIn(word, usage)

@@ -3,8 +3,8 @@
  *
  *   hostile_node [KEY VALUE]...
  *
- * It prints its address. For each line of its standard input, it asks the actor with that path, and prints "answered"
- * or the error. */
+ * The key "schema" declares a message type. It prints its address. For each line of its standard input, it asks the
+ * actor with that path, and prints "answered" or the error. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -51,7 +51,8 @@ int main(int argc, char **argv) {
     motet_config_t *config = motet_config_new();
     motet_system_t *system = NULL;
     for (int i = 1; i + 1 < argc; i += 2) {
-        must(motet_config_set(config, argv[i], argv[i + 1]));
+        must(strcmp(argv[i], "schema") == 0 ? motet_config_declare(config, argv[i + 1])
+                                            : motet_config_set(config, argv[i], argv[i + 1]));
     }
     must(motet_system_start(config, &system));
     motet_config_free(config);

@@ -43,13 +43,23 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_schema_check(const cha
  */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_config_declare(motet_config_t *config, const char *schema);
 
-/* Declares a message type for a running system. Errors: those of motet_config_declare(), and CLOSED. Since 0.1. */
+/* Declares a message type for a running system, which then compares it with the types of other nodes.
+ *
+ * Errors: those of motet_config_declare(), CLOSED, and INCOMPATIBLE. This last one means that the type is incompatible
+ * with that of a member, and that one of the two nodes has messages.contracts = refuse. Since 0.1.
+ */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_declare(motet_system_t *system, const char *schema);
 
 /* Returns all schemas of a system as JSON, which `motet types --check` reads: {"types": [...]}, sorted by name. Free
  * the result with motet_bytes_free(). Errors: INVALID, CLOSED. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_system_schemas(motet_system_t *system,
                                                                          MOTET_OWNED motet_bytes_t **out);
+
+/* Compares two results of motet_system_schemas(), of an older and a newer release, in both directions. Returns a line
+ * for each difference that matters, the worst first: "incompatible", "suspect" or "narrower", a tab, and a description.
+ * Free the result with motet_bytes_free(). Errors: INVALID (the message names the file and the reason). Since 0.1. */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_schemas_compare(const char *older, const char *newer,
+                                                                          MOTET_OWNED motet_bytes_t **out);
 
 #ifdef __cplusplus
 }

@@ -83,7 +83,7 @@ MOTET_API void motet_system_free(MOTET_TAKES MOTET_NULLABLE motet_system_t *syst
  *   TIMEOUT       the system has not closed yet
  *   UNREACHABLE   it has closed, because the cluster declared this node down
  *   JOIN_REFUSED  it has closed, because no cluster accepted this node
- *   INCOMPATIBLE  it has closed, because its configuration does not match that of the cluster
+ *   INCOMPATIBLE  it has closed, because its configuration or its message types do not match those of the cluster
  *
  * After the last three, a service should exit with a code other than 0, so that it is started again. Since 0.1.
  */

@@ -187,6 +187,7 @@ void Cluster::carry_out(Effect &effect) {
                                });
                        }
                    },
+                   [this](const VetJoiner &request) { vet(request); },
                    [this](const AcquireLease &) {
                        lease_.acquire([self = Ptr<Cluster>(this)](bool granted) {
                            self->feed([&](Membership &machine, Now now) { machine.on_lease(now, granted); });
@@ -266,6 +267,13 @@ void Cluster::look_up() {
         }
         self->feed([&](Membership &machine, Now now) { machine.discovered(now, std::move(found)); });
     });
+}
+
+void Cluster::vet(const VetJoiner &request) {
+    const auto answer = [self = Ptr<Cluster>(this), request](Status decision) {
+        self->feed([&](Membership &machine, Now now) { machine.on_vetted(now, request, decision); });
+    };
+    hooks_.vet ? hooks_.vet(std::get<Join>(request.packet.body).joiner, answer) : answer({});
 }
 
 void Cluster::send_initial_events(const Ref &subscriber, TypeRange events, bool as_events) {

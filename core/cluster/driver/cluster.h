@@ -43,6 +43,8 @@ struct ClusterHooks {
     std::function<void()> exiting;                   // this node is Exiting: confirm_exit() must follow
     std::function<void(bool downed)> ended;          // this node is no longer a member
     std::function<void(bool incompatible)> gave_up;  // joining failed: for its configuration, or after the timeout
+    // Checks the message types of a node that asks to join. The answer comes on any thread, or never.
+    std::function<void(const Member &, std::function<void(Status)> answer)> vet;
 };
 
 class Cluster final : public RefCounted {
@@ -139,6 +141,7 @@ class Cluster final : public RefCounted {
     void emit(const ClusterEvent &event);
     void end(bool downed);
     void look_up();
+    void vet(const VetJoiner &request);
     void send_initial_events(const Ref &subscriber, TypeRange events, bool as_events);
     void deliver(const InitialEvents &initial);
 

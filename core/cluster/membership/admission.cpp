@@ -35,10 +35,31 @@ void Admission::on_join(Now now, const Packet &packet, const Address &from, cons
         refuse(now, packet, from, status.code(), status.message());
         return;
     }
-    if (!node_.state().find(packet.from) && !check_configuration(now, packet, from, join)) {
+    const bool is_new = !node_.state().find(packet.from);
+    if (is_new && !check_configuration(now, packet, from, join)) {
         return;
     }
-    add(now, join.joiner);
+    if (is_new && join.joiner.data.contains(kTypesKey)) {
+        node_.want(VetJoiner{packet, from});
+    } else {
+        admit(now, packet, from, join.joiner);
+    }
+}
+
+// The cluster may have changed since the request.
+void Admission::on_vetted(Now now, const VetJoiner &request, const Status &decision) {
+    const Member &joiner = std::get<Join>(request.packet.body).joiner;
+    const Status checked = check(joiner, request.from);
+    const Status &status = checked.ok() && !node_.state().find(joiner.uid()) ? decision : checked;
+    if (status.ok()) {
+        admit(now, request.packet, request.from, joiner);
+    } else {
+        refuse(now, request.packet, request.from, status.code(), status.message());
+    }
+}
+
+void Admission::admit(Now now, const Packet &packet, const Address &from, const Member &joiner) {
+    add(now, joiner);
     node_.send(from, packet.from,
                compose_welcome(node_.state(), node_.cluster(), packet.from, takeover_.may_still_act(now)));
 }

@@ -17,12 +17,16 @@ class Admission {
     // Admits the node, or refuses it.
     void on_join(Now now, const Packet &packet, const Address &from, const Join &join);
 
+    // Continues after the effect VetJoiner. REQUIRES: this node is a member.
+    void on_vetted(Now now, const VetJoiner &request, const Status &decision);
+
     // Logs a difference to another node, which may occur again and again.
     void warn(Now now, const std::string &text);
 
   private:
     Status check(const Member &joiner, const Address &from) const;
     bool check_configuration(Now now, const Packet &packet, const Address &from, const Join &join);
+    void admit(Now now, const Packet &packet, const Address &from, const Member &joiner);
     void add(Now now, const Member &joiner);
     void refuse(Now now, const Packet &packet, const Address &from, Code code, const std::string &reason);
 

@@ -48,7 +48,12 @@ struct NotifyModules {};
 struct ReportDeath {
     UniqueAddress member;
 };
+// A node with message types asks to join. Have them checked. The answer goes to Membership::on_vetted().
+struct VetJoiner {
+    Packet packet;  // with a Join
+    Address from;
+};
 using Effect = std::variant<SendPacket, EmitEvent, WriteLog, LookUp, AskForSigns, AcquireLease, ReleaseLease, BeginExit,
-                            GiveUpJoining, EndMembership, NotifyModules, ReportDeath>;
+                            GiveUpJoining, EndMembership, NotifyModules, ReportDeath, VetJoiner>;
 
 }  // namespace motet

@@ -116,7 +116,12 @@ void Membership::pass_on(Now now, const Packet &packet, const Address &from) {
                            leaving_.end(true);
                        }
                    },
-                   [&](const Gossip &gossip) { on_gossip(now, packet, from, gossip); },
+                   [&](const Gossip &gossip) {
+                       if (node_.own() ? merge_.check_gossip(now, packet, from, gossip)
+                                       : joining_.check_welcome(now, packet, from, gossip)) {
+                           gossip_.receive(now, packet, from, gossip);
+                       }
+                   },
                    [&](const Heartbeat &heartbeat) { suspicions_.on_heartbeat(packet, from, heartbeat); },
                    [&](const HeartbeatReply &reply) { suspicions_.on_heartbeat_reply(now, packet, reply); },
                    [&](const ProbeRequest &request) { suspicions_.on_probe_request(packet, request); },
@@ -131,10 +136,11 @@ void Membership::pass_on(Now now, const Packet &packet, const Address &from) {
                packet.body);
 }
 
-void Membership::on_gossip(Now now, const Packet &packet, const Address &from, const Gossip &gossip) {
-    if (node_.own() ? merge_.check_gossip(now, packet, from, gossip)
-                    : joining_.check_welcome(now, packet, from, gossip)) {
-        gossip_.receive(now, packet, from, gossip);
+void Membership::on_vetted(Now now, const VetJoiner &request, const Status &decision) {
+    if (!ended() && node_.own()) {
+        notice_stop(now);
+        admission_.on_vetted(now, request, decision);
+        settle(now);
     }
 }
 

@@ -35,6 +35,8 @@ class Membership {
     void on_traffic(uint64_t uid, Nanos at) { suspicions_.on_traffic(uid, at); }
     // Whether this node holds the lease now, after AcquireLease. Not called if that is unknown.
     void on_lease(Now now, bool granted);
+    // Whether a node may join, after VetJoiner.
+    void on_vetted(Now now, const VetJoiner &request, const Status &decision);
     // A node has permanently refused the transport's connection: it has another system name or protocol version, or
     // this instance is quarantined there. UNREACHABLE: the connection broke or was refused, perhaps by a firewall.
     void on_refused(Now now, const Address &by, Code code, const std::string &reason);
@@ -99,7 +101,6 @@ class Membership {
     void notice_stop(Now now);
     bool check_sender(Now now, const Packet &packet, const Address &from);
     void pass_on(Now now, const Packet &packet, const Address &from);
-    void on_gossip(Now now, const Packet &packet, const Address &from, const Gossip &gossip);
     void run_parts(Now now);
     void settle(Now now);
 

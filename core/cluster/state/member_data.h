@@ -27,6 +27,10 @@ bool is_data_key(std::string_view text);
 constexpr std::string_view kReservedPrefix = "motet.";
 constexpr bool is_reserved_key(std::string_view key) { return key.starts_with(kReservedPrefix); }
 
+// The value that stands for the message types of a node. A node that has it joins only after a check, see VetJoiner.
+constexpr const char *kTypesKey = "motet.types";
+constexpr size_t kMaxTypesSize = 32;  // with the key
+
 // Errors: TOO_LARGE, with the amount found and the limit.
 Status check_limits(const MemberData &data);
 

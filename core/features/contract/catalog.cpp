@@ -55,4 +55,20 @@ std::string Catalog::json() const {
     return "{\"types\": [" + lines + "\n]}\n";
 }
 
+std::string Catalog::table() const {
+    std::string lines;
+    for (const auto &[name, schema] : by_name_) {
+        std::string content = describe(*schema, schema->type);
+        if (schema->type.kind == Kind::record) {
+            content.clear();
+            for (const Field &field : schema->records[schema->type.record].fields) {
+                content += (content.empty() ? "" : "; ") + field.name + ": " + describe(*schema, field.type);
+            }
+        }
+        lines += schema->name + '\t' + schema->fingerprint() + '\t' + (schema->reply.empty() ? "-" : schema->reply) +
+                 '\t' + (content.empty() ? "-" : content) + '\n';
+    }
+    return lines;
+}
+
 }  // namespace motet::contract

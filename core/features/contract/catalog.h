@@ -33,6 +33,9 @@ class Catalog {
     // Returns {"types": [...]}, with one line for each schema, sorted by name.
     std::string json() const;
 
+    // Returns a line for each schema, sorted by name, with tabs between name, fingerprint, reply and the fields.
+    std::string table() const;
+
   private:
     std::vector<std::shared_ptr<const Schema>> schemas_;
     std::map<std::string_view, const Schema *> by_name_;

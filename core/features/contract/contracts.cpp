@@ -1,18 +1,126 @@
 #include "core/features/contract/contracts.h"
 
-#include "core/local/actor/system.h"
+#include "core/local/actor/actor_timers.h"
+#include "core/local/actor/context.h"
+#include "core/local/actor/path.h"
+#include "core/local/message/fields.h"
 
 namespace motet {
 
+namespace {
+
+contract::Mode contract_mode(const Config &config) {
+    const std::string mode = config.text("messages.contracts");
+    return mode == "off" ? contract::Mode::off : mode == "refuse" ? contract::Mode::refuse : contract::Mode::warn;
+}
+
+std::vector<contract::MemberTypes> member_types(const Membership &machine, Now) {
+    std::vector<contract::MemberTypes> members;
+    for (const MemberRef &member : machine.state().members()) {
+        const auto summary = member->data.find(kTypesKey);
+        if (summary != member->data.end() && member->status < MemberStatus::exiting && member->node != machine.self()) {
+            members.push_back({member->node, summary->second, !machine.unreachable().contains(member->uid())});
+        }
+    }
+    return members;
+}
+
+// Returns the other node of a message of the protocol, or of an event of remoting.
+std::optional<Address> other_node_of(const Envelope &envelope) {
+    if (is_protocol(envelope.type())) {
+        return envelope.sender() ? node_in(envelope.sender()->path()) : std::nullopt;
+    }
+    const auto fields = find_fields(envelope.payload(), {"remote"});
+    const Result<Address> address = Address::parse(fields ? (*fields)[0].bytes : std::string_view());
+    return address.ok() ? std::optional(address.value()) : std::nullopt;
+}
+
+ByteVector encode_report(const contract::Report &report) {
+    return contract::encode_mismatch(report.type, report.node.text(), report.verdict == contract::Verdict::incompatible,
+                                     report.description);
+}
+
+}  // namespace
+
+class Contracts::Actor final : public Behavior {
+  public:
+    explicit Actor(Ptr<Contracts> contracts) : contracts_(std::move(contracts)) {}
+    Code receive(Context &context, const Envelope &envelope) override { return contracts_->receive(context, envelope); }
+
+  private:
+    const Ptr<Contracts> contracts_;
+};
+
+Contracts::Contracts(System &system)
+    : system_(system), mode_(contract_mode(system.config())), exchange_(mode_, system.uid()) {}
+
 Status Contracts::open(System &system) {
-    const auto contracts = make_counted<Contracts>();
+    const auto contracts = make_counted<Contracts>(system);
+    system.extensions().add(contracts);
     for (const std::string &schema : system.config().schemas()) {
         if (Status declared = contracts->declare(schema); !declared.ok()) {
             return declared;
         }
     }
-    system.extensions().add(contracts);
+    return system.config().boolean("remote.enabled") ? contracts->spawn_actor() : Status();
+}
+
+// With the mode off, the actor only takes the summaries of other nodes, which otherwise would be dead letters.
+Status Contracts::spawn_actor() {
+    auto props = make_counted<Props>();
+    props->dispatcher = "internal";
+    props->mailbox_capacity = 100'000;  // whatever the program has configured for its actors
+    props->supervision.directive = Directive::resume;
+    props->make_behavior = [self = Ptr<Contracts>(this)](Context &) -> Result<std::unique_ptr<Behavior>> {
+        return std::unique_ptr<Behavior>(new Actor(self));
+    };
+    Result<Ptr<Cell>> actor = system_.spawn(*system_.guardians().system(), Ptr<const Props>(props), "contracts");
+    if (!actor.ok()) {
+        return std::move(actor.status());
+    }
+    if (mode_ != contract::Mode::off) {
+        system_.events().subscribe({types::associated, types::disassociated}, *actor.value());
+        system_.events().set_subscribe_hook(types::contract_mismatch, [this](const Ref &subscriber, TypeRange events) {
+            send_reports(subscriber, events);
+        });
+    }
+    const std::lock_guard lock(mutex_);
+    actor_ = std::move(actor.value());
     return {};
+}
+
+void Contracts::attach(Ptr<Cluster> cluster) {
+    Ptr<Cell> actor;
+    {
+        const std::lock_guard lock(mutex_);
+        cluster_ = std::move(cluster);
+        actor = actor_;
+    }
+    if (mode_ != contract::Mode::off) {
+        system_.events().subscribe({types::member_joined, types::member_reachable}, *actor);
+        system_.events().subscribe({types::check, types::check}, *actor);
+        publish();
+    }
+}
+
+void Contracts::close(Nanos) {
+    Ptr<Cell> actor;  // all are released after the lock
+    Ptr<Cluster> cluster;
+    std::map<UniqueAddress, std::function<void(Status)>> answers;
+    const std::lock_guard lock(mutex_);
+    std::swap(actor, actor_);
+    std::swap(cluster, cluster_);
+    answers.swap(answers_);
+}
+
+Ptr<Cluster> Contracts::cluster() const {
+    const std::lock_guard lock(mutex_);
+    return cluster_;
+}
+
+contract::Catalog Contracts::catalog() const {
+    const std::lock_guard lock(mutex_);
+    return exchange_.own();
 }
 
 Status Contracts::declare(std::string_view schema) {
@@ -20,13 +128,142 @@ Status Contracts::declare(std::string_view schema) {
     if (!parsed.ok()) {
         return std::move(parsed.status());
     }
-    const std::lock_guard lock(mutex_);
-    return std::move(own_.add(std::move(parsed.value())).status());
+    {
+        const std::lock_guard lock(mutex_);
+        if (Result<bool> added = exchange_.declare(std::move(parsed.value())); !added.ok() || !added.value()) {
+            return std::move(added.status());
+        }
+    }
+    publish();
+    wake();
+    return {};
 }
 
-std::string Contracts::json() const {
-    const std::lock_guard lock(mutex_);
-    return own_.json();
+// This happens at once, so that a request to join has all types that were declared before. Threads can overtake each
+// other here.
+void Contracts::publish() {
+    const Ptr<Cluster> membership = cluster();
+    std::optional<contract::Summary> summary;
+    if (membership) {
+        const std::lock_guard lock(mutex_);
+        summary = exchange_.summary();
+    }
+    if (summary) {
+        (void)membership->update_reserved_data(kTypesKey, [&](std::string &value) {  // fails only after the close
+            const std::optional<contract::Summary> present = contract::Summary::parse(value);
+            value = present && present->count > summary->count ? value : summary->bytes();
+            return Status();
+        });
+    }
+}
+
+void Contracts::wake() {
+    Ptr<Cell> actor;
+    {
+        const std::lock_guard lock(mutex_);
+        actor = actor_ && !std::exchange(is_woken_, true) ? actor_ : nullptr;
+    }
+    if (actor) {
+        actor->deliver_unbounded(patiently([] { return Envelope::certain(types::check, {}, nullptr, {}); }));
+    }
+}
+
+void Contracts::vet(const Member &joiner, std::function<void(Status)> answer) {
+    {
+        const std::lock_guard lock(mutex_);
+        if (!actor_) {
+            return;
+        }
+        exchange_.vet(system_.clock().mono(), joiner.node, joiner.data.at(kTypesKey));
+        std::swap(answers_[joiner.node], answer);
+    }
+    wake();
+}
+
+Code Contracts::receive(Context &context, const Envelope &envelope) {
+    constexpr int64_t kRetryTimer = 1;
+    const TypeId type = envelope.type();
+    if (group_of(type) == TypeGroup::hook) {
+        return Code::OK;
+    }
+    const bool of_node = is_protocol(type) || type == types::associated || type == types::disassociated;
+    const std::optional<Address> node = of_node ? other_node_of(envelope) : std::nullopt;
+    if (of_node ? !node : type != types::check && !is_event(type)) {
+        return Code::UNHANDLED;
+    }
+    const Ptr<Cluster> membership = cluster();
+    const auto members = membership ? membership->inspect(member_types) : std::vector<contract::MemberTypes>();
+    contract::Exchange::Effects effects;
+    std::vector<std::pair<std::function<void(Status)>, std::optional<Status>>> ended;  // answers, and their decisions
+    Code code = Code::OK;
+    {
+        const std::lock_guard lock(mutex_);
+        is_woken_ = false;
+        exchange_.set_members(members);
+        if (type == types::associated) {
+            exchange_.on_associated(*node);
+        } else if (type == types::disassociated) {
+            exchange_.on_disassociated(*node);
+        } else if (node) {
+            code = exchange_.on_message(*node, type, envelope.payload());
+        }
+        effects = exchange_.step(system_.clock().mono());
+        for (auto &[joiner, decision] : effects.decisions) {
+            if (auto answer = answers_.extract(joiner)) {
+                ended.emplace_back(std::move(answer.mapped()), std::move(decision));
+            }
+        }
+    }
+    is_ready_.store(mode_ != contract::Mode::refuse || !effects.waits_for_member, std::memory_order_relaxed);
+    carry_out(context, effects);
+    for (auto &[answer, decision] : ended) {
+        if (decision) {
+            answer(std::move(*decision));
+        }
+    }
+    if (code != Code::OK) {
+        context.drop(code);
+    }
+    ActorTimers &timers = context.self().timers();
+    return effects.waits && !timers.active(kRetryTimer)
+               ? timers.start(kRetryTimer, {kSecond}, types::check, {}, {}).code()
+               : Code::OK;
+}
+
+void Contracts::carry_out(Context &context, const contract::Exchange::Effects &effects) {
+    for (const contract::Exchange::Send &send : effects.sends) {
+        if (const Result<Ref> there = system_.resolve(send.to.text() + "/system/contracts"); there.ok()) {
+            (void)there.value()->tell(send.type, send.payload, &context.self(), {});
+        }
+    }
+    const auto log = [&](LogLevel level, const std::string &text) {
+        constexpr int64_t kLogged = 50;  // lines, before there is a pause
+        if (const std::optional<std::string> more = system_.log().admit("contracts", system_.clock().mono(), kLogged)) {
+            system_.log().log(level, text + *more);
+        }
+    };
+    for (const std::string &warning : effects.warnings) {
+        log(LogLevel::warning, warning);
+    }
+    for (const contract::Report &report : effects.reports) {
+        const bool is_error = mode_ == contract::Mode::refuse && report.verdict == contract::Verdict::incompatible;
+        log(is_error ? LogLevel::error : LogLevel::warning,
+            "a message type is " + std::string(contract::name_of(report.verdict)) + ": " + report.description);
+        system_.events().publish(types::contract_mismatch, encode_report(report));
+    }
+}
+
+// A report that is new at this moment can arrive twice, but none is lost.
+void Contracts::send_reports(const Ref &subscriber, TypeRange events) {
+    system_.events().admit(events, *subscriber);
+    std::vector<contract::Report> reports;
+    {
+        const std::lock_guard lock(mutex_);
+        reports = exchange_.reports();
+    }
+    for (const contract::Report &report : reports) {
+        (void)subscriber->tell(types::contract_mismatch, encode_report(report), nullptr, {});
+    }
 }
 
 }  // namespace motet

@@ -1,30 +1,69 @@
-// Contracts holds the message types that a node has declared.
-// Knows: schemas. Must never know: messages of programs.
+// Contracts holds the message types that a node has declared, and drives the Exchange that compares them with those of
+// other nodes. Its actor is /system/contracts.
+// Knows: the cluster, the events of remoting. Must never know: messages of programs.
 #pragma once
 
+#include <atomic>
+#include <functional>
+#include <map>
 #include <mutex>
 #include <string>
 #include <string_view>
 
-#include "core/features/contract/catalog.h"
+#include "core/cluster/driver/cluster.h"
+#include "core/features/contract/exchange.h"
 #include "core/local/actor/extensions.h"
 
 namespace motet {
 
 class Contracts final : public Extension {
   public:
-    // Adds the extension to a system, with the schemas of its configuration. Errors: those of declare().
+    // Adds the extension to a system, with the schemas of its configuration. REQUIRES: remoting is not open yet, so
+    // that no association is missed. Errors: those of declare() and System::spawn().
     static Status open(System &system);
 
-    // Errors: INVALID, and those of Catalog::add().
+    // Returns the extension of a node.
+    static Contracts &of(System &system) { return *system.extensions().find<Contracts>(); }
+
+    explicit Contracts(System &system);
+
+    // Compares the types of the members too. REQUIRES: the cluster has not started.
+    void attach(Ptr<Cluster> cluster);
+
+    // Errors: INVALID, and those of Exchange::declare().
     Status declare(std::string_view schema);
 
-    // See Catalog::json().
-    std::string json() const;
+    // Returns the declared types.
+    contract::Catalog catalog() const;
+
+    // See ClusterHooks::vet.
+    void vet(const Member &joiner, std::function<void(Status)> answer);
+
+    // A node that refuses must know the types of the members, because it checks later declarations against them.
+    bool is_ready() const override { return is_ready_.load(std::memory_order_relaxed); }
+    void close(Nanos) override;
 
   private:
+    class Actor;
+
+    Status spawn_actor();
+    void publish();
+    void wake();
+    Code receive(Context &context, const Envelope &envelope);
+    void carry_out(Context &context, const contract::Exchange::Effects &effects);
+    void send_reports(const Ref &subscriber, TypeRange events);
+    Ptr<Cluster> cluster() const;
+
+    System &system_;
+    const contract::Mode mode_;
+    std::atomic<bool> is_ready_{true};
+
     mutable std::mutex mutex_;
-    contract::Catalog own_ MOTET_GUARDED_BY(mutex_);
+    contract::Exchange exchange_ MOTET_GUARDED_BY(mutex_);
+    Ptr<Cell> actor_ MOTET_GUARDED_BY(mutex_);  // nullptr without remoting, and after close()
+    Ptr<Cluster> cluster_ MOTET_GUARDED_BY(mutex_);
+    bool is_woken_ MOTET_GUARDED_BY(mutex_) = false;
+    std::map<UniqueAddress, std::function<void(Status)>> answers_ MOTET_GUARDED_BY(mutex_);  // of vet()
 };
 
 }  // namespace motet

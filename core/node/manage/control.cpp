@@ -3,7 +3,7 @@
 namespace motet {
 
 Status Control::open(const Config &config, Logger &log, Ptr<Cluster> cluster, const Health &health,
-                     ControlService::Metrics metrics) {
+                     ControlService::Sources sources) {
     const std::string path = config.text("control.socket");
     const bool has_operators = !config.text("control.operators-file").empty();
     if (!cluster && (!path.empty() || has_operators)) {
@@ -12,7 +12,7 @@ Status Control::open(const Config &config, Logger &log, Ptr<Cluster> cluster, co
                     ": it is about membership, and this node can be no member, as cluster.enabled or "
                     "remote.enabled is off or cluster.client.initial-contacts is set; expected nothing"};
     }
-    const ControlService service(std::move(cluster), health, std::move(metrics));
+    const ControlService service(std::move(cluster), health, std::move(sources));
     if (!path.empty()) {
         Result<std::unique_ptr<ControlSocket>> socket = ControlSocket::open(
             path, [service](std::string_view line) { return service.answer(line); }, log);

@@ -13,7 +13,7 @@ class Control {
   public:
     // cluster: nullptr if the node cannot be a member. Errors: BAD_VALUE, and those of the socket and the port.
     Status open(const Config &config, Logger &log, Ptr<Cluster> cluster, const Health &health,
-                ControlService::Metrics metrics);
+                ControlService::Sources sources);
 
     // Returns when no command runs.
     void close();

@@ -137,8 +137,8 @@ ControlReply ControlService::answer(std::string_view line) const {
 }
 
 bool ControlService::only_reads(std::string_view line) {
-    constexpr std::string_view kReading[] = {"status",       "members", "leader", "unreachable",
-                                             "is-singleton", "alive",   "ready",  "metrics"};
+    constexpr std::string_view kReading[] = {"status", "members", "leader",  "unreachable", "is-singleton",
+                                             "alive",  "ready",   "metrics", "types"};
     const std::string_view first = take_word(line);
     return std::count(std::begin(kReading), std::end(kReading), first == "json" ? take_word(line) : first) > 0;
 }
@@ -165,7 +165,10 @@ Result<std::string> ControlService::carry_out(std::string_view command, const st
     }
     if (command == "metrics" && argument.empty()) {
         return json ? Status(Code::INVALID, "metrics have only the text format of Prometheus; leave out json")
-                    : metrics_();
+                    : sources_.metrics();
+    }
+    if (command == "types" && argument.empty()) {
+        return json ? sources_.types().json() : sources_.types().table();
     }
     Status status;
     if ((command == "alive" || command == "ready") && argument.empty()) {
@@ -190,7 +193,7 @@ Result<std::string> ControlService::carry_out(std::string_view command, const st
         return Status(Code::INVALID,
                       "command \"" + std::string(command.substr(0, 64)) +
                           "\": expected status, members, leader, unreachable, is-singleton, alive, ready, metrics, "
-                          "join, leave, down, dead or prepare-for-full-shutdown");
+                          "types, join, leave, down, dead or prepare-for-full-shutdown");
     }
     if (!status.ok()) {
         return status;

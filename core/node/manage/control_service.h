@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "core/cluster/driver/cluster.h"
+#include "core/features/contract/catalog.h"
 #include "core/node/manage/health.h"
 
 namespace motet {
@@ -25,15 +26,18 @@ struct ControlReply {
 
 class ControlService {
   public:
-    using Metrics = std::function<Result<std::string>()>;
+    struct Sources {
+        std::function<Result<std::string>()> metrics;
+        std::function<contract::Catalog()> types;
+    };
 
-    ControlService(Ptr<Cluster> cluster, const Health &health, Metrics metrics)
-        : cluster_(std::move(cluster)), health_(health), metrics_(std::move(metrics)) {}
+    ControlService(Ptr<Cluster> cluster, const Health &health, Sources sources)
+        : cluster_(std::move(cluster)), health_(health), sources_(std::move(sources)) {}
 
     // Executes "[json] COMMAND [ADDRESS]". COMMAND is status, members, leader, unreachable, is-singleton, alive, ready,
-    // metrics, join, leave, down, dead or prepare-for-full-shutdown. With "json", the text is JSON, and {"error":
-    // {code, name, message}} after a failure. Errors: INVALID (no such command; metrics have no JSON), and those of
-    // Cluster and Health.
+    // metrics, types, join, leave, down, dead or prepare-for-full-shutdown. With "json", the text is JSON, and
+    // {"error": {code, name, message}} after a failure. Errors: INVALID (no such command; metrics have no JSON), and
+    // those of Cluster and Health.
     ControlReply answer(std::string_view line) const;
 
     // Returns whether a line is a command that changes nothing.
@@ -47,7 +51,7 @@ class ControlService {
 
     Ptr<Cluster> cluster_;
     const Health &health_;
-    Metrics metrics_;
+    Sources sources_;
 };
 
 }  // namespace motet

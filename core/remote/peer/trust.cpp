@@ -26,7 +26,9 @@ bool Trust::is_open(std::string_view path) const {
 }
 
 bool Trust::admits(TypeId type, std::string_view path) const {
-    return rights_needed(type) == Rights::client && !harmful_.contains(type) && is_open(path);
+    const bool compares_types = type >= types::contract_summary && type <= types::contract_page;
+    return rights_needed(type) == Rights::client && !harmful_.contains(type) &&
+           (is_open(path) || (compares_types && path == "/system/contracts"));
 }
 
 bool Trust::may_name(const Address &client, std::string_view path) const {

@@ -67,7 +67,7 @@ _FAILURES = {
     ShutdownReason.CLUSTER_JOIN_UNSUCCESSFUL: (Code.JOIN_REFUSED, "no cluster accepted this node"),
     ShutdownReason.INCOMPATIBLE_CONFIGURATION_DETECTED: (
         Code.INCOMPATIBLE,
-        "its configuration does not match that of the cluster",
+        "its configuration or a message type does not match that of the cluster",
     ),
 }
 

@@ -1,0 +1,63 @@
+#include "core/features/contract/download.h"
+
+#include <algorithm>
+
+namespace motet::contract {
+
+static size_t memory_of(const Type &type) {
+    size_t memory = sizeof(Type) + type.names.capacity() * sizeof(std::string);
+    for (const Type &part : type.parts) {
+        memory += memory_of(part);
+    }
+    return memory;
+}
+
+// The texts of the names and defaults are not longer than the JSON.
+static size_t memory_of(const Schema &schema) {
+    size_t memory = sizeof(Schema) + 3 * schema.json.size() + schema.canonical.size() + memory_of(schema.type) +
+                    schema.was.capacity() * sizeof(std::string);
+    for (const Record &record : schema.records) {
+        memory += sizeof(Record);
+        for (const Field &field : record.fields) {
+            memory += sizeof(Field) + field.was.capacity() * sizeof(std::string) + memory_of(field.type);
+        }
+    }
+    return memory;
+}
+
+// A page is small, so that parsing it does not delay the other actors of the engine.
+std::string lines_for(const Catalog &catalog, const Request &request) {
+    constexpr size_t kPageSize = 32 * 1024;  // bytes; a single schema can be larger
+    std::string lines;
+    for (uint64_t next = request.first; next < std::min<uint64_t>(request.count, catalog.schemas().size()); ++next) {
+        const std::string &json = catalog.schemas()[next]->json;
+        if (!lines.empty() && lines.size() + json.size() > kPageSize) {
+            break;
+        }
+        lines += json + '\n';
+    }
+    return lines;
+}
+
+Status Download::add(std::string_view lines) {
+    for (size_t end = 0; !complete() && (end = lines.find('\n')) != lines.npos; lines.remove_prefix(end + 1)) {
+        if ((size_ += end) > kMaxCatalogSize) {
+            return Status(Code::TOO_LARGE, "its schemas have more than " + std::to_string(kMaxCatalogSize) + " bytes");
+        }
+        ++received_;
+        digest_.add(lines.substr(0, end));
+        Result<Schema> schema = Schema::parse(lines.substr(0, end));
+        memory_ += 100 + (schema.ok() ? memory_of(schema.value()) : 0);  // with its hash
+        const Result<bool> added = schema.ok() ? catalog_.add(std::move(schema.value())) : std::move(schema.status());
+        if (!added.ok() && left_out_.empty()) {
+            constexpr size_t kReadable = 500;  // bytes
+            left_out_ = added.status().message().substr(0, kReadable);
+        }
+    }
+    if (complete() && digest_.bytes() != summary_.digest) {
+        return Status(Code::MALFORMED, "its schemas do not have the digest that it has announced");
+    }
+    return {};
+}
+
+}  // namespace motet::contract

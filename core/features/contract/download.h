@@ -1,0 +1,40 @@
+// A Download collects the schemas of one digest from a peer, page by page, and verifies them.
+// Knows: the limits for the schemas of a node. Must never know: peers, verdicts.
+#pragma once
+
+#include "core/features/contract/catalog.h"
+#include "core/features/contract/protocol.h"
+
+namespace motet::contract {
+
+// Returns the lines of the page that answers a request; empty if the catalog has no such schemas.
+std::string lines_for(const Catalog &catalog, const Request &request);
+
+class Download {
+  public:
+    explicit Download(Summary summary) : summary_(std::move(summary)) {}
+
+    bool complete() const { return received_ == summary_.count; }
+    Request request() const { return {received_, summary_.count}; }
+
+    // Adds the lines of the page that answers request(). Errors: TOO_LARGE, MALFORMED (the schemas do not have the
+    // digest). The download is useless after an error.
+    Status add(std::string_view lines);
+
+    // A schema that cannot be read is left out, because a later version of Motet may have written it.
+    const Catalog &catalog() const { return catalog_; }
+    const std::string &left_out() const { return left_out_; }  // the reason for the first one; empty: there is none
+
+    size_t memory() const { return memory_; }  // of the catalog, in bytes
+
+  private:
+    Summary summary_;
+    uint64_t received_ = 0;
+    size_t size_ = 0;  // of the lines
+    size_t memory_ = 0;
+    Digest digest_;
+    Catalog catalog_;
+    std::string left_out_;
+};
+
+}  // namespace motet::contract

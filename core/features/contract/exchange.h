@@ -1,0 +1,129 @@
+// Exchange compares the message types of this node with those of the members, and of other nodes that are associated.
+// Each node shares only a Summary. The schemas of a digest are fetched once, however many nodes have it. Pure.
+// Knows: the digest of each node. Must never know: threads, actors, messages of programs.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/base/clock.h"
+#include "core/features/contract/download.h"
+#include "core/features/contract/mismatch.h"
+#include "core/local/message/address.h"
+
+namespace motet::contract {
+
+enum class Mode { off, warn, refuse };  // messages.contracts
+
+// The memory for the schemas of nodes that are not members, in bytes.
+constexpr size_t kMaxGuestMemory = 64 * 1024 * 1024;
+
+struct MemberTypes {
+    UniqueAddress node;
+    std::string summary;  // from its member data
+    bool reachable = true;
+};
+
+// The worst mismatch of one type with one node.
+struct Report {
+    std::string type;
+    Address node;
+    Verdict verdict;
+    std::string description;
+};
+
+class Exchange {
+  public:
+    struct Send {
+        Address to;
+        TypeId type;
+        ByteVector payload;
+    };
+    struct Effects {
+        std::vector<Send> sends;
+        std::vector<Report> reports;
+        std::vector<std::string> warnings;
+        std::vector<std::pair<UniqueAddress, std::optional<Status>>> decisions;  // about the nodes of vet()
+        bool waits = false;  // schemas are missing: call step() again in a second
+        bool waits_for_member = false;
+    };
+
+    Exchange(Mode mode, uint64_t uid) : mode_(mode), uid_(uid) {}
+
+    // Returns false if the type is not new. Errors: INCOMPATIBLE (with a member, if this node or that one refuses),
+    // and those of Catalog::add(). An error changes nothing.
+    Result<bool> declare(Schema schema);
+    const Catalog &own() const { return own_; }
+
+    // Returns nothing if this node shares no types.
+    std::optional<Summary> summary();
+
+    // Each of these inputs takes effect in the next step().
+    void set_members(const std::vector<MemberTypes> &members);  // the others that have a summary
+    void on_associated(const Address &node);
+    void on_disassociated(const Address &node);
+    Code on_message(const Address &from, TypeId type, Bytes payload);  // OK or MALFORMED
+
+    // Asks whether a node may join. The decision is OK or INCOMPATIBLE. It is empty if the schemas that it needs do
+    // not arrive within a few seconds; the node then asks again.
+    void vet(Nanos now, const UniqueAddress &joiner, std::string_view summary);
+
+    Effects step(Nanos now);
+
+    // Returns what has been reported about the nodes that are still there.
+    std::vector<Report> reports() const;
+
+  private:
+    struct Peer {
+        Summary summary;
+        bool member = false;
+        bool reachable = false;                  // as a member
+        bool announced = false;                  // it is associated, and has sent its summary
+        std::optional<Nanos> joins_until;        // it waits for a decision
+        std::string failure;                     // why its schemas cannot be had; empty: they can
+        size_t compared_with = 0;                // the number of own types at the last comparison
+        std::map<std::string, Report> reported;  // by type
+
+        bool can_serve() const { return failure.empty() && (member ? reachable : announced || joins_until); }
+        bool is_guest() const { return !member && !joins_until; }
+    };
+
+    // The types of all nodes with one digest.
+    struct Release {
+        explicit Release(const Summary &summary) : download(summary) {}
+
+        Download download;
+        std::optional<UniqueAddress> source;
+        std::optional<Nanos> retry_at;  // nothing: the next request is due
+        int timeouts = 0;
+        bool of_guests = true;
+        std::vector<Mismatch> mismatches;
+        size_t compared_with = 0;  // the number of own types in mismatches
+    };
+    using Key = std::pair<uint64_t, std::string>;  // count and digest
+
+    static Key key_of(const Peer &peer) { return {peer.summary.count, peer.summary.digest}; }
+    Peer &update(const UniqueAddress &node, const Summary &summary);
+    const Catalog *catalog_of(const Peer &peer) const;  // nullptr: it is not complete
+    void on_page(const UniqueAddress &from, const Page &page);
+    void fetch(Nanos now);
+    void request(Nanos now, const Key &key, const std::vector<UniqueAddress> &sources);
+    void compare(const UniqueAddress &node, Peer &peer);
+    std::optional<Status> decide(const UniqueAddress &node, const Peer &joiner) const;
+
+    const Mode mode_;
+    const uint64_t uid_;
+    Catalog own_;
+    Digest digest_;
+    Summary summary_;                         // of own_, computed when it is needed
+    std::map<Address, uint64_t> associated_;  // with the count that was announced to each
+    std::map<UniqueAddress, Peer> peers_;
+    std::map<Key, Release> releases_;
+    Effects effects_;
+};
+
+}  // namespace motet::contract

@@ -1,0 +1,32 @@
+// Compares the message types of two programs.
+// Knows: which types belong together. Must never know: nodes, what follows from a verdict.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/features/contract/catalog.h"
+#include "core/features/contract/verdict.h"
+
+namespace motet::contract {
+
+// A difference between two programs.
+struct Mismatch : Difference {
+    std::string type;  // its name in the first program
+    bool first_writes;
+    std::string writer_language;  // empty: not known
+    std::string reader_language;
+
+    // Returns the text with the writer and the reader. first, second: where the programs are, such as "this node".
+    std::string describe(std::string_view first, std::string_view second) const;
+};
+
+// Compares the types that both programs know, in both directions. Returns the differences that are worse than
+// compatible, the worst first.
+std::vector<Mismatch> compare_catalogs(const Catalog &first, const Catalog &second);
+
+// Does the same for two releases of one program. A type that the newer one lacks is suspect.
+std::vector<Mismatch> compare_releases(const Catalog &older, const Catalog &newer);
+
+}  // namespace motet::contract

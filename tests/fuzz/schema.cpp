@@ -1,0 +1,36 @@
+// A schema, a zero byte, and a payload or a second schema: the parser, the check of payloads, and the verdicts.
+#include "core/base/json.h"
+#include "core/features/contract/mismatch.h"
+#include "core/features/contract/payload_check.h"
+#include "tests/fuzz/fuzz.h"
+
+MOTET_FUZZER(schema, data, size) {
+    using namespace motet;
+    using contract::Catalog;
+    using contract::Schema;
+    using fuzz::require;
+    const std::string_view text = fuzz::as_text(data, size);
+    const size_t end = std::min(text.find('\0'), size);
+    const size_t rest = std::min(end + 1, size);
+    const Result<Schema> first = Schema::parse(text.substr(0, end));
+    if (!first.ok()) {
+        require(is_utf8(first.status().message()), "the error is text");
+        return;
+    }
+    require(first.value().json.find('\n') == std::string::npos, "a schema is one line");
+    require(Schema::parse(first.value().json).value().canonical == first.value().canonical, "peers read the same");
+    const Status checked = check_payload(first.value(), {data + rest, size - rest});
+    require(checked.ok() || (checked.code() == Code::MISFIT && is_utf8(checked.message())), "a misfit has a reason");
+
+    Catalog own;
+    Catalog theirs;
+    require(own.add(first.value()).ok() && !own.table().empty(), "a valid schema can be declared and listed");
+    require(compare_catalogs(own, Catalog::parse(own.json()).value()).empty(), "a program matches its export");
+    if (const Result<Schema> second = Schema::parse(text.substr(rest));
+        second.ok() && theirs.add(second.value()).ok()) {
+        for (const contract::Mismatch &mismatch : compare_releases(own, theirs)) {
+            require(is_utf8(mismatch.text) && mismatch.text.find_first_of("\t\n") == std::string::npos,
+                    "a mismatch is one line of text");
+        }
+    }
+}
