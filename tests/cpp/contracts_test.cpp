@@ -273,6 +273,25 @@ TEST(CppContracts, OtherTypesAreDeclaredAtTheirFirstUse) {
     EXPECT_EQ(system.tell(probe.ref(), Booking{}), motet::Code::already_exists);
 }
 
+TEST(CppContracts, UnusedTypeIsComparedBeforeTheJoin) {
+    motet::TestKit kit;
+    const auto start = [&](motet::Config config, int node) {
+        config.set("log.level", "off").set("system.name", "Kit").set("messages.contracts", "refuse");
+        return kit.start(config.set("cluster.seed-nodes", "motet.tcp://Kit@10.0.0.1:2551"), node);
+    };
+    const motet::System seed = start(motet::Config::with_messages<>(), 1);
+    ASSERT_EQ(declare(seed, R"({"name": "contract.Paint", "type": {"record": "Paint"},
+        "records": {"Paint": [{"name": "color", "type": "i32"}, {"name": "finish", "type": "text"}]}})"),
+              motet::Code::ok);
+    seed.cluster().wait_up(patience);
+    const motet::System without = start(motet::Config::with_messages<Transfer>(), 2);
+    without.cluster().wait_up(patience);
+    const motet::System with_all = start(motet::Config(), 3);
+    const std::string error = error_of([&] { with_all.wait(patience); });
+    EXPECT_TRUE(error.starts_with("INCOMPATIBLE")) << error;
+    EXPECT_EQ(without.tell(motet::Probe(without).ref(), Paint{}), motet::Code::incompatible);
+}
+
 TEST(CppContracts, VariantsAreToldApartByEncoding) {
     using Choice = decltype(Kinds::choice);
     EXPECT_EQ(read<Choice>("c0").index(), 0u);
