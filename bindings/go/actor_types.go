@@ -14,7 +14,8 @@ type Arguments struct {
 	data   []byte
 }
 
-// Decode decodes the arguments into the value to which target points. If there are none, the value stays unchanged.
+// Decode decodes the arguments into the value to which target points. The rules are those for a message: see Register.
+// If there are no arguments, the value stays unchanged.
 func (a Arguments) Decode(target any) error {
 	value := reflect.ValueOf(target)
 	if value.Kind() != reflect.Pointer || value.IsNil() {
@@ -54,10 +55,10 @@ func (s *System) made(first *delivery, arena []byte) *cell {
 		return nil
 	}
 	var told struct {
-		Type      string `msgpack:"type"`
-		Arguments []byte `msgpack:"arguments"`
+		Type      string `msgpack:"type,nullable"`
+		Arguments []byte `msgpack:"arguments,nullable"`
 		// Props is the number of the router that the actor is a routee of.
-		Props uint64 `msgpack:"props"`
+		Props uint64 `msgpack:"props,nullable"`
 	}
 	if err := s.decodePayload(first.payload(arena), reflect.ValueOf(&told)); err != nil {
 		return nil

@@ -65,7 +65,8 @@ func (a *asks) close() {
 	}
 }
 
-// Ask sends a message and returns the reply. Reply is the type of the reply: a registered type, Message, or any.
+// Ask sends a message and returns the reply. Reply is the type of the reply: a registered type, a pointer to one,
+// Message, or any. Another reply is ErrMisfit.
 //
 // Ask waits until the deadline of ctx, or for DefaultAskTimeout if it has none. A timeout is both ErrTimeout and
 // context.DeadlineExceeded. If the reply is an *Error, Ask returns it as the error. In a handler, Ask blocks only
@@ -79,13 +80,16 @@ func Ask[Reply any](ctx context.Context, target *Ref, message any) (Reply, error
 	if reply, ok := value.(Reply); ok {
 		return reply, nil
 	}
+	if reply, ok := convert(value, typeFor[Reply]()).(Reply); ok {
+		return reply, nil
+	}
 	if loose, ok := value.(Message); ok {
 		if reply, ok := loose.Value.(Reply); ok {
 			return reply, nil
 		}
-		return none, &Error{Code: CodeInvalid, Message: fmt.Sprintf("%s replied %q, wanted was %T", target, loose.Type, none)}
+		return none, &Error{Code: CodeMisfit, Message: fmt.Sprintf("%s replied %q, wanted was %T", target, loose.Type, none)}
 	}
-	return none, &Error{Code: CodeInvalid, Message: fmt.Sprintf("%s replied %T, wanted was %T", target, value, none)}
+	return none, &Error{Code: CodeMisfit, Message: fmt.Sprintf("%s replied %T, wanted was %T", target, value, none)}
 }
 
 func (r *Ref) ask(ctx context.Context, message any) (any, error) {

@@ -146,7 +146,7 @@ func (c *cell) decodeAndReceive(ctx *Context, d *delivery) (Code, string) {
 		ctx.letter.message = message
 	} else if message, err = s.decode(int(d.number), ctx, c.deliveries.data()); err != nil {
 		// The actor did not fail: a payload that does not fit its type is a dead letter.
-		raw.Dispatcher_unhandled(s.dispatcher, c.number, int(d.index), escapeNul(err.Error()))
+		raw.Dispatcher_unhandled(s.dispatcher, c.number, int(d.index), escapeNul(err.(*Error).Message))
 		return CodeOk, ""
 	} else if signal, ok := message.(Terminated); ok {
 		if unwatched := c.deliveries.unwatched; len(unwatched) > 0 && unwatched[signal.Ref.String()] {

@@ -437,7 +437,10 @@ func TestCallsWhenThisNodeIsUpAndWhenItIsRemoved(t *testing.T) {
 	expect("ended")
 }
 
-type greeter struct{ Greeting, Mark string }
+type greeter struct {
+	Greeting string `default:"hello"`
+	Mark     string
+}
 
 func (g greeter) Receive(ctx *Context, message any) error {
 	if message.(text).Value == "fail" {
@@ -541,9 +544,10 @@ func (w *watcher) Receive(_ *Context, message any) error {
 }
 
 func TestEventsOfAClusterWithoutLeaderAreRead(t *testing.T) {
-	leader := []byte("\x81\xa6leader\xc0")
+	leader := []byte("\x85\xa6leader\xc0\xa4role\xa0\xa7members\x90\xabunreachable\x90\xacrole_leaders\x80")
 	for number, want := range map[int]any{
-		raw.TYPE_CLUSTER_STATE: ClusterState{}, raw.TYPE_LEADER_CHANGED: LeaderChanged{}, raw.TYPE_ROLE_LEADER_CHANGED: RoleLeaderChanged{},
+		raw.TYPE_CLUSTER_STATE:  ClusterState{RoleLeaders: map[string]string{}},
+		raw.TYPE_LEADER_CHANGED: LeaderChanged{}, raw.TYPE_ROLE_LEADER_CHANGED: RoleLeaderChanged{},
 	} {
 		if event, _, err := (*System)(nil).decodeSignal(number, nil, leader); err != nil || !reflect.DeepEqual(event, want) {
 			t.Errorf("%+v, %v; want %+v", event, err, want)

@@ -5,18 +5,29 @@ import (
 	"reflect"
 	"sync"
 
+	"motet.dev/motet/internal/raw"
 	"motet.dev/motet/internal/value"
 )
 
-// A ref inside a message is sent as its full path, at any depth.
 func init() {
-	value.RegisterRef(reflect.TypeOf((*Ref)(nil)), func(ref any) (string, error) {
-		path := ref.(*Ref).String()
-		if path == "" {
-			return "", &Error{Code: CodeClosed, Message: "a ref in a message is closed"}
-		}
-		return path, nil
-	})
+	value.Bind(value.Host{Ref: typeFor[*Ref](), PathOf: pathOf, FromJSON: fromJSON, AnyArray: typeFor[AnyArray](), Arrays: arrays})
+}
+
+// pathOf returns what is sent for a ref inside a message.
+func pathOf(ref any) (string, error) {
+	path := ref.(*Ref).String()
+	if path == "" {
+		return "", &Error{Code: CodeClosed, Message: "a ref in a message is closed"}
+	}
+	return path, nil
+}
+
+func fromJSON(json string) (data []byte, err error) {
+	var made uintptr
+	if err = takeError(raw.Json_to_msgpack([]byte(json), &made)); err == nil {
+		takeBytes(made, func(converted []byte) { data = append(data, converted...) })
+	}
+	return data, err
 }
 
 // resolver creates the refs in payloads for a system.
@@ -69,21 +80,41 @@ func (p *payload) trace(trace *Trace) []byte {
 func (p *payload) free() { payloads.Put(p) }
 
 // decodePayload decodes a payload into the value to which target points. An empty payload does not change it.
-func (s *System) decodePayload(data []byte, target reflect.Value) (err error) {
+func (s *System) decodePayload(data []byte, target reflect.Value) error {
 	if len(data) == 0 {
 		return nil
 	}
-	defer func() {
-		if reason := recover(); reason != nil { // in a method by which a type of the program decodes itself
-			err = malformed("%v", reason)
-		}
-	}()
-	if err := value.Decode(data, target.Elem(), (*resolver)(s)); err != nil {
-		return malformed("%v", err)
-	}
-	return nil
+	return s.decodeMessagePack(data, target, nil)
 }
 
-func malformed(format string, values ...any) error {
-	return &Error{Code: CodeMalformed, Message: "the payload cannot be read: " + fmt.Sprintf(format, values...)}
+// noValue is what an empty payload stands for.
+var noValue = []byte{0xc0}
+
+// decodeMessagePack decodes into the value to which target points. entry is its registered type, or nil.
+func (s *System) decodeMessagePack(data []byte, target reflect.Value, entry *messageType) (err error) {
+	if len(data) == 0 {
+		data = noValue
+	}
+	defer func() {
+		if reason := recover(); reason != nil { // in a method by which a type of the program decodes itself
+			err = entry.misfit(fmt.Errorf("%v", reason))
+		}
+	}()
+	if err = value.Decode(data, target.Elem(), (*resolver)(s)); err == nil {
+		return nil
+	}
+	if entry != nil { // The engine explains a misfit in the same words in all languages.
+		if explained := takeError(raw.Schema_check(entry.draft, data)); explained != nil {
+			return explained
+		}
+	}
+	return entry.misfit(err)
+}
+
+// misfit returns the error for a payload that cannot be read as this type, which may be nil.
+func (t *messageType) misfit(reason error) error {
+	if t == nil {
+		return &Error{Code: CodeMisfit, Message: "the payload cannot be read: " + reason.Error()}
+	}
+	return &Error{Code: CodeMisfit, Message: value.InMessage(t.name, reason).Error()}
 }

@@ -144,24 +144,15 @@ func TestPayloadsThatTheirCodecDoesNotReadAreMisfits(t *testing.T) {
 }
 
 func TestCodecsThatCannotBe(t *testing.T) {
-	panics := func(text string, call func()) {
-		t.Helper()
-		defer func() {
-			if said, _ := recover().(string); !strings.Contains(said, text) {
-				t.Errorf("%q was said, not %q", said, text)
-			}
-		}()
-		call()
-	}
 	for _, name := range []string{"", "Upper", "a+b"} {
-		panics("is expected", func() { RegisterCodec(name, reverse{}) })
+		wantPanic(t, "is expected", func() { RegisterCodec(name, reverse{}) })
 	}
 	for _, name := range []string{"json", "msgpack", "reverse"} {
-		panics("already", func() { RegisterCodec(name, reverse{}) })
+		wantPanic(t, "already", func() { RegisterCodec(name, reverse{}) })
 	}
 	type other struct{}
-	panics("kind of string", func() { Register[other]("test.Other+utf8") })
-	panics("kind of []byte", func() { Register[other]("test.Other+raw") })
+	wantPanic(t, "kind of string", func() { Register[other]("test.Other+utf8") })
+	wantPanic(t, "kind of []byte", func() { Register[other]("test.Other+raw") })
 }
 
 type narrow struct {
@@ -178,14 +169,9 @@ type tree struct {
 	Up    *tree   `msgpack:"up"`
 }
 
-type picture struct {
-	Shape interface{ Area() float64 } `msgpack:"shape"`
-}
-
 func init() {
 	Register[narrow]("test.Narrow")
 	Register[tree]("test.Tree")
-	Register[picture]("test.Picture")
 }
 
 func TestWhatHasNoEndCannotBeSent(t *testing.T) {
@@ -216,8 +202,8 @@ func TestMessagesThatTheirTypeCannotHold(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, wrong := range []Message{
-		{"test.Picture", map[string]any{"shape": map[string]any{"side": 2}}},
-		{"test.Narrow", map[string]any{"u": 256}},
+		{"test.Tree", map[string]any{"name": "a"}},
+		{"test.Narrow", map[string]any{"n": 0, "u": 256, "f": 0, "inner": []any{}, "bytes": []byte{}}},
 	} {
 		tell(t, within(t), actor, wrong)
 		if letter := expect[DeadLetter](t, received); letter.Type != wrong.Type || letter.Cause != CodeMisfit {

@@ -1,6 +1,7 @@
 package motet
 
 import (
+	"errors"
 	"fmt"
 	"reflect"
 	"strings"
@@ -15,10 +16,10 @@ import (
 // "demo.Job+json". Every language has msgpack (without a '+'), json, utf8 (text) and raw (bytes). RegisterCodec
 // adds others.
 type Codec interface {
-	// Encode returns the payload for a value of a registered type, or for the Value of a Message.
+	// Encode returns the payload for a value of a type as it was registered, or for the Value of a Message.
 	Encode(value any) ([]byte, error)
-	// Decode decodes a payload into the value to which target points: a value of the registered type, or an any for
-	// the Value of a Message. It must not keep the payload.
+	// Decode decodes a payload into the value to which target points. target is a *T if T or *T is registered, and a *any
+	// for the Value of a Message. Decode must not keep the payload.
 	Decode(data []byte, target any) error
 }
 
@@ -43,17 +44,6 @@ func RegisterCodec(name string, codec Codec) {
 func codecOf(typeName string) string {
 	if codec := raw.Type_codec(typeName); codec != "msgpack" {
 		return codec
-	}
-	return ""
-}
-
-// checkCodec returns why values of a Go type cannot have this codec; "" if they can.
-func checkCodec(codec string, goType reflect.Type) string {
-	switch {
-	case codec == "utf8" && goType.Kind() != reflect.String:
-		return "its codec wants a kind of string"
-	case codec == "raw" && (goType.Kind() != reflect.Slice || goType.Elem().Kind() != reflect.Uint8):
-		return "its codec wants a kind of []byte"
 	}
 	return ""
 }
@@ -111,23 +101,25 @@ func bytesOf(codec string, value any) ([]byte, error) {
 	return registered.(Codec).Encode(value)
 }
 
-// decodeWith decodes a payload with a codec other than MessagePack into the value to which target points.
-func (s *System) decodeWith(codec string, data []byte, target reflect.Value) (err error) {
+// decodeWith decodes a payload into the value to which target points. entry is its registered type, or nil.
+func (s *System) decodeWith(codec string, data []byte, target reflect.Value, entry *messageType) (err error) {
 	into := target.Elem()
 	switch codec {
+	case "":
+		return s.decodeMessagePack(data, target, entry)
 	case "json":
 		if len(data) == 0 {
-			return nil
+			return s.decodeMessagePack(nil, target, entry)
 		}
 		var made uintptr
 		if err := takeError(raw.Json_to_msgpack(data, &made)); err != nil {
-			return err
+			return entry.misfit(errors.New(err.(*Error).Message))
 		}
-		takeBytes(made, func(data []byte) { err = s.decodePayload(data, target) })
+		takeBytes(made, func(data []byte) { err = s.decodeMessagePack(data, target, entry) })
 		return err
 	case "utf8":
 		if !utf8.Valid(data) {
-			return malformed("it is not UTF-8")
+			return entry.misfit(errors.New("the text is not UTF-8"))
 		}
 		into.Set(reflect.ValueOf(string(data)).Convert(into.Type()))
 		return nil
@@ -137,10 +129,10 @@ func (s *System) decodeWith(codec string, data []byte, target reflect.Value) (er
 	}
 	registered, ok := codecs.Load(codec)
 	if !ok {
-		return malformed("the codec %q is not registered: motet.RegisterCodec", codec)
+		return entry.misfit(fmt.Errorf("the codec %q is not registered: motet.RegisterCodec", codec))
 	}
 	if err := registered.(Codec).Decode(data, target.Interface()); err != nil {
-		return malformed("%v", err)
+		return entry.misfit(err)
 	}
 	return nil
 }

@@ -31,8 +31,10 @@ const (
 // directType is a registered type, or a pointer to one.
 type directType struct {
 	// word is the first word of an interface with a value of this type.
-	word    uintptr
-	pointer bool
+	word uintptr
+	// convertTo is the registered type if this is not that type; else nil.
+	convertTo reflect.Type
+	pointer   bool
 	// always is true if every value is direct as it is, and has this size.
 	always bool
 	size   uint16
@@ -62,19 +64,21 @@ func (s *System) directTypeOf(message any) *directType {
 	if known, ok := s.directTypes.all.Load(goType); ok {
 		return known.(*directType)
 	}
-	found, registered := &directType{word: typeWord(message), pointer: goType.Kind() == reflect.Pointer}, goType
-	if found.pointer {
-		registered = goType.Elem()
-	}
+	found := &directType{word: typeWord(message), pointer: goType.Kind() == reflect.Pointer}
 	registry.RLock()
-	entry := registry.byType[registered]
+	entry := registry.byType[withoutPointer(goType)]
 	registry.RUnlock()
 	if entry == nil {
 		return nil
 	}
 	if number, err := s.typeNumber(entry.name); err == nil && number >= raw.TYPE_FIRST_USER && s.codecOf(number) == "" {
-		found.shape = value.ShapeOf(registered)
-		if size, fixed := found.shape.FixedSize(); fixed && !found.pointer && size < raw.DIRECT_SIZE {
+		described, _ := value.Of(entry.goType) // Register has checked it.
+		found.shape = described.Shape()
+	}
+	if goType != entry.goType {
+		found.convertTo = entry.goType
+	} else if found.shape != nil {
+		if size, fixed := found.shape.FixedSize(); fixed && size < raw.DIRECT_SIZE {
 			found.always, found.size = true, uint16(size)
 		}
 	}
@@ -96,15 +100,11 @@ func (s *System) recentType(message any) *directType {
 // asDirect returns a message that shares no mutable part with the sender, with its size; nil if it must be encoded.
 func (s *System) asDirect(message any) (direct any, size uint16, shape *value.Shape) {
 	known := s.recentType(message)
-	if known == nil || known.shape == nil {
+	if known == nil || known.shape == nil || known.pointer && reflect.ValueOf(message).IsNil() {
 		return nil, 0, nil
 	}
-	if known.pointer {
-		pointer := reflect.ValueOf(message)
-		if pointer.IsNil() {
-			return nil, 0, nil
-		}
-		message = pointer.Elem().Interface()
+	if known.convertTo != nil {
+		message = convert(message, known.convertTo)
 	}
 	bytes, fits := known.shape.Measure(message, raw.DIRECT_SIZE, (*resolver)(s))
 	if !fits {

@@ -13,7 +13,7 @@ import (
 // parcel is a message that shows its way: only a direct one arrives with the literal of the sender.
 type parcel struct {
 	Data []byte `msgpack:"data"`
-	To   *Ref   `msgpack:"to"`
+	To   *Ref   `msgpack:"to,nullable"`
 	Mark string `msgpack:"mark"`
 }
 
@@ -150,9 +150,9 @@ func TestDirectTellChecksAndCopiesAsEncodedTell(t *testing.T) {
 	pointer := &number{1}
 	tell(t, ctx, target, pointer)
 	pointer.Value = 2
-	tell(t, ctx, target, (*number)(nil))
+	wantCode(t, target.Tell(ctx, (*number)(nil)), ErrInvalid)
 	release()
-	wantNext(t, received, number{1}, number{})
+	wantNext(t, received, number{1})
 }
 
 func TestReplyAndForwardAreDirect(t *testing.T) {

@@ -6,6 +6,7 @@
 //   - A Ref is a reference to an actor on any node. Tell sends a message. Ask sends one and waits for the reply.
 //   - Register gives a struct its name as a message, which is the same in every language. A Message is one without a
 //     struct.
+//   - Typed gives a Ref a protocol, so that the compiler checks its messages and replies: see Request.
 //   - Cluster joins a cluster, and reports its members: State, Subscribe.
 //
 // Pass the Context of a handler to Tell and Ask: it has the sender and the trace of the message. Every error of

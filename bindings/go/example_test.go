@@ -9,11 +9,11 @@ import (
 )
 
 type Greet struct {
-	Name string `msgpack:"name"`
+	Name string `json:"name"`
 }
 
 type Greeting struct {
-	Text string `msgpack:"text"`
+	Text string `json:"text"`
 }
 
 func greet(ctx *motet.Context, message any) error {

@@ -168,12 +168,12 @@ func TestAnUnhandledMessageIsADeadLetter(t *testing.T) {
 	if letter.Cause != CodeUnhandled || letter.Type != "test.Text" || !strings.Contains(letter.Target, "/user/picky") || letter.Size == 0 {
 		t.Errorf("%+v", letter)
 	}
-	// A payload that does not fit its type is an unhandled message; the actor continues.
+	// A payload that does not fit its type is a misfit; the actor continues.
 	tell(t, ctx, picky, Message{Type: "test.Number", Value: "not a map"})
-	if letter := expect[DeadLetter](t, letters); letter.Cause != CodeUnhandled || letter.Type != "test.Number" {
+	if letter := expect[DeadLetter](t, letters); letter.Cause != CodeMisfit || letter.Type != "test.Number" {
 		t.Errorf("%+v", letter)
 	}
-	// So is a request that only routers understand.
+	// A request that only routers understand is unhandled.
 	tell(t, ctx, picky, GetRoutees{})
 	if letter := expect[DeadLetter](t, letters); letter.Cause != CodeUnhandled || letter.Type != "motet.GetRoutees" {
 		t.Errorf("%+v", letter)

@@ -16,11 +16,11 @@ func (s *System) wrapEntry(put PutEntry) (map[string]any, error) {
 	return fields, nil
 }
 
-// wrappedEntry is an encoded Entry.
+// wrappedEntry is an encoded Entry. That of a key without a value has only the key.
 type wrappedEntry struct {
 	Key     string `msgpack:"key"`
-	Type    string `msgpack:"type"`
-	Payload []byte `msgpack:"payload"`
+	Type    string `msgpack:"type,nullable"`
+	Payload []byte `msgpack:"payload,nullable"`
 }
 
 func (s *System) decodeEntry(data []byte) (Entry, error) {
@@ -51,8 +51,14 @@ func (s *System) unwrapEntry(wrapped wrappedEntry) (Entry, error) {
 		return entry, nil
 	}
 	number, err := s.typeNumber(wrapped.Type)
-	if err == nil {
-		entry.Value, err = s.decode(number, noSender{}, wrapped.Payload)
+	if err != nil {
+		return entry, err
 	}
-	return entry, err
+	// A newer program can write a value that does not fit. It must not hide the other entries.
+	if entry.Value, err = s.decode(number, noSender{}, wrapped.Payload); err != nil {
+		if entry.Value, err = s.decodeUntyped(number, wrapped.Payload); err != nil {
+			entry.Value = Message{Type: wrapped.Type, Value: wrapped.Payload}
+		}
+	}
+	return entry, nil
 }

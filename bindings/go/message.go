@@ -10,47 +10,10 @@ import (
 
 // Message is a message without a Go type: the name of its type, and a value. An actor receives it if the program
 // has not registered the type. Value consists of nil, bool, int64, uint64 (only above the range of int64), float64,
-// string, []byte, []any, map[string]any (map[any]any if a key is not a string), time.Time and *Ref.
+// string, []byte, []any, map[string]any (map[any]any if a key is not a string), time.Time, Array and *Ref.
 type Message struct {
 	Type  string
 	Value any
-}
-
-// messageType is a Go type with its name as a message.
-type messageType struct {
-	name   string
-	goType reflect.Type
-}
-
-// registry has the message types of the program. They are the same in all of its systems.
-var registry = struct {
-	sync.RWMutex
-	byName map[string]*messageType
-	byType map[reflect.Type]*messageType
-}{byName: map[string]*messageType{}, byType: map[reflect.Type]*messageType{}}
-
-// Register gives the type T its name as a message, which is the same in every language. T is usually a struct. Its
-// fields are encoded as a map with the names of their msgpack tags. Values of T and *T can be sent, and arrive as
-// T. The part of the name after a '+' is the codec: see Codec.
-//
-// Register panics if the name or the type is already registered differently, because this is a mistake in the
-// program.
-func Register[T any](name string) {
-	goType := reflect.TypeOf((*T)(nil)).Elem()
-	registry.Lock()
-	defer registry.Unlock()
-	if other, ok := registry.byName[name]; ok && other.goType != goType {
-		panic(fmt.Sprintf("motet.Register: %q is the name of %s, it cannot be that of %s too", name, other.goType, goType))
-	}
-	if other, ok := registry.byType[goType]; ok && other.name != name {
-		panic(fmt.Sprintf("motet.Register: %s has the name %q, it cannot be %q too", goType, other.name, name))
-	}
-	if problem := checkCodec(codecOf(name), goType); problem != "" {
-		panic(fmt.Sprintf("motet.Register: %q cannot be the name of %s: %s", name, goType, problem))
-	}
-	entry := &messageType{name: name, goType: goType}
-	registry.byName[name] = entry
-	registry.byType[goType] = entry
 }
 
 // types caches what a system knows about message types.
@@ -81,10 +44,7 @@ func (s *System) typeNumber(name string) (int, error) {
 
 // numberOf returns the type number of a value of a registered type, or of a message for the engine.
 func (s *System) numberOf(value any) (int, error) {
-	goType := reflect.TypeOf(value)
-	if goType.Kind() == reflect.Pointer {
-		goType = goType.Elem()
-	}
+	goType := withoutPointer(reflect.TypeOf(value))
 	if number, ok := s.types.goTypes.Load(goType); ok {
 		return number.(int), nil
 	}
@@ -159,6 +119,9 @@ func (s *System) encode(message any) (int, *payload, error) {
 	if codec := s.codecOf(number); codec == "" {
 		data, err = encodePayload(value)
 	} else {
+		if entry := s.typeOf(number); entry != nil {
+			value = convert(value, entry.goType)
+		}
 		data, err = encodeWith(codec, value)
 	}
 	if err != nil {
@@ -195,15 +158,28 @@ func (s *System) open(message any) (number int, value any, err error) {
 		value, err = s.wrapWithKey(message)
 		return raw.TYPE_CONSISTENT_HASHABLE_ENVELOPE, value, err
 	}
-	if number, err = s.numberOf(message); err != nil && reflect.TypeOf(message).Kind() == reflect.Pointer {
-		if pointer := reflect.ValueOf(message); isBuiltIn(pointer.Type().Elem()) {
-			if pointer.IsNil() {
-				return s.open(nil)
-			}
-			return s.open(pointer.Elem().Interface())
-		}
+	pointer := reflect.ValueOf(message)
+	if pointer.Kind() == reflect.Pointer && pointer.IsNil() {
+		return s.open(nil)
+	}
+	if number, err = s.numberOf(message); err != nil && pointer.Kind() == reflect.Pointer && isBuiltIn(pointer.Type().Elem()) {
+		return s.open(pointer.Elem().Interface())
 	}
 	return number, message, err
+}
+
+// convert returns a T as a *T, or a *T as a T, if that is the wanted type. It returns any other value as it is.
+func convert(message any, wanted reflect.Type) any {
+	switch found := reflect.ValueOf(message); {
+	case !found.IsValid():
+	case wanted.Kind() == reflect.Pointer && wanted.Elem() == found.Type():
+		made := reflect.New(found.Type())
+		made.Elem().Set(found)
+		return made.Interface()
+	case found.Kind() == reflect.Pointer && !found.IsNil() && found.Type().Elem() == wanted:
+		return found.Elem().Interface()
+	}
+	return message
 }
 
 // isBuiltIn returns whether a program can send values of a type without registering it.
@@ -224,27 +200,30 @@ type noSender struct{}
 // Sender returns nil.
 func (noSender) Sender() *Ref { return nil }
 
-// decode creates the value that a handler receives. It does not keep data.
+// decode creates the value that a handler receives. It does not keep data. Its errors are of type *Error.
 func (s *System) decode(number int, from origin, data []byte) (any, error) {
 	if number < raw.TYPE_FIRST_USER {
 		if message, known, err := s.decodeSignal(number, from, data); known {
 			return message, err
 		}
 	}
-	if entry := s.typeOf(number); entry != nil {
-		value := reflect.New(entry.goType)
-		err := s.decodeInto(number, data, value)
-		return value.Elem().Interface(), err
+	entry := s.typeOf(number)
+	if entry == nil {
+		return s.decodeUntyped(number, data)
 	}
-	var value any
-	err := s.decodeInto(number, data, reflect.ValueOf(&value))
-	return Message{Type: s.typeName(number), Value: value}, err
+	target := reflect.New(entry.content)
+	if err := s.decodeWith(s.codecOf(number), data, target, entry); err != nil {
+		return nil, err
+	}
+	if entry.goType == entry.content {
+		target = target.Elem()
+	}
+	return target.Interface(), nil
 }
 
-// decodeInto decodes a message of a type into the value to which target points.
-func (s *System) decodeInto(number int, data []byte, target reflect.Value) error {
-	if codec := s.codecOf(number); codec != "" {
-		return s.decodeWith(codec, data, target)
-	}
-	return s.decodePayload(data, target)
+// decodeUntyped reads a message without its Go type.
+func (s *System) decodeUntyped(number int, data []byte) (Message, error) {
+	var value any
+	err := s.decodeWith(s.codecOf(number), data, reflect.ValueOf(&value), nil)
+	return Message{Type: s.typeName(number), Value: value}, err
 }

@@ -69,7 +69,7 @@ func (m ReplicatedMap) Get(ctx context.Context, key string, into any) (bool, err
 	if err != nil || entry.Value == nil {
 		return false, err
 	}
-	value, variable := reflect.ValueOf(entry.Value), pointer.Elem()
+	value, variable := reflect.ValueOf(convert(entry.Value, pointer.Type().Elem())), pointer.Elem()
 	if !value.Type().AssignableTo(variable.Type()) {
 		return false, &Error{Code: CodeMisfit, Message: fmt.Sprintf("the value of %q is a %s, not a %s", key, value.Type(), variable.Type())}
 	}

@@ -104,6 +104,7 @@ func (p *actorRunner) step() int64 {
 func (p *actorRunner) finish() {
 	s := p.system
 	s.closed.Store(true)
+	s.ignoreTypes()
 	s.cancel()
 	s.asks.close()
 	for _, c := range s.allCells() {

@@ -61,6 +61,10 @@ func Start(ctx context.Context, config Config) (*System, error) {
 		return nil, err
 	}
 	defer raw.Config_free(settings)
+	declared, err := declareTypes(settings)
+	if err != nil {
+		return nil, err
+	}
 	logs, err := readLog(config.Log, settings)
 	if err != nil {
 		return nil, err
@@ -84,7 +88,11 @@ func Start(ctx context.Context, config Config) (*System, error) {
 	s.requests.init()
 	s.ctx.Context, s.cancel = context.WithCancel(world.With(context.Background()))
 	s.address = readText(func(buffer []byte) int64 { return raw.System_address(s.handle, buffer) })
-	if err := s.startRunner(); err != nil {
+	if err = s.followTypes(declared); err == nil {
+		err = s.startRunner()
+	}
+	if err != nil {
+		s.ignoreTypes()
 		s.cancel()
 		raw.System_free(s.handle)
 		endSigterm()

@@ -19,7 +19,7 @@ type number struct {
 }
 
 type carrier struct {
-	Ref   *Ref           `msgpack:"ref"`
+	Ref   *Ref           `msgpack:"ref,nullable"`
 	List  []*Ref         `msgpack:"list"`
 	Other map[string]any `msgpack:"other"`
 }

@@ -54,6 +54,10 @@ func (c *Context) startTimer(key int64, delay, interval time.Duration, fixedRate
 	if err != nil {
 		return err
 	}
+	snapshot, err := s.snapshot(message)
+	if err != nil {
+		return err
+	}
 	data := makePayload(binary.LittleEndian.AppendUint64([]byte{tickMark}, uint64(key)))
 	defer data.free()
 	if fixedRate {
@@ -68,7 +72,7 @@ func (c *Context) startTimer(key int64, delay, interval time.Duration, fixedRate
 	if extras.timers == nil {
 		extras.timers = timers{}
 	}
-	extras.timers[key] = timer{s.snapshot(message), interval == 0}
+	extras.timers[key] = timer{snapshot, interval == 0}
 	return nil
 }
 
@@ -81,40 +85,32 @@ func (c *Context) CancelTimer(key int64) {
 	}
 }
 
-// snapshot returns a source of messages with the present value of this one. A value that cannot be sent stays as it is.
-func (s *System) snapshot(message any) func() any {
-	if number, data, err := s.encode(message); err == nil {
+// snapshot returns a source of messages with the present value of this one. A value of a registered type must be one that can be
+// sent. Any other value that cannot be sent stays as it is.
+func (s *System) snapshot(message any) (func() any, error) {
+	number, data, err := s.encode(message)
+	if err == nil {
+		defer data.free()
+	}
+	if err == nil && number >= raw.TYPE_FIRST_USER {
 		bytes := append([]byte(nil), data.Bytes()...)
-		data.free()
-		decode := func() (any, error) { return s.decode(number, noSender{}, bytes) }
-		if number >= raw.TYPE_FIRST_USER {
-			if first, err := decode(); err == nil {
-				return func() any {
-					if fresh, err := decode(); err == nil {
-						return fresh
-					}
-					return first // The system is closing, and makes no more refs.
+		var first any
+		if first, err = s.decode(number, noSender{}, bytes); err == nil {
+			return func() any {
+				if fresh, err := s.decode(number, noSender{}, bytes); err == nil {
+					return fresh
 				}
-			}
+				return first // The system is closing, and makes no more refs.
+			}, nil
 		}
 	}
-	message = asReceived(message)
-	return func() any { return message }
-}
-
-// asReceived returns a message as another actor would receive it: as a value, even if the program has passed a
-// pointer.
-func asReceived(message any) any {
-	value := reflect.ValueOf(message)
-	if value.Kind() != reflect.Pointer || value.IsNil() {
-		return message
+	if number, unknown := s.numberOf(message); unknown == nil && number >= raw.TYPE_FIRST_USER {
+		return nil, err
 	}
-	registry.RLock()
-	defer registry.RUnlock()
-	if _, ok := registry.byType[value.Type().Elem()]; ok || isBuiltIn(value.Type().Elem()) {
-		return value.Elem().Interface()
+	if goType := withoutPointer(reflect.TypeOf(message)); isBuiltIn(goType) {
+		message = convert(message, goType)
 	}
-	return message
+	return func() any { return message }, nil
 }
 
 // take returns the message for a key; false if there is no such timer.

@@ -63,6 +63,7 @@ func (i *vectorID) UnmarshalText(text []byte) error {
 }
 
 func init() {
+	RegisterEnum[vectorColor]("RED", "GREEN")
 	Register[holder[int8]]("vector.Int8")
 	Register[holder[int32]]("vector.Int32")
 	Register[holder[int64]]("vector.Int64")
@@ -90,9 +91,6 @@ func describe(value reflect.Value) string {
 	if value.IsValid() {
 		switch value := value.Interface().(type) {
 		case time.Time:
-			if value.IsZero() {
-				return "nil"
-			}
 			return fmt.Sprintf("@%d.%09d", value.Unix(), value.Nanosecond())
 		case time.Duration:
 			return fmt.Sprint(value.Nanoseconds(), " ns")
@@ -170,7 +168,7 @@ func TestVectors(t *testing.T) {
 		message, err := system.decode(number, nil, payload)
 		if refused := strings.Contains(notes, " go "); refused || err != nil {
 			named := name == "vector.Any" || err != nil && strings.Contains(err.Error(), "content")
-			if !refused || !errors.Is(err, ErrMalformed) || !named {
+			if !refused || !errors.Is(err, ErrMisfit) || !named {
 				t.Errorf("%s %s: %v", name, meaning, err)
 			}
 			continue

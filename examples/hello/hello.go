@@ -9,17 +9,21 @@ import (
 	"motet.dev/motet"
 )
 
+// Greeter is the protocol of the actor.
+type Greeter struct{}
+
 type Greet struct {
-	Name string `msgpack:"name"`
+	motet.Request[Greeter, Greeting]
+	Name string `json:"name"`
 }
 
 type Greeting struct {
-	Text string `msgpack:"text"`
+	Text string `json:"text"`
 }
 
 func greet(ctx *motet.Context, message any) error {
 	if greet, ok := message.(Greet); ok {
-		return ctx.Reply(Greeting{Text: "Hello, " + greet.Name + "!"})
+		return greet.Reply(ctx, Greeting{Text: "Hello, " + greet.Name + "!"})
 	}
 	return motet.ErrUnhandled
 }
@@ -34,7 +38,7 @@ func hello(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	greeting, err := motet.Ask[Greeting](ctx, greeter, Greet{Name: "world"})
+	greeting, err := motet.AskTyped[Greeting](ctx, motet.Typed[Greeter](greeter), Greet{Name: "world"})
 	if err == nil {
 		fmt.Println(greeting.Text)
 	}

@@ -30,12 +30,9 @@ func (r received) String() string {
 	return fmt.Sprintf("%#v from %s", r.message, place(r.sender))
 }
 
-// watch has the probe watch an actor, and says when it does.
-type watch struct {
-	Target *motet.Ref `msgpack:"target"`
-}
-
-func init() { motet.Register[watch]("motettest.Watch") }
+// watch is the type of a message with a ref that the probe must watch. It is not registered, so the schemas of the program
+// do not have it.
+const watch = "motettest.Watch"
 
 // Probe is an actor that the test controls. It sends messages and watches actors, and the test checks which
 // messages it receives. A failed expectation ends the test, and lists all messages so far.
@@ -66,11 +63,11 @@ func NewProbe(t testing.TB, system *motet.System, name string) *Probe {
 }
 
 func (p *Probe) receive(ctx *motet.Context, message any) error {
-	if asked, ok := message.(watch); ok {
-		if err := ctx.Watch(asked.Target); err != nil {
+	if asked, ok := message.(motet.Message); ok && asked.Type == watch {
+		if err := ctx.Watch(asked.Value.(*motet.Ref)); err != nil {
 			return err
 		}
-		return ctx.Reply(asked)
+		return ctx.Reply(motet.Message{Type: watch})
 	}
 	p.mutex.Lock()
 	p.came = append(p.came, received{message, ctx.Sender()})
@@ -108,7 +105,10 @@ func (p *Probe) Reply(message any) {
 // Watch watches an actor: the probe receives a motet.Terminated when it stops or its node is lost.
 func (p *Probe) Watch(target *motet.Ref) {
 	p.t.Helper()
-	if _, err := motet.Ask[watch](context.Background(), p.ref, watch{target}); err != nil {
+	if target == nil {
+		p.t.Fatalf("%s cannot watch nil", place(p.ref))
+	}
+	if _, err := motet.Ask[any](context.Background(), p.ref, motet.Message{Type: watch, Value: target}); err != nil {
 		p.t.Fatalf("%s watches %s: %v", place(p.ref), place(target), err)
 	}
 }

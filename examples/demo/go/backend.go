@@ -19,20 +19,20 @@ import (
 )
 
 type register struct {
-	Language string `msgpack:"language"`
+	Language string `json:"language"`
 }
 
 // job is a line of text. Route has the backends that receive it next. The last one replies.
 type job struct {
-	ID    int64        `msgpack:"id"`
-	Text  string       `msgpack:"text"`
-	Route []*motet.Ref `msgpack:"route"`
+	ID    int64        `json:"id"`
+	Text  string       `json:"text"`
+	Route []*motet.Ref `json:"route"`
 }
 
 type result struct {
-	ID       int64  `msgpack:"id"`
-	Text     string `msgpack:"text"`
-	Language string `msgpack:"language"`
+	ID       int64  `json:"id"`
+	Text     string `json:"text"`
+	Language string `json:"language"`
 }
 
 func init() {

@@ -16,6 +16,8 @@ func (s *Shape) findTexts(offset uintptr, found *[]uintptr) bool {
 	switch s.form {
 	case formText:
 		*found = append(*found, offset)
+	case formNullable:
+		return s.item.findTexts(offset, found)
 	case formStruct:
 		for _, each := range s.members {
 			if !each.shape.findTexts(offset+each.offset, found) {
@@ -23,7 +25,7 @@ func (s *Shape) findTexts(offset uintptr, found *[]uintptr) bool {
 			}
 		}
 	default:
-		return s.form == formFixed || s.form == formTime || s.form == formRef
+		return s.form == formFixed || s.form == formEnum || s.form == formTime || s.form == formRef
 	}
 	return true
 }
@@ -31,15 +33,19 @@ func (s *Shape) findTexts(offset uintptr, found *[]uintptr) bool {
 // Borrows returns whether an immutable value has a string that can be a small part of a large one, and keep that in memory.
 func (s *Shape) Borrows(value any) bool {
 	for _, offset := range s.texts {
-		if mayBorrow(*(*string)(unsafe.Add(wordsOf(&value).data, offset))) {
+		if mayBorrow(textAt(value, offset)) {
 			return true
 		}
 	}
 	return false
 }
 
+func textAt(value any, offset uintptr) string {
+	return *(*string)(unsafe.Add(wordsOf(&value).data, offset))
+}
+
 // The literals of a program lie between its code and its variables.
-var literalsBegin, literalsEnd = reflect.ValueOf(leftIf).Pointer(), uintptr(unsafe.Pointer(&refType))
+var literalsBegin, literalsEnd = reflect.ValueOf(leftIf).Pointer(), uintptr(unsafe.Pointer(&host))
 
 func mayBorrow(text string) bool {
 	address := *(*uintptr)(unsafe.Pointer(&text))
@@ -75,6 +81,8 @@ func (s *Shape) detach(value reflect.Value, texts bool) {
 		if text, ok := value.Interface().(string); ok && texts && mayBorrow(text) {
 			value.Set(reflect.ValueOf(strings.Clone(text)))
 		}
+	case formNullable:
+		s.item.detach(value, texts)
 	case formPointer:
 		if !value.IsNil() {
 			made := reflect.New(value.Type().Elem())
@@ -97,7 +105,7 @@ func (s *Shape) detach(value reflect.Value, texts bool) {
 		}
 	case formStruct:
 		for _, each := range s.members {
-			each.shape.detach(value.Field(each.index), texts)
+			each.shape.detach(each.in(value), texts)
 		}
 	}
 }

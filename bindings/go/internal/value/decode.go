@@ -7,7 +7,6 @@ import (
 	"math/big"
 	"math/bits"
 	"reflect"
-	"sync"
 	"time"
 	"unicode/utf8"
 
@@ -17,15 +16,17 @@ import (
 // decoder reads a value, whose head has been read, into one of its Go type.
 type decoder func(r *reader, h head, into reflect.Value, depth int) error
 
-var decoders sync.Map // by Go type (reflect.Type -> decoder)
-
 // Decode reads the one value that data is into another. Nothing of data is kept.
 func Decode(data []byte, into reflect.Value, refs Refs) error {
-	if len(data) == 1 && data[0] == 0xc0 && into.Kind() == reflect.Struct && !isOne(into.Type()) {
-		return nil // a message without any of its fields
+	t, err := Of(into.Type())
+	if err != nil {
+		return err
+	}
+	if len(data) == 1 && data[0] == 0xc0 && t.class == classRecord {
+		data = noFields
 	}
 	r := &reader{data: data, refs: refs}
-	if err := r.read(decoderOf(into.Type()), into, 0); err != nil {
+	if err := r.read(t, into, 0); err != nil {
 		return err
 	}
 	if r.at != len(data) {
@@ -34,96 +35,89 @@ func Decode(data []byte, into reflect.Value, refs Refs) error {
 	return nil
 }
 
-func (r *reader) read(decode decoder, into reflect.Value, depth int) error {
+// noFields is what a message without a value is for a struct.
+var noFields = []byte{0x80}
+
+func (r *reader) read(t *Type, into reflect.Value, depth int) error {
 	h, err := r.next()
 	if err != nil {
 		return err
 	}
-	return decode(r, h, into, depth)
-}
-
-func decoderOf(goType reflect.Type) decoder {
-	if known, ok := decoders.Load(goType); ok {
-		return known.(decoder)
-	}
-	// As with encoders: a type may have itself within.
-	decoders.Store(goType, decoder(func(r *reader, h head, into reflect.Value, depth int) error {
-		return decoderOf(goType)(r, h, into, depth)
-	}))
-	made := makeDecoder(goType)
-	decoders.Store(goType, made)
-	return made
+	return t.decode(r, h, into, depth)
 }
 
 func wrong(goType reflect.Type, found head) error {
-	if found.kind == kindNil {
-		return refuse("%s is expected, not nil; a *%s can be nil", goType, goType)
-	}
 	return refuse("%s is expected, not %s", goType, found)
 }
 
-func makeDecoder(goType reflect.Type) decoder {
-	switch goType {
-	case refType:
-		return decodeRef
-	case timeType:
-		return decodeTime
-	case bigType:
-		return decodeBig
-	}
-	if goType.Kind() != reflect.Pointer && isOne(goType) {
-		return decodeByMethod(goType)
-	}
-	switch goType.Kind() {
-	case reflect.Bool:
+func (t *Type) decoder() decoder {
+	switch t.class {
+	case classBool:
 		return decodeBool
-	case reflect.Int, reflect.Int8, reflect.Int16, reflect.Int32, reflect.Int64:
+	case classInt:
 		return decodeInt
-	case reflect.Uint, reflect.Uint8, reflect.Uint16, reflect.Uint32, reflect.Uint64:
+	case classUint:
 		return decodeUint
-	case reflect.Float32, reflect.Float64:
+	case classFloat:
 		return decodeFloat
-	case reflect.String:
-		return func(r *reader, h head, into reflect.Value, _ int) error {
-			if h.kind != kindText {
-				return wrong(goType, h)
-			}
-			text, err := r.text(h)
-			into.SetString(text)
-			return err
+	case classText:
+		return decodeText
+	case classBytes:
+		return ofLength(t.goType, decodeBytes)
+	case classAny:
+		return decodeAny
+	case classPointer, classNullable:
+		return t.decodeOptional
+	case classList:
+		return ofLength(t.goType, decodeSlice(t.item))
+	case classMap:
+		return decodeMap(t.key, t.item)
+	case classRecord:
+		return t.decodeRecord
+	case classTime:
+		return decodeTime
+	case classBig:
+		return decodeBig
+	case classRef:
+		return decodeRef
+	case classTypedRef:
+		return func(r *reader, h head, into reflect.Value, depth int) error {
+			return decodeRef(r, h, into.Field(0), depth)
 		}
-	case reflect.Interface:
-		if goType.NumMethod() == 0 {
-			return func(r *reader, h head, into reflect.Value, depth int) error {
-				value, err := r.readAny(h, depth)
-				if value != nil {
-					into.Set(reflect.ValueOf(value))
-				}
-				return err
-			}
-		}
-	case reflect.Pointer:
-		return decodePointer(goType)
-	case reflect.Slice:
-		return decodeSlice(goType)
-	case reflect.Array:
-		return decodeArray(goType)
-	case reflect.Map:
-		return decodeMap(goType)
-	case reflect.Struct:
-		return decodeStruct(goType)
+	case classEnum:
+		return t.enum.decode
+	case classUnion:
+		return t.union.decode
+	case classArray:
+		return t.decodeArray
 	}
-	return func(*reader, head, reflect.Value, int) error {
-		return refuse("a %s cannot be read from a message", goType)
-	}
+	return decodeByMethod(methodsOf(t.goType).schema)
 }
 
-func (r *reader) text(h head) (string, error) {
+func decodeText(r *reader, h head, into reflect.Value, _ int) error {
+	if h.kind != kindText {
+		return wrong(into.Type(), h)
+	}
+	text, err := r.utf8(h)
+	into.SetString(string(text))
+	return err
+}
+
+func decodeAny(r *reader, h head, into reflect.Value, depth int) error {
+	value, err := r.readAny(h, depth)
+	if value != nil {
+		into.Set(reflect.ValueOf(value))
+	}
+	return err
+}
+
+// utf8 returns a text as a part of the payload.
+func (r *reader) utf8(h head) ([]byte, error) {
 	text, err := r.take(h.number)
 	if err == nil && !utf8.Valid(text) {
 		err = refuse("the text is not UTF-8")
 	}
-	return string(text), err
+	return text, err
 }
 
 func (r *reader) ref(h head) (any, error) {
@@ -155,19 +149,15 @@ func (r *reader) moment(h head) (moment time.Time, err error) {
 		return moment, refuse("the timestamp is not valid")
 	}
 	moment = time.Unix(seconds, int64(nanoseconds)).UTC()
-	if moment.IsZero() || moment.Unix() != seconds {
+	if moment.Unix() != seconds {
 		return moment, refuse("a time.Time cannot hold %d s after 1970", seconds)
 	}
 	return moment, nil
 }
 
 func decodeRef(r *reader, h head, into reflect.Value, _ int) error {
-	if h.kind == kindNil {
-		into.Set(reflect.Zero(refType))
-		return nil
-	}
 	if h.kind != kindExtension || h.extension != extensionRef {
-		return wrong(refType, h)
+		return wrong(host.Ref, h)
 	}
 	ref, err := r.ref(h)
 	if err == nil {
@@ -177,10 +167,6 @@ func decodeRef(r *reader, h head, into reflect.Value, _ int) error {
 }
 
 func decodeTime(r *reader, h head, into reflect.Value, _ int) error {
-	if h.kind == kindNil {
-		into.Set(reflect.Zero(timeType))
-		return nil
-	}
 	if h.kind != kindExtension || h.extension != extensionTimestamp {
 		return wrong(timeType, h)
 	}
@@ -202,36 +188,30 @@ func decodeBig(_ *reader, h head, into reflect.Value, _ int) error {
 	return nil
 }
 
-// decodeByMethod is for types that decode themselves, as encodeByMethod.
-func decodeByMethod(goType reflect.Type) decoder {
+// decodeByMethod is for types that decode themselves from a value of this schema.
+func decodeByMethod(schema string) decoder {
 	return func(r *reader, h head, into reflect.Value, depth int) error {
-		begin := r.begin
-		switch into := into.Addr().Interface().(type) {
-		case msgpack.CustomDecoder, msgpack.Unmarshaler:
+		target, begin := into.Addr().Interface(), r.begin
+		switch {
+		case schema == "any":
 			if err := r.skip(h, depth); err != nil {
 				return err
 			}
-			return msgpack.Unmarshal(append([]byte{}, r.data[begin:r.at]...), into)
-		case encoding.TextUnmarshaler:
-			if h.kind != kindText {
-				return refuse("%s is expected, as text, not %s", goType, h)
-			}
-			text, err := r.text(h)
+			return msgpack.Unmarshal(append([]byte{}, r.data[begin:r.at]...), target)
+		case schema == "text" && h.kind == kindText:
+			text, err := r.utf8(h)
 			if err != nil {
 				return err
 			}
-			return into.UnmarshalText([]byte(text))
-		case encoding.BinaryUnmarshaler:
-			if h.kind != kindBytes {
-				return refuse("%s is expected, as bytes, not %s", goType, h)
-			}
+			return target.(encoding.TextUnmarshaler).UnmarshalText(append([]byte{}, text...))
+		case schema == "bytes" && h.kind == kindBytes:
 			bytes, err := r.take(h.number)
 			if err != nil {
 				return err
 			}
-			return into.UnmarshalBinary(append([]byte{}, bytes...))
+			return target.(encoding.BinaryUnmarshaler).UnmarshalBinary(append([]byte{}, bytes...))
 		}
-		return refuse("a %s cannot be read from a message", goType)
+		return refuse("%s is expected, as %s, not %s", into.Type(), schema, h)
 	}
 }
 
@@ -260,6 +240,9 @@ func decodeUint(_ *reader, h head, into reflect.Value, _ int) error {
 	return nil
 }
 
+// beyondFloat32 is the least number whose nearest float32 is infinity.
+const beyondFloat32 = 0x1.ffffffp127
+
 // A float32 takes the nearest value. An integer must be exact.
 func decodeFloat(_ *reader, h head, into reflect.Value, _ int) error {
 	number := math.Float64frombits(h.number)
@@ -276,7 +259,7 @@ func decodeFloat(_ *reader, h head, into reflect.Value, _ int) error {
 			return refuse("a %s cannot hold %s exactly", into.Type(), h)
 		}
 		number = sign * float64(size)
-	} else if h.kind != kindFloat || into.OverflowFloat(number) && !math.IsInf(number, 0) {
+	} else if h.kind != kindFloat || into.Kind() == reflect.Float32 && math.Abs(number) >= beyondFloat32 && !math.IsInf(number, 0) {
 		return wrong(into.Type(), h)
 	}
 	into.SetFloat(number)

@@ -7,7 +7,7 @@ import (
 )
 
 // readAny reads a value whose Go type is not known: bool, int64 (uint64 beyond), float64, string, []byte, []any,
-// map[string]any (map[any]any if a key is not text), time.Time, or a ref.
+// map[string]any (map[any]any if a key is not text), time.Time, an array, or a ref.
 func (r *reader) readAny(h head, depth int) (any, error) {
 	switch h.kind {
 	case kindBool:
@@ -22,7 +22,8 @@ func (r *reader) readAny(h head, depth int) (any, error) {
 	case kindFloat:
 		return math.Float64frombits(h.number), nil
 	case kindText:
-		return r.text(h)
+		text, err := r.utf8(h)
+		return string(text), err
 	case kindBytes:
 		bytes, err := r.take(h.number)
 		return append([]byte{}, bytes...), err
@@ -65,6 +66,7 @@ func (r *reader) readNext(depth int) (any, error) {
 func (r *reader) readAnyMap(h head, depth int) (any, error) {
 	named := make(map[string]any, min(int(h.number), maxAhead))
 	var mixed map[any]any
+	begin := r.at
 	for left := h.number; left > 0; left-- {
 		key, err := r.readNext(depth)
 		if err != nil {
@@ -76,6 +78,14 @@ func (r *reader) readAnyMap(h head, depth int) (any, error) {
 		value, err := r.readNext(depth)
 		if err != nil {
 			return nil, withinKey(reflect.ValueOf(fmt.Sprint(key)), err)
+		}
+		if key == tagKey && value == arrayTag {
+			r.at = begin
+			a, err := r.array(h, nil, anyRank, depth-1)
+			if err != nil {
+				return nil, err
+			}
+			return a.toValue(a.dtype.array).Interface(), nil
 		}
 		if name, ok := key.(string); ok && mixed == nil {
 			named[name] = value

@@ -2,40 +2,42 @@ package value
 
 import "reflect"
 
-func decodePointer(goType reflect.Type) decoder {
-	inner := decoderOf(goType.Elem())
-	return func(r *reader, h head, into reflect.Value, depth int) error {
-		if h.kind == kindNil {
-			into.Set(reflect.Zero(goType))
-			return nil
-		}
-		made := reflect.New(goType.Elem())
-		into.Set(made)
-		return inner(r, h, made.Elem(), depth)
+func (t *Type) decodeOptional(r *reader, h head, into reflect.Value, depth int) error {
+	if h.kind == kindNil {
+		into.Set(reflect.Zero(t.goType))
+		return nil
 	}
+	if t.class == classPointer {
+		into.Set(reflect.New(t.item.goType))
+		into = into.Elem()
+	}
+	return t.item.decode(r, h, into, depth)
 }
 
 // maxAhead is how many items have memory before they are there: a length of a few bytes may claim any number.
 const maxAhead = 64
 
-func decodeSlice(goType reflect.Type) decoder {
-	if goType.Elem().Kind() == reflect.Uint8 && !isOne(goType.Elem()) {
-		return func(r *reader, h head, into reflect.Value, _ int) error {
-			if h.kind == kindNil {
-				into.Set(reflect.Zero(goType))
-				return nil
+func decodeBytes(r *reader, h head, into reflect.Value, _ int) error {
+	if h.kind != kindBytes {
+		return refuse("bytes are expected, not %s", h)
+	}
+	bytes, err := r.take(h.number)
+	into.SetBytes(append([]byte(nil), bytes...))
+	return err
+}
+
+// A slice of numbers also reads an array of rank 1.
+func decodeSlice(item *Type) decoder {
+	return func(r *reader, h head, into reflect.Value, depth int) error {
+		goType := into.Type()
+		if h.kind == kindMap && item.isElement() && item.class != classBool {
+			a, err := r.array(h, dtypeOf(item.goType), 1, depth)
+			if err == nil {
+				a.copyTo(into)
 			}
-			if h.kind != kindBytes {
-				return wrong(goType, h)
-			}
-			bytes, err := r.take(h.number)
-			into.SetBytes(append([]byte(nil), bytes...))
 			return err
 		}
-	}
-	inner := decoderOf(goType.Elem())
-	return func(r *reader, h head, into reflect.Value, depth int) error {
-		if h.kind == kindNil || h.kind == kindList && h.number == 0 {
+		if h.kind == kindList && h.number == 0 {
 			into.Set(reflect.Zero(goType))
 			return nil
 		}
@@ -53,7 +55,7 @@ func decodeSlice(goType reflect.Type) decoder {
 				reflect.Copy(more, items)
 				items = more
 			}
-			if err := r.read(inner, items.Index(i), depth+1); err != nil {
+			if err := r.read(item, items.Index(i), depth+1); err != nil {
 				return withinItem(i, err)
 			}
 		}
@@ -62,33 +64,37 @@ func decodeSlice(goType reflect.Type) decoder {
 	}
 }
 
-func decodeArray(goType reflect.Type) decoder {
-	slice := decoderOf(reflect.SliceOf(goType.Elem()))
+// ofLength adapts the decoder of a slice if the type is an array of Go.
+func ofLength(goType reflect.Type, slice decoder) decoder {
+	if goType.Kind() == reflect.Slice {
+		return slice
+	}
+	sliceType := reflect.SliceOf(goType.Elem())
 	return func(r *reader, h head, into reflect.Value, depth int) error {
-		if h.kind == kindNil {
-			return wrong(goType, h)
+		items := reflect.New(sliceType).Elem()
+		count := h.number
+		if h.kind != kindList || count == uint64(goType.Len()) {
+			if err := slice(r, h, items, depth); err != nil {
+				return err
+			}
+			count = uint64(items.Len())
 		}
-		if (h.kind == kindList || h.kind == kindBytes) && h.number != uint64(goType.Len()) {
-			return refuse("%d items are expected, not %d", goType.Len(), h.number)
-		}
-		items := reflect.New(reflect.SliceOf(goType.Elem())).Elem()
-		if err := slice(r, h, items, depth); err != nil {
-			return err
+		if count != uint64(goType.Len()) {
+			return refuse("%d items are expected, not %d", goType.Len(), count)
 		}
 		reflect.Copy(into, items)
 		return nil
 	}
 }
 
-func decodeMap(goType reflect.Type) decoder {
-	keyDecoder, inner := decoderOf(goType.Key()), decoderOf(goType.Elem())
+func decodeMap(keyType, item *Type) decoder {
 	return func(r *reader, h head, into reflect.Value, depth int) error {
-		if h.kind == kindNil {
-			into.Set(reflect.Zero(goType))
-			return nil
-		}
+		goType := into.Type()
 		if h.kind != kindMap {
 			return wrong(goType, h)
+		}
+		if h.number > 0 && r.isAtArray(r.at) {
+			return errArray
 		}
 		if depth == MaxDepth {
 			return refuse(errTooDeep)
@@ -96,10 +102,10 @@ func decodeMap(goType reflect.Type) decoder {
 		items := reflect.MakeMapWithSize(goType, min(int(h.number), maxAhead))
 		for left := h.number; left > 0; left-- {
 			key, value := reflect.New(goType.Key()).Elem(), reflect.New(goType.Elem()).Elem()
-			if err := r.read(keyDecoder, key, depth+1); err != nil {
+			if err := r.read(keyType, key, depth+1); err != nil {
 				return within(" key", err)
 			}
-			if err := r.read(inner, value, depth+1); err != nil {
+			if err := r.read(item, value, depth+1); err != nil {
 				return withinKey(key, err)
 			}
 			if key.Kind() == reflect.Interface && !key.IsNil() && !key.Elem().Type().Comparable() {
@@ -124,63 +130,4 @@ func eachOnce(kept uint64, h head) error {
 		return refuse("a key of the map comes twice")
 	}
 	return nil
-}
-
-func decodeStruct(goType reflect.Type) decoder {
-	fields, problem := fieldsOf(goType)
-	indexes := make(map[string]int, len(fields))
-	for i := range fields {
-		indexes[fields[i].name] = i
-	}
-	return func(r *reader, h head, into reflect.Value, depth int) error {
-		if problem != nil {
-			return problem
-		}
-		if h.kind != kindMap {
-			return wrong(goType, h)
-		}
-		if depth == MaxDepth {
-			return refuse(errTooDeep)
-		}
-		var few [64]bool
-		seen := few[:]
-		if len(fields) > len(few) {
-			seen = make([]bool, len(fields))
-		}
-		for left := h.number; left > 0; left-- {
-			key, err := r.next()
-			if err != nil {
-				return err
-			}
-			index, known := 0, false
-			if key.kind == kindText {
-				name, err := r.take(key.number)
-				if err != nil {
-					return err
-				}
-				index, known = indexes[string(name)]
-			} else if err := r.skip(key, depth+1); err != nil {
-				return err
-			}
-			if !known { // a newer version has it
-				if err := r.skipNext(depth + 1); err != nil {
-					return err
-				}
-				continue
-			}
-			if seen[index] {
-				return refuse("the field %s comes twice", fields[index].name)
-			}
-			seen[index] = true
-			of, _ := fields[index].find(into, true)
-			h, err := r.next()
-			if err == nil && !(fields[index].nullable && h.kind == kindNil) {
-				err = fields[index].decode(r, h, of, depth+1)
-			}
-			if err != nil {
-				return within("."+fields[index].name, err)
-			}
-		}
-		return nil
-	}
 }

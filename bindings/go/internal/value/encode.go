@@ -5,7 +5,6 @@ import (
 	"encoding/binary"
 	"math/big"
 	"reflect"
-	"sync"
 	"time"
 
 	"github.com/vmihailenco/msgpack/v5"
@@ -13,8 +12,6 @@ import (
 
 // encoder appends a value of one Go type. depth is how many lists, maps and structs enclose it.
 type encoder func(to []byte, value reflect.Value, depth int) ([]byte, error)
-
-var encoders sync.Map // by Go type (reflect.Type -> encoder)
 
 // Append appends the MessagePack of a value.
 func Append(to []byte, value any) ([]byte, error) { return appendAny(to, value, 0) }
@@ -31,108 +28,87 @@ func appendAny(to []byte, value any, depth int) ([]byte, error) {
 	case float64:
 		return appendFloat(to, value), nil
 	}
-	return encoderOf(reflect.TypeOf(value))(to, reflect.ValueOf(value), depth)
+	if reflect.TypeOf(value) == host.Ref && reflect.ValueOf(value).IsNil() {
+		return append(to, 0xc0), nil
+	}
+	t, err := Of(reflect.TypeOf(value))
+	if err != nil {
+		return nil, err
+	}
+	return t.encode(to, reflect.ValueOf(value), depth)
 }
 
-func encoderOf(goType reflect.Type) encoder {
-	if known, ok := encoders.Load(goType); ok {
-		return known.(encoder)
-	}
-	// A type may have itself within: until its encoder is made, it is asked for anew with each value.
-	encoders.Store(goType, encoder(func(to []byte, value reflect.Value, depth int) ([]byte, error) {
-		return encoderOf(goType)(to, value, depth)
-	}))
-	made := makeEncoder(goType)
-	encoders.Store(goType, made)
-	return made
-}
-
-var (
-	timeType    = reflect.TypeOf(time.Time{})
-	bigType     = reflect.TypeOf(big.Int{})
-	encodesSelf = []reflect.Type{
-		reflect.TypeOf((*msgpack.CustomEncoder)(nil)).Elem(),
-		reflect.TypeOf((*msgpack.Marshaler)(nil)).Elem(),
-	}
-	textMarshaler   = reflect.TypeOf((*encoding.TextMarshaler)(nil)).Elem()
-	binaryMarshaler = reflect.TypeOf((*encoding.BinaryMarshaler)(nil)).Elem()
-)
-
-// isOne returns whether a type is encoded as one value.
-func isOne(goType reflect.Type) bool {
-	if goType == refType || goType == timeType || goType == bigType {
-		return true
-	}
-	for _, itself := range append(encodesSelf, textMarshaler, binaryMarshaler) {
-		if goType.Kind() != reflect.Interface && reflect.PointerTo(goType).Implements(itself) {
-			return true
-		}
-	}
-	return false
-}
-
-func makeEncoder(goType reflect.Type) encoder {
-	switch goType {
-	case refType:
-		return encodeRef
-	case timeType:
-		return encodeTime
-	case bigType:
-		return encodeBig
-	}
-	if goType.Kind() != reflect.Pointer && isOne(goType) {
-		return encodeByMethod(goType)
-	}
-	switch goType.Kind() {
-	case reflect.Bool:
+func (t *Type) encoder() encoder {
+	switch t.class {
+	case classBool:
 		return func(to []byte, value reflect.Value, _ int) ([]byte, error) {
 			if value.Bool() {
 				return append(to, 0xc3), nil
 			}
 			return append(to, 0xc2), nil
 		}
-	case reflect.Int, reflect.Int8, reflect.Int16, reflect.Int32, reflect.Int64:
+	case classInt:
 		return func(to []byte, value reflect.Value, _ int) ([]byte, error) { return appendInt(to, value.Int()), nil }
-	case reflect.Uint, reflect.Uint8, reflect.Uint16, reflect.Uint32, reflect.Uint64:
+	case classUint:
 		return func(to []byte, value reflect.Value, _ int) ([]byte, error) { return appendUint(to, value.Uint()), nil }
-	case reflect.Float32, reflect.Float64:
+	case classFloat:
 		return func(to []byte, value reflect.Value, _ int) ([]byte, error) {
 			return appendFloat(to, value.Float()), nil
 		}
-	case reflect.String:
+	case classText:
 		return func(to []byte, value reflect.Value, _ int) ([]byte, error) { return appendString(to, value.String()) }
-	case reflect.Interface:
+	case classBytes:
+		return encodeBytes
+	case classAny:
 		return func(to []byte, value reflect.Value, depth int) ([]byte, error) {
 			return appendAny(to, value.Interface(), depth)
 		}
-	case reflect.Pointer:
-		return encodePointer(goType)
-	case reflect.Slice, reflect.Array:
-		return encodeList(goType)
-	case reflect.Map:
-		return encodeMap(goType)
-	case reflect.Struct:
-		return encodeStruct(goType)
+	case classPointer:
+		return encodePointer(t.item)
+	case classNullable:
+		return encodeNullable(t.item)
+	case classList:
+		return encodeList(t.item)
+	case classMap:
+		return encodeMap(t.key, t.item)
+	case classRecord:
+		return func(to []byte, value reflect.Value, depth int) ([]byte, error) {
+			return t.encodeRecord(to, value, depth, nil)
+		}
+	case classTime:
+		return encodeTime
+	case classBig:
+		return encodeBig
+	case classRef:
+		return encodeRef
+	case classTypedRef:
+		return func(to []byte, value reflect.Value, depth int) ([]byte, error) {
+			return encodeRef(to, value.Field(0), depth)
+		}
+	case classEnum:
+		return t.enum.encode
+	case classUnion:
+		return t.union.encode
+	case classArray:
+		return t.encodeArray
 	}
-	return func([]byte, reflect.Value, int) ([]byte, error) {
-		return nil, refuse("a %s cannot be part of a message", goType)
-	}
+	return encodeByMethod
+}
+
+func notNil(goType reflect.Type) error {
+	return refuse("a %s is expected, not nil; a field with the tag `msgpack:\",nullable\"` can be nil", goType)
 }
 
 func encodeRef(to []byte, value reflect.Value, _ int) ([]byte, error) {
 	if value.IsNil() {
-		return append(to, 0xc0), nil
+		return nil, notNil(host.Ref)
 	}
-	path, err := pathOf(value.Interface())
+	path, err := host.PathOf(value.Interface())
 	return append(appendExtension(to, extensionRef, len(path)), path...), err
 }
 
-// A time that was never set is nil.
 func encodeTime(to []byte, value reflect.Value, _ int) ([]byte, error) {
 	moment := value.Interface().(time.Time)
-	if moment.IsZero() {
-		return append(to, 0xc0), nil
-	}
 	seconds, nanoseconds := uint64(moment.Unix()), uint64(moment.Nanosecond())
 	if seconds>>34 != 0 {
 		to = binary.BigEndian.AppendUint32(appendExtension(to, extensionTimestamp, 12), uint32(nanoseconds))
@@ -166,35 +142,31 @@ func addressable(value reflect.Value) reflect.Value {
 }
 
 // encodeByMethod encodes types that encode themselves: by the interfaces of vmihailenco/msgpack, as text, as bytes.
-func encodeByMethod(goType reflect.Type) encoder {
-	return func(to []byte, value reflect.Value, _ int) ([]byte, error) {
-		switch value := addressable(value).Addr().Interface().(type) {
-		case msgpack.CustomEncoder, msgpack.Marshaler:
-			encoded, err := msgpack.Marshal(value)
-			return append(to, encoded...), err
-		case encoding.TextMarshaler:
-			text, err := value.MarshalText()
-			if err != nil {
-				return nil, err
-			}
-			return appendString(to, string(text))
-		case encoding.BinaryMarshaler:
-			bytes, err := value.MarshalBinary()
-			return append(appendLength(to, bin8, len(bytes)), bytes...), err
+func encodeByMethod(to []byte, value reflect.Value, _ int) ([]byte, error) {
+	switch value := addressable(value).Addr().Interface().(type) {
+	case msgpack.CustomEncoder, msgpack.Marshaler:
+		encoded, err := msgpack.Marshal(value)
+		return append(to, encoded...), err
+	case encoding.TextMarshaler:
+		text, err := value.MarshalText()
+		if err != nil {
+			return nil, err
 		}
-		return nil, refuse("a %s cannot be part of a message", goType)
+		return appendString(to, string(text))
+	default:
+		bytes, err := value.(encoding.BinaryMarshaler).MarshalBinary()
+		return append(appendLength(to, bin8, len(bytes)), bytes...), err
 	}
 }
 
 // Nil behind a pointer would be read as a pointer that is nil.
-func encodePointer(goType reflect.Type) encoder {
-	inner := encoderOf(goType.Elem())
+func encodePointer(item *Type) encoder {
 	return func(to []byte, value reflect.Value, depth int) ([]byte, error) {
 		if value.IsNil() {
 			return append(to, 0xc0), nil
 		}
 		begin := len(to)
-		to, err := inner(to, value.Elem(), depth)
+		to, err := item.encode(to, value.Elem(), depth)
 		if err == nil && to[begin] == 0xc0 {
 			return nil, refuse("a pointer to an empty value would arrive as nil")
 		}
@@ -202,17 +174,24 @@ func encodePointer(goType reflect.Type) encoder {
 	}
 }
 
-// A slice or a map that is nil is an empty one, as everywhere in Go; other languages would have to look for nil.
-func encodeList(goType reflect.Type) encoder {
-	if goType.Elem().Kind() == reflect.Uint8 && !isOne(goType.Elem()) {
-		return func(to []byte, value reflect.Value, _ int) ([]byte, error) {
-			if value.Kind() == reflect.Array {
-				value = addressable(value).Slice(0, value.Len())
-			}
-			return append(appendLength(to, bin8, value.Len()), value.Bytes()...), nil
+func encodeNullable(item *Type) encoder {
+	return func(to []byte, value reflect.Value, depth int) ([]byte, error) {
+		if value.IsZero() {
+			return append(to, 0xc0), nil
 		}
+		return item.encode(to, value, depth)
 	}
-	inner := encoderOf(goType.Elem())
+}
+
+func encodeBytes(to []byte, value reflect.Value, _ int) ([]byte, error) {
+	if value.Kind() == reflect.Array {
+		value = addressable(value).Slice(0, value.Len())
+	}
+	return append(appendLength(to, bin8, value.Len()), value.Bytes()...), nil
+}
+
+// A slice or a map that is nil is an empty one, as everywhere in Go.
+func encodeList(item *Type) encoder {
 	return func(to []byte, value reflect.Value, depth int) ([]byte, error) {
 		if depth == MaxDepth {
 			return nil, refuse(errTooDeep)
@@ -221,7 +200,7 @@ func encodeList(goType reflect.Type) encoder {
 		to = appendLength(to, array16, size)
 		for i := 0; i < size; i++ {
 			var err error
-			if to, err = inner(to, value.Index(i), depth+1); err != nil {
+			if to, err = item.encode(to, value.Index(i), depth+1); err != nil {
 				return nil, withinItem(i, err)
 			}
 		}
@@ -229,10 +208,9 @@ func encodeList(goType reflect.Type) encoder {
 	}
 }
 
-func encodeMap(goType reflect.Type) encoder {
-	keyEncoder, inner := encoderOf(goType.Key()), encoderOf(goType.Elem())
+func encodeMap(key, item *Type) encoder {
 	// Of other types two keys may be encoded the same.
-	distinct := goType.Key().Kind() < reflect.Complex64 || goType.Key().Kind() == reflect.String
+	distinct := key.class >= classBool && key.class <= classText || key.class == classEnum
 	return func(to []byte, value reflect.Value, depth int) ([]byte, error) {
 		if depth == MaxDepth {
 			return nil, refuse(errTooDeep)
@@ -245,16 +223,16 @@ func encodeMap(goType reflect.Type) encoder {
 		var err error
 		for items := value.MapRange(); items.Next(); {
 			begin := len(to)
-			to, err = keyEncoder(to, items.Key(), depth+1)
+			to, err = key.encode(to, items.Key(), depth+1)
 			if err == nil && !distinct {
-				if key := string(to[begin:]); seen[key] {
+				if encoded := string(to[begin:]); seen[encoded] {
 					err = refuse("another key of the map is encoded the same")
 				} else {
-					seen[key] = true
+					seen[encoded] = true
 				}
 			}
 			if err == nil {
-				to, err = inner(to, items.Value(), depth+1)
+				to, err = item.encode(to, items.Value(), depth+1)
 			}
 			if err != nil {
 				return nil, withinKey(items.Key(), err)
@@ -262,55 +240,4 @@ func encodeMap(goType reflect.Type) encoder {
 		}
 		return to, nil
 	}
-}
-
-func encodeStruct(goType reflect.Type) encoder {
-	fields, problem := fieldsOf(goType)
-	whole := true // all fields always travel
-	for i := range fields {
-		whole = whole && !fields[i].omitEmpty && len(fields[i].index) == 1
-	}
-	return func(to []byte, value reflect.Value, depth int) ([]byte, error) {
-		if problem != nil {
-			return nil, problem
-		}
-		if depth == MaxDepth {
-			return nil, refuse(errTooDeep)
-		}
-		count := len(fields)
-		if !whole {
-			count = 0
-			for i := range fields {
-				if _, travels := fields[i].travels(value); travels {
-					count++
-				}
-			}
-		}
-		to = appendLength(to, map16, count)
-		for i := range fields {
-			of, travels := fields[i].travels(value)
-			if !travels {
-				continue
-			}
-			var err error
-			if to, err = fields[i].encode(append(to, fields[i].key...), of, depth+1); err != nil {
-				return nil, within("."+fields[i].name, err)
-			}
-		}
-		return to, nil
-	}
-}
-
-// travels gives the field of a struct, and whether it is sent.
-func (f *field) travels(of reflect.Value) (reflect.Value, bool) {
-	value, there := f.find(of, false)
-	return value, there && !(f.omitEmpty && isEmpty(value))
-}
-
-// isEmpty is what omitempty leaves out: zeros, and lists and maps without items.
-func isEmpty(value reflect.Value) bool {
-	if kind := value.Kind(); kind == reflect.Slice || kind == reflect.Map {
-		return value.Len() == 0
-	}
-	return value.IsZero()
 }

@@ -1,102 +1,264 @@
 package value
 
 import (
-	"fmt"
+	"encoding/json"
+	"errors"
 	"reflect"
+	"strconv"
 	"strings"
 )
 
-// field is a field of a struct that travels.
-type field struct {
-	name      string
-	key       []byte // the name, encoded
-	index     []int  // of more than one part for a field of an embedded struct
-	omitEmpty bool
-	nullable  bool // nil is the zero value
-	encode    encoder
-	decode    decoder
+// record describes a struct.
+type record struct {
+	fields []field
+	// byName has the names of the fields as they are, and their folded present and former names.
+	byName map[string]fieldName
+	// partial is true if a copy of the struct could have more than its fields in a message.
+	partial bool
 }
 
-// fieldsOf lists the fields of a struct by their msgpack tags. A struct that is embedded without a name in its tag gives its
-// fields to the outer one.
-func fieldsOf(goType reflect.Type) ([]field, error) {
-	fields, names := []field{}, map[string]string{}
-	var add func(reflect.Type, []int) error
-	add = func(within reflect.Type, path []int) error {
-		for i := 0; i < within.NumField(); i++ {
-			member := within.Field(i)
-			tag := member.Tag.Get("msgpack")
-			name, options, _ := strings.Cut(tag, ",")
-			index := append(append([]int{}, path...), i)
-			flat := member.Anonymous && name == ""
-			omitEmpty, nullable := false, false
-			for _, option := range strings.Split(options, ",") {
-				switch option {
-				case "":
-				case "omitempty":
-					omitEmpty = true
-				case "nullable":
-					nullable = true
-				case "inline":
-					flat = true
-				case "noinline":
-					flat = false
-				default:
-					return fmt.Errorf("%s.%s: the option %q of its msgpack tag is not known, only omitempty, nullable, inline and noinline",
-						within, member.Name, option)
-				}
-			}
-			inner := member.Type
-			if inner.Kind() == reflect.Pointer && member.IsExported() {
-				inner = inner.Elem()
-			}
-			if flat = flat && inner.Kind() == reflect.Struct && !isOne(inner); tag == "-" || !flat && !member.IsExported() {
-				continue
-			}
-			if flat {
-				if len(index) > MaxDepth {
-					return fmt.Errorf("%s is embedded in itself", inner)
-				}
-				if err := add(inner, index); err != nil {
-					return err
-				}
-				continue
-			}
-			if name == "" {
-				name = member.Name
-			}
-			if other, taken := names[name]; taken {
-				return fmt.Errorf("%s.%s and %s both travel as %q: give one another name by its msgpack tag", within, member.Name, other, name)
-			}
-			names[name] = within.String() + "." + member.Name
-			fields = append(fields, field{name: name, key: appendText(nil, name), index: index, omitEmpty: omitEmpty, nullable: nullable})
+type fieldName struct {
+	index  int
+	former bool
+}
+
+// field is a field of a struct that is sent.
+type field struct {
+	*Type
+	name string
+	was  []string
+	key  []byte // the name, encoded
+	// index has more than one part for a field of an embedded struct. offset is valid if no pointer is embedded.
+	index  []int
+	offset uintptr
+	// preset is the default, encoded; nil if there is none. presetJSON is "" if JSON cannot show it.
+	preset     []byte
+	presetJSON string
+	// omitted is the encoded value that is not sent; nil if all are sent.
+	omitted []byte
+}
+
+// fold appends a name in the form in which names are compared.
+func fold[Text string | []byte](to []byte, name Text) []byte {
+	for i := 0; i < len(name); i++ {
+		if c := name[i]; c >= 'A' && c <= 'Z' {
+			to = append(to, c+'a'-'A')
+		} else if c != '_' && c != '-' {
+			to = append(to, c)
 		}
-		return nil
 	}
-	if err := add(goType, nil); err != nil {
+	return to
+}
+
+// lookUp finds a name as it is, or else folded.
+func lookUp[T any](byName map[string]T, name []byte) (T, bool) {
+	found, ok := byName[string(name)]
+	if !ok {
+		var buffer [64]byte
+		found, ok = byName[string(fold(buffer[:0], name))]
+	}
+	return found, ok
+}
+
+// tags is what the tags msgpack and json say about a field.
+type tags struct {
+	name                               string
+	skipped, flat, omitEmpty, nullable bool
+}
+
+// tagsOf ignores the options of a json tag, because they are for the package encoding/json.
+func tagsOf(member reflect.StructField) (tags, error) {
+	tag, own := member.Tag.Lookup("msgpack")
+	name, options, _ := strings.Cut(tag, ",")
+	if other := member.Tag.Get("json"); name == "" && other != "-" {
+		name, _, _ = strings.Cut(other, ",")
+	} else if !own {
+		tag = other
+	}
+	found := tags{name: name, skipped: tag == "-", flat: member.Anonymous && name == ""}
+	for _, option := range strings.Split(options, ",") {
+		switch option {
+		case "":
+		case "omitempty":
+			found.omitEmpty = true
+		case "nullable":
+			found.nullable = true
+		case "inline", "noinline":
+			found.flat = option == "inline"
+		default:
+			return found, refuse("the option %q of its msgpack tag is not known, only omitempty, nullable, inline and noinline", option)
+		}
+	}
+	if name == "" {
+		found.name = member.Name
+	}
+	return found, nil
+}
+
+func (b *builder) record(goType reflect.Type) (*record, error) {
+	made := &record{byName: map[string]fieldName{}}
+	if err := b.addFields(made, goType, nil, 0); err != nil {
 		return nil, err
 	}
-	if len(fields) == 0 && goType.NumField() > 0 && goType.Field(0).Tag.Get("msgpack") != "-" {
-		return nil, fmt.Errorf("%s has no exported field, so nothing of it could be sent", goType)
+	for i := 0; len(made.fields) == 0 && i < goType.NumField(); i++ {
+		if tags, _ := tagsOf(goType.Field(i)); !tags.skipped && goType.Field(i).Type.Size() > 0 {
+			return nil, refuse("%s has no exported field, so nothing of it could be sent: export one, or %s", goType, leaveOut)
+		}
 	}
-	for i := range fields {
-		inner := goType.FieldByIndex(fields[i].index).Type
-		fields[i].encode, fields[i].decode = encoderOf(inner), decoderOf(inner)
-	}
-	return fields, nil
+	return made, nil
 }
 
-// find gives the field of a struct. An embedded pointer that is nil is filled when the field is to be written; else there is
-// no field.
-func (f *field) find(of reflect.Value, fill bool) (reflect.Value, bool) {
+// addFields adds the fields of a struct. A struct that is embedded without a name in its tag gives its fields to the outer one.
+func (b *builder) addFields(to *record, goType reflect.Type, path []int, offset uintptr) error {
+	if len(path) > MaxDepth {
+		return refuse("%s is embedded in itself: give the field a name", goType)
+	}
+	for i := 0; i < goType.NumField(); i++ {
+		member, index := goType.Field(i), append(path[:len(path):len(path)], i)
+		tags, err := tagsOf(member)
+		if err != nil {
+			return within("."+member.Name, err)
+		}
+		inner := member.Type
+		if inner.Kind() == reflect.Pointer && inner != host.Ref {
+			inner = inner.Elem()
+		}
+		switch flat := tags.flat && classOf(inner) == classRecord; {
+		case tags.skipped || !flat && !member.IsExported():
+			to.partial = to.partial || member.Type.Size() > 0
+		case flat && inner != member.Type && !member.IsExported():
+			err = refuse("the embedded %s cannot be set: export its type, embed it as a value, or %s", member.Type, leaveOut)
+		case flat:
+			to.partial = to.partial || inner != member.Type
+			err = b.addFields(to, inner, index, offset+member.Offset)
+		default:
+			made := field{name: tags.name, key: appendText(nil, tags.name), index: index, offset: offset + member.Offset}
+			if err = b.addField(to, made, member, tags); err != nil {
+				err = within("."+member.Name, err)
+			}
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (b *builder) addField(to *record, made field, member reflect.StructField, tags tags) (err error) {
+	if made.Type, err = b.of(member.Type); err != nil {
+		return err
+	}
+	if rank, ok := member.Tag.Lookup("rank"); ok {
+		if made.Type, err = made.withRank(rank); err != nil {
+			return err
+		}
+	}
+	if tags.nullable && !made.isOptional() {
+		made.Type = variant(Type{goType: member.Type, class: classNullable, item: made.Type})
+	}
+	if was := member.Tag.Get("was"); was != "" {
+		made.was = strings.Split(strings.ReplaceAll(was, " ", ""), ",")
+	}
+	index := len(to.fields)
+	to.fields = append(to.fields, made)
+	for i, name := range append([]string{made.name}, made.was...) {
+		folded := string(fold(nil, name))
+		if other, taken := to.byName[folded]; taken {
+			return refuse("the name %q is that of the field %q, since case, '_' and '-' do not count: choose another one",
+				name, to.fields[other.index].name)
+		}
+		to.byName[folded] = fieldName{index, i > 0}
+	}
+	to.byName[made.name] = fieldName{index: index}
+	if text, ok := member.Tag.Lookup("default"); ok {
+		if err := to.fields[index].setDefault(text); err != nil {
+			return refuse("its default %q is not JSON: %v", text, err)
+		}
+	}
+	b.checks = append(b.checks, func() error {
+		if err := to.fields[index].checkDefault(tags.omitEmpty); err != nil {
+			return within("."+member.Name, err)
+		}
+		return nil
+	})
+	return nil
+}
+
+func (t *Type) withRank(text string) (*Type, error) {
+	changed := *t
+	rank, err := strconv.Atoi(text)
+	switch {
+	case err != nil || rank < 0 || rank > maxRank:
+		return nil, refuse("a rank from 0 to %d is expected in its tag, not %q", maxRank, text)
+	case t.class == classArray:
+		changed.rank = rank
+	case t.item != nil:
+		changed.item, err = t.item.withRank(text)
+	default:
+		err = refuse("only a motet.Array has a rank, and a %s is not one: remove the tag", t.goType)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return variant(changed), nil
+}
+
+// setDefault reads the tag default. It is JSON, but text needs no quotes.
+func (f *field) setDefault(text string) (err error) {
+	inner := f.Type
+	for inner.isOptional() && inner.item != nil {
+		inner = inner.item
+	}
+	isText := inner.class == classText || inner.class == classEnum && inner.enum.byName != nil ||
+		inner.class == classSelf && methodsOf(inner.goType).schema == "text"
+	switch {
+	case f.isOptional() && text == "null":
+	case inner.class == classBytes:
+		f.preset = append(appendLength(nil, bin8, len(text)), text...)
+		return nil
+	case isText && !strings.HasPrefix(text, `"`):
+		quoted, _ := json.Marshal(text)
+		text = string(quoted)
+	}
+	f.presetJSON = text
+	f.preset, err = host.FromJSON(text)
+	return err
+}
+
+var errOmitEmpty = errors.New("with omitempty, the receiver would use another value than the zero that was left out: " +
+	"remove the option, use a pointer, or declare the zero value in a tag, such as `default:\"0\"`")
+
+// checkDefault needs the finished type of the field.
+func (f *field) checkDefault(omitEmpty bool) (err error) {
+	value := reflect.New(f.goType).Elem()
+	if f.preset != nil {
+		if err := (&reader{data: f.preset, refs: noRefs{}}).read(f.Type, value, 0); err != nil {
+			return refuse("its default does not fit: %v", err)
+		}
+	}
+	if !omitEmpty {
+		return nil
+	}
+	if f.isRequired() || !value.IsZero() && !(f.class == classMap && value.Len() == 0) {
+		return errOmitEmpty
+	}
+	f.omitted, err = f.encode(nil, value, 0)
+	return err
+}
+
+func (f *field) isRequired() bool { return f.preset == nil && !f.isOptional() }
+
+// find gives the field of a struct. An embedded pointer that is nil is filled when the field is to be written; else the result
+// is not valid.
+func (f *field) find(of reflect.Value, fill bool) reflect.Value {
 	if len(f.index) == 1 {
-		return of.Field(f.index[0]), true
+		return of.Field(f.index[0])
 	}
 	for i, index := range f.index {
 		if i > 0 && of.Kind() == reflect.Pointer {
 			if of.IsNil() {
 				if !fill {
-					return reflect.Value{}, false
+					return reflect.Value{}
 				}
 				of.Set(reflect.New(of.Type().Elem()))
 			}
@@ -104,5 +266,5 @@ func (f *field) find(of reflect.Value, fill bool) (reflect.Value, bool) {
 		}
 		of = of.Field(index)
 	}
-	return of, true
+	return of
 }

@@ -42,6 +42,9 @@ func within(place string, err error) error {
 	return &misfit{place: place + inner.place, why: inner.why}
 }
 
+// InMessage puts the name of a message type before the place of an error.
+func InMessage(name string, err error) error { return within(name, err) }
+
 func withinKey(key reflect.Value, err error) error {
 	if key.Kind() == reflect.String {
 		return within("."+key.String(), err)

@@ -23,7 +23,9 @@ const (
 	formText
 	formTime
 	formRef
+	formEnum // of integers; one of strings is text
 	formAny
+	formNullable
 	formPointer
 	formSlice
 	formArray
@@ -37,23 +39,36 @@ type Shape struct {
 	size      int
 	key, item *Shape
 	members   []member // of a struct, without the fixed ones
-	// The other fields are set only in the result of ShapeOf.
+	enum      *enum
+	// The other fields are set only in the result of Type.Shape.
 	immutable bool
 	texts     []uintptr // the offsets of the strings in an immutable type
+	plain     bool      // it has strings, and nothing else to check
 }
 
 type member struct {
-	index     int
-	offset    uintptr
-	shape     *Shape
-	omitEmpty bool
+	*field
+	shape *Shape
 }
 
-// ShapeOf returns the shape of a type. It is slow, so keep the result.
-func ShapeOf(goType reflect.Type) *Shape {
-	s := shapes{}.of(goType)
+// Shape returns the shape of a type; nil if all its values must be encoded. It is slow, so keep the result.
+func (t *Type) Shape() *Shape {
+	s := shapes{}.of(t)
+	if s.form == formNever || s.form == formPointer && s.item.form == formNever {
+		return nil
+	}
 	s.immutable = s.findTexts(0, &s.texts)
+	s.plain = s.isPlain()
 	return s
+}
+
+func (s *Shape) isPlain() bool {
+	for _, each := range s.members {
+		if !each.shape.isPlain() {
+			return false
+		}
+	}
+	return s.form == formStruct || s.form == formText && s.enum == nil
 }
 
 // FixedSize returns the bytes of each value of the type. It returns false if they differ, or if values must be checked.
@@ -61,76 +76,83 @@ func (s *Shape) FixedSize() (int, bool) { return s.size, s.form == formFixed }
 
 // Measure returns the bytes of a value. It returns false if it has limit or more, or differs from what a receiver would decode.
 func (s *Shape) Measure(value any, limit int, owner Owner) (int, bool) {
-	left := s.spend(reflect.ValueOf(value), limit-s.size, 0, owner)
+	left := limit - s.size
+	if s.plain { // the usual case, without reflection
+		for _, offset := range s.texts {
+			left = spendText(textAt(value, offset), left)
+		}
+	} else {
+		left = s.spend(reflect.ValueOf(value), left, 0, owner)
+	}
 	return limit - left, left > 0
 }
 
-// shapes are those of one call of ShapeOf. A type that contains itself finds its unfinished shape here.
-type shapes map[reflect.Type]*Shape
+// shapes are those of one call of Type.Shape. A type that contains itself finds its unfinished shape here.
+type shapes map[*Type]*Shape
 
-func (known shapes) of(goType reflect.Type) *Shape {
-	s := known[goType]
+func (known shapes) of(t *Type) *Shape {
+	s := known[t]
 	if s == nil {
-		s = &Shape{size: int(goType.Size())}
-		known[goType] = s
-		s.form = known.fill(s, goType)
+		s = &Shape{size: int(t.goType.Size()), enum: t.enum}
+		known[t] = s
+		s.form = known.fill(s, t)
 	}
 	return s
 }
 
-func (known shapes) fill(s *Shape, goType reflect.Type) form {
-	switch kind := goType.Kind(); {
-	case goType == refType:
-		return formRef
-	case goType == timeType:
-		return formTime
-	case isOne(goType):
-		return formNever
-	case isInteger(kind) || kind == reflect.Bool || kind == reflect.Float32 || kind == reflect.Float64:
+func (known shapes) fill(s *Shape, t *Type) form {
+	if t.item != nil {
+		s.item = known.of(t.item)
+	}
+	switch t.class {
+	case classBool, classInt, classUint, classFloat:
 		return formFixed
-	case kind == reflect.String:
-		return formText
-	case kind == reflect.Interface && goType.NumMethod() == 0:
+	case classText, classEnum:
+		if t.goType.Kind() == reflect.String {
+			return formText
+		}
+		return formEnum
+	case classRef:
+		return formRef
+	case classTypedRef:
+		s.members = []member{{&field{index: []int{0}}, &Shape{form: formRef}}}
+		return formStruct
+	case classTime:
+		return formTime
+	case classAny:
 		return formAny
-	case kind == reflect.Pointer:
-		s.item = known.of(goType.Elem())
+	case classPointer:
 		return formPointer
-	case kind == reflect.Slice:
-		s.item = known.of(goType.Elem())
-		return formSlice
-	case kind == reflect.Array:
-		if s.item = known.of(goType.Elem()); s.item.form == formFixed {
+	case classNullable:
+		return formNullable
+	case classBytes, classList:
+		if t.class == classBytes {
+			s.item = &Shape{form: formFixed, size: 1}
+		}
+		if t.goType.Kind() == reflect.Slice {
+			return formSlice
+		} else if s.item.form == formFixed {
 			return formFixed
 		}
 		return formArray
-	case kind == reflect.Map && (isInteger(goType.Key().Kind()) || goType.Key().Kind() == reflect.String):
-		s.key, s.item = known.of(goType.Key()), known.of(goType.Elem())
-		return formMap
-	case kind == reflect.Struct:
-		return known.fillStruct(s, goType)
+	case classMap:
+		if key := t.key.class; key == classInt || key == classUint || key == classText || key == classEnum {
+			s.key = known.of(t.key)
+			return formMap
+		}
+	case classRecord:
+		return known.fillStruct(s, t.record)
 	}
 	return formNever
 }
 
-func isInteger(kind reflect.Kind) bool { return kind >= reflect.Int && kind <= reflect.Uint64 }
-
-func (known shapes) fillStruct(s *Shape, goType reflect.Type) form {
-	fields, err := fieldsOf(goType)
-	if err != nil {
+func (known shapes) fillStruct(s *Shape, record *record) form {
+	if record.partial {
 		return formNever
 	}
-	sent := map[int]field{}
-	for _, each := range fields {
-		sent[each.index[0]] = each
-	}
-	for i := 0; i < goType.NumField(); i++ {
-		inner := goType.Field(i).Type
-		each, ok := sent[i]
-		if !ok || len(each.index) > 1 && inner.Kind() == reflect.Pointer {
-			return formNever // the receiver would not get this field, or could get nil for it
-		}
-		if shape := known.of(inner); shape.form != formFixed {
-			s.members = append(s.members, member{i, goType.Field(i).Offset, shape, each.omitEmpty})
+	for i := range record.fields {
+		if shape := known.of(record.fields[i].Type); shape.form != formFixed {
+			s.members = append(s.members, member{&record.fields[i], shape})
 		}
 	}
 	if len(s.members) == 0 {
@@ -139,21 +161,39 @@ func (known shapes) fillStruct(s *Shape, goType reflect.Type) form {
 	return formStruct
 }
 
+// in returns the value of a member in its struct.
+func (m member) in(record reflect.Value) reflect.Value {
+	if len(m.index) == 1 {
+		return record.Field(m.index[0])
+	}
+	return record.FieldByIndex(m.index)
+}
+
 // spend subtracts the bytes to which a value points from left. It returns 0 or less if the value cannot be shared.
 func (s *Shape) spend(value reflect.Value, left, depth int, owner Owner) int {
 	if left <= 0 || depth > sharedDepth {
 		return 0
 	}
+	if s.enum != nil {
+		if _, isMember := s.enum.indexOf(value); !isMember {
+			return 0
+		}
+	}
 	switch s.form {
-	case formFixed:
+	case formFixed, formEnum:
 		return left
+	case formNullable:
+		if value.IsZero() {
+			return left
+		}
+		return s.item.spend(value, left, depth, owner)
 	case formText:
 		return spendText(value.String(), left)
 	case formTime: // It arrives in UTC, and without the monotonic clock.
 		moment := value.Interface().(time.Time)
 		return leftIf(moment == time.Unix(moment.Unix(), int64(moment.Nanosecond())).UTC(), left)
 	case formRef:
-		return leftIf(value.IsNil() || owner.Shares(value.Interface()), left)
+		return leftIf(!value.IsNil() && owner.Shares(value.Interface()), left)
 	case formAny:
 		switch inner := value.Interface().(type) {
 		case nil, bool, int64, float64:
@@ -165,7 +205,7 @@ func (s *Shape) spend(value reflect.Value, left, depth int, owner Owner) int {
 		if value.IsNil() {
 			return left
 		}
-		mayBeNil := s.item.form == formTime || s.item.form == formRef || s.item.form == formAny || s.item.form == formPointer
+		mayBeNil := s.item.form == formAny || s.item.form == formPointer
 		return s.item.spend(value.Elem(), leftIf(!mayBeNil || !value.Elem().IsZero(), left-s.item.size), depth+1, owner)
 	case formSlice:
 		if value.Len() == 0 { // It arrives as nil.
@@ -182,12 +222,7 @@ func (s *Shape) spend(value reflect.Value, left, depth int, owner Owner) int {
 		return left
 	case formStruct:
 		for _, each := range s.members {
-			inner := value.Field(each.index)
-			if each.omitEmpty && each.shape.form == formMap && inner.Len() == 0 {
-				left = leftIf(inner.IsNil(), left)
-			} else {
-				left = each.shape.spend(inner, left, depth+1, owner)
-			}
+			left = each.shape.spend(each.in(value), left, depth+1, owner)
 		}
 		return left
 	}

@@ -15,19 +15,29 @@ type link struct {
 	Name string
 }
 
-func canShare(value any) bool {
-	_, fits := ShapeOf(reflect.TypeOf(value)).Measure(value, 1024, noRefs{})
+// shapeOf returns nil if no value of this type is shared.
+func shapeOf(value any) *Shape {
+	if t, err := Of(reflect.TypeOf(value)); err == nil {
+		return t.Shape()
+	}
+	return nil
+}
+
+func canShare(value any) (fits bool) {
+	if shape := shapeOf(value); shape != nil {
+		_, fits = shape.Measure(value, 1024, noRefs{})
+	}
 	return fits
 }
 
 func TestSharedValuesEqualDecodedOnes(t *testing.T) {
 	type optional struct {
-		Of map[string]int `msgpack:",omitempty"`
+		Of map[string]int `msgpack:",nullable"`
 	}
 	moment := time.Now().UTC()
 	for _, value := range []any{
 		7, struct{}{}, [8]float32{1.1}, "text", []byte{1}, []int(nil), [2]string{"a"}, map[int]string{1: "a"}, map[string]bool{},
-		optional{}, link{Next: &link{Name: "a"}}, struct{ link }{link{Name: "a"}}, []any{nil, true, int64(1), 1.5, "a"},
+		optional{}, optional{map[string]int{}}, struct{ At *time.Time }{&time.Time{}}, link{Next: &link{Name: "a"}}, struct{ link }{link{Name: "a"}}, []any{nil, true, int64(1), 1.5, "a"},
 		moment, time.Time{}, struct{ At *time.Time }{&moment}, strings.Repeat("x", 1000),
 	} {
 		decoded := reflect.New(reflect.TypeOf(value))
@@ -38,7 +48,7 @@ func TestSharedValuesEqualDecodedOnes(t *testing.T) {
 		if !canShare(value) || err != nil || !reflect.DeepEqual(value, decoded.Elem().Interface()) {
 			t.Errorf("%#v: shared is %v, and it arrives as %#v, %v", value, canShare(value), decoded.Elem(), err)
 		}
-		if copied := ShapeOf(reflect.TypeOf(value)).Copy(value, true); !reflect.DeepEqual(value, copied) {
+		if copied := shapeOf(value).Copy(value, true); !reflect.DeepEqual(value, copied) {
 			t.Errorf("%#v is copied as %#v", value, copied)
 		}
 	}
@@ -50,9 +60,6 @@ func TestLargeInvalidOrChangingValuesAreNotShared(t *testing.T) {
 		Shown  int
 		Secret int `msgpack:"-"`
 	}
-	type optional struct {
-		Of map[string]int `msgpack:",omitempty"`
-	}
 	cycle, deep := &link{}, link{}
 	cycle.Next = cycle
 	for i := 0; i < sharedDepth; i++ {
@@ -62,8 +69,8 @@ func TestLargeInvalidOrChangingValuesAreNotShared(t *testing.T) {
 	for i, value := range []any{
 		[1024]byte{}, make([]int64, 128), make([]struct{}, 1<<40), strings.Repeat("x", 1024), []string{strings.Repeat("x", 600), strings.Repeat("x", 600)},
 		map[int]string{1: strings.Repeat("x", 1024)}, []any{strings.Repeat("x", 1024)}, *cycle, deep,
-		"\xff", []string{"\xff"}, map[string]int{"\xff": 1}, []any{"\xff"}, struct{ Done chan int }{}, struct{ At *time.Time }{&time.Time{}},
-		hidden{1, 2}, skipped{1, 2}, []int{}, map[string]int(nil), optional{map[string]int{}}, []any{1}, time.Now(), *big.NewInt(1),
+		"\xff", []string{"\xff"}, map[string]int{"\xff": 1}, []any{"\xff"}, struct{ Done chan int }{}, struct{ Any *any }{new(any)},
+		hidden{1, 2}, skipped{1, 2}, []int{}, map[string]int(nil), []any{1}, time.Now(), *big.NewInt(1),
 	} {
 		if canShare(value) {
 			t.Errorf("value %d, a %T, is shared", i, value)
@@ -83,7 +90,7 @@ func TestCopySharesNothingMutable(t *testing.T) {
 		return parts{embedded{[]byte{1}}, [1][][]int{{{2}}}, map[string]map[int]*link{"a": {3: {Next: &link{Name: "b"}}}}, []any{"c"}}
 	}
 	sent := build()
-	shape := ShapeOf(reflect.TypeOf(sent))
+	shape := shapeOf(sent)
 	copied := shape.Copy(sent, false)
 	sent.Bytes[0], sent.Lists[0][0][0], sent.Maps["a"][3].Next.Name, sent.Any[0] = 0, 0, "", nil
 	delete(sent.Maps["a"], 3)
@@ -99,7 +106,7 @@ func TestOnlyLiteralsAreNotBorrowed(t *testing.T) {
 		Number int
 		Inner  inner
 	}
-	shape, part := ShapeOf(reflect.TypeOf(texts{})), strings.Repeat("x", 100)[:2]
+	shape, part := shapeOf(texts{}), strings.Repeat("x", 100)[:2]
 	if !shape.IsImmutable() || shape.Borrows(texts{1, inner{"literal"}}) || !shape.Borrows(texts{1, inner{part}}) {
 		t.Error("a literal is borrowed, or a part of another string is not")
 	}

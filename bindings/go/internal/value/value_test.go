@@ -12,10 +12,6 @@ import (
 	"github.com/vmihailenco/msgpack/v5"
 )
 
-type noRefs struct{}
-
-func (noRefs) Resolve(path string) (any, error) { return nil, refuse("%s: no ref was sent", path) }
-
 func read(data []byte, into any) error { return Decode(data, reflect.ValueOf(into).Elem(), noRefs{}) }
 
 func mustAppend(t *testing.T, value any) []byte {
@@ -76,7 +72,7 @@ type everything struct {
 	Tree    tree               `msgpack:"tree"`
 	Skipped int                `msgpack:"-"`
 	Status  string             `msgpack:"status,nullable"`
-	Seldom  int                `msgpack:"seldom,omitempty"`
+	Seldom  *int               `msgpack:"seldom,omitempty"`
 	hidden  int
 }
 
@@ -131,7 +127,7 @@ type twice struct {
 }
 
 func TestWhatCannotBeSentIsNamed(t *testing.T) {
-	never, deep := time.Time{}, any(1)
+	never, deep := any(nil), any(1)
 	for i := 0; i < MaxDepth+1; i++ {
 		deep = []any{deep}
 	}
@@ -148,7 +144,8 @@ func TestWhatCannotBeSentIsNamed(t *testing.T) {
 		{endless, "nested deeper than 64"},
 		{&never, "a pointer to an empty value"},
 		{map[any]any{1: 1, int8(1): 2}, "encoded the same"},
-		{twice{}, `both travel as "id"`},
+		{twice{}, `the name "id" is that of the field "id"`},
+		{struct{ *Named }{}, "number: the embedded pointer to its struct is nil"},
 		{struct{ hidden int }{}, "has no exported field"},
 		{struct {
 			A int `msgpack:"a,as_array"`
@@ -164,7 +161,7 @@ func TestWhatDoesNotFitIsNamed(t *testing.T) {
 	for text, sent := range map[string]any{
 		"small: int8 is expected, not 300":                       map[string]any{"small": 300},
 		"small: int8 is expected, not the float 1":               map[string]any{"small": 1.0},
-		"small: int8 is expected, not nil; a *int8 can be nil":   map[string]any{"small": nil},
+		"small: int8 is expected, not nil":                       map[string]any{"small": nil},
 		"natural: uint64 is expected, not -1":                    map[string]any{"natural": -1},
 		"half: float32 is expected, not the float 1e+300":        map[string]any{"half": 1e300},
 		"half: a float32 cannot hold 16777217 exactly":           map[string]any{"half": 1<<24 + 1},
@@ -180,6 +177,10 @@ func TestWhatDoesNotFitIsNamed(t *testing.T) {
 		"uuid: value.id is expected, as text, not 1":             map[string]any{"uuid": 1},
 		"tree.nodes[0].name: string is expected, not a map":      map[string]any{"tree": map[string]any{"nodes": []any{map[string]any{"name": map[string]int{}}}}},
 		"names key: int32 is expected, not text":                 map[string]any{"names": map[string]int{"a\x00b": 1}},
+		"bytes: bytes are expected, not nil":                     map[string]any{"bytes": nil},
+		"names: map[int32]string is expected, not nil":           map[string]any{"names": nil},
+		"since: time.Time is expected, not nil":                  map[string]any{"since": nil},
+		"id: the field is missing":                               nil,
 		"everything is expected, not a list":                     []int{},
 	} {
 		var into everything
@@ -187,24 +188,34 @@ func TestWhatDoesNotFitIsNamed(t *testing.T) {
 			t.Errorf("%v, not %s", err, text)
 		}
 	}
-	for _, fits := range []any{
-		map[string]any{"ratio": uint64(1e19), "half": -(1 << 30)},
-		map[string]any{"bytes": nil, "names": nil, "since": nil, "status": nil, "later": []any{map[string]any{"a": nil}}},
-	} {
-		if err := read(mustAppend(t, fits), &everything{}); err != nil {
-			t.Errorf("%v: %v", fits, err)
-		}
+	var fits struct {
+		Ratio  float64
+		Half   float32
+		Status string `msgpack:",nullable"`
+	}
+	sent := map[string]any{"ratio": uint64(1e19), "half": -(1 << 30), "status": nil, "later": []any{map[string]any{"a": nil}}}
+	if err := read(mustAppend(t, sent), &fits); err != nil || fits.Ratio != 1e19 || fits.Half != -(1<<30) {
+		t.Errorf("%v: %v", fits, err)
 	}
 }
 
 func TestNilIsAMessageWithoutFields(t *testing.T) {
-	var order everything
-	if err := read([]byte{0xc0}, &order); err != nil || !reflect.DeepEqual(order, everything{}) {
-		t.Errorf("%+v, %v", order, err)
+	if err := read([]byte{0xc0}, &loop{}); err != nil {
+		t.Error(err)
 	}
 	var number int
 	if err := read([]byte{0xc0}, &number); err == nil {
 		t.Error("nil was read as an integer")
+	}
+}
+
+func TestWideStructsOmitFields(t *testing.T) {
+	var sent, got struct {
+		A, B, C, D, E, F, G, H, I, J, K, L, M, N, O, P *int `msgpack:",omitempty"`
+	}
+	sent.P = new(int)
+	if data := mustAppend(t, sent); read(data, &got) != nil || len(data) != 6 || !reflect.DeepEqual(got, sent) {
+		t.Errorf("%x is read as %v", data, got)
 	}
 }
 

@@ -12,7 +12,7 @@ import (
 )
 
 type request struct {
-	Action string `msgpack:"action"`
+	Action string `msgpack:"action" default:""`
 }
 
 type reply struct {

@@ -1,0 +1,320 @@
+package motet
+
+import (
+	"encoding/json"
+	"fmt"
+	"reflect"
+	"strings"
+	"sync"
+
+	"motet.dev/motet/internal/raw"
+	"motet.dev/motet/internal/value"
+)
+
+// messageType is a Go type with its name as a message.
+type messageType struct {
+	registration
+	// content is goType without the pointer.
+	content reflect.Type
+	// described is nil if the codec is not MessagePack or JSON.
+	described *value.Type
+	// draft is the schema without the name of the reply, which can be registered later.
+	draft string
+	// schema is set when a system first needs it. The mutex of the registry guards it.
+	schema string
+}
+
+// registration is what Register was called with.
+type registration struct {
+	name        string
+	goType      reflect.Type
+	was         []string
+	receiveOnly bool
+}
+
+// registry has the message types of the program. They are the same in all of its systems.
+var registry = struct {
+	sync.RWMutex
+	all    []*messageType
+	byName map[string]*messageType       // also by former names
+	byType map[reflect.Type]*messageType // by content
+	// systems are those that run. They get the schemas of later types.
+	systems map[*System]bool
+}{byName: map[string]*messageType{}, byType: map[reflect.Type]*messageType{}, systems: map[*System]bool{}}
+
+// TypeOption is an option of Register.
+type TypeOption func(*registration)
+
+// Was lists former names of a message type. Messages with these names are still received, but never sent.
+func Was(names ...string) TypeOption {
+	return func(r *registration) { r.was = append(r.was, names...) }
+}
+
+// ReceiveOnly declares that this program does not send the type. So other nodes do not check whether they could read it
+// (docs/contracts.md).
+func ReceiveOnly() TypeOption { return func(r *registration) { r.receiveOnly = true } }
+
+// Register gives the type T its name as a message, which is the same in every language. The part of the name after a '+' is the
+// codec: see Codec. Register types before Start, so that they are compared with those of the cluster before the node joins it.
+//
+// T is usually a struct, or a pointer to one. Both can be sent, and the message arrives as T. A struct is a map of its exported
+// fields. The receiver compares their names without case, '_' and '-'. A field can have these tags:
+//
+//	json:"name"          its name, or "-" to leave it out. The options of this tag have no effect
+//	msgpack:"name"       the same, but it wins over json. Its options are nullable, omitempty, inline and noinline
+//	default:"3"          its value if it is missing, as JSON; text needs no quotes. Otherwise only a pointer may be missing
+//	was:"old,older"      its former names
+//	rank:"2"             the number of dimensions of an Array
+//
+// Register panics if a message cannot contain a part of T, or if the name or the type is already registered differently. These
+// are mistakes in the program. The text names the cure.
+func Register[T any](name string, options ...TypeOption) {
+	wanted := registration{name: name, goType: typeFor[T]()}
+	for _, option := range options {
+		option(&wanted)
+	}
+	registry.Lock()
+	defer registry.Unlock()
+	if err := addType(wanted); err != nil {
+		panic(fmt.Sprintf("motet.Register: %s cannot be %q: %v", wanted.goType, name, err))
+	}
+}
+
+func typeFor[T any]() reflect.Type { return reflect.TypeOf((*T)(nil)).Elem() }
+
+func withoutPointer(goType reflect.Type) reflect.Type {
+	if goType.Kind() == reflect.Pointer {
+		return goType.Elem()
+	}
+	return goType
+}
+
+func addType(wanted registration) error {
+	entry := &messageType{registration: wanted, content: withoutPointer(wanted.goType)}
+	if other := registry.byType[entry.content]; other != nil {
+		if reflect.DeepEqual(other.registration, wanted) {
+			return nil
+		}
+		return fmt.Errorf("%s is registered as %q: register a type once, and list former names with motet.Was", other.goType, other.name)
+	}
+	names := append([]string{entry.name}, entry.was...)
+	for _, name := range names {
+		if other := registry.byName[name]; other != nil {
+			return fmt.Errorf("%q is a name of %s", name, other.goType)
+		}
+		if err := entry.checkCodec(name); err != nil {
+			return err
+		}
+	}
+	if err := entry.describe(); err != nil {
+		return err
+	}
+	registry.all, registry.byType[entry.content] = append(registry.all, entry), entry
+	for _, name := range names {
+		registry.byName[name] = entry
+	}
+	if len(registry.systems) == 0 {
+		return nil
+	}
+	return finishSchemas(false)
+}
+
+// checkCodec returns why the type cannot be read from messages with this name.
+func (t *messageType) checkCodec(name string) error {
+	switch codec, kind := codecOf(name), t.content.Kind(); {
+	case kind == reflect.Interface || kind == reflect.Pointer || t.goType == typeFor[*Ref]():
+		return fmt.Errorf("a message needs a type of its own: put the %s into a struct", t.goType)
+	case codec == "utf8" && kind != reflect.String:
+		return fmt.Errorf("the codec of %q needs a kind of string", name)
+	case codec == "raw" && (kind != reflect.Slice || t.content.Elem().Kind() != reflect.Uint8):
+		return fmt.Errorf("the codec of %q needs a kind of []byte", name)
+	}
+	return nil
+}
+
+// describe checks the type, and makes the draft of its schema.
+func (t *messageType) describe() (err error) {
+	tag, _, _ := strings.Cut(t.name, "+")
+	if err := value.SetName(t.content, tag); err != nil {
+		return err
+	}
+	if codec := codecOf(t.name); codec == "" || codec == "json" {
+		if t.described, err = value.Of(t.content); err != nil {
+			return err
+		}
+		if codec == "json" && t.described.Schema().HasArray {
+			return fmt.Errorf("JSON has no bytes for a motet.Array: remove +json from the name, or use a slice")
+		}
+	}
+	t.draft = t.schemaWith(nil)
+	return takeError(raw.Schema_verify(t.draft))
+}
+
+// schemaWith returns the schema of the type as JSON. reply may be nil.
+func (t *messageType) schemaWith(reply *messageType) string {
+	schema := value.Object{"name": t.name, "language": "go", "type": "opaque"}
+	switch codec := codecOf(t.name); {
+	case t.described != nil:
+		described := t.described.Schema()
+		schema["type"], schema["records"] = described.Type, described.Records
+	case codec == "utf8":
+		schema["type"] = "text"
+	case codec == "raw":
+		schema["type"] = "bytes"
+	}
+	if t.was != nil {
+		schema["was"] = t.was
+	}
+	if t.receiveOnly {
+		schema["receive-only"] = true
+	}
+	if reply != nil {
+		schema["reply"] = reply.name
+	}
+	text, _ := json.Marshal(schema)
+	return string(text)
+}
+
+// reply returns the registered reply of a Request, or nil. awaited is true if the program is likely to register it later.
+func (t *messageType) reply() (reply *messageType, awaited bool) {
+	request, ok := reflect.New(t.content).Interface().(interface{ replyType() reflect.Type })
+	if !ok {
+		return nil, false
+	}
+	goType := withoutPointer(request.replyType())
+	reply = registry.byType[goType]
+	awaited = reply == nil && goType.Kind() != reflect.Interface && goType.PkgPath() != "" && !isBuiltIn(goType)
+	for _, ofEngine := range received {
+		awaited = awaited && goType != ofEngine
+	}
+	return reply, awaited
+}
+
+// finishSchemas declares the new types with all running systems. Without all, a request waits for the registration of its reply.
+// The caller holds the mutex of the registry.
+func finishSchemas(all bool) error {
+	for _, entry := range registry.all {
+		if entry.schema != "" {
+			continue
+		}
+		reply, awaited := entry.reply()
+		if awaited && !all {
+			continue
+		}
+		entry.schema = entry.schemaWith(reply)
+		for system := range registry.systems {
+			if err := takeError(raw.System_declare(system.handle, entry.schema)); err != nil && !isClosed(err) {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// declareTypes declares all registered types with a configuration, and returns their number.
+func declareTypes(config uintptr) (int, error) {
+	registry.Lock()
+	defer registry.Unlock()
+	err := finishSchemas(true)
+	for i := 0; err == nil && i < len(registry.all); i++ {
+		err = takeError(raw.Config_declare(config, registry.all[i].schema))
+	}
+	return len(registry.all), err
+}
+
+// followTypes declares all later types with a system, until ignoreTypes is called. It has started with this number of types.
+func (s *System) followTypes(declared int) error {
+	registry.Lock()
+	defer registry.Unlock()
+	for _, entry := range registry.all[declared:] {
+		if entry.schema == "" {
+			continue
+		}
+		if err := takeError(raw.System_declare(s.handle, entry.schema)); err != nil {
+			return err
+		}
+	}
+	registry.systems[s] = true
+	return finishSchemas(false)
+}
+
+func (s *System) ignoreTypes() {
+	registry.Lock()
+	defer registry.Unlock()
+	delete(registry.systems, s)
+}
+
+// Schemas returns the schemas of all registered types as JSON. This is the file for `motet types --check` (docs/contracts.md). A
+// system of the test kit returns it without a network. A closed system returns ErrClosed.
+func (s *System) Schemas() (text string, err error) {
+	registry.Lock()
+	defer registry.Unlock()
+	var made uintptr
+	if err = finishSchemas(true); err == nil {
+		err = takeError(raw.System_schemas(s.handle, &made))
+	}
+	if err == nil {
+		takeBytes(made, func(data []byte) { text = string(data) })
+	}
+	return text, err
+}
+
+func mustRegister(function string, err error) {
+	if err != nil {
+		panic(fmt.Sprintf("motet.%s: %v", function, err))
+	}
+}
+
+// EnumValue is a type that can be an enum.
+type EnumValue interface {
+	~string | ~int | ~int8 | ~int16 | ~int32 | ~int64 | ~uint | ~uint8 | ~uint16 | ~uint32 | ~uint64
+}
+
+// Enum is the result of RegisterEnum.
+type Enum[T EnumValue] struct{}
+
+// RegisterEnum declares all values of the type T. Sender and receiver then reject any other value:
+//
+//	motet.RegisterEnum(Matte, Glossy, Other).Fallback(Other)
+//
+// A member is sent as its name: the result of MarshalText, or else the string itself, or else the result of String. An integer
+// without these methods is sent as its number. The receiver compares names without case, '_' and '-'.
+//
+// Call RegisterEnum once, before you register a message that contains T. Otherwise it panics.
+func RegisterEnum[T EnumValue](members ...T) Enum[T] {
+	mustRegister("RegisterEnum", value.DeclareEnum(reflect.ValueOf(members)))
+	return Enum[T]{}
+}
+
+// Fallback makes this member arrive in place of those that only the sender knows. It panics if the value is not a member.
+func (Enum[T]) Fallback(member T) {
+	mustRegister("Enum.Fallback", value.SetEnumFallback(reflect.ValueOf(member)))
+}
+
+// Union is the result of RegisterUnion.
+type Union[T any] struct{}
+
+// RegisterUnion declares all types that a field of the interface T can have. Each is a struct, or a pointer to one:
+//
+//	motet.RegisterUnion[Step](Deposit{}, Withdraw{}, Unknown{}).Fallback(Unknown{})
+//
+// A member is sent with a tag in the key "$type". This is its registered name without the codec, or else the name of its Go type.
+//
+// Call RegisterUnion once, before you register a message that contains T. Otherwise it panics.
+func RegisterUnion[T any](members ...T) Union[T] {
+	mustRegister("RegisterUnion", value.DeclareUnion(reflect.ValueOf(members)))
+	return Union[T]{}
+}
+
+// Tag sets the tag of a member. It panics if the type of the value is not a member.
+func (u Union[T]) Tag(member T, tag string) Union[T] {
+	mustRegister("Union.Tag", value.SetTag(typeFor[T](), reflect.TypeOf(member), tag))
+	return u
+}
+
+// Fallback makes this member arrive in place of those that only the sender knows. It must have no required field. Fallback panics
+// if the type of the value is not a member.
+func (u Union[T]) Fallback(member T) Union[T] {
+	mustRegister("Union.Fallback", value.SetUnionFallback(typeFor[T](), reflect.TypeOf(member)))
+	return u
+}
