@@ -218,7 +218,7 @@ func (c *cell) tell(teller *cell, from *source, message any) Code {
 		c.deadLetter(&letter{message: message, from: from}, CodeNoMemory)
 		return CodeMailboxFull
 	}
-	if !wake && shape != nil && !mutable && shape.Borrows(message) { // A message that waits keeps only its own bytes.
+	if !wake && shape != nil && !mutable && shape.Borrows(message) && !in.burst.admits() {
 		message = shape.Copy(message, true)
 	}
 	l := in.arrived.add()

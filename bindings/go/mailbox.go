@@ -1,8 +1,10 @@
 package motet
 
 import (
+	"math"
 	"sync"
 	"sync/atomic"
+	"time"
 )
 
 // letter is a message for a handler.
@@ -104,6 +106,45 @@ func (b *backlog) shrink() {
 	chunks.Put(first)
 }
 
+// burst decides which waiting messages keep the strings of their sender. Such a string can be a part of a large one, and keep that
+// in memory. A copy costs more than the rest of a tell, but that matters only to a fast sender, which has no time to make large
+// strings. So the messages at the start of a backlog keep their strings while they arrive quickly.
+type burst struct {
+	// count is the number of messages since the actor had no backlog, or burstEnded.
+	count uint16
+	// began is the time of the second message, in microseconds.
+	began uint32
+}
+
+const (
+	burstPace   = 2    // microseconds for each message
+	burstLength = 1000 // microseconds
+	burstStride = 16   // The clock is read for at least one of so many messages.
+	burstEnded  = math.MaxUint16
+)
+
+var processStart = time.Now()
+
+// admits counts a message, and returns whether it may keep its strings.
+func (b *burst) admits() bool {
+	if b.count == burstEnded {
+		return false
+	}
+	b.count++
+	if b.count > 1 && (b.count&(b.count-1) == 0 || b.count%burstStride == 0) {
+		b.check(uint32(time.Since(processStart) / time.Microsecond))
+	}
+	return b.count != burstEnded
+}
+
+func (b *burst) check(now uint32) {
+	if b.count == 2 {
+		b.began = now
+	} else if age := now - b.began; age > burstLength || age > uint32(b.count)*burstPace {
+		b.count = burstEnded
+	}
+}
+
 // inbox is the part of an actor that other goroutines write. Its mutex guards all fields.
 //
 // The goroutine that sets busy owns the actor, and must run it or pass it on. The owner moves all arrived letters to its
@@ -119,6 +160,7 @@ type inbox struct {
 	capacity, size uint32
 	// unreserved are the bytes since the last step.
 	unreserved   uint16
+	burst        burst
 	busy, closed bool
 }
 

@@ -128,6 +128,9 @@ func (c *cell) refill(seen uint32) bool {
 		c.deliveries, c.hasTurn, in.given = in.given, true, nil
 	}
 	if c.hasTurn {
+		if c.waiting.first == nil {
+			in.burst = burst{}
+		}
 		c.waiting.take(&in.arrived)
 	}
 	// A recall, or the end of the system, has no effect while the actor is busy. So this looks at both once more.

@@ -2,6 +2,7 @@ package motet
 
 import (
 	"bytes"
+	"math"
 	"runtime"
 	"strings"
 	"testing"
@@ -63,6 +64,21 @@ func TestEachTickHasTheValueOfTheStart(t *testing.T) {
 	}), filled(2))
 	wantFilled(t, next(t, received), 2)
 	wantFilled(t, next(t, received), 2)
+}
+
+func TestBurstEndsWhenItIsSlowOrOld(t *testing.T) {
+	for _, row := range []struct {
+		count uint16
+		age   uint32
+		ends  bool
+	}{{4, 8, false}, {4, 9, true}, {8000, burstLength, false}, {8000, burstLength + 1, true}} {
+		b := burst{count: 2}
+		b.check(math.MaxUint32)
+		b.count = row.count
+		if b.check(row.age - 1); (b.count == burstEnded) != row.ends || row.ends && b.admits() {
+			t.Errorf("%+v: %+v", row, b)
+		}
+	}
 }
 
 func TestWaitingMessagesKeepOnlyTheirOwnBytes(t *testing.T) {
