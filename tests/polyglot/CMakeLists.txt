@@ -18,6 +18,12 @@ if(MOTET_BINDINGS)
     set_tests_properties(polyglot/workers PROPERTIES TIMEOUT 600)
 endif()
 
+# A rolling update over three releases.
+if(MOTET_BINDINGS)
+    add_test(NAME polyglot/rolling COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/rolling_test.py ${PROJECT_BINARY_DIR})
+    set_tests_properties(polyglot/rolling PROPERTIES TIMEOUT 600)
+endif()
+
 # Large messages on all paths.
 add_executable(sizes_c c/sizes.c ${shared}/program.c)
 target_include_directories(sizes_c PRIVATE ${shared})

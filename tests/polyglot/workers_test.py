@@ -166,6 +166,11 @@ class Messages(Fixture):
         self.assertEqual({reply.pid for reply in await asyncio.gather(*replies)}, {pid})
         self.assertEqual(lost, [])
 
+    async def test_parent_and_worker_compare_their_types(self):
+        await ask(self.spawn(command(), {"process.environment.DEFAULT_ACTION": "rest"}))
+        for default in "", "rest":  # the output of the worker is in the same log
+            await self.logged(f'a message type is suspect: test.Request.action: the default is "{default}" for the writer')
+
     async def test_messages_wait_for_an_actor_that_starts(self):
         worker = self.start().spawn(in_process(command(), {"process.environment.FAIL_ONCE": self.folder / "failed"}))
         self.assertEqual(len({reply.pid for reply in await asyncio.gather(*(ask(worker) for _ in range(3)))}), 1)

@@ -14,7 +14,7 @@ import motet
 
 @motet.message("test.Request")
 class Request:
-    action: str = ""
+    action: str = os.environ.get("DEFAULT_ACTION", "")
 
 
 @motet.message("test.Reply")
