@@ -170,11 +170,11 @@ class Oak(Tree):
 
 
 @dataclasses.dataclass
-class Doubled:
+class Size:
     number: int
 
     def __post_init__(self):
-        self.number *= 2
+        self.number = abs(self.number)
 
 
 def message_with(hint, value, codec=""):
@@ -221,7 +221,7 @@ COPIED = [
     (Any, Tree(1.0), {"size": 1.0, "children": []}),
     (Color, "red", Color.RED),
     (Tree, Tree(1.0, [Tree(2)]), Tree(1.0, [Tree(2.0)])),
-    (Doubled, Doubled(1), Doubled(2)),
+    (Size, Size(-1), Size(1)),
     (datetime.datetime, datetime.datetime.fromisoformat("2026-01-02T03:00+01:00"), datetime.datetime.fromisoformat("2026-01-02T02:00Z")),
     (str, "ä" * 512, "ä" * 512),
     (bytes, LARGE, LARGE),

@@ -3,10 +3,12 @@
 import dataclasses
 import datetime
 import enum
+import math
 from typing import Annotated, Generic, Literal, TypeVar
 
 import attrs
 import msgspec
+import numpy
 import pydantic
 import pytest
 from conftest import script
@@ -150,6 +152,77 @@ def test_what_cannot_be_made_from_its_fields_is_rejected():
     ]:
         with pytest.raises(TypeError, match=cure):
             register(cls)
+
+
+def model(hint, **config):
+    return register(pydantic.create_model("Model", __config__=config, value=(hint, ...)))
+
+
+@dataclasses.dataclass
+class Prefixed:
+    value: str
+
+    def __post_init__(self):
+        self.value = f"id-{self.value}"
+
+
+@dataclasses.dataclass
+class Appended:
+    value: list[int]
+
+    def __post_init__(self):
+        self.value.append(0)
+
+
+@attrs.define
+class Doubled:
+    value: int = attrs.field(converter=lambda value: 2 * value)
+
+
+@pytest.mark.parametrize(
+    ("cls", "value"),
+    [
+        (model(Annotated[int, pydantic.AfterValidator(lambda euros: 100 * euros)]), 5),
+        (model(pydantic.Base64Bytes), b"YUdWc2JHOD0="),
+        (register(Prefixed), "a"),
+        (register(Appended), [1]),
+        (register(Doubled), 1),
+    ],
+)
+def test_a_value_that_the_constructor_would_change_again_is_a_misfit(wire, cls, value):
+    error = wire.rejects(cls, wire.payload(cls(value=value)))
+    assert error.startswith(f".value: {cls.__name__} changes the value each time it is constructed")
+
+
+def test_a_constructor_can_normalize_and_copy(wire):
+    class Mail(pydantic.BaseModel, strict=True, use_enum_values=True, str_to_lower=True, arbitrary_types_allowed=True):
+        to: list[str]
+        size: Size
+        score: Annotated[float, pydantic.AfterValidator(lambda score: score + 0.0)] = math.nan
+        parts: Annotated[list[numpy.ndarray], pydantic.AfterValidator(lambda parts: [part.copy() for part in parts])] = []
+
+    mail = Mail(to=["ada"], size=Size.SMALL, parts=[numpy.arange(3)])
+    payload = wire.payload(register(Mail).model_validate(mail))
+    assert repr(wire.send(mail)) == repr(wire.read(Mail, payload | {"to": ["ADA"]})) == repr(mail)
+
+
+def test_a_dataclass_of_pydantic_keeps_a_field_that_its_constructor_does_not_take(wire):
+    @motet.register_message("libraries.Counted")
+    @pydantic.dataclasses.dataclass
+    class Counted:
+        count: int = dataclasses.field(init=False, default=0)
+
+    counted = Counted()
+    counted.count = 5
+    assert wire.send(counted).count == 5
+
+
+@pytest.mark.parametrize("hint", [motet.ActorRef, motet.ActorRef[Cat]])
+def test_a_model_of_pydantic_can_have_a_reference(wire, hint):
+    cls, ref = model(hint), wire.system.spawn(lambda context, message: None)
+    assert wire.send(cls(value=ref)).value == ref
+    with pytest.raises(pydantic.ValidationError):
+        cls(value="/user/a")
 
 
 def test_motet_imports_none_of_the_libraries():

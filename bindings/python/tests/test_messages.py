@@ -292,7 +292,7 @@ def test_codecs_by_name():
         ]:
             assert await ref.ask(motet.Message(name, value)) == motet.Message(name, value)
         for message, error, text in [
-            (motet.Message("test.Any+json", {"a": b"x"}), motet.Error, "binaries"),
+            (motet.Message("test.Any+json", {"a": b"x"}), ValueError, "^a: .*binaries"),
             (motet.Message("test.Any+utf8", b"x"), TypeError, "not text"),
             (motet.Message("test.Any+raw", 5), TypeError, "not bytes"),
             (motet.Message("test.Any+unheard-of", 5), ValueError, "not registered"),

@@ -30,7 +30,7 @@ from motet.events import Events
 from motet.fields import ArrayOf, Fallback, Float32, Int8, Int16, Int32, Int64, LocalDateTime, Tag, UInt8, UInt16, UInt32, UInt64, field
 from motet.keys import create_keys
 from motet.lease import Lease
-from motet.messages import Message, message
+from motet.messages import Message, message, register_message
 from motet.protocols import Command, Request
 from motet.refs import ActorRef
 from motet.shutdown import Shutdown, ShutdownReason, ShutdownTask
@@ -100,6 +100,7 @@ __all__ = [
     "partitions",
     "pool",
     "register_codec",
+    "register_message",
     "remoting",
     "router",
     "routing",

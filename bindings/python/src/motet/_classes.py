@@ -71,22 +71,32 @@ def declared_fields(cls: Any) -> list[Declared]:
 def only_stores_fields(cls: Any) -> bool:
     """Whether this is a dataclass whose constructor does nothing but store all fields."""
     code = getattr(cls.__init__, "__code__", None)
+    is_frozen = getattr(getattr(cls, "__dataclass_params__", None), "frozen", False)
     return (
         dataclasses.is_dataclass(cls)
         and code is not None
         and code.co_filename == "<string>"  # dataclasses has written it
         and set(code.co_varnames[1 : code.co_argcount + code.co_kwonlyargcount]) == {field.name for field in dataclasses.fields(cls)}
         and not hasattr(cls, "__post_init__")
+        and (is_frozen or cls.__setattr__ is object.__setattr__)
+        and not any(_has_setter(inspect.getattr_static(cls, field.name, None)) for field in dataclasses.fields(cls))
     )
 
 
+def _has_setter(attribute: Any) -> bool:
+    return inspect.isdatadescriptor(attribute) and not inspect.ismemberdescriptor(attribute)
+
+
 def _of_dataclass(cls: Any) -> Iterator[Declared]:
-    fields = dataclasses.fields(cls)
-    for name, parameter in inspect.signature(cls).parameters.items():
+    fields, parameters = dataclasses.fields(cls), inspect.signature(cls).parameters
+    for name, parameter in parameters.items():
         is_needed = parameter.default is parameter.empty and parameter.kind not in (parameter.VAR_KEYWORD, parameter.VAR_POSITIONAL)
         if is_needed and all(field.name != name for field in fields):
             raise TypeError(f"the constructor needs {name}, which is not a field: make it one, or give it a default")
+    takes_all = any(parameter.kind is parameter.VAR_KEYWORD for parameter in parameters.values())
     for field in fields:
+        if field.init and field.name not in parameters and not takes_all:
+            raise TypeError(f"the constructor does not take the field {field.name}: add it, or use dataclasses.field(init=False)")
         default = field.default
         if default is dataclasses.MISSING:
             default = REQUIRED if field.init and field.default_factory is dataclasses.MISSING else COMPUTED
@@ -136,4 +146,5 @@ def _of_pydantic(cls: Any) -> Iterator[Declared]:
         if field.default_factory is not None or (default is not REQUIRED and (field.validate_default or config.get("validate_default"))):
             default = COMPUTED
         hint = typing.cast(Any, Annotated)[field.annotation, *field.metadata] if field.metadata else field.annotation
-        yield Declared(attribute, field.serialization_alias or attribute, aliases[0], default, hint, tuple(aliases))
+        parameter = None if field.init is False and not is_model else aliases[0]
+        yield Declared(attribute, field.serialization_alias or attribute, parameter, default, hint, tuple(aliases))

@@ -7,6 +7,7 @@ Must never know actors, and how bytes are sent.
 from __future__ import annotations
 
 import contextlib
+import math
 import threading
 from collections import deque
 from collections.abc import Callable
@@ -19,7 +20,7 @@ from motet._classes import is_record
 from motet._codes import Code
 from motet._types import ANY, Unreadable
 from motet._signals import TOPICS, read_signal, signal_types, write_signal
-from motet.arrays import ARRAY, Array, is_array, number_of, write_array
+from motet.arrays import Array, is_array, is_packed_array, number_of, write_array
 from motet.codecs import BUILT_IN, codec_of, registered
 from motet.errors import ClosedError, Error, InvalidError, make_error
 from motet.messages import PLAIN, Message, MessageType, is_registered, record_of, type_named, type_of
@@ -32,11 +33,13 @@ if TYPE_CHECKING:
 
 _FIRST_USER = _native.TYPE_FIRST_USER
 _REF = _native.EXTENSION_REF
-_UNPACKABLE = (TypeError, ValueError, OverflowError, RecursionError)
+_UNPACKABLE = (TypeError, ValueError, OverflowError, RecursionError, BufferError)
 
 #: How deep lists, maps and dataclasses can be nested, in every language.
 _MOST_DEPTH = 64
 _TOO_DEEP = f"nested deeper than {_MOST_DEPTH}"
+
+_NESTED_KEY = Unreadable("the keys of a map are simple values, not lists or maps: send a list of pairs")
 
 #: All bytes that do not begin a list or a map.
 _NO_HEADS = bytes(byte for byte in range(256) if not (0x80 <= byte <= 0x9F or 0xDC <= byte <= 0xDF))
@@ -181,7 +184,7 @@ class Codec:
         if codec == "msgpack":
             return self.pack
         if codec == "json":
-            return lambda value: _json_of(self.pack(value))
+            return self._pack_json
         if codec == "utf8":
             return _encode_text
         return _encode_bytes if codec == "raw" else registered(codec).encode
@@ -190,15 +193,13 @@ class Codec:
         encode = self._encoder(known.codec)
         if known.record is None:
             return encode
-        write = known.record.write
-        if known.codec == "msgpack" and known.most_levels <= _MOST_DEPTH:
-            encode = self._pack_any_depth
-        elif known.codec in PLAIN:
+        write, pack, is_packed, most_levels = known.record.write, self.pack, known.codec == "msgpack", known.most_levels
+        if known.codec in PLAIN:
             encode = lambda fields, encode=encode: encode(*fields.values())  # type: ignore[misc]  # noqa: E731
 
         def encode_fields(message: Any) -> bytes:
             try:
-                return encode(write(message))
+                return pack(write(message), most_levels) if is_packed else encode(write(message))
             except Misfit as error:
                 raise within(known.name, error) from None
             except RecursionError:
@@ -232,25 +233,29 @@ class Codec:
 
         return decode_fields if known.codec == "msgpack" else lambda data: decode_fields(_from_json(data))
 
-    def pack(self, value: Any) -> bytes:
-        """Encodes a value as MessagePack. A ValueError names the place of an invalid part."""
-        packed = self._pack_any_depth(value)
-        if len(packed) > _MOST_DEPTH and len(packed.translate(None, _NO_HEADS)) > _MOST_DEPTH:  # it may be nested too deep
-            try:
-                _native.msgpack_check(packed)
-            except Error as error:
-                raise Misfit(str(error)) from None
-        return packed
-
-    def _pack_any_depth(self, value: Any) -> bytes:
-        packer = getattr(self._local, "packer", None)
-        if packer is None:
+    def pack(self, value: Any, most_levels: float = math.inf) -> bytes:
+        """Encodes a value as MessagePack. A ValueError names the place of an invalid part. most_levels: a known limit of its depth."""
+        try:
+            packer = self._local.packer
+        except AttributeError:
             packer = self._local.packer = msgpack.Packer(default=_plain)
         try:
             packed: bytes = packer.pack(value)
         except _UNPACKABLE as error:
             raise _located(packer.pack, value, error) from None
+        if len(packed) > _MOST_DEPTH and most_levels > _MOST_DEPTH and len(packed.translate(None, _NO_HEADS)) > _MOST_DEPTH:
+            try:
+                _native.msgpack_check(packed)  # it may be nested too deep
+            except Error as error:
+                raise Misfit(str(error)) from None
         return packed
+
+    def _pack_json(self, value: Any) -> bytes:
+        packed = self.pack(value)
+        try:
+            return _native.json_from_msgpack(packed)
+        except InvalidError as error:
+            raise _located(lambda part: _native.json_from_msgpack(self.pack(part)), value, error) from None
 
     def unpack(self, data: bytes) -> Any:
         """Decodes a value without a type from MessagePack; None for no bytes. Raises ValueError if it is malformed."""
@@ -263,8 +268,8 @@ class Codec:
         _native.msgpack_check(data)
         try:
             return msgpack.unpackb(data, ext_hook=self._extension, strict_map_key=False)
-        except TypeError as error:  # a map key that Python cannot hash
-            raise ValueError(str(error)) from None
+        except TypeError:  # a key that Python cannot hash
+            return msgpack.unpackb(data, ext_hook=self._extension, strict_map_key=False, object_pairs_hook=_without_nested_keys)
 
     def _extension(self, code: int, data: bytes) -> Any:
         try:
@@ -290,13 +295,8 @@ def _from_json(data: bytes) -> bytes:
     return _native.json_to_msgpack(data) if data else data
 
 
-def _json_of(packed: bytes) -> bytes:
-    try:
-        return _native.json_from_msgpack(packed)
-    except InvalidError:
-        if ARRAY.encode() in packed:
-            raise Misfit("JSON has no arrays of numbers with a shape: use the default codec, or a list") from None
-        raise
+def _without_nested_keys(entries: list[tuple[Any, Any]]) -> dict[Any, Any]:
+    return {_NESTED_KEY if type(key) in (list, dict) else key: item for key, item in entries}
 
 
 def _encode_text(value: Any) -> bytes:
@@ -342,6 +342,8 @@ def _located(pack: Callable[[Any], bytes], value: Any, error: Exception) -> Misf
     for _ in range(_MOST_DEPTH):
         with contextlib.suppress(*_UNPACKABLE):
             value = _plain(value)
+        if is_packed_array(value) and isinstance(error, InvalidError):
+            return Misfit("JSON has no arrays of numbers with a shape: use the default codec, or a list", place)
         parts = value if isinstance(value, dict) else dict(enumerate(value)) if isinstance(value, (list, tuple)) else {}
         for key, part in parts.items():
             try:

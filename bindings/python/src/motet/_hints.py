@@ -25,7 +25,7 @@ from motet._records import Field, Record, Tagged, new_record
 from motet.arrays import DTYPES, HIGHEST_RANK, Array, dtype_of
 from motet.fields import ArrayOf, Exactly, Fallback, Names, Tag
 from motet.refs import ActorRef
-from motet.values import fold
+from motet.values import fold, plain_member
 
 _SIMPLE: dict[Any, str] = {
     bool: "bool",
@@ -212,6 +212,8 @@ class Hints:
         if issubclass(cls, enum.Enum):
             if issubclass(cls, enum.Flag) or not list(cls):
                 raise TypeError(f"{cls.__name__} is a Flag or has no members: use int, or a set of the members of an Enum")
+            if len(set(map(plain_member, cls))) != len(cls):
+                raise TypeError(f"the value of one member of {cls.__name__} is the name of another: give text to all members, or to none")
             return Choice(list(cls))
         if issubclass(cls, tuple) and hasattr(cls, "_make"):
             owner: Any = next(base for base in cls.__mro__ if "_fields" in vars(base))

@@ -5,6 +5,8 @@ Knows how the keys of a map find their fields. Must never know hints, message ty
 
 from __future__ import annotations
 
+import contextlib
+import copy
 import json
 import sys
 from typing import Any, NamedTuple
@@ -14,6 +16,8 @@ from motet._types import Kind, Optional, Records, Shape
 from motet.arrays import ARRAY
 from motet.errors import describe
 from motet.values import TAG, Misfit, expected, fold, within
+
+_MUTABLE = frozenset({list, dict, set})
 
 
 class Field(NamedTuple):
@@ -48,7 +52,8 @@ class Record(Kind):
         self._unset = [field for field in fields if field.default is REQUIRED]
         self._renamed = [field for field in fields if field.parameter != field.name]
         self._readers = {field.name: (field.kind.as_it_is, field.kind.read) for field in fields}
-        self._writers = [(field.attribute, field.name, field.kind.as_it_is, field.kind.write) for field in fields]
+        self._writers = [(field.attribute, field.name, field.kind.written_as_it_is(), field.kind.write) for field in fields]
+        self._can_change = not is_typed_dict(self.cls) and not only_stores_fields(self.cls)
 
     def read(self, value: Any) -> Any:
         if type(value) is not dict:
@@ -64,9 +69,40 @@ class Record(Kind):
         except (TypeError, ValueError) as error:
             raise within(f".{name}", error) from None
         try:
-            return self._make_renamed(value) if self._renamed else self.cls(**value)
+            if not self._can_change:
+                return self._make(value) if self._renamed else self.cls(**value)
+            made, changed = self._make_and_compare(value)
         except Exception as error:  # what the class itself checks
             raise _refusal(error) from None
+        if changed is not None:
+            self._check_settled(made, changed)
+        return made
+
+    def _make_and_compare(self, value: dict[str, Any]) -> tuple[Any, Field | None]:
+        """Returns the object, and the first field that its constructor has changed."""
+        given = value.copy()
+        for name, item in given.items():
+            if type(item) in _MUTABLE:
+                given[name] = item.copy()
+        made = self._make(value) if self._renamed else self.cls(**value)
+        for field in self.fields:
+            if field.name in given:
+                old, new = given[field.name], getattr(made, field.attribute)
+                if old is not new and not _is_same(field.kind, old, new):
+                    return made, field
+        return made, None
+
+    def _check_settled(self, made: Any, changed: Field) -> None:
+        """A constructor may normalize a value. If it changes its own result too, it has changed what the sender had."""
+        with contextlib.suppress(Exception):
+            written = self.write(made)
+            _, again = self._make_and_compare({field.name: field.kind.read(copy.copy(written[field.name])) for field in self.fields})
+            if again is None:
+                return
+            changed = again
+        raise Misfit(
+            f"{self.what} changes the value each time it is constructed: convert it before you construct the message", f".{changed.name}"
+        )
 
     def _match(self, value: dict[Any, Any]) -> dict[str, Any]:
         """Returns the values of the known fields, by their own names."""
@@ -94,7 +130,7 @@ class Record(Kind):
                 found[field.name] = None
         return found
 
-    def _make_renamed(self, value: dict[str, Any]) -> Any:
+    def _make(self, value: dict[str, Any]) -> Any:
         renamed = [(field, value.pop(field.name)) for field in self._renamed if field.name in value]
         made = self.cls(**value, **{field.parameter: item for field, item in renamed if field.parameter})
         for field, item in renamed:
@@ -153,6 +189,19 @@ class _TypedDict(Record):
 
 def new_record(cls: type, key: str) -> Record:
     return (_TypedDict if is_typed_dict(cls) else Record)(cls, key)
+
+
+def _is_same(kind: Kind, old: Any, new: Any) -> bool:
+    """Whether two values are equal, or would be sent as the same."""
+    try:
+        if (old == new) is True:
+            return True
+    except (RuntimeError, ValueError):  # arrays inside them
+        pass
+    try:
+        return repr(kind.write(old)) == repr(kind.write(new))  # NaN is not equal to itself
+    except (TypeError, ValueError):
+        return False
 
 
 def _refusal(error: Exception) -> Misfit:

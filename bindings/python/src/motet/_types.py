@@ -49,7 +49,7 @@ _FLOAT32 = struct.Struct("<f")
 
 @dataclasses.dataclass(frozen=True, slots=True)
 class Unreadable:
-    """Stands for an extension of MessagePack that cannot be read. That is not an error in a field that is skipped."""
+    """Stands for an extension of MessagePack, or a key, that cannot be read. That is not an error in a field that is skipped."""
 
     why: str
 
@@ -73,6 +73,10 @@ class Kind:
     def write(self, value: Any) -> Any:
         """Converts a value of the program to one that can be packed."""
         raise NotImplementedError
+
+    def written_as_it_is(self) -> frozenset[type]:
+        """Values of exactly these classes need no `write`."""
+        return self.as_it_is
 
     def read_all(self, items: list[Any]) -> list[Any]:
         """Returns the same list if no item changes. Raises _Item."""
@@ -278,6 +282,9 @@ class _Anything(Kind):
     def write(self, value: Any) -> Any:
         return value
 
+    def written_as_it_is(self) -> frozenset[type]:
+        return self.as_it_is | {list, tuple, dict}
+
     def read_all(self, items: list[Any]) -> list[Any]:
         made: list[Any] = self.read(items)
         return made
@@ -379,6 +386,9 @@ class Items(Kind):
             raise Misfit("an item of a set comes twice")
         return items
 
+    def written_as_it_is(self) -> frozenset[type]:
+        return frozenset({list, tuple} if self._each is ANY and not self._is_set else ())
+
     def schema(self, records: Records) -> Any:
         return {"set" if self._is_set else "list": self._each.schema(records)}
 
@@ -429,6 +439,7 @@ class Entries(Kind):
     def __init__(self, key: Kind, item: Kind) -> None:
         self._key, self._item = key, item
         self._as_they_are = key.as_it_is, item.as_it_is
+        self._written_as_they_are = key.as_it_is, item.written_as_it_is()
 
     def read(self, value: Any) -> Any:
         if has_entries(value, self._as_they_are):
@@ -438,7 +449,7 @@ class Entries(Kind):
         return _convert_entries(value, self._key.read_all, self._item.read_all)
 
     def write(self, value: Any) -> Any:
-        if has_entries(value, self._as_they_are):
+        if has_entries(value, self._written_as_they_are):
             return value
         if type(value) is not dict:
             if not isinstance(value, abc.Mapping):
@@ -508,6 +519,9 @@ class Optional(Kind):
 
     def write(self, value: Any) -> Any:
         return None if value is None else self.inner.write(value)
+
+    def written_as_it_is(self) -> frozenset[type]:
+        return self.inner.written_as_it_is() | {NoneType}
 
     def schema(self, records: Records) -> Any:
         return {"optional": self.inner.schema(records)}

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
+import enum
 import functools
 import json
 import sys
@@ -29,6 +30,8 @@ _Value = TypeVar("_Value")
 
 #: The codecs whose payload is the value of one field, and its type.
 PLAIN = {"utf8": "text", "raw": "bytes"}
+#: What Python itself puts into a class.
+_NO_METHODS = ("__dict__", "__weakref__", "__annotate__", "__annotate_func__")
 
 
 @dataclasses.dataclass(frozen=True, slots=True)
@@ -119,7 +122,8 @@ def message(name: str, *, was: str | Iterable[str] = (), receive_only: bool = Fa
             id: int
             text: str = ""
 
-    A dataclass or a class of pydantic, attrs or msgspec stays as it is. Any other class becomes a frozen dataclass.
+    The class becomes a frozen dataclass. A dataclass or a class of pydantic, attrs or msgspec stays as it is; type checkers
+    know that only with `register_message`.
     Use the same name in every language and process. docs/values.md has the rules for fields.
 
     was: former names of the type, which are still read. receive_only: promises that this program never sends the type, so
@@ -131,6 +135,17 @@ def message(name: str, *, was: str | Iterable[str] = (), receive_only: bool = Fa
     Raises TypeError for a hint that messages cannot have. If a hint names a class that is defined later, the error comes
     when a system starts or the type is first used. Raises ValueError for a name that is invalid or taken.
     """
+    register = register_message(name, was=was, receive_only=receive_only)
+    return lambda cls: register(_with_fields(cls) if codec_of(name) in BUILT_IN else cls)
+
+
+def register_message(name: str, *, was: str | Iterable[str] = (), receive_only: bool = False) -> Callable[[_Class], _Class]:
+    """Registers a dataclass, or a class of pydantic, attrs or msgspec, as it is. `message` describes arguments and errors.
+
+        @motet.register_message("demo.Job")
+        class Job(pydantic.BaseModel):
+            id: int
+    """
     names = (name, *names_of(was))
     for each in names:
         if not 1 <= len(each) <= 255 or not each.isascii() or not each.isprintable() or each.startswith("motet."):
@@ -139,9 +154,10 @@ def message(name: str, *, was: str | Iterable[str] = (), receive_only: bool = Fa
             raise ValueError(f"message type {name!r}: its former name {each!r} must have the same codec")
 
     def register(cls: _Class) -> _Class:
-        made = _with_fields(cls) if codec_of(name) in BUILT_IN else cls
-        _add(MessageType(made, name, names[1:], receive_only, _defining_frame(cls)))
-        return typing.cast(_Class, made)
+        if codec_of(name) in BUILT_IN and not _has_fields(cls):
+            raise TypeError(f"{cls.__qualname__} is not a dataclass: use @motet.message, or put @dataclass below this decorator")
+        _add(MessageType(cls, name, names[1:], receive_only, _defining_frame(cls)))
+        return cls
 
     return register
 
@@ -154,13 +170,21 @@ def _defining_frame(cls: type) -> FrameType | None:
     return frame
 
 
-def _with_fields(cls: type) -> type:
-    if is_typed_dict(cls) or issubclass(cls, tuple):
+def _has_fields(cls: type) -> bool:
+    if is_typed_dict(cls) or issubclass(cls, (tuple, enum.Enum)):
         raise TypeError(f"{cls.__qualname__} can be the hint of a field, but not a message: use a dataclass")
-    if is_of_library(cls) or "__dataclass_fields__" in vars(cls):
+    return is_of_library(cls) or "__dataclass_fields__" in vars(cls)
+
+
+def _with_fields(cls: type) -> Any:
+    if _has_fields(cls):
         return cls
+    if "__init__" in vars(cls):
+        raise TypeError(f"{cls.__qualname__} has its own __init__: declare its fields with hints instead, or make it a dataclass")
+    # Slots need a new class, in which super() and cached properties do not work.
+    has_methods = any(hasattr(type(member), "__get__") for name, member in vars(cls).items() if name not in _NO_METHODS)
     of_base = getattr(cls, "__dataclass_params__", None)
-    return dataclasses.dataclass(frozen=of_base is None or of_base.frozen, slots=True)(cls)
+    return dataclasses.dataclass(frozen=of_base is None or of_base.frozen, slots=not has_methods)(cls)
 
 
 def _add(new: MessageType) -> None:

@@ -57,6 +57,11 @@ class ActorRef(_native.RefBase, Generic[P_co]):
         """
         return _native.ref_name(self._handle)
 
+    @classmethod
+    def __get_pydantic_core_schema__(cls, source: Any, handler: Any) -> dict[str, Any]:
+        """Lets a model of pydantic have references as fields."""
+        return {"type": "is-instance", "cls": cls}
+
     def _tell_encoded(self, message: Any, sender: Any, trace: bytes | None) -> Code:
         """`tell` calls this for a message that is not direct."""
         try:

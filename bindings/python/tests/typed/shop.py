@@ -41,12 +41,10 @@ class Pay(motet.Request[Till, Greeting]):
     back: motet.ActorRef[Greeter]
 
 
+@motet.register_message("typed.Count")
 @dataclasses.dataclass
 class Count(motet.Command[Greeter]):
     number: int
-
-
-motet.message("typed.Count")(Count)
 
 
 class Host(motet.Actor[Greeter]):
