@@ -411,7 +411,7 @@ func TestAPoolOfAsManyAsItTakes(t *testing.T) {
 		return len(routeesOf(t, pool)) > 1
 	})
 	close(all.gate)
-	exploring := routing.OptimalSizeExploring{LowerBound: 2, UpperBound: 3, ActionInterval: time.Minute}
+	exploring := routing.OptimalSizeExploring{LowerBound: 2, UpperBound: 3, ActionInterval: time.Minute, OptimizationRange: 4}
 	wantRoutees(t, spawnRouter(t, system, Pool(all.props(), routing.RoundRobin{}, exploring), ""), 2)
 }
 

@@ -31,5 +31,5 @@ def outputs():
         c_list(choices, properties),
     )
     page = replaced((ROOT / "docs/routers.md").read_text(), "| logic | which routee gets a message |", "The [properties]", page_logics(choices))
-    page = replaced(page, "Set the others by their keys.", "## Routers by configuration", page_properties(properties))
+    page = replaced(page, "withRampupRate(0.5)`.", "## Routers by configuration", page_properties(properties))
     return {"capi/include/motet/router.h": header, "docs/routers.md": page}

@@ -5,8 +5,8 @@ from tables.python import docstring
 from tables.text import camel, lower_first, mark, table, upper_first, wrap
 
 MARK = upper_first(mark("core/features/router/routing.def"))
-CHRONO = {"s": "std::chrono::seconds", "ms": "std::chrono::milliseconds"}
-JAVA_UNITS = {"s": "ofSeconds", "ms": "ofMillis"}
+CHRONO = {"h": "std::chrono::hours", "s": "std::chrono::seconds", "ms": "std::chrono::milliseconds"}
+JAVA_UNITS = {"h": "ofHours", "s": "ofSeconds", "ms": "ofMillis"}
 
 
 def cpp_class(choice):
@@ -31,8 +31,7 @@ def cpp(choices):
     return f"""// Routing: the logics, which choose the routee for a message, and the resizers, which change the size of a pool.
 // {MARK}.
 //
-// Use them with motet::pool() and motet::group() (motet/router.hpp). docs/routers.md lists more properties, which can be
-// set by their keys.
+// Use them with motet::pool() and motet::group() (motet/router.hpp).
 #pragma once
 
 #include <motet/property_text.hpp>
@@ -58,7 +57,7 @@ def python_class(choice):
         default = field.default or "None"
         meaning = field.meaning
         if field.type == "Nanos":
-            seconds = field.duration[0] / {"s": 1, "ms": 1000}[field.duration[1]]
+            seconds = field.duration[0] * {"h": 3_600_000, "s": 1000, "ms": 1}[field.duration[1]] / 1000
             default, meaning = f'field(default={seconds}, metadata={{"unit": "seconds"}})', meaning.replace("time", "time in seconds", 1)
         lines += [wrap(f"{upper_first(meaning)}.", "    #: "), f"    {field.name}: {hints[field.type]} = {default}"]
     return f"@dataclass(frozen=True, slots=True)\nclass {choice.class_name}({base}):\n{docstring(choice.meaning)}\n\n{chr(10).join(lines)}\n"
@@ -69,7 +68,6 @@ def python(choices):
     return f'''"""Routing: logics, which choose the routee for a message, and resizers, which change the size of a pool.
 
 {MARK}.
-docs/routers.md lists more properties, which can be set by their keys.
 """
 
 from __future__ import annotations
@@ -98,6 +96,13 @@ def java_constructor(choice, given):
     return f"        /** {which} components have their defaults. */\n        public {choice.class_name}({parameters}) {{\n            this({', '.join(values)});\n        }}\n"
 
 
+def java_wither(choice, field):
+    names = [lower_first(camel(each.name)) for each in choice.fields]
+    heading = f"public {choice.class_name} with{camel(field.name)}({JAVA_TYPES[field.type]} {lower_first(camel(field.name))})"
+    values = wrap(f"{', '.join(names)});", " " * 20)
+    return f"        /** Returns a copy with another value of this component. */\n        {heading} {{\n            return new {choice.class_name}(\n{values}\n        }}\n"
+
+
 JAVA_TYPES = {"int": "int", "double": "double", "Nanos": "Duration", "text": "String"}
 
 
@@ -114,6 +119,7 @@ def java_class(choice):
     parts = [java_constructor(choice, given) for given in sorted({0, choice.main}) if given < len(choice.fields)]
     pairs = [f'"{field.key}", {name}' for field, name in zip(choice.fields, names)]
     if choice.is_resizer:
+        parts += [java_wither(choice, field) for field in choice.fields[choice.main:]]
         pairs.insert(0, f'"router.resizer", "{choice.name}"')
     else:
         parts.append(f'        @Override\n        public String name() {{\n            return "{choice.name}";\n        }}\n')
@@ -139,7 +145,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Logics, which choose the routee for a message, and resizers, which change the number of routees of a pool. See {{@link
- * Props#pool}}. docs/routers.md lists more properties, which can be set by their keys.
+ * Props#pool}}.
  */
 public final class Routing {{
     private Routing() {{}}

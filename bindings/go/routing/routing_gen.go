@@ -154,6 +154,23 @@ type OptimalSizeExploring struct {
 	UpperBound int
 	// ActionInterval is the time between two changes. Default: 5s.
 	ActionInterval time.Duration
+	// DownsizeAfterUnderutilizedFor is the time after which the pool shrinks if not all routees were busy. Default:
+	// 72h.
+	DownsizeAfterUnderutilizedFor time.Duration
+	// DownsizeRatio is the size to which an underutilized pool shrinks, as a share of the largest number of busy
+	// routees. Default: 0.8.
+	DownsizeRatio *float64
+	// ChanceOfExploration is the probability that a new size is tried. Otherwise the pool moves towards the best known
+	// size nearby. Default: 0.4.
+	ChanceOfExploration *float64
+	// ExploreStepSize is the largest change of the size for a try, as a share. Default: 0.1.
+	ExploreStepSize *float64
+	// ChanceOfRampingDownWhenFull is the probability that a smaller size is tried. Default: 0.2.
+	ChanceOfRampingDownWhenFull *float64
+	// OptimizationRange is the number of sizes around the present one that are compared. Default: 16.
+	OptimizationRange int
+	// WeightOfLatestMetric is the weight of the last measurement, compared with the earlier ones. Default: 0.5.
+	WeightOfLatestMetric *float64
 }
 
 // Settings returns the properties that describe it.
@@ -161,5 +178,12 @@ func (o OptimalSizeExploring) Settings() map[string]string {
 	return property.Set{"router.resizer": "optimal-size-exploring"}.
 		Put("router.resizer.lower-bound", o.LowerBound).
 		Put("router.resizer.upper-bound", o.UpperBound).
-		Put("router.resizer.action-interval", o.ActionInterval)
+		Put("router.resizer.action-interval", o.ActionInterval).
+		Put("router.resizer.downsize-after-underutilized-for", o.DownsizeAfterUnderutilizedFor).
+		Put("router.resizer.downsize-ratio", o.DownsizeRatio).
+		Put("router.resizer.chance-of-exploration", o.ChanceOfExploration).
+		Put("router.resizer.explore-step-size", o.ExploreStepSize).
+		Put("router.resizer.chance-of-ramping-down-when-full", o.ChanceOfRampingDownWhenFull).
+		Put("router.resizer.optimization-range", o.OptimizationRange).
+		Put("router.resizer.weight-of-latest-metric", o.WeightOfLatestMetric)
 }

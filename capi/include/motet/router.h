@@ -101,8 +101,8 @@
  *   router.resizer.action-interval (5s)                    the time between two changes
  *   router.resizer.downsize-after-underutilized-for (72h)  the time after which the pool shrinks if not all routees
  *                                                          were busy
- *   router.resizer.downsize-ratio (0.8)                    the new size then, as a share of the largest number of busy
- *                                                          routees
+ *   router.resizer.downsize-ratio (0.8)                    the size to which an underutilized pool shrinks, as a share
+ *                                                          of the largest number of busy routees
  *   router.resizer.chance-of-exploration (0.4)             the probability that a new size is tried. Otherwise the pool
  *                                                          moves towards the best known size nearby
  *   router.resizer.explore-step-size (0.1)                 the largest change of the size for a try, as a share

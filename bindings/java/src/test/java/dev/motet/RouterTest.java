@@ -321,7 +321,8 @@ class RouterTest {
             pool.tell(new Job("wait"));
             return routeesOf(pool).size() > 1;
         }, "growing");
-        Routing.Resizer exploring = new Routing.OptimalSizeExploring(2, 3, Duration.ofMinutes(1));
+        Routing.Resizer exploring = new Routing.OptimalSizeExploring(2, 3).withActionInterval(Duration.ofMinutes(1)).withDownsizeRatio(1e-4);
+        assertEquals("1.0E-4", exploring.settings().get("router.resizer.downsize-ratio"));
         assertEquals(2, routeesOf(system.spawn(Props.pool(worker(), new Routing.RoundRobin(), exploring))).size());
     }
 }
