@@ -104,6 +104,8 @@ def test_a_text_is_not_taken_for_a_list():
         (motet.Props(Account).with_setting("partitions.key", "customer"), "set partitions,"),
         (motet.Props(Account).with_backoff(0, max=30), "set supervision.backoff.min"),
         (motet.Props(Account).supervised(within=float("inf")), "a duration"),
+        (motet.Props(Account).with_setting("dispatcher", "blocking"), "dispatcher has no effect"),
+        (motet.Props(Account).supervised(directive=Directive.STOP, max_retries=3), "no effect with the directive stop"),
     ],
 )
 def test_a_wrong_option_fails_the_spawn(props, text):

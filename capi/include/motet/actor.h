@@ -95,7 +95,9 @@ motet_props_of_type(const char *type, MOTET_NULLABLE const uint8_t *data, size_t
 
 /* Registers a type of actors by name. Then motet_props_of_type() can create such actors, on this node and from other
  * nodes. The settings remote.creation.allow and remote.creation.deny restrict which types other nodes can create. The
- * props are copied. Errors: BAD_NAME, ALREADY_EXISTS, INVALID (props without a handler), CLOSED, FORKED. Since 0.1. */
+ * props are copied. Their dispatcher, mailbox, stash and supervision are defaults for the props that name the type.
+ * Errors: BAD_NAME, ALREADY_EXISTS, INVALID (props without a handler), BAD_VALUE (a property that has no effect on a
+ * type, such as remote), CLOSED, FORKED. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
 motet_system_register_actor(motet_system_t *system, const char *type, const motet_props_t *props);
 

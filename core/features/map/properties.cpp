@@ -3,6 +3,7 @@
 #include "core/features/map/maps.h"
 #include "core/features/map/replicated_map.h"
 #include "core/local/actor/context.h"
+#include "core/local/actor/properties.h"
 #include "core/local/actor/system.h"
 
 namespace motet {
@@ -12,6 +13,9 @@ namespace {
 class MapStrategy final : public SpawnStrategy {
   public:
     Result<Ptr<Cell>> spawn(Cell &parent, const Props &props, ActorName name) const override {
+        if (const Status idle = check_not_set(props, kExecutionKeys, "on a replicated map; remove it"); !idle.ok()) {
+            return Status(idle.code(), "actor \"" + name.text() + "\": " + idle.message());
+        }
         const Ptr<Props> map = props.for_maker();
         map->stash_capacity = kMostWaitingForMap;
         map->stops_last = true;

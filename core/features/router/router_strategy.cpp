@@ -1,5 +1,6 @@
 #include "core/features/router/router_strategy.h"
 
+#include <algorithm>
 #include <atomic>
 
 #include "core/base/config/cluster_use.h"
@@ -7,6 +8,7 @@
 #include "core/features/router/router_actor.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/polled/polled_dispatcher.h"
+#include "core/local/actor/properties.h"
 #include "core/local/actor/system.h"
 #include "core/remote/peer/placement.h"
 
@@ -109,6 +111,19 @@ Status check_cluster(const System &system, const RouterSettings &settings, const
     return {};
 }
 
+// Checks that the properties for routees have an effect.
+Status check_routee_effects(const System &system, const RouterSettings &settings, const Props &routee) {
+    if (settings.group) {
+        const std::string keys = std::string(kExecutionKeys) + "|process.command|supervision.directive|"
+                                                               "supervision.on.<CODE>|supervision.backoff.min";
+        return check_not_set(routee, keys, "on a group, which creates no routees; set it where they are spawned");
+    }
+    const auto is_own = [&system](const Address &node) { return system.is_own(node); };
+    const bool any_here = settings.cluster ? settings.allow_local_routees
+                                           : settings.nodes.empty() || std::ranges::any_of(settings.nodes, is_own);
+    return any_here ? Status() : check_for_other_node(routee);
+}
+
 // Subscribes a router to the events that change its routees, or their weights.
 void follow_changes(Cell &router, const RouterSettings &settings) {
     router.system().events().subscribe(kClusterEvents, router);
@@ -138,6 +153,9 @@ Result<Ptr<Cell>> RouterStrategy::spawn(Cell &parent, const Props &props, ActorN
     }
     if (Status wrong = check_cluster(system, settings_, props); !wrong.ok()) {
         return wrong;
+    }
+    if (const Status idle = check_routee_effects(system, settings_, props); !idle.ok()) {
+        return Status(idle.code(), "actor \"" + name.text() + "\": " + idle.message());
     }
     const bool made_there = ((!settings_.nodes.empty() || settings_.cluster) && !props.type.empty()) ||
                             props.strategies.applies(SpawnStage::execution, system);

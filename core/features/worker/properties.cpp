@@ -70,6 +70,11 @@ constexpr Property kProcessProperties[] = {
 
 Result<Ptr<Cell>> ProcessStrategy::spawn(Cell &parent, const Props &props, ActorName name) const {
     System &system = parent.system();
+    if (const Status idle =
+            check_not_set(props, "dispatcher", "in a worker process; set it on the props that the worker registers");
+        !idle.ok()) {
+        return Status(idle.code(), "actor \"" + name.text() + "\": " + idle.message());
+    }
     WorkerSettings settings = worker;
     Status valid = check_worker(system, props);
     if (valid.ok()) {

@@ -1,9 +1,27 @@
 #include "core/local/actor/actor_types.h"
 
+#include "core/local/actor/properties.h"
 #include "core/local/message/type_table.h"
 #include "core/local/message/wire.h"
 
 namespace motet {
+
+// Returns the supervision of the caller, with the values of the type for all that it leaves at their defaults.
+static Supervision merged_supervision(Supervision asked, const Supervision &known) {
+    const Supervision standard;
+    const auto fill = [&]<typename Value>(Value Supervision::*property) {
+        if (asked.*property == standard.*property) {
+            asked.*property = known.*property;
+        }
+    };
+    fill(&Supervision::directive);
+    fill(&Supervision::all_for_one);
+    fill(&Supervision::max_retries);
+    fill(&Supervision::within);
+    fill(&Supervision::backoff);
+    asked.by_code.insert(known.by_code.begin(), known.by_code.end());
+    return asked;
+}
 
 Status ActorTypes::add(const std::string &type, Ptr<const Props> props) {
     if (type.empty() || type.size() > TypeTable::kMaxNameSize || !wire::is_printable(type) || is_engines(type)) {
@@ -13,6 +31,14 @@ Status ActorTypes::add(const std::string &type, Ptr<const Props> props) {
     }
     if (!props->made_elsewhere() && (!props->make_behavior || props->polled)) {
         return {Code::INVALID, "actor type \"" + type + "\": its props have no behavior, or are those of one actor"};
+    }
+    if (props->strategies[SpawnStage::distribution] || props->strategies[SpawnStage::placement]) {
+        return {Code::BAD_VALUE, "actor type \"" + type +
+                                     "\": properties that choose the nodes of an actor have no effect on a registered "
+                                     "type; set them on the props that name the type, when you spawn it"};
+    }
+    if (const Status idle = check_actor_effects(*props); !idle.ok()) {
+        return {idle.code(), "actor type \"" + type + "\": " + idle.message()};
     }
     const std::lock_guard lock(mutex_);
     return types_.emplace(type, std::move(props)).second
@@ -31,7 +57,7 @@ Ptr<const Props> ActorTypes::complete(Ptr<const Props> asked) const {
     Ptr<Props> whole = known->copy();
     whole->type = asked->type;
     whole->arguments = asked->arguments;
-    whole->supervision = asked->supervision;
+    whole->supervision = merged_supervision(asked->supervision, known->supervision);
     if (asked->dispatcher != "default") {
         whole->dispatcher = asked->dispatcher;
     }
@@ -46,6 +72,9 @@ Ptr<const Props> ActorTypes::complete(Ptr<const Props> asked) const {
     take_if_set(&Props::stash_capacity);
     if (asked->strategies[SpawnStage::execution]) {  // it replaces that of the type, with all of its properties
         whole->changed.clear();
+    }
+    for (ChangedProperty &one : whole->changed) {  // the type serves many actors, also in other places
+        one.must_have_effect = !one.property->needs.empty();
     }
     whole->changed.insert(whole->changed.end(), asked->changed.begin(), asked->changed.end());
     for (const SpawnStage stage : kSpawnStages) {

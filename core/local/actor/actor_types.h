@@ -14,12 +14,13 @@ namespace motet {
 
 class ActorTypes {
   public:
-    // Errors: BAD_NAME; ALREADY_EXISTS; INVALID, for props without a behavior, or those of a single actor.
+    // Errors: BAD_NAME; ALREADY_EXISTS; INVALID, for props without a behavior, or those of a single actor; BAD_VALUE,
+    // for a property that has no effect on a type.
     Status add(const std::string &type, Ptr<const Props> props);
 
     // Completes props that only name a registered type. The behavior comes from the type, and so do the dispatcher,
-    // mailbox and stash unless asked sets them. The arguments, supervision and strategies come from asked. Returns
-    // other props unchanged.
+    // mailbox, stash and supervision unless asked sets them. The arguments and the node come from asked. Returns other
+    // props unchanged.
     Ptr<const Props> complete(Ptr<const Props> asked) const;
 
     // Returns the props of a type; nullptr if it is not registered.

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/base/config/value.h"
+
 namespace motet {
 
 static Result<const Property *> find_property(Modules modules, const std::string &key) {
@@ -44,6 +46,8 @@ Status set_property(Modules modules, Props &props, const std::string &key, const
 }
 
 Status deploy_properties(Modules modules, Props &props, Properties properties, bool for_many) {
+    const SpawnStrategies strategies = props.strategies;
+    const Directive directive = props.supervision.directive;
     for (const Module *module : modules) {
         if (Status set = module->deploy ? module->deploy(props, properties) : Status(); !set.ok()) {
             return set;
@@ -52,6 +56,15 @@ Status deploy_properties(Modules modules, Props &props, Properties properties, b
     for (const auto &[key, value] : properties) {
         if (Status set = set_property(modules, props, key, value); !set.ok()) {
             return set;
+        }
+    }
+    const auto is_replaced = [&](SpawnStage stage) { return props.strategies[stage] != strategies[stage]; };
+    if (props.supervision.directive != directive || std::ranges::any_of(kSpawnStages, is_replaced)) {
+        for (ChangedProperty &one : props.changed) {
+            const auto sets_it = [&one](const auto &entry) { return one.property->has_key(entry.first); };
+            if (one.property->needs.empty() && std::ranges::none_of(properties, sets_it)) {
+                one.must_have_effect = false;
+            }
         }
     }
     for (const auto &entry : properties) {
@@ -73,6 +86,16 @@ Status check_effects(const Props &props) {
         if (one.must_have_effect && !one.property->needs.empty() &&
             std::none_of(props.changed.begin(), props.changed.end(), enables)) {
             return one.property->without_effect();
+        }
+    }
+    return {};
+}
+
+Status check_not_set(const Props &props, std::string_view keys, std::string_view reason) {
+    for (const ChangedProperty &one : props.changed) {
+        if (one.must_have_effect && find_choice(keys, one.property->setting.key)) {
+            const std::string key(one.property->setting.key);
+            return {Code::BAD_VALUE, key + " has no effect " + std::string(reason)};
         }
     }
     return {};

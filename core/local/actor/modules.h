@@ -8,6 +8,7 @@
 #include <memory>
 #include <span>
 #include <string>
+#include <string_view>
 
 #include "core/base/config/config.h"
 #include "core/local/actor/extensions.h"
@@ -45,12 +46,17 @@ using Modules = std::span<const Module *const>;
 // Sets one property. Errors: UNKNOWN_KEY, BAD_VALUE, with the accepted values. An error changes nothing.
 Status set_property(Modules modules, Props &props, const std::string &key, const std::string &value);
 
-// Sets the properties of a deployment. Two kinds of properties may then have no effect: those of a deployment for many
-// actors, and those that need a property which the deployment switches off.
+// Sets the properties of a deployment. Three kinds of properties may then have no effect: those of a deployment for
+// many actors, those that need a property which the deployment switches off, and those of the code if the deployment
+// changes the kind of the actor, its node or its directive.
 // Errors: those of set_property(), for the first property that is rejected.
 Status deploy_properties(Modules modules, Props &props, Properties properties, bool for_many);
 
 // Checks that no property lacks another one that it needs. Errors: BAD_VALUE.
 Status check_effects(const Props &props);
+
+// Checks that the props have none of some properties, because these would be ignored. keys: with "|" between them.
+// reason: continues "KEY has no effect ". Errors: BAD_VALUE.
+Status check_not_set(const Props &props, std::string_view keys, std::string_view reason);
 
 }  // namespace motet

@@ -1,5 +1,6 @@
 #include "core/local/actor/properties.h"
 
+#include <algorithm>
 #include <optional>
 
 namespace motet {
@@ -26,6 +27,22 @@ constexpr Property kActorProperties[] = {
 };
 
 }  // namespace
+
+Status check_actor_effects(const Props &props) {
+    const Supervision &supervision = props.supervision;
+    const auto stops = [](const auto &entry) { return entry.second == Directive::stop; };
+    if (supervision.directive == Directive::stop && std::ranges::all_of(supervision.by_code, stops)) {
+        if (Status idle = check_not_set(props, "supervision.max-retries|supervision.within",
+                                        "with the directive stop; remove it, or use the directive restart");
+            !idle.ok()) {
+            return idle;
+        }
+    }
+    return props.run_elsewhere()
+               ? check_not_set(props, "dispatcher",
+                               "on an actor that runs on threads of its program, as in Python, Java and Go; remove it")
+               : Status();
+}
 
 constinit const Module kActorModule{.properties = kActorProperties};
 

@@ -2,6 +2,7 @@
 
 #include "core/local/actor/cell.h"
 #include "core/local/actor/polled/polled_dispatcher.h"
+#include "core/local/actor/properties.h"
 #include "core/local/actor/system.h"
 
 namespace motet {
@@ -67,7 +68,11 @@ Result<Ptr<Cell>> Spawner::spawn(Cell &parent, Ptr<const Props> props, const std
         props = std::move(changed.value());
     }
     if (!props->changed.empty()) {
-        if (const Status idle = check_effects(*props); !idle.ok()) {
+        Status idle = check_effects(*props);
+        if (idle.ok()) {
+            idle = check_actor_effects(*props);
+        }
+        if (!idle.ok()) {
             return Status(idle.code(), "actor \"" + own_name.text() + "\": " + idle.message());
         }
     }

@@ -1,6 +1,7 @@
 #include "core/remote/peer/placement.h"
 
 #include "core/local/actor/cell.h"
+#include "core/local/actor/properties.h"
 #include "core/remote/peer/remoting.h"
 
 namespace motet {
@@ -15,6 +16,11 @@ class RemoteStrategy final : public SpawnStrategy {
     bool applies(const System &system) const override { return !system.is_own(node_); }
 
     Result<Ptr<Cell>> spawn(Cell &parent, const Props &props, ActorName name) const override {
+        if (!parent.routing()) {  // a pool checks its props itself, because some of its routees can be local
+            if (const Status idle = check_for_other_node(props); !idle.ok()) {
+                return Status(idle.code(), "actor \"" + name.text() + "\": " + idle.message());
+            }
+        }
         Remoting *const remoting = parent.system().extensions().find<Remoting>();
         if (!remoting) {
             return Status(Code::BAD_ADDRESS, "actor \"" + name.text() + "\": it is to be created at " + node_.text() +
@@ -47,6 +53,11 @@ constexpr Property kPlacementProperties[] = {
 }  // namespace
 
 constinit const Module kRemoteModule{.properties = kPlacementProperties};
+
+Status check_for_other_node(const Props &props) {
+    return check_not_set(props, kExecutionKeys,
+                         "on an actor on another node; set it on the props that are registered there");
+}
 
 void place_on(Props &props, Address node) {
     props.strategies[SpawnStage::placement] = std::make_shared<RemoteStrategy>(std::move(node));

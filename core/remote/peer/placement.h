@@ -12,6 +12,9 @@ extern const Module kRemoteModule;
 // Sets the node on which actors of these props are created.
 void place_on(Props &props, Address node);
 
+// Checks that the props have no property that would be ignored if the actor runs on another node. Errors: BAD_VALUE.
+Status check_for_other_node(const Props &props);
+
 // Returns that node; nullptr if none is set.
 const Address *node_of(const Props &props);
 

@@ -4,10 +4,13 @@
 #include "core/features/partition/allocation_strategy.h"
 #include "core/node/modules.h"
 #include "core/node/simulate/simulation.h"
+#include "core/remote/peer/placement.h"
 #include "tests/unit/local/actor/fixture.h"
 
 namespace motet {
 namespace {
+
+constexpr const char *kOtherNode = "motet.tcp://Other@10.0.0.9:2552";
 
 Ptr<Props> props_with(const Properties &properties, Ptr<Props> changed = nullptr) {
     if (!changed) {
@@ -108,6 +111,62 @@ TEST(PropertyEffects, ADeploymentCanSwitchAFeatureOff) {
 TEST(PropertyEffects, AWildcardMayMatchOtherKindsOfActors) {
     EXPECT_EQ(spawn_error({}, {{"partitions.weight", "0"}}, "/*"), "");
     EXPECT_NE(spawn_error({{"partitions.key", "id"}}, {{"partitions.weight", "0"}}, "/*"), "");
+}
+
+TEST(PropertyEffects, APropertyThatWouldBeIgnoredIsRefused) {
+    const std::pair<Properties, std::string> refused[] = {
+        {{{"remote", kOtherNode}, {"mailbox.capacity", "5"}}, "mailbox.capacity has no effect on an actor on another"},
+        {{{"remote", kOtherNode}, {"dispatcher", "pinned"}}, "dispatcher has no effect on an actor on another"},
+        {{{"router", "random-pool"}, {"router.target-nodes", kOtherNode}, {"stash-capacity", "5"}},
+         "stash-capacity has no effect on an actor on another"},
+        {{{"router", "random-group"}, {"router.paths", "/user/b"}, {"mailbox.capacity", "5"}}, "no effect on a group"},
+        {{{"router", "random-group"}, {"router.paths", "/user/b"}, {"supervision.on.IO", "stop"}}, "on a group"},
+        {{{"replicated-map", "on"}, {"mailbox.overflow", "stop"}}, "no effect on a replicated map"},
+        {{{"process.command", "true"}, {"dispatcher", "pinned"}}, "no effect in a worker process"},
+        {{{"supervision.directive", "stop"}, {"supervision.max-retries", "3"}}, "no effect with the directive stop"},
+    };
+    for (const auto &[properties, reason] : refused) {
+        EXPECT_NE(spawn_error(properties).find(reason), std::string::npos) << spawn_error(properties);
+        EXPECT_NE(spawn_error({}, properties).find(reason), std::string::npos) << spawn_error({}, properties);
+    }
+    EXPECT_EQ(
+        spawn_error(
+            {{"supervision.directive", "stop"}, {"supervision.on.IO", "restart"}, {"supervision.max-retries", "3"}}),
+        "");
+    EXPECT_EQ(spawn_error({{"router", "random-pool"}, {"mailbox.capacity", "5"}}), "");
+}
+
+TEST(PropertyEffects, ADeploymentCanMakePropertiesOfTheCodeIneffective) {
+    EXPECT_EQ(spawn_error({{"supervision.max-retries", "3"}}, {{"supervision.directive", "stop"}}), "");
+    const Properties group = {{"router", "random-group"}, {"router.paths", "/user/b"}};
+    EXPECT_EQ(spawn_error({{"mailbox.capacity", "5"}}, group), "");
+    EXPECT_EQ(spawn_error(group, {{"mailbox.capacity", "5"}}, "/*"), "");
+    EXPECT_NE(spawn_error(group, {{"mailbox.capacity", "5"}}), "");
+}
+
+TEST(PropertyEffects, ATypeHasNoPlacement) {
+    for (const auto &[key, value] : Properties{{"remote", kOtherNode}, {"singleton", "on"}, {"partitions", "5"}}) {
+        const Status added = ActorTypes().add("test.Till", props_with({{key, value}}));
+        EXPECT_EQ(added.code(), Code::BAD_VALUE);
+        EXPECT_NE(added.message().find("no effect on a registered type"), std::string::npos) << key;
+    }
+}
+
+TEST(PropertyEffects, ATypeGivesDefaultsThatMayHaveNoEffect) {
+    ActorTypes registered;
+    const Properties of_type = {{"supervision.max-retries", "3"},
+                                {"supervision.backoff.min", "1ns"},
+                                {"supervision.on.IO", "stop"},
+                                {"mailbox.capacity", "9"}};
+    ASSERT_TRUE(registered.add("test.Till", props_with(of_type)).ok());
+    const Ptr<Props> asked =
+        props_with({{"supervision.max-retries", "5"}, {"supervision.on.IO", "resume"}}, make_counted<Props>());
+    asked->type = "test.Till";
+    const Ptr<const Props> whole = registered.complete(asked);
+    EXPECT_EQ(whole->supervision.max_retries, 5);
+    EXPECT_EQ(whole->supervision.backoff.least, 1);
+    EXPECT_EQ(whole->supervision.by_code.at(Code::IO), Directive::resume);
+    EXPECT_TRUE(check_for_other_node(*whole).ok());
 }
 
 TEST(PropertyEffects, TheMailboxOfTheCallerOverridesTheTypes) {

@@ -108,7 +108,11 @@ final class ActorRunner {
                 cell = new Cell(this, number, props);
                 cells.put(number, cell);
             }
-            props.settings.forEach((key, value) -> Motet.props_set(description, key, value));
+            props.settings.forEach((key, value) -> {
+                if (props.factory == null || !key.equals("dispatcher")) { // The cell has chosen its executor.
+                    Motet.props_set(description, key, value);
+                }
+            });
             long parentHandle = parent == null ? 0 : parent.handle();
             Motet.system_spawn_in_trace(system.handle(), parentHandle, description, name, system.trace(), out);
             Reference.reachabilityFence(parent);

@@ -39,6 +39,15 @@ class OptionsTest {
     }
 
     @Test
+    void onlyPropsWithAFactoryChooseTheirThreads() {
+        try (ActorSystem system = ActorSystem.start(ContractTest.local())) {
+            system.spawn(Props.pool(idle.blocking(), new Routing.RoundRobin(), 2));
+            system.registerActor("test.Idle", null, none -> (context, message) -> {});
+            CodecTest.assertTells(() -> system.spawn(Props.ofType("test.Idle", null).blocking()), Code.BAD_VALUE, "dispatcher has no effect");
+        }
+    }
+
+    @Test
     void aWrongOptionFailsTheSpawn() {
         try (ActorSystem system = ActorSystem.start(new Config().set("log.level", "off"))) {
             CodecTest.assertTells(() -> system.spawn(Props.partitions(idle, Partitions.of(0))), Code.BAD_VALUE, "1 to 10000");
