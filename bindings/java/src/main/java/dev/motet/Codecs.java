@@ -126,7 +126,7 @@ final class Codecs {
     private final class Json implements Codec {
         @Override
         public byte[] encode(Object value) {
-            return toJson(new Encoder(true).writePayload(value));
+            return Encoder.encodeJson(value);
         }
 
         @Override
@@ -168,8 +168,8 @@ final class Codecs {
                 ? Shape.of(record.getClass()).get(record, 0)
                 : value;
         if (!wanted.isInstance(inner)) {
-            throw MotetException.of(Code.INVALID, "this codec wants a " + wanted.getSimpleName()
-                    + ", or a record of one, not " + (value == null ? "null" : value.getClass().getName()));
+            throw new Misfit("this codec wants a " + wanted.getSimpleName() + ", or a record of one, not "
+                    + (inner == null ? "null" : inner.getClass().getName()));
         }
         return wanted.cast(inner);
     }

@@ -7,9 +7,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -33,6 +36,7 @@ final class Declarations {
     private final Consumer<Declaration> declare;
     private final Map<Class<?>, Declaration> byClass = new LinkedHashMap<>();
     private final Map<String, Declaration> byName = new HashMap<>();
+    private final Set<Class<?>> taggedBySimpleName = new HashSet<>();
 
     /** declare: passes each new declaration to the engine, which can reject it. */
     Declarations(Consumer<Declaration> declare) {
@@ -73,9 +77,26 @@ final class Declarations {
                         + " already, it cannot be " + declaration.type.getName() + " too");
             }
         }
+        String codec = Motet.type_codec(declaration.name);
+        List<Class<?>> members = codec.equals("msgpack") || codec.equals("json") ? Forms.taggedBySimpleName(declaration.type) : List.of();
+        members.stream().map(member -> member == declaration.type ? declaration : byClass.get(member))
+                .filter(Objects::nonNull).forEach(Declarations::checkTag);
+        if (taggedBySimpleName.contains(declaration.type)) {
+            checkTag(declaration);
+        }
         declare.accept(declaration);
+        taggedBySimpleName.addAll(members);
         byClass.put(declaration.type, declaration);
         declaration.names().forEach(name -> byName.put(name, declaration));
+    }
+
+    /** A tag is the same in all systems, so it cannot follow a registration. Other languages would expect that. */
+    private static void checkTag(Declaration member) {
+        String name = UnionForm.withoutCodec(member.name);
+        if (!name.equals(member.type.getSimpleName())) {
+            throw MotetException.of(Code.INVALID, member.type.getName() + " is the message type \"" + name + "\", but has the tag \""
+                    + member.type.getSimpleName() + "\" in a union; choose its tag with an annotation: @Tag(\"" + name + "\")");
+        }
     }
 
     /** Returns the classes of all values of a type: the type itself, unless it is a sealed interface. */

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 
@@ -35,6 +36,7 @@ final class Encoder {
     private static final int USUAL_BYTES = 256;
 
     private final boolean isForJson;
+    private boolean checksEachPart; // With the engine, for JSON.
     private byte[] out = new byte[USUAL_BYTES];
     private int end;
 
@@ -51,6 +53,27 @@ final class Encoder {
         }
     }
 
+    /** Returns a value as JSON. The engine's errors have no place, so after one, it gets each part alone. */
+    static byte[] encodeJson(Object value) {
+        byte[] whole = new Encoder(true).writePayload(value);
+        try {
+            return Codecs.toJson(whole);
+        } catch (MotetException refused) {
+            Encoder finder = new Encoder(true);
+            finder.checksEachPart = true;
+            finder.writePayload(value);
+            throw refused;
+        }
+    }
+
+    private static void checkJson(Object part) {
+        try {
+            Codecs.toJson(encode(part));
+        } catch (MotetException refused) {
+            throw new Misfit(refused.getMessage());
+        }
+    }
+
     byte[] writePayload(Object value) {
         write(value, 0);
         return Arrays.copyOf(out, end);
@@ -58,6 +81,9 @@ final class Encoder {
 
     /** Writes a value without a declared type. depth: the number of lists, maps and records around it. */
     void write(Object value, int depth) {
+        if (checksEachPart && (value instanceof Number || value instanceof byte[] || value instanceof Instant)) {
+            checkJson(value);
+        }
         if (value == null) {
             writeFormat(0xc0, 0, 0);
         } else if (value instanceof String text) {
@@ -196,7 +222,7 @@ final class Encoder {
         int size = map.size();
         writeMapSize(size);
         int written = 0;
-        Class<?> kind = null; // Only keys of different classes can be sent as the same value, such as 1 and 1L.
+        Class<?> kind = null; // Only arrays, and keys of different classes such as 1 and 1L, can be sent as the same value.
         boolean mixed = false;
         for (Map.Entry<?, ?> entry : map.entrySet()) {
             Object key = entry.getKey();
@@ -204,6 +230,9 @@ final class Encoder {
             kind = key == null ? kind : key.getClass();
             try {
                 keys.write(this, key, inner);
+                if (checksEachPart) {
+                    checkJson(Collections.singletonMap(key, null));
+                }
                 values.write(this, entry.getValue(), inner);
                 written++;
             } catch (Misfit misfit) {
@@ -211,7 +240,7 @@ final class Encoder {
             }
         }
         checkSize(size, written);
-        if (mixed) {
+        if (mixed || kind != null && kind.isArray()) {
             checkDistinct(map.keySet(), "keys of the map");
         }
     }

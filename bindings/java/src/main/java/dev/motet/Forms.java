@@ -62,6 +62,15 @@ final class Forms {
         return new Forms(true).root(Shape.of(record).type);
     }
 
+    /** Returns the records in the unions of a class whose tag is their simple name, because no annotation gives one. */
+    static List<Class<?>> taggedBySimpleName(Class<?> record) {
+        Forms forms = new Forms(false);
+        forms.root(record);
+        return forms.made.values().stream().filter(UnionForm.class::isInstance)
+                .flatMap(union -> Declarations.membersOf(union.type).stream())
+                .filter(member -> !member.isAnnotationPresent(Tag.class) && !member.isAnnotationPresent(MessageType.class)).toList();
+    }
+
     private Form root(Class<?> type) {
         Form form = type.isArray() && type != byte[].class ? new ListForm(type, root(type.getComponentType())) : of(type, null, null);
         for (Form each : made.values()) {
@@ -83,7 +92,8 @@ final class Forms {
                     : unknown("the type " + type + " is not known; register a record whose component gives it, such as Page<Item>");
         } else if (declared instanceof AnnotatedArrayType items && type != byte[].class) {
             Form item = of(items.getAnnotatedGenericComponentType(), variables, array);
-            form = new ListForm(erase(type), item);
+            boolean isGeneric = erase(type) != item.type.arrayType() && erase(type).isAssignableFrom(item.type.arrayType());
+            form = new ListForm(isGeneric ? item.type.arrayType() : erase(type), item); // The compiler casts a T[] to its argument.
         } else if (erase(type) == Ref.class) {
             form = ScalarForm.of(Ref.class);
         } else {

@@ -22,6 +22,7 @@ final class ListForm extends Form {
 
     private final Form item;
     private final boolean isSet;
+    private final boolean mayRepeat; // A set whose different items can have one encoding, such as two byte[].
     private final Class<?> component; // Null unless it is an array.
     private final ArrayForm numbers; // Null unless the items are numbers.
 
@@ -29,6 +30,7 @@ final class ListForm extends Form {
         super(type, type.getSimpleName() + "<" + item.name + ">");
         this.item = item;
         isSet = Set.class.isAssignableFrom(type);
+        mayRepeat = isSet && (item == ScalarForm.ANY || item.type.isArray());
         component = type.getComponentType();
         DType dtype = !isSet && item instanceof ScalarForm scalar && item.type != Code.class ? DType.named(scalar.word) : null;
         numbers = dtype == null || dtype == DType.BOOL ? null : new ArrayForm(dtype, 1);
@@ -112,14 +114,14 @@ final class ListForm extends Form {
         check(value);
         Collection<?> items = component == null ? (Collection<?>) value : view(value);
         out.writeList(items, item, depth);
-        if (isSet && item == ScalarForm.ANY) {
+        if (mayRepeat) {
             Encoder.checkDistinct(items, "items of the set");
         }
     }
 
     @Override
     Object copy(Object value, Budget budget) {
-        return !type.isInstance(value) ? budget.refuse()
+        return !type.isInstance(value) || mayRepeat ? budget.refuse()
                 : component == null ? copyCollection((Collection<?>) value, budget) : copyArray(value, budget);
     }
 

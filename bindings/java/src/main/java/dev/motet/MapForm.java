@@ -32,7 +32,7 @@ final class MapForm extends Form {
 
     @Override
     Object copy(Object value, Budget budget) {
-        if (!type.isInstance(value) || keys == ScalarForm.ANY) {
+        if (!type.isInstance(value) || keys == ScalarForm.ANY || keys.type.isArray()) {
             return budget.refuse();
         }
         Map<?, ?> map = (Map<?, ?>) value;

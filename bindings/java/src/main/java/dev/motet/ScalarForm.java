@@ -21,7 +21,6 @@ import java.util.stream.Stream;
 class ScalarForm extends Form {
     private static final int SHORT_TEXT = 48;
     private static final int MOST_DAYS = 100_000;
-    private static final int UUID_LENGTH = 36; // UUID.fromString() also takes shorter texts.
 
     static final ScalarForm ANY = new ScalarForm(Object.class, "any", null, null, null) {
         @Override
@@ -86,8 +85,7 @@ class ScalarForm extends Form {
             new ScalarForm(LocalDate.class, "date", "a date", parsed(LocalDate::parse), shared(SHORT_TEXT)),
             new ScalarForm(LocalTime.class, "localtime", "a time of day", parsed(LocalTime::parse), shared(SHORT_TEXT)),
             new ScalarForm(LocalDateTime.class, "localdatetime", "a date and time", parsed(LocalDateTime::parse), shared(SHORT_TEXT)),
-            new ScalarForm(UUID.class, "uuid", "a UUID",
-                    parsed(text -> text.length() == UUID_LENGTH ? UUID.fromString(text) : null), shared(SHORT_TEXT)))
+            new ScalarForm(UUID.class, "uuid", "a UUID", parsed(ScalarForm::toUuid), shared(SHORT_TEXT)))
             .collect(Collectors.toUnmodifiableMap(form -> form.type, form -> form));
 
     /** The type in a schema. */
@@ -156,6 +154,12 @@ class ScalarForm extends Form {
                 return null;
             }
         };
+    }
+
+    /** UUID.fromString() also takes groups of other lengths, and drops their first digits. */
+    private static Object toUuid(String text) {
+        UUID id = UUID.fromString(text);
+        return id.toString().equalsIgnoreCase(text) ? id : null;
     }
 
     private static Object toFloat(Object value) {

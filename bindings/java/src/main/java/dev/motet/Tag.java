@@ -8,7 +8,8 @@ import java.lang.annotation.Target;
 
 /**
  * The name of a record in a component whose type is a sealed interface. It is sent as the field {@code $type}. The
- * default is the name in the record's {@link MessageType} without the codec, and otherwise its simple name.
+ * default is the name in the record's {@link MessageType} without the codec, and otherwise its simple name. Such a
+ * record needs this annotation if it is also registered under a name by a method.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -39,7 +39,11 @@ final class UnionForm extends Form {
     private static String tagOf(Class<?> record) {
         Tag tag = record.getAnnotation(Tag.class);
         MessageType message = record.getAnnotation(MessageType.class);
-        return tag != null ? tag.value() : message != null ? message.value().replaceFirst("\\+.*", "") : record.getSimpleName();
+        return tag != null ? tag.value() : message != null ? withoutCodec(message.value()) : record.getSimpleName();
+    }
+
+    static String withoutCodec(String type) {
+        return type.replaceFirst("\\+.*", "");
     }
 
     @Override

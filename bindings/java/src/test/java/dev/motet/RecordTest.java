@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -57,6 +58,67 @@ class RecordTest {
         ActorRef echo = system.spawn(Props.of(() -> (context, received) -> context.reply(received)));
         assertEquals(message, echo.ask(message, LONG).join());
         assertEquals(message, system.types().copy(message, system.types().budget()));
+    }
+
+    record Batch<T>(T[] items) {}
+
+    @MessageType("test.Batches")
+    record Batches(Batch<String> names) {}
+
+    @Test
+    void anArrayOfATypeVariableHasItsArgument() {
+        Batches sent = new Batches(new Batch<>(new String[] {"a"}));
+        for (Object arrived : List.of(read(sent, Batches.class), Forms.of(Batches.class).copy(sent, system.types().budget()))) {
+            String[] names = ((Batches) arrived).names().items();
+            assertEquals(List.of("a"), List.of(names));
+        }
+    }
+
+    @MessageType("test.Digests")
+    record Digests(Set<byte[]> all, Map<byte[], Long> sizes) {}
+
+    @Test
+    void equalArraysAreDuplicates() {
+        ActorRef idle = system.spawn(Props.of(() -> (context, received) -> {}));
+        assertEquals(Code.OK, idle.tell(new Digests(Set.of(new byte[1], new byte[2]), Map.of(new byte[1], 1L))));
+        assertTells(() -> idle.tell(new Digests(Set.of(new byte[1], new byte[1]), Map.of())), Code.INVALID, "two items");
+        assertTells(() -> idle.tell(new Digests(Set.of(), Map.of(new byte[1], 1L, new byte[1], 2L))), Code.INVALID, "two keys");
+    }
+
+    @Test
+    void aUuidHasItsGroupsInPlace() {
+        assertEquals(new UUID(0, 10), read("00000000-0000-0000-0000-00000000000A", UUID.class));
+        assertTells(() -> read("100000000-000-0000-0000-000000000000", UUID.class), Code.MISFIT, "a UUID");
+    }
+
+    @MessageType("test.Gauge+json")
+    record Gauge(List<Double> levels, Map<Object, Object> extras) {}
+
+    @Test
+    void anErrorOfJsonNamesItsField() {
+        ActorRef idle = system.spawn(Props.of(() -> (context, received) -> {}));
+        assertTells(() -> idle.tell(new Gauge(List.of(1.0, Double.NaN), Map.of())), Code.INVALID, "levels[1]");
+        for (Map<Object, Object> extras : List.<Map<Object, Object>>of(Map.of("$ref", 1), Map.of(1, 1), Map.of("a", new byte[1]))) {
+            assertTells(() -> idle.tell(new Gauge(List.of(), extras)), Code.INVALID, ".extras");
+        }
+    }
+
+    sealed interface Vehicle {}
+
+    record Bike() implements Vehicle {}
+
+    @Tag("fleet.Van")
+    record Van() implements Vehicle {}
+
+    @MessageType("test.Rental")
+    record Rental(List<Vehicle> vehicles) {}
+
+    @Test
+    void aRegisteredNameDoesNotDifferFromATagUnnoticed() {
+        String cure = "@Tag(\"fleet.Bike\")";
+        assertTells(() -> new Config().register("fleet.Bike", Bike.class).register(Rental.class), Code.INVALID, cure);
+        assertTells(() -> new Config().register(Rental.class).register("fleet.Bike+json", Bike.class), Code.INVALID, cure);
+        new Config().register(Rental.class).register("Bike", Bike.class).register("other.Van", Van.class);
     }
 
     /** Annotations as other libraries declare them. */
