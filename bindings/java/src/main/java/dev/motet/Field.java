@@ -23,6 +23,9 @@ public @interface Field {
     /** Former names. They are read if a message lacks the present name. */
     String[] was() default {};
 
-    /** The value for a message that lacks the field, as JSON: {@code "3"}, {@code "[]"}, {@code "\"red\""}; empty: none. */
+    /**
+     * The value for a message that lacks the field, as JSON: {@code "3"}, {@code "[]"}, {@code "\"red\""}; empty: none.
+     * For a {@code byte[]}, a text stands for its UTF-8.
+     */
     String orElse() default "";
 }

@@ -1,5 +1,6 @@
 package dev.motet;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -34,12 +35,18 @@ final class RecordForm extends Form {
     /** orElse: the encoded default; null for none. */
     void define(int index, Form form, byte[] orElse) {
         forms[index] = form;
-        defaults[index] = orElse;
+        defaults[index] = orElse != null && shape.parts[index].getType() == byte[].class ? asBytes(orElse) : orElse;
         names.add(shape.keys[index], index);
         shape.annotations[index].was().forEach(former -> names.add(former, ~index));
         if (names.find(UnionForm.KEY) != null) {
             throw new Misfit("the name \"" + UnionForm.KEY + "\" is reserved for tags; choose another one with @Field");
         }
+    }
+
+    /** JSON has no bytes, so a text stands for its UTF-8. */
+    private static byte[] asBytes(byte[] orElse) {
+        Object value = new Decoder(orElse, RecordForm::refuseRef).read(0);
+        return value instanceof String text ? Encoder.encode(text.getBytes(StandardCharsets.UTF_8)) : orElse;
     }
 
     /** Checks the defaults, when all forms are complete. */
@@ -185,7 +192,12 @@ final class RecordForm extends Form {
                     field.put("was", shape.annotations[i].was());
                 }
                 if (defaults[i] != null) {
-                    field.put("default", new Decoder(defaults[i], RecordForm::refuseRef).read(0));
+                    Object value = new Decoder(defaults[i], RecordForm::refuseRef).read(0);
+                    if (value instanceof byte[]) {
+                        field.put("computed-default", true);
+                    } else {
+                        field.put("default", value);
+                    }
                 }
                 fields.add(field);
             }

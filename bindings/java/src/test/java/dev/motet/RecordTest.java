@@ -235,6 +235,17 @@ class RecordTest {
         assertEquals(Optional.empty(), ((Defaults) read(Collections.singletonMap("number", null), Defaults.class)).number());
     }
 
+    @MessageType("record.Blobs")
+    record Blobs(@Field(orElse = "\"\"") byte[] empty, @Field(orElse = "\"ab\"") byte[] two) {}
+
+    @Test
+    void aTextIsTheDefaultOfBytes() {
+        system.register(Blobs.class);
+        Blobs blobs = (Blobs) read(Map.of(), Blobs.class);
+        assertEquals("", HexFormat.of().formatHex(blobs.empty()));
+        assertEquals("6162", HexFormat.of().formatHex(blobs.two()));
+    }
+
     @Test
     void aFormerNameIsCheckedOnlyIfItIsUsed() {
         assertEquals(Optional.of(1L), ((Defaults) read(Map.of("count", "x", "number", 1), Defaults.class)).number());
