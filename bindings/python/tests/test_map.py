@@ -35,8 +35,10 @@ def test_entries_are_put_read_and_removed():
         assert list((await shop.entries("price/", Price)).items()) == [("price/apples", Price(2)), ("price/bread", Price(3))]
         await shop.remove("price/bread")
         assert await shop.get("price/bread", Price) is None
+        assert await shop.entries("", Price) == {"price/apples": Price(2)}
+        assert list(await shop.entries()) == ["hours", "price/apples"]
         with pytest.raises(motet.Error, match="'hours' is a Message, not a Price"):
-            await shop.entries("", Price)
+            await shop.get("hours", Price)
         assert await code_of(shop.get("hours", Price)) is motet.Code.MISFIT
         assert await code_of(shop.put("", Price(3))) is motet.Code.INVALID
         assert await code_of(shop.put("hours", None)) is motet.Code.INVALID

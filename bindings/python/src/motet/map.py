@@ -63,18 +63,23 @@ class ReplicatedMap:
 
         of: the class of the value. Raises motet.Error with Code.MISFIT if it has another one.
         """
-        return _value(await self._ask(GetEntry(key)), of)
+        value = (await self._ask(GetEntry(key))).value
+        if value is not None and not isinstance(value, of):
+            raise make_error(Code.MISFIT, f"the value of {key!r} is a {type(value).__name__}, not a {of.__name__}")
+        return value
 
     @overload
     async def entries(self, prefix: str = "") -> dict[str, Any]: ...
     @overload
     async def entries(self, prefix: str, of: type[_T]) -> dict[str, _T]: ...
     async def entries(self, prefix: str = "", of: type = object) -> dict[str, Any]:
-        """Returns the values whose keys start with a prefix, in the order of their keys. of: as for `get`.
+        """Returns the values whose keys start with a prefix, in the order of their keys.
 
+        of: returns only the values of this class. Without it, a value that does not fit its class is a motet.Message.
         Raises motet.Error with Code.TOO_LARGE if they have more than 16 MiB.
         """
-        return {entry.key: _value(entry, of) for entry in (await self._ask(GetEntries(prefix))).entries}
+        found = await self._ask(GetEntries(prefix))
+        return {entry.key: entry.value for entry in found.entries if isinstance(entry.value, of)}
 
     def changes(self, prefix: str = "") -> AsyncGenerator[Entry, None]:
         """Yields the entries whose keys start with a prefix: first the present ones, then each change.
@@ -195,9 +200,3 @@ class Data(_Merging[MergedData]):
 
 def _itself(entry: Entry) -> Entry:
     return entry
-
-
-def _value(entry: Entry, of: type) -> Any:
-    if entry.value is not None and not isinstance(entry.value, of):
-        raise make_error(Code.MISFIT, f"the value of {entry.key!r} is a {type(entry.value).__name__}, not a {of.__name__}")
-    return entry.value

@@ -96,7 +96,8 @@ class MapTest {
             shop.put("price/apples", apples).join();
             shop.put("price/bread", new Price(3)).join();
             assertEquals(Map.of("price/apples", apples, "price/bread", new Price(3)), shop.entries("price/", Object.class).join());
-            MotetException told = ActorTest.failure(shop.entries("price/", Price.class));
+            assertEquals(Map.of("price/bread", new Price(3)), shop.entries("price/", Price.class).join());
+            MotetException told = ActorTest.failure(shop.get("price/apples", Price.class));
             assertTrue(told.getMessage().contains("price/apples"), told::getMessage);
             Collector<Entry> subscriber = new Collector<>(shop.changes("price/"), 2);
             assertEquals(new Entry("price/apples", apples), subscriber.await(0));

@@ -72,15 +72,19 @@ public final class ReplicatedMap {
     }
 
     /**
-     * Returns the values whose keys start with a prefix, in the order of their keys. Fails like {@link #get}, and with
-     * {@link Code#TOO_LARGE} if they have more than 16 MiB. With {@code Object.class}, a value that does not fit its
-     * record is a {@link dev.motet.Message}.
+     * Returns the values of a class whose keys start with a prefix, in the order of their keys. Other values are left
+     * out. {@code Object.class} returns all; a value that does not fit its record is then a {@link dev.motet.Message}.
+     * Fails with {@link Code#TOO_LARGE} if the entries with the prefix have more than 16 MiB.
      */
     public <T> CompletableFuture<Map<String, T>> entries(String prefix, Class<T> type) {
         register(type);
         return target.ask(new GetEntries(prefix), Entries.class).thenApply(all -> {
             Map<String, T> values = new LinkedHashMap<>();
-            all.entries().forEach(entry -> values.put(entry.key(), value(entry, type)));
+            for (Entry entry : all.entries()) {
+                if (type.isInstance(entry.value())) {
+                    values.put(entry.key(), type.cast(entry.value()));
+                }
+            }
             return values;
         });
     }
