@@ -4,6 +4,9 @@
 #include <charconv>
 #include <cmath>
 #include <limits>
+#include <string>
+#include <utility>
+#include <vector>
 
 #include <nlohmann/json.hpp>
 
@@ -22,7 +25,20 @@ static Json comparable_number(double number, Kind kind) {
     return number;
 }
 
-static Json comparable_record(const Schema &schema, const Json &value, const Type &of) {
+// Prints each item once: a large one takes part in many comparisons.
+static void sort_items(Json &list) {
+    std::vector<std::pair<std::string, Json>> items;
+    for (Json &item : list) {
+        std::string text = item.dump();
+        items.emplace_back(std::move(text), std::move(item));
+    }
+    std::sort(items.begin(), items.end(), [](const auto &a, const auto &b) { return a.first < b.first; });
+    for (size_t index = 0; index < items.size(); ++index) {
+        list[index] = std::move(items[index].second);
+    }
+}
+
+static Json comparable_record(const Schema &schema, Json value, const Type &of) {
     const Type *record = &of;
     Json made = Json::object();
     if (of.kind == Kind::tagged_union) {
@@ -39,17 +55,24 @@ static Json comparable_record(const Schema &schema, const Json &value, const Typ
         const auto found =
             std::find_if(fields.begin(), fields.end(), [&](const Field &next) { return next.key == key; });
         if (found != fields.end()) {
-            made[key] = comparable_default(schema, entry.value(), found->type);
+            made[key] = comparable_default(schema, std::move(entry.value()), found->type);
         }
     }
     return made;
 }
 
-Json comparable_default(const Schema &schema, Json value, const Type &of) {
-    static const Type any;
-    if (of.kind == Kind::optional) {
-        return comparable_default(schema, std::move(value), of.parts[0]);
+static const Type &without_optional(const Type &type) {
+    const Type *inner = &type;
+    while (inner->kind == Kind::optional) {
+        inner = &inner->parts[0];
     }
+    return *inner;
+}
+
+// The recursion is only as deep as the value.
+Json comparable_default(const Schema &schema, Json value, const Type &declared) {
+    static const Type any;
+    const Type &of = without_optional(declared);
     if (value.is_number_float()) {
         return comparable_number(value.get<double>(), of.kind);
     }
@@ -57,7 +80,7 @@ Json comparable_default(const Schema &schema, Json value, const Type &of) {
         return folded(value.get<std::string>());
     }
     if (value.is_object() && (of.kind == Kind::record || of.kind == Kind::tagged_union)) {
-        return comparable_record(schema, value, of);
+        return comparable_record(schema, std::move(value), of);
     }
     if (value.is_structured()) {
         size_t index = 0;
@@ -67,7 +90,7 @@ Json comparable_default(const Schema &schema, Json value, const Type &of) {
         }
     }
     if (value.is_array() && of.kind == Kind::set) {
-        std::sort(value.begin(), value.end(), [](const Json &a, const Json &b) { return a.dump() < b.dump(); });
+        sort_items(value);
     }
     return value;
 }

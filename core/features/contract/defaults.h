@@ -11,6 +11,6 @@ namespace motet::contract {
 using Json = nlohmann::json;
 
 // Returns a default without what depends on the language: spelling, 1.0 for 1, and the noise of 32-bit floats.
-Json comparable_default(const Schema &schema, Json value, const Type &of);
+Json comparable_default(const Schema &schema, Json value, const Type &declared);
 
 }  // namespace motet::contract
