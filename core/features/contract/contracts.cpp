@@ -52,7 +52,8 @@ class Contracts::Actor final : public Behavior {
 };
 
 Contracts::Contracts(System &system)
-    : system_(system), mode_(contract_mode(system.config())), exchange_(mode_, system.uid()) {}
+    : system_(system), mode_(contract_mode(system.config())),
+      exchange_(mode_, system.uid(), system.config().size("remote.max-message-size")) {}
 
 Status Contracts::open(System &system) {
     const auto contracts = make_counted<Contracts>(system);
@@ -186,6 +187,10 @@ Code Contracts::receive(Context &context, const Envelope &envelope) {
     if (group_of(type) == TypeGroup::hook) {
         return Code::OK;
     }
+    if (type == types::check) {  // before anything that can fail, or wake() would never send another one
+        const std::lock_guard lock(mutex_);
+        is_woken_ = false;
+    }
     const bool of_node = is_protocol(type) || type == types::associated || type == types::disassociated;
     const std::optional<Address> node = of_node ? other_node_of(envelope) : std::nullopt;
     if (of_node ? !node : type != types::check && !is_event(type)) {
@@ -198,7 +203,6 @@ Code Contracts::receive(Context &context, const Envelope &envelope) {
     Code code = Code::OK;
     {
         const std::lock_guard lock(mutex_);
-        is_woken_ = false;
         exchange_.set_members(members);
         if (type == types::associated) {
             exchange_.on_associated(*node);

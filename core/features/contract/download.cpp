@@ -25,13 +25,11 @@ static size_t memory_of(const Schema &schema) {
     return memory;
 }
 
-// A page is small, so that parsing it does not delay the other actors of the engine.
-std::string lines_for(const Catalog &catalog, const Request &request) {
-    constexpr size_t kPageSize = 32 * 1024;  // bytes; a single schema can be larger
+std::string lines_for(const Catalog &catalog, const Request &request, size_t page_size) {
     std::string lines;
     for (uint64_t next = request.first; next < std::min<uint64_t>(request.count, catalog.schemas().size()); ++next) {
         const std::string &json = catalog.schemas()[next]->json;
-        if (!lines.empty() && lines.size() + json.size() > kPageSize) {
+        if (!lines.empty() && lines.size() + json.size() > page_size) {
             break;
         }
         lines += json + '\n';

@@ -7,8 +7,12 @@
 
 namespace motet::contract {
 
-// Returns the lines of the page that answers a request; empty if the catalog has no such schemas.
-std::string lines_for(const Catalog &catalog, const Request &request);
+// A page is small, so that parsing it does not delay the other actors of the engine.
+constexpr size_t kPageSize = 32 * 1024;  // bytes
+
+// Returns the lines of the page that answers a request; empty if the catalog has no such schemas. Only a single schema
+// can be larger than page_size.
+std::string lines_for(const Catalog &catalog, const Request &request, size_t page_size);
 
 class Download {
   public:

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/json.h"
+#include "core/base/patience.h"
 #include "core/base/text.h"
 #include "core/local/message/types.h"
 
@@ -41,7 +42,7 @@ Result<bool> Exchange::declare(Schema schema) {
     }
     Result<bool> added = own_.add(std::move(schema));
     if (added.ok() && added.value()) {
-        digest_.add(own_.schemas().back()->json);
+        patiently([this] { digest_.add(own_.schemas().back()->json); });
     }
     return added;
 }
@@ -95,7 +96,7 @@ Code Exchange::on_message(const Address &from, TypeId type, Bytes payload) {
     if (const auto page = type == types::contract_page ? decode_page(payload) : std::nullopt) {
         on_page({from, page->uid}, *page);
     } else if (const auto asked = type == types::contract_request ? decode_request(payload) : std::nullopt) {
-        if (const std::string lines = lines_for(own_, *asked); !lines.empty()) {
+        if (const std::string lines = lines_for(own_, *asked, page_size_); !lines.empty()) {
             effects_.sends.push_back({from, types::contract_page, encode(Page{uid_, asked->first, lines})});
         }
     } else if (const auto told = type == types::contract_summary ? decode_announcement(payload) : std::nullopt) {
@@ -119,19 +120,25 @@ void Exchange::on_page(const UniqueAddress &from, const Page &page) {
     if (release.source != from || release.download.complete() || page.first != release.download.request().first) {
         return;  // it is late, or the answer to a repeated request
     }
-    Status added = release.download.add(page.lines);
+    Status added;
+    if (!if_memory_allows([&] { added = release.download.add(page.lines); })) {
+        releases_.erase(found);  // the next step starts it again
+        return;
+    }
     size_t guest_memory = 0;
     for (const auto &[key, other] : releases_) {
         guest_memory += other.of_guests ? other.download.memory() : 0;
     }
-    if (added.ok() && release.of_guests && guest_memory > kMaxGuestMemory) {
+    if (!added.ok()) {
+        peer->second.failure = added.message();
+    } else if (release.of_guests && guest_memory > kMaxGuestMemory) {
+        peer->second.crowded_out = true;
         added = Status(Code::TOO_LARGE, "the schemas of nodes that are not members take more than " +
                                             std::to_string(kMaxGuestMemory) + " bytes");
     }
     release.retry_at.reset();
     release.timeouts = 0;
     if (!added.ok()) {
-        peer->second.failure = added.message();
         effects_.warnings.push_back("the message types of " + from.address.text() +
                                     " are not compared: " + added.message());
         releases_.erase(found);
@@ -223,10 +230,16 @@ void Exchange::fetch(Nanos now) {
 // Nodes with one digest can have declared their types in different orders. So a download starts again with each source.
 void Exchange::request(Nanos now, const Key &key, const std::vector<UniqueAddress> &sources) {
     constexpr int kMostDoublings = 6;
+    constexpr int kQuietTimeouts = 3;
     const Summary summary{key.first, key.second};
     Release &release = releases_.try_emplace(key, summary).first->second;
     const bool timed_out = release.retry_at && now >= *release.retry_at;
     release.timeouts += timed_out ? 1 : 0;
+    if (release.timeouts > kQuietTimeouts && !release.of_guests && !std::exchange(release.warned, true)) {
+        effects_.warnings.push_back("the message types of " + release.source->address.text() +
+                                    " do not arrive, which can delay a join; each schema must fit "
+                                    "remote.max-message-size");
+    }
     const auto place = static_cast<size_t>(std::find(sources.begin(), sources.end(), release.source) - sources.begin());
     const bool is_gone = place == sources.size();
     const UniqueAddress &source = sources[(is_gone ? uid_ : place + (timed_out ? 1 : 0)) % sources.size()];

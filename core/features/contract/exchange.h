@@ -3,6 +3,8 @@
 // Knows: the digest of each node. Must never know: threads, actors, messages of programs.
 #pragma once
 
+#include <algorithm>
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <set>
@@ -52,7 +54,9 @@ class Exchange {
         bool waits_for_member = false;
     };
 
-    Exchange(Mode mode, uint64_t uid) : mode_(mode), uid_(uid) {}
+    // max_message: remote.max-message-size.
+    Exchange(Mode mode, uint64_t uid, size_t max_message = SIZE_MAX)
+        : mode_(mode), uid_(uid), page_size_(std::min(kPageSize, max_message / 2)) {}
 
     // Returns false if the type is not new. Errors: INCOMPATIBLE (with a member, if this node or that one refuses),
     // and those of Catalog::add(). An error changes nothing.
@@ -85,10 +89,13 @@ class Exchange {
         bool announced = false;                  // it is associated, and has sent its summary
         std::optional<Nanos> joins_until;        // it waits for a decision
         std::string failure;                     // why its schemas cannot be had; empty: they can
+        bool crowded_out = false;                // as a guest, it has exceeded kMaxGuestMemory
         size_t compared_with = 0;                // the number of own types at the last comparison
         std::map<std::string, Report> reported;  // by type
 
-        bool can_serve() const { return failure.empty() && (member ? reachable : announced || joins_until); }
+        bool can_serve() const {
+            return failure.empty() && (member ? reachable : joins_until || (announced && !crowded_out));
+        }
         bool is_guest() const { return !member && !joins_until; }
     };
 
@@ -101,6 +108,7 @@ class Exchange {
         std::optional<Nanos> retry_at;  // nothing: the next request is due
         int timeouts = 0;
         bool of_guests = true;
+        bool warned = false;  // of the timeouts
         std::vector<Mismatch> mismatches;
         size_t compared_with = 0;  // the number of own types in mismatches
     };
@@ -117,6 +125,7 @@ class Exchange {
 
     const Mode mode_;
     const uint64_t uid_;
+    const size_t page_size_;
     Catalog own_;
     Digest digest_;
     Summary summary_;                         // of own_, computed when it is needed

@@ -149,6 +149,8 @@ TEST_F(ExchangeTest, AsksAnotherMemberAndEverLessOften) {
         run(kSecond);
     }
     EXPECT_EQ(nodes[0].requests, 7);
+    ASSERT_EQ(nodes[0].warnings.size(), 1u);
+    EXPECT_NE(nodes[0].warnings[0].find("do not arrive"), std::string::npos);
     nodes[1].silent = false;
     run(64 * kSecond);
     run(64 * kSecond);
@@ -205,16 +207,24 @@ TEST_F(ExchangeTest, SchemasOfPeersHaveLimits) {
     const std::vector<std::string> blank(130, std::string(kMaxSchemaSize, ' '));
     forge(0, add(Mode::warn, {}), blank, blank);
     EXPECT_NE(nodes[0].warnings.at(0).find("more than 8388608 bytes"), std::string::npos);
-    std::string parts = R"("i8")";
+}
+
+TEST_F(ExchangeTest, LimitForGuestsDoesNotKeepAJoinerOut) {
+    add(Mode::refuse, {text});
+    std::string parts = "'i8'";
     while (parts.size() < 60'000) {
-        parts += R"(,"i8")";
+        parts += ",'i8'";
     }
-    std::vector<std::string> costly;
+    std::vector<Schema> costly;
     while (costly.size() < 50) {
-        costly.push_back(R"({"name":"t.T)" + std::to_string(costly.size()) + R"(","type":{"tuple":[)" + parts + "]}}");
+        costly.push_back(named("t.T" + std::to_string(costly.size()), "{'tuple':[" + parts + "]}"));
     }
-    forge(0, add(Mode::warn, {}), costly, costly);
-    EXPECT_NE(nodes[0].warnings.at(1).find("nodes that are not members take more"), std::string::npos);
+    associate(0, add(Mode::warn, costly));
+    run();
+    EXPECT_NE(nodes[0].warnings.at(0).find("nodes that are not members take more"), std::string::npos);
+    nodes[0].exchange.vet(now, address(1), summary(1));
+    run();
+    EXPECT_EQ(nodes[0].decisions, std::vector<std::string>{"admit"});
 }
 
 }  // namespace
