@@ -56,9 +56,17 @@ motet_error_t *with_events(motet_system_t *system, const motet_ref_t *subscriber
     });
 }
 
+// Returns the last refusal of a node that has closed; it names the setting, or the type and its field.
+std::string why_refused(const Node &node) {
+    const Status outcome = node.cluster() ? node.cluster()->wait_up(0) : Status();
+    return outcome.code() == Code::JOIN_REFUSED
+               ? outcome.message()
+               : "its configuration or a message type does not match that of the cluster";
+}
+
 // Returns why a system has closed without a request of its program; OK for any other end.
 Status why_ended(const Node &node) {
-    const auto ended = [&](Code code, const char *why) {
+    const auto ended = [&](Code code, const std::string &why) {
         return Status(code, "system \"" + node.system().name() + "\" has closed: " + why);
     };
     switch (node.shutdown().reason().value_or(motet::ShutdownReason::unknown)) {
@@ -67,7 +75,7 @@ Status why_ended(const Node &node) {
     case motet::ShutdownReason::cluster_join_unsuccessful:
         return ended(Code::JOIN_REFUSED, "no cluster accepted this node");
     case motet::ShutdownReason::incompatible_configuration_detected:
-        return ended(Code::INCOMPATIBLE, "its configuration or a message type does not match that of the cluster");
+        return ended(Code::INCOMPATIBLE, why_refused(node));
     default:
         return {};
     }

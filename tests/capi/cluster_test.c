@@ -395,7 +395,7 @@ static void another_configuration_is_refused(void) {
     CHECK_OK(motet_system_subscribe(first, probe->ref, "cluster"));
     motet_system_t *second = start_system("remote.enabled", "on", "cluster.compatibility.value.schema", "2", NULL);
     CHECK_OK(motet_cluster_join(second, address));
-    CHECK_ERROR(MOTET_E_INCOMPATIBLE, "does not match", motet_system_wait(second, PATIENCE_MS));
+    CHECK_ERROR(MOTET_E_INCOMPATIBLE, "its configuration does not fit", motet_system_wait(second, PATIENCE_MS));
     CHECK_CODE(MOTET_SHUTDOWN_INCOMPATIBLE_CONFIGURATION_DETECTED, motet_shutdown_reason(second));
     motet_system_free(second);
     CHECK_SOON(probe_count(probe, MOTET_TYPE_JOIN_REFUSED) == 1);

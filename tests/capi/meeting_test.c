@@ -4,6 +4,7 @@
 #include <motet/testkit.h>
 
 #include <stdarg.h>
+#include <stdio.h>
 
 #define ORDER(language, field)                                                                                         \
     "{\"name\":\"shop.Order\",\"language\":\"" language "\",\"type\":{\"record\":\"O\"},\"records\":{\"O\":[" field    \
@@ -116,7 +117,7 @@ SEEDED(only_incompatible_types_are_refused) {
     CHECK(mismatches(0) == 1 && mismatches(2) == 2);
     CHECK_ERROR(MOTET_E_JOIN_REFUSED, "a message type is incompatible: shop.Order.count: the writer has text",
                 join(start("warn", worded, NULL)));
-    CHECK_ERROR(MOTET_E_INCOMPATIBLE, "a message type", motet_system_wait(systems[3], PATIENCE_MS));
+    CHECK_ERROR(MOTET_E_INCOMPATIBLE, "is incompatible: shop.Order.count", motet_system_wait(systems[3], PATIENCE_MS));
     CHECK(members_of(systems[0]) == 3);
 }
 
@@ -137,6 +138,18 @@ SEEDED(declaration_before_the_join_counts) {
     CHECK_OK(join(start("refuse", numbered, NULL)));
     CHECK_OK(motet_system_declare(start("refuse", NULL, NULL), worded));
     CHECK_ERROR(MOTET_E_JOIN_REFUSED, "shop.Order.count", join(systems[1]));
+}
+
+SEEDED(schemas_pass_a_small_limit_for_messages) {
+    for (int node = 0; node < 2; ++node) {
+        start("refuse", numbered, "remote.max-frame-size", "4KiB", "remote.max-message-size", "4KiB", NULL);
+        for (int number = 0; number < 200; ++number) {
+            char schema[80];
+            snprintf(schema, sizeof schema, "{\"name\":\"node%d.Type%d\",\"type\":\"any\"}", node, number);
+            CHECK_OK(motet_system_declare(systems[node], schema));
+        }
+        CHECK_OK(join(systems[node]));
+    }
 }
 
 SEEDED(later_declaration_is_reported) {
@@ -209,6 +222,7 @@ int main(int argc, char **argv) {
         TEST(only_incompatible_types_are_refused),
         TEST(seed_refuses_for_other_members),
         TEST(declaration_before_the_join_counts),
+        TEST(schemas_pass_a_small_limit_for_messages),
         TEST(later_declaration_is_reported),
         TEST(later_declaration_is_refused),
         TEST(simultaneous_declarations_are_reported),

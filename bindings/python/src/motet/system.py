@@ -61,17 +61,6 @@ class Peer:
     queued: int
 
 
-#: Reasons for which a system ends without a request of the program, and their errors.
-_FAILURES = {
-    ShutdownReason.CLUSTER_DOWNING: (Code.UNREACHABLE, "the cluster declared this node down"),
-    ShutdownReason.CLUSTER_JOIN_UNSUCCESSFUL: (Code.JOIN_REFUSED, "no cluster accepted this node"),
-    ShutdownReason.INCOMPATIBLE_CONFIGURATION_DETECTED: (
-        Code.INCOMPATIBLE,
-        "its configuration or a message type does not match that of the cluster",
-    ),
-}
-
-
 class System:
     """A running node. It owns actors, sockets and the membership in a cluster.
 
@@ -332,9 +321,8 @@ class System:
         with Watchdog(self) as watchdog:
             await watchdog.wait_for_end()
             await self.close()
-        if (reason := self.shutdown.reason) in _FAILURES:
-            code, why = _FAILURES[reason]
-            raise make_error(code, f"the system has closed: {why}")
+        if self.uid == 0:
+            _native.system_wait(self._node.any_handle, 0)  # raises why it has ended
 
     async def close(self, timeout: float | None = None) -> None:
         """Closes the system, and waits until it has closed. Further calls have no effect.
