@@ -1,6 +1,7 @@
 """Nodes for the tests with hostile peers. The folder of the build tree is in sys.build."""
 import collections
 import json
+import itertools
 import os
 import pathlib
 import re
@@ -121,17 +122,17 @@ class World(unittest.TestCase):
 
 
 class Asker(threading.Thread):
-    """Makes a node ask an actor continuously while the block runs."""
+    """Makes a node ask actors in turn while the block runs."""
 
-    def __init__(self, node, path):
+    def __init__(self, node, *paths):
         super().__init__(daemon=True)
-        self.node, self.path = node, path
+        self.node, self.paths = node, itertools.cycle(paths)
         self.answers, self.longest, self.done = collections.Counter(), 0, False
 
     def run(self):
         while not self.done:
             begin = time.monotonic()
-            self.answers[self.node.ask(self.path)] += 1
+            self.answers[self.node.ask(next(self.paths))] += 1
             self.longest = max(self.longest, time.monotonic() - begin)
             time.sleep(0.005)
 
