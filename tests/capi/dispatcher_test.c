@@ -89,7 +89,7 @@ static void unhandled_deliveries_become_dead_letters(void) {
     expect(&polled, 5, MOTET_TYPE_PRE_START);
     tell(ref, polled.type, "abc");
     CHECK_CODE(0, next(&polled)->index);
-    CHECK_CODE(MOTET_OK, motet_dispatcher_unhandled(polled.dispatcher, 5, 0, "why"));
+    CHECK_CODE(MOTET_OK, motet_dispatcher_unhandled(polled.dispatcher, 5, 0, NULL));
     CHECK_CODE(MOTET_E_NOT_FOUND, motet_dispatcher_unhandled(polled.dispatcher, 5, 9, NULL));
     CHECK_CODE(MOTET_E_NOT_FOUND, motet_dispatcher_unhandled(polled.dispatcher, 6, 0, NULL));
     CHECK_CODE(MOTET_OK, motet_dispatcher_complete(polled.dispatcher, 5, 1, MOTET_OK, NULL));
@@ -104,7 +104,7 @@ static void unhandled_deliveries_become_dead_letters(void) {
     const motet_delivery_t *failure = next(&polled);
     CHECK_CODE(MOTET_DELIVERY_FAILURE, failure->kind);
     CHECK(failure->correlation == 42);
-    CHECK_CODE(MOTET_E_UNHANDLED, failure->type);
+    CHECK_CODE(MOTET_E_MISFIT, failure->type);
 
     CHECK_CODE(MOTET_OK, motet_dispatcher_late_reply(polled.dispatcher, ref, polled.type, (const uint8_t *)"x", 1));
     CHECK_CODE(MOTET_E_STOPPED, record_number(probe_expect(letters, 2), "cause"));

@@ -246,7 +246,7 @@ class Failures(Fixture):
         system = self.start()
         for system, props, text in (
             (system, in_process("no-such-program"), 'the program "no-such-program" was not found in PATH'),
-            (system, in_process("'open"), "each quote is closed"),
+            (system, in_process("'open"), "with closed quotes"),
             (system, in_process("true", {"process.directory": "/no/such"}), "is not a directory"),
             (system, in_process("true", props=motet.Props(Worker)), "must name a type"),
             (system, in_process("true", props=motet.Props.of_type("test.Worker", bytes(40_000))), "bytes of arguments"),
