@@ -21,6 +21,7 @@ public final class Context {
     private Deque<Actor> behaviors; // The first handles messages in place of the instance.
     private ActorRef self;
     private Actor instance;
+    private Scope untraced;
     private Slice slice; // Null while no thread runs the actor.
 
     Context(Cell cell) {
@@ -252,6 +253,17 @@ public final class Context {
     }
 
     /** Returns null while no thread runs the actor. */
+    /** Returns the scope for a handler. That of messages without a trace is kept, which saves an object for each. */
+    Scope scope(byte[] trace) {
+        if (trace != null) {
+            return new Scope(system(), this, trace);
+        }
+        if (untraced == null || !untraced.isHandler(this, null)) {
+            untraced = new Scope(system(), this, null);
+        }
+        return untraced;
+    }
+
     Slice slice() {
         return slice;
     }

@@ -65,7 +65,7 @@ final class Handler {
         slice.handled = true;
         Scope scope = Scope.current();
         if (scope == null || !scope.isHandler(context, message.trace())) {
-            new Scope(context.system(), context, message.trace()).enter();
+            Scope.restore(context.scope(message.trace()));
         }
     }
 
