@@ -47,6 +47,8 @@ bool Association::is_confirming() const {
 Association::Effects Association::activate(uint64_t uid, uint64_t session_generation, bool inbound) {
     Effects effects;
     bool has_connection = !inbound;  // on which the WELCOME has arrived
+    // An instance that has missed the acknowledgment of its shutdown notice calls again, but it reads no messages.
+    has_shut_down_ = has_shut_down_ && !is_another(uid, session_generation);
     if (uid_ != 0 && is_another(uid, session_generation)) {
         const char *reason = uid == uid_ ? "the node has forgotten this one" : "the node was restarted";
         const bool had_answered = is_confirmed() || is_renewing();  // otherwise, queued messages are for any instance
@@ -70,7 +72,6 @@ Association::Effects Association::activate(uint64_t uid, uint64_t session_genera
     }
     answered_ = !inbound;
     uid_ = uid;
-    has_shut_down_ = false;
     readmitted_ = false;
     contact_ = has_connection                                          ? Contact::confirmed
                : inbound && (state_ == State::handshaking || probing_) ? Contact::asked

@@ -145,6 +145,17 @@ TEST(Association, UnprovedHelloChangesNothing) {
     EXPECT_EQ(kinds(association.hello(at(3), 8)), (Kinds{Kind::new_instance, Kind::associated, Kind::send_welcome}));
 }
 
+// Otherwise, the messages that are sent to it from then on would not become dead letters.
+TEST(Association, InstanceStaysOverAfterALateHello) {
+    Association association = active(7);
+    association.on_shutdown_notice(at(1), "closes");
+    association.hello(at(2), 7);
+    EXPECT_TRUE(association.is_over());
+    association.hello(at(3), 8);
+    EXPECT_EQ(association.uid(), 8u);
+    EXPECT_FALSE(association.is_over());
+}
+
 TEST(Association, UnprovedNewInstanceIsVerifiedAtItsAddress) {
     Association association = active(7);
     EXPECT_EQ(kinds(association.hello(at(0), 8)), (Kinds{Kind::ask}));
