@@ -115,6 +115,8 @@ class Member:
         self.notes.counters = dict((await self._map.data().get()).counters)
 
     async def _handle(self, context: motet.Context, message: motet.Message) -> None:
+        if isinstance(message, motet.map.DataUpdated):  # the reply to _count()
+            return
         if pause := message.value["pause"]:
             await asyncio.sleep(pause)
         self.notes.handled[message.type_name].append(message.value["number"])
