@@ -15,7 +15,6 @@ import world
 from peer import (ACK, CONTROL, LARGE, ORDINARY, RECORDS, REJECT, WELCOME, Peer, Refused, envelope, envelope_body, frame, record, section,
                   system_message, text)
 from samples import ECHO, NOBODY
-from world import UNTRUSTED
 
 PEERS = 20  # number of addresses, if there are many
 FRAME = 250_000
@@ -25,6 +24,8 @@ MAX_GROWTH = 50  # MB for one attack; twice as much for all, because the C libra
 MAX_LINES = 100
 FILES = 200  # that the node may open, in the tests of connections
 REMEMBERED = 1024  # peers that have closed their connections
+SPARED = "/user/target"  # no attack floods this actor
+UNTRUSTED = {**world.UNTRUSTED, "remote.trusted-selection-paths": f"{ECHO},{NOBODY},{SPARED}"}
 
 # These limits of the node are low, so that any memory beyond them is visible. The log does not report peers that come
 # and go.
@@ -175,14 +176,14 @@ class Attacked(world.World):
         """max_growth: returns the MB that the attack with this name may take."""
         other = self.start("other")
         self.assertEqual(other.ask(node.address + ECHO), "answered")
-        with world.Asker(other, node.address + ECHO, node.address + "/user/target") as asker:
+        with world.Asker(other, node.address + ECHO, node.address + SPARED) as asker:
             for name, attack in ATTACKS.items():
                 for count in (1, PEERS):
                     before = node.memory()
                     node.forget_peak()
                     with self.attack(node, attack, count):
                         self.assertIsNone(node.process.poll(), f"{name} has ended the node:\n{node.log()[-2000:]}")
-                        self.assertEqual(node.ask("/user/target"), "answered", f"its own message, after {name} from {count} addresses")
+                        self.assertEqual(node.ask(SPARED), "answered", f"its own message, after {name} from {count} addresses")
                         self.wait_for(lambda: node.ask(ECHO) == "answered", node.log)  # then it has handled the attack
                     self.assertLess(node.memory("VmHWM") - before, max_growth(name), f"MB more, by {name} from {count} addresses")
             self.check_silent_connections(node)

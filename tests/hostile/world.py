@@ -1,7 +1,7 @@
 """Nodes for the tests with hostile peers. The folder of the build tree is in sys.build."""
 import collections
-import json
 import itertools
+import json
 import os
 import pathlib
 import re
