@@ -136,6 +136,7 @@ enum motet_constants {
     MOTET_DIRECT_MAIL = 2,
     MOTET_DIRECT_INTERRUPTED = 4,
     MOTET_DIRECT_FULL = 8,
+    MOTET_DIRECT_FENCED = 16,
     MOTET_DIRECT_SIZE = 1024,
     MOTET_DIRECT_STEP = 16384,
     MOTET_DIRECT_OVERHEAD = 64,
@@ -372,12 +373,20 @@ const uint8_t *motet_batch_arena(const motet_batch_t *batch);
 int64_t motet_batch_arena_size(const motet_batch_t *batch);
 int64_t motet_batch_complete(motet_batch_t *batch);
 uint64_t motet_direct_actor(motet_dispatcher_t *dispatcher, const motet_ref_t *actor);
+int64_t motet_direct_key_field(const motet_ref_t *target, char *buffer, size_t capacity);
+uint64_t motet_direct_receiver(motet_dispatcher_t *dispatcher, const motet_ref_t *target, const uint8_t *data, size_t size);
+int32_t motet_direct_may_act(const motet_ref_t *actor);
+int32_t motet_direct_records_spans(motet_dispatcher_t *dispatcher);
 uint64_t motet_direct_state(const motet_ref_t *actor);
 int64_t motet_direct_open(const motet_ref_t *actor);
 int64_t motet_direct_mailbox_size(const motet_ref_t *actor);
 int32_t motet_direct_reserve(const motet_ref_t *actor);
 void motet_direct_release(const motet_ref_t *actor);
 int32_t motet_direct_dead_letter(const motet_ref_t *actor, int32_t cause, const char *reason, const motet_ref_t *sender, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
+int32_t motet_direct_return(const motet_ref_t *actor, int32_t state, const motet_ref_t *sender, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
+int32_t motet_direct_stash(const motet_ref_t *actor, const motet_ref_t *sender, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
+motet_error_t *motet_direct_ask(motet_dispatcher_t *dispatcher, const motet_ref_t *target, uint64_t correlation, motet_type_t type, int64_t timeout_ms, int64_t elapsed_ms, motet_ref_t **out);
+void motet_direct_unanswered(const motet_ref_t *actor, const motet_ref_t *ask);
 void motet_direct_make_room(const motet_ref_t *actor);
 int32_t motet_direct_fail(motet_dispatcher_t *dispatcher, uint64_t actor, int64_t handled, int32_t code, const char *message, const motet_ref_t *sender, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
 typedef struct motet_discovery_request motet_discovery_request_t;

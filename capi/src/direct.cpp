@@ -1,24 +1,28 @@
 #include <motet/direct.h>
 
 #include <algorithm>
+#include <memory>
 
 #include "capi/src/objects.h"
 #include "core/local/actor/cell.h"
 #include "core/local/actor/polled/polled_actor.h"
+#include "core/local/actor/proxy.h"
 #include "core/local/actor/system.h"
 
 using motet::Code;
 using motet::DirectState;
+using Access = motet::PolledActor::Access;
 using namespace motet::capi;
 
 static_assert(MOTET_DIRECT_OPEN == DirectState::kOpen && MOTET_DIRECT_MAIL == DirectState::kMail &&
               MOTET_DIRECT_INTERRUPTED == DirectState::kInterrupted && MOTET_DIRECT_FULL == DirectState::kFull &&
-              MOTET_DIRECT_SIZE == motet::kHeavy && MOTET_DIRECT_STEP == motet::kCountStep);
+              MOTET_DIRECT_FENCED == DirectState::kFenced && MOTET_DIRECT_SIZE == motet::kHeavy &&
+              MOTET_DIRECT_STEP == motet::kCountStep);
 
 // Returns the cell of an actor that accepts direct messages, and nullptr for every other reference.
 static motet::Cell *direct_cell(const motet_ref_t *actor) {
     motet::Cell *cell = motet::Cell::from(as_ref(actor));
-    return cell != nullptr && cell->polled() != nullptr && cell->polled()->accepts_direct() ? cell : nullptr;
+    return cell != nullptr && cell->polled() != nullptr && cell->polled()->access() != Access::none ? cell : nullptr;
 }
 
 static bool is_direct_message(motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace,
@@ -27,11 +31,67 @@ static bool is_direct_message(motet_type_t type, const uint8_t *data, size_t siz
            is_trace(trace, trace_size);
 }
 
+// Calls a function with the cell of an actor and the envelope of a direct message to it, which the function takes.
+template <typename Take>
+static int32_t with_direct_message(const motet_ref_t *actor, const motet_ref_t *sender, motet_type_t type,
+                                   const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size,
+                                   Take take) {
+    return guard_number([&]() -> int32_t {
+        motet::Cell *cell = direct_cell(actor) == nullptr ? nullptr : to_cell(actor);
+        if (cell == nullptr || !is_direct_message(type, data, size, trace, trace_size)) {
+            return MOTET_E_INVALID;
+        }
+        const motet::Hops hops = motet::hops_to(*cell);
+        std::unique_ptr<motet::Envelope, void (*)(motet::Envelope *)> message(
+            motet::Envelope::certain(type, to_bytes(data, size), to_ref(sender), to_trace(trace, trace_size)),
+            [](motet::Envelope *left) { left->destroy(); });
+        message->set_hops(hops);
+        return to_number(take(*cell, message.release()));
+    });
+}
+
+// Returns 0 unless direct messages reach the actor in this way, and it belongs to this dispatcher.
+static uint64_t direct_number(const motet::Cell *cell, Access access, motet_dispatcher_t *dispatcher) {
+    const motet::PolledActor *polled = cell == nullptr ? nullptr : cell->polled();
+    const bool is_own = polled != nullptr && polled->access() == access &&
+                        &polled->dispatcher() == dispatchers().find(dispatcher).get();
+    return is_own ? polled->number() : 0;
+}
+
 uint64_t motet_direct_actor(motet_dispatcher_t *dispatcher, const motet_ref_t *actor) {
+    return guard_or(uint64_t{0}, [&] { return direct_number(direct_cell(actor), Access::by_ref, dispatcher); });
+}
+
+int64_t motet_direct_key_field(const motet_ref_t *target, char *buffer, size_t capacity) {
+    return guard_number([&]() -> int64_t {
+        const motet::Cell *cell = motet::Cell::from(as_ref(target));
+        const char *field = cell == nullptr ? nullptr : motet::key_field_of(*cell);
+        return target == nullptr  ? MOTET_E_INVALID
+               : field == nullptr ? MOTET_E_NOT_FOUND
+                                  : copy_text(field, buffer, capacity);
+    });
+}
+
+uint64_t motet_direct_receiver(motet_dispatcher_t *dispatcher, const motet_ref_t *target, const uint8_t *data,
+                               size_t size) {
     return guard_or(uint64_t{0}, [&]() -> uint64_t {
-        const motet::Cell *cell = direct_cell(actor);
-        const bool is_own = cell != nullptr && &cell->polled()->dispatcher() == dispatchers().find(dispatcher).get();
-        return is_own ? cell->polled()->number() : 0;
+        motet::Cell *first = motet::Cell::from(to_ref(target));
+        if (first == nullptr || (data == nullptr && size > 0)) {
+            return 0;
+        }
+        const std::string_view key(reinterpret_cast<const char *>(data), size);
+        return direct_number(motet::find_receiver(*first, key).get(), Access::by_proxy, dispatcher);
+    });
+}
+
+int32_t motet_direct_may_act(const motet_ref_t *actor) {
+    return guard_or(0, [&] { return direct_cell(actor) != nullptr && to_cell(actor)->may_act() ? 1 : 0; });
+}
+
+int32_t motet_direct_records_spans(motet_dispatcher_t *dispatcher) {
+    return guard_or(0, [&] {
+        const motet::Ptr<motet::PolledDispatcher> found = dispatchers().find(dispatcher);
+        return found && found->system().recorder().is_on() ? 1 : 0;
     });
 }
 
@@ -47,7 +107,9 @@ int64_t motet_direct_open(const motet_ref_t *actor) {
             return MOTET_E_INVALID;
         }
         cell->polled()->open_direct(*cell);
-        return cell->inbox().mailbox().bound();
+        const int64_t capacity = cell->backlog() == nullptr ? 0 : cell->backlog()->settings().capacity;
+        const int64_t bound = cell->inbox().mailbox().bound();
+        return capacity > 0 ? std::min(capacity, bound) : bound;
     });
 }
 
@@ -79,18 +141,60 @@ void motet_direct_release(const motet_ref_t *actor) {
 int32_t motet_direct_dead_letter(const motet_ref_t *actor, int32_t cause, const char *reason, const motet_ref_t *sender,
                                  motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace,
                                  size_t trace_size) {
-    return guard_number([&]() -> int32_t {
-        motet::Cell *cell = direct_cell(actor) == nullptr ? nullptr : to_cell(actor);
-        const bool is_cause = cause == MOTET_E_STOPPED || cause == MOTET_E_UNHANDLED || cause == MOTET_E_MAILBOX_FULL ||
-                              cause == MOTET_E_NO_MEMORY;
-        if (cell == nullptr || !is_cause || !is_direct_message(type, data, size, trace, trace_size)) {
-            return MOTET_E_INVALID;
+    if (cause != MOTET_E_UNHANDLED && cause != MOTET_E_MAILBOX_FULL && cause != MOTET_E_NO_MEMORY) {
+        return MOTET_E_INVALID;
+    }
+    return with_direct_message(actor, sender, type, data, size, trace, trace_size,
+                               [&](motet::Cell &cell, motet::Envelope *letter) {
+                                   return cell.polled()->dispatcher().refuse_direct(
+                                       cell, letter, static_cast<Code>(cause), reason == nullptr ? "" : reason);
+                               });
+}
+
+int32_t motet_direct_return(const motet_ref_t *actor, int32_t state, const motet_ref_t *sender, motet_type_t type,
+                            const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size) {
+    return with_direct_message(
+        actor, sender, type, data, size, trace, trace_size, [&](motet::Cell &cell, motet::Envelope *message) {
+            cell.polled()->dispatcher().return_direct(cell, message->numbered(static_cast<uint32_t>(state)));
+            return Code::OK;
+        });
+}
+
+int32_t motet_direct_stash(const motet_ref_t *actor, const motet_ref_t *sender, motet_type_t type, const uint8_t *data,
+                           size_t size, const uint8_t *trace, size_t trace_size) {
+    return with_direct_message(actor, sender, type, data, size, trace, trace_size,
+                               [](motet::Cell &cell, motet::Envelope *message) {
+                                   return cell.polled()->dispatcher().stash_direct(cell, message);
+                               });
+}
+
+motet_error_t *motet_direct_ask(motet_dispatcher_t *dispatcher, const motet_ref_t *target, uint64_t correlation,
+                                motet_type_t type, int64_t timeout_ms, int64_t elapsed_ms, motet_ref_t **out) {
+    return guard([&]() -> motet::Status {
+        motet::Result<motet::Ptr<motet::PolledDispatcher>> found = find_dispatcher(dispatcher);
+        if (!found.ok()) {
+            return std::move(found.status());
         }
-        motet::Envelope *letter =
-            motet::Envelope::make(type, to_bytes(data, size), to_ref(sender), to_trace(trace, trace_size));
-        return letter == nullptr ? MOTET_E_NO_MEMORY
-                                 : to_number(cell->polled()->dispatcher().refuse_direct(
-                                       *cell, letter, static_cast<Code>(cause), reason == nullptr ? "" : reason));
+        if (target == nullptr || out == nullptr || !motet::is_sendable(type) || elapsed_ms < 0) {
+            return {Code::INVALID, "a direct ask needs a target, the type of a message, an elapsed time of 0 or more, "
+                                   "and a place for its reference"};
+        }
+        motet::Result<motet::Ref> ask = found.value()->replies().adopt(
+            *to_ref(target), correlation, type, from_milliseconds(timeout_ms), from_milliseconds(elapsed_ms));
+        if (!ask.ok()) {
+            return std::move(ask.status());
+        }
+        *out = to_handle(std::move(ask.value()));
+        return {};
+    });
+}
+
+void motet_direct_unanswered(const motet_ref_t *actor, const motet_ref_t *ask) {
+    (void)guard_or(0, [&] {
+        if (motet::Cell *cell = direct_cell(actor) == nullptr || ask == nullptr ? nullptr : to_cell(actor)) {
+            cell->polled()->dispatcher().release_direct(*cell, *to_ref(ask));
+        }
+        return 0;
     });
 }
 

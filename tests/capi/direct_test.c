@@ -169,7 +169,7 @@ static void a_full_direct_mailbox_refuses_all_messages_until_there_is_room(void)
 static void timers_and_the_stash_work_during_a_loan(void) {
     polled_t polled = begin();
     motet_ref_t *actor = spawn_lent(&polled);
-    CHECK_CODE(MOTET_OK, motet_dispatcher_stash(polled.dispatcher, ACTOR, NULL, polled.type, NULL, 0, NULL, 0));
+    CHECK_CODE(MOTET_OK, motet_direct_stash(actor, NULL, polled.type, NULL, 0, NULL, 0));
     CHECK_CODE(1, motet_dispatcher_unstash_all(polled.dispatcher, ACTOR));
     CHECK_CODE(MOTET_OK, complete(&polled, 0));
     const motet_delivery_t *got = next(&polled);

@@ -22,11 +22,14 @@ extern "C" {
  *   MAIL         the engine has work for the actor. Complete it before the next direct message
  *   INTERRUPTED  a system message waits, which also comes before the remaining deliveries
  *   FULL         a direct message was refused. Call motet_direct_make_room() after some were handled
+ *   FENCED       it is a singleton, a partition or an entity; this never changes. Send it direct messages only after
+ *                motet_direct_receiver(), and call motet_direct_may_act() before it handles each one
  */
 #define MOTET_DIRECT_OPEN 1
 #define MOTET_DIRECT_MAIL 2
 #define MOTET_DIRECT_INTERRUPTED 4
 #define MOTET_DIRECT_FULL 8
+#define MOTET_DIRECT_FENCED 16
 
 /* A message stays an object only if it has fewer bytes than this. */
 #define MOTET_DIRECT_SIZE 1024
@@ -35,10 +38,34 @@ extern "C" {
 #define MOTET_DIRECT_STEP 16384
 #define MOTET_DIRECT_OVERHEAD 64
 
-/* Returns the number of an actor of this dispatcher that accepts direct messages, and 0 for every other reference.
- * Routees of a pool, singletons, partitions, and actors whose mailbox has priorities, a size, a high watermark or
- * another overflow policy do not accept them. Since 0.1. */
+/* Returns the number of an actor of this dispatcher that accepts direct messages to its reference, and 0 for every
+ * other reference. Routees of a pool, and actors whose mailbox has priorities, a size, a high watermark or another
+ * overflow policy accept none. For singletons, partitions and entities, see motet_direct_receiver(). Since 0.1. */
 MOTET_API uint64_t motet_direct_actor(motet_dispatcher_t *dispatcher, const motet_ref_t *actor);
+
+/* For the reference that the spawn of partitions has returned, writes the name of the field with the key and a NUL to
+ * buffer. For that of a singleton, the name is empty. Truncates it if capacity is too small. It never changes.
+ *
+ * Returns the full length; NOT_FOUND for every other reference; or INVALID. Since 0.1. */
+MOTET_API int64_t motet_direct_key_field(const motet_ref_t *target, char *buffer, size_t capacity);
+
+/* Finds the actor that one message to such a reference would reach now. A direct message to it comes after all earlier
+ * messages of the caller. The call counts as a message for the passivation of an entity.
+ *
+ * data, size: the bytes of the key if it is a text or binary, and its decimal digits if it is an integer.
+ *
+ * Returns the number of an actor of this dispatcher. Returns 0 if the message must take the way of the engine: the
+ * actor does not exist yet, is on another node, or is about to stop, or earlier messages wait. Since 0.1. */
+MOTET_API uint64_t motet_direct_receiver(motet_dispatcher_t *dispatcher, const motet_ref_t *target,
+                                         MOTET_NULLABLE const uint8_t *data, size_t size);
+
+/* Returns 1 if an actor with the flag FENCED may handle a message now (motet/quorum_lease.h). After 0, complete it: the
+ * engine gives the turn back when it may act again. Since 0.1. */
+MOTET_API int32_t motet_direct_may_act(const motet_ref_t *actor);
+
+/* Returns 1 if the system records spans, and otherwise 0. This never changes. If it does, a message with a sampled
+ * trace must take the way of the engine. Since 0.1. */
+MOTET_API int32_t motet_direct_records_spans(motet_dispatcher_t *dispatcher);
 
 /* Returns the address of the state of an actor; 0 if the actor does not accept direct messages. The state is an aligned
  * uint32_t. Read it atomically, and never write it. It is valid as long as the reference is held.
@@ -71,7 +98,7 @@ MOTET_API void motet_direct_release(const motet_ref_t *actor);
 
 /* Makes a direct message a dead letter.
  *
- *   cause   STOPPED, UNHANDLED, or MAILBOX_FULL. MAILBOX_FULL sets the flag FULL. While it is set, the engine refuses
+ *   cause   UNHANDLED or MAILBOX_FULL. MAILBOX_FULL sets the flag FULL. While it is set, the engine refuses
  *           messages for the actor too, and the actor is not writable.
  *           NO_MEMORY stands for MAILBOX_FULL without the flag: other actors can make room too
  *   reason  a description for the log; NULL: none
@@ -82,12 +109,45 @@ MOTET_API int32_t motet_direct_dead_letter(const motet_ref_t *actor, int32_t cau
                                            MOTET_NULLABLE const uint8_t *data, size_t size,
                                            MOTET_NULLABLE const uint8_t *trace, size_t trace_size);
 
+/* Gives back a direct message that an actor has not handled, because it has stopped. Call it for each, in their order,
+ * before POST_STOP is completed. If the actor has a successor, because it moves or was idle, the message goes there.
+ * Otherwise it becomes a dead letter with the cause STOPPED.
+ *
+ * state: that of the actor when the message was sent. Returns MOTET_OK, INVALID or NO_MEMORY. Since 0.1. */
+MOTET_API int32_t motet_direct_return(const motet_ref_t *actor, int32_t state, MOTET_NULLABLE const motet_ref_t *sender,
+                                      motet_type_t type, MOTET_NULLABLE const uint8_t *data, size_t size,
+                                      MOTET_NULLABLE const uint8_t *trace, size_t trace_size);
+
+/* Does the same as motet_dispatcher_stash() for the direct message that an actor handles. Since 0.1. */
+MOTET_API int32_t motet_direct_stash(const motet_ref_t *actor, MOTET_NULLABLE const motet_ref_t *sender,
+                                     motet_type_t type, MOTET_NULLABLE const uint8_t *data, size_t size,
+                                     MOTET_NULLABLE const uint8_t *trace, size_t trace_size);
+
+/* Hands an ask over to the engine, whose message was sent directly. Until then the language alone knows it. From now on
+ * it is like one of motet_dispatcher_ask(): its end is a delivery with this correlation number, and *out is the sender
+ * of its message. Free *out with motet_ref_free().
+ *
+ *   target, type  of the message, for the text of a timeout
+ *   timeout_ms    the whole timeout, above 0
+ *   elapsed_ms    how much of it has passed, 0 or more
+ *
+ * Errors: INVALID, CLOSED. Since 0.1. */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_direct_ask(motet_dispatcher_t *dispatcher,
+                                                                     const motet_ref_t *target, uint64_t correlation,
+                                                                     motet_type_t type, int64_t timeout_ms,
+                                                                     int64_t elapsed_ms, MOTET_OWNED motet_ref_t **out);
+
+/* Reports that a handler has returned without a reply to the direct message of such an ask. Unless the message was
+ * forwarded or stashed, the ask fails when the instance of the actor ends. Call it once, before the actor is completed.
+ * Since 0.1. */
+MOTET_API void motet_direct_unanswered(const motet_ref_t *actor, const motet_ref_t *ask);
+
 /* Clears the flag FULL. Since 0.1. */
 MOTET_API void motet_direct_make_room(const motet_ref_t *actor);
 
 /* Completes an actor whose handler has failed with a direct message. The first `handled` deliveries were handled, and
  * the others go back to the mailbox. The supervisor decides what happens. code and message describe the failure, and
- * the other parameters the direct message.
+ * the other parameters the direct message. If its sender is an ask, that fails.
  *
  * Returns MOTET_OK, NOT_FOUND (the language does not have the turn of the actor), or INVALID. Since 0.1. */
 MOTET_API int32_t motet_direct_fail(motet_dispatcher_t *dispatcher, uint64_t actor, int64_t handled, int32_t code,

@@ -49,7 +49,7 @@ typedef struct motet_batch motet_batch_t;
  *   DISCOVERY  a request for addresses: see motet_discovery_set_polled()
  *   CANCEL     a singleton or partition may not act any longer (motet/quorum_lease.h), but its handler still runs.
  *              Cancel the handler if the language can do this, and complete the actor as usual. correlation is the
- *              number of the actor
+ *              number of the actor. It also comes for one with direct messages that is idle
  *   TURN       no message, but handled and completed like one. It is the only delivery for its actor in a batch
  *   RECALL     the state of an actor has changed. The program may have its turn. correlation is its number
  *

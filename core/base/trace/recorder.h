@@ -31,6 +31,8 @@ class SpanRecorder {
     // tracing if it is off.
     bool records(const TraceContext &context) const { return on_ && context.sampled(); }
 
+    bool is_on() const { return on_; }
+
     // Returns the context of a new trace. Called when the user starts a trace, never for a message without one.
     TraceContext root();
 

@@ -49,6 +49,8 @@ class Entities final : public Behavior {
 
     Code receive(Context &context, const Envelope &envelope) override;
     bool takes_poison() const override { return true; }
+    bool passes_messages() const override { return !ends_since_; }
+    Ptr<Cell> receiver_of(Cell &self, std::string_view key) override;
 
   private:
     static constexpr int64_t kSweep = 1;  // timers
@@ -195,6 +197,17 @@ void Entities::route_by_key(Context &context, const Envelope &envelope, const En
     forward(context, content, found->second);
 }
 
+Ptr<Cell> Entities::receiver_of(Cell &self, std::string_view key) {
+    const std::string name = name_of_key(key);
+    const auto found = entities_.find(name);
+    if (found == entities_.end() || found->second.ending || found->second.actor->stopped() ||
+        elsewhere_.contains(name)) {
+        return {};
+    }
+    found->second.told_at = self.system().clock().mono();
+    return found->second.actor;
+}
+
 void Entities::broadcast(Context &context, const Envelope &content) {
     for (auto &[name, entity] : entities_) {
         if (!entity.ending) {
@@ -258,6 +271,11 @@ void Entities::sweep(Context &context) {
         } else if (told_else != entity.told_else) {
             entity.told_else = told_else;
             entity.told_at = now;
+        } else if (PolledActor *polled = entity.actor->polled(); polled && polled->direct().clear(DirectState::kOpen)) {
+            // The engine cannot see whether direct messages wait. The entity is busy until it has come to this mark.
+            ++entity.told;
+            entity.actor->deliver_unbounded(
+                patiently([] { return Envelope::certain(types::identify, {}, nullptr, {}); }));
         } else if (now - entity.told_at >= settings_.passivate_after) {
             end(entity);
         }
@@ -328,6 +346,8 @@ Ptr<const Props> entities_props(const PartitionSettings &settings, Ptr<LocalPart
                                 int64_t most_waiting) {
     Ptr<Props> props = entity->for_maker();
     props->may_act = entity->may_act;
+    // A strategy can take long to create an entity, or wait.
+    props->is_proxy = !entity->strategies[SpawnStage::composition] && !entity->strategies[SpawnStage::execution];
     props->on_returned = [field = settings.key](const Cell &child, std::vector<Envelope *> &messages) {
         address_returned(child, messages, field);
     };

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <msgpack.hpp>
 
+#include "core/base/hash.h"
 #include "core/features/partition/entities.h"
 #include "core/features/partition/singleton_actor.h"
 #include "core/features/router/protocol.h"
@@ -25,6 +26,21 @@ ByteVector encode_share_reply(const Share &share, Bytes request) {
         packer.pack_map(2).pack("weight").pack(share.weight).pack("preferred").pack(preferred);
     });
 }
+
+class PartitionRouter final : public Router {
+  public:
+    PartitionRouter(const std::string &key, bool has_entities, const std::string &path)
+        : Router({}, make_partitioning(key, has_entities), path, nullptr, 0), key_(key) {}
+
+    const char *key_field() const override { return key_.c_str(); }
+    Ptr<Cell> receiver_of(std::string_view key) const override {
+        const Snapshot<Routees>::Reading parts = routees();
+        return parts->empty() ? Ptr<Cell>() : (*parts)[stable_hash(key) % parts->size()].actor;
+    }
+
+  private:
+    const std::string key_;
+};
 
 class PartitionsActor final : public Behavior {
   public:
@@ -90,7 +106,7 @@ Result<Ptr<Cell>> spawn_partitions(Ptr<Singletons> all, Ptr<Cluster> cluster, co
         return std::unique_ptr<Behavior>(std::make_unique<PartitionsActor>(allocator, count, share));
     };
     props->make_routing = [key = settings.key, entities = settings.entities, path] {
-        return std::unique_ptr<Routing>(new Router({}, make_partitioning(key, entities), path, nullptr, 0));
+        return std::unique_ptr<Routing>(new PartitionRouter(key, entities, path));
     };
     Result<Ptr<Cell>> router = system.spawner().create(parent, props, std::move(name));
     if (!router.ok()) {

@@ -22,6 +22,12 @@ class SingletonActor final : public Behavior {
 
     Code receive(Context &context, const Envelope &envelope) override;
     bool takes_poison() const override { return true; }
+    bool passes_messages() const override {
+        return machine_.route() == Machine::Route::local || (machine_.route() == Machine::Route::owner && remote_);
+    }
+    Ptr<Cell> receiver_of(Cell &, std::string_view) override {
+        return machine_.route() == Machine::Route::local ? actor_ : Ptr<Cell>();
+    }
 
   private:
     using Machine = SingletonMachine;
@@ -326,6 +332,7 @@ void SingletonActor::check_in(Context &context, Nanos delay) {
 Ptr<const Props> singleton_props(Ptr<Singletons> all, Ptr<Cluster> cluster, Ptr<LocalPartition> local,
                                  const Props &maker, Ptr<const Props> actor, int64_t most_waiting) {
     Ptr<Props> props = maker.for_maker();
+    props->is_proxy = true;
     props->stash_capacity = most_waiting;
     props->make_behavior = [all = std::move(all), self = cluster->self(), local = std::move(local),
                             actor = std::move(actor)](Context &) -> Result<std::unique_ptr<Behavior>> {

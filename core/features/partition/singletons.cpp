@@ -65,6 +65,7 @@ std::unique_ptr<Singletons::Held> Singletons::begin(Ptr<LocalPartition> local) {
     running_.insert(one.get());
     cluster_->add_acts(1);
     if (running_.size() == 1) {
+        had_right_ = true;
         watch_right();
     }
     return one;
@@ -119,16 +120,18 @@ void Singletons::watch_right() {
     const auto look = [](RefCounted &object, int64_t, uint64_t) {
         auto &all = static_cast<Singletons &>(object);
         Ptr<System> system;
+        bool had_right = false;
         {
             const std::lock_guard lock(all.mutex_);
             if (!all.cluster_ || all.running_.empty()) {
                 return;
             }
             system = all.cluster_->fence() == 0 ? all.system_ : Ptr<System>();
+            had_right = std::exchange(all.had_right_, !system);
             all.watch_right();
         }
         if (system) {
-            system->dispatchers().polled().cancel_unlawful();
+            system->dispatchers().polled().cancel_unlawful(had_right);
         }
     };
     const Nanos next = std::max(cluster_->shared_fence().until(), system_->clock().mono() + kOften);

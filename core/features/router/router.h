@@ -22,7 +22,7 @@
 
 namespace motet {
 
-class Router final : public Routing {
+class Router : public Routing {
   public:
     // path: that of the router. mailbox: for a balancing pool, else nullptr. seed: for random choices.
     Router(const RouterSettings &settings, std::unique_ptr<RoutingLogic> logic, std::string path,

@@ -33,6 +33,9 @@ struct ColdState {
     Ptr<System> system;                // of the root, which keeps it alive for all actors
     std::unique_ptr<Routing> routing;  // of a router
     std::unique_ptr<Backlog> backlog;  // of an actor whose mailbox is not plain
+    bool is_proxy = false;             // see Props
+
+    std::atomic<bool> is_borrowed{false};  // a sender has the turn of this proxy, or tries to take it
 
     // Of the present instance.
     std::unique_ptr<HandlerObserver> handler_observer;
@@ -41,6 +44,7 @@ struct ColdState {
     std::vector<Ref> open_asks;  // that it has received and can still answer
 
     std::unique_ptr<Stash> stash;
+    EnvelopeList left_direct;             // direct messages that it gives back at its end; see motet_direct_return()
     Ptr<const Hop> hop;                   // the actor itself, once it has forwarded a message
     bool has_addressed_children = false;  // it has passed on a ChildEnvelope since its children have last caught up
 

@@ -1,5 +1,7 @@
 #include "core/local/actor/ask.h"
 
+#include <algorithm>
+
 #include "core/local/actor/name.h"
 #include "core/local/actor/path.h"
 #include "core/local/message/signals.h"
@@ -28,6 +30,15 @@ Result<Ptr<Ask>> Ask::send(System &system, ActorRef &target, Message &message, N
     return begin(std::move(ask), question);
 }
 
+Result<Ptr<Ask>> Ask::adopt(System &system, ActorRef &target, TypeId type, Nanos timeout, Nanos elapsed, AskDone done) {
+    auto ask = Ptr<Ask>::adopt(new Ask(system, Kind::question, target, type, timeout, std::move(done)));
+    ask->add_holder();
+    if (Status refused = ask->open(elapsed); !refused.ok()) {
+        return refused;
+    }
+    return ask;
+}
+
 Result<Ptr<Ask>> Ask::stop(System &system, ActorRef &target, TypeId type, Bytes payload, Nanos timeout,
                            const TraceContext &trace, AskDone done) {
     Result<ActorPath> path = ActorPath::parse(target.path());
@@ -48,28 +59,31 @@ bool Ask::fail(const ActorRef *asker, const TraceContext &trace, Code code, std:
     return true;
 }
 
+// Makes the ask known to its system, and starts its timer.
+Status Ask::open(Nanos elapsed) {
+    if (timeout_ <= 0 || timeout_ > kMaxDelay) {
+        return Status(Code::INVALID, "the timeout of an ask is above 0 and at most " + std::to_string(kMaxDelay) +
+                                         " ns (146 years), not " + std::to_string(timeout_) + " ns");
+    }
+    if (Status refused = system_->asks().add(*this); !refused.ok()) {
+        return refused;
+    }
+    std::lock_guard lock(mutex_);
+    auto expire = [](RefCounted &object, int64_t, uint64_t) { static_cast<Ask &>(object).expire(); };
+    system_->timers().schedule(timer_, std::max<Nanos>(timeout_ - elapsed, 1), {expire, Ptr<RefCounted>(this)});
+    return {};
+}
+
 // Sends the message. It is nullptr if there was no memory for it.
 Result<Ptr<Ask>> Ask::begin(Ptr<Ask> ask, Envelope *question) {
     if (!question) {
         return Status(Code::NO_MEMORY, "memory for an ask of " + ask->target_->path());
     }
     std::unique_ptr<Envelope, void (*)(Envelope *)> held(question, [](Envelope *left) { left->destroy(); });
-    Status refused;
-    if (ask->timeout_ <= 0 || ask->timeout_ > kMaxDelay) {
-        refused = Status(Code::INVALID, "the timeout of an ask is above 0 and at most " + std::to_string(kMaxDelay) +
-                                            " ns (146 years), not " + std::to_string(ask->timeout_) + " ns");
-    } else {
-        refused = ask->system_->asks().add(*ask);
-    }
-    if (!refused.ok()) {
+    if (Status refused = ask->open(0); !refused.ok()) {
         return refused;
     }
     Ref target = ask->target_;
-    {
-        std::lock_guard lock(ask->mutex_);
-        auto expire = [](RefCounted &object, int64_t, uint64_t) { static_cast<Ask &>(object).expire(); };
-        ask->system_->timers().schedule(ask->timer_, ask->timeout_, {expire, ask});
-    }
     if (ask->kind_ == Kind::stop) {
         ask->watch(SystemKind::watch, question->trace());
         if (ask->ended()) {  // it has stopped already

@@ -29,6 +29,10 @@ class Ask final : public ActorRef {
     static Result<Ptr<Ask>> send(System &system, ActorRef &target, Message &message, Nanos timeout,
                                  const TraceContext &trace, AskDone done) MOTET_OUTWARD;
 
+    // Creates the ask for a direct message that was sent some time ago. That message is its first holder.
+    static Result<Ptr<Ask>> adopt(System &system, ActorRef &target, TypeId type, Nanos timeout, Nanos elapsed,
+                                  AskDone done);
+
     // Watches the target, and sends it a message that makes it stop, without a sender. The answer has the type stopped.
     // Errors: those of send(), and INVALID if the target can stand for several actors.
     static Result<Ptr<Ask>> stop(System &system, ActorRef &target, TypeId type, Bytes payload, Nanos timeout,
@@ -73,6 +77,7 @@ class Ask final : public ActorRef {
     enum class Kind : uint8_t { question, stop };
     Ask(System &system, Kind kind, ActorRef &target, TypeId type, Nanos timeout, AskDone done);
     static Result<Ptr<Ask>> begin(Ptr<Ask> ask, Envelope *question);
+    Status open(Nanos elapsed);
     void end(Status status, Envelope *envelope) MOTET_OUTWARD;
     void watch(SystemKind change, const TraceContext &trace = {});
     void expire();

@@ -25,7 +25,8 @@ static void add_busy(const Ptr<Cell> &cell, CatchUp::Blocked blocked, std::vecto
     }
     // An idle actor has handled all messages that it may handle, unless it may have got direct ones since the last
     // round.
-    const bool was_open = cell->polled() && cell->polled()->direct().clear(DirectState::kOpen);
+    const bool was_open = cell->polled() && cell->polled()->direct().clear(DirectState::kOpen) &&
+                          (blocked == CatchUp::Blocked::awaited || cell->may_act());
     const MailboxLoad load(*cell);
     const bool is_awaited = blocked == CatchUp::Blocked::awaited && load.waiting() > 0;
     if ((was_open || !load.is_idle() || is_awaited) && !cell->stopped()) {

@@ -7,6 +7,7 @@
 #include "core/local/actor/continuations.h"
 #include "core/local/actor/mailbox_load.h"
 #include "core/local/actor/open_asks.h"
+#include "core/local/actor/proxy.h"
 #include "core/local/actor/stash.h"
 #include "core/local/actor/system.h"
 #include "core/local/actor/turn.h"
@@ -21,7 +22,7 @@ namespace {
 Inbox make_inbox(const MailboxSettings &settings, bool is_plain, const Props &props) {
     const bool is_bounded = is_plain && settings.capacity > 0 && settings.capacity < Mailbox::kNoBound;
     return {is_bounded ? static_cast<uint32_t>(settings.capacity) : Mailbox::kNoBound, settings.size,
-            props.make_routing || !is_plain, props.run_elsewhere()};
+            props.make_routing || props.is_proxy || !is_plain, props.run_elsewhere()};
 }
 
 Code refuse(Cell &cell, Envelope *envelope, Code cause) {
@@ -46,16 +47,27 @@ void apply_overflow(Cell &cell, const Envelope &envelope) {
     }
 }
 
+void announce_backlog(Cell &cell) {
+    if (cell.polled()) {
+        cell.polled()->direct().set(DirectState::kMail);
+    }
+    cell.nudge();
+}
+
 [[gnu::noinline]] Code push_to_backlog(Cell &cell, Backlog &backlog, Envelope *envelope) {
-    Backlog::Pushed pushed =
-        MailboxLoad(cell).is_crowded(*envelope) ? Backlog::Pushed{Code::MAILBOX_FULL} : backlog.push(envelope);
+    PolledActor *polled = cell.polled();
+    const bool is_full = MailboxLoad(cell).is_crowded(*envelope) || (polled && polled->is_full(cell.inbox()));
+    if (polled && !is_full) {
+        envelope = polled->numbered(envelope);
+    }
+    Backlog::Pushed pushed = is_full ? Backlog::Pushed{Code::MAILBOX_FULL} : backlog.push(envelope);
     if (pushed.code == Code::MAILBOX_FULL) {
         (void)if_memory_allows([&] { apply_overflow(cell, *envelope); });  // else the next refused message tries again
     }
     if (pushed.code != Code::OK) {
         return refuse(cell, envelope, pushed.code);
     }
-    cell.nudge();
+    announce_backlog(cell);
     while (Envelope *dropped = pushed.dropped.pop_front()) {
         refuse(cell, dropped, Code::MAILBOX_FULL);
     }
@@ -76,6 +88,9 @@ void apply_overflow(Cell &cell, const Envelope &envelope) {
     if (inbox.is_diverted()) [[unlikely]] {
         if (Routing *routing = cell.routing(); routing && routing->routes(envelope->type())) {
             return routing->route(envelope, cell);
+        }
+        if (cell.is_proxy() && envelope->type() >= types::first_user && pass_proxy(cell, envelope)) {
+            return Code::OK;
         }
         if (Backlog *backlog = cell.backlog()) {
             return push_to_backlog(cell, *backlog, envelope);
@@ -118,6 +133,7 @@ Cell::Cell(System &system, Cell *parent, ActorName name, const Props &props, Dis
         auto cold = std::make_unique<ColdState>();
         cold->system = Ptr<System>(parent ? nullptr : &system);
         cold->routing = props.make_routing ? props.make_routing() : nullptr;
+        cold->is_proxy = props.is_proxy;
         cold->backlog = mailbox.plain(system.mailboxes().size()) ? nullptr : std::make_unique<Backlog>(mailbox);
         state_.set_cold(std::move(cold));
     }
@@ -147,8 +163,8 @@ Code Cell::deliver(Envelope *envelope) { return accept(*this, envelope); }
 
 void Cell::deliver_unbounded(Envelope *envelope) {
     if (Backlog *backlog = this->backlog()) [[unlikely]] {
-        backlog->append(envelope);
-        nudge();
+        backlog->append(polled() ? polled()->numbered(envelope) : envelope);
+        announce_backlog(*this);
         return;
     }
     const Mailbox::Pushed pushed =

@@ -86,6 +86,8 @@ class Cell final : public ActorRef, public Runnable, public Pooled {
     Routing *routing() const { return inbox_.is_diverted() ? state_.cold_if_any()->routing.get() : nullptr; }
     Backlog *backlog() const { return inbox_.is_diverted() ? state_.cold_if_any()->backlog.get() : nullptr; }
 
+    bool is_proxy() const { return inbox_.is_diverted() && state_.cold_if_any()->is_proxy; }
+
     // Returns whether its handlers may run now; see Props::may_act.
     bool may_act() const { return !backlog() || !backlog()->settings().may_act || backlog()->settings().may_act(); }
 

@@ -22,8 +22,8 @@ namespace motet {
 
 class Inbox {
   public:
-    // bound: see Mailbox. size: the limit in bytes. diverted: messages can go to a Routing or a Backlog instead.
-    // polled: see PolledActor.
+    // bound: see Mailbox. size: the limit in bytes. diverted: messages can go to a Routing or a Backlog instead, or
+    // pass a proxy. polled: see PolledActor.
     Inbox(uint32_t bound, int64_t size, bool diverted, bool polled)
         : diverted_(diverted), polled_(polled),
           least_weighed_(static_cast<uint16_t>(std::min<int64_t>(size / bound + 1, kHeavy)) & kSizeMask),

@@ -100,10 +100,10 @@ class Mailbox {
         return last_.compare_exchange_strong(running, kIdle, std::memory_order_acq_rel, std::memory_order_relaxed);
     }
 
-    // Gives the caller a turn of an idle actor. REQUIRES: no other thread schedules it.
-    void seize() {
+    // Gives the caller a turn, if the actor is idle. Any thread can call it.
+    bool seize() {
         QueueNode *idle = kIdle;
-        (void)last_.compare_exchange_strong(idle, kRunning, std::memory_order_acq_rel, std::memory_order_relaxed);
+        return last_.compare_exchange_strong(idle, kRunning, std::memory_order_acq_rel, std::memory_order_relaxed);
     }
 
     // Refuses further nodes. Returns false instead if something is queued.

@@ -9,11 +9,11 @@ bool MailboxLoad::is_writable(size_t size) const {
     if (limits.is_filled(1) && (size >= kHeavy || (has_many() && !cell_.tree().is_system_actor()))) {
         return false;
     }
-    if (backlog_) {
-        return backlog_->is_writable(size);
-    }
     if (cell_.polled() && cell_.polled()->direct().has(DirectState::kFull)) {
         return false;
+    }
+    if (backlog_) {
+        return backlog_->is_writable(size);
     }
     return !cell_.inbox().mailbox().full() && (is_exempt(size) || cell_.inbox().bytes() < limits.size());
 }

@@ -108,7 +108,7 @@ void send_identity(Cell &cell, const Envelope &identify) {
     }
 }
 
-bool is_proxy(const Cell &cell) { return cell.state().behavior() && cell.state().behavior()->takes_poison(); }
+bool takes_poison(const Cell &cell) { return cell.state().behavior() && cell.state().behavior()->takes_poison(); }
 
 // The payload of the PoisonPill that ends a catch-up: {"c": true}.
 constexpr uint8_t kCaughtUpPayload[] = {0x81, 0xa1, 'c', 0xc3};
@@ -154,13 +154,13 @@ Envelope *receive_signal(Cell &cell, Envelope *signal) {
         LifecycleDriver(cell).fail(Code::FAILED, "killed", FailedAt::kill);
         break;
     case types::poison_pill:
-        if (is_proxy(cell)) {
+        if (takes_poison(cell)) {
             return signal;
         }
         take_poison(cell, *signal);
         break;
     case types::child_envelope:
-        if (is_proxy(cell)) {
+        if (takes_poison(cell)) {
             return signal;
         }
         pass_to_child(cell, signal);
@@ -199,7 +199,8 @@ bool has_waiting_message(Cell &cell) {
            (!cell.inbox().set_aside().empty() || (cell.backlog() && cell.backlog()->waiting() > 0));
 }
 
-// The actor is not notified when it may act again, so it checks from time to time.
+}  // namespace
+
 void nudge_later(Cell &cell) {
     constexpr Nanos kLater = 250 * kMillisecond;
     ColdState &cold = cell.state().cold();
@@ -212,8 +213,6 @@ void nudge_later(Cell &cell) {
         cell.system().timers().schedule(cold.retry, kLater, {retry, Ptr<RefCounted>(&cell)});
     }
 }
-
-}  // namespace
 
 Envelope *take_next_message(Cell &cell) {
     Inbox &inbox = cell.inbox();

@@ -22,4 +22,7 @@ constexpr bool is_intercepted(TypeId type) {
 // that, the actor gets a nudge later.
 bool has_ready_message(Cell &cell);
 
+// An actor is not notified when it may act again. This makes it check after some time.
+void nudge_later(Cell &cell);
+
 }  // namespace motet

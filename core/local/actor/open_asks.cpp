@@ -31,9 +31,15 @@ static void keep_ask(Cell &cell, const ActorRef &ask) {
     }
 }
 
+void release_ask(Cell &cell, const ActorRef &ask) {
+    if (ask.remove_holder() == 0) {
+        keep_ask(cell, ask);
+    }
+}
+
 void release_handled(Cell &cell, Envelope *message) {
-    if (is_open_ask(*message) && message->sender()->remove_holder() == 0) {
-        keep_ask(cell, *message->sender());
+    if (is_open_ask(*message)) {
+        release_ask(cell, *message->sender());
     }
     message->destroy();
 }

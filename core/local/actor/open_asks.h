@@ -23,6 +23,9 @@ inline bool is_open_ask(const Envelope &message) { return message.question && me
 // Destroys a message that was handled. If it has no answer yet and was not forwarded, the instance can answer later.
 void release_handled(Cell &cell, Envelope *message);
 
+// Does the same for a direct message, which has no envelope.
+void release_ask(Cell &cell, const ActorRef &ask);
+
 // Fails the asks that the instance has not answered, because it ends.
 void fail_open_asks(Cell &cell);
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "core/local/actor/cell.h"
 #include "core/local/actor/polled/polled_dispatcher.h"
 
 namespace motet {
@@ -23,6 +24,9 @@ static auto values_of(const Props &props) {
                     supervision.within, supervision.backoff);
 }
 
+Ptr<Cell> Behavior::receiver_of(Cell &, std::string_view) { return {}; }
+Ptr<Cell> Routing::receiver_of(std::string_view) const { return {}; }
+
 Props::Props() = default;
 Props::~Props() = default;
 
@@ -41,6 +45,7 @@ Ptr<Props> Props::copy() const {
     result->may_act = may_act;
     result->on_returned = on_returned;
     result->stops_last = stops_last;
+    result->is_proxy = is_proxy;
     result->changed = changed;
     result->type = type;
     result->arguments = arguments;

@@ -5,6 +5,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "core/base/block_pool.h"
@@ -33,6 +34,13 @@ class Behavior : public Pooled {
 
     // Returns whether it handles a PoisonPill and a ChildEnvelope itself, because it is a proxy for another actor.
     virtual bool takes_poison() const { return false; }
+
+    // For a proxy (proxy.h). Returns whether it would pass a message on now, which is quick enough for any thread.
+    virtual bool passes_messages() const { return false; }
+
+    // Returns the local actor to which it would pass a message with this key, and counts it as sent; nullptr if it
+    // would do anything else. REQUIRES: passes_messages().
+    virtual Ptr<Cell> receiver_of(Cell &self, std::string_view key);
 };
 
 using BehaviorFactory = std::function<Result<std::unique_ptr<Behavior>>(Context &)>;
@@ -60,6 +68,10 @@ class Routing {
 
     // Takes the envelope.
     virtual Code route(Envelope *envelope, Cell &router) = 0;
+
+    // For a router of proxies (proxy.h). Return the name of the field with the key, and the routee of a key.
+    virtual const char *key_field() const { return nullptr; }
+    virtual Ptr<Cell> receiver_of(std::string_view key) const;
 
     // Returns about how many messages it holds that no routee has taken yet.
     virtual int64_t waiting() const = 0;
@@ -99,6 +111,7 @@ struct Props final : RefCounted {
     std::function<void(const Cell &child, std::vector<Envelope *> &messages)> on_returned;
     // A parent stops it after its other children. While the system closes, it first handles their last messages.
     bool stops_last = false;
+    bool is_proxy = false;                 // see proxy.h
     std::vector<ChangedProperty> changed;  // by set_property(), for check_effects()
 
     std::string type;                                       // the name of a registered type, or empty

@@ -115,8 +115,7 @@ Result<Ptr<Cell>> Spawner::create(Cell &parent, Ptr<const Props> props, ActorNam
     Dispatcher *runs = nullptr;
     std::unique_ptr<PolledActor> polled;
     if (props->run_elsewhere()) {
-        polled =
-            props->polled->make_actor(props, mailbox.value().plain(system_.mailboxes().size()) && !parent.routing());
+        polled = props->polled->make_actor(props, parent, mailbox.value());
         runs = polled.get();
     } else if (props->dispatcher == "default"sv) {
         runs = &system_.dispatchers().standard();

@@ -4,12 +4,26 @@
 #include "core/local/actor/continuations.h"
 #include "core/local/actor/lifecycle_driver.h"
 #include "core/local/actor/polled/polled_claim.h"
+#include "core/local/actor/proxy.h"
 #include "core/local/actor/stash.h"
 #include "core/local/actor/system.h"
 
 namespace motet {
 
 namespace {
+
+// Moves direct messages between the others, into the order in which they were sent.
+void merge_direct_messages(EnvelopeList &direct, EnvelopeList &others) {
+    EnvelopeList merged;
+    while (const Envelope *first = direct.front()) {
+        const bool is_next = others.empty() || DirectState::comes_before(first->arrival(), others.front()->arrival());
+        merged.push_back((is_next ? direct : others).pop_front());
+    }
+    while (Envelope *other = others.pop_front()) {
+        merged.push_back(other);
+    }
+    std::swap(merged, others);
+}
 
 // Closes the mailbox, and sets aside all messages that the actor has not handled.
 void close_mailbox(Cell &cell) {
@@ -33,6 +47,9 @@ void close_mailbox(Cell &cell) {
     do {
         (void)inbox.set_aside_all();
     } while (!inbox.mailbox().close());
+    if (ColdState *cold = cell.state().cold_if_any()) {
+        merge_direct_messages(cold->left_direct, inbox.set_aside());
+    }
 }
 
 // See Cell::hand_over().
@@ -109,11 +126,14 @@ void terminate_actor(Cell &cell) {
 }
 
 void abandon_actor(Cell &cell) {
+    if (cell.is_proxy()) {
+        close_proxy(cell);
+    }
     for (const Ptr<Cell> &child : cell.children().all()) {
         abandon_actor(*child);
     }
     if (cell.state().lifecycle().state() != ActorLifecycle::State::terminated) {
-        cell.inbox().mailbox().seize();
+        (void)cell.inbox().mailbox().seize();
         cell.inbox().set_returns_messages(false);  // no actor follows it
         terminate_actor(cell);
     }

@@ -105,19 +105,6 @@ void run_continuation(Cell &cell, Envelope *tick) {
     }
 }
 
-[[gnu::noinline]] void handle_message(Cell &cell, Envelope *message) {
-    if (message->type() == types::continuation) {
-        run_continuation(cell, message);
-    } else if (can_run_handler(cell)) {
-        const Code code = run_behavior(cell, *message);
-        apply_outcome(cell, message, code, cell.state().take_explanation());
-    } else if (is_signal(message->type())) {
-        apply_outcome(cell, message, Code::OK, {});
-    } else {
-        cell.system().dead_letters().take(message, Code::STOPPED, cell);
-    }
-}
-
 // The usual case: a message of a user is at the front of the mailbox, and nothing comes before it.
 inline Envelope *usual_message(const Cell &cell) {
     Envelope *front = cell.state().lifecycle().is_running() ? cell.inbox().front() : nullptr;
@@ -141,6 +128,19 @@ inline bool handle_usual_message(Cell &cell, Envelope &message) {
 }
 
 }  // namespace
+
+[[gnu::noinline]] void handle_message(Cell &cell, Envelope *message) {
+    if (message->type() == types::continuation) {
+        run_continuation(cell, message);
+    } else if (can_run_handler(cell)) {
+        const Code code = run_behavior(cell, *message);
+        apply_outcome(cell, message, code, cell.state().take_explanation());
+    } else if (is_signal(message->type())) {
+        apply_outcome(cell, message, Code::OK, {});
+    } else {
+        cell.system().dead_letters().take(message, Code::STOPPED, cell);
+    }
+}
 
 bool run_turn(Cell &cell, int throughput) {
     for (; throughput > 0; --throughput) {

@@ -15,6 +15,9 @@ class Cell;
 // the cell.
 bool run_turn(Cell &cell, int throughput);
 
+// Runs the behavior with a message that has left the mailbox, and takes it.
+void handle_message(Cell &cell, Envelope *message);
+
 // Acts on the result of a handler, and takes its message. text describes a failure.
 void apply_outcome(Cell &cell, Envelope *message, Code code, std::string_view text);
 

@@ -2210,6 +2210,72 @@ long long _wrap_direct_actor_raw(motet_dispatcher_t *_swig_go_0, motet_ref_t *_s
 }
 
 
+long long _wrap_direct_key_field_raw(motet_ref_t *_swig_go_0, _goslice_ _swig_go_1) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  char *arg2 = (char *) 0 ;
+  size_t arg3 ;
+  int64_t result;
+  long long _swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  
+  arg2 = (char *)_swig_go_1.array;
+  arg3 = (size_t)_swig_go_1.len;
+  
+  
+  result = (int64_t)motet_direct_key_field((struct motet_ref const *)arg1,arg2,arg3);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+long long _wrap_direct_receiver_raw(motet_dispatcher_t *_swig_go_0, motet_ref_t *_swig_go_1, _goslice_ _swig_go_2) {
+  motet_dispatcher_t *arg1 = (motet_dispatcher_t *) 0 ;
+  motet_ref_t *arg2 = (motet_ref_t *) 0 ;
+  uint8_t *arg3 = (uint8_t *) 0 ;
+  size_t arg4 ;
+  uint64_t result;
+  long long _swig_go_result;
+  
+  arg1 = *(motet_dispatcher_t **)&_swig_go_0; 
+  arg2 = *(motet_ref_t **)&_swig_go_1; 
+  
+  arg3 = (uint8_t *)_swig_go_2.array;
+  arg4 = (size_t)_swig_go_2.len;
+  
+  
+  result = (uint64_t)motet_direct_receiver(arg1,(struct motet_ref const *)arg2,(unsigned char const *)arg3,arg4);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+intgo _wrap_direct_may_act_raw(motet_ref_t *_swig_go_0) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  int32_t result;
+  intgo _swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  
+  result = (int32_t)motet_direct_may_act((struct motet_ref const *)arg1);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+intgo _wrap_direct_records_spans_raw(motet_dispatcher_t *_swig_go_0) {
+  motet_dispatcher_t *arg1 = (motet_dispatcher_t *) 0 ;
+  int32_t result;
+  intgo _swig_go_result;
+  
+  arg1 = *(motet_dispatcher_t **)&_swig_go_0; 
+  
+  result = (int32_t)motet_direct_records_spans(arg1);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
 long long _wrap_direct_state_raw(motet_ref_t *_swig_go_0) {
   motet_ref_t *arg1 = (motet_ref_t *) 0 ;
   uint64_t result;
@@ -2307,6 +2373,103 @@ intgo _wrap_direct_dead_letter_raw(motet_ref_t *_swig_go_0, intgo _swig_go_1, _g
   _swig_go_result = result; 
   free(arg3); 
   return _swig_go_result;
+}
+
+
+intgo _wrap_direct_return_raw(motet_ref_t *_swig_go_0, intgo _swig_go_1, motet_ref_t *_swig_go_2, intgo _swig_go_3, _goslice_ _swig_go_4, _goslice_ _swig_go_5) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  int32_t arg2 ;
+  motet_ref_t *arg3 = (motet_ref_t *) 0 ;
+  motet_type_t arg4 ;
+  uint8_t *arg5 = (uint8_t *) 0 ;
+  size_t arg6 ;
+  uint8_t *arg7 = (uint8_t *) 0 ;
+  size_t arg8 ;
+  int32_t result;
+  intgo _swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = (int32_t)_swig_go_1; 
+  arg3 = *(motet_ref_t **)&_swig_go_2; 
+  arg4 = (motet_type_t)_swig_go_3; 
+  
+  arg5 = (uint8_t *)_swig_go_4.array;
+  arg6 = (size_t)_swig_go_4.len;
+  
+  
+  arg7 = (uint8_t *)_swig_go_5.array;
+  arg8 = (size_t)_swig_go_5.len;
+  
+  
+  result = (int32_t)motet_direct_return((struct motet_ref const *)arg1,arg2,(struct motet_ref const *)arg3,arg4,(unsigned char const *)arg5,arg6,(unsigned char const *)arg7,arg8);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+intgo _wrap_direct_stash_raw(motet_ref_t *_swig_go_0, motet_ref_t *_swig_go_1, intgo _swig_go_2, _goslice_ _swig_go_3, _goslice_ _swig_go_4) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  motet_ref_t *arg2 = (motet_ref_t *) 0 ;
+  motet_type_t arg3 ;
+  uint8_t *arg4 = (uint8_t *) 0 ;
+  size_t arg5 ;
+  uint8_t *arg6 = (uint8_t *) 0 ;
+  size_t arg7 ;
+  int32_t result;
+  intgo _swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = *(motet_ref_t **)&_swig_go_1; 
+  arg3 = (motet_type_t)_swig_go_2; 
+  
+  arg4 = (uint8_t *)_swig_go_3.array;
+  arg5 = (size_t)_swig_go_3.len;
+  
+  
+  arg6 = (uint8_t *)_swig_go_4.array;
+  arg7 = (size_t)_swig_go_4.len;
+  
+  
+  result = (int32_t)motet_direct_stash((struct motet_ref const *)arg1,(struct motet_ref const *)arg2,arg3,(unsigned char const *)arg4,arg5,(unsigned char const *)arg6,arg7);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+motet_error_t *_wrap_direct_ask_raw(motet_dispatcher_t *_swig_go_0, motet_ref_t *_swig_go_1, long long _swig_go_2, intgo _swig_go_3, long long _swig_go_4, long long _swig_go_5, motet_ref_t **_swig_go_6) {
+  motet_dispatcher_t *arg1 = (motet_dispatcher_t *) 0 ;
+  motet_ref_t *arg2 = (motet_ref_t *) 0 ;
+  uint64_t arg3 ;
+  motet_type_t arg4 ;
+  int64_t arg5 ;
+  int64_t arg6 ;
+  motet_ref_t **arg7 = (motet_ref_t **) 0 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_dispatcher_t **)&_swig_go_0; 
+  arg2 = *(motet_ref_t **)&_swig_go_1; 
+  arg3 = (uint64_t)_swig_go_2; 
+  arg4 = (motet_type_t)_swig_go_3; 
+  arg5 = (int64_t)_swig_go_4; 
+  arg6 = (int64_t)_swig_go_5; 
+  arg7 = *(motet_ref_t ***)&_swig_go_6; 
+  
+  result = (motet_error_t *)motet_direct_ask(arg1,(struct motet_ref const *)arg2,arg3,arg4,arg5,arg6,arg7);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  return _swig_go_result;
+}
+
+
+void _wrap_direct_unanswered_raw(motet_ref_t *_swig_go_0, motet_ref_t *_swig_go_1) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  motet_ref_t *arg2 = (motet_ref_t *) 0 ;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = *(motet_ref_t **)&_swig_go_1; 
+  
+  motet_direct_unanswered((struct motet_ref const *)arg1,(struct motet_ref const *)arg2);
+  
 }
 
 

@@ -154,106 +154,117 @@ typedef long long swig_type_124;
 typedef long long swig_type_125;
 typedef long long swig_type_126;
 typedef long long swig_type_127;
-typedef long long swig_type_128;
+typedef _goslice_ swig_type_128;
 typedef long long swig_type_129;
-typedef _gostring_ swig_type_130;
-typedef _goslice_ swig_type_131;
-typedef _goslice_ swig_type_132;
+typedef _goslice_ swig_type_130;
+typedef long long swig_type_131;
+typedef long long swig_type_132;
 typedef long long swig_type_133;
-typedef long long swig_type_134;
-typedef _gostring_ swig_type_135;
+typedef _gostring_ swig_type_134;
+typedef _goslice_ swig_type_135;
 typedef _goslice_ swig_type_136;
 typedef _goslice_ swig_type_137;
-typedef _gostring_ swig_type_138;
-typedef _gostring_ swig_type_139;
-typedef long long swig_type_140;
-typedef _gostring_ swig_type_141;
+typedef _goslice_ swig_type_138;
+typedef _goslice_ swig_type_139;
+typedef _goslice_ swig_type_140;
+typedef long long swig_type_141;
 typedef long long swig_type_142;
-typedef _gostring_ swig_type_143;
+typedef long long swig_type_143;
 typedef long long swig_type_144;
-typedef _gostring_ swig_type_145;
+typedef long long swig_type_145;
 typedef _gostring_ swig_type_146;
-typedef _gostring_ swig_type_147;
-typedef _gostring_ swig_type_148;
-typedef long long swig_type_149;
+typedef _goslice_ swig_type_147;
+typedef _goslice_ swig_type_148;
+typedef _gostring_ swig_type_149;
 typedef _gostring_ swig_type_150;
-typedef _goslice_ swig_type_151;
+typedef long long swig_type_151;
 typedef _gostring_ swig_type_152;
 typedef long long swig_type_153;
 typedef _gostring_ swig_type_154;
 typedef long long swig_type_155;
 typedef _gostring_ swig_type_156;
-typedef long long swig_type_157;
+typedef _gostring_ swig_type_157;
 typedef _gostring_ swig_type_158;
-typedef long long swig_type_159;
+typedef _gostring_ swig_type_159;
 typedef long long swig_type_160;
-typedef long long swig_type_161;
-typedef long long swig_type_162;
+typedef _gostring_ swig_type_161;
+typedef _goslice_ swig_type_162;
 typedef _gostring_ swig_type_163;
 typedef long long swig_type_164;
-typedef long long swig_type_165;
+typedef _gostring_ swig_type_165;
 typedef long long swig_type_166;
-typedef long long swig_type_167;
-typedef _gostring_ swig_type_168;
-typedef long long swig_type_169;
+typedef _gostring_ swig_type_167;
+typedef long long swig_type_168;
+typedef _gostring_ swig_type_169;
 typedef long long swig_type_170;
 typedef long long swig_type_171;
-typedef _gostring_ swig_type_172;
-typedef _gostring_ swig_type_173;
-typedef long long swig_type_174;
-typedef _gostring_ swig_type_175;
+typedef long long swig_type_172;
+typedef long long swig_type_173;
+typedef _gostring_ swig_type_174;
+typedef long long swig_type_175;
 typedef long long swig_type_176;
-typedef _gostring_ swig_type_177;
+typedef long long swig_type_177;
 typedef long long swig_type_178;
 typedef _gostring_ swig_type_179;
 typedef long long swig_type_180;
-typedef _gostring_ swig_type_181;
-typedef _gostring_ swig_type_182;
+typedef long long swig_type_181;
+typedef long long swig_type_182;
 typedef _gostring_ swig_type_183;
 typedef _gostring_ swig_type_184;
 typedef long long swig_type_185;
-typedef long long swig_type_186;
+typedef _gostring_ swig_type_186;
 typedef long long swig_type_187;
-typedef long long swig_type_188;
-typedef _gostring_ swig_type_189;
-typedef long long swig_type_190;
-typedef _gostring_ swig_type_191;
-typedef long long swig_type_192;
-typedef long long swig_type_193;
-typedef long long swig_type_194;
-typedef long long swig_type_195;
+typedef _gostring_ swig_type_188;
+typedef long long swig_type_189;
+typedef _gostring_ swig_type_190;
+typedef long long swig_type_191;
+typedef _gostring_ swig_type_192;
+typedef _gostring_ swig_type_193;
+typedef _gostring_ swig_type_194;
+typedef _gostring_ swig_type_195;
 typedef long long swig_type_196;
 typedef long long swig_type_197;
-typedef _gostring_ swig_type_198;
-typedef _gostring_ swig_type_199;
-typedef _goslice_ swig_type_200;
-typedef _gostring_ swig_type_201;
+typedef long long swig_type_198;
+typedef long long swig_type_199;
+typedef _gostring_ swig_type_200;
+typedef long long swig_type_201;
 typedef _gostring_ swig_type_202;
-typedef _gostring_ swig_type_203;
-typedef _gostring_ swig_type_204;
-typedef _gostring_ swig_type_205;
-typedef _gostring_ swig_type_206;
-typedef _goslice_ swig_type_207;
-typedef _gostring_ swig_type_208;
-typedef _goslice_ swig_type_209;
-typedef long long swig_type_210;
+typedef long long swig_type_203;
+typedef long long swig_type_204;
+typedef long long swig_type_205;
+typedef long long swig_type_206;
+typedef long long swig_type_207;
+typedef long long swig_type_208;
+typedef _gostring_ swig_type_209;
+typedef _gostring_ swig_type_210;
 typedef _goslice_ swig_type_211;
-typedef _goslice_ swig_type_212;
-typedef long long swig_type_213;
+typedef _gostring_ swig_type_212;
+typedef _gostring_ swig_type_213;
 typedef _gostring_ swig_type_214;
-typedef _goslice_ swig_type_215;
+typedef _gostring_ swig_type_215;
 typedef _gostring_ swig_type_216;
 typedef _gostring_ swig_type_217;
-typedef long long swig_type_218;
-typedef long long swig_type_219;
-typedef long long swig_type_220;
+typedef _goslice_ swig_type_218;
+typedef _gostring_ swig_type_219;
+typedef _goslice_ swig_type_220;
 typedef long long swig_type_221;
-typedef long long swig_type_222;
+typedef _goslice_ swig_type_222;
 typedef _goslice_ swig_type_223;
-typedef _gostring_ swig_type_224;
+typedef long long swig_type_224;
 typedef _gostring_ swig_type_225;
-typedef _gostring_ swig_type_226;
-typedef _goslice_ swig_type_227;
+typedef _goslice_ swig_type_226;
+typedef _gostring_ swig_type_227;
+typedef _gostring_ swig_type_228;
+typedef long long swig_type_229;
+typedef long long swig_type_230;
+typedef long long swig_type_231;
+typedef long long swig_type_232;
+typedef long long swig_type_233;
+typedef _goslice_ swig_type_234;
+typedef _gostring_ swig_type_235;
+typedef _gostring_ swig_type_236;
+typedef _gostring_ swig_type_237;
+typedef _goslice_ swig_type_238;
 extern void _wrap_Swig_free_raw(uintptr_t arg1);
 extern uintptr_t _wrap_Swig_malloc_raw(swig_intgo arg1);
 extern swig_intgo _wrap_error_code_raw(uintptr_t arg1);
@@ -373,99 +384,107 @@ extern swig_voidp _wrap_batch_arena_raw(uintptr_t arg1);
 extern swig_type_124 _wrap_batch_arena_size_raw(uintptr_t arg1);
 extern swig_type_125 _wrap_batch_complete_raw(uintptr_t arg1);
 extern swig_type_126 _wrap_direct_actor_raw(uintptr_t arg1, uintptr_t arg2);
-extern swig_type_127 _wrap_direct_state_raw(uintptr_t arg1);
-extern swig_type_128 _wrap_direct_open_raw(uintptr_t arg1);
-extern swig_type_129 _wrap_direct_mailbox_size_raw(uintptr_t arg1);
+extern swig_type_127 _wrap_direct_key_field_raw(uintptr_t arg1, swig_type_128 arg2);
+extern swig_type_129 _wrap_direct_receiver_raw(uintptr_t arg1, uintptr_t arg2, swig_type_130 arg3);
+extern swig_intgo _wrap_direct_may_act_raw(uintptr_t arg1);
+extern swig_intgo _wrap_direct_records_spans_raw(uintptr_t arg1);
+extern swig_type_131 _wrap_direct_state_raw(uintptr_t arg1);
+extern swig_type_132 _wrap_direct_open_raw(uintptr_t arg1);
+extern swig_type_133 _wrap_direct_mailbox_size_raw(uintptr_t arg1);
 extern swig_intgo _wrap_direct_reserve_raw(uintptr_t arg1);
 extern void _wrap_direct_release_raw(uintptr_t arg1);
-extern swig_intgo _wrap_direct_dead_letter_raw(uintptr_t arg1, swig_intgo arg2, swig_type_130 arg3, uintptr_t arg4, swig_intgo arg5, swig_type_131 arg6, swig_type_132 arg7);
+extern swig_intgo _wrap_direct_dead_letter_raw(uintptr_t arg1, swig_intgo arg2, swig_type_134 arg3, uintptr_t arg4, swig_intgo arg5, swig_type_135 arg6, swig_type_136 arg7);
+extern swig_intgo _wrap_direct_return_raw(uintptr_t arg1, swig_intgo arg2, uintptr_t arg3, swig_intgo arg4, swig_type_137 arg5, swig_type_138 arg6);
+extern swig_intgo _wrap_direct_stash_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_139 arg4, swig_type_140 arg5);
+extern uintptr_t _wrap_direct_ask_raw(uintptr_t arg1, uintptr_t arg2, swig_type_141 arg3, swig_intgo arg4, swig_type_142 arg5, swig_type_143 arg6, swig_voidp arg7);
+extern void _wrap_direct_unanswered_raw(uintptr_t arg1, uintptr_t arg2);
 extern void _wrap_direct_make_room_raw(uintptr_t arg1);
-extern swig_intgo _wrap_direct_fail_raw(uintptr_t arg1, swig_type_133 arg2, swig_type_134 arg3, swig_intgo arg4, swig_type_135 arg5, uintptr_t arg6, swig_intgo arg7, swig_type_136 arg8, swig_type_137 arg9);
-extern uintptr_t _wrap_shutdown_add_polled_raw(uintptr_t arg1, swig_type_138 arg2, swig_type_139 arg3, swig_voidp arg4);
-extern swig_intgo _wrap_shutdown_cancel_raw(uintptr_t arg1, swig_type_140 arg2);
-extern uintptr_t _wrap_shutdown_run_raw(uintptr_t arg1, swig_intgo arg2, swig_type_141 arg3, swig_type_142 arg4);
-extern uintptr_t _wrap_shutdown_begin_raw(uintptr_t arg1, swig_intgo arg2, swig_type_143 arg3, swig_type_144 arg4);
+extern swig_intgo _wrap_direct_fail_raw(uintptr_t arg1, swig_type_144 arg2, swig_type_145 arg3, swig_intgo arg4, swig_type_146 arg5, uintptr_t arg6, swig_intgo arg7, swig_type_147 arg8, swig_type_148 arg9);
+extern uintptr_t _wrap_shutdown_add_polled_raw(uintptr_t arg1, swig_type_149 arg2, swig_type_150 arg3, swig_voidp arg4);
+extern swig_intgo _wrap_shutdown_cancel_raw(uintptr_t arg1, swig_type_151 arg2);
+extern uintptr_t _wrap_shutdown_run_raw(uintptr_t arg1, swig_intgo arg2, swig_type_152 arg3, swig_type_153 arg4);
+extern uintptr_t _wrap_shutdown_begin_raw(uintptr_t arg1, swig_intgo arg2, swig_type_154 arg3, swig_type_155 arg4);
 extern swig_intgo _wrap_shutdown_reason_raw(uintptr_t arg1);
-extern uintptr_t _wrap_cluster_join_raw(uintptr_t arg1, swig_type_145 arg2);
-extern uintptr_t _wrap_cluster_join_seeds_raw(uintptr_t arg1, swig_type_146 arg2);
-extern uintptr_t _wrap_cluster_leave_raw(uintptr_t arg1, swig_type_147 arg2);
-extern uintptr_t _wrap_cluster_down_raw(uintptr_t arg1, swig_type_148 arg2);
+extern uintptr_t _wrap_cluster_join_raw(uintptr_t arg1, swig_type_156 arg2);
+extern uintptr_t _wrap_cluster_join_seeds_raw(uintptr_t arg1, swig_type_157 arg2);
+extern uintptr_t _wrap_cluster_leave_raw(uintptr_t arg1, swig_type_158 arg2);
+extern uintptr_t _wrap_cluster_down_raw(uintptr_t arg1, swig_type_159 arg2);
 extern uintptr_t _wrap_cluster_prepare_for_full_shutdown_raw(uintptr_t arg1);
 extern uintptr_t _wrap_cluster_subscribe_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3);
-extern uintptr_t _wrap_cluster_wait_up_raw(uintptr_t arg1, swig_type_149 arg2);
-extern uintptr_t _wrap_cluster_set_data_raw(uintptr_t arg1, swig_type_150 arg2, swig_type_151 arg3);
-extern uintptr_t _wrap_cluster_remove_data_raw(uintptr_t arg1, swig_type_152 arg2);
+extern uintptr_t _wrap_cluster_wait_up_raw(uintptr_t arg1, swig_type_160 arg2);
+extern uintptr_t _wrap_cluster_set_data_raw(uintptr_t arg1, swig_type_161 arg2, swig_type_162 arg3);
+extern uintptr_t _wrap_cluster_remove_data_raw(uintptr_t arg1, swig_type_163 arg2);
 extern uintptr_t _wrap_cluster_state_raw(uintptr_t arg1, swig_voidp arg2);
-extern swig_type_153 _wrap_cluster_state_size_raw(uintptr_t arg1);
-extern swig_type_154 _wrap_cluster_state_address_raw(uintptr_t arg1, swig_type_155 arg2);
-extern swig_type_156 _wrap_cluster_state_status_raw(uintptr_t arg1, swig_type_157 arg2);
-extern swig_type_158 _wrap_cluster_state_roles_raw(uintptr_t arg1, swig_type_159 arg2);
-extern swig_type_160 _wrap_cluster_state_uid_raw(uintptr_t arg1, swig_type_161 arg2);
-extern swig_intgo _wrap_cluster_state_reachable_raw(uintptr_t arg1, swig_type_162 arg2);
-extern swig_type_163 _wrap_cluster_state_version_raw(uintptr_t arg1, swig_type_164 arg2);
-extern swig_type_165 _wrap_cluster_state_up_number_raw(uintptr_t arg1, swig_type_166 arg2);
-extern swig_intgo _wrap_cluster_state_seen_raw(uintptr_t arg1, swig_type_167 arg2);
-extern swig_type_168 _wrap_cluster_state_data_key_raw(uintptr_t arg1, swig_type_169 arg2, swig_type_170 arg3);
-extern uintptr_t _wrap_cluster_state_data_raw(uintptr_t arg1, swig_type_171 arg2, swig_type_172 arg3, swig_voidp arg4);
-extern swig_type_173 _wrap_cluster_state_own_status_raw(uintptr_t arg1);
+extern swig_type_164 _wrap_cluster_state_size_raw(uintptr_t arg1);
+extern swig_type_165 _wrap_cluster_state_address_raw(uintptr_t arg1, swig_type_166 arg2);
+extern swig_type_167 _wrap_cluster_state_status_raw(uintptr_t arg1, swig_type_168 arg2);
+extern swig_type_169 _wrap_cluster_state_roles_raw(uintptr_t arg1, swig_type_170 arg2);
+extern swig_type_171 _wrap_cluster_state_uid_raw(uintptr_t arg1, swig_type_172 arg2);
+extern swig_intgo _wrap_cluster_state_reachable_raw(uintptr_t arg1, swig_type_173 arg2);
+extern swig_type_174 _wrap_cluster_state_version_raw(uintptr_t arg1, swig_type_175 arg2);
+extern swig_type_176 _wrap_cluster_state_up_number_raw(uintptr_t arg1, swig_type_177 arg2);
+extern swig_intgo _wrap_cluster_state_seen_raw(uintptr_t arg1, swig_type_178 arg2);
+extern swig_type_179 _wrap_cluster_state_data_key_raw(uintptr_t arg1, swig_type_180 arg2, swig_type_181 arg3);
+extern uintptr_t _wrap_cluster_state_data_raw(uintptr_t arg1, swig_type_182 arg2, swig_type_183 arg3, swig_voidp arg4);
+extern swig_type_184 _wrap_cluster_state_own_status_raw(uintptr_t arg1);
 extern swig_intgo _wrap_cluster_state_converged_raw(uintptr_t arg1);
-extern swig_type_174 _wrap_cluster_state_suspicions_raw(uintptr_t arg1);
-extern swig_type_175 _wrap_cluster_state_suspicion_monitor_raw(uintptr_t arg1, swig_type_176 arg2);
-extern swig_type_177 _wrap_cluster_state_suspicion_subject_raw(uintptr_t arg1, swig_type_178 arg2);
-extern swig_type_179 _wrap_cluster_state_suspicion_reason_raw(uintptr_t arg1, swig_type_180 arg2);
-extern swig_type_181 _wrap_cluster_state_role_leader_raw(uintptr_t arg1, swig_type_182 arg2);
-extern swig_type_183 _wrap_cluster_state_json_raw(uintptr_t arg1);
-extern swig_type_184 _wrap_cluster_state_leader_raw(uintptr_t arg1);
+extern swig_type_185 _wrap_cluster_state_suspicions_raw(uintptr_t arg1);
+extern swig_type_186 _wrap_cluster_state_suspicion_monitor_raw(uintptr_t arg1, swig_type_187 arg2);
+extern swig_type_188 _wrap_cluster_state_suspicion_subject_raw(uintptr_t arg1, swig_type_189 arg2);
+extern swig_type_190 _wrap_cluster_state_suspicion_reason_raw(uintptr_t arg1, swig_type_191 arg2);
+extern swig_type_192 _wrap_cluster_state_role_leader_raw(uintptr_t arg1, swig_type_193 arg2);
+extern swig_type_194 _wrap_cluster_state_json_raw(uintptr_t arg1);
+extern swig_type_195 _wrap_cluster_state_leader_raw(uintptr_t arg1);
 extern void _wrap_cluster_state_free_raw(uintptr_t arg1);
 extern uintptr_t _wrap_quorum_lease_open_raw(uintptr_t arg1, swig_voidp arg2);
-extern swig_type_185 _wrap_quorum_lease_epoch_raw(uintptr_t arg1);
-extern swig_type_186 _wrap_quorum_lease_takeover_wait_raw(uintptr_t arg1, swig_type_187 arg2);
+extern swig_type_196 _wrap_quorum_lease_epoch_raw(uintptr_t arg1);
+extern swig_type_197 _wrap_quorum_lease_takeover_wait_raw(uintptr_t arg1, swig_type_198 arg2);
 extern void _wrap_quorum_lease_free_raw(uintptr_t arg1);
 extern uintptr_t _wrap_lease_set_polled_raw(uintptr_t arg1);
 extern uintptr_t _wrap_discovery_set_polled_raw(uintptr_t arg1);
 extern uintptr_t _wrap_system_peers_raw(uintptr_t arg1, swig_voidp arg2);
-extern swig_type_188 _wrap_peers_count_raw(uintptr_t arg1);
-extern swig_type_189 _wrap_peers_address_raw(uintptr_t arg1, swig_type_190 arg2);
-extern swig_type_191 _wrap_peers_state_raw(uintptr_t arg1, swig_type_192 arg2);
-extern swig_type_193 _wrap_peers_uid_raw(uintptr_t arg1, swig_type_194 arg2);
-extern double _wrap_peers_phi_raw(uintptr_t arg1, swig_type_195 arg2);
-extern swig_type_196 _wrap_peers_queued_raw(uintptr_t arg1, swig_type_197 arg2);
+extern swig_type_199 _wrap_peers_count_raw(uintptr_t arg1);
+extern swig_type_200 _wrap_peers_address_raw(uintptr_t arg1, swig_type_201 arg2);
+extern swig_type_202 _wrap_peers_state_raw(uintptr_t arg1, swig_type_203 arg2);
+extern swig_type_204 _wrap_peers_uid_raw(uintptr_t arg1, swig_type_205 arg2);
+extern double _wrap_peers_phi_raw(uintptr_t arg1, swig_type_206 arg2);
+extern swig_type_207 _wrap_peers_queued_raw(uintptr_t arg1, swig_type_208 arg2);
 extern void _wrap_peers_free_raw(uintptr_t arg1);
-extern uintptr_t _wrap_keys_create_raw(swig_type_198 arg1);
+extern uintptr_t _wrap_keys_create_raw(swig_type_209 arg1);
 extern uintptr_t _wrap_system_reload_keys_raw(uintptr_t arg1);
-extern uintptr_t _wrap_span_start_raw(uintptr_t arg1, swig_type_199 arg2, swig_type_200 arg3, swig_voidp arg4);
+extern uintptr_t _wrap_span_start_raw(uintptr_t arg1, swig_type_210 arg2, swig_type_211 arg3, swig_voidp arg4);
 extern swig_voidp _wrap_span_trace_raw(uintptr_t arg1);
-extern void _wrap_span_set_raw(uintptr_t arg1, swig_type_201 arg2, swig_type_202 arg3);
-extern void _wrap_span_end_raw(uintptr_t arg1, swig_intgo arg2, swig_type_203 arg3);
-extern uintptr_t _wrap_span_set_baggage_raw(uintptr_t arg1, swig_type_204 arg2, swig_type_205 arg3);
-extern uintptr_t _wrap_span_add_baggage_raw(uintptr_t arg1, swig_type_206 arg2);
-extern uintptr_t _wrap_trace_baggage_raw(uintptr_t arg1, swig_type_207 arg2, swig_type_208 arg3, swig_voidp arg4);
-extern uintptr_t _wrap_trace_baggage_header_raw(uintptr_t arg1, swig_type_209 arg2, swig_voidp arg3);
+extern void _wrap_span_set_raw(uintptr_t arg1, swig_type_212 arg2, swig_type_213 arg3);
+extern void _wrap_span_end_raw(uintptr_t arg1, swig_intgo arg2, swig_type_214 arg3);
+extern uintptr_t _wrap_span_set_baggage_raw(uintptr_t arg1, swig_type_215 arg2, swig_type_216 arg3);
+extern uintptr_t _wrap_span_add_baggage_raw(uintptr_t arg1, swig_type_217 arg2);
+extern uintptr_t _wrap_trace_baggage_raw(uintptr_t arg1, swig_type_218 arg2, swig_type_219 arg3, swig_voidp arg4);
+extern uintptr_t _wrap_trace_baggage_header_raw(uintptr_t arg1, swig_type_220 arg2, swig_voidp arg3);
 extern uintptr_t _wrap_span_hand_off_raw(uintptr_t arg1, swig_voidp arg2);
-extern swig_type_210 _wrap_trace_format_raw(swig_type_211 arg1, swig_type_212 arg2);
-extern swig_type_213 _wrap_trace_parse_raw(swig_type_214 arg1, swig_type_215 arg2);
-extern uintptr_t _wrap_trace_import_raw(uintptr_t arg1, swig_type_216 arg2, swig_type_217 arg3, swig_voidp arg4);
-extern uintptr_t _wrap_testkit_new_raw(swig_type_218 arg1);
+extern swig_type_221 _wrap_trace_format_raw(swig_type_222 arg1, swig_type_223 arg2);
+extern swig_type_224 _wrap_trace_parse_raw(swig_type_225 arg1, swig_type_226 arg2);
+extern uintptr_t _wrap_trace_import_raw(uintptr_t arg1, swig_type_227 arg2, swig_type_228 arg3, swig_voidp arg4);
+extern uintptr_t _wrap_testkit_new_raw(swig_type_229 arg1);
 extern void _wrap_testkit_free_raw(uintptr_t arg1);
 extern uintptr_t _wrap_testkit_start_raw(uintptr_t arg1, swig_intgo arg2, uintptr_t arg3, swig_voidp arg4);
 extern swig_intgo _wrap_testkit_step_raw(uintptr_t arg1);
-extern swig_type_219 _wrap_testkit_skip_raw(uintptr_t arg1, swig_type_220 arg2);
-extern swig_type_221 _wrap_testkit_now_raw(uintptr_t arg1);
+extern swig_type_230 _wrap_testkit_skip_raw(uintptr_t arg1, swig_type_231 arg2);
+extern swig_type_232 _wrap_testkit_now_raw(uintptr_t arg1);
 extern swig_intgo _wrap_testkit_crash_raw(uintptr_t arg1, swig_intgo arg2);
 extern swig_intgo _wrap_testkit_block_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
 extern swig_intgo _wrap_testkit_heal_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
 extern swig_intgo _wrap_testkit_drop_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3, double arg4);
-extern swig_intgo _wrap_testkit_delay_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3, swig_type_222 arg4);
-extern swig_intgo _wrap_testkit_partition_raw(uintptr_t arg1, swig_type_223 arg2);
+extern swig_intgo _wrap_testkit_delay_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3, swig_type_233 arg4);
+extern swig_intgo _wrap_testkit_partition_raw(uintptr_t arg1, swig_type_234 arg2);
 extern void _wrap_testkit_heal_all_raw(uintptr_t arg1);
 extern uintptr_t _wrap_process_kit_new_raw(swig_intgo arg1, swig_voidp arg2);
 extern void _wrap_process_kit_free_raw(uintptr_t arg1);
-extern uintptr_t _wrap_process_kit_start_raw(uintptr_t arg1, swig_intgo arg2, swig_type_224 arg3);
+extern uintptr_t _wrap_process_kit_start_raw(uintptr_t arg1, swig_intgo arg2, swig_type_235 arg3);
 extern swig_intgo _wrap_process_kit_kill_raw(uintptr_t arg1, swig_intgo arg2);
-extern swig_type_225 _wrap_process_kit_address_raw(uintptr_t arg1, swig_intgo arg2);
-extern swig_type_226 _wrap_process_kit_status_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
+extern swig_type_236 _wrap_process_kit_address_raw(uintptr_t arg1, swig_intgo arg2);
+extern swig_type_237 _wrap_process_kit_status_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
 extern swig_intgo _wrap_process_kit_block_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
-extern swig_intgo _wrap_process_kit_partition_raw(uintptr_t arg1, swig_type_227 arg2);
+extern swig_intgo _wrap_process_kit_partition_raw(uintptr_t arg1, swig_type_238 arg2);
 extern void _wrap_process_kit_heal_all_raw(uintptr_t arg1);
 #undef intgo
 */
@@ -1738,6 +1757,7 @@ const DIRECT_OPEN int = 1
 const DIRECT_MAIL int = 2
 const DIRECT_INTERRUPTED int = 4
 const DIRECT_FULL int = 8
+const DIRECT_FENCED int = 16
 const DIRECT_SIZE int = 1024
 const DIRECT_STEP int = 16384
 const DIRECT_OVERHEAD int = 64
@@ -1746,6 +1766,43 @@ func Direct_actor(arg1 uintptr, arg2 uintptr) (_swig_ret uint64) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	swig_r = (uint64)(C._wrap_direct_actor_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1)))
+	return swig_r
+}
+
+func Direct_key_field(arg1 uintptr, arg2 []byte) (_swig_ret int64) {
+	var swig_r int64
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	swig_r = (int64)(C._wrap_direct_key_field_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_128)(unsafe.Pointer(&_swig_i_1))))
+	if Swig_escape_always_false {
+		Swig_escape_val = arg2
+	}
+	return swig_r
+}
+
+func Direct_receiver(arg1 uintptr, arg2 uintptr, arg3 []byte) (_swig_ret uint64) {
+	var swig_r uint64
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	_swig_i_2 := arg3
+	swig_r = (uint64)(C._wrap_direct_receiver_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), *(*C.swig_type_130)(unsafe.Pointer(&_swig_i_2))))
+	if Swig_escape_always_false {
+		Swig_escape_val = arg3
+	}
+	return swig_r
+}
+
+func Direct_may_act(arg1 uintptr) (_swig_ret int) {
+	var swig_r int
+	_swig_i_0 := arg1
+	swig_r = (int)(C._wrap_direct_may_act_raw(C.uintptr_t(_swig_i_0)))
+	return swig_r
+}
+
+func Direct_records_spans(arg1 uintptr) (_swig_ret int) {
+	var swig_r int
+	_swig_i_0 := arg1
+	swig_r = (int)(C._wrap_direct_records_spans_raw(C.uintptr_t(_swig_i_0)))
 	return swig_r
 }
 
@@ -1791,7 +1848,7 @@ func Direct_dead_letter(arg1 uintptr, arg2 int, arg3 string, arg4 uintptr, arg5 
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
 	_swig_i_6 := arg7
-	swig_r = (int)(C._wrap_direct_dead_letter_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_130)(unsafe.Pointer(&_swig_i_2)), C.uintptr_t(_swig_i_3), C.swig_intgo(_swig_i_4), *(*C.swig_type_131)(unsafe.Pointer(&_swig_i_5)), *(*C.swig_type_132)(unsafe.Pointer(&_swig_i_6))))
+	swig_r = (int)(C._wrap_direct_dead_letter_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_134)(unsafe.Pointer(&_swig_i_2)), C.uintptr_t(_swig_i_3), C.swig_intgo(_swig_i_4), *(*C.swig_type_135)(unsafe.Pointer(&_swig_i_5)), *(*C.swig_type_136)(unsafe.Pointer(&_swig_i_6))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1802,6 +1859,60 @@ func Direct_dead_letter(arg1 uintptr, arg2 int, arg3 string, arg4 uintptr, arg5 
 		Swig_escape_val = arg7
 	}
 	return swig_r
+}
+
+func Direct_return(arg1 uintptr, arg2 int, arg3 uintptr, arg4 int, arg5 []byte, arg6 []byte) (_swig_ret int) {
+	var swig_r int
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	_swig_i_2 := arg3
+	_swig_i_3 := arg4
+	_swig_i_4 := arg5
+	_swig_i_5 := arg6
+	swig_r = (int)(C._wrap_direct_return_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_137)(unsafe.Pointer(&_swig_i_4)), *(*C.swig_type_138)(unsafe.Pointer(&_swig_i_5))))
+	if Swig_escape_always_false {
+		Swig_escape_val = arg5
+	}
+	if Swig_escape_always_false {
+		Swig_escape_val = arg6
+	}
+	return swig_r
+}
+
+func Direct_stash(arg1 uintptr, arg2 uintptr, arg3 int, arg4 []byte, arg5 []byte) (_swig_ret int) {
+	var swig_r int
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	_swig_i_2 := arg3
+	_swig_i_3 := arg4
+	_swig_i_4 := arg5
+	swig_r = (int)(C._wrap_direct_stash_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_139)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_140)(unsafe.Pointer(&_swig_i_4))))
+	if Swig_escape_always_false {
+		Swig_escape_val = arg4
+	}
+	if Swig_escape_always_false {
+		Swig_escape_val = arg5
+	}
+	return swig_r
+}
+
+func Direct_ask(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int, arg5 int64, arg6 int64, arg7 *uintptr) (_swig_ret uintptr) {
+	var swig_r uintptr
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	_swig_i_2 := arg3
+	_swig_i_3 := arg4
+	_swig_i_4 := arg5
+	_swig_i_5 := arg6
+	_swig_i_6 := arg7
+	swig_r = (uintptr)(C._wrap_direct_ask_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_141(_swig_i_2), C.swig_intgo(_swig_i_3), C.swig_type_142(_swig_i_4), C.swig_type_143(_swig_i_5), C.swig_voidp(_swig_i_6)))
+	return swig_r
+}
+
+func Direct_unanswered(arg1 uintptr, arg2 uintptr) {
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	C._wrap_direct_unanswered_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1))
 }
 
 func Direct_make_room(arg1 uintptr) {
@@ -1820,7 +1931,7 @@ func Direct_fail(arg1 uintptr, arg2 uint64, arg3 int64, arg4 int, arg5 string, a
 	_swig_i_6 := arg7
 	_swig_i_7 := arg8
 	_swig_i_8 := arg9
-	swig_r = (int)(C._wrap_direct_fail_raw(C.uintptr_t(_swig_i_0), C.swig_type_133(_swig_i_1), C.swig_type_134(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_135)(unsafe.Pointer(&_swig_i_4)), C.uintptr_t(_swig_i_5), C.swig_intgo(_swig_i_6), *(*C.swig_type_136)(unsafe.Pointer(&_swig_i_7)), *(*C.swig_type_137)(unsafe.Pointer(&_swig_i_8))))
+	swig_r = (int)(C._wrap_direct_fail_raw(C.uintptr_t(_swig_i_0), C.swig_type_144(_swig_i_1), C.swig_type_145(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_146)(unsafe.Pointer(&_swig_i_4)), C.uintptr_t(_swig_i_5), C.swig_intgo(_swig_i_6), *(*C.swig_type_147)(unsafe.Pointer(&_swig_i_7)), *(*C.swig_type_148)(unsafe.Pointer(&_swig_i_8))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -1846,7 +1957,7 @@ func Shutdown_add_polled(arg1 uintptr, arg2 string, arg3 string, arg4 *uint64) (
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_shutdown_add_polled_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_138)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_139)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_shutdown_add_polled_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_149)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_150)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1860,7 +1971,7 @@ func Shutdown_cancel(arg1 uintptr, arg2 uint64) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_shutdown_cancel_raw(C.uintptr_t(_swig_i_0), C.swig_type_140(_swig_i_1)))
+	swig_r = (int)(C._wrap_shutdown_cancel_raw(C.uintptr_t(_swig_i_0), C.swig_type_151(_swig_i_1)))
 	return swig_r
 }
 
@@ -1870,7 +1981,7 @@ func Shutdown_run(arg1 uintptr, arg2 int, arg3 string, arg4 int64) (_swig_ret ui
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_shutdown_run_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_141)(unsafe.Pointer(&_swig_i_2)), C.swig_type_142(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_shutdown_run_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_152)(unsafe.Pointer(&_swig_i_2)), C.swig_type_153(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1883,7 +1994,7 @@ func Shutdown_begin(arg1 uintptr, arg2 int, arg3 string, arg4 int64) (_swig_ret 
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_shutdown_begin_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_143)(unsafe.Pointer(&_swig_i_2)), C.swig_type_144(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_shutdown_begin_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_154)(unsafe.Pointer(&_swig_i_2)), C.swig_type_155(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1901,7 +2012,7 @@ func Cluster_join(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_join_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_145)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_join_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_156)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1912,7 +2023,7 @@ func Cluster_join_seeds(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_join_seeds_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_146)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_join_seeds_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_157)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1923,7 +2034,7 @@ func Cluster_leave(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_leave_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_147)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_leave_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_158)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1934,7 +2045,7 @@ func Cluster_down(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_down_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_148)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_down_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_159)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1963,7 +2074,7 @@ func Cluster_wait_up(arg1 uintptr, arg2 int64) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_wait_up_raw(C.uintptr_t(_swig_i_0), C.swig_type_149(_swig_i_1)))
+	swig_r = (uintptr)(C._wrap_cluster_wait_up_raw(C.uintptr_t(_swig_i_0), C.swig_type_160(_swig_i_1)))
 	return swig_r
 }
 
@@ -1972,7 +2083,7 @@ func Cluster_set_data(arg1 uintptr, arg2 string, arg3 []byte) (_swig_ret uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_cluster_set_data_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_150)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_151)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uintptr)(C._wrap_cluster_set_data_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_161)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_162)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1986,7 +2097,7 @@ func Cluster_remove_data(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_remove_data_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_152)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_remove_data_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_163)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2012,7 +2123,7 @@ func Cluster_state_address(arg1 uintptr, arg2 int64) (_swig_ret string) {
 	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r_p := C._wrap_cluster_state_address_raw(C.uintptr_t(_swig_i_0), C.swig_type_155(_swig_i_1))
+	swig_r_p := C._wrap_cluster_state_address_raw(C.uintptr_t(_swig_i_0), C.swig_type_166(_swig_i_1))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
  swig_r_1 = swigCopyString(swig_r) 
@@ -2023,7 +2134,7 @@ func Cluster_state_status(arg1 uintptr, arg2 int64) (_swig_ret string) {
 	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r_p := C._wrap_cluster_state_status_raw(C.uintptr_t(_swig_i_0), C.swig_type_157(_swig_i_1))
+	swig_r_p := C._wrap_cluster_state_status_raw(C.uintptr_t(_swig_i_0), C.swig_type_168(_swig_i_1))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
  swig_r_1 = swigCopyString(swig_r) 
@@ -2034,7 +2145,7 @@ func Cluster_state_roles(arg1 uintptr, arg2 int64) (_swig_ret string) {
 	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r_p := C._wrap_cluster_state_roles_raw(C.uintptr_t(_swig_i_0), C.swig_type_159(_swig_i_1))
+	swig_r_p := C._wrap_cluster_state_roles_raw(C.uintptr_t(_swig_i_0), C.swig_type_170(_swig_i_1))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
  swig_r_1 = swigCopyString(swig_r) 
@@ -2045,7 +2156,7 @@ func Cluster_state_uid(arg1 uintptr, arg2 int64) (_swig_ret uint64) {
 	var swig_r uint64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uint64)(C._wrap_cluster_state_uid_raw(C.uintptr_t(_swig_i_0), C.swig_type_161(_swig_i_1)))
+	swig_r = (uint64)(C._wrap_cluster_state_uid_raw(C.uintptr_t(_swig_i_0), C.swig_type_172(_swig_i_1)))
 	return swig_r
 }
 
@@ -2053,7 +2164,7 @@ func Cluster_state_reachable(arg1 uintptr, arg2 int64) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_cluster_state_reachable_raw(C.uintptr_t(_swig_i_0), C.swig_type_162(_swig_i_1)))
+	swig_r = (int)(C._wrap_cluster_state_reachable_raw(C.uintptr_t(_swig_i_0), C.swig_type_173(_swig_i_1)))
 	return swig_r
 }
 
@@ -2061,7 +2172,7 @@ func Cluster_state_version(arg1 uintptr, arg2 int64) (_swig_ret string) {
 	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r_p := C._wrap_cluster_state_version_raw(C.uintptr_t(_swig_i_0), C.swig_type_164(_swig_i_1))
+	swig_r_p := C._wrap_cluster_state_version_raw(C.uintptr_t(_swig_i_0), C.swig_type_175(_swig_i_1))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
  swig_r_1 = swigCopyString(swig_r) 
@@ -2072,7 +2183,7 @@ func Cluster_state_up_number(arg1 uintptr, arg2 int64) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_cluster_state_up_number_raw(C.uintptr_t(_swig_i_0), C.swig_type_166(_swig_i_1)))
+	swig_r = (int64)(C._wrap_cluster_state_up_number_raw(C.uintptr_t(_swig_i_0), C.swig_type_177(_swig_i_1)))
 	return swig_r
 }
 
@@ -2080,7 +2191,7 @@ func Cluster_state_seen(arg1 uintptr, arg2 int64) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_cluster_state_seen_raw(C.uintptr_t(_swig_i_0), C.swig_type_167(_swig_i_1)))
+	swig_r = (int)(C._wrap_cluster_state_seen_raw(C.uintptr_t(_swig_i_0), C.swig_type_178(_swig_i_1)))
 	return swig_r
 }
 
@@ -2089,7 +2200,7 @@ func Cluster_state_data_key(arg1 uintptr, arg2 int64, arg3 int64) (_swig_ret str
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r_p := C._wrap_cluster_state_data_key_raw(C.uintptr_t(_swig_i_0), C.swig_type_169(_swig_i_1), C.swig_type_170(_swig_i_2))
+	swig_r_p := C._wrap_cluster_state_data_key_raw(C.uintptr_t(_swig_i_0), C.swig_type_180(_swig_i_1), C.swig_type_181(_swig_i_2))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
  swig_r_1 = swigCopyString(swig_r) 
@@ -2102,7 +2213,7 @@ func Cluster_state_data(arg1 uintptr, arg2 int64, arg3 string, arg4 *uintptr) (_
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_cluster_state_data_raw(C.uintptr_t(_swig_i_0), C.swig_type_171(_swig_i_1), *(*C.swig_type_172)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_cluster_state_data_raw(C.uintptr_t(_swig_i_0), C.swig_type_182(_swig_i_1), *(*C.swig_type_183)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -2137,7 +2248,7 @@ func Cluster_state_suspicion_monitor(arg1 uintptr, arg2 int64) (_swig_ret string
 	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r_p := C._wrap_cluster_state_suspicion_monitor_raw(C.uintptr_t(_swig_i_0), C.swig_type_176(_swig_i_1))
+	swig_r_p := C._wrap_cluster_state_suspicion_monitor_raw(C.uintptr_t(_swig_i_0), C.swig_type_187(_swig_i_1))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
  swig_r_1 = swigCopyString(swig_r) 
@@ -2148,7 +2259,7 @@ func Cluster_state_suspicion_subject(arg1 uintptr, arg2 int64) (_swig_ret string
 	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r_p := C._wrap_cluster_state_suspicion_subject_raw(C.uintptr_t(_swig_i_0), C.swig_type_178(_swig_i_1))
+	swig_r_p := C._wrap_cluster_state_suspicion_subject_raw(C.uintptr_t(_swig_i_0), C.swig_type_189(_swig_i_1))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
  swig_r_1 = swigCopyString(swig_r) 
@@ -2159,7 +2270,7 @@ func Cluster_state_suspicion_reason(arg1 uintptr, arg2 int64) (_swig_ret string)
 	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r_p := C._wrap_cluster_state_suspicion_reason_raw(C.uintptr_t(_swig_i_0), C.swig_type_180(_swig_i_1))
+	swig_r_p := C._wrap_cluster_state_suspicion_reason_raw(C.uintptr_t(_swig_i_0), C.swig_type_191(_swig_i_1))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
  swig_r_1 = swigCopyString(swig_r) 
@@ -2170,7 +2281,7 @@ func Cluster_state_role_leader(arg1 uintptr, arg2 string) (_swig_ret string) {
 	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r_p := C._wrap_cluster_state_role_leader_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_182)(unsafe.Pointer(&_swig_i_1)))
+	swig_r_p := C._wrap_cluster_state_role_leader_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_193)(unsafe.Pointer(&_swig_i_1)))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
@@ -2224,7 +2335,7 @@ func Quorum_lease_takeover_wait(arg1 uintptr, arg2 uint64) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_quorum_lease_takeover_wait_raw(C.uintptr_t(_swig_i_0), C.swig_type_187(_swig_i_1)))
+	swig_r = (int64)(C._wrap_quorum_lease_takeover_wait_raw(C.uintptr_t(_swig_i_0), C.swig_type_198(_swig_i_1)))
 	return swig_r
 }
 
@@ -2269,7 +2380,7 @@ func Peers_address(arg1 uintptr, arg2 int64) (_swig_ret string) {
 	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r_p := C._wrap_peers_address_raw(C.uintptr_t(_swig_i_0), C.swig_type_190(_swig_i_1))
+	swig_r_p := C._wrap_peers_address_raw(C.uintptr_t(_swig_i_0), C.swig_type_201(_swig_i_1))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
  swig_r_1 = swigCopyString(swig_r) 
@@ -2280,7 +2391,7 @@ func Peers_state(arg1 uintptr, arg2 int64) (_swig_ret string) {
 	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r_p := C._wrap_peers_state_raw(C.uintptr_t(_swig_i_0), C.swig_type_192(_swig_i_1))
+	swig_r_p := C._wrap_peers_state_raw(C.uintptr_t(_swig_i_0), C.swig_type_203(_swig_i_1))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
  swig_r_1 = swigCopyString(swig_r) 
@@ -2291,7 +2402,7 @@ func Peers_uid(arg1 uintptr, arg2 int64) (_swig_ret uint64) {
 	var swig_r uint64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uint64)(C._wrap_peers_uid_raw(C.uintptr_t(_swig_i_0), C.swig_type_194(_swig_i_1)))
+	swig_r = (uint64)(C._wrap_peers_uid_raw(C.uintptr_t(_swig_i_0), C.swig_type_205(_swig_i_1)))
 	return swig_r
 }
 
@@ -2299,7 +2410,7 @@ func Peers_phi(arg1 uintptr, arg2 int64) (_swig_ret float64) {
 	var swig_r float64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (float64)(C._wrap_peers_phi_raw(C.uintptr_t(_swig_i_0), C.swig_type_195(_swig_i_1)))
+	swig_r = (float64)(C._wrap_peers_phi_raw(C.uintptr_t(_swig_i_0), C.swig_type_206(_swig_i_1)))
 	return swig_r
 }
 
@@ -2307,7 +2418,7 @@ func Peers_queued(arg1 uintptr, arg2 int64) (_swig_ret uint64) {
 	var swig_r uint64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uint64)(C._wrap_peers_queued_raw(C.uintptr_t(_swig_i_0), C.swig_type_197(_swig_i_1)))
+	swig_r = (uint64)(C._wrap_peers_queued_raw(C.uintptr_t(_swig_i_0), C.swig_type_208(_swig_i_1)))
 	return swig_r
 }
 
@@ -2319,7 +2430,7 @@ func Peers_free(arg1 uintptr) {
 func Keys_create(arg1 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
-	swig_r = (uintptr)(C._wrap_keys_create_raw(*(*C.swig_type_198)(unsafe.Pointer(&_swig_i_0))))
+	swig_r = (uintptr)(C._wrap_keys_create_raw(*(*C.swig_type_209)(unsafe.Pointer(&_swig_i_0))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -2341,7 +2452,7 @@ func Span_start(arg1 uintptr, arg2 string, arg3 []byte, arg4 *uintptr) (_swig_re
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_span_start_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_199)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_200)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_span_start_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_210)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_211)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2362,7 +2473,7 @@ func Span_set(arg1 uintptr, arg2 string, arg3 string) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	C._wrap_span_set_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_201)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_202)(unsafe.Pointer(&_swig_i_2)))
+	C._wrap_span_set_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_212)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_213)(unsafe.Pointer(&_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2375,7 +2486,7 @@ func Span_end(arg1 uintptr, arg2 int, arg3 string) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	C._wrap_span_end_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_203)(unsafe.Pointer(&_swig_i_2)))
+	C._wrap_span_end_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_214)(unsafe.Pointer(&_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -2386,7 +2497,7 @@ func Span_set_baggage(arg1 uintptr, arg2 string, arg3 string) (_swig_ret uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_span_set_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_204)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_205)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uintptr)(C._wrap_span_set_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_215)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_216)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2400,7 +2511,7 @@ func Span_add_baggage(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_span_add_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_206)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_span_add_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_217)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2413,7 +2524,7 @@ func Trace_baggage(arg1 uintptr, arg2 []byte, arg3 string, arg4 *uintptr) (_swig
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_trace_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_207)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_208)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_trace_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_218)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_219)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2428,7 +2539,7 @@ func Trace_baggage_header(arg1 uintptr, arg2 []byte, arg3 *uintptr) (_swig_ret u
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_trace_baggage_header_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_209)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_trace_baggage_header_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_220)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2447,7 +2558,7 @@ func Trace_format(arg1 []byte, arg2 []byte) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_trace_format_raw(*(*C.swig_type_211)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_212)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int64)(C._wrap_trace_format_raw(*(*C.swig_type_222)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_223)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -2461,7 +2572,7 @@ func Trace_parse(arg1 string, arg2 []byte) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_trace_parse_raw(*(*C.swig_type_214)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_215)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int64)(C._wrap_trace_parse_raw(*(*C.swig_type_225)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_226)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -2477,7 +2588,7 @@ func Trace_import(arg1 uintptr, arg2 string, arg3 string, arg4 *uintptr) (_swig_
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_trace_import_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_216)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_217)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_trace_import_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_227)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_228)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2490,7 +2601,7 @@ func Trace_import(arg1 uintptr, arg2 string, arg3 string, arg4 *uintptr) (_swig_
 func Testkit_new(arg1 uint64) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
-	swig_r = (uintptr)(C._wrap_testkit_new_raw(C.swig_type_218(_swig_i_0)))
+	swig_r = (uintptr)(C._wrap_testkit_new_raw(C.swig_type_229(_swig_i_0)))
 	return swig_r
 }
 
@@ -2520,7 +2631,7 @@ func Testkit_skip(arg1 uintptr, arg2 int64) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_testkit_skip_raw(C.uintptr_t(_swig_i_0), C.swig_type_220(_swig_i_1)))
+	swig_r = (int64)(C._wrap_testkit_skip_raw(C.uintptr_t(_swig_i_0), C.swig_type_231(_swig_i_1)))
 	return swig_r
 }
 
@@ -2573,7 +2684,7 @@ func Testkit_delay(arg1 uintptr, arg2 int, arg3 int, arg4 int64) (_swig_ret int)
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int)(C._wrap_testkit_delay_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), C.swig_intgo(_swig_i_2), C.swig_type_222(_swig_i_3)))
+	swig_r = (int)(C._wrap_testkit_delay_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), C.swig_intgo(_swig_i_2), C.swig_type_233(_swig_i_3)))
 	return swig_r
 }
 
@@ -2581,7 +2692,7 @@ func Testkit_partition(arg1 uintptr, arg2 []int32) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_testkit_partition_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_223)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int)(C._wrap_testkit_partition_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_234)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2611,7 +2722,7 @@ func Process_kit_start(arg1 uintptr, arg2 int, arg3 string) (_swig_ret uintptr) 
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_process_kit_start_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_224)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uintptr)(C._wrap_process_kit_start_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_235)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -2662,7 +2773,7 @@ func Process_kit_partition(arg1 uintptr, arg2 []int32) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_process_kit_partition_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_227)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int)(C._wrap_process_kit_partition_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_238)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}

@@ -13,7 +13,12 @@ namespace motet {
 class DirectState {
   public:
     // The values are those of motet/direct.h.
-    enum Flag : uint32_t { kOpen = 1, kMail = 2, kInterrupted = 4, kFull = 8 };
+    enum Flag : uint32_t { kOpen = 1, kMail = 2, kInterrupted = 4, kFull = 8, kFenced = 16 };
+
+    // Returns whether a direct message that was sent in this state comes before the message with this number.
+    static bool comes_before(uint32_t state, uint32_t arrival) {
+        return arrival != 0 && static_cast<int32_t>(arrival - state) > 0;
+    }
 
     ~DirectState() {
         if (has_steps()) {

@@ -5,8 +5,12 @@
 
 namespace motet {
 
-PolledActor::PolledActor(PolledDispatcher &dispatcher, uint64_t number, bool accepts_direct)
-    : dispatcher_(&dispatcher), number_(number), accepts_direct_(accepts_direct) {}
+PolledActor::PolledActor(PolledDispatcher &dispatcher, uint64_t number, Access access)
+    : dispatcher_(&dispatcher), number_(number), access_(access) {
+    if (access == Access::by_proxy) {
+        direct_.set(DirectState::kFenced);
+    }
+}
 
 PolledActor::~PolledActor() = default;
 
@@ -22,12 +26,10 @@ void PolledActor::open_direct(Cell &cell) {
 // kMail is set after the push, and cleared before the actor becomes idle. So after push() has returned, the flag is
 // set for as long as the message waits.
 Mailbox::Pushed PolledActor::push(Inbox &inbox, Envelope *&envelope, bool bounded) {
-    if (bounded && direct_.has(DirectState::kFull) && !inbox.mailbox().closed()) {
+    if (bounded && is_full(inbox)) {
         return Mailbox::Pushed::full;
     }
-    if (has_direct()) {
-        envelope = envelope->numbered(direct_.next_arrival());
-    }
+    envelope = numbered(envelope);
     const Mailbox::Pushed pushed = bounded ? inbox.push(*envelope) : inbox.push_unbounded(*envelope);
     if (pushed == Mailbox::Pushed::queued || pushed == Mailbox::Pushed::woken) {
         direct_.set(DirectState::kMail);

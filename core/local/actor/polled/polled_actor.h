@@ -27,7 +27,14 @@ class PolledActor final : public Dispatcher, public Pooled {
         recalled,  // a poll has taken the cell from this queue, and has asked for the turn
     };
 
-    PolledActor(PolledDispatcher &dispatcher, uint64_t number, bool accepts_direct);
+    // How direct messages can reach it.
+    enum class Access : uint8_t {
+        none,
+        by_ref,
+        by_proxy,  // see find_receiver(). It runs them only while it may act
+    };
+
+    PolledActor(PolledDispatcher &dispatcher, uint64_t number, Access access);
     ~PolledActor() override;
 
     // Dispatcher
@@ -39,7 +46,7 @@ class PolledActor final : public Dispatcher, public Pooled {
     PolledDispatcher &dispatcher() const { return *dispatcher_; }
     uint64_t number() const { return number_; }
     DirectState &direct() { return direct_; }
-    bool accepts_direct() const { return accepts_direct_; }
+    Access access() const { return access_; }
 
     // Returns whether direct messages were ever sent. open_direct() is called before.
     bool has_direct() const { return has_direct_.load(); }
@@ -47,6 +54,12 @@ class PolledActor final : public Dispatcher, public Pooled {
 
     // Pushes an envelope as Inbox does, and numbers it. This can replace it by another one.
     Mailbox::Pushed push(Inbox &inbox, Envelope *&envelope, bool bounded);
+
+    // The two steps before such a push: whether a full direct mailbox refuses it, and its number.
+    bool is_full(const Inbox &inbox) const { return direct_.has(DirectState::kFull) && !inbox.mailbox().closed(); }
+    Envelope *numbered(Envelope *envelope) {
+        return has_direct() ? envelope->numbered(direct_.next_arrival()) : envelope;
+    }
 
     // ---- Under the lock of the dispatcher
 
@@ -67,7 +80,7 @@ class PolledActor final : public Dispatcher, public Pooled {
     DirectState direct_;
     uint8_t claim_limit_ = 16;
     Loan loan_ = Loan::none;
-    const bool accepts_direct_;
+    const Access access_;
     std::atomic<bool> has_direct_{false};
 };
 

@@ -86,10 +86,23 @@ std::vector<uint64_t> PolledDispatcher::occupations() const {
     return occupations;
 }
 
-std::unique_ptr<PolledActor> PolledDispatcher::make_actor(Ptr<const Props> &props, bool is_plain) {
+// Priorities, overflow policies and pools need the queue of the engine.
+static PolledActor::Access access_of(const Props &props, const Cell &parent, MailboxSettings mailbox) {
+    const bool is_fenced = std::exchange(mailbox.may_act, nullptr) != nullptr;
+    if (!mailbox.plain(parent.system().mailboxes().size()) || props.make_handler_observer || parent.routing()) {
+        return PolledActor::Access::none;
+    }
+    if (is_fenced) {
+        return parent.is_proxy() ? PolledActor::Access::by_proxy : PolledActor::Access::none;
+    }
+    return props.polled_props == 0 ? PolledActor::Access::by_ref : PolledActor::Access::none;
+}
+
+std::unique_ptr<PolledActor> PolledDispatcher::make_actor(Ptr<const Props> &props, const Cell &parent,
+                                                          const MailboxSettings &mailbox) {
     constexpr size_t kMostShared = 16;
     auto actor = std::make_unique<PolledActor>(*this, props->polled_number != 0 ? props->polled_number : next_number(),
-                                               is_plain && !props->make_handler_observer && props->polled_props == 0);
+                                               access_of(*props, parent, mailbox));
     const Ptr<const Props> own = props;  // freed after the lock is released
     const std::lock_guard lock(mutex_);
     const auto equal = std::find_if(shared_props_.begin(), shared_props_.end(),
@@ -217,86 +230,6 @@ Result<bool> PolledDispatcher::complete(uint64_t actor, int64_t handled, Code co
     return false;
 }
 
-// Ends the turn of the engine. Returns false if work has just arrived, so that the actor is scheduled instead.
-bool PolledDispatcher::lend(Cell &cell) {
-    {
-        const std::lock_guard lock(mutex_);
-        cell.polled()->direct().clear(DirectState::kMail);
-        if (!closed_ && cell.inbox().mailbox().try_idle()) {
-            cell.polled()->set_loan(PolledActor::Loan::lent);
-            has_lent_.store(true, std::memory_order_relaxed);
-            return true;
-        }
-    }
-    schedule(&cell);
-    return false;
-}
-
-// Returns whether the turn of a scheduled actor is lent. It then begins when the language has returned it.
-bool PolledDispatcher::recall(Cell &cell) {
-    const std::lock_guard lock(mutex_);
-    if (cell.polled()->loan() == PolledActor::Loan::none) {
-        return false;
-    }
-    cell.polled()->set_loan(PolledActor::Loan::recalled);
-    cell.polled()->direct().set(DirectState::kMail);
-    return true;
-}
-
-bool PolledDispatcher::end_loan(uint64_t actor) {
-    std::unique_lock lock(mutex_);
-    const Ptr<Cell> cell(lent(actor));
-    if (!cell) {
-        return false;
-    }
-    const bool is_recalled = cell->polled()->loan() == PolledActor::Loan::recalled;
-    cell->polled()->set_loan(PolledActor::Loan::none);
-    lock.unlock();
-    if (is_recalled) {
-        schedule(cell.get());
-    } else if (cell->inbox().mailbox().is_idle()) {
-        cell->nudge();
-    }
-    return true;
-}
-
-Code PolledDispatcher::refuse_direct(Cell &cell, Envelope *message, Code cause, std::string_view why) {
-    if (cause == Code::MAILBOX_FULL && cell.polled()->direct().set(DirectState::kFull)) {
-        // The actor may have become idle meanwhile, and would then never clear the flag.
-        patiently([&] { replies_.add({DeliveryKind::recall, cell.polled()->number()}); });
-    }
-    return system_->dead_letters().take(message, cause == Code::NO_MEMORY ? Code::MAILBOX_FULL : cause, cell, 0, why);
-}
-
-Code PolledDispatcher::fail_direct(uint64_t actor, int64_t handled, Envelope *message, const Status &reason) {
-    const TraceContext trace = message->trace();
-    Ptr<Cell> cell;
-    {
-        const std::lock_guard lock(mutex_);
-        cell = Ptr<Cell>(running(actor));
-        if (cell) {
-            std::swap(cell->state().cold().failed_message, message);
-        }
-    }
-    if (message) {
-        message->destroy();
-    }
-    if (!cell) {
-        return Code::NOT_FOUND;
-    }
-    cell->deliver_system(patiently([&] {
-        return new SystemMessage{
-            .kind = SystemKind::fail, .subject = {}, .code = reason.code(), .text = reason.message(), .trace = trace};
-    }));
-    return complete(actor, handled, Code::OK, {}).status().code();
-}
-
-Cell *PolledDispatcher::lent(uint64_t actor) const {
-    const auto found = cells_.find(actor);
-    const PolledActor *polled = found == cells_.end() ? nullptr : (*found)->polled();
-    return polled && polled->loan() != PolledActor::Loan::none ? found->get() : nullptr;
-}
-
 Cell *PolledDispatcher::running(uint64_t actor) const {
     const auto turn = turns_.find(actor);
     return closed_ ? nullptr : turn != turns_.end() ? turn->second.cell.get() : lent(actor);
@@ -308,15 +241,21 @@ ActorTimers *PolledDispatcher::timers_of(uint64_t actor) const {
 }
 
 // Lifecycle hooks are not cancelled, because an actor that ends may still clean up.
-void PolledDispatcher::cancel_unlawful() {
+void PolledDispatcher::cancel_unlawful(bool is_first) {
     std::vector<uint64_t> actors;
     {
         std::lock_guard lock(mutex_);
         for (auto &[number, turn] : turns_) {
             const Envelope *first = turn.cell->polled()->claim()->at(0);
-            if (!turn.cancelled && first && !is_lifecycle_signal(first->type()) && !turn.cell->may_act()) {
+            if (!turn.cancelled && !(first && is_lifecycle_signal(first->type())) && !turn.cell->may_act()) {
                 turn.cancelled = true;
                 actors.push_back(number);
+            }
+        }
+        for (auto cell = cells_.begin(); is_first && cell != cells_.end(); ++cell) {
+            const PolledActor *polled = (*cell)->polled();
+            if (polled && polled->loan() != PolledActor::Loan::none && !(*cell)->may_act()) {
+                actors.push_back(polled->number());
             }
         }
     }
@@ -329,7 +268,8 @@ void PolledDispatcher::cancel_unlawful() {
 bool PolledDispatcher::is_cancelled(uint64_t actor) {
     const std::lock_guard lock(mutex_);
     const auto turn = turns_.find(actor);
-    return turn != turns_.end() && turn->second.cancelled;
+    const Cell *cell = lent(actor);
+    return turn != turns_.end() ? turn->second.cancelled : cell && !cell->may_act();
 }
 
 Code PolledDispatcher::unhandled(uint64_t actor, int32_t index, std::string_view why) {

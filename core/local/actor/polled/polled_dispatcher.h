@@ -43,8 +43,9 @@ class PolledDispatcher final : public RefCounted, public Dispatcher {
     uint64_t next_number() { return kMadeHere | made_here_.fetch_add(1, std::memory_order_relaxed); }
 
     // Creates the part of a new cell that belongs to this dispatcher. Can replace props by those of another actor, to
-    // save memory. is_plain: it has a plain mailbox, and is not a routee.
-    std::unique_ptr<PolledActor> make_actor(Ptr<const Props> &props, bool is_plain);
+    // save memory.
+    std::unique_ptr<PolledActor> make_actor(Ptr<const Props> &props, const Cell &parent,
+                                            const MailboxSettings &mailbox);
 
     // Add and remove an actor, or a router of its props. The language gets post-stop for a router too. Errors: INVALID
     // (the number is in use), CLOSED.
@@ -68,12 +69,16 @@ class PolledDispatcher final : public RefCounted, public Dispatcher {
                    : Status(Code::NOT_FOUND, "timers are set and cancelled by a handler of their actor, while it runs");
     }
 
-    // See motet/direct.h. Both take the message.
+    // See motet/direct.h. They take the message.
     Code refuse_direct(Cell &cell, Envelope *message, Code cause, std::string_view why);
     Code fail_direct(uint64_t actor, int64_t handled, Envelope *message, const Status &reason);
+    Code stash_direct(Cell &cell, Envelope *message);
+    void return_direct(Cell &cell, Envelope *message);
+    void release_direct(Cell &cell, const ActorRef &ask);
 
-    // Cancels the running handlers of actors that may no longer act; see Props::may_act.
-    void cancel_unlawful();
+    // Cancels the running handlers of actors that may no longer act; see Props::may_act. The engine cannot see
+    // which of the lent actors run. So it cancels all of them, but only the first time.
+    void cancel_unlawful(bool is_first);
 
     PolledReplies &replies() { return replies_; }
     void wake() { queue_.wake(); }

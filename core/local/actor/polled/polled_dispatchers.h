@@ -25,7 +25,8 @@ class PolledDispatchers {
     void remove(const PolledDispatcher &dispatcher);
 
     // Cancels the running handlers of actors that may no longer act, in languages that can do so.
-    void cancel_unlawful();
+    // is_first: they could still act at the last call.
+    void cancel_unlawful(bool is_first);
 
     // Returns the longest stall time; nothing if there is no dispatcher.
     std::optional<Nanos> stall_time(Nanos now);

@@ -42,6 +42,15 @@ Code PolledReplies::ask(ActorRef &target, uint64_t correlation, TypeId type, Byt
     return sent.ok() ? Code::OK : sent.status().code();
 }
 
+Result<Ref> PolledReplies::adopt(ActorRef &target, uint64_t correlation, TypeId type, Nanos timeout, Nanos elapsed) {
+    Result<Ptr<Ask>> made = Ask::adopt(system_, target, type, timeout, elapsed, reply_to(correlation));
+    if (!made.ok()) {
+        forget(correlation);
+        return std::move(made.status());
+    }
+    return Ref(made.value());
+}
+
 Code PolledReplies::late_reply(const ActorRef *sender, TypeId type, Bytes payload) {
     if (type == types::stopped) {
         return Code::OK;  // a late notice of an end is not a lost message

@@ -32,6 +32,8 @@ class PolledReplies final : public Runnable {
     // See motet/dispatcher.h.
     Code ask(ActorRef &target, uint64_t correlation, TypeId type, Bytes payload, Nanos timeout,
              const TraceContext &trace);
+    // See motet_direct_ask().
+    Result<Ref> adopt(ActorRef &target, uint64_t correlation, TypeId type, Nanos timeout, Nanos elapsed);
     // Makes an answer a dead letter, because the language no longer waits for it. Errors: NO_MEMORY.
     Code late_reply(const ActorRef *sender, TypeId type, Bytes payload);
     Status graceful_stop(ActorRef &target, uint64_t correlation, TypeId type, Bytes payload, Nanos timeout,

@@ -63,12 +63,18 @@ bool begin_polled_turn(Cell &cell, size_t most) {
             break;
         }
     }
-    if (claim.messages().empty() && !may_run_direct_messages(cell)) {
-        cell.polled()->end_claim();
-        end_turn(cell);
-        return false;
+    if (!claim.messages().empty()) {
+        return true;
     }
-    return true;
+    if (may_run_direct_messages(cell)) {
+        if (cell.may_act()) {
+            return true;
+        }
+        nudge_later(cell);
+    }
+    cell.polled()->end_claim();
+    end_turn(cell);
+    return false;
 }
 
 void complete_polled_claim(Cell &cell, size_t handled, Code code, std::string_view text) {

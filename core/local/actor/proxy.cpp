@@ -1,0 +1,107 @@
+#include "core/local/actor/proxy.h"
+
+#include <thread>
+
+#include "core/local/actor/cell.h"
+#include "core/local/actor/system.h"
+#include "core/local/actor/turn.h"
+
+namespace motet {
+
+namespace {
+
+// The turn of an idle proxy, on the thread of a sender.
+class BorrowedTurn {
+  public:
+    explicit BorrowedTurn(Cell &proxy)
+        : proxy_(proxy), is_borrowed_(proxy.state().cold_if_any()->is_borrowed),
+          is_first_(!is_borrowed_.exchange(true)), has_turn_(is_first_ && proxy.inbox().mailbox().seize()) {}
+    ~BorrowedTurn() {
+        if (has_turn_) {
+            end_turn(proxy_);
+        }
+        if (is_first_) {
+            is_borrowed_.store(false, std::memory_order_release);
+        }
+    }
+    BorrowedTurn(const BorrowedTurn &) = delete;
+    BorrowedTurn &operator=(const BorrowedTurn &) = delete;
+
+    // Returns the behavior if it can handle a message now, and no other one waits for it.
+    Behavior *ready_behavior() const {
+        if (!has_turn_) {
+            return nullptr;
+        }
+        Inbox &inbox = proxy_.inbox();
+        const bool has_work = inbox.has_system_messages() || !inbox.set_aside().empty() ||
+                              (proxy_.backlog() && proxy_.backlog()->waiting() > 0);
+        const bool runs = proxy_.state().lifecycle().is_running() && !proxy_.system().cut_off();
+        return !has_work && runs && proxy_.may_act() ? proxy_.state().behavior() : nullptr;
+    }
+
+  private:
+    Cell &proxy_;
+    std::atomic<bool> &is_borrowed_;
+    const bool is_first_;
+    const bool has_turn_;
+};
+
+}  // namespace
+
+bool pass_proxy(Cell &proxy, Envelope *message) {
+    const BorrowedTurn turn(proxy);
+    const Behavior *behavior = turn.ready_behavior();
+    if (!behavior || !behavior->passes_messages()) {
+        return false;
+    }
+    const uint64_t outer = Occupation::of_this_thread()->load(std::memory_order_relaxed);
+    handle_message(proxy, message);
+    Occupation::set(outer);
+    return true;
+}
+
+// The turns need not overlap: an idle proxy has passed all earlier messages on to the next one.
+Ptr<Cell> find_receiver(Cell &first, std::string_view key) {
+    Ptr<Cell> next = first.routing() ? first.routing()->receiver_of(key) : Ptr<Cell>(&first);
+    if (!next || !next->is_proxy()) {
+        return {};
+    }
+    while (next && next->is_proxy()) {
+        const Ptr<Cell> proxy = std::move(next);
+        const BorrowedTurn turn(*proxy);
+        Behavior *behavior = turn.ready_behavior();
+        next = behavior && behavior->passes_messages() ? behavior->receiver_of(*proxy, key) : Ptr<Cell>();
+    }
+    return next;
+}
+
+const char *key_field_of(const Cell &first) {
+    if (first.routing()) {
+        return first.routing()->key_field();
+    }
+    // The proxies below a router have addresses too, but only the router knows the field.
+    const Cell *parent = first.parent();
+    return first.is_proxy() && !parent->is_proxy() && !(parent->routing() && parent->routing()->key_field()) ? ""
+                                                                                                             : nullptr;
+}
+
+Hops hops_to(const Cell &receiver) {
+    Hops hops;
+    const Cell *above = receiver.parent();
+    for (; above->is_proxy(); above = above->parent()) {
+        hops.first.insert(hops.first.begin(), above->path());
+    }
+    if (!hops.first.empty() && above->routing() && above->routing()->key_field()) {
+        hops.first.insert(hops.first.begin(), above->path());
+    }
+    hops.all = static_cast<uint16_t>(hops.first.size());
+    return hops;
+}
+
+void close_proxy(Cell &proxy) {
+    while (proxy.state().cold_if_any()->is_borrowed.exchange(true)) {
+        std::this_thread::yield();
+    }
+}
+
+}  // namespace motet

@@ -1,0 +1,32 @@
+// A proxy is an actor of the engine that passes messages on to another one, which it can choose by their key.
+// While it is idle, a sender takes its turn and runs it. So a message passes it without a change of the thread.
+// Knows: turns. Must never know: how a proxy chooses the receiver.
+#pragma once
+
+#include <string_view>
+
+#include "core/base/ref_counted.h"
+#include "core/local/message/message.h"
+
+namespace motet {
+
+class Cell;
+
+// Lets a proxy handle a message on this thread. Returns false, and leaves the message to the caller, if it must wait.
+bool pass_proxy(Cell &proxy, Envelope *message);
+
+// Returns the actor that a message with this key would reach now through routers and proxies, behind all earlier
+// messages of the caller. Returns nullptr if the message would wait on its way, or leave the node.
+Ptr<Cell> find_receiver(Cell &first, std::string_view key);
+
+// Returns the name of the field with the key for find_receiver(): empty if it needs none, and nullptr if it never finds
+// an actor.
+const char *key_field_of(const Cell &first);
+
+// Returns the hops that a message has when it reaches an actor in this way.
+Hops hops_to(const Cell &receiver);
+
+// Waits until no sender has the turn of a proxy. No sender gets it afterwards.
+void close_proxy(Cell &proxy);
+
+}  // namespace motet
