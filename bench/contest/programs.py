@@ -1,6 +1,7 @@
 """Builds the programs of the contests. Each function returns the command that starts one.
 
 A program of Motet is compiled from the sources of its Build, so commits with different APIs can be compared.
+A commit that lacks the program gets that of the working tree.
 A yardstick is downloaded from its package registry on first use, and kept in build/yardsticks.
 """
 
@@ -32,12 +33,12 @@ class Build:
     root: pathlib.Path
     folder: pathlib.Path
 
-    @property
-    def sources(self):
-        return self.root / "bench/contest"
+    def source(self, path):
+        own = self.root / "bench/contest" / path
+        return own if own.exists() else SOURCES / path
 
-    def programs(self, language):
-        return created(self.folder / "contest" / language)
+    def folder_for(self, path):
+        return created(self.folder / "contest" / pathlib.Path(path).with_suffix(""))
 
 
 def created(folder):
@@ -77,7 +78,7 @@ def build_go(folder, source, requirements, *environment):
 def build_java(folder, source, jars):
     name, sources = source.stem, [source.parent / "Rounds.java", source]
     if outdated(folder / f"{name}.class", *sources, *jars.glob("*.jar")):
-        execute("javac", "-cp", f"{jars}/*", "-d", folder, *sources)
+        execute("javac", "--release", "17", "-cp", f"{jars}/*", "-d", folder, *sources)
     return ["java", "--enable-native-access=ALL-UNNAMED", "-cp", f"{jars}/*:{folder}", name]
 
 
@@ -85,8 +86,8 @@ def python(script, packages):
     return ["env", f"PYTHONPATH={packages}", PYTHON, "-B", script]
 
 
-def motet_cpp(build):
-    source, program = build.sources / "cpp/with_motet.cpp", build.programs("cpp") / "program"
+def motet_cpp(build, path="cpp/with_motet.cpp"):
+    source, program = build.source(path), build.folder_for(path) / "program"
     includes = [build.root / "capi/include", build.root / "bindings/cpp/include"]
     if outdated(program, source, *(header for folder in includes for header in folder.glob("motet/*"))):
         library = build.folder / "capi"
@@ -95,28 +96,32 @@ def motet_cpp(build):
     return [program]
 
 
-def motet_java(build):
-    return build_java(build.programs("java"), build.sources / "java/WithMotet.java", build.folder / "java/lib")
+def motet_java(build, path="java/WithMotet.java"):
+    return build_java(build.folder_for(path), build.source(path), build.folder / "java/lib")
 
 
-def motet_go(build):
+def motet_go(build, path="go/with_motet.go"):
     requirements = f"require motet.dev/motet v0.1.0\nreplace motet.dev/motet => {build.root}/bindings/go"
     # Go's cache does not know the output of pkg-config. The path in CGO_LDFLAGS separates the builds.
     environment = [f"PKG_CONFIG_PATH={build.folder}/pkgconfig", f"CGO_LDFLAGS=-g -O2 -Wl,-rpath,{build.folder}/capi"]
-    return build_go(build.programs("go"), build.sources / "go/with_motet.go", requirements, *environment)
+    return build_go(build.folder_for(path), build.source(path), requirements, *environment)
 
 
-def motet_python(build):
-    return python(build.sources / "python/with_motet.py", build.folder / "python")
+def motet_python(build, path="python/with_motet.py"):
+    return python(build.source(path), build.folder / "python")
 
 
-def pekko(_):
+def pekko(_, name="WithPekko"):
     folder, pom = created(YARDSTICKS / "pekko"), SOURCES / "java/pom.xml"
-    if outdated(folder / "WithPekko.class", pom):
+    if outdated(folder / "lib", pom):
         shutil.rmtree(folder / "lib", ignore_errors=True)
         goal = "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy-dependencies"
         execute("mvn", "--quiet", "--batch-mode", "--file", pom, goal, f"-DoutputDirectory={folder}/lib")
-    return build_java(folder, SOURCES / "java/WithPekko.java", folder / "lib")
+    return build_java(folder, SOURCES / f"java/{name}.java", folder / "lib")
+
+
+def pekko_sharding(build):
+    return pekko(build, "WithSharding")
 
 
 def proto_actor(_):

@@ -36,6 +36,7 @@ class Bench(unittest.TestCase):
     def test_the_page_describes_the_figures_that_there_are(self):
         figures = set(bench("?").stderr.strip().partition("there are: ")[2].split(", "))
         described = set(re.findall(r"^\| `([^`]+)` \|", PAGE.read_text(), re.MULTILINE))
+        described = {name.replace("*", language) for name in described for language in ("java", "go", "python", "cpp")}
         self.assertEqual(described - figures, set(), "described, but no figure")
         self.assertEqual(figures - described, set(), "not described")
 

@@ -68,6 +68,41 @@ func (s *sender) sendBatch(ctx actor.Context) {
 	}
 }
 
+type parent struct {
+	*round
+	child *actor.Props
+	alive int
+}
+
+func (p *parent) Receive(ctx actor.Context) {
+	switch ctx.Message().(type) {
+	case *actor.Started:
+		p.spawnAndStop(ctx)
+	case *actor.Terminated:
+		if p.alive--; p.alive > 0 {
+			return
+		}
+		if p.count(batch) {
+			p.spawnAndStop(ctx)
+		} else {
+			p.finish()
+			ctx.Stop(ctx.Self())
+		}
+	}
+}
+
+// spawnAndStop does not call Watch: a parent gets Terminated for each child anyway.
+func (p *parent) spawnAndStop(ctx actor.Context) {
+	children := make([]*actor.PID, batch)
+	for i := range children {
+		children[i] = ctx.Spawn(p.child)
+	}
+	for _, child := range children {
+		ctx.Stop(child)
+	}
+	p.alive = batch
+}
+
 func main() {
 	silent := func(*actor.ActorSystem) *slog.Logger { return slog.New(slog.NewTextHandler(io.Discard, nil)) }
 	root := actor.NewActorSystem(actor.WithLoggerFactory(silent)).Root
@@ -87,6 +122,7 @@ func main() {
 		"pingpong":  together(1, func(r *round) { spawn(&player{r, echoRef}) }),
 		"tell":      together(1, send),
 		"tell.4to1": together(4, send),
+		"spawn":     together(1, func(r *round) { spawn(&parent{round: r, child: actor.PropsFromFunc(echo)}) }),
 		"memory":    idleBytes(&handled, func() { root.Send(root.Spawn(idle), ball{}) }),
 	})
 }

@@ -3,8 +3,11 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -12,7 +15,12 @@ import java.util.stream.Stream;
 final class Rounds {
     static final int BATCH = 1_000;
     static final int BATCHES_IN_FLIGHT = 8;
+    static final int CUSTOMERS = 10_000;
+    static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int IDLE_ACTORS = 100_000;
+    private static final int ASKS_IN_FLIGHT = 64;
+
+    private static long lastAsk;
 
     interface Scenarios {
         double measure(String scenario, double seconds) throws Exception;
@@ -57,6 +65,31 @@ final class Rounds {
     /** Starts rounds that run at the same time, and returns the sum of their rates. */
     static double together(int count, Supplier<Round> start) {
         return Stream.generate(start).limit(count).toList().stream().mapToDouble(round -> round.rate.join()).sum();
+    }
+
+    /** Keeps asks in flight, and returns their rate. Both functions get the number of an ask. */
+    static double asks(double seconds, LongFunction<CompletionStage<?>> ask, LongFunction<Object> expected) {
+        Semaphore free = new Semaphore(ASKS_IN_FLIGHT);
+        Round round = new Round(seconds);
+        long first = lastAsk;
+        while (round.elapsed() < seconds) {
+            free.acquireUninterruptibly();
+            long number = ++lastAsk;
+            // The executor is named: on two cores, whenComplete() of Pekko's stage starts a thread for each reply.
+            ask.apply(number).whenCompleteAsync((reply, error) -> {
+                check(expected.apply(number), error == null ? reply : error);
+                free.release();
+            }, Runnable::run);
+        }
+        free.acquireUninterruptibly(ASKS_IN_FLIGHT);
+        return (lastAsk - first) / round.elapsed();
+    }
+
+    static void check(Object expected, Object found) {
+        if (!expected.equals(found)) {
+            System.err.println("expected " + expected + ", but got " + found);
+            Runtime.getRuntime().halt(1);
+        }
     }
 
     /** spawn creates an actor and sends it a message. The handler releases one permit. */

@@ -1,5 +1,7 @@
 import com.typesafe.config.ConfigFactory;
+import java.util.List;
 import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Props;
@@ -95,6 +97,37 @@ public final class WithPekko {
         }
     }
 
+    static final class Parent extends UntypedAbstractActor {
+        private static final Props CHILD = Props.create(Echo.class, Echo::new);
+        private final Rounds.Round round;
+        private int alive;
+
+        Parent(Rounds.Round round) {
+            this.round = round;
+        }
+
+        @Override
+        public void preStart() {
+            alive = Rounds.BATCH;
+            List<ActorRef> children = Stream.generate(() -> getContext().actorOf(CHILD)).limit(alive).toList();
+            children.forEach(getContext()::watch);
+            children.forEach(getContext()::stop);
+        }
+
+        @Override
+        public void onReceive(Object terminated) {
+            if (--alive > 0) {
+                return;
+            }
+            if (round.count(Rounds.BATCH)) {
+                preStart();
+            } else {
+                round.finish();
+                getContext().stop(getSelf());
+            }
+        }
+    }
+
     private final ActorSystem system = ActorSystem.create("bench", ConfigFactory.parseString("pekko.loglevel = WARNING"));
     private final ActorRef echo = system.actorOf(Props.create(Echo.class, Echo::new));
     private final ActorRef receiver = system.actorOf(Props.create(Receiver.class, Receiver::new));
@@ -105,6 +138,7 @@ public final class WithPekko {
             case "tell" -> tell(1, seconds);
             case "tell.4to1" -> tell(4, seconds);
             case "memory" -> idleBytes();
+            case "spawn" -> spawn(seconds);
             default -> throw new IllegalArgumentException("unknown scenario " + scenario);
         };
     }
@@ -121,6 +155,12 @@ public final class WithPekko {
             system.actorOf(Props.create(Sender.class, () -> new Sender(round, receiver)));
             return round;
         });
+    }
+
+    private double spawn(double seconds) {
+        Rounds.Round round = new Rounds.Round(seconds);
+        system.actorOf(Props.create(Parent.class, () -> new Parent(round)));
+        return round.rate.join();
     }
 
     private double idleBytes() throws Exception {

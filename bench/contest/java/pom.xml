@@ -9,7 +9,12 @@
   <dependencies>
     <dependency>
       <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-actor_2.13</artifactId>
+      <artifactId>pekko-cluster-sharding_2.13</artifactId>
+      <version>1.7.0</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-serialization-jackson_2.13</artifactId>
       <version>1.7.0</version>
     </dependency>
   </dependencies>

@@ -1,0 +1,187 @@
+// The scenarios of everyday work, on a member of a cluster. bench/contest/contests.py describes the protocol.
+#include <chrono>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <iostream>
+#include <limits>
+#include <map>
+#include <optional>
+#include <stdexcept>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <motet/motet.hpp>
+
+using namespace std::chrono_literals;
+
+namespace {
+
+struct Item {
+    std::string sku;
+    std::int64_t count = 0;
+    double price = 0;
+    MOTET_FIELDS(sku, count, price)
+};
+struct Order {
+    std::string customer;
+    std::int64_t number = 0;
+    std::vector<Item> items;
+    MOTET_FIELDS(customer, number, items)
+};
+struct Total {
+    std::int64_t value = 0;
+    MOTET_FIELDS(value)
+};
+struct Ball {
+    std::int64_t number = 1;
+    MOTET_FIELDS(number)
+    bool operator==(const Ball &) const = default;
+};
+struct Tagged {
+    std::int64_t number = 1;
+    std::optional<std::map<std::string, std::string>> tags;
+    MOTET_FIELDS(number, tags)
+    bool operator==(const Tagged &) const = default;
+};
+struct Parcel {
+    std::string text;
+    MOTET_FIELDS(text)
+    bool operator==(const Parcel &) const = default;
+};
+
+}  // namespace
+
+MOTET_MESSAGE(Order, "bench.Order");
+MOTET_MESSAGE(Total, "bench.Total");
+MOTET_MESSAGE(Ball, "bench.Ball");
+MOTET_MESSAGE(Tagged, "bench.Tagged");
+MOTET_MESSAGE(Parcel, "bench.Parcel");
+
+namespace {
+
+using Scenario = std::function<double(double seconds)>;
+
+constexpr std::size_t kAsksInFlight = 64;
+constexpr std::int64_t kCustomers = 10'000;
+constexpr std::int64_t kBatch = 1'000;
+
+double now() { return std::chrono::duration<double>(std::chrono::steady_clock::now().time_since_epoch()).count(); }
+
+Order first_order() {
+    return {
+        "first", 0, {{"sku-0", 1, 9.5}, {"sku-1", 2, 9.5}, {"sku-2", 3, 9.5}, {"sku-3", 4, 9.5}, {"sku-4", 5, 9.5}}};
+}
+
+// The thread keeps asks in flight, and waits for the oldest one.
+Scenario orders(motet::System &system, const motet::Ref &target, std::int64_t customers) {
+    return [&system, target, customers, order = first_order()](double seconds) mutable {
+        const double began = now();
+        const std::int64_t first = order.number;
+        std::deque<motet::Future<Total>> totals;
+        for (std::int64_t answered = first + 1;; ++answered, totals.pop_front()) {
+            while (totals.size() < kAsksInFlight && now() < began + seconds) {
+                order.customer = "c" + std::to_string(++order.number % customers);
+                totals.push_back(system.ask<Total>(target, order, 60s));
+            }
+            if (totals.empty()) {
+                return static_cast<double>(order.number - first) / (now() - began);
+            }
+            if (totals.front().get().value != answered + 5) {
+                throw std::runtime_error("the total of order " + std::to_string(answered) + " is wrong");
+            }
+        }
+    };
+}
+
+// Returns the ball until the end, and then replies to the first message with the number of messages.
+template <class Message> class Player {
+  public:
+    using Messages = motet::Messages<Message>;
+
+    Player(motet::Ref partner, Message ball, double end)
+        : partner_(std::move(partner)), ball_(std::move(ball)), end_(end) {}
+
+    void receive(motet::Context &context, const Message &message) {
+        if (messages_ == 0) {
+            caller_ = context.sender();
+        }
+        messages_ += 2;
+        if (messages_ % kBatch != 0 || now() < end_) {
+            context.tell(partner_, message);
+        } else {
+            context.tell(caller_, Total{message == ball_ ? messages_ : 0});
+            context.stop();
+        }
+    }
+
+  private:
+    motet::Ref partner_;
+    motet::Ref caller_;
+    Message ball_;
+    double end_;
+    std::int64_t messages_ = 0;
+};
+
+template <class Message>
+Scenario ping_pong(motet::System &system, const motet::Ref &partner, const Message &ball, motet::Trace trace = {}) {
+    return [&system, partner, ball, trace](double seconds) {
+        const double began = now();
+        const motet::Ref player = system.spawn(motet::actor<Player<Message>>(partner, ball, began + seconds));
+        const Total messages = system.ask<Total>(player, ball, 1h, trace).get();
+        if (messages.value == 0) {
+            throw std::runtime_error("the ball has changed");
+        }
+        return static_cast<double>(messages.value) / (now() - began);
+    };
+}
+
+template <class Message> motet::Props echo() {
+    return motet::actor([](motet::Context &context, const Message &message) { context.reply(message); });
+}
+
+motet::Props account() {
+    return motet::actor([](motet::Context &context, const Order &order) {
+        context.reply(Total{order.number + order.items.at(4).count});
+    });
+}
+
+}  // namespace
+
+int main(int count, char **arguments) {
+    const std::string server = count > 1 ? arguments[1] : "";
+    motet::System system(motet::Config()
+                             .set("log.level", "error")
+                             .set("remote.unix-socket", "off")
+                             .set("cluster.min-members", server.empty() ? "1" : "2"));
+    const motet::Ref accounts =
+        system.spawn(motet::partitions(account(), 100, {.key = "customer", .entities = true}), "accounts");
+    system.cluster().join(server.empty() || server == "serve" ? system.address() : server);
+    if (server == "serve") {
+        std::cout << system.address() << std::endl;
+    }
+    (void)system.ask<Total>(accounts, first_order(), 60s).get();
+    const motet::Ref pool = system.spawn(motet::pool(echo<Ball>(), motet::routing::RoundRobin{}, 2));
+    const motet::Ref singleton = system.spawn(motet::singleton(echo<Ball>(), {}), "echo");
+    const motet::Ref echoes =
+        system.spawn(motet::partitions(echo<Ball>(), 1, {.key = "number", .entities = true}), "echoes");
+    const motet::Span span = system.span("rounds");
+    std::map<std::string, Scenario> scenarios{
+        {"local.ask", orders(system, system.spawn(account()), 1)},
+        {"entities", orders(system, accounts, kCustomers)},
+        {"entities.remote", orders(system, accounts, kCustomers)},
+        {"entities.new", orders(system, accounts, std::numeric_limits<std::int64_t>::max())},
+        {"path.direct", ping_pong(system, system.spawn(echo<Ball>()), Ball{})},
+        {"path.span", ping_pong(system, system.spawn(echo<Ball>()), Ball{}, span.trace())},
+        {"path.map", ping_pong(system, system.spawn(echo<Tagged>()), Tagged{})},
+        {"path.routee", ping_pong(system, pool, Ball{})},
+        {"path.singleton", ping_pong(system, singleton, Ball{})},
+        {"path.entity", ping_pong(system, echoes, Ball{})},
+        {"path.large", ping_pong(system, system.spawn(echo<Parcel>()), Parcel{std::string(2048, 'x')})},
+    };
+    std::string scenario;
+    for (double seconds = 0; std::cin >> scenario >> seconds;) {
+        std::cout << scenarios.at(scenario)(seconds) << std::endl;
+    }
+}

@@ -1,0 +1,180 @@
+// The scenarios of everyday work, on a member of a cluster.
+package main
+
+import (
+	"context"
+	"fmt"
+	"log"
+	"math"
+	"os"
+	"strconv"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"motet.dev/motet"
+	"motet.dev/motet/routing"
+)
+
+const (
+	asksInFlight = 64
+	customers    = 10_000
+)
+
+type item struct {
+	SKU   string  `msgpack:"sku"`
+	Count int64   `msgpack:"count"`
+	Price float64 `msgpack:"price"`
+}
+
+type order struct {
+	Customer string `msgpack:"customer"`
+	Number   int64  `msgpack:"number"`
+	Items    []item `msgpack:"items"`
+}
+
+type total struct {
+	Value int64 `msgpack:"value"`
+}
+
+type tagged struct {
+	Number int64             `msgpack:"number"`
+	Tags   map[string]string `msgpack:"tags"`
+}
+
+type parcel struct {
+	Text string `msgpack:"text"`
+}
+
+func init() {
+	motet.Register[order]("bench.Order")
+	motet.Register[total]("bench.Total")
+	motet.Register[ball]("bench.Ball")
+	motet.Register[tagged]("bench.Tagged")
+	motet.Register[parcel]("bench.Parcel")
+}
+
+var items = []item{{"sku-0", 1, 9.5}, {"sku-1", 2, 9.5}, {"sku-2", 3, 9.5}, {"sku-3", 4, 9.5}, {"sku-4", 5, 9.5}}
+
+var echo = motet.Func(func(ctx *motet.Context, message any) error { return ctx.Reply(message) })
+
+var account = motet.Func(func(ctx *motet.Context, message any) error {
+	placed := message.(order)
+	return ctx.Reply(total{placed.Number + placed.Items[4].Count})
+})
+
+type player struct {
+	*round
+	partner *motet.Ref
+	ball    any
+}
+
+func (p *player) Receive(ctx *motet.Context, message any) error {
+	if p.count(2) {
+		return p.partner.Tell(ctx, message)
+	}
+	if fmt.Sprint(message) != fmt.Sprint(p.ball) {
+		log.Fatalf("expected %v, but got %v", p.ball, message)
+	}
+	p.finish()
+	return ctx.Stop()
+}
+
+type parent struct {
+	*round
+	alive int
+}
+
+func (p *parent) PreStart(ctx *motet.Context) error {
+	children := make([]*motet.Ref, batch)
+	for i := range children {
+		children[i] = must(ctx.Spawn(echo, ""))
+		check(ctx.Watch(children[i]))
+	}
+	for _, child := range children {
+		check(child.Stop())
+	}
+	p.alive = batch
+	return nil
+}
+
+func (p *parent) Receive(ctx *motet.Context, _ any) error {
+	if p.alive--; p.alive > 0 {
+		return nil
+	}
+	if p.count(batch) {
+		return p.PreStart(ctx)
+	}
+	p.finish()
+	return ctx.Stop()
+}
+
+// orders measures goroutines that each have one ask in flight, with the default timeout.
+func orders(target *motet.Ref, keys int64) scenario {
+	var last atomic.Int64
+	return func(duration time.Duration) float64 {
+		var over atomic.Bool
+		ended := make(chan struct{})
+		began, first := time.Now(), last.Load()
+		time.AfterFunc(duration, func() { over.Store(true) })
+		for i := 0; i < asksInFlight; i++ {
+			go func() {
+				for !over.Load() {
+					number := last.Add(1)
+					placed := order{"c" + strconv.FormatInt(number%keys, 10), number, items}
+					if reply := must(motet.Ask[total](context.Background(), target, placed)); reply.Value != number+5 {
+						log.Fatalf("expected %v, but got %v", number+5, reply.Value)
+					}
+				}
+				ended <- struct{}{}
+			}()
+		}
+		for i := 0; i < asksInFlight; i++ {
+			<-ended
+		}
+		return float64(last.Load()-first) / time.Since(began).Seconds()
+	}
+}
+
+func main() {
+	ctx := context.Background()
+	settings := map[string]string{"log.level": "error", "remote.unix-socket": "off", "cluster.min-members": strconv.Itoa(len(os.Args))}
+	system := must(motet.Start(ctx, motet.Config{Settings: settings}))
+	accounts := must(system.Spawn(motet.Partitions(account, 100, motet.PartitionOptions{Key: "customer", Entities: true}), "accounts"))
+	seed := system.Address()
+	if len(os.Args) > 1 && os.Args[1] != "serve" {
+		seed = os.Args[1]
+	}
+	check(system.Cluster().Join(seed))
+	if len(os.Args) > 1 && os.Args[1] == "serve" {
+		fmt.Println(seed)
+	}
+	patient, cancel := context.WithTimeout(ctx, time.Minute)
+	must(motet.Ask[total](patient, accounts, order{"first", 0, items}))
+	cancel()
+	spawn := func(actor motet.Actor) *motet.Ref {
+		return must(system.Spawn(motet.Props{New: func() motet.Actor { return actor }}, ""))
+	}
+	pingPong := func(ctx context.Context, props motet.Props, name string, message any) scenario {
+		partner := must(system.Spawn(props, name))
+		return together(1, func(r *round) { check(spawn(&player{r, partner, message}).Tell(ctx, message)) })
+	}
+	inSpan, span, err := system.StartSpan(ctx, "rounds")
+	check(err)
+	answer(map[string]scenario{
+		"local.ask":       orders(must(system.Spawn(account, "")), 1),
+		"entities":        orders(accounts, customers),
+		"entities.remote": orders(accounts, customers),
+		"entities.new":    orders(accounts, math.MaxInt64),
+		"spawn":           together(1, func(r *round) { spawn(&parent{round: r}) }),
+		"path.direct":     pingPong(ctx, echo, "", ball{1}),
+		"path.span":       pingPong(inSpan, echo, "", ball{1}),
+		"path.map":        pingPong(ctx, echo, "", tagged{Number: 1}),
+		"path.routee":     pingPong(ctx, motet.Pool(echo, routing.RoundRobin{}, routing.Instances(2)), "", ball{1}),
+		"path.singleton":  pingPong(ctx, motet.Singleton(echo, motet.SingletonOptions{}), "echo", ball{1}),
+		"path.entity":     pingPong(ctx, motet.Partitions(echo, 1, motet.PartitionOptions{Key: "number", Entities: true}), "echoes", ball{1}),
+		"path.large":      pingPong(ctx, echo, "", parcel{strings.Repeat("x", 2048)}),
+	})
+	span.End(nil)
+	check(system.Close(ctx))
+}
