@@ -3,6 +3,7 @@ package dev.motet;
 import dev.motet.internal.ffi.Motet;
 import java.lang.ref.Reference;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -16,7 +17,7 @@ public final class ActorRef {
     private final ActorSystem system;
     private final long handle;
     private volatile String path;
-    private volatile Object target; // The Cell of a Java actor of this system, or ELSEWHERE; null: not known yet.
+    private volatile Object target; // A Cell, a Proxy or ELSEWHERE; null: not known yet.
 
     /** Takes the ownership of a handle, and frees it when this object is collected. */
     ActorRef(ActorSystem system, long handle) {
@@ -180,9 +181,17 @@ public final class ActorRef {
 
     /** Returns null if the message must take the way of the engine. */
     private Code tellDirectly(Object message, ActorRef sender, byte[] trace) {
-        Cell cell = cell();
-        boolean stays = cell != null && (sender == null || sender.system == system && sender.isJavaActor());
-        return stays ? cell.tell(message, sender, trace) : null;
+        Cell cell = sender == null || sender.system == system && sender.isJavaActor() ? receiver(message) : null;
+        return cell == null ? null : cell.tell(message, sender, trace);
+    }
+
+    /** Returns the actor that can get this message directly; null if there is none. */
+    Cell receiver(Object message) {
+        Object known = target();
+        if (known instanceof Cell cell) {
+            return cell.isFenced() ? null : cell;
+        }
+        return known instanceof Proxy proxy ? proxy.receiver(message) : null;
     }
 
     boolean belongsTo(long systemHandle) {
@@ -190,20 +199,20 @@ public final class ActorRef {
     }
 
     boolean isJavaActor() {
-        return cell() != null;
+        return target() instanceof Cell;
     }
 
-    private Cell cell() {
+    private Object target() {
         if (target == null) {
             long number = system.runner().directNumber(handle);
             Cell found = number == 0 ? null : system.runner().cell(number); // Null before its start and after its end.
             if (found != null) {
                 found.self(handle);
             }
-            target = number == 0 ? ELSEWHERE : found;
+            target = number != 0 ? found : Objects.requireNonNullElse(Proxy.of(system.runner(), this), ELSEWHERE);
             Reference.reachabilityFence(this);
         }
-        return target instanceof Cell cell ? cell : null;
+        return target;
     }
 
     /** Sends a message through the engine. */

@@ -36,6 +36,7 @@ final class ActorRunner {
     private final AtomicLong numbers = new AtomicLong();
     private final Requests requests;
     private final int tickType;
+    private final boolean recordsSpans;
 
     ActorRunner(ActorSystem system, String name, Executor executor, Executor answers) {
         this.system = system;
@@ -47,6 +48,7 @@ final class ActorRunner {
         requests = new Requests(system, dispatcher);
         asks = new Asks(system, dispatcher, this::call);
         tickType = system.types().number("java.Tick");
+        recordsSpans = Motet.direct_records_spans(dispatcher) != 0;
         batch = new Batch(new RefCache(system));
         Simulation simulation = Simulation.current();
         if (simulation == null) {
@@ -147,7 +149,7 @@ final class ActorRunner {
     }
 
     /** Returns the cell of a routee or an actor of a registered type; null if it ends before its start. */
-    private Cell made(Delivery first) {
+    private Cell made(Delivery first, long self) {
         if (first.type() != Motet.TYPE_PRE_START) {
             return null;
         }
@@ -157,6 +159,7 @@ final class ActorRunner {
             return null;
         }
         Cell cell = new Cell(this, first.actor(), props);
+        cell.self(self); // Before a sender can find it.
         cells.put(first.actor(), cell);
         return cell;
     }
@@ -214,6 +217,18 @@ final class ActorRunner {
         return Motet.direct_actor(dispatcher, ref);
     }
 
+    /** Returns the actor that a message with this key would reach now through a proxy; null if it must take the engine's way. */
+    Cell receiver(ActorRef proxy, byte[] key) {
+        long number = Motet.direct_receiver(dispatcher, proxy.handle(), key);
+        Reference.reachabilityFence(proxy);
+        return number == 0 ? null : cells.get(number);
+    }
+
+    /** Returns whether the engine records a span for the handler of a message with this trace. */
+    boolean recordsSpan(byte[] trace) {
+        return trace != null && recordsSpans && Span.isSampled(trace);
+    }
+
     Cell cell(long number) {
         return cells.get(number);
     }
@@ -244,6 +259,14 @@ final class ActorRunner {
         Reference.reachabilityFence(direct);
     }
 
+    /** Passes a message that a stopped actor has not handled to its successor, or makes it a dead letter. */
+    void giveBack(ActorRef target, DirectMessage direct) {
+        Types.Outgoing message = encodeLost(direct);
+        Motet.direct_return(target.handle(), direct.state, senderOf(direct), message.type(), message.payload(), direct.trace());
+        Reference.reachabilityFence(target);
+        Reference.reachabilityFence(direct);
+    }
+
     /** The encoding can fail, for example without memory. The loss of the message must still be reported. */
     private Types.Outgoing encodeLost(DirectMessage direct) {
         try {
@@ -263,8 +286,10 @@ final class ActorRunner {
     }
 
     /** Keeps a message for an actor, with the sender and the trace of the one that it handles. */
-    void stash(long actor, Incoming handled, Types.Outgoing message) {
-        int code = Motet.dispatcher_stash(dispatcher, actor, senderOf(handled), message.type(), message.payload(), handled.trace());
+    void stash(long actor, ActorRef self, Incoming handled, Types.Outgoing message) {
+        int code = handled instanceof DirectMessage
+                ? Motet.direct_stash(self.handle(), senderOf(handled), message.type(), message.payload(), handled.trace())
+                : Motet.dispatcher_stash(dispatcher, actor, senderOf(handled), message.type(), message.payload(), handled.trace());
         Reference.reachabilityFence(handled);
         if (code < 0) {
             String what = "stashing " + system.types().name(message.type()) + ": ";
@@ -404,7 +429,7 @@ final class ActorRunner {
         }
         List<Delivery> deliveries = batch.copy(first, end);
         Cell known = cells.get(actor);
-        Cell cell = known != null ? known : made(deliveries.get(0));
+        Cell cell = known != null ? known : made(deliveries.get(0), batch.self(first));
         if (cell == null) {
             complete(actor, deliveries.size(), null); // The actor has stopped, so these have no receiver.
         } else {

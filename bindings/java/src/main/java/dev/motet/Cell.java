@@ -76,12 +76,17 @@ final class Cell implements Runnable {
         return context.self();
     }
 
+    /** Returns whether direct messages reach this actor only through a {@link Proxy}. */
+    boolean isFenced() {
+        return mailbox != null && mailbox.isFenced;
+    }
+
     /** Sends a direct message to this actor. Returns null if the message must take the way of the engine. */
     Code tell(Object message, ActorRef sender, byte[] trace) {
         DirectMailbox target = mailbox;
         Types types = runner.types();
         Budget budget = types.budget();
-        Object copy = target == null || trace != null && Span.isSampled(trace) ? null : types.copy(message, budget);
+        Object copy = target == null || runner.recordsSpan(trace) ? null : types.copy(message, budget);
         if (copy == null) {
             return null;
         }
@@ -124,7 +129,7 @@ final class Cell implements Runnable {
     /** Interrupts the running handler, because another node may have taken over the work of this actor. */
     synchronized void cancel() {
         Slice slice = context.slice();
-        if (slice != null) {
+        if (slice != null && !slice.runsHook) {
             slice.cancelled = true;
             slice.thread.interrupt();
         }
@@ -193,9 +198,9 @@ final class Cell implements Runnable {
         return true;
     }
 
-    // Only an actor without direct messages can be cancelled. An interrupt must not reach the next user of the thread.
+    // A plain actor is never cancelled, and needs no lock. An interrupt must not reach the next user of the thread.
     private void enter(Slice slice) {
-        if (mailbox != null) {
+        if (slice.isPlain()) {
             context.enter(slice);
             return;
         }
@@ -206,11 +211,11 @@ final class Cell implements Runnable {
 
     private void leave(Slice slice, Next next) {
         boolean hasDeliveries = deliveries != null && next != Next.COMPLETE;
-        if (mailbox != null) {
+        if (slice.direct != null && next != Next.IDLE_AFTER_FIRST) {
+            slice.direct.publish();
+        }
+        if (slice.isPlain()) {
             context.leave(hasDeliveries);
-            if (next != Next.IDLE_AFTER_FIRST) {
-                slice.direct.publish();
-            }
             return;
         }
         synchronized (this) {
@@ -218,6 +223,14 @@ final class Cell implements Runnable {
             if (slice.cancelled) {
                 Thread.interrupted();
             }
+        }
+    }
+
+    /** A lifecycle hook is never cancelled, because an actor that ends may still clean up. It is the last call of a slice. */
+    private synchronized void beginHook(Slice slice) {
+        slice.runsHook = true;
+        if (slice.cancelled) {
+            Thread.interrupted();
         }
     }
 
@@ -256,6 +269,9 @@ final class Cell implements Runnable {
     }
 
     private Next handle(Slice slice, DirectMessage direct, Throwable rejection) {
+        if (slice.direct.isFenced && Motet.direct_may_act(context.self().handle()) == 0) {
+            return Next.COMPLETE;
+        }
         slice.hadDirectMessage = true;
         boolean continues = call(slice, direct, rejection);
         if (continues && deliveries == null && slice.direct.isAtLast()) {
@@ -266,6 +282,9 @@ final class Cell implements Runnable {
     }
 
     private Next handle(Slice slice, Delivery delivery, Throwable rejection) {
+        if (delivery.isLifecycleSignal()) {
+            beginHook(slice);
+        }
         boolean continues = call(slice, delivery, rejection);
         if (failed == null) {
             handled++;
@@ -319,7 +338,7 @@ final class Cell implements Runnable {
         return kept <= 0;
     }
 
-    /** Makes the remaining direct messages dead letters. The runner no longer keeps the actor. */
+    /** Gives the remaining direct messages to the engine. The runner no longer keeps the actor. */
     private void end() {
         synchronized (this) {
             if (ended) {
@@ -332,7 +351,7 @@ final class Cell implements Runnable {
         }
         runner.stopped(number);
         if (mailbox != null) {
-            mailbox.close(left -> runner.deadLetter(context.self(), left, Code.STOPPED));
+            mailbox.close(left -> runner.giveBack(context.self(), left));
         }
     }
 }

@@ -100,7 +100,7 @@ public final class Context {
     public void stash() {
         Incoming message = current();
         Types types = cell.runner().types();
-        cell.runner().stash(cell.number(), message, slice.tick == null ? message.encode(types) : types.outgoing(slice.tick));
+        cell.runner().stash(cell.number(), self, message, slice.tick == null ? message.encode(types) : types.outgoing(slice.tick));
     }
 
     /** Puts all stashed messages back in front of the waiting ones, in their order. Returns their number. */
@@ -252,7 +252,6 @@ public final class Context {
         slice = null;
     }
 
-    /** Returns null while no thread runs the actor. */
     /** Returns the scope for a handler. That of messages without a trace is kept, which saves an object for each. */
     Scope scope(byte[] trace) {
         if (trace != null) {
@@ -264,6 +263,7 @@ public final class Context {
         return untraced;
     }
 
+    /** Returns null while no thread runs the actor. */
     Slice slice() {
         return slice;
     }

@@ -1,5 +1,7 @@
 package dev.motet;
 
+import dev.motet.internal.ffi.Motet;
+
 /**
  * One delivery of a batch, copied out of it.
  *
@@ -19,5 +21,10 @@ record Delivery(
     @Override
     public Types.Outgoing encode(Types types) {
         return new Types.Outgoing(type, payload);
+    }
+
+    boolean isLifecycleSignal() {
+        return type == Motet.TYPE_PRE_START || type == Motet.TYPE_PRE_RESTART || type == Motet.TYPE_POST_RESTART
+                || type == Motet.TYPE_POST_STOP;
     }
 }

@@ -35,6 +35,9 @@ final class DirectMailbox {
     private static final Map<Long, ByteBuffer> WINDOWS = new ConcurrentHashMap<>();
     private static final int WINDOW_SIZE = 1 << 30;
 
+    /** Whether the actor is a singleton, a partition or an entity. */
+    final boolean isFenced;
+
     private final long actor;
     private final ByteBuffer window;
     private final int offset;
@@ -49,6 +52,7 @@ final class DirectMailbox {
         size = (int) Motet.direct_mailbox_size(actor);
         offset = (int) (address & (WINDOW_SIZE - 1));
         window = WINDOWS.computeIfAbsent(address - offset, start -> Motet.view_memory(start, WINDOW_SIZE));
+        isFenced = (state() & Motet.DIRECT_FENCED) != 0;
     }
 
     int state() {
@@ -146,6 +150,7 @@ final class DirectMailbox {
 
     /** Takes the messages of one slice. In a stream, it avoids the fields of the mailbox, which the senders write. */
     static final class Reader {
+        final boolean isFenced;
         private final DirectMailbox mailbox;
         private final ByteBuffer window;
         private final int offset;
@@ -154,6 +159,7 @@ final class DirectMailbox {
 
         Reader(DirectMailbox mailbox) {
             this.mailbox = mailbox;
+            isFenced = mailbox.isFenced;
             window = mailbox.window;
             offset = mailbox.offset;
             isLarge = mailbox.capacity >= LARGE && mailbox.size >= LARGE * Motet.DIRECT_SIZE;

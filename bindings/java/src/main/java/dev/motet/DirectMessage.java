@@ -3,9 +3,9 @@ package dev.motet;
 /** A message between two Java actors of one system, which stays an object. See docs/internals/direct-messages.md. */
 sealed class DirectMessage implements Incoming {
     final Object message;
+    final int state; // Of the receiver, when the message was sent.
     private final ActorRef sender;
     private final byte[] trace;
-    private final int state; // Of the receiver, when the message was sent.
 
     // These belong to the DirectMailbox.
     long position;

@@ -51,8 +51,11 @@ final class OptionalForm extends Form {
 
     @Override
     Object copy(Object value, Budget budget) {
+        if (value == null) {
+            return budget.share(none(), 1);
+        }
         if (!wraps) {
-            return value == null ? budget.share(null, 1) : content.copy(value, budget);
+            return content.copy(value, budget);
         }
         if (!(value instanceof Optional<?> optional) || optional.orElse(null) instanceof Optional) {
             return budget.refuse();

@@ -13,9 +13,15 @@ final class Slice {
     boolean handled;
     boolean unstashed;
     boolean hadDirectMessage;
-    boolean cancelled; // Under the lock of the cell.
+    boolean cancelled; // Under the lock of the cell, as is the next field.
+    boolean runsHook;
 
     Slice(DirectMailbox mailbox) {
         direct = mailbox == null ? null : new DirectMailbox.Reader(mailbox);
+    }
+
+    /** Returns whether the actor accepts direct messages to its own reference. */
+    boolean isPlain() {
+        return direct != null && !direct.isFenced;
     }
 }

@@ -88,9 +88,14 @@ final class Types {
         return new Budget(system);
     }
 
+    /** Returns null unless this is a record that can be a direct message. */
+    RecordForm directForm(Object message) {
+        return message == null ? null : direct.get(message.getClass());
+    }
+
     /** Returns a direct message: the record itself if it is immutable, or a copy. Returns null if it must be encoded. */
     Object copy(Object message, Budget budget) {
-        RecordForm form = message == null ? null : direct.get(message.getClass());
+        RecordForm form = directForm(message);
         try {
             Object copy = form == null ? null : form.copyMessage(message, budget);
             return budget.fits() ? copy : null;

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.motet.testkit.Probe;
 import dev.motet.testkit.TestKit;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +29,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -112,7 +114,7 @@ class DirectTest {
     void whatIsLargeOrWouldBeConvertedIsEncoded() throws Exception {
         ActorRef actor = recorder();
         for (Object message : List.of(new Item(0, 0, LARGE), new Values(List.of("x".repeat(1024)), null, Optional.empty(), null, null),
-                new Values(null, null, null, null, null), new Values(null, null, Optional.empty(), 1, null))) {
+                new Values(null, null, Optional.empty(), 1, null))) {
             actor.tell(message);
             assertNotSame(message, assertInstanceOf(message.getClass(), next()));
         }
@@ -238,20 +240,35 @@ class DirectTest {
         expectNumbers(0, 1, 3, 4);
     }
 
-    @Test
-    void aMessageKeepsItsTrace() throws Exception {
-        Probe probe = new Probe(system);
-        for (String flags : List.of("-00", "-01")) {
-            Item item = new Item(0, 1, null);
-            try (Span span = system.span("test", "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331" + flags)) {
-                probe.ref().tell(item);
-                Probe.Received received = probe.next();
-                assertEquals(span.traceparent(), received.traceparent());
-                assertEquals(flags.equals("-00"), received.message() == item);
+    @ParameterizedTest
+    @ValueSource(strings = {"off", "file"})
+    void aMessageKeepsItsTrace(String export, @TempDir Path directory) throws Exception {
+        Config config = new Config().set("trace.export", export).set("trace.file", directory.resolve("spans").toString());
+        try (ActorSystem traced = start(config)) {
+            Probe probe = new Probe(traced);
+            for (String flags : List.of("-00", "-01")) {
+                Item item = new Item(0, 1, null);
+                try (Span span = traced.span("test", "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331" + flags)) {
+                    probe.ref().tell(item);
+                    Probe.Received received = probe.next();
+                    boolean isRecorded = export.equals("file") && flags.equals("-01");
+                    assertEquals(span.traceparent().substring(0, 35), received.traceparent().substring(0, 35));
+                    assertEquals(isRecorded, !span.traceparent().equals(received.traceparent()));
+                    assertEquals(isRecorded, received.message() != item);
+                }
             }
+            probe.ref().tell(new Item(2));
+            assertNull(probe.next().traceparent());
         }
-        probe.ref().tell(new Item(2));
-        assertNull(probe.next().traceparent());
+    }
+
+    @Test
+    void whatIsNotSetLeavesAMessageDirect() throws Exception {
+        List<String> texts = List.of("shared");
+        recorder().tell(new Values(texts, null, null, null, null));
+        Values values = (Values) next();
+        assertEquals(new Values(texts, null, Optional.empty(), null, null), values);
+        assertSame(texts, values.texts());
     }
 
     @Test

@@ -1,0 +1,298 @@
+package dev.motet;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.motet.router.ConsistentHashableEnvelope;
+import dev.motet.testkit.Probe;
+import dev.motet.testkit.TestKit;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Direct messages to entities, partitions and singletons. */
+class DirectEntityTest {
+    private static final Duration LONG = Duration.ofSeconds(60);
+    private static final String LARGE = "x".repeat(2000);
+    private static final Partitions ENTITIES = Partitions.of(4).key("account_id").entities();
+
+    @MessageType("entity.Order")
+    record Order(String accountId, int number, String note) {}
+
+    @MessageType("entity.Numbered")
+    record Numbered(long accountId) {}
+
+    @MessageType("entity.Identified")
+    record Identified(UUID accountId) {}
+
+    @MessageType("entity.Renamed")
+    record Renamed(@Field(was = "accountId") String owner) {}
+
+    private record Seen(ActorRef by, Object message) {}
+
+    private final BlockingQueue<Object> seen = new LinkedBlockingQueue<>();
+    private final CountDownLatch gate = new CountDownLatch(1);
+    private final List<ActorSystem> systems = new ArrayList<>();
+
+    private static ActorSystem node(Config config) {
+        return ActorSystem.start(config.set("log.level", "off").register(Order.class, Numbered.class, Identified.class, Renamed.class));
+    }
+
+    private ActorSystem start(Config config) {
+        ActorSystem system = node(config.set("cluster.gossip-interval", "40ms").set("cluster.leader-interval", "40ms"));
+        systems.add(system);
+        system.cluster().join(systems.get(0).address());
+        return system;
+    }
+
+    @AfterEach
+    void close() {
+        gate.countDown();
+        systems.forEach(ActorSystem::close);
+    }
+
+    private Object next() throws InterruptedException {
+        return seen.poll(60, TimeUnit.SECONDS);
+    }
+
+    /** Sends a message until it arrives as the same object. Returns its receiver. */
+    private ActorRef awaitDirect(ActorRef target, Object message) throws InterruptedException {
+        for (long end = System.nanoTime() + LONG.toNanos(); System.nanoTime() < end;) {
+            target.tell(message);
+            Seen last = (Seen) next();
+            assertEquals(message, last.message());
+            if (last.message() == message) {
+                return last.by();
+            }
+        }
+        throw new AssertionError(message + " was always encoded");
+    }
+
+    /** Records its messages. It waits for the gate in the handler of an order with a negative number. */
+    private void record(Context context, Object message) throws InterruptedException {
+        seen.add(new Seen(context.self(), message));
+        if (message instanceof Order order && order.number() < 0) {
+            gate.await();
+        }
+    }
+
+    private Props recorder() {
+        return Props.of(() -> this::record);
+    }
+
+    @Test
+    void bothWaysReachTheSameActor() throws Exception {
+        ActorSystem system = start(new Config());
+        for (Props props : List.of(Props.partitions(recorder(), ENTITIES), Props.singleton(recorder(), Singleton.of()),
+                Props.partitions(recorder(), Partitions.of(16).key("AccountID")))) {
+            ActorRef target = system.spawn(props);
+            UUID id = UUID.randomUUID();
+            Map<String, Object> keys = Map.of("ä/😀", new Order("ä/😀", 0, ""), "-7", new Numbered(-7), id.toString(), new Identified(id));
+            for (Map.Entry<String, Object> each : keys.entrySet()) {
+                target.tell(new Order(each.getKey(), 0, LARGE));
+                assertEquals(((Seen) next()).by(), awaitDirect(target, each.getValue()));
+            }
+        }
+    }
+
+    @Test
+    void aMessageWithoutAKeyIsADeadLetter() throws Exception {
+        ActorSystem system = start(new Config());
+        ActorRef keyed = system.spawn(Props.partitions(recorder(), ENTITIES));
+        awaitDirect(keyed, new Order("a", 0, ""));
+        ActorRef keyless = system.spawn(Props.partitions(recorder(), Partitions.of(1)));
+        keyless.tell(new ConsistentHashableEnvelope("a", new Order("a", 0, "")));
+        next();
+        for (int i = 0; i < 100; i++) {
+            assertEquals(Code.INVALID, ActorTest.failure(keyed.ask(new Renamed("a"), LONG)).code());
+            keyless.tell(new Order("a", 0, ""));
+        }
+        keyless.tell(new ConsistentHashableEnvelope("a", new Order("a", 1, "")));
+        assertEquals(new Order("a", 1, ""), ((Seen) next()).message());
+    }
+
+    @Test
+    void theOwnReferenceOfAnEntityTakesTheWayOfTheEngine() throws Exception {
+        Order order = new Order("a", 0, "");
+        awaitDirect(start(new Config()).spawn(Props.partitions(recorder(), ENTITIES)), order).tell(order);
+        assertNotSame(order, ((Seen) next()).message());
+    }
+
+    /** Checks that each key has one actor at a time, which gets its numbers without a gap. */
+    private final class Ledger {
+        final Map<String, Integer> counts = new ConcurrentHashMap<>();
+        final Set<String> running = ConcurrentHashMap.newKeySet();
+        final Set<String> nodes = ConcurrentHashMap.newKeySet();
+        final AtomicInteger starts = new AtomicInteger();
+
+        final Supplier<Actor> entity = () -> new Actor() {
+            @Override
+            public void preStart(Context context) {
+                starts.incrementAndGet();
+                nodes.add(context.system().address());
+                if (!running.add(context.self().name())) {
+                    seen.add("a second actor: " + context.self());
+                }
+            }
+
+            @Override
+            public void receive(Context context, Object message) {
+                Order order = (Order) message;
+                if (counts.merge(order.accountId(), 1, Integer::sum) != order.number() + 1) {
+                    seen.add("out of order: " + order.accountId() + " " + order.number());
+                }
+                if (context.sender() != null) {
+                    context.reply(new Numbered(order.number()));
+                }
+            }
+
+            @Override
+            public void postStop(Context context) {
+                running.remove(context.self().name());
+            }
+        };
+
+        /** Sends a few messages to each key in all ways, and waits for the last ones. Returns the next number. */
+        int send(ActorRef target, int first, Random random) {
+            int last = first + random.nextInt(20);
+            List<CompletableFuture<Object>> replies = new ArrayList<>();
+            for (int number = first; number <= last; number++) {
+                for (int key = 0; key < 8; key++) {
+                    Order order = new Order("k" + key, number, random.nextInt(10) == 0 ? LARGE : "");
+                    if (number == last) {
+                        replies.add(target.ask(order, LONG));
+                    } else {
+                        assertEquals(Code.OK, target.tell(order));
+                    }
+                }
+            }
+            replies.forEach(reply -> assertEquals(new Numbered(last), reply.join()));
+            return last + 1;
+        }
+    }
+
+    @Test
+    void aMoveKeepsTheOrderAndLosesNothing() {
+        Ledger ledger = new Ledger();
+        Props props = Props.partitions(Props.of(ledger.entity), ENTITIES);
+        ActorRef target = start(new Config()).spawn(props, "accounts");
+        Random random = new Random(1);
+        int[] number = {ledger.send(target, 0, random)};
+        start(new Config()).spawn(props, "accounts");
+        Soon.await(() -> (number[0] = ledger.send(target, number[0], random)) > 0 && ledger.nodes.size() == 2, "a move");
+        ledger.send(target, number[0], random);
+        assertNull(seen.poll());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void passivationInATestKitLosesNothing(long seed) throws Exception {
+        TestKit.run(seed, kit -> {
+            ActorSystem system = node(new Config());
+            system.cluster().join(system.address());
+            Ledger ledger = new Ledger();
+            ActorRef target = system.spawn(Props.partitions(Props.of(ledger.entity), ENTITIES.passivateAfter(Duration.ofSeconds(1))));
+            Random random = new Random(seed);
+            int number = 0;
+            for (int round = 0; round < 10; round++) {
+                number = ledger.send(target, number, random);
+                kit.advance(Duration.ofMillis(600));
+            }
+            assertEquals(8, ledger.starts.get());
+            for (int round = 0; round < 20; round++) {
+                kit.advance(Duration.ofMillis(250L * random.nextInt(12)));
+                number = ledger.send(target, number, random);
+            }
+            assertTrue(ledger.starts.get() > 8);
+            assertNull(seen.poll());
+        });
+    }
+
+    @Test
+    void stashedMessagesMoveWithTheirEntity() throws Exception {
+        ActorSystem system = start(new Config());
+        ActorRef target = system.spawn(Props.partitions(Props.of(() -> (context, message) -> {
+            if (((Order) message).number() > 0) {
+                context.stash();
+            }
+            record(context, message);
+        }), Partitions.of(1).key("accountId").entities()), "accounts");
+        awaitDirect(target, new Order("a", 0, ""));
+        for (int number = 1; number <= 3; number++) {
+            target.tell(new Order("a", number, ""));
+            next();
+        }
+        ActorSystem other = start(new Config());
+        other.spawn(Props.partitions(recorder(), Partitions.of(1).key("accountId").entities().preferred(0)), "accounts");
+        for (int number = 1; number <= 3; number++) {
+            Seen moved = (Seen) next();
+            assertEquals(new Order("a", number, ""), moved.message());
+            assertTrue(moved.by().path().startsWith(other.address()));
+        }
+    }
+
+    @Test
+    void anEntityThatStopsLeavesDeadLetters() throws Exception {
+        ActorSystem system = start(new Config());
+        Probe letters = new Probe(system);
+        system.events().subscribe(letters.ref(), "dead-letters");
+        ActorRef target = system.spawn(Props.partitions(recorder(), ENTITIES));
+        ActorRef entity = awaitDirect(target, new Order("a", 0, ""));
+        target.tell(new Order("a", -1, ""));
+        next();
+        IntStream.range(0, 3).forEach(number -> target.tell(new Order("a", number, "")));
+        entity.stop();
+        gate.countDown();
+        for (int i = 0; i < 3; i++) {
+            DeadLetter letter = letters.expect(DeadLetter.class);
+            assertEquals(List.of(Code.STOPPED, "entity.Order"), List.of(letter.cause(), letter.type()));
+        }
+    }
+
+    @Test
+    void aNodeThatMayNotActHandlesNoDirectMessage() throws Exception {
+        ActorSystem system = start(new Config().set("cluster.quorum-lease.duration", "500ms").set("shutdown.when-downed", "off"));
+        ActorRef target = system.spawn(Props.singleton(Props.of(() -> new Actor() {
+            @Override
+            public void receive(Context context, Object message) {
+                try {
+                    record(context, message);
+                } catch (InterruptedException cancelled) {
+                    seen.add("interrupted");
+                }
+            }
+
+            @Override
+            public void postStop(Context context) {
+                seen.add(Thread.currentThread().isInterrupted() ? "the hook is interrupted" : "stopped");
+            }
+        }), Singleton.of()));
+        awaitDirect(target, new Order("a", 0, ""));
+        target.tell(new Order("a", -1, ""));
+        next();
+        target.tell(new Order("a", 1, ""));
+        system.cluster().down(system.address());
+        assertEquals("interrupted", next());
+        system.close();
+        assertEquals("stopped", next());
+    }
+}
