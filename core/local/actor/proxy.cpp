@@ -77,7 +77,8 @@ Ptr<Cell> find_receiver(Cell &first, std::string_view key) {
 
 const char *key_field_of(const Cell &first) {
     if (first.routing()) {
-        return first.routing()->key_field();
+        const char *field = first.routing()->key_field();
+        return field && *field ? field : nullptr;  // partitions without a field need an envelope with the key
     }
     // The proxies below a router have addresses too, but only the router knows the field.
     const Cell *parent = first.parent();
