@@ -15,9 +15,9 @@ public final class ActorRef {
     private static final Object ELSEWHERE = new Object();
 
     private final ActorSystem system;
-    private final long handle;
+    private final long handle; // 0 for a direct ask.
     private volatile String path;
-    private volatile Object target; // A Cell, a Proxy or ELSEWHERE; null: not known yet.
+    private volatile Object target; // A Cell, a Proxy, a DirectAsk or ELSEWHERE; null: not known yet.
 
     /** Takes the ownership of a handle, and frees it when this object is collected. */
     ActorRef(ActorSystem system, long handle) {
@@ -30,6 +30,13 @@ public final class ActorRef {
         this.system = system;
         this.handle = handle;
         this.target = cell;
+    }
+
+    /** The sender of the message of a direct ask. */
+    ActorRef(ActorSystem system, DirectAsk ask) {
+        this.system = system;
+        this.handle = 0;
+        this.target = ask;
     }
 
     void freeWhenCollected() {
@@ -96,7 +103,7 @@ public final class ActorRef {
         long size = system.types().outgoing(message).payload().length;
         Code[] code = new Code[1];
         Wait.until(() -> {
-            int number = Motet.ref_wait_writable(handle, size, 0);
+            int number = Motet.ref_wait_writable(handle(), size, 0);
             code[0] = number == 0 ? Code.OK : Code.of(number);
             return code[0] != Code.TIMEOUT;
         }, timeout);
@@ -107,13 +114,13 @@ public final class ActorRef {
     /** Sends a {@link Writable} to an actor of this node as soon as {@link #awaitWritable} would return. */
     public void notifyWritable(Object message, ActorRef actor) {
         long size = system.types().outgoing(message).payload().length;
-        check(Motet.ref_notify_writable(handle, size, actor.handle), "notify when writable");
+        check(Motet.ref_notify_writable(handle(), size, actor.handle()), "notify when writable");
         Reference.reachabilityFence(actor);
     }
 
     /** Stops the actor after its current message. It must be on this node. */
     public void stop() {
-        check(Motet.ref_stop_in_trace(handle, system.trace()), "stop");
+        check(Motet.ref_stop_in_trace(handle(), system.trace()), "stop");
     }
 
     /**
@@ -136,7 +143,7 @@ public final class ActorRef {
     public String path() {
         String known = path;
         if (known == null) {
-            known = Buffers.text(buffer -> Motet.ref_path(handle, buffer));
+            known = Buffers.text(buffer -> Motet.ref_path(handle(), buffer));
             path = known;
             Reference.reachabilityFence(this);
         }
@@ -148,7 +155,7 @@ public final class ActorRef {
      * its key.
      */
     public String name() {
-        String name = Buffers.text(buffer -> Motet.ref_name(handle, buffer));
+        String name = Buffers.text(buffer -> Motet.ref_name(handle(), buffer));
         Reference.reachabilityFence(this);
         return name;
     }
@@ -156,7 +163,7 @@ public final class ActorRef {
     @Override
     public boolean equals(Object other) {
         boolean equal = this == other
-                || other instanceof ActorRef ref && Motet.ref_equal(handle, ref.handle) != 0;
+                || other instanceof ActorRef ref && Motet.ref_equal(handle(), ref.handle()) != 0;
         Reference.reachabilityFence(this);
         Reference.reachabilityFence(other);
         return equal;
@@ -164,7 +171,7 @@ public final class ActorRef {
 
     @Override
     public int hashCode() {
-        int hash = Long.hashCode(Motet.ref_hash(handle));
+        int hash = Long.hashCode(Motet.ref_hash(handle()));
         Reference.reachabilityFence(this);
         return hash;
     }
@@ -181,6 +188,9 @@ public final class ActorRef {
 
     /** Returns null if the message must take the way of the engine. */
     private Code tellDirectly(Object message, ActorRef sender, byte[] trace) {
+        if (target instanceof DirectAsk ask) {
+            return ask.reply(message, sender, trace);
+        }
         Cell cell = sender == null || sender.system == system && sender.isJavaActor() ? receiver(message) : null;
         return cell == null ? null : cell.tell(message, sender, trace);
     }
@@ -217,7 +227,7 @@ public final class ActorRef {
 
     /** Sends a message through the engine. */
     Code send(Types.Outgoing message, ActorRef sender, byte[] trace) {
-        int code = Motet.ref_tell(handle, sender == null ? 0 : sender.handle, message.type(), message.payload(), trace);
+        int code = Motet.ref_tell(handle(), sender == null ? 0 : sender.handle(), message.type(), message.payload(), trace);
         Reference.reachabilityFence(this);
         Reference.reachabilityFence(sender);
         return code == 0 ? Code.OK : Code.of(code);
@@ -230,26 +240,34 @@ public final class ActorRef {
             return Code.OK;
         }
         Types.Outgoing outgoing = system.types().outgoing(message);
-        long to = asker == null ? 0 : asker.handle;
-        int code = Motet.ref_reply(handle, to, outgoing.type(), outgoing.payload(), trace);
+        long to = asker == null ? 0 : asker.handle();
+        int code = Motet.ref_reply(handle(), to, outgoing.type(), outgoing.payload(), trace);
         Reference.reachabilityFence(this);
         Reference.reachabilityFence(asker);
         return Code.of(code);
     }
 
+    /** The handler of a direct message from this sender has returned. An ask without a reply now fails when that actor ends. */
+    void awaitReplyFrom(ActorRef actor) {
+        if (handle == 0 && !((DirectAsk) target).hasDirectReply()) {
+            Motet.direct_unanswered(actor.handle, handle());
+            Reference.reachabilityFence(this);
+        }
+    }
+
     void watch(ActorRef target) {
-        check(Motet.ref_watch(handle, target.handle), "watch " + target);
+        check(Motet.ref_watch(handle(), target.handle()), "watch " + target);
         Reference.reachabilityFence(target);
     }
 
     void unwatch(ActorRef target) {
-        check(Motet.ref_unwatch(handle, target.handle), "unwatch " + target);
+        check(Motet.ref_unwatch(handle(), target.handle()), "unwatch " + target);
         Reference.reachabilityFence(target);
     }
 
-    /** Returns the handle. The caller must keep this object reachable until it no longer uses the handle. */
+    /** Returns the handle, for which a direct ask is handed over. The caller must keep this object reachable while it uses it. */
     long handle() {
-        return handle;
+        return handle != 0 ? handle : ((DirectAsk) target).handOver().handle;
     }
 
     private void check(int code, String what) {

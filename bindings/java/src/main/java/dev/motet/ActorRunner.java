@@ -46,7 +46,7 @@ final class ActorRunner {
         Motet.dispatcher_new(system.handle(), out);
         dispatcher = out[0];
         requests = new Requests(system, dispatcher);
-        asks = new Asks(system, dispatcher, this::call);
+        asks = new Asks(system, dispatcher, this::call, executor);
         tickType = system.types().number("java.Tick");
         recordsSpans = Motet.direct_records_spans(dispatcher) != 0;
         batch = new Batch(new RefCache(system));
@@ -245,7 +245,7 @@ final class ActorRunner {
             return Motet.dispatcher_complete(dispatcher, actor, handled, failed.code().number(), failed.text());
         }
         Types.Outgoing message = encodeLost(direct);
-        int result = Motet.direct_fail(dispatcher, actor, handled, failed.code().number(), failed.text(), senderOf(direct),
+        int result = Motet.direct_fail(dispatcher, actor, handled, failed.code().number(), failed.text(), direct.senderHandle(),
                 message.type(), message.payload(), direct.trace());
         Reference.reachabilityFence(direct);
         return result;
@@ -254,7 +254,7 @@ final class ActorRunner {
     void deadLetter(ActorRef target, DirectMessage direct, Code cause) {
         Types.Outgoing message = encodeLost(direct);
         Motet.direct_dead_letter(
-                target.handle(), cause.number(), null, senderOf(direct), message.type(), message.payload(), direct.trace());
+                target.handle(), cause.number(), null, direct.senderHandle(), message.type(), message.payload(), direct.trace());
         Reference.reachabilityFence(target);
         Reference.reachabilityFence(direct);
     }
@@ -262,7 +262,7 @@ final class ActorRunner {
     /** Passes a message that a stopped actor has not handled to its successor, or makes it a dead letter. */
     void giveBack(ActorRef target, DirectMessage direct) {
         Types.Outgoing message = encodeLost(direct);
-        Motet.direct_return(target.handle(), direct.state, senderOf(direct), message.type(), message.payload(), direct.trace());
+        Motet.direct_return(target.handle(), direct.state, direct.senderHandle(), message.type(), message.payload(), direct.trace());
         Reference.reachabilityFence(target);
         Reference.reachabilityFence(direct);
     }
@@ -276,10 +276,6 @@ final class ActorRunner {
         }
     }
 
-    private static long senderOf(Incoming message) {
-        return message.sender() == null ? 0 : message.sender().handle();
-    }
-
     /** reason: an addition for the log, such as why the message cannot be decoded; null: none. */
     void unhandled(Delivery delivery, String reason) {
         Motet.dispatcher_unhandled(dispatcher, delivery.actor(), delivery.index(), reason);
@@ -288,8 +284,8 @@ final class ActorRunner {
     /** Keeps a message for an actor, with the sender and the trace of the one that it handles. */
     void stash(long actor, ActorRef self, Incoming handled, Types.Outgoing message) {
         int code = handled instanceof DirectMessage
-                ? Motet.direct_stash(self.handle(), senderOf(handled), message.type(), message.payload(), handled.trace())
-                : Motet.dispatcher_stash(dispatcher, actor, senderOf(handled), message.type(), message.payload(), handled.trace());
+                ? Motet.direct_stash(self.handle(), handled.senderHandle(), message.type(), message.payload(), handled.trace())
+                : Motet.dispatcher_stash(dispatcher, actor, handled.senderHandle(), message.type(), message.payload(), handled.trace());
         Reference.reachabilityFence(handled);
         if (code < 0) {
             String what = "stashing " + system.types().name(message.type()) + ": ";
@@ -347,7 +343,7 @@ final class ActorRunner {
     /** Ends when the system has closed. */
     private void poll() {
         while (!ended) {
-            take(-1);
+            take(asks.tick());
         }
         try {
             Motet.system_wait(system.handle(), -1);

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeoutException;
 final class Answer<T> extends CompletableFuture<T> {
     private final ActorRef asked;
     private final Asks asks;
-    private final long number;
+    private final long number; // 0 for a direct ask.
 
     Answer(ActorRef asked, Asks asks, long number) {
         this.asked = asked;
@@ -57,7 +57,9 @@ final class Answer<T> extends CompletableFuture<T> {
     private void awaitInEngine() {
         if (!isDone()) {
             Pool.beforeWait();
-            asks.await(number);
+            if (number != 0) {
+                asks.await(number);
+            }
         }
     }
 

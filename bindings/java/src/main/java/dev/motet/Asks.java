@@ -23,6 +23,9 @@ final class Asks {
     private final ActorSystem system;
     private final long dispatcher;
     private final Executor executor;
+    private final Executor handlers;
+    private final YoungAsks young;
+    private final ActorRef afterClose; // Stands for the direct asks that the engine no longer takes.
     private final Map<Long, Ask> open = new ConcurrentHashMap<>();
     private final AtomicLong numbers = new AtomicLong();
     private final Queue<Batch> batches = new ConcurrentLinkedQueue<>(); // One for each thread that may wait in the engine.
@@ -31,21 +34,28 @@ final class Asks {
     private record Ask(CompletableFuture<Object> future, byte[] trace) {}
 
     /** executor: completes futures, and rejects no task. */
-    Asks(ActorSystem system, long dispatcher, Executor executor) {
+    Asks(ActorSystem system, long dispatcher, Executor executor, Executor handlers) {
         this.system = system;
         this.dispatcher = dispatcher;
         this.executor = executor;
+        this.handlers = handlers;
+        young = new YoungAsks(() -> Motet.dispatcher_wakeup(dispatcher));
+        afterClose = system.ref("/temp/closed");
         for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
             batches.add(new Batch(new RefCache(system)));
         }
     }
 
     CompletableFuture<Object> ask(ActorRef target, Object message, Duration timeout) {
-        Types.Outgoing outgoing = system.types().outgoing(message);
-        long number = numbers.incrementAndGet();
         long millis = Math.min(TimeUnit.MILLISECONDS.convert(timeout), LONGEST_MILLIS);
         byte[] trace = system.trace();
-        CompletableFuture<Object> future = expect(number, trace, target);
+        CompletableFuture<Object> future = askDirectly(target, message, millis, trace);
+        if (future != null) {
+            return future;
+        }
+        Types.Outgoing outgoing = system.types().outgoing(message);
+        long number = numbers.incrementAndGet();
+        future = expect(number, new Answer<>(target, this, number), trace);
         int code = Motet.dispatcher_ask(
                 dispatcher, target.handle(), number, outgoing.type(), outgoing.payload(), millis, trace);
         Reference.reachabilityFence(target);
@@ -59,13 +69,71 @@ final class Asks {
         return future;
     }
 
+    /** Returns null if the ask must take the way of the engine. */
+    private CompletableFuture<Object> askDirectly(ActorRef target, Object message, long millis, byte[] trace) {
+        Cell cell = millis > YoungAsks.MARGIN_MILLIS && message != null ? target.receiver(message) : null;
+        DirectAsk ask = cell == null ? null : new DirectAsk(this, target, message.getClass(), trace, millis);
+        if (ask == null || cell.tell(message, new ActorRef(system, ask), trace) == null) {
+            return null;
+        }
+        if (system.runner().isSimulated()) {
+            ask.handOver(); // Only the engine knows the simulated time.
+        } else {
+            young.add(ask);
+        }
+        return ask.future;
+    }
+
+    /** Creates the ask of the engine for a direct one. Unless that is open, it ends at once, so that replies are dead letters. */
+    ActorRef adopt(DirectAsk ask, boolean isOpen) {
+        long number = numbers.incrementAndGet();
+        boolean isSimulated = system.runner().isSimulated();
+        long elapsed = isSimulated ? 0 : TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - ask.began);
+        if (isOpen) {
+            expect(number, ask.future, ask.trace);
+        }
+        long[] out = new long[1];
+        try {
+            Motet.direct_ask(dispatcher, ask.target.handle(), number, types().register(ask.type), ask.timeoutMillis, elapsed, out);
+            Reference.reachabilityFence(ask);
+        } catch (MotetException refused) {
+            fail(number, refused.code() == Code.CLOSED ? closed() : refused);
+            return afterClose;
+        }
+        ActorRef adopted = new ActorRef(system, out[0]);
+        if (!isOpen) {
+            adopted.tell(new Failure(Code.STOPPED, ""), null, null);
+        }
+        return adopted;
+    }
+
+    /** For the poll thread. Returns how many milliseconds it may wait; negative: without limit. */
+    long tick() {
+        return young.tick();
+    }
+
+    /** Completes the future of a direct ask. If possible, the replying thread does so when it has left its actor. */
+    void finishAfterHandler(DirectAsk ask) {
+        if (!(handlers instanceof Pool pool && pool.addSequel(ask))) {
+            ask.runElsewhere();
+        }
+    }
+
+    void execute(Runnable completion) {
+        executor.execute(completion);
+    }
+
+    Types types() {
+        return system.types();
+    }
+
     /** Stops an actor. Its end is reported like the reply to an ask. */
     CompletableFuture<Object> gracefulStop(ActorRef target, Object message, Duration timeout) {
         Types.Outgoing outgoing = system.types().outgoing(message);
         long number = numbers.incrementAndGet();
         long millis = Math.min(TimeUnit.MILLISECONDS.convert(timeout), LONGEST_MILLIS);
         byte[] trace = system.trace();
-        CompletableFuture<Object> future = expect(number, trace, target);
+        CompletableFuture<Object> future = expect(number, new Answer<>(target, this, number), trace);
         try {
             Motet.dispatcher_graceful_stop(
                     dispatcher, target.handle(), number, outgoing.type(), outgoing.payload(), millis, trace);
@@ -109,12 +177,16 @@ final class Asks {
 
     /** Fails the asks that are still open after the replies that were taken before. */
     void close() {
-        open.keySet().forEach(number -> fail(number, MotetException.of(Code.CLOSED, "the system was closed before the answer came")));
+        young.close();
+        open.keySet().forEach(number -> fail(number, closed()));
     }
 
-    /** Creates the future for the reply with this number. */
-    private CompletableFuture<Object> expect(long number, byte[] trace, ActorRef asked) {
-        CompletableFuture<Object> future = new Answer<>(asked, this, number);
+    private static MotetException closed() {
+        return MotetException.of(Code.CLOSED, "the system was closed before the answer came");
+    }
+
+    /** Keeps the future for the reply with this number, and returns it. */
+    private CompletableFuture<Object> expect(long number, CompletableFuture<Object> future, byte[] trace) {
         open.put(number, new Ask(future, trace));
         future.whenComplete((value, error) -> open.remove(number));
         return future;
@@ -124,19 +196,23 @@ final class Asks {
         Ask ask = open.get(delivery.correlation());
         if (ask == null) {
             late(delivery);
-            return;
+        } else {
+            finish(ask.future(), ask.trace(), delivery);
         }
-        CompletableFuture<Object> future = ask.future();
-        byte[] trace = delivery.trace() == null ? ask.trace() : delivery.trace();
+    }
+
+    /** Completes a future in the trace of its reply, or else in that of the ask. */
+    void finish(CompletableFuture<Object> future, byte[] askTrace, Incoming reply) {
+        byte[] trace = reply.trace() == null ? askTrace : reply.trace();
         Scope outer = new Scope(system, null, trace).enter();
         Runnable unshare = null;
         try {
             unshare = system.shareTrace(trace);
-            if (delivery.kind() == Motet.DELIVERY_FAILURE) {
+            if (reply instanceof Delivery delivery && delivery.kind() == Motet.DELIVERY_FAILURE) {
                 String text = new String(delivery.payload(), StandardCharsets.UTF_8);
                 future.completeExceptionally(MotetException.of(Code.of(delivery.type()), text));
-            } else if (!future.complete(system.types().incoming(delivery.type(), delivery.payload(), delivery.sender()))) {
-                late(delivery);
+            } else if (!future.complete(valueOf(reply))) {
+                late(reply);
             }
         } catch (Throwable unreadable) {
             future.completeExceptionally(unreadable);
@@ -148,13 +224,17 @@ final class Asks {
         }
     }
 
+    private Object valueOf(Incoming reply) {
+        return reply instanceof Delivery delivery ? types().incoming(delivery.type(), delivery.payload(), delivery.sender())
+                : ((DirectMessage) reply).message;
+    }
+
     /** The owner of the future has canceled the ask. A later reply is a dead letter. */
-    private void late(Delivery delivery) {
-        if (delivery.kind() == Motet.DELIVERY_REPLY) {
-            ActorRef sender = delivery.sender();
-            Motet.dispatcher_late_reply(
-                    dispatcher, sender == null ? 0 : sender.handle(), delivery.type(), delivery.payload());
-            Reference.reachabilityFence(sender);
+    private void late(Incoming reply) {
+        if (!(reply instanceof Delivery delivery) || delivery.kind() == Motet.DELIVERY_REPLY) {
+            Types.Outgoing message = reply.encode(types());
+            Motet.dispatcher_late_reply(dispatcher, reply.senderHandle(), message.type(), message.payload());
+            Reference.reachabilityFence(reply);
         }
     }
 }

@@ -26,6 +26,9 @@ final class Handler {
      * @param rejection if it is not null, the message fails with it, and no code of the actor runs
      */
     static Failed call(Context context, Slice slice, Incoming message, Throwable rejection) {
+        if (message instanceof Delivery delivery && delivery.kind() == Motet.DELIVERY_TURN) {
+            return null;
+        }
         Runnable unshare = null;
         try {
             begin(context, slice, message);
@@ -96,13 +99,12 @@ final class Handler {
         context.behavior().receive(context, direct.open(runner.types()));
         if (!slice.handled) {
             runner.deadLetter(context.self(), direct, Code.UNHANDLED);
+        } else if (direct.sender() != null) {
+            direct.sender().awaitReplyFrom(context.self());
         }
     }
 
     private static void handle(Context context, Slice slice, Delivery delivery) throws Exception {
-        if (delivery.kind() == Motet.DELIVERY_TURN) {
-            return;
-        }
         Actor instance = context.instance();
         switch (delivery.type()) {
             case Motet.TYPE_PRE_START -> context.createInstance().preStart(context);

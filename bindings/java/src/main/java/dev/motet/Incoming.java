@@ -5,6 +5,11 @@ sealed interface Incoming permits Delivery, DirectMessage {
     /** Returns the sender; null if there is none. */
     ActorRef sender();
 
+    /** Returns 0 if there is no sender. The caller must keep this message reachable while it uses the handle. */
+    default long senderHandle() {
+        return sender() == null ? 0 : sender().handle();
+    }
+
     /** Returns the trace context of the handler; null if there is none. */
     byte[] trace();
 

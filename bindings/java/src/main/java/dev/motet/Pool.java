@@ -6,7 +6,9 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
@@ -33,6 +35,12 @@ final class Pool implements Executor {
     private static final int PROBE_EACH = 8; // looks, while a thread seems to wait in the same task
     private static final int FIRST_VIRTUAL_JDK = 24; // Before, one that waits in a synchronized block keeps its carrier.
 
+    /** The short rest of the work of a task, which must not run inside it. */
+    interface Sequel extends Runnable {
+        /** Passes it to another executor, because its thread has stalled. Does not wait, and does not throw. */
+        void runElsewhere();
+    }
+
     /** A task that has given its thread to others. due: the number of taken tasks at which they have had their turn. */
     private record Yielded(Runnable task, long due) {}
 
@@ -41,6 +49,7 @@ final class Pool implements Executor {
     private final Thread monitor;
     private final ThreadFactory virtual; // Null before FIRST_VIRTUAL_JDK.
     private volatile boolean monitored; // Written under this.
+    private volatile boolean takesSequels = true; // Written under this. If they block, threads must be left for tasks.
     private volatile int looksWithQueue; // Counts the looks of the monitor that have found queued tasks.
     private final Deque<Runnable> tasks = new ArrayDeque<>(); // Under this, as all below.
     private final Deque<Yielded> yielded = new ArrayDeque<>();
@@ -74,7 +83,19 @@ final class Pool implements Executor {
         }
     }
 
-    /** Lets other threads run the next task of the calling thread, which is about to wait. */
+    /** Lets the calling thread run a sequel after its present task, which saves waking another one. Returns whether it will. */
+    boolean addSequel(Sequel sequel) {
+        if (!(Thread.currentThread() instanceof Worker worker && worker.pool == this && takesSequels)) {
+            return false;
+        }
+        worker.sequels.add(sequel);
+        if (!monitored) {
+            wakeMonitor();
+        }
+        return true;
+    }
+
+    /** Lets other threads run the sequels and the next task of the calling thread, which is about to wait. */
     static void beforeWait() {
         if (Thread.currentThread() instanceof Worker worker) {
             worker.release();
@@ -84,6 +105,8 @@ final class Pool implements Executor {
     /** Ends the threads when the queue is empty. */
     synchronized void end() {
         ended = true;
+        takesSequels = false;
+        threads.forEach(Worker::releaseSequels);
         notifyAll();
         LockSupport.unpark(monitor);
     }
@@ -95,6 +118,7 @@ final class Pool implements Executor {
 
         Scope scope; // Faster than a ThreadLocal.
         private final Pool pool;
+        private final Queue<Sequel> sequels = new ConcurrentLinkedQueue<>();
         private volatile Runnable next;
         private volatile ThreadProbe probe;
         private volatile boolean isIdle;
@@ -125,6 +149,12 @@ final class Pool implements Executor {
 
         private void runTask(Runnable task) {
             BEGUN.setOpaque(this, begun + 1);
+            for (Runnable part = task; part != null; part = sequels.poll()) {
+                runPart(part);
+            }
+        }
+
+        private void runPart(Runnable task) {
             try {
                 task.run();
             } catch (Throwable failure) {
@@ -141,6 +171,13 @@ final class Pool implements Executor {
             Runnable task = takeNext();
             if (task != null) {
                 pool.queue(task);
+            }
+            releaseSequels();
+        }
+
+        private void releaseSequels() {
+            for (Sequel sequel = sequels.poll(); sequel != null; sequel = sequels.poll()) {
+                sequel.runElsewhere();
             }
         }
 
@@ -211,7 +248,12 @@ final class Pool implements Executor {
     private void start() {
         Worker thread = new Worker(this, name + ++started);
         threads.add(thread);
+        countThreads();
         thread.start();
+    }
+
+    private void countThreads() {
+        takesSequels = !ended && threads.size() < MOST / 2;
     }
 
     /** Returns the next task; null if the thread is no longer needed. */
@@ -222,6 +264,7 @@ final class Pool implements Executor {
             long left = (end - System.nanoTime()) / 1_000_000;
             if (ended || left <= 0) {
                 threads.remove(thread);
+                countThreads();
                 return null;
             }
             idle++;
@@ -283,7 +326,7 @@ final class Pool implements Executor {
             } else {
                 thread.release();
             }
-            advances |= thread.next != null;
+            advances |= thread.next != null || !thread.sequels.isEmpty();
         }
         monitored = advances || queued() > 0;
         return queued() > 0 ? all : new Worker[0];
