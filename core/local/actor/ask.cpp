@@ -36,6 +36,9 @@ Result<Ptr<Ask>> Ask::adopt(System &system, ActorRef &target, TypeId type, Nanos
     if (Status refused = ask->open(elapsed); !refused.ok()) {
         return refused;
     }
+    if (elapsed >= timeout) {  // a late reply must not overtake the timer
+        ask->expire();
+    }
     return ask;
 }
 
