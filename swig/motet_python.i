@@ -59,6 +59,9 @@ bool read_handle(PyObject *object, const char *name, void **pointer) {
         *pointer = cell->ref;  // a cell is also the handle of its actor
         return true;
     }
+    if (auto *ask = motet::python::as_ask(object); ask && std::strcmp(name, "motet_ref_t") == 0) {
+        return ask->hand_over() && (*pointer = ask->ref);
+    }
     if (!PyCapsule_IsValid(object, name)) {
         PyErr_Format(PyExc_TypeError, "a %s was expected, not %R", name, object);
         return false;
@@ -257,6 +260,11 @@ static void TYPE##_destroy(PyObject *capsule) {
 %ignore motet_dispatcher_await;
 %ignore motet_ref_interrupted;
 %ignore motet_direct_actor;
+%ignore motet_direct_key_field;
+%ignore motet_direct_receiver;
+%ignore motet_direct_may_act;
+%ignore motet_direct_ask;
+%ignore motet_direct_unanswered;
 %ignore motet_direct_state;
 %ignore motet_direct_open;
 %ignore motet_direct_mailbox_size;
@@ -282,6 +290,8 @@ static void TYPE##_destroy(PyObject *capsule) {
 %nothread motet_dispatcher_graceful_stop;
 %nothread motet_dispatcher_complete;
 %nothread motet_direct_dead_letter;
+%nothread motet_direct_return;
+%nothread motet_direct_stash;
 %nothread motet_direct_fail;
 %nothread motet_dispatcher_unhandled;
 %nothread motet_dispatcher_late_reply;

@@ -100,6 +100,7 @@ bool CellBase::take(Object &context) {
         }
         assign(ContextBase::from(context.get())->cell, object());
         assign(ContextBase::from(context.get())->encoded, Py_None);
+        ContextBase::from(context.get())->is_direct = true;
     }
     ContextBase &filled = *ContextBase::from(context.get());
     message = Object(std::exchange(filled.message, message.release()));
@@ -107,6 +108,47 @@ bool CellBase::take(Object &context) {
     trace = Object(std::exchange(filled.trace, trace.release()));
     filled.is_mutable = is_mutable;
     return true;
+}
+
+Object CellBase::make_variables(PyObject *trace) {
+    const SchedulerBase &owner = *SchedulerBase::from(scheduler);
+    const Object scope(PyType_GenericAlloc(reinterpret_cast<PyTypeObject *>(owner.scope_class), 0));
+    Object variables(scope ? PyObject_CallNoArgs(constants.new_variables) : nullptr);
+    if (!variables) {
+        return Object();
+    }
+    ScopeBase &filled = *ScopeBase::from(scope.get());
+    filled.node = Py_NewRef(owner.node);
+    filled.self_handle = Py_NewRef(object());
+    filled.trace = Py_NewRef(trace);
+    if (!call(constants.run_in_variables, variables.get(), constants.set_scope, scope.get())) {
+        return Object();
+    }
+    if (trace == Py_None || owner.find_trace == Py_None) {
+        return variables;
+    }
+    const Object share(PyObject_GetAttr(owner.node, constants.share_trace));
+    return share && call(constants.run_in_variables, variables.get(), share.get(), trace) ? std::move(variables)
+                                                                                          : Object();
+}
+
+// Copying the variables of an earlier message is faster than making new ones.
+Object CellBase::variables_for(PyObject *trace) {
+    constexpr Py_ssize_t kMostKnown = 256;
+    PyObject *known = SchedulerBase::from(scheduler)->variables;
+    if (trace != Py_None) {
+        return make_variables(trace);
+    }
+    Object first = Object::share(PyDict_GetItem(known, object()));
+    if (!first) {
+        if (PyDict_Size(known) >= kMostKnown) {
+            PyDict_Clear(known);
+        }
+        if (!(first = make_variables(trace)) || PyDict_SetItem(known, object(), first.get()) < 0) {
+            return Object();
+        }
+    }
+    return call(constants.copy_variables, first.get());
 }
 
 // As a payload does, a direct message stays as it was for a forward, the stash and a dead letter.
@@ -128,40 +170,47 @@ Object CellBase::call_handler(PyObject *context, PyObject *message) {
     return call_method(actor.get(), name ? name : constants.receive, context, message);
 }
 
-// Returns None, or the outcome of a handler that has not returned None. untraced: makes the context variables for a
-// message without a trace; it is looked up once for many messages.
-Object CellBase::handle_next(Object &context, Object &untraced) {
+Object CellBase::release_ask(PyObject *sender) {
+    if (Ask *ask = as_ask(sender); ask && !ask->is_answered) {
+        if (!ask->hand_over()) {
+            return Object();
+        }
+        motet_direct_unanswered(ref, ask->ref);
+    }
+    return none();
+}
+
+// Returns None, or the outcome of a handler that has not returned None.
+Object CellBase::handle_next(Object &context) {
     if (!take(context)) {
         return Object();
     }
     handled_direct = true;
-    PyObject *trace = ContextBase::from(context.get())->trace;
-    if (trace == Py_None && !untraced) {
-        untraced = Object::share(PyDict_GetItem(SchedulerBase::from(scheduler)->variables, object()));
-    }
-    const Object variables = trace == Py_None && untraced ? Object(PyObject_CallNoArgs(untraced.get()))
-                                                          : call_method(object(), constants.variables_for, trace);
+    const ContextBase &handled = *ContextBase::from(context.get());
+    const Object variables = variables_for(handled.trace);
     const Object result =
         variables ? call(constants.run_in_variables, variables.get(), constants.handle_message, context.get())
                   : Object();
     // A lambda that sends a message returns the code.
     const bool is_done = result.get() == Py_None || result.get() == SchedulerBase::from(scheduler)->accepted;
-    return is_done ? none() : make_outcome(context, variables, result);
+    return is_done ? release_ask(handled.sender) : make_outcome(context, variables, result);
 }
 
 // Returns None when the condition is false or no message is left, False when the event loop or the engine comes first,
 // or the outcome of a handler.
 template <class Condition> Object CellBase::handle_while(Condition may_begin) {
     const SchedulerBase &owner = *SchedulerBase::from(scheduler);
-    Object context, untraced;
-    while (!unstashed && !owner.closed) {
+    Object context;
+    while (!must_complete && !owner.closed) {
         if (!last || !may_begin(*last->next)) {
             return none();
         }
-        if (state() & MOTET_DIRECT_INTERRUPTED) {
+        const uint32_t seen = state();
+        must_complete = (seen & MOTET_DIRECT_FENCED) && motet_direct_may_act(ref) == 0;
+        if (must_complete || (seen & MOTET_DIRECT_INTERRUPTED)) {
             break;
         }
-        if (Object outcome = handle_next(context, untraced); outcome.get() != Py_None) {
+        if (Object outcome = handle_next(context); outcome.get() != Py_None) {
             return outcome;
         }
         if (owner.is_past_deadline()) {
@@ -218,7 +267,9 @@ Object CellBase::close() {
     idle = false;
     Object left(PyList_New(0));
     for (Object context; left && last;) {
-        if (!take(context) || PyList_Append(left.get(), context.get()) < 0) {
+        const auto sent_in = static_cast<int32_t>(last->next->state);
+        const Object pair(take(context) ? Py_BuildValue("(iO)", sent_in, context.get()) : nullptr);
+        if (!pair || PyList_Append(left.get(), pair.get()) < 0) {
             return Object();
         }
     }

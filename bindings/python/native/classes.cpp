@@ -21,6 +21,7 @@ static PyTypeObject *make_context_class() {
                                    object_field("_sender", offsetof(ContextBase, sender)),
                                    object_field("_trace", offsetof(ContextBase, trace)),
                                    object_field("_encoded", offsetof(ContextBase, encoded)),
+                                   flag_field("_is_direct", offsetof(ContextBase, is_direct)),
                                    {}};
     static PyMethodDef methods[] = {{}};
     return ContextBase::make_class("motet._native.ContextBase", fields, methods);
@@ -69,8 +70,28 @@ static PyTypeObject *make_ref_class() {
     static PyMemberDef fields[] = {
         object_field("_node", offsetof(RefBase, node)), object_field("_handle", offsetof(RefBase, handle)), {}};
     static PyMethodDef methods[] = {
-        {"tell", reinterpret_cast<PyCFunction>(tell), METH_FASTCALL | METH_KEYWORDS, kAboutTell}, {}};
+        {"tell", reinterpret_cast<PyCFunction>(tell), METH_FASTCALL | METH_KEYWORDS, kAboutTell},
+        method<&RefBase::ask>("_ask"),
+        {}};
     return RefBase::make_class("motet._native.RefBase", fields, methods);
+}
+
+static PyTypeObject *make_ask_class() {
+    static PyMemberDef fields[] = {{}};
+    static PyMethodDef methods[] = {{}};
+    return Ask::make_class("motet._native.Ask", fields, methods);
+}
+
+static PyTypeObject *make_asks_class() {
+    static PyMemberDef fields[] = {object_field("dispatcher", offsetof(AsksBase, dispatcher)),
+                                   object_field("numbers", offsetof(AsksBase, numbers)),
+                                   object_field("futures", offsetof(AsksBase, futures)),
+                                   object_field("young", offsetof(AsksBase, young)),
+                                   object_field("nobody", offsetof(AsksBase, nobody)),
+                                   flag_field("ticking", offsetof(AsksBase, ticking)),
+                                   {}};
+    static PyMethodDef methods[] = {method<&AsksBase::hand_over_old>("hand_over_old"), {}};
+    return AsksBase::make_class("motet._native.AsksBase", fields, methods);
 }
 
 static PyTypeObject *make_cell_class() {
@@ -78,13 +99,15 @@ static PyTypeObject *make_cell_class() {
                                    object_field("instance", offsetof(CellBase, instance)),
                                    object_field("receive", offsetof(CellBase, receive)),
                                    flag_field("idle", offsetof(CellBase, idle)),
-                                   flag_field("unstashed", offsetof(CellBase, unstashed)),
+                                   flag_field("must_complete", offsetof(CellBase, must_complete)),
                                    flag_field("handled_direct", offsetof(CellBase, handled_direct)),
                                    flag_field("needs_resume", offsetof(CellBase, needs_resume)),
                                    {}};
     static PyMethodDef methods[] = {method<&CellBase::attach>("attach"),
+                                    method<&CellBase::variables_for>("variables_for"),
                                     method<&CellBase::dispatch>("dispatch"),
                                     method<&CellBase::handle_before>("handle_before"),
+                                    method<&CellBase::release_ask>("release_ask"),
                                     method<&CellBase::pause>("pause"),
                                     method<&CellBase::wake>("wake"),
                                     method<&CellBase::make_room>("make_room"),
@@ -94,16 +117,21 @@ static PyTypeObject *make_cell_class() {
 }
 
 static PyTypeObject *make_scheduler_class() {
-    static PyMemberDef fields[] = {object_field("dispatcher", offsetof(SchedulerBase, dispatcher)),
+    static PyMemberDef fields[] = {object_field("node", offsetof(SchedulerBase, node)),
+                                   object_field("asks", offsetof(SchedulerBase, asks)),
+                                   object_field("dispatcher", offsetof(SchedulerBase, dispatcher)),
                                    object_field("cells", offsetof(SchedulerBase, cells)),
                                    object_field("shapes", offsetof(SchedulerBase, shapes)),
+                                   object_field("keys", offsetof(SchedulerBase, keys)),
                                    object_field("variables", offsetof(SchedulerBase, variables)),
                                    object_field("context_class", offsetof(SchedulerBase, context_class)),
+                                   object_field("scope_class", offsetof(SchedulerBase, scope_class)),
                                    object_field("accepted", offsetof(SchedulerBase, accepted)),
                                    object_field("find_trace", offsetof(SchedulerBase, find_trace)),
                                    object_field("ready", offsetof(SchedulerBase, ready)),
                                    flag_field("scheduled", offsetof(SchedulerBase, scheduled)),
                                    flag_field("simulated", offsetof(SchedulerBase, simulated)),
+                                   flag_field("records_spans", offsetof(SchedulerBase, records_spans)),
                                    flag_field("closed", offsetof(SchedulerBase, closed)),
                                    {}};
     static PyMethodDef methods[] = {method<&SchedulerBase::send>("send"),
@@ -120,12 +148,25 @@ static PyObject *handle_message(PyObject *, PyObject *context) {
 
 static bool make_constants() {
     static PyMethodDef handler = {"handle_message", handle_message, METH_O, nullptr};
-    const std::pair<PyObject **, const char *> names[] = {
-        {&constants.receive, "receive"},     {&constants.variables_for, "variables_for"},
-        {&constants.resume, "resume"},       {&constants.refuse, "refuse"},
-        {&constants.fields_of, "fields_of"}, {&constants.schedule, "schedule"},
-        {&constants.scheduler, "scheduler"}, {&constants.tell_encoded, "_tell_encoded"},
-        {&constants.complete, "complete"},   {&constants.tag, "$type"}};
+    const std::pair<PyObject **, const char *> names[] = {{&constants.receive, "receive"},
+                                                          {&constants.share_trace, "share_trace"},
+                                                          {&constants.resume, "resume"},
+                                                          {&constants.refuse, "refuse"},
+                                                          {&constants.fields_of, "fields_of"},
+                                                          {&constants.schedule, "schedule"},
+                                                          {&constants.scheduler, "scheduler"},
+                                                          {&constants.tell_encoded, "_tell_encoded"},
+                                                          {&constants.complete, "complete"},
+                                                          {&constants.key_attribute, "key_attribute"},
+                                                          {&constants.ask_encoded, "ask_encoded"},
+                                                          {&constants.create_future, "create_future"},
+                                                          {&constants.done, "done"},
+                                                          {&constants.set_result, "set_result"},
+                                                          {&constants.settle, "settle"},
+                                                          {&constants.fail_closed, "fail_closed"},
+                                                          {&constants.number_of, "number_of"},
+                                                          {&constants.start_ticks, "start_ticks"},
+                                                          {&constants.tag, "$type"}};
     for (const auto &[constant, text] : names) {
         if (!(*constant = PyUnicode_InternFromString(text))) {
             return false;
@@ -136,13 +177,18 @@ static bool make_constants() {
     const Object variable_class(variables ? PyObject_GetAttrString(module.get(), "ContextVar") : nullptr);
     const Object name(variable_class ? Py_BuildValue("(s)", "motet.scope") : nullptr);
     const Object without_scope(name ? Py_BuildValue("{sO}", "default", Py_None) : nullptr);
-    return without_scope &&
+    const Object asyncio(without_scope ? PyImport_ImportModule("asyncio") : nullptr);
+    constants.new_variables = Py_XNewRef(variables.get());
+    return asyncio && (constants.running_loop = PyObject_GetAttrString(asyncio.get(), "_get_running_loop")) &&
            (constants.current_scope = PyObject_Call(variable_class.get(), name.get(), without_scope.get())) &&
            (constants.get_scope = PyObject_GetAttrString(constants.current_scope, "get")) &&
+           (constants.set_scope = PyObject_GetAttrString(constants.current_scope, "set")) &&
+           (constants.copy_variables = PyObject_GetAttrString(variables.get(), "copy")) &&
            (constants.run_in_variables = PyObject_GetAttrString(variables.get(), "run")) &&
            (constants.handle_message = PyCFunction_NewEx(&handler, nullptr, nullptr)) &&
            (constants.context_class = make_context_class()) && (constants.scheduler_class = make_scheduler_class()) &&
            (constants.scope_class = make_scope_class()) && (constants.ref_class = make_ref_class()) &&
+           (constants.ask_class = make_ask_class()) && (constants.asks_class = make_asks_class()) &&
            (constants.cell_class = make_cell_class());
 }
 
@@ -151,7 +197,7 @@ bool add_classes(PyObject *module) {
         return false;
     }
     for (PyTypeObject *added : {constants.cell_class, constants.context_class, constants.scheduler_class,
-                                constants.scope_class, constants.ref_class}) {
+                                constants.scope_class, constants.ref_class, constants.asks_class}) {
         if (PyModule_AddType(module, added) < 0) {
             return false;
         }

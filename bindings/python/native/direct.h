@@ -1,6 +1,7 @@
 // The path of a direct message (docs/internals/direct-messages.md), as base classes for the classes in Python.
-// Knows: the direct mailbox, the state of an actor, the list of ready actors. Must never know: the rare cases. It calls
-// methods of the derived classes for them, which are written in Python. _native.pyi describes both sides.
+// Knows: the direct mailbox, the state of an actor, the list of ready actors, direct asks. Must never know: the rare
+// cases. It calls methods of the derived classes for them, which are written in Python. _native.pyi describes both
+// sides.
 //
 // The interpreter lock is the only lock. A call of Python or a new object can release it, or run any code.
 #pragma once
@@ -10,15 +11,26 @@
 #include <motet/direct.h>
 #include <motet/trace.h>
 
+#include <ctime>
+
 namespace motet::python {
 
 struct SchedulerBase;
+
+inline int64_t now_on(clockid_t clock) {
+    timespec now;
+    clock_gettime(clock, &now);
+    return int64_t{now.tv_sec} * 1'000'000'000 + now.tv_nsec;
+}
+
+// It is read after each message. The exact clock would cost a tenth of a message.
+inline int64_t coarse_now() { return now_on(CLOCK_MONOTONIC_COARSE); }
 
 // A message in a direct mailbox.
 struct DirectMessage {
     DirectMessage *next;
     PyObject *message;
-    PyObject *sender;  // a cell, or None
+    PyObject *sender;  // a cell, an ask, or None
     PyObject *trace;   // bytes, or None
     uint32_t state;
     uint16_t size;  // bytes
@@ -29,8 +41,8 @@ struct DirectMessage {
 // A message that shares no mutable part with its sender.
 struct Copy {
     Object message;  // nothing: it must be encoded
-    uint16_t size;
-    bool is_mutable;  // otherwise it is the object of the sender
+    uint16_t size = 0;
+    bool is_mutable = false;  // otherwise it is the object of the sender
 };
 
 struct ContextBase : Instance<ContextBase> {
@@ -39,6 +51,7 @@ struct ContextBase : Instance<ContextBase> {
     PyObject *sender;
     PyObject *trace;
     PyObject *encoded;
+    bool is_direct;
     bool is_mutable;  // the direct message
 
     void each_object(auto visit) {
@@ -71,6 +84,53 @@ struct RefBase : Instance<RefBase> {
 
     // sender: a reference, or None.
     Object tell(PyObject *message, PyObject *sender);
+    Object ask(PyObject *message, PyObject *timeout);
+};
+
+// The sender of the direct message of an ask. It is also a handle: its first use as one hands it over to the engine.
+struct Ask : Instance<Ask> {
+    PyObject *asks;
+    PyObject *target;  // a handle
+    PyObject *message_class;
+    PyObject *loop;    // of the future
+    PyObject *future;  // nullptr: it was answered or handed over
+    motet_ref_t *ref;  // nullptr: it was not handed over
+    int64_t begun;     // nanoseconds
+    int64_t timeout;   // nanoseconds
+    bool is_answered;  // by a direct message
+
+    ~Ask() { motet_ref_free(ref); }
+
+    void each_object(auto visit) {
+        for (PyObject **field : {&asks, &target, &message_class, &loop, &future}) {
+            visit(*field);
+        }
+    }
+
+    // Completes the future. Returns None if the engine must take the reply, and otherwise its code.
+    Object answer(SchedulerBase &scheduler, PyObject *reply);
+    // Sets ref. Returns false after an exception.
+    bool hand_over();
+};
+
+struct AsksBase : Instance<AsksBase> {
+    PyObject *dispatcher;
+    PyObject *numbers;
+    PyObject *futures;
+    PyObject *young;
+    PyObject *nobody;
+    bool ticking;
+
+    void each_object(auto visit) {
+        for (PyObject **field : {&dispatcher, &numbers, &futures, &young, &nobody}) {
+            visit(*field);
+        }
+    }
+
+    // Returns the future of the reply, or None if the engine must take the ask. asker: a handle, or None.
+    Object send(SchedulerBase &scheduler, PyObject *target, PyObject *message, PyObject *timeout, PyObject *asker,
+                PyObject *trace);
+    Object hand_over_old(PyObject *all);
 };
 
 struct CellBase : Instance<CellBase> {
@@ -88,7 +148,7 @@ struct CellBase : Instance<CellBase> {
     bool idle;            // Python has the turn, and no handler runs or waits
     bool ready;           // it is in the list of its scheduler
     bool closed;
-    bool unstashed;
+    bool must_complete;
     bool handled_direct;
     bool needs_resume;
 
@@ -113,29 +173,42 @@ struct CellBase : Instance<CellBase> {
     bool run_slice(int most);
 
     Object attach(PyObject *handle);
+    Object variables_for(PyObject *trace);
     Object dispatch(PyObject *context);
     Object call_handler(PyObject *context, PyObject *message);
     Object handle_before(PyObject *arrival);
+    Object release_ask(PyObject *sender);
     Object pause();
     Object wake();
     Object make_room();
     Object close();
 
   private:
-    bool has_engine_work() const { return unstashed || (state() & (MOTET_DIRECT_MAIL | MOTET_DIRECT_INTERRUPTED)); }
+    bool has_engine_work() const { return must_complete || (state() & (MOTET_DIRECT_MAIL | MOTET_DIRECT_INTERRUPTED)); }
     bool is_full() const { return count > capacity || bytes >= most_bytes; }
     Object refuse(int32_t cause, const Copy &copy, PyObject *sender, PyObject *trace);
     bool take(Object &context);
-    Object handle_next(Object &context, Object &untraced);
+    Object make_variables(PyObject *trace);
+    Object handle_next(Object &context);
     template <class Condition> Object handle_while(Condition may_begin);
 };
 
+// A copy of a message, and the cell that takes it directly.
+struct Route {
+    Object receiver;  // nothing: the engine must take the message, or an exception is set
+    Copy copy;
+};
+
 struct SchedulerBase : Instance<SchedulerBase> {
+    PyObject *node;
+    PyObject *asks;
     PyObject *dispatcher;
     PyObject *cells;
     PyObject *shapes;
+    PyObject *keys;
     PyObject *variables;
     PyObject *context_class;
+    PyObject *scope_class;
     PyObject *accepted;
     PyObject *find_trace;  // a function that replaces the trace of the scope, or None
     PyObject *ready;
@@ -147,11 +220,12 @@ struct SchedulerBase : Instance<SchedulerBase> {
     bool yields;
     bool scheduled;
     bool simulated;
+    bool records_spans;
     bool closed;
 
     void each_object(auto visit) {
-        for (PyObject **field :
-             {&dispatcher, &cells, &shapes, &variables, &context_class, &accepted, &find_trace, &ready}) {
+        for (PyObject **field : {&node, &asks, &dispatcher, &cells, &shapes, &keys, &variables, &context_class,
+                                 &scope_class, &accepted, &find_trace, &ready}) {
             visit(*field);
         }
     }
@@ -165,21 +239,31 @@ struct SchedulerBase : Instance<SchedulerBase> {
     bool may_continue();
     // Sets an exception only if the class of the message is invalid.
     Copy copy(PyObject *message);
+    Route route(PyObject *target, PyObject *message, PyObject *trace);
 
     Object send(PyObject *target, PyObject *message, PyObject *sender, PyObject *trace);
     Object run_ready(PyObject *nanoseconds);
     Object start_clock();
     Object is_late() { return boolean(is_past_deadline()); }
+
+  private:
+    CellBase *cell_with(uint64_t number);
+    Object key_of(PyObject *message, const char *field);
+    CellBase *receiver_behind(const motet_ref_t *proxy, const char *field, PyObject *message);
 };
 
 // The classes and names that exist once in the process.
 struct Constants {
-    PyTypeObject *cell_class, *context_class, *scheduler_class, *scope_class, *ref_class;
-    PyObject *current_scope;     // a context variable
-    PyObject *get_scope;         // its method get
-    PyObject *run_in_variables;  // contextvars.Context.run
-    PyObject *handle_message;    // a function of a context, which calls its handler
-    PyObject *receive, *variables_for, *resume, *complete, *refuse, *fields_of, *schedule, *scheduler, *tell_encoded;
+    PyTypeObject *cell_class, *context_class, *scheduler_class, *scope_class, *ref_class, *ask_class, *asks_class;
+    PyObject *current_scope;                                      // a context variable
+    PyObject *get_scope, *set_scope;                              // its methods
+    PyObject *new_variables, *copy_variables, *run_in_variables;  // contextvars.Context and its methods
+    PyObject *handle_message;                                     // a function of a context, which calls its handler
+    PyObject *running_loop;  // a function that returns the event loop of this thread, or None
+    // Names of attributes.
+    PyObject *receive, *share_trace, *resume, *complete, *refuse, *fields_of, *key_attribute, *schedule, *scheduler;
+    PyObject *tell_encoded, *ask_encoded, *create_future, *done, *set_result, *settle, *fail_closed, *number_of,
+        *start_ticks;
     PyObject *tag;  // the key that names the type of a map
 };
 inline Constants constants;
@@ -187,6 +271,21 @@ inline Constants constants;
 // Returns nullptr for any other object.
 inline CellBase *as_cell(PyObject *object) {
     return PyObject_TypeCheck(object, constants.cell_class) ? CellBase::from(object) : nullptr;
+}
+
+inline Ask *as_ask(PyObject *object) { return Py_IS_TYPE(object, constants.ask_class) ? Ask::from(object) : nullptr; }
+
+// Returns the reference of a capsule or a cell, and nullptr for any other object.
+inline motet_ref_t *ref_of(PyObject *handle) {
+    if (PyCapsule_CheckExact(handle)) {
+        return static_cast<motet_ref_t *>(PyCapsule_GetPointer(handle, "motet_ref_t"));
+    }
+    const CellBase *cell = as_cell(handle);
+    return cell ? cell->ref : nullptr;
+}
+
+inline motet_dispatcher_t *dispatcher_of(PyObject *handle) {
+    return static_cast<motet_dispatcher_t *>(PyCapsule_GetPointer(handle, "motet_dispatcher_t"));
 }
 
 // Copies a message if it is small, and its fields have their shapes (_types.py). fields: None fits no message.

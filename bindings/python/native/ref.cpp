@@ -2,31 +2,47 @@
 
 namespace motet::python {
 
-Object RefBase::tell(PyObject *message, PyObject *sender) {
-    if (!node || !handle || (sender != Py_None && !PyObject_TypeCheck(sender, constants.ref_class))) {
-        return Object(PyErr_Format(PyExc_TypeError, "the sender must be a motet.ActorRef or None, not %R", sender));
+// Calls a function with the scheduler of a reference, the handle of the actor that runs now, and the current trace.
+template <class Send> static Object in_scope(const RefBase &target, Send send) {
+    if (!target.node || !target.handle) {
+        return Object(PyErr_Format(PyExc_TypeError, "the reference is not initialized"));
     }
     const Object found(PyObject_CallNoArgs(constants.get_scope));
-    const CellBase *cell = as_cell(handle);
-    const Object scheduler =
-        cell ? Object::share(cell->scheduler) : Object(PyObject_GetAttr(node, constants.scheduler));
-    if (!found || !scheduler) {
+    const CellBase *cell = as_cell(target.handle);
+    const Object held =
+        cell ? Object::share(cell->scheduler) : Object(PyObject_GetAttr(target.node, constants.scheduler));
+    if (!found || !held) {
         return Object();
     }
+    SchedulerBase &scheduler = *SchedulerBase::from(held.get());
     const ScopeBase *scope = found.get() == Py_None ? nullptr : ScopeBase::from(found.get());
     // Sending can run Python code, which can replace the fields of the scope.
-    const Object from = Object::share(sender != Py_None ? RefBase::from(sender)->handle
-                                      : scope           ? scope->self_handle
-                                                        : Py_None);
-    PyObject *find_trace = SchedulerBase::from(scheduler.get())->find_trace;
-    const Object trace = find_trace != Py_None ? Object(PyObject_CallNoArgs(find_trace))
-                                               : Object::share(scope && scope->node == node ? scope->trace : Py_None);
-    if (!trace) {
-        return Object();
+    const Object self = Object::share(scope ? scope->self_handle : Py_None);
+    const Object trace = scheduler.find_trace != Py_None
+                             ? Object(PyObject_CallNoArgs(scheduler.find_trace))
+                             : Object::share(scope && scope->node == target.node ? scope->trace : Py_None);
+    return trace ? send(scheduler, self.get(), trace.get()) : Object();
+}
+
+Object RefBase::tell(PyObject *message, PyObject *sender) {
+    if (sender != Py_None && !PyObject_TypeCheck(sender, constants.ref_class)) {
+        return Object(PyErr_Format(PyExc_TypeError, "the sender must be a motet.ActorRef or None, not %R", sender));
     }
-    Object code = SchedulerBase::from(scheduler.get())->send(handle, message, from.get(), trace.get());
-    return code.get() == Py_None ? call_method(object(), constants.tell_encoded, message, from.get(), trace.get())
-                                 : std::move(code);
+    return in_scope(*this, [&](SchedulerBase &scheduler, PyObject *self, PyObject *trace) {
+        PyObject *from = sender != Py_None ? RefBase::from(sender)->handle : self;
+        Object code = scheduler.send(handle, message, from, trace);
+        return code.get() == Py_None ? call_method(object(), constants.tell_encoded, message, from, trace)
+                                     : std::move(code);
+    });
+}
+
+Object RefBase::ask(PyObject *message, PyObject *timeout) {
+    return in_scope(*this, [&](SchedulerBase &scheduler, PyObject *self, PyObject *trace) {
+        Object future = AsksBase::from(scheduler.asks)->send(scheduler, handle, message, timeout, self, trace);
+        return future.get() == Py_None
+                   ? call_method(scheduler.asks, constants.ask_encoded, handle, message, timeout, trace)
+                   : std::move(future);
+    });
 }
 
 }  // namespace motet::python

@@ -1,7 +1,6 @@
 #include "direct.h"
 
 #include <algorithm>
-#include <ctime>
 
 namespace motet::python {
 
@@ -9,15 +8,6 @@ static constexpr int kSlice = 64;                    // direct messages of one a
 static constexpr int64_t kLongestRun = 5'000'000;    // nanoseconds, before the event loop runs other tasks
 static constexpr int64_t kLongestStride = 16;        // messages between two looks at the exact clock
 static constexpr int64_t kLongestBacklog = 100'000;  // more messages than kLongestRun allows
-
-static int64_t now_on(clockid_t clock) {
-    timespec now;
-    clock_gettime(clock, &now);
-    return int64_t{now.tv_sec} * 1'000'000'000 + now.tv_nsec;
-}
-
-// It is read after each message. The exact clock would cost a tenth of a message.
-static int64_t coarse_now() { return now_on(CLOCK_MONOTONIC_COARSE); }
 
 static bool is_sampled(PyObject *trace) {
     return trace != Py_None && (PyBytes_AsString(trace)[MOTET_TRACE_SIZE - 1] & 1) != 0;
@@ -43,7 +33,7 @@ Copy SchedulerBase::copy(PyObject *message) {
     auto *type = reinterpret_cast<PyObject *>(Py_TYPE(message));
     Object fields = Object::share(PyDict_GetItemWithError(shapes, type));
     if (!fields && (PyErr_Occurred() || !(fields = call_method(object(), constants.fields_of, type)))) {
-        return {Object(), 0, false};
+        return Copy();
     }
     return copy_message(message, fields.get(), *this);
 }
@@ -53,34 +43,87 @@ CellBase *SchedulerBase::cell_of(PyObject *handle) {
         CellBase *cell = as_cell(handle);
         return cell && cell->scheduler == object() ? cell : nullptr;
     }
-    const auto *ref = static_cast<motet_ref_t *>(PyCapsule_GetPointer(handle, "motet_ref_t"));
-    if (motet_direct_state(ref) == 0) {
-        return nullptr;
-    }
-    auto *own = static_cast<motet_dispatcher_t *>(PyCapsule_GetPointer(dispatcher, "motet_dispatcher_t"));
-    const Object number(PyLong_FromUnsignedLongLong(motet_direct_actor(own, ref)));
-    PyObject *found = number ? PyDict_GetItem(cells, number.get()) : nullptr;
+    const motet_ref_t *ref = ref_of(handle);
+    return motet_direct_state(ref) == 0 ? nullptr : cell_with(motet_direct_actor(dispatcher_of(dispatcher), ref));
+}
+
+CellBase *SchedulerBase::cell_with(uint64_t number) {
+    const Object boxed(PyLong_FromUnsignedLongLong(number));
+    PyObject *found = boxed ? PyDict_GetItem(cells, boxed.get()) : nullptr;
     PyErr_Clear();
     CellBase *cell = found ? CellBase::from(found) : nullptr;
     return cell && cell->ref ? cell : nullptr;  // another thread may be about to attach it
 }
 
-Object SchedulerBase::send(PyObject *target, PyObject *message, PyObject *sender, PyObject *trace) {
-    CellBase *receiver = closed ? nullptr : cell_of(target);
-    if (!receiver || !receiver->state_address || is_sampled(trace)) {
-        return none();
+// Returns the key of a message as text or bytes, and None if it has none. Returns nothing after an exception.
+Object SchedulerBase::key_of(PyObject *message, const char *field) {
+    const Object place(Py_BuildValue("(Oy)", Py_TYPE(message), field));
+    Object name = Object::share(place ? PyDict_GetItem(keys, place.get()) : nullptr);
+    if (!name && place) {
+        name = call_method(object(), constants.key_attribute, place.get());
     }
-    const Object held = Object::share(receiver->object());
+    Object key = !name || name.get() == Py_None ? std::move(name) : Object(PyObject_GetAttr(message, name.get()));
+    if (!key || PyUnicode_CheckExact(key.get()) || PyBytes_CheckExact(key.get())) {
+        return key;
+    }
+    return PyLong_CheckExact(key.get()) ? Object(PyObject_Str(key.get())) : none();
+}
+
+// Returns the singleton, partition or entity that a message would reach now, or nullptr.
+CellBase *SchedulerBase::receiver_behind(const motet_ref_t *proxy, const char *field, PyObject *message) {
+    const char *data = nullptr;
+    Py_ssize_t size = 0;
+    const Object key = *field ? key_of(message, field) : Object();
+    if (key && PyUnicode_CheckExact(key.get())) {
+        data = PyUnicode_AsUTF8AndSize(key.get(), &size);
+    } else if (key && PyBytes_CheckExact(key.get())) {
+        data = PyBytes_AsString(key.get());
+        size = PyBytes_Size(key.get());
+    }
+    if (*field && !data) {
+        return nullptr;
+    }
+    return cell_with(motet_direct_receiver(dispatcher_of(dispatcher), proxy, reinterpret_cast<const uint8_t *>(data),
+                                           static_cast<size_t>(size)));
+}
+
+Route SchedulerBase::route(PyObject *target, PyObject *message, PyObject *trace) {
+    Route found;
+    if (closed || (records_spans && is_sampled(trace))) {
+        return found;
+    }
+    if (CellBase *cell = cell_of(target); cell && cell->state_address) {
+        if (!(cell->state() & MOTET_DIRECT_FENCED)) {
+            Object held = Object::share(cell->object());
+            found.copy = copy(message);
+            found.receiver = found.copy.message ? std::move(held) : Object();
+        }
+        return found;
+    }
+    char field[64];
+    const motet_ref_t *proxy = ref_of(target);
+    const int64_t length = motet_direct_key_field(proxy, field, sizeof field);
+    if (length >= 0 && length < int64_t{sizeof field} && (found.copy = copy(message)).message) {
+        CellBase *cell = receiver_behind(proxy, field, found.copy.message.get());
+        found.receiver = Object::share(cell ? cell->object() : nullptr);
+    }
+    return found;
+}
+
+Object SchedulerBase::send(PyObject *target, PyObject *message, PyObject *sender, PyObject *trace) {
+    if (Ask *ask = as_ask(target)) {
+        return closed ? none() : ask->answer(*this, message);
+    }
     CellBase *sending = sender == Py_None ? nullptr : cell_of(sender);
     if (!sending && sender != Py_None) {
         return none();
     }
     const Object from = Object::share(sending ? sending->object() : Py_None);
-    Copy own = copy(message);
-    if (!own.message) {
+    Route found = route(target, message, trace);
+    if (!found.receiver) {
         return PyErr_Occurred() ? Object() : none();
     }
-    return receiver->push(std::move(own), from.get(), trace);
+    return CellBase::from(found.receiver.get())->push(std::move(found.copy), from.get(), trace);
 }
 
 bool SchedulerBase::add(CellBase &cell) {

@@ -149,7 +149,7 @@ def test_a_cancelled_ask_lets_the_late_answer_go():
             await ask
         gate.set()
         assert await ref.ask(Ping(2)) == Ping(2)
-        assert not system._node._asks
+        assert not system._node.asks.futures
 
     run_local(main)
 

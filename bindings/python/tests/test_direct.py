@@ -189,6 +189,8 @@ UNCHANGED = [
     (bytes, bytes(1000)),
     (bool, True),
     (int | None, None),
+    (list[int] | None, None),
+    (dict[str, int] | None, None),
     (int | str, "a"),
     (list[int] | None, [1]),
     (list[str], ["a"]),
@@ -273,7 +275,8 @@ def test_invalid_values_fail_as_if_they_were_encoded():
     run_local(main)
 
 
-def test_only_a_sampled_trace_makes_a_copy():
+@pytest.mark.parametrize("export", ["off", "file"])
+def test_only_a_recorded_trace_makes_a_copy(export, tmp_path):
     async def main(system):
         seen, traces, note = [], [], Note()
 
@@ -283,14 +286,14 @@ def test_only_a_sampled_trace_makes_a_copy():
 
         target = system.spawn(record)
         relay = system.spawn(lambda context, message: target.tell(message))
-        for flags, direct in (("00", True), ("01", False)):
+        for flags, direct in (("00", True), ("01", export == "off")):
             with system.span("step", f"00-{'a' * 32}-{'b' * 16}-{flags}"):
                 assert (await arrives(relay, seen, note) is note) == direct
             assert traces[-1].startswith(f"00-{'a' * 32}-") and traces[-1].endswith(flags)
         await arrives(relay, seen, note)
         assert traces[-1] is None
 
-    run_local(main)
+    run_local(main, **{"trace.export": export, "trace.file": tmp_path / "spans"})
 
 
 def send_mixed(system, target, word, count, seed):

@@ -6,7 +6,6 @@ Must never run two messages of its actor at once: it is not idle from the start 
 
 from __future__ import annotations
 
-import contextvars
 from collections.abc import Awaitable, Sequence
 from inspect import isawaitable
 from typing import TYPE_CHECKING, Any
@@ -26,8 +25,6 @@ if TYPE_CHECKING:
     from motet._node import Node
 
 _MOST_HANDLERS = 1000
-#: For how many actors the scheduler keeps context variables.
-_MOST_VARIABLES = 256
 #: The instance of all actors that are functions.
 _WITHOUT_HOOKS = Actor()
 
@@ -104,7 +101,7 @@ class Cell(_native.CellBase):
         return result >= 0
 
     def _end_turn(self) -> None:
-        self.idle = self.unstashed = False
+        self.idle = self.must_complete = False
         self.make_room()
         self._update_extras()
 
@@ -121,23 +118,8 @@ class Cell(_native.CellBase):
     def cancel(self) -> None:
         """Cancels the waiting handler, because another node may have taken over the work of this actor."""
         if waiting := self.scheduler.waiting.get(self):
-            waiting[0].cancel("this node has lost the right to act for the cluster while the message was handled")
-
-    def variables_for(self, trace: bytes | None) -> contextvars.Context:
-        """Returns context variables for one handler. They have nothing of the program, or of an earlier handler."""
-        known = self.scheduler.variables
-        if trace is None and (copy := known.get(self)):
-            return copy()
-        variables = contextvars.Context()
-        variables.run(current.set, HandlerScope(self.node, self, trace))
-        if trace is not None:
-            if self.node.bridge is not None:
-                variables.run(self.node.share_trace, trace)
-            return variables
-        if len(known) >= _MOST_VARIABLES:
-            known.clear()
-        known[self] = variables.copy
-        return variables.copy()
+            # A task that is cancelled before its first step would never complete the actor.
+            self.node.loop.call_soon(waiting[0].cancel, "this node has lost the right to act for the cluster while the message was handled")
 
     def _deliver(self, delivery: Delivery) -> Outcome | None:
         number, sender, data, trace, _, self_handle = delivery
@@ -213,9 +195,9 @@ class Cell(_native.CellBase):
     def _note(self, context: Context, result: Any, index: int, direct: bool) -> Error | None:
         """Reports a message that was not handled. Returns an error if this makes the actor fail."""
         if result is not UNHANDLED and type(result) is not _Unreadable:
-            return None
-        if direct:
-            self._dead_letter(Code.UNHANDLED, context._sender, self.encode(context._message), context._trace)
+            self.release_ask(context._sender)
+        elif direct:
+            self._dead_letter(Code.UNHANDLED, context._message, context._sender, context._trace)
         elif result is UNHANDLED and isinstance(context._message, Terminated):
             return Error(Code.UNHANDLED, f"Terminated of {context.sender} is not handled")
         else:  # the engine ignores signals without a reason
@@ -243,18 +225,18 @@ class Cell(_native.CellBase):
         except Exception:
             return self.node.codec.number_of(type(message)), b""
 
-    def _dead_letter(self, cause: Code, sender: Any, encoded: tuple[int, bytes], trace: bytes | None) -> None:
-        _native.direct_dead_letter(self, cause, None, sender, *encoded, trace)
+    def _dead_letter(self, cause: Code, message: Any, sender: Any, trace: bytes | None) -> None:
+        _native.direct_dead_letter(self, cause, None, sender, *self.encode(message), trace)
 
     def refuse(self, cause: int, message: Any, sender: Any, trace: bytes | None) -> Code:
         """Makes a dead letter of a message for which the direct mailbox or the process has no space."""
-        self._dead_letter(Code(cause), sender, self.encode(message), trace)
+        self._dead_letter(Code(cause), message, sender, trace)
         return Code.MAILBOX_FULL
 
     def close(self) -> None:
-        """Closes the direct mailbox. Its messages become dead letters."""
-        for context in self.close_mailbox():
-            self._dead_letter(Code.STOPPED, context._sender, self.encode(context._message), context._trace)
+        """Closes the direct mailbox. Its messages go to the successor of the actor, or become dead letters."""
+        for state, context in self.close_mailbox():
+            _native.direct_return(self, state, context._sender, *self.encode(context._message), context._trace)
 
     def release(self) -> None:
         """Drops the state of an actor that has ended, because references to the actor keep the cell."""

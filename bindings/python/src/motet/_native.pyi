@@ -1,10 +1,12 @@
 # The native module: the C interface, headers in capi/include/motet, with Python's values.
 # What each function does, its errors and its thread rule stand there.
 
+import asyncio
 import contextvars
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
 from typing import Any, Literal, TypeAlias
 
+from motet._asks import Asks
 from motet._cell import Cell
 from motet._codes import Code
 from motet._node import Node
@@ -61,7 +63,7 @@ class ScopeBase:
 
 current_scope: contextvars.ContextVar[Scope | None]
 
-# It calls _tell_encoded() of its subclass.
+# It calls _tell_encoded() of its subclass, and ask_encoded() of Asks.
 class RefBase:
     _node: Node
     _handle: RefHandle
@@ -80,6 +82,24 @@ class RefBase:
         Raises TypeError or ValueError for a message that cannot be sent.
         """
 
+    def _ask(self, message: Any, timeout: float) -> asyncio.Future[Any]: ...
+
+# It calls settle(), fail_closed(), number_of() and start_ticks() of its subclass.
+class AsksBase:
+    dispatcher: DispatcherHandle
+    # For correlation numbers.
+    numbers: Iterator[int]
+    # Of the asks that the engine knows, by their correlation numbers.
+    futures: dict[int, asyncio.Future[Any]]
+    # The open asks that the engine does not know. The first use of one as a handle hands it over.
+    young: set[RefHandle]
+    # Stands for an ask that the engine has refused, because the system is closed.
+    nobody: RefHandle
+    # The event loop is going to call hand_over_old().
+    ticking: bool
+    # Hands over the young asks that are a second old or near their timeouts, or all.
+    def hand_over_old(self, all: bool) -> None: ...
+
 class ContextBase:
     _cell: Cell
     _message: Any
@@ -87,8 +107,9 @@ class ContextBase:
     _trace: bytes | None
     # Type and payload of a delivery.
     _encoded: tuple[int, bytes] | None
+    _is_direct: bool
 
-# It calls variables_for(), resume(), complete() and refuse() of its subclass.
+# It calls resume(), complete() and refuse() of its subclass.
 class CellBase(RefHandle):
     scheduler: Scheduler
     instance: Any
@@ -96,34 +117,44 @@ class CellBase(RefHandle):
     receive: Any
     # Python has the turn, and no handler runs or waits.
     idle: bool
-    # Unstashed messages come next, so the turn must end.
-    unstashed: bool
+    # Unstashed messages come next, or the actor may not act, so the turn must end.
+    must_complete: bool
     # A direct message was handled since this was set to False.
     handled_direct: bool
     # The actor does not pause without a call of resume().
     needs_resume: bool
     def attach(self, handle: RefHandle) -> None: ...
+    # Returns context variables for one handler. They have nothing of the program, or of an earlier handler.
+    def variables_for(self, trace: bytes | None) -> contextvars.Context: ...
     def dispatch(self, context: Context) -> Any: ...
     # Handles the direct messages before a delivery. None: the delivery is next. False: the turn must end.
     def handle_before(self, arrival: int) -> Outcome | Literal[False] | None: ...
+    # Called after a handler has returned. Hands the sender over if it is a direct ask without an answer.
+    def release_ask(self, sender: RefHandle | None) -> None: ...
     # Becomes idle, and ready if there is more to do.
     def pause(self) -> None: ...
     # Becomes ready if it is idle.
     def wake(self) -> None: ...
     # Clears the flag FULL if the direct mailbox has space.
     def make_room(self) -> None: ...
-    def close_mailbox(self) -> list[Context]: ...
+    # Returns its messages, each with the state in which it was sent.
+    def close_mailbox(self) -> list[tuple[int, Context]]: ...
 
-# It calls fields_of() and schedule() of its subclass.
+# It calls fields_of(), key_attribute() and schedule() of its subclass.
 class SchedulerBase:
+    node: Node
+    asks: Asks
     dispatcher: DispatcherHandle
     # The actors and routers, by their numbers.
     cells: dict[int, Cell]
     # The results of fields_of().
     shapes: dict[type, list[Any] | None]
-    # For some actors, a function that returns context variables for a message without a trace.
-    variables: dict[Cell, Callable[[], contextvars.Context]]
+    # The results of key_attribute(): for a class and the key field of partitions, the attribute with the key.
+    keys: dict[tuple[type, bytes], str | None]
+    # For some actors, the context variables of which each message without a trace gets a copy.
+    variables: dict[Cell, contextvars.Context]
     context_class: type[Context]
+    scope_class: type[Scope]
     # The result of send() for a message that was accepted.
     accepted: Code
     find_trace: Callable[[], bytes | None] | None
@@ -132,6 +163,7 @@ class SchedulerBase:
     scheduled: bool
     # It is never late, and run_ready() handles one message of the first actor.
     simulated: bool
+    records_spans: bool
     closed: bool
     # None: the message must go through the engine.
     def send(self, target: RefHandle | None, message: Any, sender: RefHandle | None, trace: bytes | None) -> Code | None: ...
@@ -215,6 +247,9 @@ def dispatcher_complete(
 def direct_dead_letter(
     actor: RefHandle, cause: int, reason: str | None, sender: RefHandle | None, type: int, data: Bytes, trace: Bytes
 ) -> int: ...
+def direct_return(actor: RefHandle, state: int, sender: RefHandle | None, type: int, data: Bytes, trace: Bytes) -> int: ...
+def direct_stash(actor: RefHandle, sender: RefHandle | None, type: int, data: Bytes, trace: Bytes) -> int: ...
+def direct_records_spans(dispatcher: DispatcherHandle) -> int: ...
 def direct_fail(
     dispatcher: DispatcherHandle,
     actor: int,
@@ -371,6 +406,7 @@ DELIVERY_RECALL: int
 DELIVERY_REPLY: int
 DELIVERY_TASK: int
 DELIVERY_TURN: int
+DIRECT_FENCED: int
 DIRECT_FULL: int
 DIRECT_INTERRUPTED: int
 DIRECT_MAIL: int

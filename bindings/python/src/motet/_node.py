@@ -1,4 +1,4 @@
-"""Node: one system as the engine knows it: its handles, its open asks, and the event loop that runs its actors.
+"""Node: one system as the engine knows it: its handles, and the event loop that runs its actors.
 
 Knows the descriptor of the polled dispatcher, which wakes the loop. Then the ActorRunner runs a batch.
 Threads of the engine never call this code.
@@ -16,18 +16,18 @@ from collections.abc import AsyncGenerator, Callable, Coroutine
 from typing import TYPE_CHECKING, Any, TypeVar
 
 from motet import _native
+from motet._asks import Asks
 from motet._codec import Codec
 from motet._codes import Code
 from motet._log import LogReader, SystemLog
 from motet._requests import Requests
 from motet._runner import ActorRunner
 from motet._scheduler import Scheduler
-from motet._scope import HandlerScope, current, outside_spans
+from motet._scope import current
 from motet._simulated import SimulatedLoop
 from motet._timers import TICK
-from motet.errors import Error, describe, make_error
+from motet.errors import Error, make_error
 from motet.messages import all_types, listen
-from motet.protocols import Request
 from motet.refs import LOOK, ActorRef
 from motet.signals import PoisonPill
 
@@ -62,11 +62,11 @@ class Node:
         listen(self.codec, declared)
         self.requests = Requests(self)
         self.tick_type = self.codec.number(TICK)
-        self.scheduler = Scheduler(self)
-        self.runner = ActorRunner(self)
         #: For actors and asks.
         self.numbers = itertools.count(1)
-        self._asks: dict[int, asyncio.Future[Any]] = {}
+        self.asks = Asks(self)
+        self.scheduler = Scheduler(self)
+        self.runner = ActorRunner(self)
         self._endings: set[Callable[[], None]] = set()
         self._running: set[asyncio.Task[None]] = set()
         self._lock = threading.Lock()
@@ -107,37 +107,6 @@ class Node:
     def ref(self, path: str) -> ActorRef:
         return ActorRef(self, _native.system_ref(self.handle, path))
 
-    async def ask(
-        self, target: Any, message: Any, timeout: float, send: Callable[..., int | None] = _native.dispatcher_ask
-    ) -> Any:
-        """Asks an actor. The reply arrives through the dispatcher, and goes to the loop that waits for it."""
-        number, data = self.codec.encode(message)
-        scope = outside_spans()
-        if type(scope) is HandlerScope and scope.asks_itself(target):
-            raise make_error(
-                Code.INVALID_STATE,
-                f"{ActorRef(self, target)} asks itself with {self.codec.name(number)} while it handles a message: it takes the question "
-                "only after that. Tell it, or call the function that answers",
-            )
-        trace = self.trace()
-        correlation = next(self.numbers)
-        future = self._asks[correlation] = asyncio.get_running_loop().create_future()
-        try:
-            milliseconds = round(timeout * 1000) if timeout > 0.001 else 1
-            code = send(self.dispatcher, target, correlation, number, data, milliseconds, trace)
-            if code:
-                raise self.closed_error() if code == Code.CLOSED else make_error(
-                    code, f"ask {ActorRef(self, target)}: {_native.code_text(code)}"
-                )
-            if self.closed:  # finish() may have come too early to see this ask
-                raise self.closed_error()
-            reply = await future
-            if isinstance(message, Request) and send is _native.dispatcher_ask:
-                self.codec.check_reply(message, reply)
-            return reply
-        finally:
-            del self._asks[correlation]
-
     def trace(self) -> bytes | None:
         """Returns the trace context of the running code, if that works for this node."""
         if self.bridge is not None:
@@ -161,7 +130,8 @@ class Node:
 
     async def graceful_stop(self, target: Any, message: Any, timeout: float) -> None:
         """Stops an actor. Its end is reported like the reply to an ask."""
-        await self.ask(target, PoisonPill() if message is None else message, timeout, _native.dispatcher_graceful_stop)
+        message = PoisonPill() if message is None else message
+        await self.asks.ask_encoded(target, message, timeout, self.trace(), _native.dispatcher_graceful_stop)
 
     def submit(self, work: Coroutine[Any, Any, _T]) -> concurrent.futures.Future[_T] | None:
         """Runs a coroutine on the loop of the system, which does not end before; from any thread. None when it has ended."""
@@ -275,30 +245,12 @@ class Node:
                 task.get_coro().close()
             elif task is not asyncio.current_task(self.loop):
                 task.cancel()
-        for future in list(self._asks.values()):
-            _settle(future, future.set_exception, self.closed_error())
+        self.asks.close()
         for call in endings:
             try:
                 call()
             except Exception:
                 self.log.exception("a function that waited for the end of the system failed")
-
-    def answer(self, correlation: int, answered: bool, number: int, sender: Any, data: bytes) -> None:
-        future = self._asks.get(correlation)
-        if future is None or future.done():
-            if answered:
-                _native.dispatcher_late_reply(self.dispatcher, sender, number, data)
-            return
-        if not answered:
-            _settle(future, future.set_exception, make_error(number, data.decode(errors="replace")))
-            return
-        try:
-            answer = self.codec.decode(number, data, sender)
-        except Exception as error:
-            reason = str(error) if isinstance(error, ValueError) else describe(error)
-            _settle(future, future.set_exception, make_error(Code.MISFIT, f"reply {self.codec.name(number)}: {reason}"))
-        else:
-            _settle(future, future.set_result, answer)
 
 
 class _Reader:
@@ -314,13 +266,3 @@ class _Reader:
     def __del__(self) -> None:
         if not self._node.closed and not self._node.forked:
             self._node.system._loop_is_closed()
-
-
-def _settle(future: asyncio.Future[Any], end: Callable[[Any], None], outcome: Any) -> None:
-    """Ends the wait for a reply, on the loop that waits."""
-    loop = future.get_loop()
-    if loop is not asyncio._get_running_loop():
-        with contextlib.suppress(RuntimeError):  # that loop has ended
-            loop.call_soon_threadsafe(_settle, future, end, outcome)
-    elif not future.done():
-        end(outcome)

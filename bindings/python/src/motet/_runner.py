@@ -100,7 +100,7 @@ class ActorRunner:
         node.scheduler.start_clock()  # not before: the copy of a large payload can take all the time
         claims, answers, requests = taken
         for answer in answers:
-            node.answer(*answer)
+            node.asks.answer(*answer)
         if claims:
             self._run_claims(claims)
         recalled = False

@@ -12,12 +12,13 @@ from typing import TYPE_CHECKING, Any
 
 from motet import _native
 from motet._codes import Code
+from motet._scope import HandlerScope
 from motet._simulated import SimulatedLoop
 from motet.context import Context
+from motet.messages import record_of
 
 if TYPE_CHECKING:
     from motet._node import Node
-    from motet._scope import HandlerScope
 
 #: For how many nanoseconds actors that keep each other busy run in one turn of the event loop: beside other tasks, alone,
 #: and in a loop that does not show its ready callbacks.
@@ -29,31 +30,40 @@ _BLIND_RUN = 100_000
 class Scheduler(_native.SchedulerBase):
     """One call of the event loop runs the ready actors, for at most some milliseconds."""
 
-    __slots__ = ("waiting", "_node", "_no_variables", "_run_time")
+    __slots__ = ("waiting", "_no_variables", "_run_time")
 
     def __init__(self, node: Node) -> None:
+        self.node = node
+        self.asks = node.asks
         self.dispatcher = node.dispatcher
         self.cells = {}
         self.shapes = {}
+        self.keys = {}
         self.variables = {}
         self.ready = []
         self.context_class = Context
+        self.scope_class = HandlerScope
         self.accepted = Code.OK
         self.find_trace = None if node.bridge is None else node.trace
         self.simulated = isinstance(node.loop, SimulatedLoop)
+        self.records_spans = _native.direct_records_spans(node.dispatcher) == 1
         #: The handlers that wait, by their actors.
         self.waiting: dict[object, tuple[asyncio.Task[None], HandlerScope]] = {}
-        self._node = node
         self._no_variables = contextvars.Context()
         self._run_time = _SHARED_RUN
 
     def fields_of(self, cls: type) -> list[Any] | None:
-        fields = self._node.codec.field_shapes(cls)
+        fields = self.node.codec.field_shapes(cls)
         self.shapes[cls] = fields
         return fields
 
+    def key_attribute(self, place: tuple[type, bytes]) -> str | None:
+        cls, field = place
+        name = self.keys[place] = record_of(cls).attribute_of(field.decode(errors="replace"))
+        return name
+
     def schedule(self) -> None:
-        loop = self._node.loop
+        loop = self.node.loop
         call_soon = loop.call_soon if loop is asyncio._get_running_loop() else loop.call_soon_threadsafe
         try:  # noqa: SIM105, because contextlib.suppress takes as long as several messages
             call_soon(self._run, context=self._no_variables)
@@ -61,7 +71,7 @@ class Scheduler(_native.SchedulerBase):
             pass
 
     def _run(self) -> None:
-        loop, ready = self._node.loop, self.ready
+        loop, ready = self.node.loop, self.ready
         if isinstance(loop, SimulatedLoop) and ready:
             ready.insert(0, ready.pop(loop.random.randrange(len(ready))))
         others = getattr(loop, "_ready", None)

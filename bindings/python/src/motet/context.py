@@ -75,16 +75,20 @@ class Context(_native.ContextBase, Generic[P_co]):
 
         Stashed messages survive a restart. They become dead letters when the actor stops.
         """
-        number, data = self._encoded or self._cell.node.codec.encode(self._message)
-        code = _native.dispatcher_stash(self._cell.node.dispatcher, self._cell.number, self._sender, number, data, self._trace)
+        cell = self._cell
+        number, data = self._encoded or cell.node.codec.encode(self._message)
+        if self._is_direct:
+            code = _native.direct_stash(cell, self._sender, number, data, self._trace)
+        else:
+            code = _native.dispatcher_stash(cell.node.dispatcher, cell.number, self._sender, number, data, self._trace)
         if code != 0:
-            raise make_error(code, f"stashing {self._cell.node.codec.name(number)}: {_native.code_text(code)}")
+            raise make_error(code, f"stashing {cell.node.codec.name(number)}: {_native.code_text(code)}")
 
     def unstash_all(self) -> int:
         """Puts all stashed messages back in front of the waiting ones, in their order. Returns their number."""
         count = max(_native.dispatcher_unstash_all(self._cell.node.dispatcher, self._cell.number), 0)
         if count > 0:
-            self._cell.unstashed = True
+            self._cell.must_complete = True
             self._cell.wake()  # a task can call this after its handler has ended
         return count
 

@@ -92,7 +92,10 @@ class ActorRef(_native.RefBase, Generic[P_co]):
         motet.Error with the code of the failure if the actor failed, or if the message was not delivered; with
         Code.MISFIT also if the reply does not fit its class, or is not the one that a motet.Request declares.
         """
-        return await self._node.ask(self._handle, message, timeout)
+        reply = await self._ask(message, timeout)
+        if isinstance(message, Request):
+            self._node.codec.check_reply(message, reply)
+        return reply
 
     async def wait_writable(self, message: Any, timeout: float = 5.0) -> Code:
         """Waits until the actor can accept this message, at most timeout seconds.

@@ -1,0 +1,309 @@
+"""Direct messages to entities, partitions and singletons: the rules of docs/internals/direct-messages.md."""
+
+import asyncio
+import dataclasses
+import random
+import uuid
+from typing import Annotated, Any
+
+import pytest
+from conftest import PATIENCE, until
+
+import motet
+from motet import Code
+from motet.testkit import Probe, TestKit
+
+MEMBER = {"log.level": "off", "cluster.seed-nodes": "motet.tcp://motet@10.0.0.1:2551"}
+LARGE = bytes(1024)
+
+
+@motet.message("direct.entities.Work")
+class Work:
+    the_key: Any = "a"
+    number: int = 0
+    seconds: float = 0.0
+    padding: bytes = b""
+
+
+KINDS = {
+    "singleton": motet.singleton,
+    "partitions": lambda actor: motet.partitions(actor, 10, key="theKey"),
+    "entities": lambda actor, **options: motet.partitions(actor, 10, key="theKey", entities=True, **options),
+}
+each_kind = pytest.mark.parametrize("kind", KINDS)
+
+
+class Log:
+    """The work of all actors of a test, on all nodes."""
+
+    def __init__(self):
+        self.seen, self.places, self.busy, self.twice, self.cancelled = [], [], set(), [], []
+
+    def work(self, context, work):
+        if work.the_key in self.busy:
+            self.twice.append(work)
+        self.seen.append(work)
+        self.places.append(context.self)
+        if context.sender is not None:
+            context.reply(work)
+        return self._wait(work) if work.seconds else None
+
+    async def _wait(self, work):
+        self.busy.add(work.the_key)
+        try:
+            await asyncio.sleep(work.seconds)
+        except asyncio.CancelledError:
+            self.cancelled.append(work.number)
+            raise
+        finally:
+            self.busy.discard(work.the_key)
+
+    def numbers(self, key="a"):
+        return [work.number for work in self.seen if work.the_key == key and work.number > 0]
+
+    async def is_direct(self, target, work):
+        """The first messages create the actor."""
+        for _ in range(3):
+            await target.ask(work, PATIENCE)
+            await asyncio.sleep(0.01)
+        return self.seen[-1] is work
+
+
+async def start(described, **settings):
+    system = motet.System({**MEMBER, **settings})
+    ref = system.spawn(described, "workers")
+    await system.cluster.wait_up(60)
+    return system, ref
+
+
+@each_kind
+def test_each_key_reaches_the_actor_of_an_encoded_message(kind):
+    async def story():
+        log = Log()
+        system, workers = await start(KINDS[kind](log.work))
+        for key in ("a", "ä/b c", 7, -7, "7", b"\xff", 2**63 - 1, "k" * 255):
+            await workers.ask(Work(key, padding=LARGE))
+            place = log.places[-1]
+            assert await log.is_direct(workers, Work(key)) and log.places[-1] == place, key
+        assert await log.is_direct(system.ref(workers.path), Work())
+        await system.close()
+
+    TestKit().run(story())
+
+
+def test_a_message_without_a_key_is_a_dead_letter():
+    @motet.message("direct.entities.Keyless")
+    class Keyless:
+        key: str = "a"
+
+    async def story():
+        log = Log()
+        system, workers = await start(KINDS["entities"](log.work))
+        by_envelope = system.spawn(motet.partitions(log.work, 1))
+        await by_envelope.ask(motet.router.ConsistentHashableEnvelope("a", Work()))
+        for key in ("a", "1", "True", "None"):
+            assert await log.is_direct(workers, Work(key))
+        log.seen.clear()
+        for target, message in [(workers, Keyless()), (by_envelope, Work()), *((workers, Work(key)) for key in ("", None, True, 1.0, ["a"]))]:
+            with pytest.raises(motet.Error, match="key"):
+                await target.ask(message)
+        assert not log.seen
+        await system.close()
+
+    TestKit().run(story())
+
+
+def test_a_renamed_field_is_the_key():
+    async def story():
+        places = []
+        system, workers = await start(KINDS["entities"](lambda context, message: places.append((context.self.name, message))))
+        fields = [("other", str), ("account", Annotated[str, motet.field(name="theKey")])]
+        message = motet.message(f"direct.Keyed{uuid.uuid4().hex}")(dataclasses.make_dataclass("Keyed", fields, frozen=True))("a", "b")
+        for each in (Work("a"), message, message):
+            workers.tell(each)
+            await asyncio.sleep(5)
+        assert [name for name, _ in places] == ["a", "b", "b"] and places[-1][1] is message
+        await system.close()
+
+    TestKit().run(story())
+
+
+@each_kind
+def test_its_own_reference_takes_the_way_of_the_engine(kind):
+    async def story():
+        log, work = Log(), Work()
+        system, workers = await start(KINDS[kind](log.work))
+        assert await log.is_direct(workers, work) and not await log.is_direct(log.places[-1], work)
+        probe = Probe(system)
+        probe.tell(workers, work)
+        assert await probe.expect(Work) is work and probe.sender == log.places[-1]
+        await system.close()
+
+    TestKit().run(story())
+
+
+@each_kind
+@pytest.mark.parametrize("seed", [1, 2])
+def test_mixed_messages_stay_in_order_through_moves(kind, seed):
+    async def story():
+        log, chance, keys = Log(), random.Random(seed), "abcdefgh"
+        first, workers = await start(KINDS[kind](log.work))
+        sent = []
+
+        async def send(count):
+            for _ in range(count):
+                sent.append(Work(chance.choice(keys), len(sent) + 1, chance.choice([0.0, 0.2]), LARGE if chance.random() < 0.2 else b""))
+                assert workers.tell(sent[-1]) is Code.OK
+                await asyncio.sleep(chance.random() * 0.02)
+
+        await send(200)
+        (second, _), _ = await asyncio.gather(start(KINDS[kind](log.work)), send(400))
+        await first.close(20)
+        await asyncio.sleep(100)
+        await second.close()
+        assert not log.twice and len({place.path.partition("/user")[0] for place in log.places}) == 2
+        assert all(log.numbers(key) == [work.number for work in sent if work.the_key == key] for key in keys)
+        assert sum(work is sent[work.number - 1] for work in log.seen) > 50
+
+    TestKit(seed).run(story())
+
+
+def test_the_successor_gets_the_messages_that_were_left_in_order():
+    async def story():
+        log = Log()
+        first, one = await start(motet.singleton(log.work))
+        second, _ = await start(motet.singleton(log.work))
+        assert await log.is_direct(one, Work())
+        asks = []
+        for number in range(1, 301):
+            work = Work("a", number, 0.1, LARGE if number % 7 == 0 else b"")
+            if number % 3 == 0:
+                asks.append(asyncio.create_task(one.ask(work, PATIENCE)))
+                await asyncio.sleep(0)
+            else:
+                one.tell(work)
+        await first.close(10)
+        assert len(log.numbers()) < 200
+        await asyncio.sleep(40)
+        assert log.numbers() == list(range(1, 301)) and log.places[-1].path.startswith(second.address)
+        assert asks[0].result().number == 3 and {getattr(ask.exception(), "code", None) for ask in asks} == {None, Code.CLOSED}
+        await second.close()
+
+    TestKit().run(story())
+
+
+@each_kind
+@pytest.mark.parametrize("padding", [b"", LARGE], ids=["direct", "encoded"])
+def test_an_actor_that_stops_fails_the_asks_that_were_left(kind, padding):
+    async def story():
+        log = Log()
+        system, workers = await start(KINDS[kind](log.work))
+        assert await log.is_direct(workers, Work())
+        workers.tell(Work(seconds=1.0))
+        ask = asyncio.create_task(workers.ask(Work(number=1, padding=padding)))
+        await asyncio.sleep(0.5)
+        log.places[-1].stop()
+        with pytest.raises(motet.Error) as failed:
+            await ask
+        assert failed.value.code is Code.STOPPED and not log.numbers()
+        await system.close()
+
+    TestKit().run(story())
+
+
+def test_an_entity_passivates_only_without_direct_messages():
+    async def story():
+        log = Log()
+        system, workers = await start(KINDS["entities"](log.work, passivate_after=2))
+        assert await log.is_direct(workers, Work())
+        for number in range(1, 21):
+            workers.tell(Work(number=number))
+            await asyncio.sleep(0.5)
+        for number in range(21, 41):  # a backlog of 10 s
+            workers.tell(Work(number=number, seconds=0.5))
+        await asyncio.sleep(10.5)
+        assert log.numbers() == list(range(1, 41)) and len(set(log.places)) == 1
+        await asyncio.sleep(10)
+        assert await log.is_direct(workers, Work()) and len(set(log.places)) == 2
+        await system.close()
+
+    TestKit().run(story())
+
+
+@each_kind
+@pytest.mark.parametrize("seconds", [0.5, 60.0])
+def test_no_direct_message_is_handled_without_the_right_to_act(kind, seconds):
+    async def story():
+        log, epochs = Log(), []
+
+        def work(context, message):
+            epochs.append(lease.epoch)
+            return log.work(context, message)
+
+        system, workers = await start(KINDS[kind](work), **{"shutdown.when-downed": "off"})
+        lease = system.cluster.quorum_lease()
+        assert await log.is_direct(workers, Work())
+        for number in range(1, 101):
+            workers.tell(Work(number=number, seconds=seconds))
+        await asyncio.sleep(5.2)
+        system.cluster.down(system.address)
+        await asyncio.sleep(100)
+        assert all(epochs) and len(log.numbers()) < 50
+        assert log.cancelled == [1] or seconds < 1
+        await system.close()
+
+    TestKit().run(story())
+
+
+def test_a_stashed_direct_message_keeps_its_place():
+    async def story():
+        log = Log()
+
+        def load(context, work):
+            if work.number < 0:
+                context.become(log.work)
+                return context.unstash_all()
+            return context.stash() if work.number else log.work(context, work)
+
+        system, workers = await start(KINDS["entities"](load))
+        assert await log.is_direct(workers, Work())
+        asks = asyncio.gather(*(workers.ask(Work(number=number)) for number in (1, 2)))
+        await asyncio.sleep(1)
+        for number in (3, -1, 4):
+            workers.tell(Work(number=number))
+        assert [work.number for work in await asks] == [1, 2]
+        await system.close()
+        assert log.numbers() == [1, 2, 3, 4]
+
+    TestKit().run(story())
+
+
+def test_threads_ask_entities_that_passivate():
+    log, stopped = Log(), set()
+
+    class Worker(motet.Actor):
+        def receive(self, context, work):
+            log.work(context, work)
+
+        def post_stop(self, context):
+            stopped.add(context.self.name)
+
+    async def main():
+        async def send(key):
+            for number in range(1, 400, 2):
+                workers.tell(Work(key, number, padding=LARGE if number % 7 == 0 else b""))
+                assert (await workers.ask(Work(key, number + 1), PATIENCE)).number == number + 1
+                if number == 199:
+                    await until(lambda: key in stopped, "the passivation")
+
+        async with motet.System({"log.level": "off"}) as system:
+            workers = system.spawn(KINDS["entities"](Worker, passivate_after=0.1), "workers")
+            system.cluster.join(system.address)
+            await system.cluster.wait_up(PATIENCE)
+            await asyncio.gather(send("a"), *(asyncio.to_thread(asyncio.run, send(key)) for key in "bc"))
+            assert [log.numbers(key) for key in "abc"] == [list(range(1, 401))] * 3
+            note = Work()
+            await until(lambda: workers.tell(note) is Code.OK and log.seen[-1] is note, "a direct message")
+            assert any([await workers.ask(note, PATIENCE) is note for _ in range(3)])
+
+    asyncio.run(main())
