@@ -2,13 +2,15 @@
 
   ledger_test.py BUILD simulated|processes FIRST_SEED COUNT
 
-Runs one cluster for each seed. Its nodes send to actors, topics, a service, partitions and a singleton, and change a
-replicated map. For each sender and target, these rules must hold:
+Runs one cluster for each seed. Its nodes send to actors, topics, a service, partitions, entities and a singleton, and
+change a replicated map. Some of these messages are asks, and some are direct.
+For each sender and target, these rules must hold:
 
   sum      each sent message was handled once or became a dead letter
   promise  each message was handled that was sent before its target's node or its sender's node began to close. For a
            service, a singleton or a partition, this holds for messages sent long enough before the last node began to close. For a
            sender outside of the cluster, it holds if the sender had closed before its target's node began to
+  reply    each ask that got a reply got its own, and its message was handled
   topic    a message to all members reached each one once that was up when it was sent, and did not close soon after
   map      the last node has every change of the others, also those of their last handlers
 
@@ -63,6 +65,8 @@ def faults(notes: dict[int, Notes], killed: set[int]) -> list[str]:
             if len(sent) != len(once) + dead[type]:
                 lost = sorted(set(sent) - set(once))
                 found.append(f"sum: {type}: {len(sent)} sent, {len(once)} handled, {dead[type]} dead letters; not handled: {lost[:8]}")
+            if wrong := [number for number, replied in each.receipts.get(type, ()) if replied != number or number not in once]:
+                found.append(f"reply: {type}: {len(wrong)} asks got a wrong reply, such as {wrong[:5]}")
             ends = [notes[int(target)].closing if target.isdigit() else agreed, each.closing]
             if each.left is not None and ends[0] is not None and each.left > ends[0]:
                 continue  # a node cannot wait for a sender that it does not know yet
@@ -270,8 +274,12 @@ def run(mode: str, seed: int) -> list[str]:
         notes, killed = processes(seed)
     sent = sum(len(numbers) for each in notes.values() for numbers in each.sent.values())
     dead = sum((Counter(each.dead) for each in notes.values()), Counter())
-    print(f"{len(notes)} nodes, {len(killed)} killed, {sent} messages, {dead.total()} dead letters", flush=True)
+    direct = sum(each.direct for each in notes.values())
+    replies = sum(len(receipts) for each in notes.values() for receipts in each.receipts.values())
+    print(f"{len(notes)} nodes, {len(killed)} killed, {sent} messages, {direct} direct, {replies} replies, {dead.total()} dead letters", flush=True)
     found = faults(notes, killed) + topic_faults(notes, killed) + map_faults(notes, killed)
+    if not killed and not (direct and replies):
+        found.append("the run has no direct message, or no reply")
     for each in range(STRANGERS if mode == "simulated" else 0):
         found += TestKit(seed + each).run(strangers(seed + each))
     return found

@@ -6,6 +6,8 @@ As a program, it reads commands and prints its records after it has closed.
 from __future__ import annotations
 
 import asyncio
+import contextlib
+import dataclasses
 import json
 import logging
 import random
@@ -22,6 +24,23 @@ PARTITIONS = 10
 PROMISED = 30.0  # seconds for a close
 _DEAD = re.compile(r"dead letter, cause (\w+): (ledger\.\S+) ")
 
+MOST_MEMBERS = 11  # instances in one run
+BY_PROXY = ("partitions", "entities", "singleton")
+
+
+def _entry_class(type: str) -> Any:
+    fields = [("number", int), ("key", int), ("pause", float), ("asks", bool)]
+    return motet.message(type)(dataclasses.make_dataclass("Entry", fields, namespace={"type_name": type}, frozen=True))
+
+
+#: A message of such a class is direct if its actor runs on the node of its sender. A motet.Message never is.
+_ENTRIES = {type: _entry_class(type) for type in (f"ledger.{number + 1}.{way}" for number in range(MOST_MEMBERS) for way in BY_PROXY)}
+
+
+@motet.message("receipt.Receipt")
+class Receipt:
+    number: int
+
 
 class Notes:
     """The records of one instance of a node, by message type. The type contains the sender and the target."""
@@ -30,6 +49,8 @@ class Notes:
         self.sent: dict[str, dict[int, float]] = defaultdict(dict)  # number -> time
         self.refused: dict[str, set[int]] = defaultdict(set)
         self.handled: dict[str, list[int]] = defaultdict(list)
+        self.receipts: dict[str, list[tuple[int, int]]] = defaultdict(list)  # of its asks: the number sent, and that of the reply
+        self.direct = 0  # its messages that were handled as the object that was sent
         self.dead: Counter[str] = Counter()
         self.causes: Counter[str] = Counter()
         self.closing: float | None = None  # the time at which it began to close
@@ -77,14 +98,16 @@ class _LastWriter(motet.Actor):
 
 
 class Member:
-    """One instance of a node, with workers. In a cluster, it also has partitions and takes part in a singleton. Before it
-    is up, it subscribes to two topics and a service. It counts each handled message in a replicated map."""
+    """One instance of a node, with workers. In a cluster, it also has partitions and entities, and takes part in a singleton.
+    Before it is up, it subscribes to two topics and a service. It counts each handled message in a replicated map."""
 
     def __init__(self, number: int, settings: dict[str, object], clock: Any) -> None:
         self.number = number
         self.notes = Notes()
         self._clock = clock
         self._last = 0
+        self._entries: dict[int, Any] = {}  # that it has sent, by their numbers
+        self._asks: list[asyncio.Task[None]] = []
         logger = logging.Logger(f"ledger-{number}", logging.INFO)
         logger.addHandler(_DeadLetters(self.notes))
         self.system = motet.System({"dead-letters.log-count": 1_000_000_000, **settings}, log=logger)
@@ -96,6 +119,7 @@ class Member:
             return
         keepers = motet.partitions(self._handle, PARTITIONS, key="key")
         self.keepers = self.system.spawn(keepers, "keepers")
+        self.entities = self.system.spawn(motet.partitions(self._handle, PARTITIONS, key="key", entities=True, passivate_after=0.2), "entities")
         self.one = self.system.spawn(motet.singleton(self._handle), "one")
         self._map = self.system.replicated_map("map", timeout=60)
         self.system.spawn(motet.Props(_LastWriter, self._count))
@@ -114,12 +138,16 @@ class Member:
     async def read_map(self) -> None:
         self.notes.counters = dict((await self._map.data().get()).counters)
 
-    async def _handle(self, context: motet.Context, message: motet.Message) -> None:
+    async def _handle(self, context: motet.Context, message: Any) -> None:
         if isinstance(message, motet.map.DataUpdated):  # the reply to _count()
             return
-        if pause := message.value["pause"]:
+        value = message.value if isinstance(message, motet.Message) else vars(message)
+        if pause := value["pause"]:
             await asyncio.sleep(pause)
-        self.notes.handled[message.type_name].append(message.value["number"])
+        self.notes.handled[message.type_name].append(value["number"])
+        self.notes.direct += self._entries.get(value["number"]) is message
+        if value["asks"]:
+            context.reply(Receipt(value["number"]))
         if self._is_member:
             self._count()
 
@@ -127,7 +155,7 @@ class Member:
         """Sends one message to a random actor of the cluster. others: addresses, by the number of the instance."""
         ways = ["actor"] if not self._is_member else ["topic", "service", "all"]
         if self.notes.up is not None:
-            ways += ["partitions", "partitions", "singleton", *["actor"] * 5]
+            ways += [*BY_PROXY, "partitions", "entities", *["actor"] * 5]
         way, to = chance.choice(ways), chance.choice(sorted(others))
         self._last += 1
         if way == "all":
@@ -139,13 +167,28 @@ class Member:
         elif way == "topic":
             target, actor = f"topic.{to}", self.system.topic(f"node-{to}", required=True).ref
         else:
-            target, actor = way, {"partitions": self.keepers, "singleton": self.one, "service": self.system.service("ledger").ref}[way]
+            actors = {"partitions": self.keepers, "entities": self.entities, "singleton": self.one, "service": self.system.service("ledger").ref}
+            target, actor = way, actors[way]
         type = f"ledger.{self.number}.{target}"
-        pause = chance.choice([0, 0, 0, 0, 0, 0.001, 0.1])
-        value = {"number": self._last, "key": chance.randrange(100), "pause": pause}
+        pause = chance.choice([0.0, 0.0, 0.0, 0.0, 0.0, 0.001, 0.1])
+        asks = way in BY_PROXY and chance.random() < 0.4
+        value = {"number": self._last, "key": chance.randrange(10 if way == "entities" else 100), "pause": pause, "asks": asks}
+        message = motet.Message(type, value)
+        if way in BY_PROXY and chance.random() < 0.8:
+            message = self._entries[self._last] = _ENTRIES[type](**value)
+        if asks:
+            self._asks.append(asyncio.create_task(self._ask(actor, message, self._last)))
+            return
         self.notes.sent[type][self._last] = self._clock()
-        if actor.tell(motet.Message(type, value)) != motet.Code.OK:
+        if actor.tell(message) != motet.Code.OK:
             self.notes.refused[type].add(self._last)
+
+    async def _ask(self, actor: motet.ActorRef, message: Any, number: int) -> None:
+        if self.notes.closing is None and not self.system.closed:
+            self.notes.sent[message.type_name][number] = self._clock()
+            with contextlib.suppress(motet.Error):  # the sums show what became of the message
+                receipt = await actor.ask(message, PROMISED)
+                self.notes.receipts[message.type_name].append((number, receipt.number))
 
     async def visit(self, others: dict[int, str], chance: random.Random) -> None:
         """Starts a node outside of the cluster that sends a few messages and closes at once."""
@@ -164,6 +207,7 @@ class Member:
     async def close(self) -> None:
         self.notes.closing = self._clock()
         await self.system.close(PROMISED)
+        await asyncio.gather(*self._asks)  # none may outlast its system
 
 
 async def _main() -> None:
