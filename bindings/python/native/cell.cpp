@@ -68,7 +68,7 @@ Object CellBase::push(Copy copy, PyObject *sender, PyObject *trace) {
               Py_NewRef(trace),
               seen,
               copy.size,
-              copy.is_mutable,
+              copy.changes,
               has_step};
     if (last) {
         last->next = added;
@@ -86,7 +86,7 @@ bool CellBase::take(Object &context) {
     last->next = first->next;
     last = --count > 0 ? last : nullptr;
     Object message(first->message), sender(first->sender), trace(first->trace);
-    const bool is_mutable = first->is_mutable;
+    const Mutable changes = first->changes;
     bytes -= first->size;
     if (first->has_step) {
         motet_direct_release(ref);
@@ -106,7 +106,7 @@ bool CellBase::take(Object &context) {
     message = Object(std::exchange(filled.message, message.release()));
     sender = Object(std::exchange(filled.sender, sender.release()));
     trace = Object(std::exchange(filled.trace, trace.release()));
-    filled.is_mutable = is_mutable;
+    filled.changes = changes;
     return true;
 }
 
@@ -132,19 +132,21 @@ Object CellBase::make_variables(PyObject *trace) {
                                                                                           : Object();
 }
 
-// Copying the variables of an earlier message is faster than making new ones.
+// A copy of the variables of an earlier message is faster than new ones. Keeping them takes time too, so that is done
+// only now and then. A busy actor soon gets its turn.
 Object CellBase::variables_for(PyObject *trace) {
-    constexpr Py_ssize_t kMostKnown = 256;
-    PyObject *known = SchedulerBase::from(scheduler)->variables;
-    if (trace != Py_None) {
-        return make_variables(trace);
-    }
-    Object first = Object::share(PyDict_GetItem(known, object()));
+    constexpr Py_ssize_t kMostKept = 256;
+    constexpr uint32_t kKeptOneIn = 31;
+    SchedulerBase &owner = *SchedulerBase::from(scheduler);
+    Object first = Object::share(trace == Py_None ? PyDict_GetItem(owner.variables, object()) : nullptr);
     if (!first) {
-        if (PyDict_Size(known) >= kMostKnown) {
-            PyDict_Clear(known);
+        if (trace != Py_None || ++owner.misses % kKeptOneIn != 0) {
+            return make_variables(trace);
         }
-        if (!(first = make_variables(trace)) || PyDict_SetItem(known, object(), first.get()) < 0) {
+        if (PyDict_Size(owner.variables) >= kMostKept) {
+            PyDict_Clear(owner.variables);
+        }
+        if (!(first = make_variables(trace)) || PyDict_SetItem(owner.variables, object(), first.get()) < 0) {
             return Object();
         }
     }
@@ -154,10 +156,10 @@ Object CellBase::variables_for(PyObject *trace) {
 // As a payload does, a direct message stays as it was for a forward, the stash and a dead letter.
 Object CellBase::dispatch(PyObject *context) {
     const ContextBase &handled = *ContextBase::from(context);
-    if (!handled.is_mutable) {
+    if (handled.changes == Mutable::none) {
         return call_handler(context, handled.message);
     }
-    const Object own = SchedulerBase::from(scheduler)->copy(handled.message).message;
+    const Object own = SchedulerBase::from(scheduler)->copy(handled.message, handled.changes).message;
     return PyErr_Occurred() ? Object() : call_handler(context, own ? own.get() : handled.message);
 }
 

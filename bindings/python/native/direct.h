@@ -26,6 +26,13 @@ inline int64_t now_on(clockid_t clock) {
 // It is read after each message. The exact clock would cost a tenth of a message.
 inline int64_t coarse_now() { return now_on(CLOCK_MONOTONIC_COARSE); }
 
+// Which parts of a message can change.
+enum class Mutable : uint8_t {
+    none,
+    containers,  // but none of their items
+    items,
+};
+
 // A message in a direct mailbox.
 struct DirectMessage {
     DirectMessage *next;
@@ -34,7 +41,7 @@ struct DirectMessage {
     PyObject *trace;   // bytes, or None
     uint32_t state;
     uint16_t size;  // bytes
-    bool is_mutable;
+    Mutable changes;
     bool has_step;  // of motet_direct_reserve()
 };
 
@@ -42,7 +49,7 @@ struct DirectMessage {
 struct Copy {
     Object message;  // nothing: it must be encoded
     uint16_t size = 0;
-    bool is_mutable = false;  // otherwise it is the object of the sender
+    Mutable changes = Mutable::none;  // none: it is the object of the sender
 };
 
 struct ContextBase : Instance<ContextBase> {
@@ -52,7 +59,7 @@ struct ContextBase : Instance<ContextBase> {
     PyObject *trace;
     PyObject *encoded;
     bool is_direct;
-    bool is_mutable;  // the direct message
+    Mutable changes;  // of the direct message
 
     void each_object(auto visit) {
         for (PyObject **field : {&cell, &message, &sender, &trace, &encoded}) {
@@ -217,6 +224,7 @@ struct SchedulerBase : Instance<SchedulerBase> {
     int64_t early_deadline;
     int64_t until_look;  // messages
     int64_t stride;
+    uint32_t misses;  // of variables
     bool yields;
     bool scheduled;
     bool simulated;
@@ -238,7 +246,7 @@ struct SchedulerBase : Instance<SchedulerBase> {
     // Returns whether run_ready() handles one more message.
     bool may_continue();
     // Sets an exception only if the class of the message is invalid.
-    Copy copy(PyObject *message);
+    Copy copy(PyObject *message, Mutable changes = Mutable::items);
     Route route(PyObject *target, PyObject *message, PyObject *trace);
 
     Object send(PyObject *target, PyObject *message, PyObject *sender, PyObject *trace);
@@ -289,7 +297,8 @@ inline motet_dispatcher_t *dispatcher_of(PyObject *handle) {
 }
 
 // Copies a message if it is small, and its fields have their shapes (_types.py). fields: None fits no message.
-Copy copy_message(PyObject *message, PyObject *fields, SchedulerBase &scheduler);
+// changes: what an earlier copy has found. Items that cannot change are then not compared again.
+Copy copy_message(PyObject *message, PyObject *fields, Mutable changes, SchedulerBase &scheduler);
 
 // These return false after an exception.
 bool add_classes(PyObject *module);

@@ -29,13 +29,13 @@ bool SchedulerBase::may_continue() {
     return !yields;
 }
 
-Copy SchedulerBase::copy(PyObject *message) {
+Copy SchedulerBase::copy(PyObject *message, Mutable changes) {
     auto *type = reinterpret_cast<PyObject *>(Py_TYPE(message));
     Object fields = Object::share(PyDict_GetItemWithError(shapes, type));
     if (!fields && (PyErr_Occurred() || !(fields = call_method(object(), constants.fields_of, type)))) {
         return Copy();
     }
-    return copy_message(message, fields.get(), *this);
+    return copy_message(message, fields.get(), changes, *this);
 }
 
 CellBase *SchedulerBase::cell_of(PyObject *handle) {

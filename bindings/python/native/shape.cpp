@@ -8,9 +8,10 @@ namespace {
 // function returns the value itself if no part of it can change, and nothing if it does not fit.
 class Copier {
   public:
-    explicit Copier(SchedulerBase &scheduler) : scheduler_(scheduler) {}
+    Copier(SchedulerBase &scheduler, bool shares_items) : scheduler_(scheduler), shares_items_(shares_items) {}
 
     Py_ssize_t size() const { return size_; }
+    bool has_copied_items() const { return has_copied_items_; }
 
     // A value that contains itself ends at the limit of the depth.
     Object copy(PyObject *value, PyObject *shape, int depth) {
@@ -107,7 +108,8 @@ class Copier {
         bool is_tuple = PyTuple_CheckExact(collection);  // it becomes a list when an item must be replaced
         bool is_shared = is_tuple || PyFrozenSet_CheckExact(collection);
         Object items = is_tuple ? Object::share(collection) : Object(PySequence_List(collection));
-        for (Py_ssize_t index = 0, size = items ? PyObject_Size(items.get()) : 0; index < size; ++index) {
+        for (Py_ssize_t index = 0, size = items && !shares_items_ ? PyObject_Size(items.get()) : 0; index < size;
+             ++index) {
             PyObject *item = (is_tuple ? PyTuple_GetItem : PyList_GetItem)(items.get(), index);
             Object copied = copy(item, shape_at(index), depth);
             if (!copied) {
@@ -119,6 +121,7 @@ class Copier {
                 }
                 PyList_SetItem(items.get(), index, copied.release());
                 is_shared = false;
+                has_copied_items_ = true;
             }
         }
         if (!items || PyList_CheckExact(collection)) {
@@ -129,6 +132,9 @@ class Copier {
     }
 
     Object copy_entries(PyObject *map, PyObject *shapes, int depth) {
+        if (shares_items_) {
+            return Object(PyDict_Copy(map));
+        }
         Object made(PyDict_Contains(map, constants.tag) == 0 ? PyDict_New() : nullptr);  // it can arrive as an array
         PyObject *key, *item;
         for (Py_ssize_t position = 0; made && PyDict_Next(map, &position, &key, &item);) {
@@ -138,24 +144,29 @@ class Copier {
             if (!own_item || PyDict_SetItem(made.get(), own_key.get(), own_item.get()) < 0) {
                 return Object();
             }
+            has_copied_items_ = has_copied_items_ || own_item.get() != item;
         }
         return made;
     }
 
     SchedulerBase &scheduler_;
+    const bool shares_items_;
     Py_ssize_t size_ = 0;
+    bool has_copied_items_ = false;
 };
 
 }  // namespace
 
-Copy copy_message(PyObject *message, PyObject *fields, SchedulerBase &scheduler) {
-    Copier copier(scheduler);
+Copy copy_message(PyObject *message, PyObject *fields, Mutable changes, SchedulerBase &scheduler) {
+    Copier copier(scheduler, changes != Mutable::items);
     Object copy = fields == Py_None ? Object() : copier.copy_fields(message, fields, 0);
     if (!copy) {
         PyErr_Clear();  // the encoder finds the same fault, and names its place
     }
-    const bool is_mutable = copy.get() != message;
-    return {std::move(copy), static_cast<uint16_t>(copier.size()), is_mutable};
+    const Mutable found = copy.get() == message       ? Mutable::none
+                          : copier.has_copied_items() ? Mutable::items
+                                                      : Mutable::containers;
+    return {std::move(copy), static_cast<uint16_t>(copier.size()), found};
 }
 
 }  // namespace motet::python

@@ -586,6 +586,17 @@ def test_a_sender_may_change_what_it_has_sent():
     run_local(main)
 
 
+def test_a_handler_may_change_what_it_then_forwards():
+    async def main(system):
+        probe = Probe(system)
+        for hint, make, change in MUTABLE:
+            message = message_with(hint, make())
+            system.spawn(lambda context, own, change=change: (change(own.value), context.forward(probe.ref))).tell(message)
+            assert repr((await probe.expect(type(message))).value) == repr(make())
+
+    run_local(main)
+
+
 @pytest.mark.parametrize("count", [2, 2000])
 def test_forward_and_stash_keep_the_message_as_it_came(count):
     async def main(system):
@@ -742,10 +753,10 @@ def test_each_handler_has_its_own_context_and_variables():
             variable.set(1)
 
         target = system.spawn(keep)
-        for probe in probes:
+        for probe in probes * 50:
             probe.tell(target, Note())
-        await until(lambda: len(kept) == 3, "all are handled")
-        assert [(context.sender, value) for context, value in kept] == [(probe.ref, 0) for probe in probes]
+        await until(lambda: len(kept) == 150, "all are handled")
+        assert [(context.sender, value) for context, value in kept] == [(probe.ref, 0) for probe in probes * 50]
 
     run_local(main)
 
