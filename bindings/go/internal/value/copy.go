@@ -33,15 +33,15 @@ func (s *Shape) findTexts(offset uintptr, found *[]uintptr) bool {
 // Borrows returns whether an immutable value has a string that can be a small part of a large one, and keep that in memory.
 func (s *Shape) Borrows(value any) bool {
 	for _, offset := range s.texts {
-		if mayBorrow(textAt(value, offset)) {
+		if mayBorrow(*textAt(wordsOf(&value).data, offset)) {
 			return true
 		}
 	}
 	return false
 }
 
-func textAt(value any, offset uintptr) string {
-	return *(*string)(unsafe.Add(wordsOf(&value).data, offset))
+func textAt(address unsafe.Pointer, offset uintptr) *string {
+	return (*string)(unsafe.Add(address, offset))
 }
 
 // The literals of a program lie between its code and its variables.
@@ -58,6 +58,7 @@ type words struct{ goType, data unsafe.Pointer }
 func wordsOf(value *any) *words { return (*words)(unsafe.Pointer(value)) }
 
 // Copy returns a value with slices, maps and pointers of its own. With texts, it keeps no string of the original in memory either.
+// As after decoding, an empty slice is nil, and a map is not.
 func (s *Shape) Copy(value any, texts bool) any {
 	original := reflect.ValueOf(value)
 	made := reflect.New(original.Type())
@@ -72,17 +73,23 @@ func (s *Shape) Copy(value any, texts bool) any {
 
 // detach replaces all that an addressable value points to by copies.
 func (s *Shape) detach(value reflect.Value, texts bool) {
-	switch s.form {
-	case formText:
-		if texts && mayBorrow(value.String()) {
-			value.SetString(strings.Clone(value.String()))
+	if s.immutable {
+		for i := 0; texts && i < len(s.texts); i++ {
+			if text := textAt(unsafe.Pointer(value.UnsafeAddr()), s.texts[i]); mayBorrow(*text) {
+				*text = strings.Clone(*text)
+			}
 		}
+		return
+	}
+	switch s.form {
 	case formAny:
 		if text, ok := value.Interface().(string); ok && texts && mayBorrow(text) {
 			value.Set(reflect.ValueOf(strings.Clone(text)))
 		}
 	case formNullable:
-		s.item.detach(value, texts)
+		if !value.IsZero() {
+			s.item.detach(value, texts)
+		}
 	case formPointer:
 		if !value.IsNil() {
 			made := reflect.New(value.Type().Elem())
@@ -91,7 +98,9 @@ func (s *Shape) detach(value reflect.Value, texts bool) {
 			value.Set(made)
 		}
 	case formSlice:
-		if !value.IsNil() {
+		if value.Len() == 0 {
+			value.Set(reflect.Zero(value.Type()))
+		} else {
 			made := reflect.MakeSlice(value.Type(), value.Len(), value.Len())
 			reflect.Copy(made, value)
 			value.Set(made)
@@ -100,9 +109,7 @@ func (s *Shape) detach(value reflect.Value, texts bool) {
 	case formArray:
 		s.detachItems(value, texts)
 	case formMap:
-		if !value.IsNil() {
-			value.Set(s.copyMap(value, texts))
-		}
+		value.Set(s.copyMap(value, texts))
 	case formStruct:
 		for _, each := range s.members {
 			each.shape.detach(each.in(value), texts)
@@ -111,13 +118,16 @@ func (s *Shape) detach(value reflect.Value, texts bool) {
 }
 
 func (s *Shape) detachItems(list reflect.Value, texts bool) {
-	for i := 0; s.item.form != formFixed && i < list.Len(); i++ {
+	for i := 0; (!s.item.immutable || texts && s.item.texts != nil) && i < list.Len(); i++ {
 		s.item.detach(list.Index(i), texts)
 	}
 }
 
 func (s *Shape) copyMap(original reflect.Value, texts bool) reflect.Value {
 	made := reflect.MakeMapWithSize(original.Type(), original.Len())
+	if original.Len() == 0 {
+		return made
+	}
 	key, item := reflect.New(original.Type().Key()).Elem(), reflect.New(original.Type().Elem()).Elem()
 	for items := original.MapRange(); items.Next(); {
 		key.SetIterKey(items)

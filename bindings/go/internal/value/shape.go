@@ -4,6 +4,7 @@ import (
 	"reflect"
 	"time"
 	"unicode/utf8"
+	"unsafe"
 )
 
 // sharedDepth limits the nesting of a shared value. It is far below MaxDepth, because fixed types are not walked.
@@ -40,7 +41,7 @@ type Shape struct {
 	key, item *Shape
 	members   []member // of a struct, without the fixed ones
 	enum      *enum
-	// The other fields are set only in the result of Type.Shape.
+	// The other fields are set when all shapes of a type are finished.
 	immutable bool
 	texts     []uintptr // the offsets of the strings in an immutable type
 	plain     bool      // it has strings, and nothing else to check
@@ -53,12 +54,14 @@ type member struct {
 
 // Shape returns the shape of a type; nil if all its values must be encoded. It is slow, so keep the result.
 func (t *Type) Shape() *Shape {
-	s := shapes{}.of(t)
+	known := shapes{}
+	s := known.of(t)
 	if s.form == formNever || s.form == formPointer && s.item.form == formNever {
 		return nil
 	}
-	s.immutable = s.findTexts(0, &s.texts)
-	s.plain = s.isPlain()
+	for _, each := range known {
+		each.immutable, each.plain = each.findTexts(0, &each.texts), each.isPlain()
+	}
 	return s
 }
 
@@ -74,13 +77,12 @@ func (s *Shape) isPlain() bool {
 // FixedSize returns the bytes of each value of the type. It returns false if they differ, or if values must be checked.
 func (s *Shape) FixedSize() (int, bool) { return s.size, s.form == formFixed }
 
-// Measure returns the bytes of a value. It returns false if it has limit or more, or differs from what a receiver would decode.
+// Measure returns the bytes of a value. It returns false if it has limit or more, or its copy differs from what a receiver
+// would decode.
 func (s *Shape) Measure(value any, limit int, owner Owner) (int, bool) {
 	left := limit - s.size
 	if s.plain { // the usual case, without reflection
-		for _, offset := range s.texts {
-			left = spendText(textAt(value, offset), left)
-		}
+		left = s.spendTexts(wordsOf(&value).data, left)
 	} else {
 		left = s.spend(reflect.ValueOf(value), left, 0, owner)
 	}
@@ -127,7 +129,7 @@ func (known shapes) fill(s *Shape, t *Type) form {
 		return formNullable
 	case classBytes, classList:
 		if t.class == classBytes {
-			s.item = &Shape{form: formFixed, size: 1}
+			s.item = &Shape{form: formFixed, size: 1, immutable: true}
 		}
 		if t.goType.Kind() == reflect.Slice {
 			return formSlice
@@ -208,14 +210,14 @@ func (s *Shape) spend(value reflect.Value, left, depth int, owner Owner) int {
 		mayBeNil := s.item.form == formAny || s.item.form == formPointer
 		return s.item.spend(value.Elem(), leftIf(!mayBeNil || !value.Elem().IsZero(), left-s.item.size), depth+1, owner)
 	case formSlice:
-		if value.Len() == 0 { // It arrives as nil.
-			return leftIf(value.IsNil(), left)
-		}
 		return s.spendItems(value, left-min(value.Len(), left)*max(s.item.size, 1), depth, owner)
 	case formArray:
 		return s.spendItems(value, left, depth, owner)
-	case formMap: // It does not arrive as nil.
-		left = leftIf(!value.IsNil(), left-value.Len()*(s.key.size+s.item.size))
+	case formMap:
+		if value.Len() == 0 {
+			return left
+		}
+		left -= value.Len() * (s.key.size + s.item.size)
 		for items := value.MapRange(); left > 0 && items.Next(); {
 			left = s.item.spend(items.Value(), s.key.spend(items.Key(), left, depth+1, owner), depth+1, owner)
 		}
@@ -230,8 +232,21 @@ func (s *Shape) spend(value reflect.Value, left, depth int, owner Owner) int {
 }
 
 func (s *Shape) spendItems(list reflect.Value, left, depth int, owner Owner) int {
+	plain := s.item.plain && s.form == formSlice
 	for i := 0; s.item.form != formFixed && left > 0 && i < list.Len(); i++ {
-		left = s.item.spend(list.Index(i), left, depth+1, owner)
+		if plain {
+			left = s.item.spendTexts(unsafe.Add(list.UnsafePointer(), i*s.item.size), left)
+		} else {
+			left = s.item.spend(list.Index(i), left, depth+1, owner)
+		}
+	}
+	return left
+}
+
+// spendTexts is spend for the plain value at an address.
+func (s *Shape) spendTexts(address unsafe.Pointer, left int) int {
+	for _, offset := range s.texts {
+		left = spendText(*textAt(address, offset), left)
 	}
 	return left
 }

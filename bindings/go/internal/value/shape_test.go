@@ -34,22 +34,33 @@ func TestSharedValuesEqualDecodedOnes(t *testing.T) {
 	type optional struct {
 		Of map[string]int `msgpack:",nullable"`
 	}
+	type unset struct {
+		List  []int
+		Map   map[string]int
+		Inner struct{ Map map[int]int } `msgpack:",nullable"`
+		Empty []byte                    `msgpack:",nullable"`
+		To    *map[int][]int
+	}
 	moment := time.Now().UTC()
 	for _, value := range []any{
 		7, struct{}{}, [8]float32{1.1}, "text", []byte{1}, []int(nil), [2]string{"a"}, map[int]string{1: "a"}, map[string]bool{},
 		optional{}, optional{map[string]int{}}, struct{ At *time.Time }{&time.Time{}}, link{Next: &link{Name: "a"}}, struct{ link }{link{Name: "a"}}, []any{nil, true, int64(1), 1.5, "a"},
 		moment, time.Time{}, struct{ At *time.Time }{&moment}, strings.Repeat("x", 1000),
+		[]int{}, map[string]int(nil), unset{}, unset{List: []int{}, Empty: []byte{}, To: new(map[int][]int)}, map[int][]int{1: {}},
 	} {
 		decoded := reflect.New(reflect.TypeOf(value))
 		data, err := Append(nil, value)
 		if err == nil {
 			err = read(data, decoded.Interface())
 		}
-		if !canShare(value) || err != nil || !reflect.DeepEqual(value, decoded.Elem().Interface()) {
-			t.Errorf("%#v: shared is %v, and it arrives as %#v, %v", value, canShare(value), decoded.Elem(), err)
+		if !canShare(value) || err != nil {
+			t.Fatalf("%#v: shared is %v, %v", value, canShare(value), err)
 		}
-		if copied := shapeOf(value).Copy(value, true); !reflect.DeepEqual(value, copied) {
-			t.Errorf("%#v is copied as %#v", value, copied)
+		shape, wanted := shapeOf(value), decoded.Elem().Interface()
+		first := shape.Copy(value, true)
+		second := shape.Copy(first, false)
+		if !reflect.DeepEqual(first, wanted) || !reflect.DeepEqual(second, wanted) || shape.IsImmutable() && !reflect.DeepEqual(value, wanted) {
+			t.Errorf("%#v is decoded as %#v, and copied as %#v and %#v", value, wanted, first, second)
 		}
 	}
 }
@@ -70,7 +81,7 @@ func TestLargeInvalidOrChangingValuesAreNotShared(t *testing.T) {
 		[1024]byte{}, make([]int64, 128), make([]struct{}, 1<<40), strings.Repeat("x", 1024), []string{strings.Repeat("x", 600), strings.Repeat("x", 600)},
 		map[int]string{1: strings.Repeat("x", 1024)}, []any{strings.Repeat("x", 1024)}, *cycle, deep,
 		"\xff", []string{"\xff"}, map[string]int{"\xff": 1}, []any{"\xff"}, struct{ Done chan int }{}, struct{ Any *any }{new(any)},
-		hidden{1, 2}, skipped{1, 2}, []int{}, map[string]int(nil), []any{1}, time.Now(), *big.NewInt(1),
+		hidden{1, 2}, skipped{1, 2}, []any{1}, time.Now(), *big.NewInt(1),
 	} {
 		if canShare(value) {
 			t.Errorf("value %d, a %T, is shared", i, value)
