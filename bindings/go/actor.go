@@ -130,10 +130,14 @@ func (c *Context) System() *System { return c.cell.self.system }
 // Sender returns the sender of the message; nil if there is none. The Ref stays valid after the handler.
 func (c *Context) Sender() *Ref {
 	switch {
-	case c.letter == nil || c.senderHandle() == 0:
+	case c.letter == nil:
 		return nil
 	case c.sender != nil:
 		return &c.sender.self
+	case c.direct && c.letter.from.ask != nil:
+		return &c.letter.from.ask.sender
+	case c.senderHandle() == 0:
+		return nil
 	}
 	return newRef(c.System(), raw.Ref_retain(c.senderHandle()))
 }
@@ -141,7 +145,7 @@ func (c *Context) Sender() *Ref {
 // senderHandle returns the sender of the current message for the C interface; 0 if there is none.
 func (c *Context) senderHandle() uintptr {
 	if c.direct {
-		return c.sender.handle()
+		return c.letter.from.handle()
 	}
 	return uintptr(c.cell.deliveries.next().sender)
 }
@@ -158,8 +162,10 @@ func (c *Context) Reply(message any) error {
 	sender := c.sender
 	if !c.direct && c.senderHandle() != 0 {
 		sender = c.System().cellAt(c.senderHandle())
+	} else if c.direct && c.letter.from.ask != nil && c.letter.from.ask.reply(message) {
+		return nil
 	}
-	if sender != nil && sender != noCell && sender.tell(c.cell, &c.source, message) != notDirect {
+	if sender != nil && sender != noCell && sender.tell(byRef, c.cell, &c.source, message) != notDirect {
 		return nil
 	}
 	number, data, err := c.System().encode(message)

@@ -78,6 +78,7 @@ func (s *System) made(first *delivery, arena []byte) *cell {
 	} else {
 		return nil
 	}
+	c.attach(uintptr(first.self)) // before a sender finds it by its key
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	s.cells[c.number] = c

@@ -21,12 +21,24 @@ type answer struct {
 	number int
 	data   []byte
 	sender *Ref
+	// value is a direct reply, which has no other field.
+	value any
 }
+
+// answers are empty channels for one answer.
+var answers = sync.Pool{New: func() any { return make(chan answer, 1) }}
+
+// answerOf returns the answer for an *Error.
+func answerOf(err error) answer {
+	return answer{kind: int32(raw.DELIVERY_FAILURE), number: int(err.(*Error).Code), data: []byte(err.(*Error).Message)}
+}
+
+func errSystemClosed() error { return &Error{Code: CodeClosed, Message: "the system is closed"} }
 
 // Sender returns the sender, for signals that need it.
 func (a answer) Sender() *Ref { return a.sender }
 
-// asks are the asks of a system that wait for a reply.
+// asks are the asks of a system that wait for a reply from the engine.
 type asks struct {
 	sync.Mutex
 	next    uint64
@@ -34,16 +46,16 @@ type asks struct {
 	closed  bool
 }
 
-func (a *asks) open() (uint64, chan answer, error) {
+// open adds an ask, and returns its correlation number, which is never 0.
+func (a *asks) open(waiting chan answer) (uint64, error) {
 	a.Lock()
 	defer a.Unlock()
 	if a.closed {
-		return 0, nil, &Error{Code: CodeClosed, Message: "the system is closed"}
+		return 0, errSystemClosed()
 	}
 	a.next++
-	waiting := make(chan answer, 1)
 	a.waiting[a.next] = waiting
-	return a.next, waiting, nil
+	return a.next, nil
 }
 
 // take removes an ask. It returns nil if the caller no longer waits.
@@ -61,7 +73,7 @@ func (a *asks) close() {
 	a.closed = true
 	for correlation, waiting := range a.waiting {
 		delete(a.waiting, correlation)
-		waiting <- answer{kind: int32(raw.DELIVERY_FAILURE), number: int(CodeClosed), data: []byte("the system is closed")}
+		waiting <- answerOf(errSystemClosed())
 	}
 }
 
@@ -73,7 +85,7 @@ func (a *asks) close() {
 // its own actor.
 func Ask[Reply any](ctx context.Context, target *Ref, message any) (Reply, error) {
 	var none Reply
-	value, err := target.ask(ctx, message)
+	value, err := target.request(ctx, message)
 	if err != nil {
 		return none, err
 	}
@@ -92,7 +104,13 @@ func Ask[Reply any](ctx context.Context, target *Ref, message any) (Reply, error
 	return none, &Error{Code: CodeMisfit, Message: fmt.Sprintf("%s replied %T, wanted was %T", target, value, none)}
 }
 
-func (r *Ref) ask(ctx context.Context, message any) (any, error) {
+func (r *Ref) request(ctx context.Context, message any) (any, error) {
+	if err := r.checkQuestion(ctx, message); err != nil {
+		return nil, err
+	}
+	if direct := r.askDirectly(ctx, message); direct != nil {
+		return direct.await(ctx, message)
+	}
 	return r.question(ctx, message, func(q question) error {
 		code := raw.Dispatcher_ask(r.system.dispatcher, q.target, q.correlation, q.number, q.data, q.timeout, q.trace)
 		return codeError(code, func() string { return fmt.Sprintf("asking %s with %T", r, message) })
@@ -105,10 +123,13 @@ func (r *Ref) ask(ctx context.Context, message any) (any, error) {
 // GracefulStop waits until the deadline of ctx, or for DefaultAskTimeout if it has none. After ErrTimeout, the
 // actor may still stop later.
 func (r *Ref) GracefulStop(ctx context.Context, message any) error {
-	_, err := r.question(ctx, message, func(q question) error {
-		return takeError(raw.Dispatcher_graceful_stop(
-			r.system.dispatcher, q.target, q.correlation, q.number, q.data, q.timeout, q.trace))
-	})
+	err := r.checkQuestion(ctx, message)
+	if err == nil {
+		_, err = r.question(ctx, message, func(q question) error {
+			return takeError(raw.Dispatcher_graceful_stop(
+				r.system.dispatcher, q.target, q.correlation, q.number, q.data, q.timeout, q.trace))
+		})
+	}
 	if errors.Is(err, ErrTimeout) {
 		return &Error{Code: CodeTimeout, Message: fmt.Sprintf("%s had not stopped in time after %T", r, message)}
 	}
@@ -125,22 +146,29 @@ type question struct {
 	trace       []byte
 }
 
-// question sends a message, and waits for the reply.
+// checkQuestion returns why a message that expects a reply must not be sent.
+func (r *Ref) checkQuestion(ctx context.Context, message any) error {
+	if err := r.check(); err != nil {
+		return err
+	}
+	if err := ctx.Err(); err != nil {
+		return r.gaveUp(err, message)
+	}
+	if actor := actorOf(ctx); actor != nil && actor.executor.Load() != nil && r.Equal(&actor.self) {
+		return &Error{Code: CodeInvalidState, Message: fmt.Sprintf(
+			"%s asks itself with %T while it handles a message: it takes the question only after that. "+
+				"Tell it, or call the function that answers", r, message)}
+	}
+	return nil
+}
+
+// question gives a message to the engine, and waits for the reply.
 func (r *Ref) question(ctx context.Context, message any, send func(question) error) (any, error) {
 	handle, err := r.use()
 	if err != nil {
 		return nil, err
 	}
 	defer r.release()
-	if err := ctx.Err(); err != nil {
-		return nil, r.gaveUp(err, message)
-	}
-	actor := actorOf(ctx)
-	if actor != nil && actor.executor.Load() != nil && r.Equal(&actor.self) {
-		return nil, &Error{Code: CodeInvalidState, Message: fmt.Sprintf(
-			"%s asks itself with %T while it handles a message: it takes the question only after that. "+
-				"Tell it, or call the function that answers", r, message)}
-	}
 	s := r.system
 	timeout := s.world.Left(ctx, DefaultAskTimeout)
 	number, data, err := s.encode(message)
@@ -148,7 +176,8 @@ func (r *Ref) question(ctx context.Context, message any, send func(question) err
 		return nil, err
 	}
 	defer data.free()
-	correlation, waiting, err := s.asks.open()
+	waiting := answers.Get().(chan answer)
+	correlation, err := s.asks.open(waiting)
 	if err != nil {
 		return nil, err
 	}
@@ -156,30 +185,36 @@ func (r *Ref) question(ctx context.Context, message any, send func(question) err
 		s.asks.take(correlation)
 		return nil, err
 	}
-	actor.beforeBlocking()
+	actorOf(ctx).beforeBlocking()
 	if r.cell() == nil { // The reply of a Go actor needs the goroutine that polls anyway.
 		s.poller.await(correlation)
 	}
-	s.world.Wait(func() bool { return len(waiting) > 0 || ctx.Err() != nil }, simulation.Forever)
-	select {
-	case answer := <-waiting:
-		if answer.kind == int32(raw.DELIVERY_FAILURE) {
-			return nil, &Error{Code: Code(answer.number), Message: string(answer.data)}
-		}
-		return s.decode(answer.number, answer, answer.data)
-	case <-ctx.Done():
-		if s.asks.take(correlation) == nil { // The answer came in this moment.
-			s.late(<-waiting)
-		}
-		return nil, r.gaveUp(ctx.Err(), message)
-	}
+	return r.await(ctx, message, waiting, func() bool { return s.asks.take(correlation) != nil })
 }
 
-// late makes a reply a dead letter if no caller waits for it.
-func (s *System) late(a answer) {
-	if a.kind == int32(raw.DELIVERY_REPLY) {
-		raw.Dispatcher_late_reply(s.dispatcher, 0, a.number, a.data)
+// await waits for an answer. When ctx ends first, it calls withdraw, which returns false if the answer came in this moment.
+func (r *Ref) await(ctx context.Context, message any, waiting chan answer, withdraw func() bool) (any, error) {
+	s := r.system
+	if s.world != nil {
+		s.world.Wait(func() bool { return len(waiting) > 0 || ctx.Err() != nil }, simulation.Forever)
 	}
+	var got answer
+	select {
+	case got = <-waiting:
+	case <-ctx.Done():
+		if withdraw() {
+			return nil, r.gaveUp(ctx.Err(), message)
+		}
+		got = <-waiting
+	}
+	answers.Put(waiting)
+	if got.value != nil {
+		return got.value, nil
+	}
+	if got.kind == int32(raw.DELIVERY_FAILURE) {
+		return nil, &Error{Code: Code(got.number), Message: string(got.data)}
+	}
+	return s.decode(got.number, got, got.data)
 }
 
 // gaveUp returns the error of an ask whose context has ended first.

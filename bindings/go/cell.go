@@ -66,16 +66,13 @@ func (c *cell) attach(handle uintptr) bool {
 	if c.self.handle == 0 && !c.inbox.closed {
 		c.self.handle = raw.Ref_retain(handle)
 		c.state = (*atomic.Uint32)(unsafe.Pointer(uintptr(raw.Direct_state(handle))))
+		if c.readState()&stateFenced != 0 {
+			c.inbox.access = byKey
+		} else if c.state != nil {
+			c.inbox.access = byRef
+		}
 	}
 	return !c.inbox.closed
-}
-
-// handle returns the reference of the C interface; 0 if c is nil.
-func (c *cell) handle() uintptr {
-	if c == nil {
-		return 0
-	}
-	return c.self.handle
 }
 
 // extra returns the extras, and creates them if necessary.
@@ -219,7 +216,7 @@ func (c *cell) end() {
 	c.instance, c.extras = nil, nil
 }
 
-// retire ends the actor, once. Its direct messages become dead letters.
+// retire ends the actor, once. Its direct messages go to its successor, or become dead letters.
 //
 // Refs can still lead to the cell. It then points to nothing of the program, because Go does not free a Ref that is
 // part of a cycle.
@@ -236,7 +233,9 @@ func (c *cell) retire() {
 	c.end()
 	c.create, c.extras = nil, &extras{holder: newRef(c.self.system, c.self.handle)}
 	for l := c.waiting.front(); l != nil; l = c.waiting.front() {
-		c.deadLetter(l, CodeStopped)
+		c.encoded(l, func(sender uintptr, number int, data []byte) {
+			raw.Direct_return(c.self.handle, int(int32(l.state)), sender, number, data, l.from.trace.bytes())
+		})
 		c.remove(l)
 	}
 }

@@ -20,6 +20,15 @@ const (
 	stateMail        = uint32(raw.DIRECT_MAIL)
 	stateInterrupted = uint32(raw.DIRECT_INTERRUPTED)
 	stateFull        = uint32(raw.DIRECT_FULL)
+	stateFenced      = uint32(raw.DIRECT_FENCED)
+)
+
+// access is how direct messages reach an actor. With the zero value, it accepts none.
+type access uint8
+
+const (
+	byRef access = iota + 1 // through its own reference
+	byKey                   // through that of its singleton or partitions
 )
 
 // The bytes that count towards the limit of the process: see motet_direct_reserve.
@@ -40,6 +49,9 @@ type directType struct {
 	size   uint16
 	// shape is that of the registered type; nil if its messages are always encoded.
 	shape *value.Shape
+	// described and number are set if shape is.
+	described *value.Type
+	number    int
 }
 
 // directTypes are the types that were sent to actors of a system.
@@ -73,7 +85,7 @@ func (s *System) directTypeOf(message any) *directType {
 	}
 	if number, err := s.typeNumber(entry.name); err == nil && number >= raw.TYPE_FIRST_USER && s.codecOf(number) == "" {
 		described, _ := value.Of(entry.goType) // Register has checked it.
-		found.shape = described.Shape()
+		found.shape, found.described, found.number = described.Shape(), entry.described, number
 	}
 	if goType != entry.goType {
 		found.convertTo = entry.goType
@@ -123,7 +135,11 @@ func (s *System) forHandler(l *letter) any {
 }
 
 // Shares is true for the ref that an actor has to itself. The sender or the receiver could close any other.
-func (r *resolver) Shares(ref any) bool { return ref.(*Ref).own && ref.(*Ref).system == (*System)(r) }
+// The engine must count the holders of an ask.
+func (r *resolver) Shares(ref any) bool {
+	shared := ref.(*Ref)
+	return shared.own && shared.ask == nil && shared.system == (*System)(r)
+}
 
 // noCell is the link of a Ref that never leads to a cell.
 var noCell = new(cell)
@@ -153,7 +169,43 @@ func (r *Ref) findCell() {
 		return
 	}
 	defer r.release()
-	r.link.Store(r.system.cellAt(handle))
+	found := r.system.cellAt(handle)
+	if found == noCell {
+		if size := raw.Direct_key_field(handle, nil); size >= 0 {
+			name := make([]byte, size+1)
+			name = name[:raw.Direct_key_field(handle, name)]
+			r.keyField.Store(&name)
+		}
+	}
+	r.link.Store(found)
+}
+
+// receiver returns the Go actor that a message to this Ref reaches now; nil if only the engine can find it.
+func (r *Ref) receiver(message any) (*cell, access) {
+	if c := r.cell(); c != nil || r == nil {
+		return c, byRef
+	}
+	field, s := r.keyField.Load(), r.system
+	if field == nil {
+		return nil, byRef
+	}
+	known := s.recentType(message)
+	if known == nil || known.shape == nil {
+		return nil, byKey
+	}
+	var key []byte
+	if len(*field) > 0 {
+		if key = known.described.Key(message, *field); key == nil {
+			return nil, byKey
+		}
+	}
+	handle, err := r.use()
+	if err != nil {
+		return nil, byKey
+	}
+	number := raw.Direct_receiver(s.dispatcher, handle, key)
+	r.release()
+	return s.cell(number), byKey
 }
 
 // cellAt returns the cell of an actor that accepts direct messages. It returns noCell for any other reference, and nil
@@ -184,9 +236,9 @@ func sourceOf(sender *cell, trace *Trace) *source {
 
 // tell sends a direct message to this actor. It returns CodeOk, CodeMailboxFull or notDirect. If a handler sends
 // it, teller is the actor of that handler. Otherwise teller is nil.
-func (c *cell) tell(teller *cell, from *source, message any) Code {
+func (c *cell) tell(access access, teller *cell, from *source, message any) Code {
 	s := c.self.system
-	if c.state == nil || from.cell != nil && from.cell.self.system != s || from.trace.sampled() {
+	if c.inbox.access != access || from.cell != nil && from.cell.self.system != s || from.trace.sampled() && s.recordsSpans {
 		return notDirect
 	}
 	var size uint16
@@ -263,7 +315,7 @@ func (c *cell) encoded(l *letter, use func(sender uintptr, number int, data []by
 		data = makePayload(nil)
 	}
 	defer data.free()
-	use(l.from.cell.handle(), number, data.Bytes())
+	use(l.from.handle(), number, data.Bytes())
 	runtime.KeepAlive(c)
-	runtime.KeepAlive(l.from.cell)
+	runtime.KeepAlive(l.from)
 }

@@ -46,7 +46,7 @@ func sendSteps(ctx context.Context, sender, count int, target, path *Ref, sample
 
 func TestOrderHoldsOnMixedWays(t *testing.T) {
 	const senders, each = 6, 2000
-	system, ctx, sampled := local(t), within(t), mustTrace(t, "01")
+	system, ctx, sampled := recording(t), within(t), mustTrace(t, "01")
 	var counts [senders]int // The race detector finds two handlers that run at once.
 	props := Func(func(ctx *Context, message any) error {
 		got := message.(step)

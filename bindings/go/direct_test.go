@@ -3,6 +3,7 @@ package motet
 import (
 	"context"
 	"errors"
+	"path/filepath"
 	"runtime"
 	"strings"
 	"sync"
@@ -12,9 +13,11 @@ import (
 
 // parcel is a message that shows its way: only a direct one arrives with the literal of the sender.
 type parcel struct {
-	Data []byte `msgpack:"data"`
-	To   *Ref   `msgpack:"to,nullable"`
-	Mark string `msgpack:"mark"`
+	Data []byte         `msgpack:"data"`
+	To   *Ref           `msgpack:"to,nullable"`
+	Mark string         `msgpack:"mark"`
+	Key  string         `msgpack:"key"`
+	Tags map[string]int `msgpack:"tags"`
 }
 
 const mark = "a literal"
@@ -28,10 +31,16 @@ func init() {
 
 func newParcel() parcel { return parcel{Data: []byte{1}, Mark: mark} }
 
-func wantWay(t *testing.T, what string, sent, received parcel, direct bool) {
+// isDirect returns whether a parcel that was sent with the mark has arrived directly.
+func (p parcel) isDirect() bool {
+	sent := mark
+	return *(*uintptr)(unsafe.Pointer(&sent)) == *(*uintptr)(unsafe.Pointer(&p.Mark))
+}
+
+func wantWay(t *testing.T, what string, received parcel, direct bool) {
 	t.Helper()
-	if shared := *(*uintptr)(unsafe.Pointer(&sent.Mark)) == *(*uintptr)(unsafe.Pointer(&received.Mark)); shared != direct {
-		t.Errorf("%s: direct is %v, wanted %v", what, shared, direct)
+	if received.isDirect() != direct || received.Tags == nil {
+		t.Errorf("%s: %#v, direct is %v, wanted %v", what, received, received.isDirect(), direct)
 	}
 }
 
@@ -62,6 +71,11 @@ func mustTrace(t *testing.T, flags string) Trace {
 		t.Fatal(err)
 	}
 	return trace
+}
+
+// recording starts a system that records spans.
+func recording(t *testing.T) *System {
+	return start(t, map[string]string{"remote.enabled": "off", "trace.export": "file", "trace.file": filepath.Join(t.TempDir(), "spans")})
 }
 
 // held spawns an actor that is inside the handler of a direct message until release is called.
@@ -126,7 +140,9 @@ func TestWhichMessagesAreDirect(t *testing.T) {
 		{"a pool", ctx, pool, nil, newParcel(), false},
 		{"a mailbox with a size", ctx, spawnWith(t, system, map[string]string{"mailbox": "small"}, into(received)), nil, newParcel(), false},
 		{"a trace", WithTrace(ctx, mustTrace(t, "00")), plain, nil, newParcel(), true},
-		{"a sampled trace", WithTrace(ctx, mustTrace(t, "01")), plain, nil, newParcel(), false},
+		{"a sampled trace", WithTrace(ctx, mustTrace(t, "01")), plain, nil, newParcel(), true},
+		{"a recorded trace", WithTrace(ctx, mustTrace(t, "01")), spawnWith(t, recording(t), nil, into(received)), nil, newParcel(), false},
+		{"an empty slice", ctx, plain, nil, parcel{Data: []byte{}}, true},
 		{"900 bytes", ctx, plain, nil, parcel{Data: make([]byte, 900)}, true},
 		{"1 KiB", ctx, plain, nil, parcel{Data: make([]byte, 1024)}, false},
 		{"a ref that can be closed", ctx, plain, nil, parcel{Data: []byte{1}, To: plain}, false},
@@ -135,7 +151,7 @@ func TestWhichMessagesAreDirect(t *testing.T) {
 		if err := row.target.TellAs(row.ctx, row.sender, row.message); err != nil {
 			t.Fatalf("%s: %v", row.what, err)
 		}
-		wantWay(t, row.what, row.message, next(t, received).(parcel), row.direct)
+		wantWay(t, row.what, next(t, received).(parcel), row.direct)
 	}
 }
 
@@ -178,7 +194,7 @@ func TestReplyAndForwardAreDirect(t *testing.T) {
 	})
 	for _, message := range []any{number{}, text{strings.Repeat("x", 2000)}} {
 		tell(t, within(t), first, message)
-		wantWay(t, "the reply", sent, next(t, received).(parcel), true)
+		wantWay(t, "the reply", next(t, received).(parcel), true)
 		wantNext(t, received, true)
 	}
 }

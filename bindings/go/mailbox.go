@@ -29,6 +29,19 @@ type source struct {
 	// cell is the sender, and trace the trace; nil if there is none.
 	cell  *cell
 	trace *Trace
+	// ask is the sender if the message is that of an ask.
+	ask *directAsk
+}
+
+// handle returns the sender for the C interface; 0 if there is none. It is valid while the source is in use.
+func (from *source) handle() uintptr {
+	switch {
+	case from.ask != nil:
+		return from.ask.handle()
+	case from.cell != nil:
+		return from.cell.self.handle
+	}
+	return 0
 }
 
 // chunkSize makes a chunk fill a size class of the allocator.
@@ -145,7 +158,7 @@ func (b *burst) check(now uint32) {
 	}
 }
 
-// inbox is the part of an actor that other goroutines write. Its mutex guards all fields.
+// inbox is the part of an actor that other goroutines write. Its mutex guards the fields.
 //
 // The goroutine that sets busy owns the actor, and must run it or pass it on. The owner moves all arrived letters to its
 // backlog at once, so it rarely needs the mutex.
@@ -162,6 +175,8 @@ type inbox struct {
 	unreserved   uint16
 	burst        burst
 	busy, closed bool
+	// access is set before a sender can find the actor, so it needs no mutex.
+	access access
 }
 
 // hasRoom returns whether one more direct message fits. handled is the count of the owner. It is read only if necessary,

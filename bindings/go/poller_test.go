@@ -42,7 +42,7 @@ func TestPollingContinuesDuringADetour(t *testing.T) {
 			system := local(t)
 			echo := mustSpawn(t, system, "", func(ctx *Context, message any) error { return ctx.Reply(message) })
 			onDetour(t, system, call)
-			if _, err := Ask[text](within(t), echo, text{}); err != nil {
+			if _, err := Ask[Message](within(t), echo, Message{Type: "test.Encoded"}); err != nil {
 				t.Error(err)
 			}
 		})

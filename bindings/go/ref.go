@@ -21,7 +21,11 @@ type Ref struct {
 	path   atomic.Pointer[string]
 	// link is the cell of the actor, or noCell; nil until a message was sent.
 	link atomic.Pointer[cell]
-	// own is true for the reference that an actor has to itself. Close does not free it.
+	// keyField names the field with the key of partitions, and is empty for a singleton. It is set before link.
+	keyField atomic.Pointer[[]byte]
+	// ask is set for the sender of a direct ask.
+	ask *directAsk
+	// own is true for the reference that an actor or a direct ask has to itself. Close does not free it.
 	own bool
 	// users is twice the number of calls that use the handle now, plus one if the Ref is closed. The call that
 	// finds a closed Ref without users frees the handle.
@@ -37,14 +41,30 @@ func newRef(system *System, handle uintptr) *Ref {
 
 func (r *Ref) free() { raw.Ref_free(r.handle) }
 
+// check fails if the Ref is nil or closed.
+func (r *Ref) check() error {
+	if r == nil {
+		return &Error{Code: CodeInvalid, Message: "the ref is nil"}
+	}
+	if r.users.Load()&1 != 0 {
+		return &Error{Code: CodeClosed, Message: "the ref is closed"}
+	}
+	return nil
+}
+
 // use prevents that the handle is freed until release is called. It fails if the Ref is nil or closed.
 func (r *Ref) use() (uintptr, error) {
 	if r == nil {
-		return 0, &Error{Code: CodeInvalid, Message: "the ref is nil"}
+		return 0, r.check()
+	}
+	if r.ask != nil {
+		if err := r.ask.handOver(); err != nil {
+			return 0, err
+		}
 	}
 	if r.users.Add(2)&1 != 0 {
 		r.users.Add(-2)
-		return 0, &Error{Code: CodeClosed, Message: "the ref is closed"}
+		return 0, r.check()
 	}
 	return r.handle, nil
 }
@@ -128,7 +148,7 @@ func (r *Ref) Equal(other *Ref) bool {
 func (r *Ref) Tell(ctx context.Context, message any) error {
 	handling, inHandler := ctx.(*Context)
 	if target := r.linked(); inHandler && target != nil { // the usual case, with fewer steps
-		if code := target.tell(handling.cell, &handling.source, message); code != CodeOk {
+		if code := target.tell(byRef, handling.cell, &handling.source, message); code != CodeOk {
 			return r.finishTell(ctx, code, handling.Self(), message)
 		}
 		return nil
@@ -142,9 +162,16 @@ func (r *Ref) Tell(ctx context.Context, message any) error {
 // TellAs sends a message with another sender, which receives the replies; nil for none.
 func (r *Ref) TellAs(ctx context.Context, sender *Ref, message any) error {
 	code := notDirect
-	if target := r.cell(); target != nil {
+	if r != nil && r.ask != nil {
+		if (sender == nil || sender.check() == nil) && r.ask.reply(message) {
+			return nil
+		}
+	} else if target, access := r.receiver(message); target != nil {
 		if from := sender.cell(); from != nil || sender == nil {
-			code = target.tell(actorOf(ctx), sourceOf(from, r.system.traceOf(ctx)), message)
+			code = target.tell(access, actorOf(ctx), sourceOf(from, r.system.traceOf(ctx)), message)
+		}
+		if access == byKey && code == CodeMailboxFull { // A proxy accepts the message before it becomes a dead letter.
+			return nil
 		}
 	}
 	return r.finishTell(ctx, code, sender, message)

@@ -58,7 +58,7 @@ func (s *System) startRunner() error {
 	if err := takeError(raw.Dispatcher_new(s.handle, &dispatcher)); err != nil {
 		return err
 	}
-	s.dispatcher = dispatcher
+	s.dispatcher, s.recordsSpans = dispatcher, raw.Direct_records_spans(dispatcher) == 1
 	if _, err := s.AddShutdownTask("before-actor-system-terminate", "cancel the contexts of actors", func(context.Context) error {
 		s.cancel()
 		return nil
@@ -200,15 +200,16 @@ func (p *actorRunner) dispatch(filled *batch, count int) (alone *cell) {
 	return alone
 }
 
-// answer passes a reply to the caller that waits for it.
+// answer passes a reply to the caller that waits for it. Without one, it is a dead letter.
 func (p *actorRunner) answer(d *delivery, arena []byte) {
 	waiting := p.system.asks.take(d.correlation)
-	a := answer{kind: d.kind, number: int(d.number)}
-	a.data = append(a.data, d.payload(arena)...)
 	if waiting == nil {
-		p.system.late(a)
+		if d.kind == int32(raw.DELIVERY_REPLY) {
+			raw.Dispatcher_late_reply(p.system.dispatcher, 0, int(d.number), d.payload(arena))
+		}
 		return
 	}
+	a := answer{kind: d.kind, number: int(d.number), data: append([]byte(nil), d.payload(arena)...)}
 	if d.sender != 0 && namesSender(int(d.number)) {
 		a.sender = newRef(p.system, raw.Ref_retain(uintptr(d.sender)))
 	}

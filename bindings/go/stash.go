@@ -24,7 +24,12 @@ func (c *Context) Stash() error {
 		defer data.free()
 		number, bytes = own, data.Bytes()
 	}
-	code := raw.Dispatcher_stash(c.System().dispatcher, c.cell.number, c.senderHandle(), number, bytes, c.trace.bytes())
+	var code int
+	if c.direct {
+		code = raw.Direct_stash(c.cell.self.handle, c.senderHandle(), number, bytes, c.trace.bytes())
+	} else {
+		code = raw.Dispatcher_stash(c.System().dispatcher, c.cell.number, c.senderHandle(), number, bytes, c.trace.bytes())
+	}
 	return codeError(code, func() string { return fmt.Sprintf("stashing a %s", c.System().typeName(number)) })
 }
 

@@ -19,6 +19,8 @@ type System struct {
 	logs       *logReader
 	bridge     TraceBridge
 	address    string
+	// recordsSpans is true if the engine must see the messages of a sampled trace.
+	recordsSpans bool
 	// ctx is the parent of every actor's context. It is canceled before the system stops its actors.
 	ctx    cancelable
 	cancel context.CancelFunc

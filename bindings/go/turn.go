@@ -183,10 +183,15 @@ func (c *cell) abandon() {
 // else needs attention. state is that on which the caller has acted. It returns the number of messages.
 func (c *cell) runDirect(e *executor, most int, state uint32) int {
 	l := c.waiting.front()
-	from, ctx := l.from, e.begin(e.contextFor(c, l.from), l)
+	from, ctx := l.from, e.contextFor(c, l.from)
+	if c.inbox.access == byKey && raw.Direct_may_act(c.self.handle) == 0 { // The context exists, so a later CANCEL ends it.
+		c.complete(CodeOk, "")
+		return 0
+	}
+	e.begin(ctx, l)
 	c.unreported = true
 	s, live, closed := c.self.system, c.state, &c.self.system.closed // Senders write near these fields.
-	if c.deliveries != nil || state&stateFull != 0 {
+	if c.deliveries != nil || state&(stateFull|stateFenced) != 0 {
 		most = 1
 	}
 	for count := 1; ; count++ {
@@ -198,6 +203,9 @@ func (c *cell) runDirect(e *executor, most int, state uint32) int {
 			code, text := c.outcome(l, err)
 			c.ended(e, code, text)
 			return count
+		}
+		if from.ask != nil {
+			from.ask.handled()
 		}
 		c.remove(l)
 		l = c.waiting.front()

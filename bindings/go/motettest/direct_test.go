@@ -107,3 +107,48 @@ func TestCrashEndsDirectMessages(t *testing.T) {
 		}
 	})
 }
+
+type deposit struct{ Key, Number int }
+
+func init() { motet.Register[deposit]("test.Deposit") }
+
+func TestDirectMessagesMoveWithTheirPartition(t *testing.T) {
+	const count = 200
+	for seed := uint64(1); seed <= 4; seed++ {
+		Run(t, seed, func(ctx context.Context, kit *Kit) {
+			first, second := startMember(t, ctx), startMember(t, ctx)
+			handled, moved, running := 0, 0, 0
+			account := motet.Func(func(ctx *motet.Context, message any) error {
+				if running++; message.(deposit).Number != handled || running != 1 {
+					t.Errorf("%+v came in place of %d, to one of %d handlers", message, handled, running)
+				}
+				kit.Advance(50 * time.Millisecond)
+				if handled, running = handled+1, running-1; ctx.System() == second {
+					moved++
+				}
+				return ctx.Reply(message)
+			})
+			spawnAccounts := func(member *motet.System, weight int) *motet.Ref {
+				options := motet.PartitionOptions{Key: "key", Weight: &weight, Entities: seed%2 == 0}
+				return spawnWith(t, member, "accounts", motet.Partitions(account, 1, options))
+			}
+			here, there := spawnAccounts(first, 100), spawnAccounts(second, 0)
+			kit.Advance(time.Minute)
+			for i := 0; i < count; i++ {
+				if err := here.Tell(ctx, deposit{7, i}); err != nil {
+					t.Fatal(err)
+				}
+				if kit.Advance(25 * time.Millisecond); i == count/10 {
+					if _, err := motet.Ask[any](ctx, there, motet.SetPartitionShare{Weight: 1, Preferred: "0"}); err != nil {
+						t.Fatal(err)
+					}
+				}
+			}
+			limited, cancel := context.WithTimeout(ctx, time.Minute)
+			defer cancel()
+			if _, err := motet.Ask[deposit](limited, here, deposit{7, count}); err != nil || moved == 0 || moved > count*9/10 {
+				t.Errorf("%d of %d were handled by the second member: %v", moved, handled, err)
+			}
+		})
+	}
+}

@@ -1,0 +1,163 @@
+package motet
+
+import (
+	"context"
+	"runtime"
+	"sync"
+	"time"
+
+	"motet.dev/motet/internal/raw"
+)
+
+// handOverAfter is how long an ask stays in Go at most. The engine then watches its timeout and the end of the system.
+const handOverAfter = 100 * time.Millisecond
+
+// askState says what can end a direct ask.
+type askState uint8
+
+const (
+	askOpen       askState = iota // a direct reply, or the caller
+	askEnded                      // one of these has ended it
+	askHandedOver                 // the engine
+)
+
+// directAsk is an ask whose message is direct. The engine does not know it until it is handed over.
+type directAsk struct {
+	// source is that of its message.
+	source
+	// sender is what the handler sees. It gets its handle when the ask is handed over.
+	sender         Ref
+	target         *Ref
+	receiver       *cell
+	number         int
+	began, timeout time.Duration
+	waiting        chan answer
+
+	// The mutex guards the other fields.
+	mutex       sync.Mutex
+	state       askState
+	correlation uint64
+	// holder frees the handle of the sender. failure is why there is none.
+	holder  *Ref
+	failure error
+}
+
+// askDirectly sends the message of an ask. It returns nil if the caller must give it to the engine.
+func (r *Ref) askDirectly(ctx context.Context, message any) *directAsk {
+	receiver, access := r.receiver(message)
+	if receiver == nil {
+		return nil
+	}
+	s := r.system
+	known := s.recentType(message)
+	if known == nil {
+		return nil
+	}
+	a := &directAsk{sender: Ref{system: s, own: true}, target: r, receiver: receiver, number: known.number,
+		began: s.world.Now(), timeout: s.world.Left(ctx, DefaultAskTimeout), waiting: answers.Get().(chan answer)}
+	a.source, a.sender.ask = source{trace: s.traceOf(ctx), ask: a}, a
+	if receiver.tell(access, nil, &a.source, message) == notDirect {
+		answers.Put(a.waiting)
+		return nil
+	}
+	return a
+}
+
+// await waits for the reply.
+func (a *directAsk) await(ctx context.Context, message any) (any, error) {
+	if a.sender.system.world == nil {
+		defer time.AfterFunc(handOverAfter, func() { _ = a.handOver() }).Stop()
+	} else {
+		_ = a.handOver() // Only the engine has the time of a test kit.
+	}
+	actorOf(ctx).beforeBlocking()
+	return a.target.await(ctx, message, a.waiting, a.withdraw)
+}
+
+// end ends an open ask. It returns the state before.
+func (a *directAsk) end() askState {
+	a.mutex.Lock()
+	before := a.state
+	if before == askOpen {
+		a.state = askEnded
+	}
+	a.mutex.Unlock()
+	return before
+}
+
+// withdraw ends the ask for its caller. It returns false if an answer is on its way.
+func (a *directAsk) withdraw() bool {
+	before := a.end()
+	return before == askOpen || before == askHandedOver && a.sender.system.asks.take(a.correlation) != nil
+}
+
+// reply ends the ask with a message. It returns false if the caller must give the message to the engine.
+func (a *directAsk) reply(message any) bool {
+	value, _, _ := a.sender.system.asDirect(message)
+	if value == nil || a.end() != askOpen {
+		return false
+	}
+	a.waiting <- answer{value: value}
+	return true
+}
+
+// handOver makes it an ask of the engine, and gives the sender its handle. Further calls have the same result.
+func (a *directAsk) handOver() error {
+	a.mutex.Lock()
+	defer a.mutex.Unlock()
+	if a.holder != nil || a.failure != nil {
+		return a.failure
+	}
+	s := a.sender.system
+	if a.state == askEnded {
+		if a.failure = a.adopt(); a.failure == nil { // It ends there too, so that replies are dead letters.
+			_ = a.holder.Tell(context.Background(), ErrStopped)
+		}
+		return a.failure
+	}
+	if a.correlation, a.failure = s.asks.open(a.waiting); a.failure != nil {
+		a.state = askEnded
+		a.waiting <- answerOf(a.failure)
+		return a.failure
+	}
+	a.state = askHandedOver
+	if a.failure = a.adopt(); a.failure != nil && s.asks.take(a.correlation) != nil {
+		a.waiting <- answerOf(a.failure)
+	}
+	return a.failure
+}
+
+// adopt creates the ask in the engine.
+func (a *directAsk) adopt() error {
+	s := a.sender.system
+	target, err := a.target.use()
+	if err == nil {
+		defer a.target.release()
+	} else { // The program has closed it.
+		target = a.receiver.self.handle
+	}
+	var handle uintptr
+	elapsed := (s.world.Now() - a.began).Milliseconds()
+	if err := takeError(raw.Direct_ask(s.dispatcher, target, a.correlation, a.number, milliseconds(a.timeout), elapsed, &handle)); err != nil {
+		return err
+	}
+	a.sender.handle, a.holder = handle, newRef(s, handle)
+	return nil
+}
+
+// handle hands the ask over, and returns its reference of the C interface; 0 if the system has closed.
+func (a *directAsk) handle() uintptr {
+	_ = a.handOver()
+	return a.sender.handle
+}
+
+// handled is called when the handler has returned. If it has not replied, the ask ends with the instance of the actor.
+func (a *directAsk) handled() {
+	a.mutex.Lock()
+	ended := a.state == askEnded
+	a.mutex.Unlock()
+	if !ended {
+		raw.Direct_unanswered(a.receiver.self.handle, a.handle())
+		runtime.KeepAlive(a)
+	}
+}

@@ -1,0 +1,194 @@
+package motet
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+)
+
+// alone starts the only member of a cluster.
+func alone(t *testing.T, settings map[string]string) *System {
+	t.Helper()
+	system := start(t, merged(map[string]string{"cluster.gossip-interval": "40ms", "cluster.leader-interval": "40ms"}, settings))
+	if err := system.Cluster().Join(system.Address()); err != nil {
+		t.Fatal(err)
+	}
+	return system
+}
+
+// awaitDirect tells a parcel until it arrives directly. The first ones wait for the actor.
+func awaitDirect(t *testing.T, target *Ref, key string, received chan any) {
+	t.Helper()
+	eventually(t, "a message is direct", func() bool {
+		tell(t, within(t), target, parcel{Mark: mark, Key: key})
+		return next(t, received).(parcel).isDirect()
+	})
+}
+
+func TestMessagesByKeyAreDirect(t *testing.T) {
+	system, ctx := alone(t, nil), within(t)
+	received, selves := make(chan any, 1), make(chan any, 1)
+	actor := Func(func(ctx *Context, message any) error {
+		if ctx.Sender() != nil {
+			selves <- ctx.Self()
+			return ctx.Reply(message)
+		}
+		received <- message
+		return nil
+	})
+	for name, props := range map[string]Props{
+		"singleton":  Singleton(actor, SingletonOptions{}),
+		"partitions": Partitions(actor, 5, PartitionOptions{Key: "key"}),
+		"entities":   Partitions(actor, 5, PartitionOptions{Key: "K_EY", Entities: true}),
+	} {
+		target := spawnRouter(t, system, props, name)
+		for _, key := range []string{"a", "b", "größer & /"} {
+			if _, err := Ask[parcel](ctx, target, parcel{Key: key, Data: make([]byte, 2000)}); err != nil {
+				t.Fatal(err)
+			}
+			self := next(t, selves).(*Ref)
+			awaitDirect(t, target, key, received)
+			eventually(t, "an ask is direct", func() bool {
+				got, err := Ask[parcel](ctx, target, &parcel{Mark: mark, Key: key})
+				if wantNext(t, selves, self); err != nil {
+					t.Fatal(err)
+				}
+				return got.isDirect()
+			})
+			tell(t, ctx, self, newParcel())
+			wantWay(t, "the own ref of "+name, next(t, received).(parcel), false)
+		}
+	}
+}
+
+func TestMessageWithoutItsKeyIsADeadLetter(t *testing.T) {
+	system, ctx := alone(t, nil), within(t)
+	for name, options := range map[string]PartitionOptions{"none": {}, "other": {Key: "other"}} {
+		target := spawnRouter(t, system, Partitions(Func((*Context).Reply), 1, options), name)
+		for i := 0; i < 20; i++ {
+			if _, err := Ask[parcel](ctx, target, ConsistentHashableEnvelope{Key: "a", Message: newParcel()}); err != nil {
+				t.Fatal(err)
+			}
+			if _, err := Ask[parcel](ctx, target, parcel{Key: "a"}); err == nil || errors.Is(err, ErrTimeout) {
+				t.Fatalf("%s: %v", name, err)
+			}
+		}
+	}
+}
+
+func TestOrderByKeyHoldsWhileEntitiesPassivate(t *testing.T) {
+	const senders, rounds, each = 4, 10, 100
+	system, ctx := alone(t, nil), within(t)
+	var counts [senders]int // The race detector finds two actors for a key.
+	var living [senders]atomic.Int32
+	props := Props{New: func() Actor {
+		return &counted{living[:], func(ctx *Context, message any) error {
+			got := message.(step)
+			if got.Number != counts[got.Sender] || living[got.Sender].Load() != 1 {
+				t.Errorf("key %d: %d came in place of %d, to one of %d", got.Sender, got.Number, counts[got.Sender], living[got.Sender].Load())
+			}
+			if counts[got.Sender] = got.Number + 1; got.Asked {
+				return ctx.Reply(got)
+			}
+			return nil
+		}}
+	}}
+	target := spawnRouter(t, system, Partitions(props, 2, PartitionOptions{Key: "sender", Entities: true, PassivateAfter: 2 * time.Millisecond}), "steps")
+	var group sync.WaitGroup
+	for i := 0; i < senders; i++ {
+		group.Add(1)
+		go func(key int) {
+			defer group.Done()
+			for i := 0; i < rounds*each; i++ {
+				message, err := step{Sender: key, Number: i, Asked: i%10 == 9}, error(nil)
+				if i%7 == 0 {
+					message.Padding = make([]byte, 2000)
+				}
+				if message.Asked {
+					_, err = Ask[step](ctx, target, message)
+				} else {
+					err = target.Tell(ctx, message)
+				}
+				if err != nil {
+					t.Error(err)
+					return
+				}
+				if i%each == each-1 {
+					system.pollUntil(ctx, func() bool { return living[key].Load() == 0 })
+				}
+			}
+		}(i)
+	}
+	group.Wait()
+}
+
+// counted is an entity that counts the living actors of its key, which is a digit.
+type counted struct {
+	living []atomic.Int32
+	ActorFunc
+}
+
+func (c *counted) PreStart(ctx *Context) error { c.living[ctx.Self().Name()[0]-'0'].Add(1); return nil }
+func (c *counted) PostStop(ctx *Context) error {
+	c.living[ctx.Self().Name()[0]-'0'].Add(-1)
+	return nil
+}
+
+func TestFullEntityAcceptsATellAsItsProxyDoes(t *testing.T) {
+	system, ctx := alone(t, map[string]string{"actor.mailbox-capacity": "100"}), within(t)
+	letters, received := deadLetters(t, system), make(chan any)
+	target := spawnRouter(t, system, Partitions(Func(into(received)), 1, PartitionOptions{Key: "key", Entities: true}), "full")
+	awaitDirect(t, target, "a", received)
+	sent := 0
+	eventually(t, "a message is refused", func() bool {
+		tell(t, ctx, target, parcel{Key: "a"})
+		sent++
+		return len(letters) > 0
+	})
+	for ; sent > 0; sent-- {
+		select {
+		case <-received:
+		case letter := <-letters:
+			if got := letter.(DeadLetter); got.Cause != CodeMailboxFull || got.Type != "test.Parcel" {
+				t.Errorf("%+v", letter)
+			}
+		case <-ctx.Done():
+			t.Fatalf("%d messages are lost", sent)
+		}
+	}
+}
+
+func TestDirectMessagesEndWhenTheNodeMayNotAct(t *testing.T) {
+	system := alone(t, map[string]string{"cluster.quorum-lease.duration": "500ms", "shutdown.when-downed": "off"})
+	received, waits := make(chan any, 2), make(chan any, 1)
+	target := spawnRouter(t, system, Singleton(Func(func(ctx *Context, message any) error {
+		if got := message.(parcel); got.Key != "wait" || !got.isDirect() {
+			received <- message
+			return nil
+		}
+		waits <- true
+		<-ctx.Done()
+		waits <- false
+		return nil
+	}), SingletonOptions{}), "one")
+	eventually(t, "a direct handler waits", func() bool {
+		tell(t, within(t), target, parcel{Mark: mark, Key: "wait"})
+		select {
+		case <-received:
+			return false
+		case <-waits:
+			return true
+		}
+	})
+	tell(t, within(t), target, newParcel())
+	if err := system.Cluster().Down(system.Address()); err != nil {
+		t.Fatal(err)
+	}
+	wantNext(t, waits, false)
+	if err := system.Close(context.Background()); err != nil || len(received) > 0 {
+		t.Errorf("%d messages were handled without the lease: %v", len(received), err)
+	}
+}
