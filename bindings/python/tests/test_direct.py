@@ -680,8 +680,8 @@ def test_small_messages_are_bounded_in_the_whole_process(end):
     run_local(main)
 
 
-@pytest.mark.parametrize("backlog", [0, 50_000])
-def test_a_busy_pair_leaves_turns_to_other_tasks(backlog):
+@pytest.mark.parametrize("backlog, padding", [(0, b""), (50_000, b""), (0, LARGE)], ids=["direct", "backlog", "encoded"])
+def test_a_busy_pair_leaves_turns_to_other_tasks(backlog, padding):
     async def main(system):
         rally = [0]
 
@@ -690,7 +690,7 @@ def test_a_busy_pair_leaves_turns_to_other_tasks(backlog):
                 rally[0] += 1
                 context.reply(message)
 
-        system.spawn(player).tell(Note(), sender=system.spawn(player))
+        system.spawn(player).tell(Note(padding=padding), sender=system.spawn(player))
         await until(lambda: rally[0] > 1000, "the play")
         waits = system.spawn(lambda context, message: asyncio.sleep(0))
         for _ in range(backlog):
@@ -698,7 +698,7 @@ def test_a_busy_pair_leaves_turns_to_other_tasks(backlog):
         before = rally[0]
         for _ in range(1000):
             await asyncio.sleep(0)
-        assert rally.pop() - before < 1000 * 500  # thousands fit into the 5 ms of one turn
+        assert rally.pop() - before < 1000 * (50 if padding else 500)  # thousands fit into the 5 ms of one turn
         waits.stop()
 
     run_local(main)

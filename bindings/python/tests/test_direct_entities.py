@@ -307,3 +307,21 @@ def test_threads_ask_entities_that_passivate():
             assert any([await workers.ask(note, PATIENCE) is note for _ in range(3)])
 
     asyncio.run(main())
+
+
+def test_a_cancel_before_the_first_step_of_a_handler_ends_its_turn():
+    async def story():
+        log = Log()
+
+        def work(context, message):
+            if message.seconds:
+                asyncio.get_running_loop().call_soon(context._cell.cancel)  # as a CANCEL in the same turn of the loop
+            return log.work(context, message)
+
+        system, one = await start(motet.singleton(work))
+        assert await log.is_direct(one, Work())
+        one.tell(Work(number=1, seconds=600.0))
+        assert await one.ask(Work(number=2), PATIENCE) == Work(number=2) and log.cancelled == [1]
+        await system.close()
+
+    TestKit().run(story())

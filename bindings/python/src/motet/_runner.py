@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from motet._native import Claim
     from motet._node import Node
 
-#: The number of deliveries per poll. Between two polls, the loop runs other tasks.
+#: The number of deliveries per poll.
 BATCH = 256
 
 
@@ -86,12 +86,11 @@ class ActorRunner:
         return self._types[type]._with_arguments(self._node.codec.unpack(arguments))
 
     def run_batch(self) -> None:
-        """Runs one batch of what waits. The descriptor stays readable while there is more."""
-        if self._poll() and not self._node.scheduler.is_late():
-            self._poll()
+        """Runs some of what waits. The descriptor stays readable while there is more."""
+        self._node.scheduler.run_with(self._poll)
 
     def _poll(self) -> bool:
-        """Returns whether an actor was recalled. Its deliveries are then ready for the next poll."""
+        """Runs one batch. Returns False if it was empty."""
         node = self._node
         taken = _native.dispatcher_take(node.dispatcher, self._batch, BATCH, 0)
         if taken is None:
@@ -103,18 +102,16 @@ class ActorRunner:
             node.asks.answer(*answer)
         if claims:
             self._run_claims(claims)
-        recalled = False
         for request in requests:
             kind, cell = request[0], self._cells.get(request[2])
             if kind == _native.DELIVERY_RECALL:
                 if cell is not None and cell.idle:  # otherwise it reads its state before its next message
-                    recalled = True
                     cell.complete()
             elif kind != _native.DELIVERY_CANCEL:
                 node.requests.begin(*request)
             elif cell is not None:
                 cell.cancel()
-        return recalled
+        return bool(claims or answers or requests)
 
     def _run_claims(self, claims: list[Claim]) -> None:
         """When the handlers take long, the remaining deliveries go back, so that the loop runs other tasks.

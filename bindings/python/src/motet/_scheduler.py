@@ -8,6 +8,8 @@ from __future__ import annotations
 
 import asyncio
 import contextvars
+from collections.abc import Callable
+from time import monotonic_ns
 from typing import TYPE_CHECKING, Any
 
 from motet import _native
@@ -74,16 +76,40 @@ class Scheduler(_native.SchedulerBase):
         loop, ready = self.node.loop, self.ready
         if isinstance(loop, SimulatedLoop) and ready:
             ready.insert(0, ready.pop(loop.random.randrange(len(ready))))
-        others = getattr(loop, "_ready", None)
+        try:
+            self.run_ready(self._next_run_time())
+        finally:
+            self._schedule_rest()
+
+    def run_with(self, poll: Callable[[], bool]) -> None:
+        """Runs deliveries and direct messages in turns, because a turn of the event loop costs as much as a delivery.
+
+        poll: runs one batch, and returns whether there was one.
+        """
+        if self.simulated:  # the seed chooses what comes next
+            poll()
+            return
+        was_scheduled, self.scheduled = self.scheduled, True
+        end = monotonic_ns() + self._next_run_time()
+        try:
+            while poll() and (left := end - monotonic_ns()) > 0:
+                if self.ready:
+                    self.run_ready(left)
+        finally:
+            if not was_scheduled:
+                self._schedule_rest()
+
+    def _next_run_time(self) -> int:
+        others = getattr(self.node.loop, "_ready", None)
         # A task that waits for a socket is not ready in each turn, so the time grows step by step.
         self._run_time = _BLIND_RUN if others is None else _SHARED_RUN if others else min(2 * self._run_time, _LONE_RUN)
-        try:
-            self.run_ready(self._run_time)
-        finally:
-            self.scheduled = False  # before the last look, because another thread can add an actor in between
-            if ready:
-                self.scheduled = True
-                self.schedule()
+        return self._run_time
+
+    def _schedule_rest(self) -> None:
+        self.scheduled = False  # before the last look, because another thread can add an actor in between
+        if self.ready:
+            self.scheduled = True
+            self.schedule()
 
     def close(self) -> None:
         """No handler begins from now on. The direct messages that wait become dead letters."""
