@@ -122,7 +122,7 @@ Association::Effects Association::hello(Now now, uint64_t uid, uint64_t session_
     const bool is_known = caller.secret != 0 && caller.secret == secret_;
     // A replaced instance has proved its address at an earlier time. That counts only if the current one is silent.
     const bool is_late = state_ == State::active && history_.was_replaced(uid) && !is_verification_overdue(now);
-    if (answered_ && !has_shut_down_ && (is_late || (!caller.there && !is_known))) {
+    if (!has_shut_down_ && (is_late || (answered_ && !caller.there && !is_known))) {
         return verify_instance(now);
     }
     const bool answered = caller.there || (answered_ && is_known);

@@ -197,6 +197,19 @@ TEST(Association, ReplacedInstanceReturnsOnlyIfSuccessorIsSilent) {
         (Kinds{Kind::disassociated, Kind::new_instance, Kind::new_session, Kind::associated, Kind::send_welcome}));
 }
 
+// Otherwise, the successor gets a new session, and reports messages as lost that have arrived.
+TEST(Association, LateHelloSparesASuccessorThatHasOnlyCalled) {
+    Association association = active(7);
+    association.on_shutdown_notice(at(0), "closes");
+    association.hello(at(1), 8);
+    EXPECT_EQ(kinds(association.hello(at(2), 7)), (Kinds{Kind::ask}));
+    EXPECT_EQ(association.uid(), 8u);
+    Association forged = association;
+    EXPECT_EQ(kinds(association.welcome(at(3), 8)), (Kinds{}));
+    forged.welcome(at(3), 7);
+    EXPECT_EQ(forged.uid(), 7u);
+}
+
 TEST(Association, OutboundHandshakeFindsNewInstance) {
     Association association = gated(7, kSecond);
     association.tick(at(6 * kSecond));
