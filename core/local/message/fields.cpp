@@ -1,8 +1,7 @@
 #include "core/local/message/fields.h"
 
 #include <algorithm>
-
-#include <msgpack.hpp>
+#include <cstdint>
 
 #include "core/base/text.h"
 
@@ -12,107 +11,132 @@ namespace {
 
 constexpr int kMaxFieldDepth = 256;  // deeper values are rejected
 
-// Keeps the values of the wanted keys at the top level of a map, while the parser reads it.
-class Finder : public msgpack::null_visitor {
+// Reads the items of a value one after the other. An array or map has only the number of its items, which follow it.
+class Items {
   public:
-    Finder(std::span<const std::string_view> names, std::span<Field> found, bool folds)
-        : names_(names), found_(found), missing_(names.size()), folds_(folds) {}
+    explicit Items(Bytes bytes) : left_(bytes) {}
 
-    bool complete() const { return missing_ == 0; }
-    bool is_map() const { return is_map_; }
+    bool at_end() const { return left_.empty(); }
+    bool failed() const { return failed_; }
+    bool is_map() const { return !at_end() && ((left_[0] & 0xf0) == 0x80 || left_[0] == 0xde || left_[0] == 0xdf); }
 
-    bool visit_nil() const { return depth_ > 0; }
-    bool visit_boolean(bool value) { return keep({Field::Kind::boolean, {}, value ? 1u : 0u}); }
-    bool visit_float32(float) { return keep({Field::Kind::other}); }
-    bool visit_float64(double) { return keep({Field::Kind::other}); }
-    bool visit_positive_integer(uint64_t number) { return keep({Field::Kind::integer, {}, number}); }
-    bool visit_negative_integer(int64_t number) {  // also called for some positive numbers
-        return keep({Field::Kind::integer, {}, static_cast<uint64_t>(number), number < 0});
-    }
-    bool visit_bin(const char *data, uint32_t size) { return keep({Field::Kind::binary, {data, size}}); }
-    bool visit_ext(const char *data, uint32_t size) {
-        bool ref = size > 0 && data[0] == kRefExtension;
-        return keep(ref ? Field{Field::Kind::ref, {data + 1, size - 1}} : Field{Field::Kind::other});
-    }
-
-    bool visit_str(const char *data, uint32_t size) {
-        if (!in_key_ || depth_ != 1) {
-            return keep({Field::Kind::text, {data, size}});
+    // inner: is set to the number of items in an array or map.
+    Field next(std::optional<uint64_t> &inner) {
+        const int first = static_cast<int>(number(1));
+        if (first >= 0xa0 && first <= 0xbf) {
+            return {Field::Kind::text, take(first & 0x1f)};
         }
-        const std::string_view key(data, size);
-        auto name = std::find_if(names_.begin(), names_.end(), [&](std::string_view wanted) {
-            return folds_ ? equal_folded(wanted, key) : wanted == key;
-        });
-        wanted_ = name == names_.end() ? nullptr : &found_[static_cast<size_t>(name - names_.begin())];
-        return true;
-    }
-
-    bool start_map_key() {
-        if (depth_ == 1) {
-            in_key_ = true;
-            wanted_ = nullptr;
+        if (first <= 0x7f || first >= 0xe0) {
+            return signed_integer(static_cast<uint64_t>(first), 1);
         }
-        return true;
-    }
-    bool end_map_key() {
-        in_key_ = in_key_ && depth_ != 1;
-        return true;
+        if (first <= 0x9f) {
+            inner = (first & 0x0f) * (first <= 0x8f ? 2 : 1);
+        } else if (first <= 0xc1) {
+            failed_ = failed_ || first == 0xc1;
+            return {};
+        } else if (first <= 0xc3) {
+            return {Field::Kind::boolean, {}, first == 0xc3 ? 1u : 0u};
+        } else if (first <= 0xc6) {
+            return {Field::Kind::binary, take(number(1 << (first - 0xc4)))};
+        } else if (first <= 0xc9) {
+            return extension(number(1 << (first - 0xc7)));
+        } else if (first <= 0xcb) {
+            take(4 << (first - 0xca));  // a float
+        } else if (first <= 0xcf) {
+            return {Field::Kind::integer, {}, number(1 << (first & 3))};
+        } else if (first <= 0xd3) {
+            return signed_integer(number(1 << (first & 3)), 1 << (first & 3));
+        } else if (first <= 0xd8) {
+            return extension(1 << (first - 0xd4));
+        } else if (first <= 0xdb) {
+            return {Field::Kind::text, take(number(1 << (first - 0xd9)))};
+        } else {
+            inner = number(2 << (first & 1)) * (first >= 0xde ? 2 : 1);
+        }
+        return {Field::Kind::other};
     }
 
-    bool start_map(uint32_t) {
-        is_map_ = is_map_ || depth_ == 0;
-        return enter();
+    // Skips the items that next() has announced. depth: of their array or map.
+    void skip(std::optional<uint64_t> count, int depth) {
+        failed_ = failed_ || (count && depth >= kMaxFieldDepth);
+        for (uint64_t left = count.value_or(0); left > 0 && !failed_; --left) {
+            std::optional<uint64_t> inner;
+            next(inner);
+            skip(inner, depth + 1);
+        }
     }
-    bool end_map() { return leave(); }
-    bool start_array(uint32_t) { return enter(); }
-    bool end_array() { return leave(); }
 
   private:
-    // Returns false when all wanted values are found, which ends the parser.
-    bool keep(Field value) {
-        if (depth_ == 1 && !in_key_ && wanted_ && wanted_->is(Field::Kind::absent)) {
-            *wanted_ = value;
-            return --missing_ > 0;
+    std::string_view take(uint64_t size) {
+        if (size > left_.size()) {
+            failed_ = true;
+            return {};
         }
-        return depth_ > 0;
+        const std::string_view taken(reinterpret_cast<const char *>(left_.data()), size);
+        left_ = left_.subspan(size);
+        return taken;
     }
 
-    bool enter() { return keep({Field::Kind::other}), is_map_ && ++depth_ < kMaxFieldDepth; }
-    bool leave() {
-        --depth_;
-        return true;
+    uint64_t number(int size) {
+        uint64_t result = 0;
+        for (const char byte : take(static_cast<uint64_t>(size))) {
+            result = result << 8 | static_cast<uint8_t>(byte);
+        }
+        return result;
     }
 
-    std::span<const std::string_view> names_;
-    std::span<Field> found_;
-    size_t missing_;
-    bool folds_;
-    Field *wanted_ = nullptr;  // the destination of the next value
-    int depth_ = 0;
-    bool in_key_ = false;
-    bool is_map_ = false;
+    static Field signed_integer(uint64_t bits, int size) {
+        const int64_t value = static_cast<int64_t>(bits << (64 - 8 * size)) >> (64 - 8 * size);
+        return {Field::Kind::integer, {}, static_cast<uint64_t>(value), value < 0};
+    }
+
+    Field extension(uint64_t size) {
+        const std::string_view body = take(1 + size);  // begins with its type
+        return body.starts_with(kRefExtension) ? Field{Field::Kind::ref, body.substr(1)} : Field{Field::Kind::other};
+    }
+
+    Bytes left_;
+    bool failed_ = false;
 };
 
-bool run_finder(Bytes map, Finder finder) {
-    bool whole = false;
-    try {
-        size_t end = 0;
-        whole = msgpack::parse(reinterpret_cast<const char *>(map.data()), map.size(), end, finder);
-    } catch (const msgpack::unpack_error &) {  // an extension of 4 GiB
+// Reads a map only until all fields are found.
+bool find_in_map(Bytes map, std::span<const std::string_view> names, std::span<Field> found, bool folds) {
+    Items items(map);
+    if (!items.is_map()) {
+        return false;
     }
-    return finder.is_map() && (whole || finder.complete());
+    std::optional<uint64_t> count;
+    items.next(count);
+    size_t missing = names.size();
+    for (uint64_t left = count.value_or(0); left > 0 && missing > 0 && !items.failed(); left -= 2) {
+        std::optional<uint64_t> in_key;
+        std::optional<uint64_t> in_value;
+        const Field key = items.next(in_key);
+        items.skip(in_key, 2);
+        const Field value = items.next(in_value);
+        const auto name = std::find_if(names.begin(), names.end(), [&](std::string_view wanted) {
+            return key.is(Field::Kind::text) && (folds ? equal_folded(wanted, key.bytes) : wanted == key.bytes);
+        });
+        Field *const wanted = name == names.end() ? nullptr : &found[static_cast<size_t>(name - names.begin())];
+        if (wanted && wanted->is(Field::Kind::absent) && !value.is(Field::Kind::absent) && !items.failed()) {
+            *wanted = value;
+            --missing;
+        }
+        items.skip(missing > 0 ? in_value : std::nullopt, 2);
+    }
+    return !items.failed();
 }
 
 }  // namespace
 
 bool find_fields(Bytes map, std::span<const std::string_view> names, std::span<Field> found) {
-    return run_finder(map, {names, found, false});
+    return find_in_map(map, names, found, false);
 }
 
 Field find_folded_field(Bytes map, std::string_view name) {
     Field found;
     for (const bool folds : {false, true}) {
-        if (!run_finder(map, {{&name, 1}, {&found, 1}, folds})) {
+        if (!find_in_map(map, {&name, 1}, {&found, 1}, folds)) {
             return {};
         }
         if (!found.is(Field::Kind::absent)) {
@@ -122,43 +146,10 @@ Field find_folded_field(Bytes map, std::string_view name) {
     return found;
 }
 
-// An array or map contains only the number of its items, so it is enough to read one item after the other.
 bool all_refs(Bytes value, const std::function<bool(std::string_view)> &test) {
-    const auto take = [&](uint64_t size) {
-        const Bytes taken = value.first(std::min<uint64_t>(size, value.size()));
-        value = value.subspan(taken.size());
-        return taken;
-    };
-    const auto number = [&](int size) {
-        uint64_t result = 0;
-        for (const uint8_t byte : take(static_cast<uint64_t>(size))) {
-            result = result << 8 | byte;
-        }
-        return result;
-    };
-    while (!value.empty()) {
-        const int first = take(1)[0];
-        uint64_t extension = 0;  // the size of an extension, and 1 for its type
-        if (first >= 0xa0 && first <= 0xbf) {
-            take(first & 0x1f);  // a short text
-        } else if (first >= 0xc4 && first <= 0xc6) {
-            take(number(1 << (first - 0xc4)));  // binary data
-        } else if (first >= 0xc7 && first <= 0xc9) {
-            extension = number(1 << (first - 0xc7)) + 1;
-        } else if (first >= 0xca && first <= 0xcb) {
-            take(4 << (first - 0xca));  // a float
-        } else if (first >= 0xcc && first <= 0xd3) {
-            take(1 << (first & 3));  // an integer
-        } else if (first >= 0xd4 && first <= 0xd8) {
-            extension = (1 << (first - 0xd4)) + 1;
-        } else if (first >= 0xd9 && first <= 0xdb) {
-            take(number(1 << (first - 0xd9)));  // a text
-        } else if (first >= 0xdc && first <= 0xdf) {
-            take(2 << (first & 1));  // the number of items
-        }
-        const Bytes body = take(extension);
-        if (!body.empty() && static_cast<int8_t>(body[0]) == kRefExtension &&
-            !test({reinterpret_cast<const char *>(body.data()) + 1, body.size() - 1})) {
+    std::optional<uint64_t> inner;
+    for (Items items(value); !items.at_end() && !items.failed();) {
+        if (const Field item = items.next(inner); item.is(Field::Kind::ref) && !test(item.bytes)) {
             return false;
         }
     }

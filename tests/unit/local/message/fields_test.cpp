@@ -61,6 +61,34 @@ TEST(FieldsTest, FindsTopLevelFields) {
     EXPECT_EQ(nothing.kind, Field::Kind::absent);
 }
 
+TEST(FieldsTest, ReadsIntegersOfEverySize) {
+    for (int bit = 0; bit < 63; ++bit) {
+        const int64_t power = int64_t{1} << bit;
+        for (const int64_t number : {power - 1, power, -power, -power - 1}) {
+            msgpack::sbuffer shortest;
+            msgpack::sbuffer longest;
+            msgpack::packer(shortest).pack_map(1).pack("n").pack(number);
+            msgpack::packer(longest).pack_map(1).pack("n").pack_fix_int64(number);
+            for (const Bytes map : {bytes(shortest), bytes(longest)}) {
+                const Field field = find_folded_field(map, "n");
+                EXPECT_EQ(field.kind, Field::Kind::integer);
+                EXPECT_EQ(static_cast<int64_t>(field.integer), number);
+                EXPECT_EQ(field.negative, number < 0) << number;
+            }
+        }
+    }
+}
+
+TEST(FieldsTest, FieldThatIsCutOffIsNotFound) {
+    msgpack::sbuffer map;
+    msgpack::packer packer(map);
+    packer.pack_map(16).pack("b").pack_nil().pack("list").pack(std::vector<double>(16)).pack("b").pack("text");
+    EXPECT_EQ(find_folded_field(bytes(map), "b").bytes, "text");
+    for (size_t size = 0; size < map.size(); ++size) {
+        EXPECT_FALSE(find_fields(bytes(map).first(size), {"b"})) << size;
+    }
+}
+
 TEST(FieldsTest, RefusesAllButMaps) {
     const uint8_t number[] = {7};
     const uint8_t array[] = {0x91, 0x81, 0xa1, 'a', 1};
