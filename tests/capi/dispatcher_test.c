@@ -234,6 +234,8 @@ static void the_descriptor_tells_that_work_waits(void) {
     CHECK(readable(descriptor, PATIENCE_MS));
     CHECK(readable(descriptor, PATIENCE_MS)); /* it stays readable until the work is polled */
     expect(&polled, 1, MOTET_TYPE_PRE_START);
+    CHECK(readable(descriptor, 0)); /* and until a poll has found no more */
+    CHECK_CODE(0, motet_dispatcher_poll(polled.dispatcher, polled.batch, 1, 0));
     CHECK(!readable(descriptor, 0));
     motet_dispatcher_wakeup(polled.dispatcher);
     CHECK(readable(descriptor, PATIENCE_MS));

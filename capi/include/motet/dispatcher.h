@@ -97,8 +97,8 @@ MOTET_API void motet_dispatcher_close(motet_dispatcher_t *dispatcher);
 /* Frees a dispatcher, and closes it before if necessary. Since 0.1. */
 MOTET_API void motet_dispatcher_free(MOTET_TAKES MOTET_NULLABLE motet_dispatcher_t *dispatcher);
 
-/* Returns a file descriptor for an event loop, or a negative code. It is readable while work is waiting, and when the
- * dispatcher is closed. Do not read from it or close it. Since 0.1. */
+/* Returns a file descriptor for an event loop, or a negative code. It is readable from the arrival of work until a poll
+ * has returned 0, and when the dispatcher is closed. Do not read from it or close it. Since 0.1. */
 MOTET_API int32_t motet_dispatcher_fd(motet_dispatcher_t *dispatcher);
 
 /* Makes one waiting poll return 0. If no thread waits, the next poll that would wait returns 0. Since 0.1. */

@@ -60,7 +60,7 @@ void PolledQueue::shut_down() {
     ready_condition_.notify_all();
 }
 
-Runnable *PolledQueue::take() {
+Runnable *PolledQueue::take(bool is_idle) {
     std::lock_guard lock(mutex_);
     for (uint64_t passed = driver_ && count_ > 0 ? order_.below(count_) : 0; passed > 0; --passed) {
         ready_.push_back(ready_.pop_front());
@@ -68,7 +68,9 @@ Runnable *PolledQueue::take() {
     Runnable *first = ready_.pop_front();
     count_ -= first ? 1 : 0;
     taken_ += first ? 1 : 0;
-    lower();
+    if (!first && is_idle) {
+        lower();
+    }
     return first;
 }
 

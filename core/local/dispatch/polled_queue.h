@@ -30,8 +30,9 @@ class PolledQueue {
     bool closed() const { return closed_.load(std::memory_order_acquire); }
 
     // Returns the next ready runnable; nullptr if there is none. The caller runs it, and schedules it again if it has
-    // more work.
-    Runnable *take();
+    // more work. is_idle: the caller has no other work. Only then does the descriptor become unreadable, so a busy
+    // program makes no system calls for it.
+    Runnable *take(bool is_idle);
 
     // The progress of the threads that take work.
     Dispatcher::Progress progress() const;
@@ -44,8 +45,8 @@ class PolledQueue {
     // Ends one wait: the present one or the next one.
     void wake();
 
-    // Returns a descriptor. It is readable while work is ready, a wake() is pending, or the queue is closed. The first
-    // call creates it.
+    // Returns a descriptor. It is readable while work is ready, a wake() is pending, or the queue is closed. After
+    // work, it stays readable until an idle caller finds none. The first call creates it.
     Result<int> descriptor();
 
   private:

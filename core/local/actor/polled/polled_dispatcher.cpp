@@ -45,7 +45,7 @@ void PolledDispatcher::close() {
         complete_polled_claim(*turn.cell, INT64_MAX, Code::OK, {});
         end_turn(*turn.cell);
     }
-    while (Runnable *left = queue_.take()) {
+    while (Runnable *left = queue_.take(false)) {
         if (left != &replies_) {
             system_->dispatchers().internal().schedule(left);
         }
@@ -157,7 +157,7 @@ int64_t PolledDispatcher::poll(Batch &batch, int64_t max, Nanos timeout) {
             return static_cast<int64_t>(Code::CLOSED);
         }
         while (batch.records_.size() < most && batch.arena_.size() < Batch::kMostBytes) {
-            Runnable *ready = queue_.take();
+            Runnable *ready = queue_.take(batch.records_.empty());
             if (!ready) {
                 break;
             }

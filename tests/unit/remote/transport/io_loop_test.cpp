@@ -116,7 +116,7 @@ TEST_F(SharedLoop, PollingThreadReadsAndCanBeWoken) {
     on_input = [&] { queue.offer(&job); };
     std::thread poller([&] {
         while (!queue.wait(-1)) {
-            while (Runnable *ready = queue.take()) {
+            while (Runnable *ready = queue.take(true)) {
                 ready->run(1);
             }
         }
