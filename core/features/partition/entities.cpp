@@ -72,6 +72,7 @@ class Entities final : public Behavior {
     static void look_again(Context &context);
     void route(Context &context, const Envelope &envelope);
     void route_by_key(Context &context, const Envelope &envelope, const Envelope &content);
+    void note_use(const System &system, Entity &entity) const;
     void broadcast(Context &context, const Envelope &content);
     static void forward(Context &context, const Envelope &content, Entity &entity);
     Ptr<Cell> make(Context &context, std::string_view key, const std::string &name);
@@ -193,7 +194,7 @@ void Entities::route_by_key(Context &context, const Envelope &envelope, const En
         }
         found = entities_.emplace(name, Entity{std::move(made)}).first;
     }
-    found->second.told_at = context.system().clock().mono();
+    note_use(context.system(), found->second);
     forward(context, content, found->second);
 }
 
@@ -204,8 +205,15 @@ Ptr<Cell> Entities::receiver_of(Cell &self, std::string_view key) {
         elsewhere_.contains(name)) {
         return {};
     }
-    found->second.told_at = self.system().clock().mono();
+    note_use(self.system(), found->second);
     return found->second.actor;
+}
+
+// Reading the clock is a large part of a message, and only passivation needs it.
+void Entities::note_use(const System &system, Entity &entity) const {
+    if (settings_.passivate_after > 0) {
+        entity.told_at = system.clock().mono();
+    }
 }
 
 void Entities::broadcast(Context &context, const Envelope &content) {
