@@ -23,7 +23,7 @@ class Stash;
 class System;
 
 // What few actors need. A system can have millions of idle actors, so it is created at the first use.
-struct ColdState {
+struct ColdState : Pooled {
     ColdState();
     ~ColdState();
 

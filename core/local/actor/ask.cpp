@@ -224,6 +224,8 @@ void Ask::deliver_system(SystemMessage *message) {
     delete message;
 }
 
-std::string Ask::path() const { return system_->address().text() + "/temp/" + generated_name(name_); }
+std::string Ask::local_path() const { return "/temp/" + generated_name(name_); }
+
+std::string Ask::path() const { return system_->address().text() + local_path(); }
 
 }  // namespace motet

@@ -18,7 +18,7 @@ namespace motet {
 // Gets the result of an ask: an envelope, which it takes, or a status with the reason why there is none.
 using AskDone = std::function<void(Status, Envelope *)>;
 
-class Ask final : public ActorRef {
+class Ask final : public ActorRef, public Pooled {
   public:
     // Sends a message with a new ask as its sender. done is called exactly once, on any thread, unless cancel() comes
     // first. Errors: INVALID, CLOSED; done is not called then.
@@ -51,6 +51,7 @@ class Ask final : public ActorRef {
         return ref && typeid(*ref) == typeid(Ask) ? static_cast<Ask *>(const_cast<ActorRef *>(ref)) : nullptr;
     }
 
+    std::string local_path() const;  // without the address and the incarnation
     Nanos timeout() const { return timeout_; }
 
     // Notes that the message goes to another node. node: an object that stands for it. time: how often it was lost

@@ -4,10 +4,10 @@
 
 #include <atomic>
 #include <mutex>
-#include <unordered_map>
 #include <vector>
 
 #include "core/base/lock_check.h"
+#include "core/base/pool_allocator.h"
 #include "core/local/message/actor_ref.h"
 
 namespace motet {
@@ -27,7 +27,7 @@ class AskTable {
     std::vector<Ref> all() const;
 
     mutable std::mutex mutex_;
-    std::unordered_map<uint64_t, Ref> asks_ MOTET_GUARDED_BY(mutex_);
+    PooledMap<Ref> asks_ MOTET_GUARDED_BY(mutex_);
     bool closed_ MOTET_GUARDED_BY(mutex_) = false;
     std::atomic<uint64_t> last_name_{0};
 };

@@ -38,7 +38,7 @@ constexpr bool passes_heavy_messages(size_t size, int64_t waiting, int64_t limit
     return size < kHeavy && waiting < limit / int64_t{kHeavy};
 }
 
-class Backlog {
+class Backlog : public Pooled {
   public:
     explicit Backlog(MailboxSettings settings);
     ~Backlog();

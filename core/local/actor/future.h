@@ -11,7 +11,7 @@
 
 namespace motet {
 
-class Future final : public RefCounted {
+class Future final : public RefCounted, public Pooled {
   public:
     // Gets the complete future, on any thread.
     using Use = std::function<void(Future &)>;

@@ -5,6 +5,7 @@
 #include <charconv>
 
 #include "core/base/json.h"
+#include "core/local/message/actor_ref.h"
 
 namespace motet {
 
@@ -39,7 +40,9 @@ Status check_actor_name(std::string_view name) {
     return {};
 }
 
-bool is_pattern(std::string_view element) { return element.find_first_of("*?") != std::string_view::npos; }
+bool is_pattern(std::string_view element) {
+    return std::any_of(element.begin(), element.end(), [](char c) { return c == '*' || c == '?'; });
+}
 
 bool matches(std::string_view pattern, std::string_view name) {
     size_t p = 0;
@@ -71,14 +74,12 @@ bool ActorPath::exact() const {
 bool ActorPath::temporary() const { return elements.size() == 2 && elements[0] == "temp"; }
 
 std::string ActorPath::local_text() const {
-    std::string text = elements.empty() ? "/" : "";
+    std::string text(elements.empty() ? 1 : 0, '/');
     for (const std::string &element : elements) {
-        text += "/" + element;
+        text += '/';
+        text += element;
     }
-    if (incarnation != 0) {
-        text += "#" + std::to_string(incarnation);
-    }
-    return text;
+    return with_incarnation(std::move(text), incarnation);
 }
 
 static Status bad_path(std::string_view text, const std::string &problem) {
@@ -113,6 +114,7 @@ Result<ActorPath> ActorPath::parse(std::string_view text) {
         }
         rest = rest.substr(0, hash);
     }
+    path.elements.reserve(4);
     while (!rest.empty()) {
         rest.remove_prefix(1);  // the slash
         std::string_view element = rest.substr(0, rest.find('/'));

@@ -14,7 +14,7 @@
 
 namespace motet {
 
-class Watches {
+class Watches : public Pooled {
   public:
     Watches() = default;
 

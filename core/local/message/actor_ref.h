@@ -3,6 +3,7 @@
 #pragma once
 
 #include <atomic>
+#include <charconv>
 #include <cstdint>
 #include <string>
 
@@ -15,6 +16,15 @@
 namespace motet {
 
 class System;
+
+// Appends "#17" to a path, unless the incarnation is 0.
+inline std::string with_incarnation(std::string path, uint64_t incarnation) {
+    if (incarnation != 0) {
+        char text[21] = {'#'};
+        path.append(text, static_cast<size_t>(std::to_chars(text + 1, text + sizeof text, incarnation).ptr - text));
+    }
+    return path;
+}
 
 // An ask is a ref too, to which its reply is sent. Until then, it counts the holders of its message. These are
 // mailboxes in which the message waits, and actors that have handled it and can still reply.
@@ -47,7 +57,7 @@ class ActorRef : public RefCounted {
     virtual bool is_cut_off() const { return false; }
 
     // Returns the path with the incarnation, "motet.tcp://S@host:1/user/a#17". This is the form of a ref in a payload.
-    std::string full_path() const { return incarnation() == 0 ? path() : path() + "#" + std::to_string(incarnation()); }
+    std::string full_path() const { return with_incarnation(path(), incarnation()); }
 
     // Returns whether both name the same incarnation of the same actor.
     static bool same(const ActorRef &left, const ActorRef &right) {

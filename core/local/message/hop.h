@@ -18,11 +18,15 @@ class Hop final : public RefCounted, public Pooled {
   public:
     explicit Hop(std::string who, Ptr<const Hop> before = {}) : who_(std::move(who)), before_(std::move(before)) {}
 
-    const std::string &who() const { return who_; }
+    // Has the name of another hop, without a copy. Takes a reference to before.
+    Hop(Ptr<const Hop> same, const Hop *before) : same_(std::move(same)), before_(Ptr<const Hop>::adopt(before)) {}
+
+    const std::string &who() const { return same_ ? same_->who() : who_; }
     const Hop *before() const { return before_.get(); }
 
   private:
     const std::string who_;
+    const Ptr<const Hop> same_;
     const Ptr<const Hop> before_;
 };
 

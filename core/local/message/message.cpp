@@ -114,26 +114,27 @@ void Envelope::pass(const Ptr<const Hop> &by) {
         hops_ = by.get();
     } else if (passed_ < Hops::kKept) {
         try {
-            Ptr<const Hop> longer = make_counted<Hop>(by->who(), Ptr<const Hop>(hops_));
-            RefBank::release(*std::exchange(hops_, longer.detach()));
+            hops_ = new Hop(by, hops_);
         } catch (const std::bad_alloc &) {  // the hop is then only counted
         }
     }
     passed_ += passed_ < kMostPassed ? 1 : 0;
 }
 
-void Envelope::set_hops(const Hops &hops) {
-    for (const std::string &who : hops.first) {
-        pass(make_counted<Hop>(who));
+void Envelope::set_hops(Hops hops) {
+    for (std::string &who : hops.first) {
+        pass(make_counted<Hop>(std::move(who)));
     }
     passed_ = std::clamp<uint16_t>(hops.all, passed_, kMostPassed);
 }
 
 Hops Envelope::hops() const {
     Hops hops{{}, passed_};
+    hops.first.reserve(std::min<size_t>(passed_, Hops::kKept));
     for (const Hop *hop = hops_; hop; hop = hop->before()) {
-        hops.first.insert(hops.first.begin(), hop->who());
+        hops.first.push_back(hop->who());
     }
+    std::reverse(hops.first.begin(), hops.first.end());
     return hops;
 }
 

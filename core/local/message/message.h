@@ -117,7 +117,7 @@ class Envelope : public QueueNode {
 
     // Adds a hop.
     void pass(const Ptr<const Hop> &by);
-    void set_hops(const Hops &hops);
+    void set_hops(Hops hops);
     bool passed_on() const { return passed_ != 0; }
     Hops hops() const;
 

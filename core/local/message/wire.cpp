@@ -1,5 +1,6 @@
 #include "core/local/message/wire.h"
 
+#include <algorithm>
 #include <cstring>
 
 #include "core/local/message/wire_bytes.h"
@@ -15,13 +16,16 @@ constexpr uint8_t kReset = 0x01;
 
 }  // namespace
 
+// Tests eight bytes at a time, because each ask to another node has several paths.
 bool is_printable(std::string_view text) {
-    for (const char c : text) {
-        if (c < 0x20 || c > 0x7e) {
+    constexpr uint64_t kOnes = 0x0101010101010101;
+    for (uint64_t word = 0; text.size() >= sizeof word; text.remove_prefix(sizeof word)) {
+        std::memcpy(&word, text.data(), sizeof word);
+        if (((word - 0x20 * kOnes) | (word + kOnes) | word) & (0x80 * kOnes)) {  // a byte below 0x20, or above 0x7e
             return false;
         }
     }
-    return true;
+    return std::all_of(text.begin(), text.end(), [](char c) { return c >= 0x20 && c <= 0x7e; });
 }
 
 Problem read_frame(Bytes frame, FrameHeader &header, Bytes &body) {

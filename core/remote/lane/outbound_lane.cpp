@@ -132,7 +132,7 @@ Code OutboundLane::append(const OutboundMessage &message, bool &first) {
     envelope.target = target_name(message);
     if (message.sender != nullptr) {
         envelope.has_sender = true;
-        envelope.sender = sender_name(*message.sender);
+        envelope.sender = message.ask.empty() ? sender_name(*message.sender) : Name::of(message.ask);
     }
     envelope.selection = message.selection;
     envelope.hops = message.hops;

@@ -36,6 +36,7 @@ struct OutboundMessage {
     std::string_view selection;
     std::string_view hops;
     const ActorRef *sender = nullptr;
+    std::string ask;  // if the sender is an ask of this node: its path there, with the incarnation
     TypeId type = 0;
     const char *type_name = nullptr;  // nullptr: the type is not known
     const TraceContext *trace = nullptr;

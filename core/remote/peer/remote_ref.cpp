@@ -7,11 +7,6 @@ namespace motet {
 
 namespace {
 
-std::string without_incarnation(ActorPath path) {
-    path.incarnation = 0;
-    return path.local_text();
-}
-
 wire::Lane lane_of(const ActorPath &path) {
     return !path.elements.empty() && path.elements[0] == "system" ? wire::Lane::control : wire::Lane::ordinary;
 }
@@ -19,8 +14,9 @@ wire::Lane lane_of(const ActorPath &path) {
 }  // namespace
 
 RemoteRef::RemoteRef(Ptr<Peer> peer, const ActorPath &path)
-    : peer_(std::move(peer)), incarnation_(path.incarnation), path_(without_incarnation(path)),
-      local_path_(path.local_text()), selection_(!path.exact()), lane_(lane_of(path)) {
+    : peer_(std::move(peer)), incarnation_(path.incarnation), local_path_(path.local_text()),
+      path_(local_path_, 0, incarnation_ == 0 ? std::string::npos : local_path_.rfind('#')), selection_(!path.exact()),
+      lane_(lane_of(path)) {
     if (path.temporary()) {
         await_answer();
     }
@@ -41,6 +37,9 @@ OutboundMessage RemoteRef::describe(TypeId type, Bytes payload, const ActorRef *
     message.trace = &trace;
     message.payload = payload;
     message.of_ask = is_ask() || (sender != nullptr && sender->is_ask());
+    if (const Ask *ask = message.of_ask ? Ask::from(sender) : nullptr; ask && &ask->system() == &system()) {
+        message.ask = with_incarnation(ask->local_path(), ask->incarnation());
+    }
     return message;
 }
 

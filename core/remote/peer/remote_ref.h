@@ -9,7 +9,7 @@
 
 namespace motet {
 
-class RemoteRef final : public ActorRef {
+class RemoteRef final : public ActorRef, public Pooled {
   public:
     RemoteRef(Ptr<Peer> peer, const ActorPath &path);
 
@@ -51,8 +51,8 @@ class RemoteRef final : public ActorRef {
 
     const Ptr<Peer> peer_;
     const uint64_t incarnation_;
-    const std::string path_;        // without the incarnation
-    const std::string local_path_;  // with it
+    const std::string local_path_;  // with the incarnation
+    const std::string path_;        // without it
     const bool selection_;
     const wire::Lane lane_;
     NumberCache number_;

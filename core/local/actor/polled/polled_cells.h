@@ -5,6 +5,7 @@
 
 #include <unordered_set>
 
+#include "core/base/pool_allocator.h"
 #include "core/local/actor/cell.h"
 
 namespace motet {
@@ -23,22 +24,6 @@ struct ByPolledNumber {
 
     size_t operator()(const auto &entry) const noexcept { return of(entry); }
     bool operator()(const auto &left, const auto &right) const noexcept { return of(left) == of(right); }
-};
-
-template <typename T> struct PoolAllocator {
-    using value_type = T;
-
-    PoolAllocator() = default;
-    template <typename Other> PoolAllocator(const PoolAllocator<Other> &) {}
-
-    // An array of buckets can be large, and the pool counts large blocks as messages.
-    T *allocate(size_t count) {
-        return count == 1 ? static_cast<T *>(Pooled::operator new(sizeof(T))) : std::allocator<T>().allocate(count);
-    }
-    void deallocate(T *block, size_t count) {
-        count == 1 ? free_block(block, sizeof(T)) : std::allocator<T>().deallocate(block, count);
-    }
-    bool operator==(const PoolAllocator &) const = default;
 };
 
 using PolledCells = std::unordered_set<Ptr<Cell>, ByPolledNumber, ByPolledNumber, PoolAllocator<Ptr<Cell>>>;

@@ -30,7 +30,7 @@ bool PolledDispatcher::shut_down(Nanos) {
 }
 
 void PolledDispatcher::close() {
-    std::unordered_map<uint64_t, OpenTurn> turns;
+    PooledMap<OpenTurn> turns;
     std::vector<Ptr<Cell>> cells;
     std::vector<Ptr<const Props>> shared_props;
     {

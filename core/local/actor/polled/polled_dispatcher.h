@@ -6,10 +6,10 @@
 #include <memory>
 #include <mutex>
 #include <string>
-#include <unordered_map>
 #include <vector>
 
 #include "core/base/lock_check.h"
+#include "core/base/pool_allocator.h"
 #include "core/base/trace/span.h"
 #include "core/local/actor/polled/batch.h"
 #include "core/local/actor/polled/polled_cells.h"
@@ -114,7 +114,7 @@ class PolledDispatcher final : public RefCounted, public Dispatcher {
     ProgressWatch watch_;
     PolledReplies replies_;
     mutable std::mutex mutex_;
-    std::unordered_map<uint64_t, OpenTurn> turns_ MOTET_GUARDED_BY(mutex_);
+    PooledMap<OpenTurn> turns_ MOTET_GUARDED_BY(mutex_);
     PolledCells cells_ MOTET_GUARDED_BY(mutex_);
     std::vector<Ptr<const Props>> shared_props_ MOTET_GUARDED_BY(mutex_);  // of recent actors
     bool closed_ MOTET_GUARDED_BY(mutex_) = false;

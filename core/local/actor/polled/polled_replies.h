@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "core/base/lock_check.h"
+#include "core/base/pool_allocator.h"
 #include "core/local/actor/polled/batch.h"
 #include "core/local/dispatch/polled_queue.h"
 
@@ -85,7 +86,7 @@ class PolledReplies final : public Runnable {
     PolledQueue &queue_;
     std::mutex mutex_;
     std::vector<PolledReply> replies_ MOTET_GUARDED_BY(mutex_);
-    std::unordered_map<uint64_t, OpenAsk> open_asks_ MOTET_GUARDED_BY(mutex_);
+    PooledMap<OpenAsk> open_asks_ MOTET_GUARDED_BY(mutex_);
     std::unordered_map<uint64_t, Answered> requests_ MOTET_GUARDED_BY(mutex_);  // not answered
     bool is_queued_ MOTET_GUARDED_BY(mutex_) = false;
     bool closed_ MOTET_GUARDED_BY(mutex_) = false;

@@ -211,5 +211,17 @@ TEST(Wire, ResendNeedsAnEarlierEnvelope) {
     EXPECT_EQ(envelopes.envelope().payload.size(), kTraceSize);
 }
 
+TEST(WireTest, EachByteOfATextMustBePrintable) {
+    for (const char other : {' ', '~'}) {
+        for (size_t at = 0; at < 19; ++at) {
+            for (int byte = 0; byte < 256; ++byte) {
+                std::string text(19, other);
+                text[at] = static_cast<char>(byte);
+                ASSERT_EQ(is_printable(text), byte >= ' ' && byte <= '~') << byte << " at " << at;
+            }
+        }
+    }
+}
+
 }  // namespace
 }  // namespace motet::wire
