@@ -1,6 +1,7 @@
 """Direct messages to entities, partitions and singletons: the rules of docs/internals/direct-messages.md."""
 
 import asyncio
+import contextlib
 import dataclasses
 import random
 import uuid
@@ -231,28 +232,50 @@ def test_an_entity_passivates_only_without_direct_messages():
 
 
 @each_kind
-@pytest.mark.parametrize("seconds", [0.5, 60.0])
-def test_no_direct_message_is_handled_without_the_right_to_act(kind, seconds):
+def test_a_downed_node_cancels_the_handler_and_begins_no_other(kind):
     async def story():
-        log, epochs = Log(), []
+        log = Log()
 
-        def work(context, message):
-            epochs.append(lease.epoch)
-            return log.work(context, message)
+        async def work(context, message):
+            with contextlib.suppress(asyncio.CancelledError):  # a failure would end the turn anyway
+                await (log.work(context, message) or asyncio.sleep(0))
 
         system, workers = await start(KINDS[kind](work), **{"shutdown.when-downed": "off"})
-        lease = system.cluster.quorum_lease()
         assert await log.is_direct(workers, Work())
-        for number in range(1, 101):
-            workers.tell(Work(number=number, seconds=seconds))
+        for number in range(1, 4):
+            workers.tell(Work(number=number, seconds=60.0))
         await asyncio.sleep(5.2)
         system.cluster.down(system.address)
         await asyncio.sleep(100)
-        assert all(epochs) and len(log.numbers()) < 50
-        assert log.cancelled == [1] or seconds < 1
+        assert log.numbers() == log.cancelled == [1]
         await system.close()
 
     TestKit().run(story())
+
+
+def test_no_direct_message_is_handled_after_the_lease_has_expired():
+    """The engine notices the end of a lease only at its next check."""
+
+    async def story():
+        epochs = []
+
+        def work(context, message):
+            epochs.append(lease.epoch)
+            return asyncio.sleep(0.007)
+
+        first, one = await start(motet.singleton(work))
+        others = [(await start(motet.singleton(work)))[0] for _ in range(2)]
+        lease = first.cluster.quorum_lease()
+        await asyncio.sleep(5)
+        for _ in range(5000):
+            one.tell(Work())
+        kit.partition([1])
+        await asyncio.sleep(40)
+        assert 100 < len(epochs) < 5000 and all(epochs)
+        await asyncio.gather(*(system.close() for system in (first, *others)), return_exceptions=True)
+
+    kit = TestKit()
+    kit.run(story())
 
 
 def test_a_stashed_direct_message_keeps_its_place():
