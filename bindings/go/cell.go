@@ -97,7 +97,7 @@ func (c *cell) lifetime() *lifetime {
 // cancel cancels the contexts of all handlers so far.
 func (c *cell) cancel() {
 	if life := c.life.Swap(nil); life != nil {
-		life.own().cancel()
+		life.cancel(&c.self.system.canceled)
 	}
 }
 

@@ -15,19 +15,82 @@ const (
 	checkInterval = time.Millisecond
 	// eagerStarts is how often an actor gets a goroutine of its own after it has waited behind such a handler.
 	eagerStarts = 255
+	// maxParked limits the goroutines that wait for an actor to run.
+	maxParked = 16
 )
 
 // executors are the goroutines that run the actors of a system. Their number has no limit. Otherwise, a handler that waits
 // for the reply of another actor could prevent that actor from running.
+//
+// While an actor is ready, one goroutine is summoned for it. So it never waits for a handler. But a goroutine that has finished
+// takes it first, because a new one is slow: its stack must grow.
 type executors struct {
 	world *simulation.World
+	// group counts the actors that run or are ready.
 	group simulation.Group
 	spare sync.Pool
+
+	// The mutex guards the other fields.
+	mutex sync.Mutex
+	// ready are the actors that wait for a goroutine, from the index first on.
+	ready           []*cell
+	first           int
+	parked          int
+	unpark          sync.Cond
+	summoned, ended bool
 }
 
-// start runs an actor, which the caller owns, in a new goroutine.
+// start runs an actor, which the caller owns, in another goroutine.
 func (all *executors) start(c *cell) {
-	all.group.Go(all.world, func() { all.take().run(c) })
+	if all.world != nil {
+		all.group.Go(all.world, func() { all.take().run(c) })
+		return
+	}
+	all.group.Enter()
+	all.mutex.Lock()
+	all.ready = append(all.ready, c)
+	all.summon()
+	all.mutex.Unlock()
+}
+
+func (all *executors) summon() {
+	if all.summoned || len(all.ready) == 0 {
+		return
+	}
+	if all.summoned = true; all.parked == 0 {
+		go all.work()
+	} else {
+		all.parked--
+		all.unpark.Signal()
+	}
+}
+
+// work runs ready actors in a goroutine that was summoned.
+func (all *executors) work() {
+	for all.mutex.Lock(); ; all.unpark.Wait() {
+		for all.summoned = false; len(all.ready) > 0; all.mutex.Lock() {
+			c := all.ready[all.first]
+			if all.first++; 2*all.first >= len(all.ready) {
+				all.ready, all.first = all.ready[:copy(all.ready, all.ready[all.first:])], 0
+			}
+			all.summon()
+			all.mutex.Unlock()
+			all.group.Run(func() { all.take().run(c) })
+		}
+		if all.ended || all.parked == maxParked {
+			all.mutex.Unlock()
+			return
+		}
+		all.parked++
+	}
+}
+
+// end ends the goroutines that have no actor to run, now and later.
+func (all *executors) end() {
+	all.mutex.Lock()
+	defer all.mutex.Unlock()
+	all.ended, all.parked = true, 0
+	all.unpark.Broadcast()
 }
 
 // detour runs an actor in the goroutine of the poller. It returns false if another goroutine polls by now.
@@ -35,6 +98,7 @@ func (all *executors) detour(p *poller, c *cell) (polls bool) {
 	e := all.take()
 	e.poller.Store(p)
 	e.watch()
+	all.group.Enter()
 	all.group.Run(func() { polls = e.run(c) })
 	return polls
 }

@@ -30,6 +30,13 @@ func (l *lifetime) own() *cancelable {
 	return l.present.Load()
 }
 
+// cancel cancels the context. Unless the instance has its own, it becomes one that is canceled already.
+func (l *lifetime) cancel(canceled *cancelable) {
+	if shared := l.present.Load(); shared.cancel != nil || !l.present.CompareAndSwap(shared, canceled) {
+		l.present.Load().cancel()
+	}
+}
+
 func (l *lifetime) Deadline() (time.Time, bool) { return l.present.Load().Deadline() }
 func (l *lifetime) Done() <-chan struct{}       { return l.own().Done() }
 func (l *lifetime) Err() error                  { return l.present.Load().Err() }

@@ -107,6 +107,7 @@ func (p *actorRunner) finish() {
 	s.ignoreTypes()
 	s.cancel()
 	s.asks.close()
+	s.executors.end()
 	for _, c := range s.allCells() {
 		c.recall()
 	}

@@ -24,6 +24,8 @@ type System struct {
 	// ctx is the parent of every actor's context. It is canceled before the system stops its actors.
 	ctx    cancelable
 	cancel context.CancelFunc
+	// canceled has the values of ctx, and is canceled.
+	canceled cancelable
 	// done is the result of Done.
 	done chan struct{}
 	// closed is true when the dispatcher is closed. No handler begins afterwards.
@@ -86,9 +88,11 @@ func Start(ctx context.Context, config Config) (*System, error) {
 	}
 	s := &System{handle: handle, logs: logs, bridge: config.TraceBridge, done: make(chan struct{}), endSigterm: endSigterm, world: world, cells: map[uint64]*cell{}}
 	s.asks.waiting = map[uint64]chan answer{}
-	s.executors.world = world
+	s.executors.world, s.executors.unpark.L = world, &s.executors.mutex
 	s.requests.init()
 	s.ctx.Context, s.cancel = context.WithCancel(world.With(context.Background()))
+	s.canceled.Context, s.canceled.cancel = context.WithCancel(s.ctx.Context)
+	s.canceled.cancel()
 	s.address = readText(func(buffer []byte) int64 { return raw.System_address(s.handle, buffer) })
 	if err = s.followTypes(declared); err == nil {
 		err = s.startRunner()

@@ -208,23 +208,17 @@ type Group struct {
 	empty chan struct{} // closed when the last one ends; nil unless Wait waits
 }
 
-// Go starts one more. In a world, the seed chooses when it begins.
+// Go starts one more in a world, whose seed chooses when it begins.
 func (g *Group) Go(w *World, f func()) {
-	g.count.Add(1)
-	if w == nil {
-		go g.run(f)
-	} else {
-		w.ready = append(w.ready, func() { g.run(f) })
-	}
+	g.Enter()
+	w.ready = append(w.ready, func() { g.Run(f) })
 }
 
-// Run runs a function in the calling goroutine, which belongs to the group meanwhile.
+// Enter counts one more, for which Run is called later.
+func (g *Group) Enter() { g.count.Add(1) }
+
+// Run runs a function in the calling goroutine, which then leaves the group.
 func (g *Group) Run(f func()) {
-	g.count.Add(1)
-	g.run(f)
-}
-
-func (g *Group) run(f func()) {
 	defer g.leave()
 	f()
 }
