@@ -192,3 +192,34 @@ func TestDirectMessagesEndWhenTheNodeMayNotAct(t *testing.T) {
 		t.Errorf("%d messages were handled without the lease: %v", len(received), err)
 	}
 }
+
+// ending is an actor that calls a function when it has stopped.
+type ending struct {
+	ActorFunc
+	postStop func(ctx *Context)
+}
+
+func (e ending) PostStop(ctx *Context) error { e.postStop(ctx); return nil }
+
+func TestEndingEntityPassesItsDirectMessagesOn(t *testing.T) {
+	system, ctx := alone(t, nil), within(t)
+	received, targets := make(chan any, 4), make(chan *Ref, 1)
+	var once sync.Once
+	entity := ending{into(received), func(own *Context) {
+		once.Do(func() { // as for a sender that has found the entity just before its end
+			for _, message := range []any{number{7}, number{7}} {
+				if code := own.cell.tell(byKey, nil, &noSource, message); code != CodeOk {
+					t.Error(code)
+				}
+			}
+			if err := (<-targets).Tell(ctx, text{"7"}); err != nil {
+				t.Error(err)
+			}
+		})
+	}}
+	options := PartitionOptions{Key: "value", Entities: true, PassivateAfter: 10 * time.Millisecond}
+	target := spawnRouter(t, system, Partitions(Props{New: func() Actor { return entity }}, 1, options), "ending")
+	targets <- target
+	tell(t, ctx, target, text{"7"})
+	wantNext(t, received, text{"7"}, number{7}, number{7}, text{"7"})
+}
