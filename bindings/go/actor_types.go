@@ -95,9 +95,12 @@ func (s *System) spawnOfType(from spawner, props Props, name string) (*Ref, erro
 		return nil, &Error{Code: CodeInvalid, Message: fmt.Sprintf("arguments of Go type %T cannot be encoded: %v", props.Arguments, err)}
 	}
 	defer arguments.free()
-	ref, err := s.create(from, raw.Props_of_type(props.Type, arguments.Bytes()), props, name)
+	handle, err := s.create(from, raw.Props_of_type(props.Type, arguments.Bytes()), props, name)
 	if failed := (*Error)(nil); props.Type == "" && props.defaults == nil && errors.As(err, &failed) && failed.Code == CodeInvalid {
 		failed.Message += "; set New, or Type"
 	}
-	return ref, err
+	if err != nil {
+		return nil, err
+	}
+	return newRef(s, handle), nil
 }

@@ -27,6 +27,8 @@ type Ref struct {
 	ask *directAsk
 	// own is true for the reference that an actor or a direct ask has to itself. Close does not free it.
 	own bool
+	// borrowed is true if the handle is that of the linked cell, which frees it.
+	borrowed bool
 	// users is twice the number of calls that use the handle now, plus one if the Ref is closed. The call that
 	// finds a closed Ref without users frees the handle.
 	users atomic.Int32
@@ -39,7 +41,11 @@ func newRef(system *System, handle uintptr) *Ref {
 	return r
 }
 
-func (r *Ref) free() { raw.Ref_free(r.handle) }
+func (r *Ref) free() {
+	if !r.borrowed {
+		raw.Ref_free(r.handle)
+	}
+}
 
 // check fails if the Ref is nil or closed.
 func (r *Ref) check() error {

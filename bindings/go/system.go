@@ -216,29 +216,36 @@ func (s *System) spawn(from spawner, props Props, name string) (*Ref, error) {
 		return s.spawnOfType(from, props, name)
 	}
 	c := s.remember(props)
-	ref, err := s.create(from, raw.Props_new_polled(s.dispatcher, c.number), props, name)
+	handle, err := s.create(from, raw.Props_new_polled(s.dispatcher, c.number), props, name)
 	if err != nil {
 		s.forget(c)
+		return nil, err
 	}
-	return ref, err
+	if s.cellAt(handle) != c {
+		return newRef(s, handle), nil
+	}
+	raw.Ref_free(handle)
+	ref := &Ref{system: s, handle: c.self.handle, borrowed: true} // A finalizer would cost a tenth of the actor.
+	ref.link.Store(c)
+	return ref, nil
 }
 
-// create creates an actor from its props, and frees them.
-func (s *System) create(from spawner, described uintptr, props Props, name string) (*Ref, error) {
+// create creates an actor from its props, and frees them. The caller owns the result.
+func (s *System) create(from spawner, described uintptr, props Props, name string) (uintptr, error) {
 	if described == 0 {
-		return nil, ErrNoMemory
+		return 0, ErrNoMemory
 	}
 	defer raw.Props_free(described)
 	for key, value := range merged(props.defaults, props.Settings) {
 		if err := callWithText("a property", key+value, func() uintptr { return raw.Props_set(described, key, value) }); err != nil {
-			return nil, err
+			return 0, err
 		}
 	}
 	var handle uintptr
 	if err := takeError(raw.System_spawn_in_trace(s.handle, from.parent, described, name, from.trace, &handle)); err != nil {
-		return nil, err
+		return 0, err
 	}
-	return newRef(s, handle), nil
+	return handle, nil
 }
 
 func (s *System) remember(props Props) *cell {
