@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"motet.dev/motet/internal/raw"
@@ -25,8 +26,15 @@ type answer struct {
 	value any
 }
 
-// answers are empty channels for one answer.
-var answers = sync.Pool{New: func() any { return make(chan answer, 1) }}
+// waiter is what a goroutine needs to wait for one answer. It is reused.
+type waiter struct {
+	answers chan answer
+	// direct is the ask that waits, if it is a direct one. watched is true while a timer runs that will hand it over.
+	direct  atomic.Pointer[directAsk]
+	watched atomic.Bool
+}
+
+var waiters = sync.Pool{New: func() any { return &waiter{answers: make(chan answer, 1)} }}
 
 // answerOf returns the answer for an *Error.
 func answerOf(err error) answer {
@@ -46,16 +54,16 @@ type asks struct {
 	closed  bool
 }
 
-// open adds an ask, and returns its correlation number, which is never 0.
-func (a *asks) open(waiting chan answer) (uint64, error) {
+// open adds an ask, and returns its correlation number, which is never 0, and how many others wait.
+func (a *asks) open(waiting chan answer) (correlation uint64, others int, err error) {
 	a.Lock()
 	defer a.Unlock()
 	if a.closed {
-		return 0, errSystemClosed()
+		return 0, 0, errSystemClosed()
 	}
 	a.next++
 	a.waiting[a.next] = waiting
-	return a.next, nil
+	return a.next, len(a.waiting) - 1, nil
 }
 
 // take removes an ask. It returns nil if the caller no longer waits.
@@ -176,8 +184,8 @@ func (r *Ref) question(ctx context.Context, message any, send func(question) err
 		return nil, err
 	}
 	defer data.free()
-	waiting := answers.Get().(chan answer)
-	correlation, err := s.asks.open(waiting)
+	w := waiters.Get().(*waiter)
+	correlation, others, err := s.asks.open(w.answers)
 	if err != nil {
 		return nil, err
 	}
@@ -186,28 +194,35 @@ func (r *Ref) question(ctx context.Context, message any, send func(question) err
 		return nil, err
 	}
 	actorOf(ctx).beforeBlocking()
-	if r.cell() == nil { // The reply of a Go actor needs the goroutine that polls anyway.
+	// The reply of a Go actor needs the goroutine that polls anyway. Many asks are faster if it takes their replies in batches.
+	if r.cell() == nil && others < manyAsks {
 		s.poller.await(correlation)
 	}
-	return r.await(ctx, message, waiting, func() bool { return s.asks.take(correlation) != nil })
+	return r.await(ctx, message, w, func() bool { return s.asks.take(correlation) != nil })
 }
 
 // await waits for an answer. When ctx ends first, it calls withdraw, which returns false if the answer came in this moment.
-func (r *Ref) await(ctx context.Context, message any, waiting chan answer, withdraw func() bool) (any, error) {
+func (r *Ref) await(ctx context.Context, message any, w *waiter, withdraw func() bool) (any, error) {
 	s := r.system
 	if s.world != nil {
-		s.world.Wait(func() bool { return len(waiting) > 0 || ctx.Err() != nil }, simulation.Forever)
+		s.world.Wait(func() bool { return len(w.answers) > 0 || ctx.Err() != nil }, simulation.Forever)
 	}
 	var got answer
-	select {
-	case got = <-waiting:
-	case <-ctx.Done():
-		if withdraw() {
-			return nil, r.gaveUp(ctx.Err(), message)
+	if done := ctx.Done(); done == nil {
+		got = <-w.answers
+	} else {
+		select {
+		case got = <-w.answers:
+		case <-done:
+			if withdraw() {
+				w.direct.Store(nil)
+				return nil, r.gaveUp(ctx.Err(), message)
+			}
+			got = <-w.answers
 		}
-		got = <-waiting
 	}
-	answers.Put(waiting)
+	w.direct.Store(nil)
+	waiters.Put(w)
 	if got.value != nil {
 		return got.value, nil
 	}

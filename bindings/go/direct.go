@@ -205,6 +205,9 @@ func (r *Ref) receiver(message any) (*cell, access) {
 	}
 	number := raw.Direct_receiver(s.dispatcher, handle, key)
 	r.release()
+	if number == 0 {
+		return nil, byKey
+	}
 	return s.cell(number), byKey
 }
 

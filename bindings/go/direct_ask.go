@@ -10,7 +10,7 @@ import (
 )
 
 // handOverAfter is how long an ask stays in Go at most. The engine then watches its timeout and the end of the system.
-const handOverAfter = 100 * time.Millisecond
+const handOverAfter = 250 * time.Millisecond
 
 // askState says what can end a direct ask.
 type askState uint8
@@ -31,7 +31,7 @@ type directAsk struct {
 	receiver       *cell
 	number         int
 	began, timeout time.Duration
-	waiting        chan answer
+	waiter         *waiter
 
 	// The mutex guards the other fields.
 	mutex       sync.Mutex
@@ -54,10 +54,10 @@ func (r *Ref) askDirectly(ctx context.Context, message any) *directAsk {
 		return nil
 	}
 	a := &directAsk{sender: Ref{system: s, own: true}, target: r, receiver: receiver, number: known.number,
-		began: s.world.Now(), timeout: s.world.Left(ctx, DefaultAskTimeout), waiting: answers.Get().(chan answer)}
+		began: s.world.Now(), timeout: s.world.Left(ctx, DefaultAskTimeout), waiter: waiters.Get().(*waiter)}
 	a.source, a.sender.ask = source{trace: s.traceOf(ctx), ask: a}, a
 	if receiver.tell(access, nil, &a.source, message) == notDirect {
-		answers.Put(a.waiting)
+		waiters.Put(a.waiter)
 		return nil
 	}
 	return a
@@ -66,12 +66,26 @@ func (r *Ref) askDirectly(ctx context.Context, message any) *directAsk {
 // await waits for the reply.
 func (a *directAsk) await(ctx context.Context, message any) (any, error) {
 	if a.sender.system.world == nil {
-		defer time.AfterFunc(handOverAfter, func() { _ = a.handOver() }).Stop()
+		a.waiter.watch(a)
 	} else {
 		_ = a.handOver() // Only the engine has the time of a test kit.
 	}
 	actorOf(ctx).beforeBlocking()
-	return a.target.await(ctx, message, a.waiting, a.withdraw)
+	return a.target.await(ctx, message, a.waiter, a.withdraw)
+}
+
+// watch makes sure that an ask is handed over in time. One timer serves all asks of the waiter until it fires, because a timer
+// for each would cost a fifth of an ask.
+func (w *waiter) watch(a *directAsk) {
+	w.direct.Store(a)
+	if !w.watched.Load() && !w.watched.Swap(true) {
+		time.AfterFunc(handOverAfter, func() {
+			w.watched.Store(false)
+			if waiting := w.direct.Load(); waiting != nil {
+				_ = waiting.handOver()
+			}
+		})
+	}
 }
 
 // end ends an open ask. It returns the state before.
@@ -97,7 +111,7 @@ func (a *directAsk) reply(message any) bool {
 	if value == nil || a.end() != askOpen {
 		return false
 	}
-	a.waiting <- answer{value: value}
+	a.waiter.answers <- answer{value: value}
 	return true
 }
 
@@ -110,25 +124,23 @@ func (a *directAsk) handOver() error {
 	}
 	s := a.sender.system
 	if a.state == askEnded {
-		if a.failure = a.adopt(); a.failure == nil { // It ends there too, so that replies are dead letters.
-			_ = a.holder.Tell(context.Background(), ErrStopped)
-		}
+		a.failure = a.adopt(milliseconds(a.timeout)) // It times out at once, so replies are dead letters.
 		return a.failure
 	}
-	if a.correlation, a.failure = s.asks.open(a.waiting); a.failure != nil {
+	if a.correlation, _, a.failure = s.asks.open(a.waiter.answers); a.failure != nil {
 		a.state = askEnded
-		a.waiting <- answerOf(a.failure)
+		a.waiter.answers <- answerOf(a.failure)
 		return a.failure
 	}
 	a.state = askHandedOver
-	if a.failure = a.adopt(); a.failure != nil && s.asks.take(a.correlation) != nil {
-		a.waiting <- answerOf(a.failure)
+	if a.failure = a.adopt((s.world.Now() - a.began).Milliseconds()); a.failure != nil && s.asks.take(a.correlation) != nil {
+		a.waiter.answers <- answerOf(a.failure)
 	}
 	return a.failure
 }
 
-// adopt creates the ask in the engine.
-func (a *directAsk) adopt() error {
+// adopt creates the ask in the engine. elapsed is in milliseconds.
+func (a *directAsk) adopt(elapsed int64) error {
 	s := a.sender.system
 	target, err := a.target.use()
 	if err == nil {
@@ -137,7 +149,6 @@ func (a *directAsk) adopt() error {
 		target = a.receiver.self.handle
 	}
 	var handle uintptr
-	elapsed := (s.world.Now() - a.began).Milliseconds()
 	if err := takeError(raw.Direct_ask(s.dispatcher, target, a.correlation, a.number, milliseconds(a.timeout), elapsed, &handle)); err != nil {
 		return err
 	}

@@ -15,10 +15,14 @@ const (
 	waitMilliseconds = 2
 	// maxWaiters limits the goroutines that wait there at the same time, because each blocks a thread.
 	maxWaiters = 4
+	// manyAsks is the number of open asks from which on no further one waits there.
+	manyAsks = 16
 	// longestDetour is how long the poller may run handlers before that counts as a delay for other actors.
 	longestDetour = 200 * time.Microsecond
 	// detourPenalty times such a delay passes until the poller runs a handler again.
 	detourPenalty = 20
+	// quickDetours in a row excuse the next delay. The garbage collector causes such rare ones.
+	quickDetours = 100
 )
 
 // poller waits for the work of a real system. One goroutine at a time does this. It waits for the descriptor of the
@@ -34,6 +38,8 @@ type poller struct {
 	waiters chan struct{}
 	// left is the time when the last detour began. The next one may begin after barredUntil.
 	left, barredUntil atomic.Int64
+	// quick counts the detours since the last delay.
+	quick atomic.Int64
 }
 
 // newPoller passes a duplicate of the dispatcher's descriptor to Go's network poller, because Go closes it.
@@ -69,7 +75,9 @@ func (p *poller) loop() {
 			if !s.executors.detour(p, alone) {
 				return
 			}
-			p.overdue()
+			if !p.overdue() {
+				p.quick.Add(1)
+			}
 			if alone = nil; p.enter() { // The sender often has another message soon.
 				count, alone = p.runner.poll(waitMilliseconds)
 				<-p.waiters
@@ -95,12 +103,15 @@ func (p *poller) wait() (count int64, alone *cell) {
 	return count, alone
 }
 
-// overdue returns whether the present detour has taken too long. It then bars further ones for a while.
+// overdue returns whether the present detour has taken too long. If that is frequent, it bars further ones for a while.
 func (p *poller) overdue() bool {
 	now := p.runner.system.world.Now()
 	delay := now - time.Duration(p.left.Load())
 	if delay <= longestDetour {
 		return false
+	}
+	if p.quick.Swap(0) >= quickDetours {
+		return true
 	}
 	if delay > checkInterval { // The rest is mostly time in which the process did not run.
 		delay = checkInterval
