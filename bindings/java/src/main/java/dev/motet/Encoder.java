@@ -152,8 +152,12 @@ final class Encoder {
     }
 
     private void writeText(String text) {
-        checkText(text);
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        boolean isLongAscii = bytes.length >= USUAL_BYTES && bytes.length == text.length()
+                && text.equals(new String(bytes, StandardCharsets.ISO_8859_1)); // Much faster than a loop.
+        if (!isLongAscii) {
+            checkText(text);
+        }
         if (bytes.length < 32) {
             writeFormat(0xa0 | bytes.length, 0, 0);
             writeBytes(bytes);

@@ -119,6 +119,7 @@ class DirectTest {
             assertNotSame(message, assertInstanceOf(message.getClass(), next()));
         }
         for (Values invalid : List.of(new Values(List.of("\ud83d"), null, Optional.empty(), null, null),
+                new Values(List.of("x".repeat(2000) + "\ud83d"), null, Optional.empty(), null, null),
                 new Values(null, null, Optional.empty(), new Object(), null))) {
             assertEquals(Code.INVALID, assertThrows(MotetException.class, () -> actor.tell(invalid)).code());
         }
