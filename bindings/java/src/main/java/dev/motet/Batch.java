@@ -26,10 +26,12 @@ final class Batch {
     private static final byte[] EMPTY = {};
 
     private final long handle = Motet.batch_new();
+    private final int stride = (int) Motet.batch_stride(handle);
     private final RefCache refs;
     private ByteBuffer records;
     private ByteBuffer arena;
-    private int stride;
+    private long recordsAt; // Their addresses.
+    private long arenaAt;
 
     Batch(RefCache refs) {
         this.refs = refs;
@@ -48,9 +50,14 @@ final class Batch {
 
     private int filled(long count) {
         if (count > 0) {
-            records = Motet.batch_records(handle).order(ByteOrder.LITTLE_ENDIAN);
-            arena = Motet.batch_arena(handle);
-            stride = (int) Motet.batch_stride(handle);
+            long recordsNow = Motet.batch_records(handle);
+            long arenaNow = Motet.batch_arena(handle);
+            if (recordsNow != recordsAt || arenaNow != arenaAt) { // A new buffer costs more than the rest of a poll.
+                records = Motet.view_memory(recordsNow, Integer.MAX_VALUE).order(ByteOrder.LITTLE_ENDIAN);
+                arena = Motet.view_memory(arenaNow, Integer.MAX_VALUE);
+                recordsAt = recordsNow;
+                arenaAt = arenaNow;
+            }
         }
         return (int) count;
     }
