@@ -204,6 +204,13 @@ public final class ActorRef {
         return known instanceof Proxy proxy ? proxy.receiver(message) : null;
     }
 
+    /** See {@link Cell#hurry}. */
+    void hurry() {
+        if (target instanceof Cell cell) {
+            cell.hurry();
+        }
+    }
+
     boolean belongsTo(long systemHandle) {
         return system.handle() == systemHandle;
     }
@@ -256,18 +263,22 @@ public final class ActorRef {
     }
 
     void watch(ActorRef target) {
-        check(Motet.ref_watch(handle(), target.handle()), "watch " + target);
+        check(Motet.ref_watch(handle(), target.handle()), "watch", target);
         Reference.reachabilityFence(target);
     }
 
     void unwatch(ActorRef target) {
-        check(Motet.ref_unwatch(handle(), target.handle()), "unwatch " + target);
+        check(Motet.ref_unwatch(handle(), target.handle()), "unwatch", target);
         Reference.reachabilityFence(target);
     }
 
     /** Returns the handle, for which a direct ask is handed over. The caller must keep this object reachable while it uses it. */
     long handle() {
         return handle != 0 ? handle : ((DirectAsk) target).handOver().handle;
+    }
+
+    private void check(int code, String verb, ActorRef other) {
+        check(code, code < 0 ? verb + " " + other : verb);
     }
 
     private void check(int code, String what) {

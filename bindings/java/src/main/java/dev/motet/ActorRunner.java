@@ -4,6 +4,7 @@ import dev.motet.internal.Simulation;
 import dev.motet.internal.ffi.Motet;
 import java.lang.ref.Reference;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -27,7 +28,9 @@ final class ActorRunner {
     private final Executor answers; // Completes futures.
     private final long dispatcher;
     private final Thread thread; // None in a test kit, where a waiting thread runs all actors.
-    private final Batch batch;
+    private final Batch batch; // For the thread that polls, as are both lists.
+    private final List<Runnable> ready = new ArrayList<>(); // The actors of the batch that run on a Pool.
+    private final List<Runnable> replies = new ArrayList<>();
     private final Map<Long, Cell> cells = new ConcurrentHashMap<>();
     private final Map<String, Function<byte[], ? extends Actor>> types = new ConcurrentHashMap<>();
     private final Asks asks;
@@ -342,8 +345,12 @@ final class ActorRunner {
 
     /** Ends when the system has closed. */
     private void poll() {
+        PollLoan loan = executor instanceof Pool pool
+                ? new PollLoan(pool, ready, () -> handOutAll(batch.poll(dispatcher, BATCH_MAX, 0)), asks::tick) : null;
         while (!ended) {
-            take(asks.tick());
+            if (take(asks.tick()) && loan != null) {
+                loan.runReady();
+            }
         }
         try {
             Motet.system_wait(system.handle(), -1);
@@ -374,6 +381,11 @@ final class ActorRunner {
         if (count == Code.CLOSED.number()) {
             end();
         }
+        return handOutAll(count);
+    }
+
+    /** count: the result of a poll. Returns false if there was no delivery. */
+    private boolean handOutAll(int count) {
         int next;
         for (int first = 0; first < count; first = next) {
             next = first + 1;
@@ -381,6 +393,9 @@ final class ActorRunner {
                 next++;
             }
             handOut(first, next);
+        }
+        if (!replies.isEmpty()) {
+            ((Pool) answers).executeAll(replies, null);
         }
         return count > 0;
     }
@@ -402,11 +417,20 @@ final class ActorRunner {
                 case Motet.DELIVERY_MESSAGE, Motet.DELIVERY_TURN -> run(first, end);
                 case Motet.DELIVERY_CANCEL -> withCell(batch.correlation(first), Cell::cancel);
                 case Motet.DELIVERY_RECALL -> withCell(batch.correlation(first), Cell::recall);
-                case Motet.DELIVERY_REPLY, Motet.DELIVERY_FAILURE -> asks.answer(batch.get(first));
+                case Motet.DELIVERY_REPLY, Motet.DELIVERY_FAILURE -> answer(batch.get(first));
                 default -> requests.take(batch.get(first));
             }
         } catch (Throwable failure) {
             refuse(first, failure);
+        }
+    }
+
+    private void answer(Delivery reply) {
+        Runnable finish = () -> asks.finish(reply);
+        if (answers instanceof Pool) {
+            replies.add(finish);
+        } else {
+            call(finish);
         }
     }
 
@@ -430,7 +454,7 @@ final class ActorRunner {
             complete(actor, deliveries.size(), null); // The actor has stopped, so these have no receiver.
         } else {
             cell.self(batch.self(first));
-            cell.deliver(deliveries);
+            cell.deliver(deliveries, ready);
         }
     }
 

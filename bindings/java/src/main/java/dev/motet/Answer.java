@@ -57,6 +57,7 @@ final class Answer<T> extends CompletableFuture<T> {
     private void awaitInEngine() {
         if (!isDone()) {
             Pool.beforeWait();
+            asked.hurry();
             if (number != 0) {
                 asks.await(number);
             }

@@ -163,11 +163,6 @@ final class Asks {
         }
     }
 
-    /** Completes the future of an ask with a delivery that the poll thread has taken. */
-    void answer(Delivery delivery) {
-        executor.execute(() -> finish(delivery));
-    }
-
     void fail(long number, Throwable failure) {
         Ask ask = open.get(number);
         if (ask != null) {
@@ -192,7 +187,8 @@ final class Asks {
         return future;
     }
 
-    private void finish(Delivery delivery) {
+    /** Completes the future of an ask with its reply or failure. */
+    void finish(Delivery delivery) {
         Ask ask = open.get(delivery.correlation());
         if (ask == null) {
             late(delivery);

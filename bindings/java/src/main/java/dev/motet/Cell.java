@@ -105,10 +105,22 @@ final class Cell implements Runnable {
         return pushed == DirectMailbox.Pushed.CLOSED ? null : Code.OK;
     }
 
-    /** Gives the actor the turn. */
-    void deliver(List<Delivery> next) {
-        if (ARRIVED.getAndSet(this, next) == WAITING) {
+    /** Gives the actor the turn. ready: collects the actors that must run on the pool of the system. */
+    void deliver(List<Delivery> next, List<Runnable> ready) {
+        if (ARRIVED.getAndSet(this, next) != WAITING) {
+            return;
+        }
+        if (executor instanceof Pool) {
+            ready.add(this);
+        } else {
             schedule();
+        }
+    }
+
+    /** A thread waits for this actor. If its start is queued, newer handlers must not take all threads before it. */
+    void hurry() {
+        if (context.instance() == null && executor instanceof Pool pool) {
+            pool.hurry(this);
         }
     }
 

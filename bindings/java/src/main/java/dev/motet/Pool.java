@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -32,6 +33,7 @@ final class Pool implements Executor {
     private static final int LOOK_MILLIS = 1;
     private static final int LOOKS_WITHOUT_PROGRESS = 100; // Then all threads compute for long.
     private static final int OLDEST_EACH = 16;
+    private static final int YIELDS = 20; // Before a thread without a task sleeps.
     private static final int PROBE_EACH = 8; // looks, while a thread seems to wait in the same task
     private static final int FIRST_VIRTUAL_JDK = 24; // Before, one that waits in a synchronized block keeps its carrier.
 
@@ -50,10 +52,12 @@ final class Pool implements Executor {
     private final ThreadFactory virtual; // Null before FIRST_VIRTUAL_JDK.
     private volatile boolean monitored; // Written under this.
     private volatile boolean takesSequels = true; // Written under this. If they block, threads must be left for tasks.
+    private volatile boolean hasWork; // Written under this.
     private volatile int looksWithQueue; // Counts the looks of the monitor that have found queued tasks.
     private final Deque<Runnable> tasks = new ArrayDeque<>(); // Under this, as all below.
     private final Deque<Yielded> yielded = new ArrayDeque<>();
     private final Set<Worker> threads = new HashSet<>();
+    private Runnable whenIdle;
     private boolean ended;
     private int idle;
     private int waiting; // Threads with blocked tasks, at the last check.
@@ -83,6 +87,23 @@ final class Pool implements Executor {
         }
     }
 
+    /**
+     * Takes all tasks out of a list. No thread begins before the last one is queued, so none falls asleep between them.
+     *
+     * @param last runs once, on the next thread that finds no task; null: none
+     */
+    synchronized void executeAll(List<Runnable> all, Runnable last) {
+        all.forEach(this::execute);
+        all.clear();
+        whenIdle = last;
+        noteWork();
+    }
+
+    /** Removes the last task of {@link #executeAll}. Returns false if a thread has taken it. */
+    synchronized boolean withdrawWhenIdle() {
+        return takeWhenIdle() != null;
+    }
+
     /** Lets the calling thread run a sequel after its present task, which saves waking another one. Returns whether it will. */
     boolean addSequel(Sequel sequel) {
         if (!(Thread.currentThread() instanceof Worker worker && worker.pool == this && takesSequels)) {
@@ -99,6 +120,14 @@ final class Pool implements Executor {
     static void beforeWait() {
         if (Thread.currentThread() instanceof Worker worker) {
             worker.release();
+            worker.pool.offerWhenIdle();
+        }
+    }
+
+    /** Makes a queued task the newest, because another one waits for it. */
+    synchronized void hurry(Runnable task) {
+        if (tasks.remove(task)) {
+            tasks.addLast(task);
         }
     }
 
@@ -136,7 +165,7 @@ final class Pool implements Executor {
         @Override
         public void run() {
             probe = new ThreadProbe();
-            for (Runnable task = pool.take(this); task != null; task = pool.take(this)) {
+            for (Runnable task = find(); task != null; task = find()) {
                 int looks = pool.looksWithQueue;
                 do {
                     runTask(task);
@@ -145,6 +174,14 @@ final class Pool implements Executor {
                     pool.queueLast(task);
                 }
             }
+        }
+
+        /** A thread that sleeps at once must be woken for each task of a steady sender, which costs more than the task. */
+        private Runnable find() {
+            for (int i = 0; i < YIELDS && !pool.hasWork; i++) {
+                Thread.yield();
+            }
+            return pool.take(this);
         }
 
         private void runTask(Runnable task) {
@@ -223,11 +260,18 @@ final class Pool implements Executor {
         announce();
     }
 
+    private void noteWork() {
+        if (hasWork != (queued() > 0 || whenIdle != null)) {
+            hasWork = !hasWork;
+        }
+    }
+
     private int queued() {
         return tasks.size() + yielded.size();
     }
 
     private void announce() {
+        noteWork();
         notify();
         if (queued() > idle) {
             if (threads.size() < processors) {
@@ -247,9 +291,13 @@ final class Pool implements Executor {
 
     private void start() {
         Worker thread = new Worker(this, name + ++started);
-        threads.add(thread);
-        countThreads();
-        thread.start();
+        try {
+            thread.start(); // It first waits for this lock.
+            threads.add(thread);
+            countThreads();
+        } catch (OutOfMemoryError noThread) {
+            wakeMonitor(); // It tries again.
+        }
     }
 
     private void countThreads() {
@@ -260,6 +308,9 @@ final class Pool implements Executor {
     private synchronized Runnable take(Worker thread) {
         long end = 0;
         while (queued() == 0) {
+            if (whenIdle != null) {
+                return takeWhenIdle();
+            }
             end = end == 0 ? System.nanoTime() + KEEP_MILLIS * 1_000_000L : end;
             long left = (end - System.nanoTime()) / 1_000_000;
             if (ended || left <= 0) {
@@ -281,16 +332,30 @@ final class Pool implements Executor {
         return poll();
     }
 
+    private synchronized void offerWhenIdle() {
+        if (whenIdle != null) {
+            notify();
+        }
+    }
+
+    private Runnable takeWhenIdle() {
+        Runnable task = whenIdle;
+        whenIdle = null;
+        noteWork();
+        return task;
+    }
+
     /**
      * While tasks block, the newest task comes first, except each sixteenth time, because the blocked ones probably wait for
      * it. So most tasks end before others begin and block.
      */
     private Runnable poll() {
         taken++;
-        if (tasks.isEmpty() || !yielded.isEmpty() && yielded.peekFirst().due() < taken) {
-            return yielded.pollFirst().task();
-        }
-        return waiting > 0 && taken % OLDEST_EACH != 0 ? tasks.pollLast() : tasks.pollFirst();
+        boolean isDue = tasks.isEmpty() || !yielded.isEmpty() && yielded.peekFirst().due() < taken;
+        Runnable task = isDue ? yielded.pollFirst().task()
+                : waiting > 0 && taken % OLDEST_EACH != 0 ? tasks.pollLast() : tasks.pollFirst();
+        noteWork();
+        return task;
     }
 
     private void monitor() {

@@ -18,14 +18,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Actors that are busy, or wait, do not stop others. */
 class FairnessTest {
     private static final Duration LONG = Duration.ofSeconds(60);
     private static final int PROCESSORS = Runtime.getRuntime().availableProcessors();
 
-    @Test
-    void busyPairsStopNoAskTimerOrTimeout() throws Exception {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2000}) // Direct messages, and those of the engine.
+    void busyPairsStopNoAskTimerOrTimeout(int size) throws Exception {
         AtomicBoolean plays = new AtomicBoolean(true);
         CountDownLatch ticks = new CountDownLatch(10);
         try (ActorSystem system = ActorTest.newSystem()) {
@@ -38,7 +41,7 @@ class FairnessTest {
                             context.reply(message);
                         }
                     });
-                    system.spawn(player).tell(new ActorTest.Number(0), system.spawn(player));
+                    system.spawn(player).tell(new ActorTest.Text("x".repeat(size)), system.spawn(player));
                     assertTrue(rally.await(60, TimeUnit.SECONDS));
                 }
                 ActorRef other = system.spawn(Props.of(() -> (context, message) -> {
@@ -55,6 +58,33 @@ class FairnessTest {
                 assertInstanceOf(MotetException.Timeout.class, unanswered.getCause());
             } finally {
                 plays.set(false);
+            }
+        }
+    }
+
+    /** In a rally through the engine, the thread of the handlers polls. */
+    @Test
+    void aHandlerThatBlocksInARallyStopsNoDelivery() throws Exception {
+        ActorTest.Text large = new ActorTest.Text("x".repeat(2000));
+        try (ActorSystem system = ActorTest.newSystem()) {
+            ActorRef echo = system.spawn(Props.of(() -> (context, message) -> context.reply(message)));
+            for (int round = 0; round < 5; round++) {
+                CountDownLatch rally = new CountDownLatch(1000);
+                CountDownLatch gate = new CountDownLatch(1);
+                system.spawn(Props.of(() -> (context, message) -> {
+                    rally.countDown();
+                    if (rally.getCount() == 0) {
+                        gate.await();
+                    } else {
+                        echo.tell(message);
+                    }
+                })).tell(large);
+                try {
+                    assertTrue(rally.await(60, TimeUnit.SECONDS));
+                    assertEquals(large, echo.ask(large, LONG).get(60, TimeUnit.SECONDS));
+                } finally {
+                    gate.countDown();
+                }
             }
         }
     }
