@@ -78,7 +78,7 @@ Ptr<Cell> find_receiver(Cell &first, std::string_view key) {
 const char *key_field_of(const Cell &first) {
     if (first.routing()) {
         const char *field = first.routing()->key_field();
-        return field && *field ? field : nullptr;  // partitions without a field need an envelope with the key
+        return field && *field ? field : nullptr;  // without a field, the key is in an envelope
     }
     // The proxies below a router have addresses too, but only the router knows the field.
     const Cell *parent = first.parent();
