@@ -152,3 +152,42 @@ func TestDirectMessagesMoveWithTheirPartition(t *testing.T) {
 		})
 	}
 }
+
+func TestDirectMessagesWaitForTheQuorumLease(t *testing.T) {
+	const count = 100
+	Run(t, 1, func(ctx context.Context, kit *Kit) {
+		var members []*motet.System
+		for i := 0; i < 3; i++ {
+			members = append(members, node(t, ctx, map[string]string{
+				"system.name": "Kit", "cluster.seed-nodes": "motet.tcp://Kit@10.0.0.1:2551", "cluster.downing.stable-after": "10m",
+			}))
+		}
+		kit.Advance(time.Minute)
+		lease, err := members[0].Cluster().QuorumLease()
+		if err != nil {
+			t.Fatal(err)
+		}
+		handled := 0
+		one := spawnWith(t, members[0], "one", motet.Singleton(motet.Func(func(_ *motet.Context, message any) error {
+			if !lease.Held() || message.(deposit).Number != handled {
+				t.Errorf("%+v came in place of %d, and the lease is held: %v", message, handled, lease.Held())
+			}
+			handled++
+			kit.Advance(time.Second)
+			return nil
+		}), motet.SingletonOptions{}))
+		kit.Advance(time.Minute)
+		for i := 0; i < count; i++ {
+			if err := one.Tell(ctx, deposit{Number: i}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		kit.Partition(1)
+		if kit.Advance(time.Minute); lease.Held() || handled == 0 {
+			t.Fatalf("%d were handled, and the lease is held: %v", handled, lease.Held())
+		}
+		if kit.HealAll(); !kit.Await(func() bool { return handled == count }, 5*time.Minute) {
+			t.Errorf("%d of %d were handled", handled, count)
+		}
+	})
+}
