@@ -20,6 +20,16 @@ static int64_t direct_timeout(PyObject *timeout) {
     return 0;
 }
 
+// In Python 3.11, asyncio makes a system call to find the loop. Two of them are a tenth of an ask.
+Object AsksBase::running_loop() const {
+    const Object thread = usual_loop == Py_None ? none() : Object(PyObject_GetAttr(usual_loop, constants.thread_id));
+    if (thread && PyLong_CheckExact(thread.get()) &&
+        PyLong_AsUnsignedLong(thread.get()) == PyThread_get_thread_ident()) {
+        return Object::share(usual_loop);
+    }
+    return Object(thread ? PyObject_CallNoArgs(constants.running_loop) : nullptr);
+}
+
 Object AsksBase::send(SchedulerBase &scheduler, PyObject *target, PyObject *message, PyObject *timeout, PyObject *asker,
                       PyObject *trace) {
     const int64_t nanoseconds = direct_timeout(timeout);
@@ -27,7 +37,7 @@ Object AsksBase::send(SchedulerBase &scheduler, PyObject *target, PyObject *mess
     if (!route.receiver || route.receiver.get() == asker) {  // the other way refuses an ask that cannot be answered
         return PyErr_Occurred() ? Object() : none();
     }
-    Object loop(PyObject_CallNoArgs(constants.running_loop));
+    Object loop = running_loop();
     if (!loop || loop.get() == Py_None) {
         return loop;
     }
@@ -79,7 +89,7 @@ Object Ask::answer(SchedulerBase &scheduler, PyObject *reply) {
     const Object waiting = Object::share(future);
     const Object own = waiting ? scheduler.copy(reply).message : Object();
     const Object is_cancelled = own ? call_method(waiting.get(), constants.done) : Object();
-    const Object running(is_cancelled ? PyObject_CallNoArgs(constants.running_loop) : nullptr);
+    const Object running = is_cancelled ? AsksBase::from(asks)->running_loop() : Object();
     if (!running) {
         return PyErr_Occurred() ? Object() : none();
     }

@@ -88,6 +88,7 @@ static PyTypeObject *make_asks_class() {
                                    object_field("futures", offsetof(AsksBase, futures)),
                                    object_field("young", offsetof(AsksBase, young)),
                                    object_field("nobody", offsetof(AsksBase, nobody)),
+                                   object_field("usual_loop", offsetof(AsksBase, usual_loop)),
                                    flag_field("ticking", offsetof(AsksBase, ticking)),
                                    {}};
     static PyMethodDef methods[] = {method<&AsksBase::hand_over_old>("hand_over_old"), {}};
@@ -166,6 +167,7 @@ static bool make_constants() {
                                                           {&constants.fail_closed, "fail_closed"},
                                                           {&constants.number_of, "number_of"},
                                                           {&constants.start_ticks, "start_ticks"},
+                                                          {&constants.thread_id, "_thread_id"},
                                                           {&constants.tag, "$type"}};
     for (const auto &[constant, text] : names) {
         if (!(*constant = PyUnicode_InternFromString(text))) {

@@ -126,10 +126,11 @@ struct AsksBase : Instance<AsksBase> {
     PyObject *futures;
     PyObject *young;
     PyObject *nobody;
+    PyObject *usual_loop;
     bool ticking;
 
     void each_object(auto visit) {
-        for (PyObject **field : {&dispatcher, &numbers, &futures, &young, &nobody}) {
+        for (PyObject **field : {&dispatcher, &numbers, &futures, &young, &nobody, &usual_loop}) {
             visit(*field);
         }
     }
@@ -137,6 +138,8 @@ struct AsksBase : Instance<AsksBase> {
     // Returns the future of the reply, or None if the engine must take the ask. asker: a handle, or None.
     Object send(SchedulerBase &scheduler, PyObject *target, PyObject *message, PyObject *timeout, PyObject *asker,
                 PyObject *trace);
+    // Returns the event loop of this thread, or None.
+    Object running_loop() const;
     Object hand_over_old(PyObject *all);
 };
 
@@ -271,7 +274,7 @@ struct Constants {
     // Names of attributes.
     PyObject *receive, *share_trace, *resume, *complete, *refuse, *fields_of, *key_attribute, *schedule, *scheduler;
     PyObject *tell_encoded, *ask_encoded, *create_future, *done, *set_result, *settle, *fail_closed, *number_of,
-        *start_ticks;
+        *start_ticks, *thread_id;
     PyObject *tag;  // the key that names the type of a map
 };
 inline Constants constants;

@@ -1,6 +1,7 @@
 #include "direct.h"
 
 #include <algorithm>
+#include <cstring>
 
 namespace motet::python {
 
@@ -57,10 +58,16 @@ CellBase *SchedulerBase::cell_with(uint64_t number) {
 
 // Returns the key of a message as text or bytes, and None if it has none. Returns nothing after an exception.
 Object SchedulerBase::key_of(PyObject *message, const char *field) {
-    const Object place(Py_BuildValue("(Oy)", Py_TYPE(message), field));
-    Object name = Object::share(place ? PyDict_GetItem(keys, place.get()) : nullptr);
-    if (!name && place) {
-        name = call_method(object(), constants.key_attribute, place.get());
+    auto *type = reinterpret_cast<PyObject *>(Py_TYPE(message));
+    PyObject *known = PyDict_GetItem(keys, type);
+    Object name;
+    for (Py_ssize_t i = 0, size = known ? PyList_Size(known) : 0; i < size && !name; i += 2) {
+        if (std::strcmp(PyBytes_AsString(PyList_GetItem(known, i)), field) == 0) {
+            name = Object::share(PyList_GetItem(known, i + 1));
+        }
+    }
+    if (const Object text(name ? nullptr : PyBytes_FromString(field)); text) {
+        name = call_method(object(), constants.key_attribute, type, text.get());
     }
     Object key = !name || name.get() == Py_None ? std::move(name) : Object(PyObject_GetAttr(message, name.get()));
     if (!key || PyUnicode_CheckExact(key.get()) || PyBytes_CheckExact(key.get())) {

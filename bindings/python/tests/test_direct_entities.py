@@ -117,13 +117,22 @@ def test_a_message_without_a_key_is_a_dead_letter():
 def test_a_renamed_field_is_the_key():
     async def story():
         places = []
-        system, workers = await start(KINDS["entities"](lambda context, message: places.append((context.self.name, message))))
+
+        def record(context, message):
+            places.append((context.self.name, message))
+
+        system, workers = await start(KINDS["entities"](record))
         fields = [("other", str), ("account", Annotated[str, motet.field(name="theKey")])]
         message = motet.message(f"direct.Keyed{uuid.uuid4().hex}")(dataclasses.make_dataclass("Keyed", fields, frozen=True))("a", "b")
         for each in (Work("a"), message, message):
             workers.tell(each)
             await asyncio.sleep(5)
         assert [name for name, _ in places] == ["a", "b", "b"] and places[-1][1] is message
+        by_other = system.spawn(motet.partitions(record, 1, key="other", entities=True))
+        for target, key in [(by_other, "b"), (by_other, "a"), (workers, "b")]:
+            target.tell(type(message)(key, "b") if target is by_other else message)
+            await asyncio.sleep(5)
+            assert places[-1][0] == key
         await system.close()
 
     TestKit().run(story())

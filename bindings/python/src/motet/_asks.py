@@ -35,6 +35,7 @@ class Asks(_native.AsksBase):
         self.futures = {}
         self.young = set()
         self.nobody = _native.system_ref(node.any_handle, "/temp/closed")
+        self.usual_loop = node.loop if hasattr(node.loop, "_thread_id") else None
         self._node = node
 
     def ask_encoded(

@@ -95,6 +95,8 @@ class AsksBase:
     young: set[RefHandle]
     # Stands for an ask that the engine has refused, because the system is closed.
     nobody: RefHandle
+    # The loop of the system, if its attribute _thread_id names the thread in which it runs.
+    usual_loop: asyncio.AbstractEventLoop | None
     # The event loop is going to call hand_over_old().
     ticking: bool
     # Hands over the young asks that are a second old or near their timeouts, or all.
@@ -149,8 +151,8 @@ class SchedulerBase:
     cells: dict[int, Cell]
     # The results of fields_of().
     shapes: dict[type, list[Any] | None]
-    # The results of key_attribute(): for a class and the key field of partitions, the attribute with the key.
-    keys: dict[tuple[type, bytes], str | None]
+    # The results of key_attribute(): a key field of partitions and its attribute, for one field after the other.
+    keys: dict[type, list[bytes | str | None]]
     # For some actors, the context variables of which each message without a trace gets a copy.
     variables: dict[Cell, contextvars.Context]
     context_class: type[Context]

@@ -59,9 +59,9 @@ class Scheduler(_native.SchedulerBase):
         self.shapes[cls] = fields
         return fields
 
-    def key_attribute(self, place: tuple[type, bytes]) -> str | None:
-        cls, field = place
-        name = self.keys[place] = record_of(cls).attribute_of(field.decode(errors="replace"))
+    def key_attribute(self, cls: type, field: bytes) -> str | None:
+        name = record_of(cls).attribute_of(field.decode(errors="replace"))
+        self.keys.setdefault(cls, []).extend((field, name))
         return name
 
     def schedule(self) -> None:
