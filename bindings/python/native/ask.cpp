@@ -22,10 +22,10 @@ static int64_t direct_timeout(PyObject *timeout) {
 
 // In Python 3.11, asyncio makes a system call to find the loop. Two of them are a tenth of an ask.
 Object AsksBase::running_loop() const {
-    const Object thread = usual_loop == Py_None ? none() : Object(PyObject_GetAttr(usual_loop, constants.thread_id));
+    const Object thread = loop_names_thread ? Object(PyObject_GetAttr(loop, constants.thread_id)) : none();
     if (thread && PyLong_CheckExact(thread.get()) &&
         PyLong_AsUnsignedLong(thread.get()) == PyThread_get_thread_ident()) {
-        return Object::share(usual_loop);
+        return Object::share(loop);
     }
     return Object(thread ? PyObject_CallNoArgs(constants.running_loop) : nullptr);
 }
@@ -37,11 +37,11 @@ Object AsksBase::send(SchedulerBase &scheduler, PyObject *target, PyObject *mess
     if (!route.receiver || route.receiver.get() == asker) {  // the other way refuses an ask that cannot be answered
         return PyErr_Occurred() ? Object() : none();
     }
-    Object loop = running_loop();
-    if (!loop || loop.get() == Py_None) {
-        return loop;
+    Object running = running_loop();
+    if (!running || running.get() == Py_None) {
+        return running;
     }
-    Object future = call_method(loop.get(), constants.create_future);
+    Object future = call_method(running.get(), constants.create_future);
     const Object made(future ? PyType_GenericAlloc(constants.ask_class, 0) : nullptr);
     if (!made) {
         return Object();
@@ -50,7 +50,7 @@ Object AsksBase::send(SchedulerBase &scheduler, PyObject *target, PyObject *mess
     ask.asks = Py_NewRef(object());
     ask.target = Py_NewRef(target);
     ask.message_class = Py_NewRef(reinterpret_cast<PyObject *>(Py_TYPE(message)));
-    ask.loop = loop.release();
+    ask.loop = running.release();
     ask.future = Py_NewRef(future.get());
     ask.begun = scheduler.simulated ? 0 : now_on(CLOCK_MONOTONIC);
     ask.timeout = nanoseconds;
@@ -72,6 +72,12 @@ Object AsksBase::send(SchedulerBase &scheduler, PyObject *target, PyObject *mess
     return future;
 }
 
+bool AsksBase::add_reply(PyObject *future, PyObject *reply) {
+    const Object pair(PyTuple_Pack(2, future, reply));
+    return pair && PyList_Append(replies, pair.get()) == 0 &&
+           (PyList_Size(replies) > 1 || call_method(object(), constants.resume_soon));
+}
+
 Object AsksBase::hand_over_old(PyObject *all) {
     const Object open(PySequence_List(young));
     const int64_t now = now_on(CLOCK_MONOTONIC);
@@ -86,10 +92,11 @@ Object AsksBase::hand_over_old(PyObject *all) {
 }
 
 Object Ask::answer(SchedulerBase &scheduler, PyObject *reply) {
+    AsksBase &owner = *AsksBase::from(asks);
     const Object waiting = Object::share(future);
     const Object own = waiting ? scheduler.copy(reply).message : Object();
     const Object is_cancelled = own ? call_method(waiting.get(), constants.done) : Object();
-    const Object running = is_cancelled ? AsksBase::from(asks)->running_loop() : Object();
+    const Object running = is_cancelled ? owner.running_loop() : Object();
     if (!running) {
         return PyErr_Occurred() ? Object() : none();
     }
@@ -99,10 +106,11 @@ Object Ask::answer(SchedulerBase &scheduler, PyObject *reply) {
     }
     is_answered = true;
     assign(future, nullptr);
-    PySet_Discard(AsksBase::from(asks)->young, object());
-    const Object result = running.get() == loop ? call_method(waiting.get(), constants.set_result, own.get())
-                                                : call_method(asks, constants.settle, waiting.get(), own.get());
-    return result ? Object::share(scheduler.accepted) : Object();
+    PySet_Discard(owner.young, object());
+    const bool is_passed_on = running.get() == loop && loop == owner.loop
+                                  ? owner.add_reply(waiting.get(), own.get())
+                                  : static_cast<bool>(call_method(asks, constants.settle, waiting.get(), own.get()));
+    return is_passed_on ? Object::share(scheduler.accepted) : Object();
 }
 
 // An answered ask is handed over as one that has timed out. Further replies are then dead letters.

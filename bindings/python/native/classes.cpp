@@ -88,7 +88,9 @@ static PyTypeObject *make_asks_class() {
                                    object_field("futures", offsetof(AsksBase, futures)),
                                    object_field("young", offsetof(AsksBase, young)),
                                    object_field("nobody", offsetof(AsksBase, nobody)),
-                                   object_field("usual_loop", offsetof(AsksBase, usual_loop)),
+                                   object_field("loop", offsetof(AsksBase, loop)),
+                                   object_field("replies", offsetof(AsksBase, replies)),
+                                   flag_field("loop_names_thread", offsetof(AsksBase, loop_names_thread)),
                                    flag_field("ticking", offsetof(AsksBase, ticking)),
                                    {}};
     static PyMethodDef methods[] = {method<&AsksBase::hand_over_old>("hand_over_old"), {}};
@@ -162,7 +164,7 @@ static bool make_constants() {
                                                           {&constants.ask_encoded, "ask_encoded"},
                                                           {&constants.create_future, "create_future"},
                                                           {&constants.done, "done"},
-                                                          {&constants.set_result, "set_result"},
+                                                          {&constants.resume_soon, "resume_soon"},
                                                           {&constants.settle, "settle"},
                                                           {&constants.fail_closed, "fail_closed"},
                                                           {&constants.number_of, "number_of"},

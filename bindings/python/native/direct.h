@@ -126,11 +126,13 @@ struct AsksBase : Instance<AsksBase> {
     PyObject *futures;
     PyObject *young;
     PyObject *nobody;
-    PyObject *usual_loop;
+    PyObject *loop;
+    PyObject *replies;
+    bool loop_names_thread;
     bool ticking;
 
     void each_object(auto visit) {
-        for (PyObject **field : {&dispatcher, &numbers, &futures, &young, &nobody, &usual_loop}) {
+        for (PyObject **field : {&dispatcher, &numbers, &futures, &young, &nobody, &loop, &replies}) {
             visit(*field);
         }
     }
@@ -140,6 +142,8 @@ struct AsksBase : Instance<AsksBase> {
                 PyObject *trace);
     // Returns the event loop of this thread, or None.
     Object running_loop() const;
+    // Returns false after an exception.
+    bool add_reply(PyObject *future, PyObject *reply);
     Object hand_over_old(PyObject *all);
 };
 
@@ -273,7 +277,7 @@ struct Constants {
     PyObject *running_loop;  // a function that returns the event loop of this thread, or None
     // Names of attributes.
     PyObject *receive, *share_trace, *resume, *complete, *refuse, *fields_of, *key_attribute, *schedule, *scheduler;
-    PyObject *tell_encoded, *ask_encoded, *create_future, *done, *set_result, *settle, *fail_closed, *number_of,
+    PyObject *tell_encoded, *ask_encoded, *create_future, *done, *resume_soon, *settle, *fail_closed, *number_of,
         *start_ticks, *thread_id;
     PyObject *tag;  // the key that names the type of a map
 };

@@ -2,6 +2,7 @@
 
 import asyncio
 import gc
+import sys
 import threading
 import time
 import weakref
@@ -350,6 +351,28 @@ def test_an_ask_carries_its_trace_and_leaves_the_scope_alone():
             assert set(traces) == {span.traceparent} == {motet.current_traceparent()} != {None}
 
     run_local(main)
+
+
+def test_a_task_that_cancels_or_exits_holds_up_no_other_reply():
+    async def ask(target, then):
+        await target.ask(NOTE, PATIENCE)
+        return then()
+
+    async def begin():
+        system = motet.System(LOCAL)
+        target = system.spawn(echo)
+        assert await is_direct(target)
+        tasks.extend(asyncio.create_task(ask(target, then)) for then in (lambda: tasks[1].cancel(), int, sys.exit, int))
+        return system
+
+    tasks = []
+    with asyncio.Runner() as runner:
+        system, loop = runner.run(begin()), runner.get_loop()
+        with pytest.raises(SystemExit):
+            loop.run_until_complete(asyncio.wait(tasks, timeout=PATIENCE))
+        assert loop.run_until_complete(asyncio.wait_for(tasks[3], PATIENCE)) == 0
+        assert tasks[0].result() and tasks[1].cancelled() and isinstance(tasks[2].exception(), SystemExit)
+        loop.run_until_complete(system.close())
 
 
 def test_an_answered_ask_keeps_nothing():

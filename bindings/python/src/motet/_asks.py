@@ -35,7 +35,9 @@ class Asks(_native.AsksBase):
         self.futures = {}
         self.young = set()
         self.nobody = _native.system_ref(node.any_handle, "/temp/closed")
-        self.usual_loop = node.loop if hasattr(node.loop, "_thread_id") else None
+        self.loop = node.loop
+        self.loop_names_thread = hasattr(node.loop, "_thread_id")
+        self.replies = []
         self._node = node
 
     def ask_encoded(
@@ -82,6 +84,25 @@ class Asks(_native.AsksBase):
         else:
             _settle(future, future.set_result, answer)
 
+    def resume_soon(self) -> None:
+        self.loop.call_soon(self._resume, context=contextvars.Context())
+
+    def _resume(self) -> None:
+        """Resumes the tasks that have got direct replies. A callback of the loop for each would be an eighth of an ask."""
+        replies, self.replies = iter(self.replies), []
+        try:
+            for future, reply in replies:
+                if waiters := future._callbacks:  # only the task that asks has the future
+                    ((resume, variables),) = waiters
+                    future.remove_done_callback(resume)
+                    future.set_result(reply)
+                    variables.run(resume, future)
+                else:
+                    self.settle(future, reply)
+        finally:
+            for future, reply in replies:  # a task has raised SystemExit or KeyboardInterrupt
+                self.settle(future, reply)
+
     def settle(self, future: asyncio.Future[Any], reply: Any) -> None:
         _settle(future, future.set_result, reply)
 
@@ -93,7 +114,7 @@ class Asks(_native.AsksBase):
         return self._node.codec.number_of(cls)
 
     def start_ticks(self) -> None:
-        loop = self._node.loop
+        loop = self.loop
         if loop is asyncio._get_running_loop():
             loop.call_later(_TICK, self._tick, context=contextvars.Context())
         else:

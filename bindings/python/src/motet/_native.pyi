@@ -84,7 +84,7 @@ class RefBase:
 
     def _ask(self, message: Any, timeout: float) -> asyncio.Future[Any]: ...
 
-# It calls settle(), fail_closed(), number_of() and start_ticks() of its subclass.
+# It calls resume_soon(), settle(), fail_closed(), number_of() and start_ticks() of its subclass.
 class AsksBase:
     dispatcher: DispatcherHandle
     # For correlation numbers.
@@ -95,8 +95,12 @@ class AsksBase:
     young: set[RefHandle]
     # Stands for an ask that the engine has refused, because the system is closed.
     nobody: RefHandle
-    # The loop of the system, if its attribute _thread_id names the thread in which it runs.
-    usual_loop: asyncio.AbstractEventLoop | None
+    # Of the system.
+    loop: asyncio.AbstractEventLoop
+    # Its attribute _thread_id names the thread in which it runs.
+    loop_names_thread: bool
+    # The direct replies for tasks of that loop. The first one calls resume_soon().
+    replies: list[tuple[asyncio.Future[Any], Any]]
     # The event loop is going to call hand_over_old().
     ticking: bool
     # Hands over the young asks that are a second old or near their timeouts, or all.
