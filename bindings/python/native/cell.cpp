@@ -98,11 +98,11 @@ bool CellBase::take(Object &context) {
         if (!context) {
             return false;
         }
-        assign(ContextBase::from(context.get())->cell, object());
         assign(ContextBase::from(context.get())->encoded, Py_None);
         ContextBase::from(context.get())->is_direct = true;
     }
     ContextBase &filled = *ContextBase::from(context.get());
+    assign(filled.cell, object());
     message = Object(std::exchange(filled.message, message.release()));
     sender = Object(std::exchange(filled.sender, sender.release()));
     trace = Object(std::exchange(filled.trace, trace.release()));
@@ -200,9 +200,8 @@ Object CellBase::handle_next(Object &context) {
 
 // Returns None when the condition is false or no message is left, False when the event loop or the engine comes first,
 // or the outcome of a handler.
-template <class Condition> Object CellBase::handle_while(Condition may_begin) {
+template <class Condition> Object CellBase::handle_while(Object &context, Condition may_begin) {
     const SchedulerBase &owner = *SchedulerBase::from(scheduler);
-    Object context;
     while (!must_complete && !owner.closed) {
         if (!last || !may_begin(*last->next)) {
             return none();
@@ -224,18 +223,20 @@ template <class Condition> Object CellBase::handle_while(Condition may_begin) {
 
 Object CellBase::handle_before(PyObject *arrival) {
     const auto number = static_cast<uint32_t>(PyLong_AsUnsignedLongMask(arrival));
-    Object outcome = handle_while(
-        [number](const DirectMessage &first) { return number != 0 && static_cast<int32_t>(number - first.state) > 0; });
+    Object context;
+    Object outcome = handle_while(context, [number](const DirectMessage &first) {
+        return number != 0 && static_cast<int32_t>(number - first.state) > 0;
+    });
     return outcome.get() == Py_None && motet_ref_interrupted(ref) ? boolean(false) : std::move(outcome);
 }
 
-bool CellBase::run_slice(int most) {
+bool CellBase::run_slice(int most, Object &context) {
     if (!std::exchange(idle, false)) {
         return true;
     }
     SchedulerBase &owner = *SchedulerBase::from(scheduler);
-    const Object outcome =
-        handle_while([&](const DirectMessage &) { return most-- > 0 && !has_engine_work() && owner.may_continue(); });
+    const Object outcome = handle_while(
+        context, [&](const DirectMessage &) { return most-- > 0 && !has_engine_work() && owner.may_continue(); });
     if (!outcome) {
         idle = true;
         return false;

@@ -184,7 +184,8 @@ struct CellBase : Instance<CellBase> {
     // Appends a message. Returns None if the engine must take it, and otherwise its code.
     Object push(Copy copy, PyObject *sender, PyObject *trace);
     // Handles some direct messages, as the scheduler does for each ready actor. Returns false after an exception.
-    bool run_slice(int most);
+    // context: that of an earlier message of any actor, or nothing.
+    bool run_slice(int most, Object &context);
 
     Object attach(PyObject *handle);
     Object variables_for(PyObject *trace);
@@ -204,7 +205,7 @@ struct CellBase : Instance<CellBase> {
     bool take(Object &context);
     Object make_variables(PyObject *trace);
     Object handle_next(Object &context);
-    template <class Condition> Object handle_while(Condition may_begin);
+    template <class Condition> Object handle_while(Object &context, Condition may_begin);
 };
 
 // A copy of a message, and the cell that takes it directly.

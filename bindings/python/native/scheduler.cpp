@@ -162,11 +162,12 @@ Object SchedulerBase::run_ready(PyObject *nanoseconds) {
     }
     Py_ssize_t next = 0;
     bool succeeded = true;
+    Object context;
     while (succeeded && next < PyList_Size(ready)) {
         const Object held = Object::share(PyList_GetItem(ready, next++));
         CellBase &cell = *CellBase::from(held.get());
         cell.ready = false;
-        succeeded = cell.run_slice(simulated ? 1 : kSlice);
+        succeeded = cell.run_slice(simulated ? 1 : kSlice, context);
         if (!cell.ready) {  // it waits, and others must not use up its share
             until_look = std::max<int64_t>(until_look - cell.count, 0);
         }
