@@ -129,7 +129,7 @@ MOTET_API int32_t motet_direct_stash(const motet_ref_t *actor, MOTET_NULLABLE co
  *
  *   target, type  of the message, for the text of a timeout
  *   timeout_ms    the whole timeout, above 0
- *   elapsed_ms    how much of it has passed, 0 or more
+ *   elapsed_ms    how much of it has passed, 0 or more. If all of it has, the ask times out during the call
  *
  * Errors: INVALID, CLOSED. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_direct_ask(motet_dispatcher_t *dispatcher,
