@@ -71,7 +71,7 @@ type player struct {
 
 func (p *player) Receive(ctx *motet.Context, message any) error {
 	if p.count(2) {
-		return p.partner.Tell(ctx, message)
+		return p.partner.Tell(ctx, p.ball) // A map that was not set is empty in a received message.
 	}
 	if fmt.Sprint(message) != fmt.Sprint(p.ball) {
 		log.Fatalf("expected %v, but got %v", p.ball, message)
