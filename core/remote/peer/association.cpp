@@ -128,7 +128,8 @@ Association::Effects Association::hello(Now now, uint64_t uid, uint64_t session_
     const bool answered = caller.there || (answered_ && is_known);
     const bool proved = caller.there || (proved_ && is_known);
     Effects effects;
-    if (state_ != State::active || is_another(uid, session_generation)) {
+    // An instance that has shut down gets its WELCOME, but no association: that would keep it known for minutes.
+    if ((state_ != State::active && !has_shut_down_) || is_another(uid, session_generation)) {
         effects = activate(uid, session_generation, true);
     }
     answered_ = answered;

@@ -149,8 +149,9 @@ TEST(Association, UnprovedHelloChangesNothing) {
 TEST(Association, InstanceStaysOverAfterALateHello) {
     Association association = active(7);
     association.on_shutdown_notice(at(1), "closes");
-    association.hello(at(2), 7);
+    EXPECT_EQ(kinds(association.hello(at(2), 7)), (Kinds{Kind::send_welcome}));
     EXPECT_TRUE(association.is_over());
+    EXPECT_EQ(association.state(), Association::State::gated);
     association.hello(at(3), 8);
     EXPECT_EQ(association.uid(), 8u);
     EXPECT_FALSE(association.is_over());

@@ -29,7 +29,7 @@ Association in_state(const std::string &state) {
     if (state == "handshaking") {
         association.wanted(at(0));
     } else if (state == "gated") {
-        association.on_shutdown_notice(at(0), "bye");
+        association.evict(at(0), "bye");
     } else if (state == "quarantined") {
         association.quarantine(kUid, "bad");
     }
