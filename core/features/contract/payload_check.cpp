@@ -162,10 +162,10 @@ bool is_value_of(const Type &type, const Value &value) {
     }
 }
 
-const Value &required_entry(const Value &map, const std::string &key) {
+const Value &required_entry(const Value &map, std::string_view key) {
     const Value *found = find_entry(map, key);
     if (!found) {
-        throw Misfit{"the field is missing", '.' + key};
+        throw Misfit{"the field is missing", '.' + std::string(key)};
     }
     return *found;
 }

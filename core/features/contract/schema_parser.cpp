@@ -103,7 +103,8 @@ class SchemaParser {
         return object[key];
     }
 
-    static const Json &list(const Json &object, const std::string &key) {
+    static const Json &list(const Json &object, std::string_view name) {
+        const std::string key(name);
         static const Json none = Json::array();
         const Json &found = object.contains(key) ? object[key] : none;
         expect(found.is_array(), "a list", found);
