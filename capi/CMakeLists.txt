@@ -8,8 +8,19 @@ add_custom_command(OUTPUT ${export_map}
 
 set(plugin_libraries CURL::libcurl PkgConfig::libmicrohttpd nlohmann_json::nlohmann_json)
 
+# The page of the console is a part of the library.
+set(page_folder ${CMAKE_CURRENT_SOURCE_DIR}/plugins/http/page)
+set(page_source ${CMAKE_CURRENT_BINARY_DIR}/page.cpp)
+file(GLOB_RECURSE page_names CONFIGURE_DEPENDS RELATIVE ${page_folder} ${page_folder}/*)
+list(FILTER page_names INCLUDE REGEX "\\.(html|css|svg|m?js)$|LICENSE$")
+list(TRANSFORM page_names PREPEND ${page_folder}/ OUTPUT_VARIABLE page_files)
+add_custom_command(OUTPUT ${page_source} VERBATIM
+    COMMAND ${CMAKE_COMMAND} -D FOLDER=${page_folder} -D "NAMES=${page_names}" -D OUTPUT=${page_source} -P ${PROJECT_SOURCE_DIR}/cmake/embed.cmake
+    DEPENDS ${PROJECT_SOURCE_DIR}/cmake/embed.cmake ${page_files})
+set_source_files_properties(${page_source} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+
 # Objects first, so that unit tests reach what the library hides.
-add_library(motet_capi OBJECT ${capi_sources})
+add_library(motet_capi OBJECT ${capi_sources} ${page_source})
 motet_unity(motet_capi)
 set(MOTET_COMMIT "" CACHE STRING "The commit that is built, for motet_version_commit()")
 set_source_files_properties(src/version.cpp PROPERTIES COMPILE_DEFINITIONS MOTET_COMMIT="${MOTET_COMMIT}")

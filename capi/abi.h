@@ -38,6 +38,8 @@ enum motet_constants {
     MOTET_E_UNTRUSTED = (-33),
     MOTET_E_INCOMPATIBLE = (-34),
     MOTET_E_MISFIT = (-35),
+    MOTET_E_CANCELED = (-36),
+    MOTET_E_NOT_BEGUN = (-37),
     MOTET_TYPE_PRE_START = 1,
     MOTET_TYPE_POST_STOP = 2,
     MOTET_TYPE_PRE_RESTART = 3,
@@ -121,8 +123,14 @@ enum motet_constants {
     MOTET_TYPE_CHILD_ENVELOPE = 125,
     MOTET_TYPE_FIRST_USER = 128,
     MOTET_EXTENSION_REF = 1,
+    MOTET_STREAM_WINDOW = 256,
+    MOTET_STREAM_MAX_WINDOW = 65536,
+    MOTET_CALL_ENDED = 1,
+    MOTET_CALL_WRITABLE = 2,
     MOTET_INITIAL_STATE_AS_SNAPSHOT = 1,
     MOTET_INITIAL_STATE_AS_EVENTS = 2,
+    MOTET_LARGE_PAYLOAD = 262144,
+    MOTET_LARGE_ARRAY = 65536,
     MOTET_DELIVERY_MESSAGE = 1,
     MOTET_DELIVERY_REPLY = 2,
     MOTET_DELIVERY_FAILURE = 3,
@@ -132,6 +140,9 @@ enum motet_constants {
     MOTET_DELIVERY_CANCEL = 7,
     MOTET_DELIVERY_TURN = 8,
     MOTET_DELIVERY_RECALL = 9,
+    MOTET_DELIVERY_ITEM = 10,
+    MOTET_DELIVERY_IS_ASK = 1,
+    MOTET_DELIVERY_IS_STREAM = 2,
     MOTET_DIRECT_OPEN = 1,
     MOTET_DIRECT_MAIL = 2,
     MOTET_DIRECT_INTERRUPTED = 4,
@@ -147,6 +158,19 @@ enum motet_constants {
     MOTET_LOG_INFO = 1,
     MOTET_LOG_WARNING = 2,
     MOTET_LOG_ERROR = 3,
+    MOTET_METER_ACTOR = 0,
+    MOTET_METER_STEP = 1,
+    MOTET_METER_TRACE = 2,
+    MOTET_METER_WAITS = 4,
+    MOTET_METER_WANTS_STACK = 5,
+    MOTET_METER_ROWS = 8,
+    MOTET_METER_ROW = 3,
+    MOTET_METER_MESSAGES = 0,
+    MOTET_METER_ASKS = 1,
+    MOTET_METER_NEXT_TIMED = 2,
+    MOTET_METER_WORDS = 320,
+    MOTET_METER_WAITING = (-1),
+    MOTET_METER_BACKLOG_STEP = 64,
     MOTET_SHUTDOWN_UNKNOWN = 1,
     MOTET_SHUTDOWN_ACTOR_SYSTEM_TERMINATE = 2,
     MOTET_SHUTDOWN_PROCESS_EXIT = 3,
@@ -265,6 +289,18 @@ void motet_future_then(motet_future_t *future, motet_reply_fn reply, void *argum
 int32_t motet_future_pipe(motet_future_t *future, const motet_ref_t *target, const motet_ref_t *sender);
 int32_t motet_context_then(motet_context_t *context, motet_future_t *future, motet_continue_fn function, void *state, motet_destroy_fn destroy);
 void motet_future_free(motet_future_t *future);
+typedef struct motet_stream motet_stream_t;
+int32_t motet_call_status(const motet_ref_t *call);
+int64_t motet_call_time_left(const motet_ref_t *call);
+int32_t motet_call_is_stream(const motet_ref_t *call);
+const motet_ref_t *motet_call_enter(const motet_ref_t *call);
+motet_error_t *motet_call_wait(const motet_ref_t *call, int32_t until, motet_future_t **out);
+int32_t motet_call_send(const motet_ref_t *call, const motet_ref_t *sender, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
+int32_t motet_call_finish(const motet_ref_t *call);
+motet_error_t *motet_ref_stream(const motet_ref_t *target, motet_type_t type, const uint8_t *data, size_t size, int64_t timeout_ms, int64_t window, int64_t silence_ms, const uint8_t *trace, size_t trace_size, motet_stream_t **out);
+motet_error_t *motet_stream_next(motet_stream_t *stream, motet_future_t **out);
+void motet_stream_free(motet_stream_t *stream);
+int64_t motet_context_batch(motet_context_t *context, motet_receive_fn collect, void *state);
 typedef struct motet_bytes motet_bytes_t;
 const char *motet_type_codec(const char *type_name);
 int32_t motet_utf8_valid(const uint8_t *data, size_t size);
@@ -309,6 +345,7 @@ const char *motet_cluster_state_role_leader(const motet_cluster_state_t *state, 
 const char *motet_cluster_state_json(const motet_cluster_state_t *state);
 const char *motet_cluster_state_leader(const motet_cluster_state_t *state);
 void motet_cluster_state_free(motet_cluster_state_t *state);
+int64_t motet_console_snapshot(motet_system_t *system, const char *key, char *buffer, size_t capacity);
 motet_error_t *motet_schema_verify(const char *schema);
 motet_error_t *motet_schema_check(const char *schema, const uint8_t *data, size_t size);
 motet_error_t *motet_config_declare(motet_config_t *config, const char *schema);
@@ -327,6 +364,12 @@ uint64_t motet_dead_letters_total(const motet_dead_letters_t *letters, int32_t c
 int64_t motet_dead_letters_count(const motet_dead_letters_t *letters);
 int64_t motet_dead_letters_body(const motet_dead_letters_t *letters, int64_t index, uint8_t *buffer, size_t capacity);
 void motet_dead_letters_free(motet_dead_letters_t *letters);
+typedef struct motet_payload motet_payload_t;
+motet_payload_t *motet_payload_new(size_t size);
+uint8_t *motet_payload_data(motet_payload_t *payload);
+motet_payload_t *motet_payload_retain(const uint8_t *data, size_t size);
+void motet_payload_free(motet_payload_t *payload);
+int64_t motet_payload_arrays(const uint8_t *data, size_t size, uint64_t *extents, size_t capacity);
 typedef struct motet_dispatcher motet_dispatcher_t;
 typedef struct motet_batch motet_batch_t;
 typedef struct motet_delivery {
@@ -341,7 +384,8 @@ typedef struct motet_delivery {
     int32_t index;
     uint32_t arrival;
     uint8_t trace[26];
-    uint8_t padding[6];
+    uint8_t flags;
+    uint8_t padding[5];
 } motet_delivery_t;
 motet_error_t *motet_dispatcher_new(motet_system_t *system, motet_dispatcher_t **out);
 void motet_dispatcher_close(motet_dispatcher_t *dispatcher);
@@ -351,6 +395,7 @@ void motet_dispatcher_wakeup(motet_dispatcher_t *dispatcher);
 int64_t motet_dispatcher_poll(motet_dispatcher_t *dispatcher, motet_batch_t *batch, int64_t max, int64_t timeout_ms);
 int32_t motet_dispatcher_complete(motet_dispatcher_t *dispatcher, uint64_t actor, int64_t handled, int32_t code, const char *message);
 int32_t motet_ref_interrupted(const motet_ref_t *actor);
+int32_t motet_call_begin(const motet_ref_t *actor, const motet_ref_t *call, motet_type_t type);
 int32_t motet_dispatcher_unhandled(motet_dispatcher_t *dispatcher, uint64_t actor, int32_t index, const char *reason);
 int32_t motet_dispatcher_late_reply(motet_dispatcher_t *dispatcher, const motet_ref_t *sender, motet_type_t type, const uint8_t *data, size_t size);
 int32_t motet_dispatcher_stash(motet_dispatcher_t *dispatcher, uint64_t actor, const motet_ref_t *sender, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
@@ -360,7 +405,11 @@ motet_error_t *motet_dispatcher_timer_fixed_rate(motet_dispatcher_t *dispatcher,
 motet_error_t *motet_dispatcher_timer_cancel(motet_dispatcher_t *dispatcher, uint64_t actor, int64_t key);
 motet_error_t *motet_dispatcher_receive_timeout(motet_dispatcher_t *dispatcher, uint64_t actor, int64_t timeout_ns);
 int32_t motet_dispatcher_answer(motet_dispatcher_t *dispatcher, uint64_t request, int32_t code, const char *text);
-int32_t motet_dispatcher_ask(motet_dispatcher_t *dispatcher, const motet_ref_t *target, uint64_t correlation, motet_type_t type, const uint8_t *data, size_t size, int64_t timeout_ms, const uint8_t *trace, size_t trace_size);
+int32_t motet_dispatcher_ask(motet_dispatcher_t *dispatcher, const motet_ref_t *target, uint64_t correlation, motet_type_t type, const uint8_t *data, size_t size, int64_t timeout_ms, const motet_ref_t *within, const uint8_t *trace, size_t trace_size);
+int32_t motet_dispatcher_stream(motet_dispatcher_t *dispatcher, const motet_ref_t *target, uint64_t correlation, motet_type_t type, const uint8_t *data, size_t size, int64_t timeout_ms, int64_t window, int64_t silence_ms, const motet_ref_t *within, const uint8_t *trace, size_t trace_size);
+void motet_dispatcher_read(motet_dispatcher_t *dispatcher, uint64_t correlation, int64_t count);
+int32_t motet_dispatcher_wait(motet_dispatcher_t *dispatcher, const motet_ref_t *call, uint64_t correlation, int32_t until);
+void motet_dispatcher_cancel(motet_dispatcher_t *dispatcher, uint64_t correlation);
 int64_t motet_dispatcher_await(motet_dispatcher_t *dispatcher, motet_batch_t *batch, uint64_t correlation, int64_t timeout_ms);
 motet_error_t *motet_dispatcher_graceful_stop(motet_dispatcher_t *dispatcher, const motet_ref_t *target, uint64_t correlation, motet_type_t type, const uint8_t *data, size_t size, int64_t timeout_ms, const uint8_t *trace, size_t trace_size);
 motet_props_t *motet_props_new_polled(motet_dispatcher_t *dispatcher, uint64_t actor);
@@ -385,7 +434,7 @@ void motet_direct_release(const motet_ref_t *actor);
 int32_t motet_direct_dead_letter(const motet_ref_t *actor, int32_t cause, const char *reason, const motet_ref_t *sender, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
 int32_t motet_direct_return(const motet_ref_t *actor, int32_t state, const motet_ref_t *sender, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
 int32_t motet_direct_stash(const motet_ref_t *actor, const motet_ref_t *sender, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
-motet_error_t *motet_direct_ask(motet_dispatcher_t *dispatcher, const motet_ref_t *target, uint64_t correlation, motet_type_t type, int64_t timeout_ms, int64_t elapsed_ms, motet_ref_t **out);
+motet_error_t *motet_direct_ask(motet_dispatcher_t *dispatcher, const motet_ref_t *target, uint64_t correlation, motet_type_t type, int64_t timeout_ms, int64_t elapsed_ms, const motet_ref_t *within, motet_ref_t **out);
 void motet_direct_unanswered(const motet_ref_t *actor, const motet_ref_t *ask);
 void motet_direct_make_room(const motet_ref_t *actor);
 int32_t motet_direct_fail(motet_dispatcher_t *dispatcher, uint64_t actor, int64_t handled, int32_t code, const char *message, const motet_ref_t *sender, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
@@ -409,6 +458,7 @@ typedef struct motet_log_line motet_log_line_t;
 motet_log_t *motet_log_new(void);
 motet_error_t *motet_config_set_log(motet_config_t *config, motet_log_t *log);
 void motet_log_add(motet_log_t *log, int32_t level, const char *system, const char *category, const char *text, int64_t tag);
+int32_t motet_log_admit_stack_trace(const motet_system_t *system, const char *error);
 motet_error_t *motet_log_take(motet_log_t *log, int64_t timeout_ms, motet_log_line_t **out);
 int32_t motet_log_line_level(const motet_log_line_t *line);
 int64_t motet_log_line_time(const motet_log_line_t *line);
@@ -420,6 +470,12 @@ void motet_log_line_free(motet_log_line_t *line);
 int32_t motet_log_flush(motet_log_t *log);
 void motet_log_close(motet_log_t *log);
 void motet_log_free(motet_log_t *log);
+uint64_t motet_meter_open(motet_dispatcher_t *dispatcher);
+void motet_meter_close(uint64_t meter);
+int32_t motet_meter_group(const motet_ref_t *actor);
+void motet_meter_record(uint64_t meter, const motet_ref_t *actor, int64_t duration_ns);
+void motet_meter_describe(uint64_t meter, uint64_t step, const char *stack);
+void motet_meter_backlog(const motet_ref_t *actor, int64_t waiting);
 typedef struct motet_quorum_lease motet_quorum_lease_t;
 motet_error_t *motet_quorum_lease_open(motet_system_t *system, motet_quorum_lease_t **out);
 int64_t motet_quorum_lease_epoch(const motet_quorum_lease_t *lease);

@@ -204,6 +204,15 @@ list_headers(libspdlog-dev MIT)
 list_headers(libtomlplusplus-dev MIT)
 list_headers(nlohmann-json3-dev MIT)
 
+# The page of the console has unchanged files of these packages from npm. The hash is that of the package.
+function(list_script name version license hash)
+    list_content(${name} ${version} ${license} "\"purl\": \"pkg:npm/${name}@${version}\",
+      \"hashes\": [{\"alg\": \"SHA-256\", \"content\": \"${hash}\"}]" ${PROJECT_SOURCE_DIR}/capi/plugins/http/page/libraries/${name}/LICENSE)
+endfunction()
+list_script(htm 3.1.1 Apache-2.0 2425b9bee11409177bcabc7f32e319926fc6690c1701c0b257c88bdff2d5ba90)
+list_script(preact 11.3.0 MIT 71d9220b2cab59f8c3a67dda7eca0329206a16b417cd50a1a06974a32bd09a71)
+list_script(uplot 1.6.32 MIT 4b8a8191e425658e3ea8c8c1314b0fc679c861ee3a1af2b20c7b16ba50b5133d)
+
 # The compiler adds its C++ library.
 string(REGEX MATCH "[0-9.]+$" version ${zig})
 list_content(ziglang ${version} "MIT AND Apache-2.0 WITH LLVM-exception" "\"purl\": \"pkg:pypi/ziglang@${version}\"" ${zig}/ziglang/LICENSE

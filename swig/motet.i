@@ -36,6 +36,11 @@
 %ignore motet_ref_stop;
 %ignore motet_ref_graceful_stop;
 %ignore motet_system_resolve;
+%ignore motet_call_enter;
+%ignore motet_call_wait;
+%ignore motet_ref_stream;
+%ignore motet_stream_next;
+%ignore motet_stream_free;
 %ignore motet_future_poll;
 %ignore motet_future_wait_for;
 %ignore motet_future_pipe;
@@ -53,7 +58,7 @@
 %ignore motet_await_until;
 %ignore motet_testkit_run;
 %ignore motet_testkit_advance;
-%rename("$ignore", regextarget=1, %$isfunction) "^motet_(probe|dead_letter_watch)_";
+%rename("$ignore", regextarget=1, %$isfunction) "^motet_(probe|dead_letter_watch|payload)_";
 /* Functions with callbacks. */
 %ignore motet_cluster_on_up;
 %ignore motet_cluster_on_removed;
@@ -69,14 +74,16 @@
 %include <motet/error.h>
 %include <motet/version.h>
 %include <motet/config.h>
-%include <motet/log.h>
 %include <motet/system.h>
+%include <motet/log.h>
 %include <motet/ref.h>
 %include <motet/types.h>
 %include <motet/message.h>
+%include <motet/payload.h>
 %include <motet/codec.h>
 %include <motet/contract.h>
 %include <motet/ask.h>
+%include <motet/call.h>
 %include <motet/actor.h>
 %include <motet/router.h>
 %include <motet/map.h>
@@ -84,6 +91,8 @@
 %include <motet/load.h>
 %include <motet/dispatcher.h>
 %include <motet/direct.h>
+%include <motet/meter.h>
+%include <motet/console.h>
 %include <motet/shutdown.h>
 %include <motet/cluster.h>
 %include <motet/quorum_lease.h>

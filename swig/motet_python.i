@@ -271,6 +271,10 @@ static void TYPE##_destroy(PyObject *capsule) {
 %ignore motet_direct_reserve;
 %ignore motet_direct_release;
 %ignore motet_direct_make_room;
+%ignore motet_meter_group;
+%ignore motet_meter_record;
+%ignore motet_meter_backlog;
+%ignore motet_console_snapshot;
 
 /* Functions that never block keep the lock. */
 %nothread motet_msgpack_check;
@@ -287,6 +291,16 @@ static void TYPE##_destroy(PyObject *capsule) {
 %nothread motet_system_type;
 %nothread motet_system_type_name;
 %nothread motet_dispatcher_ask;
+%nothread motet_dispatcher_stream;
+%nothread motet_dispatcher_read;
+%nothread motet_dispatcher_wait;
+%nothread motet_dispatcher_cancel;
+%nothread motet_call_begin;
+%nothread motet_call_status;
+%nothread motet_call_time_left;
+%nothread motet_call_is_stream;
+%nothread motet_call_send;
+%nothread motet_call_finish;
 %nothread motet_dispatcher_graceful_stop;
 %nothread motet_dispatcher_complete;
 %nothread motet_direct_dead_letter;
@@ -323,22 +337,29 @@ PyObject *ref_or_none(uint64_t pointer) {
     return make_handle(motet_ref_retain(ref), "motet_ref_t", motet_ref_t_destroy);
 }
 
-/* (type, sender, payload, trace, arrival, self). A TURN has the type 0. Only the first signal of an actor has self,
- * because it never changes. */
-PyObject *delivery_tuple(const motet_delivery_t &delivery, const uint8_t *arena) {
-    const uint64_t self = delivery.type == MOTET_TYPE_PRE_START ? delivery.self : 0;
-    return Py_BuildValue("(iNNNIN)", delivery.kind == MOTET_DELIVERY_TURN ? 0 : delivery.type,
-                         ref_or_none(delivery.sender),
-                         make_bytes(arena + delivery.data_offset, static_cast<size_t>(delivery.data_size)),
-                         trace_or_none(delivery.trace), delivery.arrival, ref_or_none(self));
+/* A large payload of a message of the program is a memoryview. All others are bytes. */
+PyObject *payload_of(const motet_delivery_t &delivery, const uint8_t *arena) {
+    const auto size = static_cast<size_t>(delivery.data_size);
+    if (size < MOTET_LARGE_PAYLOAD) return make_bytes(arena + delivery.data_offset, size);
+    const auto *data = reinterpret_cast<const uint8_t *>(static_cast<uintptr_t>(delivery.data_offset));
+    return delivery.type >= MOTET_TYPE_FIRST_USER ? motet::python::view_payload(data, size) : make_bytes(data, size);
 }
 
-/* (correlation, answered, type or code, sender, payload) */
-PyObject *answer_tuple(const motet_delivery_t &delivery, const uint8_t *arena) {
-    return Py_BuildValue("(KOiNN)", static_cast<unsigned long long>(delivery.correlation),
-                         delivery.kind == MOTET_DELIVERY_REPLY ? Py_True : Py_False, delivery.type,
+/* (type, sender, payload, trace, arrival, self, flags). A TURN has the type 0. Only the first signal of an actor has
+ * self, because it never changes. */
+PyObject *delivery_tuple(const motet_delivery_t &delivery, const uint8_t *arena) {
+    const uint64_t self = delivery.type == MOTET_TYPE_PRE_START ? delivery.self : 0;
+    return Py_BuildValue("(iNNNINi)", delivery.kind == MOTET_DELIVERY_TURN ? 0 : delivery.type,
                          ref_or_none(delivery.sender),
-                         make_bytes(arena + delivery.data_offset, static_cast<size_t>(delivery.data_size)));
+                         payload_of(delivery, arena),
+                         trace_or_none(delivery.trace), delivery.arrival, ref_or_none(self), delivery.flags);
+}
+
+/* (correlation, kind, type or code, sender, payload) */
+PyObject *answer_tuple(const motet_delivery_t &delivery, const uint8_t *arena) {
+    return Py_BuildValue("(KiiNN)", static_cast<unsigned long long>(delivery.correlation), delivery.kind, delivery.type,
+                         ref_or_none(delivery.sender),
+                         payload_of(delivery, arena));
 }
 
 /* Appends item and releases its reference. item may be NULL with an error set. */
@@ -352,7 +373,7 @@ bool append(PyObject *list, PyObject *item) {
 /* (kind, type, number, payload); also for CANCEL and RECALL */
 PyObject *request_tuple(const motet_delivery_t &delivery, const uint8_t *arena) {
     return Py_BuildValue("(iiKN)", delivery.kind, delivery.type, static_cast<unsigned long long>(delivery.correlation),
-                         make_bytes(arena + delivery.data_offset, static_cast<size_t>(delivery.data_size)));
+                         payload_of(delivery, arena));
 }
 
 /* Sorts the records of a batch into claims, [(actor, [delivery])], answers, [answer], and requests, [request]. */
@@ -366,7 +387,8 @@ bool read_batch(const motet_batch_t *batch, PyObject *claims, PyObject *answers,
     for (int64_t i = 0; i < count; ++i, record += stride) {
         motet_delivery_t delivery;
         std::memcpy(&delivery, record, sizeof delivery);
-        if (delivery.kind == MOTET_DELIVERY_REPLY || delivery.kind == MOTET_DELIVERY_FAILURE) {
+        if (delivery.kind == MOTET_DELIVERY_REPLY || delivery.kind == MOTET_DELIVERY_FAILURE ||
+            delivery.kind == MOTET_DELIVERY_ITEM) {
             if (!append(answers, answer_tuple(delivery, arena))) return false;
             continue;
         }

@@ -93,6 +93,8 @@ if(MOTET_BINDINGS)
     set(ledger /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/ledger/ledger_test.py ${PROJECT_BINARY_DIR})
     add_test(NAME ledger/simulated COMMAND ${ledger} simulated 1 12)
     add_test(NAME ledger/processes COMMAND ${ledger} processes 1 8)
+    add_test(NAME ledger/workers
+        COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/ledger/workers_test.py ${PROJECT_BINARY_DIR} 1 4)
     set_tests_properties(ledger/processes PROPERTIES LABELS network)
 endif()
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"motet.dev/motet/internal/raw"
@@ -77,6 +78,9 @@ func Func(receive func(ctx *Context, message any) error) Props {
 // other goroutines and used there, also later. It is canceled when the actor restarts or stops, and when the system
 // closes. For a singleton or partition, it is also canceled when the node may no longer act (motet/quorum_lease.h).
 //
+// The caller of an ask does not cancel it: see Call. But an Ask or Stream with this context inherits the deadline and
+// the cancellation of the ask that is being handled. WithoutCall prevents that.
+//
 // Its own methods are for the goroutine of the handler, until the handler returns. Messages with the same sender and
 // trace can have the same Context.
 type Context struct {
@@ -85,21 +89,30 @@ type Context struct {
 	source
 	// direct is true for a direct message. Only such a one can have a cell as its sender.
 	direct bool
-	sender *cell
+	// streams is true after ReplyStream.
+	streams bool
+	sender  *cell
 	// letter is the message that is being handled; nil after the handler has returned.
 	letter *letter
+	// record is the delivery, unless the message is direct. It is valid while letter is set.
+	record *delivery
+	// call is nil unless the message is an ask. called is the result of Call.
+	call   call
+	called atomic.Pointer[callContext]
 }
 
 type actorKey struct{}
 
-// Value returns the values of the TraceBridge. It also contains the actor and the trace, for this package.
+// Value returns the values of the TraceBridge. It also contains the actor, the trace and the call, for this package.
 func (c *Context) Value(key any) any {
 	switch key.(type) {
 	case actorKey:
 		return c.cell
+	case callKey:
+		return c.call
 	case traceKey:
 		return c.trace
-	case traceOriginKey:
+	case traceOriginKey, handlerKey:
 		return c
 	}
 	return c.Context.Value(key)
@@ -135,7 +148,7 @@ func (c *Context) Sender() *Ref {
 	case c.sender != nil:
 		return &c.sender.self
 	case c.direct && c.letter.from.ask != nil:
-		return &c.letter.from.ask.sender
+		return c.letter.from.ask.senderRef()
 	case c.senderHandle() == 0:
 		return nil
 	}
@@ -147,8 +160,11 @@ func (c *Context) senderHandle() uintptr {
 	if c.direct {
 		return c.letter.from.handle()
 	}
-	return uintptr(c.cell.deliveries.next().sender)
+	return uintptr(c.record.sender)
 }
+
+// data returns the payload of a delivery.
+func (c *Context) data() []byte { return c.record.payload(c.cell.deliveries.batch.arena) }
 
 // Reply sends a message to the sender of the current message. An *Error as the reply makes the ask fail.
 //
@@ -168,12 +184,17 @@ func (c *Context) Reply(message any) error {
 	if sender != nil && sender != noCell && sender.tell(byRef, c.cell, &c.source, message) != notDirect {
 		return nil
 	}
+	return c.replyTo(c.senderHandle(), message)
+}
+
+// replyTo gives a reply to the engine.
+func (c *Context) replyTo(sender uintptr, message any) error {
 	number, data, err := c.System().encode(message)
 	if err != nil {
 		return err
 	}
 	defer data.free()
-	code := raw.Ref_reply(c.cell.self.handle, c.senderHandle(), number, data.Bytes(), data.trace(c.trace))
+	code := raw.Ref_reply(c.cell.self.handle, sender, number, data.Bytes(), data.trace(c.trace))
 	return codeError(code, func() string { return fmt.Sprintf("replying with %T", message) })
 }
 
@@ -194,8 +215,7 @@ func (c *Context) Forward(target *Ref) error {
 		return err
 	}
 	defer target.release()
-	taken := c.cell.deliveries
-	code := raw.Ref_tell(handle, c.senderHandle(), int(taken.next().number), taken.data(), c.trace.bytes())
+	code := raw.Ref_tell(handle, c.senderHandle(), int(c.record.number), c.data(), c.trace.bytes())
 	return codeError(code, func() string { return "forwarding to " + target.String() })
 }
 

@@ -16,6 +16,9 @@ import (
 // DefaultAskTimeout is how long Ask waits if its context has no deadline.
 const DefaultAskTimeout = 5 * time.Second
 
+// rounding is how much later than the context of an ask the engine usually times it out.
+const rounding = 2 * time.Millisecond
+
 // answer is the reply to an ask. It has its own copy of the data.
 type answer struct {
 	kind   int32
@@ -51,7 +54,9 @@ type asks struct {
 	sync.Mutex
 	next    uint64
 	waiting map[uint64]chan answer
-	closed  bool
+	// following are the streams and the waits for a call. Their functions must not block.
+	following map[uint64]func(answer)
+	closed    bool
 }
 
 // open adds an ask, and returns its correlation number, which is never 0, and how many others wait.
@@ -75,6 +80,29 @@ func (a *asks) take(correlation uint64) chan answer {
 	return waiting
 }
 
+// follow adds a stream or a wait, and returns its correlation number.
+func (a *asks) follow(receive func(answer)) (correlation uint64, err error) {
+	a.Lock()
+	defer a.Unlock()
+	if a.closed {
+		return 0, errSystemClosed()
+	}
+	a.next++
+	a.following[a.next] = receive
+	return a.next, nil
+}
+
+// follower returns the function of a stream or a wait, and removes it at the end. It returns nil after the end.
+func (a *asks) follower(correlation uint64, isEnd bool) func(answer) {
+	a.Lock()
+	defer a.Unlock()
+	receive := a.following[correlation]
+	if isEnd {
+		delete(a.following, correlation)
+	}
+	return receive
+}
+
 func (a *asks) close() {
 	a.Lock()
 	defer a.Unlock()
@@ -82,6 +110,10 @@ func (a *asks) close() {
 	for correlation, waiting := range a.waiting {
 		delete(a.waiting, correlation)
 		waiting <- answerOf(errSystemClosed())
+	}
+	for correlation, receive := range a.following {
+		delete(a.following, correlation)
+		receive(answerOf(errSystemClosed()))
 	}
 }
 
@@ -91,12 +123,21 @@ func (a *asks) close() {
 // Ask waits until the deadline of ctx, or for DefaultAskTimeout if it has none. A timeout is both ErrTimeout and
 // context.DeadlineExceeded. If the reply is an *Error, Ask returns it as the error. In a handler, Ask blocks only
 // its own actor.
+//
+// The receiver knows the deadline, and the ask is canceled when ctx ends. Its handler is not begun after either. With the
+// Context of a handler, Ask inherits both from the ask that is being handled; DefaultAskTimeout does not apply then.
 func Ask[Reply any](ctx context.Context, target *Ref, message any) (Reply, error) {
-	var none Reply
 	value, err := target.request(ctx, message)
 	if err != nil {
+		var none Reply
 		return none, err
 	}
+	return replyAs[Reply](target, value)
+}
+
+// replyAs converts a reply of a target to the type that the caller wants.
+func replyAs[Reply any](target *Ref, value any) (Reply, error) {
+	var none Reply
 	if reply, ok := value.(Reply); ok {
 		return reply, nil
 	}
@@ -116,11 +157,18 @@ func (r *Ref) request(ctx context.Context, message any) (any, error) {
 	if err := r.checkQuestion(ctx, message); err != nil {
 		return nil, err
 	}
-	if direct := r.askDirectly(ctx, message); direct != nil {
-		return direct.await(ctx, message)
+	l, inherited, err := r.limitsOf(ctx, message)
+	if err != nil {
+		return nil, err
 	}
-	return r.question(ctx, message, func(q question) error {
-		code := raw.Dispatcher_ask(r.system.dispatcher, q.target, q.correlation, q.number, q.data, q.timeout, q.trace)
+	waiting := beginWait(ctx)
+	defer waiting.end()
+	if direct := r.askDirectly(ctx, message, l, waiting); direct != nil {
+		return direct.await(ctx, message, inherited)
+	}
+	return r.question(ctx, message, l, func(q question, correlation uint64) error {
+		waiting.isFor(correlation)
+		code := raw.Dispatcher_ask(r.system.dispatcher, q.target, correlation, q.number, q.data, q.timeout, q.within, q.trace)
 		return codeError(code, func() string { return fmt.Sprintf("asking %s with %T", r, message) })
 	})
 }
@@ -133,9 +181,10 @@ func (r *Ref) request(ctx context.Context, message any) (any, error) {
 func (r *Ref) GracefulStop(ctx context.Context, message any) error {
 	err := r.checkQuestion(ctx, message)
 	if err == nil {
-		_, err = r.question(ctx, message, func(q question) error {
+		defer beginWait(ctx).end()
+		_, err = r.question(ctx, message, limits{timeout: r.system.world.Left(ctx, DefaultAskTimeout)}, func(q question, correlation uint64) error {
 			return takeError(raw.Dispatcher_graceful_stop(
-				r.system.dispatcher, q.target, q.correlation, q.number, q.data, q.timeout, q.trace))
+				r.system.dispatcher, q.target, correlation, q.number, q.data, q.timeout, q.trace))
 		})
 	}
 	if errors.Is(err, ErrTimeout) {
@@ -146,12 +195,12 @@ func (r *Ref) GracefulStop(ctx context.Context, message any) error {
 
 // question is a message that expects a reply, for the C interface. timeout is in milliseconds.
 type question struct {
-	target      uintptr
-	correlation uint64
-	number      int
-	data        []byte
-	timeout     int64
-	trace       []byte
+	target  uintptr
+	number  int
+	data    []byte
+	timeout int64
+	within  uintptr
+	trace   []byte
 }
 
 // checkQuestion returns why a message that expects a reply must not be sent.
@@ -159,8 +208,8 @@ func (r *Ref) checkQuestion(ctx context.Context, message any) error {
 	if err := r.check(); err != nil {
 		return err
 	}
-	if err := ctx.Err(); err != nil {
-		return r.gaveUp(err, message)
+	if ctx.Err() != nil {
+		return r.gaveUp(causeOf(ctx), message)
 	}
 	if actor := actorOf(ctx); actor != nil && actor.executor.Load() != nil && r.Equal(&actor.self) {
 		return &Error{Code: CodeInvalidState, Message: fmt.Sprintf(
@@ -170,26 +219,33 @@ func (r *Ref) checkQuestion(ctx context.Context, message any) error {
 	return nil
 }
 
-// question gives a message to the engine, and waits for the reply.
-func (r *Ref) question(ctx context.Context, message any, send func(question) error) (any, error) {
+// send encodes a message that expects a reply, and passes it to a function of the C interface.
+func (r *Ref) send(ctx context.Context, message any, l limits, send func(question) error) error {
 	handle, err := r.use()
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer r.release()
-	s := r.system
-	timeout := s.world.Left(ctx, DefaultAskTimeout)
-	number, data, err := s.encode(message)
+	number, data, err := r.system.encode(message)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer data.free()
+	return l.useWithin(func(within uintptr) error {
+		return send(question{target: handle, number: number, data: data.Bytes(), timeout: milliseconds(l.timeout), within: within,
+			trace: data.trace(r.system.traceOf(ctx))})
+	})
+}
+
+// question gives a message to the engine, and waits for the reply.
+func (r *Ref) question(ctx context.Context, message any, l limits, send func(q question, correlation uint64) error) (any, error) {
+	s := r.system
 	w := waiters.Get().(*waiter)
 	correlation, others, err := s.asks.open(w.answers)
 	if err != nil {
 		return nil, err
 	}
-	if err := send(question{handle, correlation, number, data.Bytes(), milliseconds(timeout), data.trace(s.traceOf(ctx))}); err != nil {
+	if err := r.send(ctx, message, l, func(q question) error { return send(q, correlation) }); err != nil {
 		s.asks.take(correlation)
 		return nil, err
 	}
@@ -198,11 +254,31 @@ func (r *Ref) question(ctx context.Context, message any, send func(question) err
 	if r.cell() == nil && others < manyAsks {
 		s.poller.await(correlation)
 	}
-	return r.await(ctx, message, w, func() bool { return s.asks.take(correlation) != nil })
+	return r.await(ctx, message, w, nil, func(cause Code) bool { return s.withdraw(correlation, cause) })
+}
+
+// withdraw ends an ask of the engine for its caller. It returns false if an answer is on its way.
+func (s *System) withdraw(correlation uint64, cause Code) bool {
+	if s.asks.take(correlation) == nil {
+		return false
+	}
+	s.cancelAsk(correlation, cause)
+	return true
+}
+
+// cancelAsk makes the engine end an ask or a stream.
+func (s *System) cancelAsk(correlation uint64, cause Code) {
+	cancel := func() { raw.Dispatcher_cancel(s.dispatcher, correlation) }
+	if cause == CodeTimeout && s.world == nil {
+		time.AfterFunc(rounding, cancel) // so that the receiver sees a timeout
+	} else {
+		cancel()
+	}
 }
 
 // await waits for an answer. When ctx ends first, it calls withdraw, which returns false if the answer came in this moment.
-func (r *Ref) await(ctx context.Context, message any, w *waiter, withdraw func() bool) (any, error) {
+// direct is nil unless the message was direct.
+func (r *Ref) await(ctx context.Context, message any, w *waiter, direct *directAsk, withdraw func(cause Code) bool) (any, error) {
 	s := r.system
 	if s.world != nil {
 		s.world.Wait(func() bool { return len(w.answers) > 0 || ctx.Err() != nil }, simulation.Forever)
@@ -214,15 +290,40 @@ func (r *Ref) await(ctx context.Context, message any, w *waiter, withdraw func()
 		select {
 		case got = <-w.answers:
 		case <-done:
-			if withdraw() {
+			cause := causeOf(ctx)
+			if cause == CodeTimeout && s.world == nil && w.awaitTimeout(direct, &got) {
+				break
+			}
+			if withdraw(cause) {
 				w.direct.Store(nil)
-				return nil, r.gaveUp(ctx.Err(), message)
+				return nil, r.gaveUp(cause, message)
 			}
 			got = <-w.answers
 		}
 	}
 	w.direct.Store(nil)
 	waiters.Put(w)
+	return s.valueOf(got)
+}
+
+// awaitTimeout waits for the engine to time an ask out, because only its error says where the message is. It returns
+// false if there is no answer soon.
+func (w *waiter) awaitTimeout(direct *directAsk, got *answer) bool {
+	if direct != nil && direct.state.Load() == askOpen {
+		_ = direct.handOver() // A failure is an answer too.
+	}
+	late := time.NewTimer(25 * rounding)
+	defer late.Stop()
+	select {
+	case *got = <-w.answers:
+		return true
+	case <-late.C:
+		return false
+	}
+}
+
+// valueOf returns the reply or the error of an answer.
+func (s *System) valueOf(got answer) (any, error) {
 	if got.value != nil {
 		return got.value, nil
 	}
@@ -232,12 +333,20 @@ func (r *Ref) await(ctx context.Context, message any, w *waiter, withdraw func()
 	return s.decode(got.number, got, got.data)
 }
 
-// gaveUp returns the error of an ask whose context has ended first.
-func (r *Ref) gaveUp(err error, message any) error {
-	if errors.Is(err, context.DeadlineExceeded) {
-		return &Error{Code: CodeTimeout, Message: fmt.Sprintf("%s did not reply to %T in time", r, message)}
+// causeOf returns why a context has ended: CodeTimeout or CodeCanceled.
+func causeOf(ctx context.Context) Code {
+	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		return CodeTimeout
 	}
-	return fmt.Errorf("asking %s with %T: %w", r, message, err)
+	return CodeCanceled
+}
+
+// gaveUp returns the error of an ask whose caller has given up.
+func (r *Ref) gaveUp(cause Code, message any) error {
+	if cause == CodeTimeout {
+		return &Error{Code: cause, Message: fmt.Sprintf("%s did not reply to %T in time", r, message)}
+	}
+	return &Error{Code: cause, Message: fmt.Sprintf("asking %s with %T: %v", r, message, context.Canceled)}
 }
 
 // milliseconds converts a duration for the C interface. It rounds up, and returns at least 1.

@@ -41,6 +41,8 @@ type cell struct {
 	unreported bool
 	// eager counts down from eagerStarts.
 	eager uint8
+	// group is its row in a meter. It is set with self.
+	group uint8
 }
 
 // extras is the state that few actors have.
@@ -48,6 +50,8 @@ type extras struct {
 	become         []func(ctx *Context, message any) error // The last of them handles messages in place of the instance.
 	timers         timers
 	receiveTimeout time.Duration
+	// producers start when the present handler has ended.
+	producers []*producer
 	// holder frees the handle of an actor that has ended, when nothing refers to its cell.
 	holder *Ref
 }
@@ -65,6 +69,7 @@ func (c *cell) attach(handle uintptr) bool {
 	defer c.inbox.Unlock()
 	if c.self.handle == 0 && !c.inbox.closed {
 		c.self.handle = raw.Ref_retain(handle)
+		c.group = uint8(raw.Meter_group(handle))
 		c.state = (*atomic.Uint32)(unsafe.Pointer(uintptr(raw.Direct_state(handle))))
 		if c.readState()&stateFenced != 0 {
 			c.inbox.access = byKey
@@ -109,14 +114,9 @@ func (c *cell) setReceiveTimeout(timeout time.Duration) error {
 func (c *cell) handleDelivery(e *executor) (Code, string) {
 	d := c.deliveries.next()
 	c.deliveries.letter = letter{}
-	ctx := e.begin(&Context{Context: c.lifetime(), source: source{cell: c}}, &c.deliveries.letter)
+	ctx := e.begin(c.contextOf(d), &c.deliveries.letter, int(d.number))
 	if d.kind == int32(raw.DELIVERY_TURN) {
 		return CodeOk, ""
-	}
-	if d.trace != (Trace{}) {
-		trace := d.trace
-		ctx.trace = &trace
-		ctx.Context = c.self.system.shareTrace(ctx.Context, ctx.trace)
 	}
 	switch int(d.number) {
 	case raw.TYPE_PRE_START:
@@ -128,35 +128,73 @@ func (c *cell) handleDelivery(e *executor) (Code, string) {
 	case raw.TYPE_POST_STOP:
 		return failureOf(c.stop(ctx))
 	}
-	return c.decodeAndReceive(ctx, d)
+	return c.decodeAndReceive(e.meter, ctx, d)
 }
 
-func (c *cell) decodeAndReceive(ctx *Context, d *delivery) (Code, string) {
-	s := c.self.system
+// contextOf returns the context for the handler of a delivery.
+func (c *cell) contextOf(d *delivery) *Context {
+	ctx := &Context{Context: c.lifetime(), source: source{cell: c}, record: d}
+	if d.trace != (Trace{}) {
+		trace := d.trace
+		ctx.trace = &trace
+		ctx.Context = c.self.system.shareTrace(ctx.Context, ctx.trace)
+	}
+	return ctx
+}
+
+// admit decodes the message of a delivery, and begins its call. If the actor must not handle it, reason is for unhandled.
+func (c *cell) admit(ctx *Context) (message any, reason string, ok bool) {
+	s, d := c.self.system, ctx.record
+	isAsk := d.flags&uint8(raw.DELIVERY_IS_ASK) != 0
+	if isAsk && Code(raw.Call_begin(c.self.handle, uintptr(d.sender), int(d.number))) != CodeOk {
+		return nil, "", false
+	}
+	message, err := s.decode(int(d.number), ctx, ctx.data())
+	if err != nil { // The actor did not fail: a payload that does not fit its type is a dead letter.
+		return nil, err.(*Error).Message, false
+	}
+	if isAsk {
+		ctx.call = &deliveredCall{system: s, handle: uintptr(d.sender)}
+	}
+	return message, "", true
+}
+
+// unhandled makes a delivery a dead letter. Without a reason, it ignores signals.
+func (c *cell) unhandled(d *delivery, reason string) {
+	raw.Dispatcher_unhandled(c.self.system.dispatcher, c.number, int(d.index), escapeNul(reason))
+}
+
+func (c *cell) decodeAndReceive(m *meter, ctx *Context, d *delivery) (Code, string) {
 	var message any
-	var err error
-	if key, isTick := s.tickKey(d, c.deliveries.data()); isTick {
-		var running bool
-		if message, running = c.extra().timers.take(key); !running {
+	var reason string
+	var ok bool
+	if key, isTick := c.self.system.tickKey(d, ctx.data()); isTick {
+		if message, ok = c.extra().timers.take(key); !ok {
 			return CodeOk, ""
 		}
 		ctx.letter.message = message
-	} else if message, err = s.decode(int(d.number), ctx, c.deliveries.data()); err != nil {
-		// The actor did not fail: a payload that does not fit its type is a dead letter.
-		raw.Dispatcher_unhandled(s.dispatcher, c.number, int(d.index), escapeNul(err.(*Error).Message))
+	} else if message, reason, ok = c.admit(ctx); !ok {
+		c.unhandled(d, reason)
 		return CodeOk, ""
 	} else if signal, ok := message.(Terminated); ok {
 		if unwatched := c.deliveries.unwatched; len(unwatched) > 0 && unwatched[signal.Ref.String()] {
 			return CodeOk, ""
 		}
 	}
-	if err = c.receive(ctx, message); err != ErrUnhandled {
-		return failureOf(err)
+	if m.count(c, ctx.call != nil) {
+		m.startTiming(c)
 	}
-	if int(d.number) == raw.TYPE_TERMINATED {
+	err := c.receive(ctx, message)
+	if err == ErrUnhandled && int(d.number) == raw.TYPE_TERMINATED {
 		return CodeUnhandled, fmt.Sprintf("%s does not handle the end of %s, which it watches", &c.self, message.(Terminated).Ref)
 	}
-	raw.Dispatcher_unhandled(s.dispatcher, c.number, int(d.index), "") // ignores signals
+	for _, member := range c.deliveries.handledBy(ctx) {
+		if err == ErrUnhandled {
+			c.unhandled(member.record, "")
+		} else if err != nil && !member.isExcused(err) {
+			return failureOf(err)
+		}
+	}
 	return CodeOk, ""
 }
 
@@ -238,11 +276,14 @@ func (c *cell) retire() {
 		})
 		c.remove(l)
 	}
+	c.inbox.Lock()
+	defer c.inbox.Unlock()
+	c.reportBacklog(1)
 }
 
 // reason returns why an actor was restarted.
 func (c *cell) reason(ctx *Context) *Error {
-	message, err := c.self.system.decode(raw.TYPE_FAILURE, ctx, c.deliveries.data())
+	message, err := c.self.system.decode(raw.TYPE_FAILURE, ctx, ctx.data())
 	if err != nil {
 		return &Error{Code: CodeFailed, Message: err.Error()}
 	}

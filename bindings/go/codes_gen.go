@@ -42,6 +42,8 @@ const (
 	CodeUntrusted       Code = -33 // only members may do this; the sender is a client, by its key or remote.untrusted-mode
 	CodeIncompatible    Code = -34 // the configuration does not match that of the cluster
 	CodeMisfit          Code = -35 // the payload does not fit the type that the receiver has declared
+	CodeCanceled        Code = -36 // the caller has canceled the ask
+	CodeNotBegun        Code = -37 // the worker process ended before it had begun to handle the message
 )
 
 // An error for each code, for errors.Is.
@@ -80,12 +82,14 @@ var (
 	ErrUntrusted       = &Error{Code: CodeUntrusted, Message: "only members may do this; the sender is a client, by its key or remote.untrusted-mode"}
 	ErrIncompatible    = &Error{Code: CodeIncompatible, Message: "the configuration does not match that of the cluster"}
 	ErrMisfit          = &Error{Code: CodeMisfit, Message: "the payload does not fit the type that the receiver has declared"}
+	ErrCanceled        = &Error{Code: CodeCanceled, Message: "the caller has canceled the ask"}
+	ErrNotBegun        = &Error{Code: CodeNotBegun, Message: "the worker process ended before it had begun to handle the message"}
 )
 
 // Retriable returns whether the same call may succeed later.
 func (c Code) Retriable() bool {
 	switch c {
-	case CodeTimeout, CodeNoMemory, CodeNoThread, CodeMailboxFull, CodeAddressInUse, CodeTransport, CodeGated, CodeQueueFull, CodeUnreachable:
+	case CodeTimeout, CodeNoMemory, CodeNoThread, CodeMailboxFull, CodeAddressInUse, CodeTransport, CodeGated, CodeQueueFull, CodeUnreachable, CodeNotBegun:
 		return true
 	}
 	return false
@@ -127,4 +131,6 @@ var codeNames = map[Code]string{
 	CodeUntrusted:       "UNTRUSTED",
 	CodeIncompatible:    "INCOMPATIBLE",
 	CodeMisfit:          "MISFIT",
+	CodeCanceled:        "CANCELED",
+	CodeNotBegun:        "NOT_BEGUN",
 }

@@ -16,8 +16,8 @@ type Config struct {
 	Environment bool
 	// Settings are values by key, such as "cluster.roles": "backend".
 	Settings map[string]string
-	// Log receives the log lines of the system, one at a time. If it is nil, they go to slog.Default(), or before
-	// Go 1.21 to standard error. The system does not wait for it (docs/log.md).
+	// Log receives the log lines of the system, one at a time. If it is nil, they go to slog.Default(), or to
+	// standard error while the program has not set that up. The system does not wait for it (docs/log.md).
 	Log func(LogLine)
 	// TraceBridge shares spans and baggage with a tracing library; nil for none. For OpenTelemetry, use
 	// motetotel.Bridge{} of the module motet.dev/motet/motetotel.

@@ -37,6 +37,9 @@ const (
 	directOverhead = uint16(raw.DIRECT_OVERHEAD)
 )
 
+// backlogStep is the number of messages after which a sender reports how many wait.
+const backlogStep = uint32(raw.METER_BACKLOG_STEP)
+
 // directType is a registered type, or a pointer to one.
 type directType struct {
 	// word is the first word of an interface with a value of this type.
@@ -280,6 +283,9 @@ func (c *cell) tell(access access, teller *cell, from *source, message any) Code
 	l.message, l.from, l.state, l.size, l.mutable = message, from, c.state.Load(), size, mutable
 	l.hasStep, in.unreserved = sum >= directStep, sum%directStep
 	in.accepted += l.load()
+	if uint32(in.accepted)%backlogStep == 0 {
+		c.reportBacklog(int64(backlogStep))
+	}
 	if wake {
 		in.busy = true
 		c.waiting.take(&in.arrived)

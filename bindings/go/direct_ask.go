@@ -4,6 +4,7 @@ import (
 	"context"
 	"runtime"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"motet.dev/motet/internal/raw"
@@ -13,7 +14,7 @@ import (
 const handOverAfter = 250 * time.Millisecond
 
 // askState says what can end a direct ask.
-type askState uint8
+type askState = uint32
 
 const (
 	askOpen       askState = iota // a direct reply, or the caller
@@ -25,25 +26,49 @@ const (
 type directAsk struct {
 	// source is that of its message.
 	source
-	// sender is what the handler sees. It gets its handle when the ask is handed over.
-	sender         Ref
-	target         *Ref
-	receiver       *cell
-	number         int
-	began, timeout time.Duration
-	waiter         *waiter
+	target *Ref
+	number int32
+	// hasTime is true if it inherits no call, and is handed over long before its deadline.
+	hasTime bool
+	began   time.Duration
+	waiter  *waiter
+	// caller is the wait of the handler that asks.
+	caller wait
+	// context is that of its handler. Its cell is the receiver.
+	context Context
 
-	// The mutex guards the other fields.
-	mutex       sync.Mutex
-	state       askState
+	// The mutex guards the other fields. state can be read without it.
+	mutex sync.Mutex
+	limits
+	state atomic.Uint32
+	// cause is its status in the state askEnded.
+	cause Code
+	// askSender is nil until it is needed. Most asks end without it, and their size matters for their speed.
+	*askSender
+}
+
+// askSender is the sender of a direct ask.
+type askSender struct {
+	// sender is what the handler sees. It gets its handle when the ask is handed over.
+	sender      Ref
 	correlation uint64
 	// holder frees the handle of the sender. failure is why there is none.
 	holder  *Ref
 	failure error
 }
 
+// senderRef returns the sender, without handing the ask over.
+func (a *directAsk) senderRef() *Ref {
+	a.mutex.Lock()
+	defer a.mutex.Unlock()
+	if a.askSender == nil {
+		a.askSender = &askSender{sender: Ref{system: a.target.system, own: true, ask: a}}
+	}
+	return &a.sender
+}
+
 // askDirectly sends the message of an ask. It returns nil if the caller must give it to the engine.
-func (r *Ref) askDirectly(ctx context.Context, message any) *directAsk {
+func (r *Ref) askDirectly(ctx context.Context, message any, l limits, caller wait) *directAsk {
 	receiver, access := r.receiver(message)
 	if receiver == nil {
 		return nil
@@ -53,9 +78,11 @@ func (r *Ref) askDirectly(ctx context.Context, message any) *directAsk {
 	if known == nil {
 		return nil
 	}
-	a := &directAsk{sender: Ref{system: s, own: true}, target: r, receiver: receiver, number: known.number,
-		began: s.world.Now(), timeout: s.world.Left(ctx, DefaultAskTimeout), waiter: waiters.Get().(*waiter)}
-	a.source, a.sender.ask = source{trace: s.traceOf(ctx), ask: a}, a
+	a := &directAsk{target: r, number: int32(known.number),
+		began: s.world.Now(), limits: l, hasTime: l.within == nil && l.timeout >= 4*handOverAfter,
+		waiter: waiters.Get().(*waiter), caller: caller}
+	a.trace, a.ask = s.traceOf(ctx), a
+	a.context.cell, a.context.trace, a.context.direct, a.context.call = receiver, a.trace, true, a
 	if receiver.tell(access, nil, &a.source, message) == notDirect {
 		waiters.Put(a.waiter)
 		return nil
@@ -63,15 +90,17 @@ func (r *Ref) askDirectly(ctx context.Context, message any) *directAsk {
 	return a
 }
 
-// await waits for the reply.
-func (a *directAsk) await(ctx context.Context, message any) (any, error) {
-	if a.sender.system.world == nil {
-		a.waiter.watch(a)
-	} else {
+// await waits for the reply. inherited is the time that the call within which it asks has left; 0 if there is none.
+func (a *directAsk) await(ctx context.Context, message any, inherited time.Duration) (any, error) {
+	if a.target.system.world != nil {
 		_ = a.handOver() // Only the engine has the time of a test kit.
+	} else if inherited > 0 && inherited < handOverAfter {
+		defer time.AfterFunc(inherited, func() { _ = a.handOver() }).Stop()
+	} else {
+		a.waiter.watch(a)
 	}
 	actorOf(ctx).beforeBlocking()
-	return a.target.await(ctx, message, a.waiter, a.withdraw)
+	return a.target.await(ctx, message, a.waiter, a, a.withdraw)
 }
 
 // watch makes sure that an ask is handed over in time. One timer serves all asks of the waiter until it fires, because a timer
@@ -89,26 +118,27 @@ func (w *waiter) watch(a *directAsk) {
 }
 
 // end ends an open ask. It returns the state before.
-func (a *directAsk) end() askState {
+func (a *directAsk) end(cause Code) askState {
 	a.mutex.Lock()
-	before := a.state
+	before := a.state.Load()
 	if before == askOpen {
-		a.state = askEnded
+		a.cause, a.within = cause, nil
+		a.state.Store(askEnded)
 	}
 	a.mutex.Unlock()
 	return before
 }
 
 // withdraw ends the ask for its caller. It returns false if an answer is on its way.
-func (a *directAsk) withdraw() bool {
-	before := a.end()
-	return before == askOpen || before == askHandedOver && a.sender.system.asks.take(a.correlation) != nil
+func (a *directAsk) withdraw(cause Code) bool {
+	before := a.end(cause)
+	return before == askOpen || before == askHandedOver && a.target.system.withdraw(a.correlation, cause)
 }
 
 // reply ends the ask with a message. It returns false if the caller must give the message to the engine.
 func (a *directAsk) reply(message any) bool {
-	value, _, _ := a.sender.system.asDirect(message)
-	if value == nil || a.end() != askOpen {
+	value, _, _ := a.target.system.asDirect(message)
+	if value == nil || a.end(codeAnswered) != askOpen {
 		return false
 	}
 	a.waiter.answers <- answer{value: value}
@@ -117,22 +147,32 @@ func (a *directAsk) reply(message any) bool {
 
 // handOver makes it an ask of the engine, and gives the sender its handle. Further calls have the same result.
 func (a *directAsk) handOver() error {
+	a.senderRef()
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
 	if a.holder != nil || a.failure != nil {
 		return a.failure
 	}
-	s := a.sender.system
-	if a.state == askEnded {
+	s := a.target.system
+	if a.state.Load() == askEnded && a.cause == CodeCanceled {
+		if a.correlation, a.failure = s.asks.follow(func(answer) {}); a.failure == nil {
+			a.failure = a.adopt(0)
+			s.cancelAsk(a.correlation, a.cause)
+		}
+		return a.failure
+	}
+	if a.state.Load() == askEnded {
 		a.failure = a.adopt(milliseconds(a.timeout)) // It times out at once, so replies are dead letters.
 		return a.failure
 	}
 	if a.correlation, _, a.failure = s.asks.open(a.waiter.answers); a.failure != nil {
-		a.state = askEnded
+		a.cause = CodeCanceled
+		a.state.Store(askEnded)
 		a.waiter.answers <- answerOf(a.failure)
 		return a.failure
 	}
-	a.state = askHandedOver
+	a.state.Store(askHandedOver)
+	a.caller.isFor(a.correlation)
 	if a.failure = a.adopt((s.world.Now() - a.began).Milliseconds()); a.failure != nil && s.asks.take(a.correlation) != nil {
 		a.waiter.answers <- answerOf(a.failure)
 	}
@@ -141,19 +181,64 @@ func (a *directAsk) handOver() error {
 
 // adopt creates the ask in the engine. elapsed is in milliseconds.
 func (a *directAsk) adopt(elapsed int64) error {
-	s := a.sender.system
-	target, err := a.target.use()
-	if err == nil {
-		defer a.target.release()
-	} else { // The program has closed it.
-		target = a.receiver.self.handle
-	}
+	s := a.target.system
+	receiver := a.context.cell.self.handle
+	defer runtime.KeepAlive(a)
 	var handle uintptr
-	if err := takeError(raw.Direct_ask(s.dispatcher, target, a.correlation, a.number, milliseconds(a.timeout), elapsed, &handle)); err != nil {
+	if err := a.useWithin(func(within uintptr) error {
+		return takeError(raw.Direct_ask(s.dispatcher, receiver, a.correlation, int(a.number), milliseconds(a.timeout), elapsed, within, &handle))
+	}); err != nil {
 		return err
 	}
-	a.sender.handle, a.holder = handle, newRef(s, handle)
+	a.sender.handle, a.holder, a.within = handle, newRef(s, handle), nil
 	return nil
+}
+
+func (a *directAsk) status() (Code, time.Duration) {
+	a.mutex.Lock()
+	defer a.mutex.Unlock()
+	if a.state.Load() == askEnded {
+		return a.cause, 0
+	}
+	if a.state.Load() == askHandedOver {
+		return statusOf(a.sender.handle)
+	}
+	left := a.timeout - (a.target.system.world.Now() - a.began)
+	if a.within != nil {
+		if code, inherited := a.within.status(); code.isGivenUp() {
+			return code, 0
+		} else if code == CodeOk && inherited < left {
+			left = inherited
+		}
+	}
+	if left <= 0 {
+		return CodeTimeout, 0
+	}
+	return CodeOk, left
+}
+
+func (a *directAsk) ref() *Ref {
+	if code, _ := a.status(); code == codeAnswered || a.handOver() != nil {
+		return nil
+	}
+	return &a.sender
+}
+
+// begin decides whether the handler begins, as motet_call_begin does.
+func (a *directAsk) begin() Code {
+	state := a.state.Load()
+	if state == askOpen && a.hasTime { // the usual case, without a clock
+		return CodeOk
+	}
+	code, left := a.status()
+	if code.isGivenUp() {
+		return code
+	}
+	if code != CodeOk || state == askOpen && left > 15*(a.target.system.world.Now()-a.began) {
+		return CodeOk
+	}
+	defer runtime.KeepAlive(a)
+	return Code(raw.Call_begin(a.context.cell.self.handle, a.handle(), int(a.number))) // The engine knows whether a late ask can succeed.
 }
 
 // handle hands the ask over, and returns its reference of the C interface; 0 if the system has closed.
@@ -164,11 +249,8 @@ func (a *directAsk) handle() uintptr {
 
 // handled is called when the handler has returned. If it has not replied, the ask ends with the instance of the actor.
 func (a *directAsk) handled() {
-	a.mutex.Lock()
-	ended := a.state == askEnded
-	a.mutex.Unlock()
-	if !ended {
-		raw.Direct_unanswered(a.receiver.self.handle, a.handle())
+	if a.state.Load() != askEnded {
+		raw.Direct_unanswered(a.context.cell.self.handle, a.handle())
 		runtime.KeepAlive(a)
 	}
 }

@@ -3,6 +3,7 @@ package motet
 import (
 	"context"
 	"errors"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -61,6 +62,29 @@ func TestMessagesByKeyAreDirect(t *testing.T) {
 			tell(t, ctx, self, newParcel())
 			wantWay(t, "the own ref of "+name, next(t, received).(parcel), false)
 		}
+	}
+}
+
+func TestTimeoutOfAContextNamesTheKey(t *testing.T) {
+	system, received, gate := alone(t, nil), make(chan any, 1), make(chan struct{})
+	defer close(gate)
+	target := spawnRouter(t, system, Partitions(Func(func(ctx *Context, message any) error {
+		if ctx.Sender() != nil {
+			<-gate
+		} else {
+			received <- message
+		}
+		return nil
+	}), 5, PartitionOptions{Key: "key", Entities: true}), "accounts")
+	awaitDirect(t, target, "c17", received)
+	for _, message := range []parcel{{Key: "c17"}, {Key: "c17", Data: make([]byte, 2000)}} {
+		eventually(t, "a timeout names the key", func() bool { // On a slow machine, the error of the engine can be too late.
+			ctx, cancel := context.WithTimeout(context.Background(), 30*time.Millisecond)
+			defer cancel()
+			_, err := Ask[parcel](ctx, target, message)
+			return errors.Is(err, context.DeadlineExceeded) &&
+				strings.Contains(err.Error(), "its message is at "+system.Address()+"/user/accounts key c17")
+		})
 	}
 }
 

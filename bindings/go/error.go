@@ -19,12 +19,13 @@ type Error struct {
 // Error returns the name of the code, and the message.
 func (e *Error) Error() string { return e.Code.String() + ": " + e.Message }
 
-// Is makes errors with the same code equal for errors.Is. A timeout is also a context.DeadlineExceeded.
+// Is makes errors with the same code equal for errors.Is. A timeout is also a context.DeadlineExceeded, and a
+// cancellation is also a context.Canceled.
 func (e *Error) Is(target error) bool {
 	if other, ok := target.(*Error); ok {
 		return other.Code == e.Code
 	}
-	return e.Code == CodeTimeout && target == context.DeadlineExceeded
+	return e.Code == CodeTimeout && target == context.DeadlineExceeded || e.Code == CodeCanceled && target == context.Canceled
 }
 
 // String returns the name of a code, such as "TIMEOUT".

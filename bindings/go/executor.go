@@ -1,6 +1,7 @@
 package motet
 
 import (
+	"runtime/pprof"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -27,8 +28,9 @@ const (
 type executors struct {
 	world *simulation.World
 	// group counts the actors that run or are ready.
-	group simulation.Group
-	spare sync.Pool
+	group  simulation.Group
+	spare  sync.Pool
+	meters meters
 
 	// The mutex guards the other fields.
 	mutex sync.Mutex
@@ -43,7 +45,11 @@ type executors struct {
 // start runs an actor, which the caller owns, in another goroutine.
 func (all *executors) start(c *cell) {
 	if all.world != nil {
-		all.group.Go(all.world, func() { all.take().run(c) })
+		all.group.Go(all.world, func() {
+			m := all.meters.take()
+			defer all.meters.release(m)
+			all.take().run(c, m)
+		})
 		return
 	}
 	all.group.Enter()
@@ -67,6 +73,8 @@ func (all *executors) summon() {
 
 // work runs ready actors in a goroutine that was summoned.
 func (all *executors) work() {
+	var m *meter
+	defer func() { all.meters.release(m) }()
 	for all.mutex.Lock(); ; all.unpark.Wait() {
 		for all.summoned = false; len(all.ready) > 0; all.mutex.Lock() {
 			c := all.ready[all.first]
@@ -75,7 +83,10 @@ func (all *executors) work() {
 			}
 			all.summon()
 			all.mutex.Unlock()
-			all.group.Run(func() { all.take().run(c) })
+			if m == nil {
+				m = all.meters.take()
+			}
+			all.group.Run(func() { all.take().run(c, m) })
 		}
 		if all.ended || all.parked == maxParked {
 			all.mutex.Unlock()
@@ -91,15 +102,17 @@ func (all *executors) end() {
 	defer all.mutex.Unlock()
 	all.ended, all.parked = true, 0
 	all.unpark.Broadcast()
+	all.meters.end()
 }
 
 // detour runs an actor in the goroutine of the poller. It returns false if another goroutine polls by now.
 func (all *executors) detour(p *poller, c *cell) (polls bool) {
-	e := all.take()
+	e, m := all.take(), all.meters.take()
+	defer all.meters.release(m)
 	e.poller.Store(p)
 	e.watch()
 	all.group.Enter()
-	all.group.Run(func() { polls = e.run(c) })
+	all.group.Run(func() { polls = e.run(c, m) })
 	return polls
 }
 
@@ -127,6 +140,8 @@ func (all *executors) startAfter(teller, c *cell) {
 // executor is a goroutine that runs actors, one after the other.
 type executor struct {
 	executors *executors
+	// meter is that of the goroutine.
+	meter *meter
 	// handling is the context of the handler that runs.
 	handling *Context
 	// recent are contexts of direct messages, by receiver and sender.
@@ -140,7 +155,9 @@ type executor struct {
 }
 
 // run runs an actor, and those that follow it. It returns true if the goroutine must continue to poll.
-func (e *executor) run(c *cell) (polls bool) {
+func (e *executor) run(c *cell, m *meter) (polls bool) {
+	e.meter = m
+	pprof.SetGoroutineLabels(m.labels)
 	all, most := e.executors, handlersInRow
 	if all.world != nil {
 		most = 1 // so that the seed chooses what comes next
@@ -226,8 +243,9 @@ func (c *cell) beforeBlocking() {
 	}
 }
 
-// begin begins the handler of a message.
-func (e *executor) begin(ctx *Context, l *letter) *Context {
+// begin begins the handler of a message. number is its type.
+func (e *executor) begin(ctx *Context, l *letter, number int) *Context {
+	e.meter.show(ctx.cell, ctx.trace, number)
 	if ctx.cell.executor.Load() != e {
 		ctx.cell.executor.Store(e)
 	}
@@ -238,6 +256,10 @@ func (e *executor) begin(ctx *Context, l *letter) *Context {
 // contextFor returns a context for a direct message. An allocation for each message would double its cost. But the program
 // may keep a context, so only messages with the same receiver, sender and trace share one.
 func (e *executor) contextFor(c *cell, from *source) *Context {
+	if a := from.ask; a != nil { // It has the call, so no other message can share it.
+		a.context.Context = c.self.system.shareTrace(c.lifetime(), from.trace)
+		return &a.context
+	}
 	key := c.number
 	if from.cell != nil {
 		key += 2 * from.cell.number
@@ -261,6 +283,9 @@ func (e *executor) end() (direct *letter) {
 	if ctx.direct {
 		direct = ctx.letter
 	}
-	ctx.letter, e.handling = nil, nil
+	if e.meter.timed {
+		e.meter.record(ctx.cell)
+	}
+	ctx.letter, e.handling, e.meter.words.actor = nil, nil, 0
 	return direct
 }

@@ -92,8 +92,11 @@ func (r *logReader) close() {
 	runtime.KeepAlive(r)
 }
 
-// logPanic logs a panic as an error, with the stack of the calling goroutine.
+// logPanic logs a panic as an error, with the stack of the calling goroutine. Equal panics of actors are limited.
 func (s *System) logPanic(category string, where, reason any) {
+	if category == "actor" && raw.Log_admit_stack_trace(s.handle, escapeNul(fmt.Sprint("panic: ", reason))) == 0 {
+		return
+	}
 	if r := s.logs; !r.off[category] {
 		text := fmt.Sprintf("panic in %s: %v\n%s", where, reason, debug.Stack())
 		raw.Log_add(r.handle, raw.LOG_ERROR, r.system, category, escapeNul(text), 0)

@@ -4,10 +4,24 @@ package motet
 
 import (
 	"context"
+	"log"
 	"log/slog"
+	"os"
+
+	"motet.dev/motet/internal/raw"
 )
 
-func init() { defaultLog = func(line LogLine) { LogTo(slog.Default())(line) } }
+func init() { defaultLog = logToDefault }
+
+// logToDefault leaves the form of a line to the engine while the program has not set up logging, because the lines of
+// package log have no time zone. slog.SetDefault changes the writer and the flags of that package.
+func logToDefault(line LogLine) {
+	if log.Writer() != os.Stderr || log.Flags() != log.LstdFlags || log.Prefix() != "" {
+		LogTo(slog.Default())(line)
+	} else if slog.Default().Enabled(context.Background(), slogLevels[line.Level]) {
+		raw.Log_add(0, int(line.Level), line.System, line.Category, line.Text, 0)
+	}
+}
 
 var slogLevels = map[LogLevel]slog.Level{
 	LogDebug: slog.LevelDebug, LogInfo: slog.LevelInfo, LogWarning: slog.LevelWarn, LogError: slog.LevelError,

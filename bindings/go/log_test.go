@@ -58,6 +58,32 @@ func TestTheLevelOfTheCategoryAppliesToPanics(t *testing.T) {
 	}
 }
 
+func TestEqualPanicsAreCountedInJSON(t *testing.T) {
+	if os.Getenv("PANIC_STORM") == "" {
+		command := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
+		command.Env = append(os.Environ(), "PANIC_STORM=1")
+		printed, err := command.CombinedOutput()
+		for part, count := range map[string]int{`"message":"panic in `: 10, `"message":"90 more stack traces were not logged`: 1} {
+			if err != nil || strings.Count(string(printed), `Z","level":"error","system":"motet","category":"actor",`+part) != count {
+				t.Errorf("expected %d of %s, %v:\n%.2000s", count, part, err, printed)
+			}
+		}
+		return
+	}
+	system, err := Start(context.Background(), Config{Settings: map[string]string{"remote.enabled": "off", "log.format": "json"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	orders := mustSpawn(t, system, "", func(*Context, any) error { panic("the database is down") })
+	for i := 0; i < 100; i++ {
+		_, err = Ask[any](within(t), orders, text{})
+		wantCode(t, err, ErrFailed)
+	}
+	if err := system.Close(within(t)); err != nil {
+		t.Error(err)
+	}
+}
+
 func TestABlockedLoggerStopsNothingAndHidesNoError(t *testing.T) {
 	if os.Getenv("BLOCKED_LOGGER") == "" {
 		command := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
@@ -70,7 +96,7 @@ func TestABlockedLoggerStopsNothingAndHidesNoError(t *testing.T) {
 	}
 	blocked := make(chan struct{})
 	defer close(blocked)
-	settings := map[string]string{"remote.enabled": "off"}
+	settings := map[string]string{"remote.enabled": "off", "log.failure-count": "100"}
 	system, err := Start(context.Background(), Config{Settings: settings, Log: func(LogLine) { <-blocked }})
 	if err != nil {
 		t.Fatal(err)

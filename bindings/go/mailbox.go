@@ -175,6 +175,8 @@ type inbox struct {
 	unreserved   uint16
 	burst        burst
 	busy, closed bool
+	// reported is true while the engine has a number of waiting messages other than 0.
+	reported bool
 	// access is set before a sender can find the actor, so it needs no mutex.
 	access access
 }

@@ -123,7 +123,8 @@ func Singleton(props Props, options SingletonOptions) Props {
 type WorkerProcessOptions struct {
 	// Directory: the working directory of the process. Without it, that of this process.
 	Directory string
-	// Environment: a variable that the process gets in addition to those of this process.
+	// Environment: a variable that the process gets in addition to those of this process. {index} in its value stands
+	// for the number of the routee in its pool, from 0.
 	Environment map[string]string
 	// StartTimeout: the time in which the process must start a system, register the type, and start the actor. 0s: no
 	// limit. Default: 60s.
@@ -133,6 +134,29 @@ type WorkerProcessOptions struct {
 	IdleTimeout time.Duration
 	// StopTimeout: the time in which the process must exit when it is asked to. After that, it is killed. Default: 5s.
 	StopTimeout *time.Duration
+	// MaxInFlight: how many unfinished messages the process can have; never fewer than the batch size of its actor.
+	// More make short handlers faster, but a crash fails them all. 0: one in a pool or with properties of the mailbox;
+	// otherwise as many as it has lately finished in 2 ms, from 1 to 1,000; and at least two batches. Accepted: 0 to
+	// 100000. Default: 0.
+	MaxInFlight int
+	// MaxStreams: the process gets no message while it has this number of open streams, also if they are not read. 0:
+	// no limit. Accepted: 0 to 100000. Default: 0.
+	MaxStreams int
+	// HeartbeatTimeout: the process is killed and replaced if its engine is silent for this time. 0s: never, as a
+	// debugger needs it. Default: 10s.
+	HeartbeatTimeout *time.Duration
+	// HandlerTimeout: the process is killed and replaced if a handler runs for this time, or if its streams could send
+	// items, but none does. 0s: no limit. Default: 0s.
+	HandlerTimeout time.Duration
+	// MaxMessages: a successor starts after this number of messages, plus up to a tenth by chance. The process works
+	// until the successor is ready. 0: no limit. Accepted: 0 to 1000000000. Default: 0.
+	MaxMessages int
+	// MaxMemory: a successor starts when the process has more resident memory than this size, such as 2GiB. The process
+	// works until the successor is ready. 0B: no limit. Default: 0B.
+	MaxMemory string
+	// AffectsReadiness: the node is not ready while the process starts or has failed, unless another process of its
+	// pool runs. Default: on.
+	AffectsReadiness *bool
 }
 
 // WorkerProcess describes an actor that runs in a new process. The props name a type that this process registers
@@ -143,7 +167,14 @@ func WorkerProcess(props Props, command []string, options WorkerProcessOptions) 
 		Put("process.environment.", options.Environment).
 		Put("process.start-timeout", options.StartTimeout).
 		Put("process.idle-timeout", options.IdleTimeout).
-		Put("process.stop-timeout", options.StopTimeout))
+		Put("process.stop-timeout", options.StopTimeout).
+		Put("process.max-in-flight", options.MaxInFlight).
+		Put("process.max-streams", options.MaxStreams).
+		Put("process.heartbeat-timeout", options.HeartbeatTimeout).
+		Put("process.handler-timeout", options.HandlerTimeout).
+		Put("process.max-messages", options.MaxMessages).
+		Put("process.max-memory", options.MaxMemory).
+		Put("process.affects-readiness", options.AffectsReadiness))
 }
 
 // BackoffOptions are the options of WithBackoff. A field with the zero value leaves its property unchanged.
@@ -207,15 +238,19 @@ type MailboxOptions struct {
 	Overflow Overflow
 	// StashCapacity: how many messages the actor can stash, instead of actor.stash-capacity. Accepted: 1 to 1000000000.
 	StashCapacity int
+	// BatchSize: how many waiting messages of one type a handler can take at once (docs/calls.md). Accepted: 1 to
+	// 10000. Default: 1.
+	BatchSize int
 }
 
-// WithMailbox returns props with another mailbox or stash.
+// WithMailbox returns props with another mailbox, stash or size of batches.
 func (props Props) WithMailbox(options MailboxOptions) Props {
 	return props.with(property.Set{}.
 		Put("mailbox", options.Name).
 		Put("mailbox.capacity", options.Capacity).
 		Put("mailbox.overflow", options.Overflow).
-		Put("stash-capacity", options.StashCapacity))
+		Put("stash-capacity", options.StashCapacity).
+		Put("batch-size", options.BatchSize))
 }
 
 // OnNode returns props whose actor is created on another node. They name a type that is registered there

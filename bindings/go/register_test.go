@@ -343,6 +343,19 @@ func TestSlicesOfNumbersReadArraysOfRankOne(t *testing.T) {
 	}
 }
 
+func TestLargeArraysArriveAndAreAligned(t *testing.T) {
+	echo := echoOf(t, local(t))
+	floats := Array[float32]{[]int{100_000}, make([]float32, 100_000)}
+	floats.Data[99_999] = 2
+	got, err := Ask[vectors](within(t), echo, Message{"test.Vectors", map[string]any{"floats": floats, "pair": []int{3, 4}}})
+	if err != nil || !reflect.DeepEqual(got, vectors{floats.Data, [2]int{3, 4}}) {
+		t.Error(err)
+	}
+	if _, payload, err := echo.system.encode(Message{"test.Any", floats}); err != nil || len(payload.data) != 64+400_000 {
+		t.Error("the elements are not aligned:", err)
+	}
+}
+
 func TestFloatsOf16BitsAreWidenedExactly(t *testing.T) {
 	for bits, want := range map[Float16]float64{0x3c00: 1, 0xc100: -2.5, 0x7bff: 65504, 1: 0x1p-24, 0: 0, 0xfc00: math.Inf(-1)} {
 		if got := bits.Float32(); float64(got) != want {

@@ -29,13 +29,19 @@ type delivery struct {
 	index       int32
 	arrival     uint32
 	trace       Trace
-	_           [6]byte
+	flags       uint8
+	_           [5]byte
 }
 
 // The layout is a part of the C interface.
 var _ = [1]struct{}{}[unsafe.Sizeof(delivery{})-96]
 
-func (d *delivery) payload(arena []byte) []byte { return arena[d.dataOffset : d.dataOffset+d.dataSize] }
+func (d *delivery) payload(arena []byte) []byte {
+	if d.dataSize >= uint64(raw.LARGE_PAYLOAD) { // dataOffset is its address.
+		return unsafe.Slice(*(**byte)(unsafe.Pointer(&d.dataOffset)), d.dataSize)
+	}
+	return arena[d.dataOffset : d.dataOffset+d.dataSize]
+}
 
 // batch is a batch of the C interface with the number of its users. Handlers use its payloads and refs. So it is filled
 // again only when the last of these handlers has ended.
@@ -59,6 +65,7 @@ func (s *System) startRunner() error {
 		return err
 	}
 	s.dispatcher, s.recordsSpans = dispatcher, raw.Direct_records_spans(dispatcher) == 1
+	s.executors.meters.dispatcher, s.executors.meters.open = dispatcher, map[*meter]struct{}{}
 	if _, err := s.AddShutdownTask("before-actor-system-terminate", "cancel the contexts of actors", func(context.Context) error {
 		s.cancel()
 		return nil
@@ -77,6 +84,7 @@ func (s *System) startRunner() error {
 		return err
 	}
 	go s.poller.loop()
+	go s.watchHandlers()
 	return nil
 }
 
@@ -183,7 +191,7 @@ func (p *actorRunner) dispatch(filled *batch, count int) (alone *cell) {
 			} else if woken != nil {
 				p.system.executors.start(woken)
 			}
-		case int32(raw.DELIVERY_REPLY), int32(raw.DELIVERY_FAILURE):
+		case int32(raw.DELIVERY_REPLY), int32(raw.DELIVERY_FAILURE), int32(raw.DELIVERY_ITEM):
 			p.answer(first, arena)
 		case int32(raw.DELIVERY_CANCEL):
 			if c := p.system.cell(first.correlation); c != nil {
@@ -204,7 +212,11 @@ func (p *actorRunner) dispatch(filled *batch, count int) (alone *cell) {
 // answer passes a reply to the caller that waits for it. Without one, it is a dead letter.
 func (p *actorRunner) answer(d *delivery, arena []byte) {
 	waiting := p.system.asks.take(d.correlation)
+	var follower func(answer)
 	if waiting == nil {
+		follower = p.system.asks.follower(d.correlation, d.kind != int32(raw.DELIVERY_ITEM))
+	}
+	if waiting == nil && follower == nil {
 		if d.kind == int32(raw.DELIVERY_REPLY) {
 			raw.Dispatcher_late_reply(p.system.dispatcher, 0, int(d.number), d.payload(arena))
 		}
@@ -214,7 +226,11 @@ func (p *actorRunner) answer(d *delivery, arena []byte) {
 	if d.sender != 0 && namesSender(int(d.number)) {
 		a.sender = newRef(p.system, raw.Ref_retain(uintptr(d.sender)))
 	}
-	waiting <- a
+	if follower != nil {
+		follower(a)
+	} else {
+		waiting <- a
+	}
 }
 
 // give passes the deliveries of one actor to its cell. It returns the cell if the caller has become its owner.

@@ -15,7 +15,7 @@ func (c *Context) Stash() error {
 	var number int
 	var bytes []byte
 	if c.letter.message == nil {
-		number, bytes = int(c.cell.deliveries.next().number), c.cell.deliveries.data()
+		number, bytes = int(c.record.number), c.data()
 	} else {
 		own, data, err := c.System().encode(c.letter.message)
 		if err != nil {

@@ -87,7 +87,7 @@ func Start(ctx context.Context, config Config) (*System, error) {
 		return nil, err
 	}
 	s := &System{handle: handle, logs: logs, bridge: config.TraceBridge, done: make(chan struct{}), endSigterm: endSigterm, world: world, cells: map[uint64]*cell{}}
-	s.asks.waiting = map[uint64]chan answer{}
+	s.asks.waiting, s.asks.following = map[uint64]chan answer{}, map[uint64]func(answer){}
 	s.executors.world, s.executors.unpark.L = world, &s.executors.mutex
 	s.requests.init()
 	s.ctx.Context, s.cancel = context.WithCancel(world.With(context.Background()))
@@ -127,6 +127,7 @@ const (
 // goroutine.
 func (s *System) pollUntil(ctx context.Context, holds func() bool) {
 	actorOf(ctx).beforeBlocking()
+	defer beginWait(ctx).end()
 	s.world.Wait(holds, s.world.Left(ctx, simulation.Forever))
 	for pause := shortestPause; s.world == nil && !holds(); pause += pause / 4 {
 		if pause > longestPause {
@@ -141,17 +142,23 @@ func (s *System) pollUntil(ctx context.Context, holds func() bool) {
 }
 
 // awaitDone waits until the system is done. It returns false if ctx has ended before.
-func (s *System) awaitDone(ctx context.Context) bool {
+func (s *System) awaitDone(ctx context.Context) bool { return s.awaitSignal(ctx, s.done) }
+
+// awaitSignal receives from a channel. It returns false if ctx has ended before.
+func (s *System) awaitSignal(ctx context.Context, channel chan struct{}) (received bool) {
 	s.world.Wait(func() bool {
 		select {
-		case <-s.done:
-			return true
+		case <-channel:
+			received = true
 		default:
-			return ctx.Err() != nil
 		}
+		return received || ctx.Err() != nil
 	}, simulation.Forever)
+	if received {
+		return true
+	}
 	select {
-	case <-s.done:
+	case <-channel:
 		return true
 	case <-ctx.Done():
 		return false
@@ -236,16 +243,24 @@ func (s *System) create(from spawner, described uintptr, props Props, name strin
 		return 0, ErrNoMemory
 	}
 	defer raw.Props_free(described)
-	for key, value := range merged(props.defaults, props.Settings) {
-		if err := callWithText("a property", key+value, func() uintptr { return raw.Props_set(described, key, value) }); err != nil {
-			return 0, err
-		}
+	if err := setProperties(described, props); err != nil {
+		return 0, err
 	}
 	var handle uintptr
 	if err := takeError(raw.System_spawn_in_trace(s.handle, from.parent, described, name, from.trace, &handle)); err != nil {
 		return 0, err
 	}
 	return handle, nil
+}
+
+// setProperties sets the properties of props in those of the C interface.
+func setProperties(described uintptr, props Props) error {
+	for key, value := range merged(props.defaults, props.Settings) {
+		if err := callWithText("a property", key+value, func() uintptr { return raw.Props_set(described, key, value) }); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (s *System) remember(props Props) *cell {

@@ -15,15 +15,14 @@ type deliveries struct {
 	handled int
 	// letter is that of the delivery which is being handled.
 	letter letter
+	// members are the messages that the handler has taken with Batch.
+	members []BatchMember[any]
 	// unwatched are the paths of the actors whose Terminated is dropped, if it is among the records.
 	unwatched map[string]bool
 }
 
 // next returns the delivery that is being handled, or comes next.
 func (d *deliveries) next() *delivery { return d.records[d.handled] }
-
-// data returns the payload of the next delivery.
-func (d *deliveries) data() []byte { return d.next().payload(d.batch.arena) }
 
 // give passes deliveries to the actor, and with them the turn. It returns true if the caller has become the owner.
 func (c *cell) give(given *deliveries) bool {
@@ -136,7 +135,9 @@ func (c *cell) refill(seen uint32) bool {
 	// A recall, or the end of the system, has no effect while the actor is busy. So this looks at both once more.
 	busy := c.self.system.closed.Load() || c.deliveries != nil ||
 		c.hasTurn && (c.waiting.first != nil || c.readState() != seen || seen&stateFull != 0)
-	in.busy = busy
+	if in.busy = busy; !busy && in.reported {
+		c.reportBacklog(1)
+	}
 	in.Unlock()
 	return busy
 }
@@ -188,9 +189,17 @@ func (c *cell) runDirect(e *executor, most int, state uint32) int {
 		c.complete(CodeOk, "")
 		return 0
 	}
-	e.begin(ctx, l)
-	c.unreported = true
+	if from.ask != nil {
+		if refusal := from.ask.begin(); refusal != CodeOk {
+			c.deadLetter(l, refusal)
+			c.remove(l)
+			return 1
+		}
+	}
 	s, live, closed := c.self.system, c.state, &c.self.system.closed // Senders write near these fields.
+	m, known := e.meter, s.recentType(l.message)
+	e.begin(ctx, l, known.number)
+	c.unreported = true
 	if c.deliveries != nil || state&(stateFull|stateFenced) != 0 {
 		most = 1
 	}
@@ -199,13 +208,17 @@ func (c *cell) runDirect(e *executor, most int, state uint32) int {
 		if l.mutable {
 			message = s.forHandler(l)
 		}
-		if err := c.receive(ctx, message); err != nil {
+		if m.count(c, from.ask != nil) {
+			m.startTiming(c)
+		}
+		if err := c.receive(ctx, message); err != nil && !ctx.isExcused(err) {
 			code, text := c.outcome(l, err)
 			c.ended(e, code, text)
 			return count
 		}
 		if from.ask != nil {
 			from.ask.handled()
+			c.startProducers()
 		}
 		c.remove(l)
 		l = c.waiting.front()
@@ -214,7 +227,14 @@ func (c *cell) runDirect(e *executor, most int, state uint32) int {
 			e.end()
 			return count
 		}
+		if m.timed {
+			m.record(c)
+		}
+		if known.word != typeWord(l.message) {
+			known = s.recentType(l.message)
+		}
 		ctx.letter = l
+		m.advance(known.number)
 	}
 }
 
@@ -252,8 +272,11 @@ func (c *cell) interruption(reason any) (Code, string) {
 
 // ended applies the result of the handler that an executor has run.
 func (c *cell) ended(e *executor, code Code, text string) {
+	defer c.startProducers()
+	ctx := e.handling
 	l := e.end()
 	if l == nil {
+		c.deliveries.endHandler(ctx, code, text)
 		if code == CodeOk {
 			c.deliveries.handled++
 		}

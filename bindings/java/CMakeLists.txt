@@ -42,14 +42,15 @@ add_custom_target(motet_jar DEPENDS ${jar})
 # The programs over it, each a script that becomes the JVM.
 set(programs_dir ${java_build}/programs)
 file(GLOB_RECURSE program_sources CONFIGURE_DEPENDS
-    ${PROJECT_SOURCE_DIR}/examples/demo/java/*.java ${PROJECT_SOURCE_DIR}/tests/polyglot/java/*.java)
+    ${PROJECT_SOURCE_DIR}/examples/demo/java/*.java ${PROJECT_SOURCE_DIR}/tests/polyglot/java/*.java
+    ${PROJECT_SOURCE_DIR}/tests/console/java/*.java)
 add_custom_command(OUTPUT ${programs_dir}/compiled
     COMMAND ${CMAKE_COMMAND} -E rm -rf ${programs_dir}
     COMMAND ${Java_JAVAC_EXECUTABLE} -encoding UTF-8 -Xlint:all -Werror --release 17 -cp "${java_build}/lib/*" -d ${programs_dir} ${program_sources}
     COMMAND ${CMAKE_COMMAND} -E touch ${programs_dir}/compiled
     DEPENDS motet_jar ${jar} ${program_sources} VERBATIM)
 add_custom_target(motet_java_programs ALL DEPENDS ${programs_dir}/compiled)
-foreach(program Backend Peer Shop Sizes Worker)
+foreach(program Backend Incidents Peer Shop Sizes Worker)
     string(TOLOWER ${program} name)
     file(CONFIGURE OUTPUT ${java_build}/bin/${name} @ONLY NEWLINE_STYLE UNIX CONTENT
 "#!/bin/sh

@@ -1,9 +1,9 @@
 #include <motet/ask.h>
 
-#include <mutex>
 #include <optional>
 
 #include "capi/src/behavior.h"
+#include "capi/src/future.h"
 #include "core/base/thread.h"
 #include "core/local/actor/continuations.h"
 
@@ -14,14 +14,6 @@ using motet::Ptr;
 using motet::Result;
 using motet::Status;
 using namespace motet::capi;
-
-struct motet_future : OfProcess {
-    const Ptr<Future> future;
-    mutable std::once_flag viewed;
-    mutable std::optional<motet_message> reply = {};  // created when it is read
-
-    explicit motet_future(Ptr<Future> of) : future(std::move(of)) {}
-};
 
 namespace {
 
@@ -90,15 +82,6 @@ Status prepare(const motet_ref_t *target, motet_type_t type, const uint8_t *data
     return check_question(target, type, data, size, timeout_ms);
 }
 
-// Passes a future to the caller.
-Status give(Result<Ptr<Future>> future, motet_future_t **out) {
-    if (!future.ok()) {
-        return std::move(future.status());
-    }
-    *out = new motet_future(std::move(future.value()));
-    return {};
-}
-
 }  // namespace
 
 Status motet::capi::check_question(const motet_ref_t *target, motet_type_t type, const uint8_t *data, size_t size,
@@ -123,7 +106,8 @@ motet_error_t *motet_ref_ask(const motet_ref_t *target, motet_type_t type, const
         if (!valid.ok() || !is_trace(trace, trace_size)) {
             return valid.ok() ? bad_trace(trace_size) : std::move(valid);
         }
-        return give(Future::ask(*to_ref(target), type, to_bytes(data, size), from_milliseconds(timeout_ms),
+        return give(Future::ask(*to_ref(target), type, to_bytes(data, size),
+                                {from_milliseconds(timeout_ms), motet::CurrentCall::get()},
                                 to_trace(trace, trace_size)),
                     out);
     });
@@ -239,6 +223,7 @@ void motet_future_then(motet_future_t *future, motet_reply_fn reply, void *argum
         taken->future->then([reply, argument](const Future &done) {
             with_outcome(done, [&](int32_t code, const char *message, const motet_message_t *answer) {
                 const motet::ProgramSignals signals;
+                const motet::CurrentCall none(nullptr);  // this can be the thread of the handler that replies
                 reply(code, message, answer, argument);
             });
         });

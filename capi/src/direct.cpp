@@ -141,7 +141,8 @@ void motet_direct_release(const motet_ref_t *actor) {
 int32_t motet_direct_dead_letter(const motet_ref_t *actor, int32_t cause, const char *reason, const motet_ref_t *sender,
                                  motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace,
                                  size_t trace_size) {
-    if (cause != MOTET_E_UNHANDLED && cause != MOTET_E_MAILBOX_FULL && cause != MOTET_E_NO_MEMORY) {
+    if (cause != MOTET_E_UNHANDLED && cause != MOTET_E_MAILBOX_FULL && cause != MOTET_E_NO_MEMORY &&
+        !motet::is_given_up(static_cast<Code>(cause))) {
         return MOTET_E_INVALID;
     }
     return with_direct_message(actor, sender, type, data, size, trace, trace_size,
@@ -169,7 +170,8 @@ int32_t motet_direct_stash(const motet_ref_t *actor, const motet_ref_t *sender, 
 }
 
 motet_error_t *motet_direct_ask(motet_dispatcher_t *dispatcher, const motet_ref_t *target, uint64_t correlation,
-                                motet_type_t type, int64_t timeout_ms, int64_t elapsed_ms, motet_ref_t **out) {
+                                motet_type_t type, int64_t timeout_ms, int64_t elapsed_ms, const motet_ref_t *within,
+                                motet_ref_t **out) {
     return guard([&]() -> motet::Status {
         motet::Result<motet::Ptr<motet::PolledDispatcher>> found = find_dispatcher(dispatcher);
         if (!found.ok()) {
@@ -179,8 +181,10 @@ motet_error_t *motet_direct_ask(motet_dispatcher_t *dispatcher, const motet_ref_
             return {Code::INVALID, "a direct ask needs a target, the type of a message, an elapsed time of 0 or more, "
                                    "and a place for its reference"};
         }
-        motet::Result<motet::Ref> ask = found.value()->replies().adopt(
-            *to_ref(target), correlation, type, from_milliseconds(timeout_ms), from_milliseconds(elapsed_ms));
+        motet::AskOptions options(from_milliseconds(timeout_ms), to_ref(within));
+        options.has_caller = correlation != 0;
+        motet::Result<motet::Ref> ask =
+            found.value()->replies().adopt(*to_ref(target), correlation, type, options, from_milliseconds(elapsed_ms));
         if (!ask.ok()) {
             return std::move(ask.status());
         }

@@ -5,6 +5,7 @@
 #include "capi/src/objects.h"
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/cell.h"
+#include "core/local/actor/open_asks.h"
 
 using motet::Code;
 using motet::Delivery;
@@ -18,7 +19,9 @@ static_assert(sizeof(motet_delivery_t) == sizeof(Delivery) &&
               offsetof(motet_delivery_t, sender) == offsetof(Delivery, sender) &&
               offsetof(motet_delivery_t, index) == offsetof(Delivery, index) &&
               offsetof(motet_delivery_t, arrival) == offsetof(Delivery, arrival) &&
-              offsetof(motet_delivery_t, trace) == offsetof(Delivery, trace));
+              offsetof(motet_delivery_t, trace) == offsetof(Delivery, trace) &&
+              offsetof(motet_delivery_t, flags) == offsetof(Delivery, flags) &&
+              MOTET_DELIVERY_IS_ASK == Delivery::kIsAsk && MOTET_DELIVERY_IS_STREAM == Delivery::kIsStream);
 
 struct motet_batch {
     motet::Batch batch;
@@ -74,6 +77,14 @@ motet_error_t *start_timer(const motet_dispatcher_t *dispatcher, uint64_t actor,
         }
         return timers.start(key, plan, type, to_bytes(data, size), trace);
     });
+}
+
+// Returns the code of check_question(). A timeout that is too long counts as the longest one.
+int32_t question_code(const motet_ref_t *target, motet_type_t type, const uint8_t *data, size_t size,
+                      int64_t timeout_ms, const uint8_t *trace, size_t trace_size) {
+    const int64_t limited = from_milliseconds(timeout_ms) / motet::kMillisecond;
+    return is_trace(trace, trace_size) ? to_number(check_question(target, type, data, size, limited).code())
+                                       : MOTET_E_INVALID;
 }
 
 }  // namespace
@@ -162,6 +173,13 @@ int32_t motet_ref_interrupted(const motet_ref_t *actor) {
     return cell != nullptr && cell->inbox().has_system_messages() && !cell->stopped() ? 1 : 0;
 }
 
+int32_t motet_call_begin(const motet_ref_t *actor, const motet_ref_t *call, motet_type_t type) {
+    return guard_number([&]() -> int32_t {
+        const motet::Cell *cell = to_cell(actor);
+        return cell == nullptr ? MOTET_OK : to_number(motet::begin_ask(*cell, to_ref(call), type));
+    });
+}
+
 int32_t motet_dispatcher_unhandled(motet_dispatcher_t *dispatcher, uint64_t actor, int32_t index, const char *reason) {
     return with(dispatcher, [&](PolledDispatcher &found) -> int32_t {
         return to_number(found.unhandled(actor, index, reason == nullptr ? "" : reason));
@@ -233,17 +251,52 @@ int32_t motet_dispatcher_answer(motet_dispatcher_t *dispatcher, uint64_t request
 
 int32_t motet_dispatcher_ask(motet_dispatcher_t *dispatcher, const motet_ref_t *target, uint64_t correlation,
                              motet_type_t type, const uint8_t *data, size_t size, int64_t timeout_ms,
-                             const uint8_t *trace, size_t trace_size) {
+                             const motet_ref_t *within, const uint8_t *trace, size_t trace_size) {
     return with(dispatcher, [&](PolledDispatcher &found) -> int32_t {
-        if (target == nullptr || !motet::is_sendable(type) || timeout_ms <= 0 || (data == nullptr && size > 0) ||
-            !is_trace(trace, trace_size)) {
-            return MOTET_E_INVALID;
-        }
-        if (size > motet::kMaxPayloadSize) {
-            return MOTET_E_TOO_LARGE;
+        if (const int32_t code = question_code(target, type, data, size, timeout_ms, trace, trace_size)) {
+            return code;
         }
         return to_number(found.replies().ask(*to_ref(target), correlation, type, to_bytes(data, size),
-                                             from_milliseconds(timeout_ms), to_trace(trace, trace_size)));
+                                             {from_milliseconds(timeout_ms), to_ref(within)},
+                                             to_trace(trace, trace_size)));
+    });
+}
+
+int32_t motet_dispatcher_stream(motet_dispatcher_t *dispatcher, const motet_ref_t *target, uint64_t correlation,
+                                motet_type_t type, const uint8_t *data, size_t size, int64_t timeout_ms, int64_t window,
+                                int64_t silence_ms, const motet_ref_t *within, const uint8_t *trace,
+                                size_t trace_size) {
+    return with(dispatcher, [&](PolledDispatcher &found) -> int32_t {
+        if (const int32_t code = question_code(target, type, data, size, timeout_ms, trace, trace_size)) {
+            return code;
+        }
+        return to_number(found.replies().stream(*to_ref(target), correlation, type, to_bytes(data, size),
+                                                stream_options(timeout_ms, window, silence_ms, to_ref(within)),
+                                                to_trace(trace, trace_size)));
+    });
+}
+
+void motet_dispatcher_read(motet_dispatcher_t *dispatcher, uint64_t correlation, int64_t count) {
+    with(dispatcher, [&](PolledDispatcher &found) {
+        found.replies().read(correlation, static_cast<uint64_t>(std::max<int64_t>(count, 0)));
+        return MOTET_OK;
+    });
+}
+
+int32_t motet_dispatcher_wait(motet_dispatcher_t *dispatcher, const motet_ref_t *call, uint64_t correlation,
+                              int32_t until) {
+    return with(dispatcher, [&](PolledDispatcher &found) -> int32_t {
+        return call == nullptr || !is_until(until)
+                   ? MOTET_E_INVALID
+                   : to_number(
+                         found.replies().wait(*to_ref(call), correlation, static_cast<motet::Call::Until>(until)));
+    });
+}
+
+void motet_dispatcher_cancel(motet_dispatcher_t *dispatcher, uint64_t correlation) {
+    with(dispatcher, [&](PolledDispatcher &found) {
+        found.replies().cancel(correlation);
+        return MOTET_OK;
     });
 }
 

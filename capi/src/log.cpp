@@ -5,6 +5,7 @@
 #include "capi/src/objects.h"
 #include "core/base/log_queue.h"
 #include "core/base/standard_error.h"
+#include "core/local/actor/failure_log.h"
 
 using motet::Result;
 using motet::Status;
@@ -47,6 +48,16 @@ void motet_log_add(motet_log_t *log, int32_t level, const char *system, const ch
             motet::print_log_line({known, motet::log_time(), system, category, text});
         }
         return 0;
+    });
+}
+
+int32_t motet_log_admit_stack_trace(const motet_system_t *system, const char *error) {
+    return guard_or(1, [&] {
+        const Result<motet::Ptr<motet::Node>> node = find_node(system);
+        return !node.ok() || error == nullptr ||
+                       motet::admit_failure(node.value()->system(), motet::LogLevel::error, "stack traces", error)
+                   ? 1
+                   : 0;
     });
 }
 

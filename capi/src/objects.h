@@ -12,6 +12,7 @@
 #include "capi/src/guard.h"
 #include "capi/src/handle.h"
 #include "capi/src/handler.h"
+#include "core/local/actor/ask.h"
 #include "core/local/actor/cell.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/polled/polled_dispatcher.h"
@@ -117,6 +118,16 @@ inline Status bad_trace(size_t size) {
 inline TraceContext to_trace(const uint8_t *trace, size_t size) {
     return size == 0 ? TraceContext() : TraceContext::from_local_bytes(trace, size);
 }
+
+// Returns the options of a stream, without on_item.
+inline AskOptions stream_options(int64_t timeout_ms, int64_t window, int64_t silence_ms, const ActorRef *within) {
+    AskOptions options(from_milliseconds(timeout_ms), within);
+    options.window = window;
+    options.silence = from_milliseconds(silence_ms);
+    return options;
+}
+
+inline bool is_until(int32_t until) { return until == MOTET_CALL_ENDED || until == MOTET_CALL_WRITABLE; }
 
 // Checks the arguments of an ask. Errors: INVALID, TOO_LARGE.
 Status check_question(const motet_ref_t *target, motet_type_t type, const uint8_t *data, size_t size,

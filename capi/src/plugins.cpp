@@ -20,6 +20,9 @@ Status start_plugins(motet_system_t *system) {
     if (config.text("trace.export") == "otlp") {
         started = otlp::export_spans(node);
     }
+    if (started.ok() && config.text("metrics.export") == "otlp") {
+        started = otlp::export_metrics(node);
+    }
     if (started.ok() && config.text("cluster.downing.lease") == "etcd") {
         started = etcd::keep_leases(system, config);
     }

@@ -5,6 +5,7 @@
 
 #include "capi/src/objects.h"
 #include "core/local/actor/local_writable.h"
+#include "core/local/actor/monitor/meter.h"
 #include "core/local/actor/path.h"
 #include "core/local/message/signals.h"
 #include "core/remote/peer/remote_ref.h"
@@ -92,6 +93,7 @@ int32_t motet_ref_wait_writable(const motet_ref_t *target, size_t size, int64_t 
         if (target == nullptr) {
             return MOTET_E_INVALID;
         }
+        const motet::Meter::Waiting waiting;
         if (const motet::Cell *cell = to_cell(target)) {
             return to_number(motet::wait_writable(*cell, size, from_milliseconds(timeout_ms)));
         }

@@ -9,8 +9,6 @@
 #include <new>
 #include <utility>
 
-#include <sys/mman.h>
-
 #include "core/base/fetch.h"
 #include "core/base/fork.h"
 
@@ -20,6 +18,10 @@ static constexpr std::size_t kLargestBlock = 1024;  // larger blocks come from t
 static std::atomic<std::size_t> large_blocks{0};    // their bytes
 
 std::size_t large_blocks_in_use() noexcept { return large_blocks.load(std::memory_order_relaxed); }
+
+void count_large_block(std::ptrdiff_t bytes) noexcept {
+    large_blocks.fetch_add(static_cast<std::size_t>(bytes), std::memory_order_relaxed);
+}
 
 static std::atomic<std::size_t> reserved_blocks{0};  // their bytes
 
@@ -93,8 +95,6 @@ constexpr std::size_t kChunkSize = 64 * 1024;  // also the alignment, so the add
 constexpr std::size_t kRegionSize = 16 * kChunkSize;
 constexpr std::size_t kClassStep = 8;
 constexpr std::size_t kClasses = kLargestBlock / kClassStep + 1;  // the first is for nothing at all
-constexpr std::size_t kHugePage = std::size_t{2} << 20;
-constexpr std::size_t kHugeBlock = 2 * kHugePage;  // blocks of this size and more use huge pages
 
 struct FreeBlock {
     FreeBlock *next;
@@ -189,20 +189,6 @@ void *take_fresh(Bin &bin, std::size_t block_size) {
     return std::exchange(bin.fresh, bin.fresh + block_size);
 }
 
-// Allocates with the C library. The first use of each page causes an interrupt. So a large block uses huge pages if the
-// operating system has them.
-void *allocate_large(std::size_t size) {
-    void *block = nullptr;
-    if (size < kHugeBlock) {
-        return std::malloc(size);
-    }
-    if (posix_memalign(&block, kHugePage, size) != 0) {
-        return nullptr;
-    }
-    madvise(block, size - size % kHugePage, MADV_HUGEPAGE);
-    return block;
-}
-
 // Takes the first block of a list. The blocks behind it may be in the cache of the core that freed them. The next one
 // was prefetched with the previous call, so prefetch the one after it.
 FreeBlock *take_first(FreeBlock *&list, std::size_t size) {
@@ -218,7 +204,7 @@ constexpr std::size_t class_of(std::size_t size) { return (size + kClassStep - 1
 // Called if the thread has no free block.
 [[gnu::noinline]] void *refill(std::size_t size) noexcept {
     if (size > kLargestBlock) {
-        return count_large(allocate_large(size), size);
+        return count_large(std::malloc(size), size);
     }
     Cache *cache = current_cache();
     if (!cache) {

@@ -22,6 +22,9 @@ void free_block(void *block, std::size_t size) noexcept;
 // Returns the bytes of all blocks of more than 1 KiB that are not freed.
 std::size_t large_blocks_in_use() noexcept;
 
+// Counts such a block that does not come from the pool. A negative number takes it back.
+void count_large_block(std::ptrdiff_t bytes) noexcept;
+
 // While it exists, one block of this size is left out of counted_bytes(), because another limit applies to it.
 class ReservedBlock {
   public:

@@ -1,77 +1,52 @@
 #include "core/base/log.h"
-#include "core/base/lock_check.h"
-
-#include <spdlog/logger.h>
-#include <spdlog/sinks/base_sink.h>
 
 #include <algorithm>
-#include <chrono>
+#include <deque>
 #include <map>
 #include <mutex>
 
+#include "core/base/lock_check.h"
 #include "core/base/log_queue.h"
 #include "core/base/log_restraint.h"
-#include "core/base/standard_error.h"
+#include "core/base/repeated_lines.h"
 #include "core/base/text.h"
 
 namespace motet {
 
-namespace {
+struct Logger::State {
+    explicit State(std::string its_name) : name(std::move(its_name)) {}
 
-class StandardErrorSink final : public spdlog::sinks::base_sink<std::mutex> {
-    void sink_it_(const spdlog::details::log_msg &message) override {
-        spdlog::memory_buf_t line;
-        formatter_->format(message, line);
-        write_to_standard_error({line.data(), line.size()});
-    }
-    void flush_() override {}
-};
+    void keep(LogLevel level, size_t category, std::string_view text);
 
-}  // namespace
-
-// A private logger without the registry and thread pool of spdlog, so that nothing outlives the system.
-struct Logger::Sink {
-    explicit Sink(spdlog::logger its_logger) : logger(std::move(its_logger)) {}
-
-    spdlog::logger logger;
+    const std::string name;
     std::mutex mutex;
     std::map<std::string, LogRestraint, std::less<>> restraints MOTET_GUARDED_BY(mutex);  // by kind
+    RepeatedLines repeated MOTET_GUARDED_BY(mutex);
+    std::deque<LogLine> recent MOTET_GUARDED_BY(mutex);
+    std::array<size_t, kLogCategories.size()> counts MOTET_GUARDED_BY(mutex) = {};  // of recent, by category
 };
 
-static spdlog::level::level_enum spdlog_level(LogLevel level) {
-    switch (level) {
-    case LogLevel::debug:
-        return spdlog::level::debug;
-    case LogLevel::info:
-        return spdlog::level::info;
-    case LogLevel::warning:
-        return spdlog::level::warn;
-    case LogLevel::error:
-        return spdlog::level::err;
-    case LogLevel::off:
-        return spdlog::level::off;
+void Logger::State::keep(LogLevel level, size_t category, std::string_view text) {
+    constexpr size_t kMaxLines = 100;
+    constexpr size_t kMaxSize = 300;
+    size_t size = std::min(text.size(), kMaxSize);
+    while (size < text.size() && (text[size] & 0xc0) == 0x80) {  // not within a character
+        --size;
     }
-    return spdlog::level::off;
-}
-
-static spdlog::logger standard_error_logger(std::string name) {
-    spdlog::logger logger(std::move(name), std::make_shared<StandardErrorSink>());
-    logger.set_error_handler([](const std::string &) { count_dropped_log_line(); });  // there was no memory
-    logger.set_level(spdlog::level::debug);
-    logger.set_pattern("%Y-%m-%dT%H:%M:%S.%e %l %n %v");
-    return logger;
-}
-
-void print_log_line(const LogLine &line) {
-    const spdlog::log_clock::time_point time(
-        std::chrono::duration_cast<spdlog::log_clock::duration>(std::chrono::nanoseconds(line.time)));
-    standard_error_logger(line.system).log(time, {}, spdlog_level(line.level), line.category + ": " + line.text);
+    const std::lock_guard lock(mutex);
+    recent.push_back({level, log_time(), name, std::string(kLogCategories[category]), std::string(text, 0, size)});
+    ++counts[category];
+    if (recent.size() > kMaxLines) {
+        const auto largest = static_cast<size_t>(std::max_element(counts.begin(), counts.end()) - counts.begin());
+        recent.erase(std::find_if(recent.begin(), recent.end(),
+                                  [largest](const LogLine &line) { return line.category == kLogCategories[largest]; }));
+        --counts[largest];
+    }
 }
 
 Logger::Logger(std::string name, LogLevels levels, std::shared_ptr<LogQueue> queue)
-    : levels_(levels), lowest_(*std::min_element(levels.begin(), levels.end())), queue_(std::move(queue)) {
-    sink_ = std::make_unique<Sink>(standard_error_logger(std::move(name)));
-}
+    : levels_(levels), lowest_(*std::min_element(levels.begin(), levels.end())), queue_(std::move(queue)),
+      state_(std::make_unique<State>(std::move(name))) {}
 
 Logger::~Logger() = default;
 
@@ -88,21 +63,59 @@ void Logger::log(LogLevel level, std::string_view text, const char *file) {
     if (!enabled(level, file)) {
         return;
     }
-    const std::string line = printable(text);
-    const std::string_view category = kLogCategories[category_of(file)];
-    if (!queue_ || !queue_->add(level, sink_->logger.name(), category, line)) {
-        sink_->logger.log(spdlog_level(level), std::string(category) + ": " + line);
+    const size_t category = category_of(file);
+    const bool is_written = level >= levels_[category];
+    const bool had_memory = if_memory_allows([&] {
+        const std::string line = printable(text);
+        if (level >= LogLevel::info) {
+            state_->keep(level, category, line);
+        }
+        if (is_written && (!queue_ || !queue_->add(level, state_->name, kLogCategories[category], line))) {
+            print_log_line({level, log_time(), state_->name, std::string(kLogCategories[category]), line});
+        }
+    });
+    if (is_written && !had_memory) {
+        count_dropped_log_line();
     }
 }
 
 std::optional<std::string> Logger::admit(std::string_view kind, Nanos now, int64_t count) {
     constexpr Nanos kPause = 60 * kSecond;
-    const std::lock_guard lock(sink_->mutex);
-    auto found = sink_->restraints.find(kind);
-    if (found == sink_->restraints.end()) {
-        found = sink_->restraints.emplace(kind, LogRestraint(count, kPause)).first;
+    const std::lock_guard lock(state_->mutex);
+    auto found = state_->restraints.find(kind);
+    if (found == state_->restraints.end()) {
+        found = state_->restraints.emplace(kind, LogRestraint(count, kPause)).first;
     }
     return found->second.admit(now);
+}
+
+std::optional<std::string> Logger::admit(LogLevel level, const LogTopic &topic, Nanos now, const char *file) {
+    std::vector<RepeatedLines::Summary> due;
+    std::optional<std::string> addition;
+    {
+        const std::lock_guard lock(state_->mutex);
+        addition = state_->repeated.admit(level, topic, now, file, due);
+    }
+    for (const RepeatedLines::Summary &summary : due) {
+        log(summary.level, summary.text, summary.file);
+    }
+    return addition;
+}
+
+void Logger::summarize(Nanos now) {
+    std::vector<RepeatedLines::Summary> due;
+    (void)if_memory_allows([&] {
+        const std::lock_guard lock(state_->mutex);
+        state_->repeated.expire(now, due);
+    });
+    for (const RepeatedLines::Summary &summary : due) {
+        log(summary.level, summary.text, summary.file);
+    }
+}
+
+std::vector<LogLine> Logger::recent() const {
+    const std::lock_guard lock(state_->mutex);
+    return {state_->recent.begin(), state_->recent.end()};
 }
 
 }  // namespace motet

@@ -1,14 +1,16 @@
-// Logger writes the log lines of one system.
+// Logger writes the log lines of one system, and keeps the last ones.
 // Knows: a level for each category, a destination. Must never know: registries of the whole process, loggers of other
 // systems.
 #pragma once
 
 #include <array>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/base/clock.h"
 #include "core/base/lock_check.h"
@@ -30,6 +32,24 @@ struct LogLevels : std::array<LogLevel, kLogCategories.size()> {
     LogLevels(LogLevel of_all) { fill(of_all); }
 };
 
+struct LogLine {
+    LogLevel level = LogLevel::info;
+    int64_t time = 0;  // nanoseconds since 1970
+    std::string system;
+    std::string category;
+    std::string text;
+    int64_t tag = 0;  // chosen by the program, for its own lines
+    size_t lost = 0;  // above 0: the number of lines that were dropped here; this one has no text yet
+};
+
+// What a line reports, if that can happen for each message. Subjects that differ only in words with digits are equal.
+struct LogTopic {
+    std::string_view group;    // a plural from a small set: "failures"
+    std::string_view subject;  // any text: "the database is down"
+    int64_t count = 10;        // of equal lines that are written before a pause
+    Nanos pause = 60 * kSecond;
+};
+
 class Logger {
   public:
     // Line breaks in a text are escaped, so each text is one line. The lines go to the queue. Without a queue, or if it
@@ -37,9 +57,9 @@ class Logger {
     Logger(std::string name, LogLevels levels, std::shared_ptr<LogQueue> queue = nullptr);
     ~Logger();
 
-    // file: that of the caller, which determines the category.
+    // Returns whether a line is written or kept. file: that of the caller, which determines the category.
     bool enabled(LogLevel level, const char *file = __builtin_FILE()) const {
-        return level >= lowest_ && level >= levels_[category_of(file)];
+        return level >= LogLevel::info || (level >= lowest_ && level >= levels_[category_of(file)]);
     }
     void log(LogLevel level, std::string_view text, const char *file = __builtin_FILE()) MOTET_OUTWARD;
 
@@ -55,6 +75,17 @@ class Logger {
     // Returns nothing if the line must be left out. Otherwise returns a text to append to the line.
     std::optional<std::string> admit(std::string_view kind, Nanos now, int64_t count = 10);
 
+    // Does the same for each subject of a topic. summarize() gives the number of lines that were left out.
+    std::optional<std::string> admit(LogLevel level, const LogTopic &topic, Nanos now,
+                                     const char *file = __builtin_FILE()) MOTET_OUTWARD;
+
+    // Writes one line for each subject whose pause has ended, if lines were left out. INT64_MAX ends all pauses.
+    void summarize(Nanos now) MOTET_OUTWARD;
+
+    // Returns up to 100 of the last lines of level info and above, the oldest first, whatever the levels are. Their
+    // texts are cut at 300 bytes. A category with many lines displaces only its own. Does not wait for the destination.
+    std::vector<LogLine> recent() const;
+
     void debug(std::string_view text, const char *file = __builtin_FILE()) MOTET_OUTWARD {
         log(LogLevel::debug, text, file);
     }
@@ -69,13 +100,13 @@ class Logger {
     }
 
   private:
-    struct Sink;
+    struct State;
     static size_t category_of(std::string_view file);
 
     LogLevels levels_;
     LogLevel lowest_;
     std::shared_ptr<LogQueue> queue_;
-    std::unique_ptr<Sink> sink_;
+    std::unique_ptr<State> state_;
 };
 
 }  // namespace motet

@@ -29,20 +29,17 @@ constexpr size_t kMostLogBytes = size_t{4} << 20;  // of the lines that wait for
 void count_dropped_log_line();
 uint64_t dropped_log_lines();
 
-struct LogLine {
-    LogLevel level = LogLevel::info;
-    int64_t time = 0;  // nanoseconds since 1970
-    std::string system;
-    std::string category;
-    std::string text;
-    int64_t tag = 0;  // chosen by the program, for its own lines
-    size_t lost = 0;  // above 0: the number of lines that were dropped here; this one has no text yet
-};
-
 // Returns the time of day, in nanoseconds since 1970.
 int64_t log_time();
 
-// Writes a line in the form of Logger. Does not wait for the reader of standard error.
+// Selects the form of the lines on standard error, which all systems of the process share.
+enum class LogFormat { text, json };
+void set_log_format(LogFormat format);
+
+// Returns a line in that form, with its line break.
+std::string format_log_line(const LogLine &line);
+
+// Writes a line to standard error. Does not wait for its reader.
 void print_log_line(const LogLine &line);
 
 class LogQueue {

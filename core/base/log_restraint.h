@@ -18,15 +18,14 @@ class LogRestraint {
     // Returns nothing if the line must be left out. Otherwise returns a text to append to the line: that it is the last
     // one for now, or how many were left out.
     std::optional<std::string> admit(Nanos now) {
-        uint64_t left_out = 0;
-        if (logged_ >= count_) {
-            if (now < quiet_until_ || count_ == 0) {
-                ++left_out_;
-                return std::nullopt;
-            }
+        if (now >= quiet_until_) {
             logged_ = 0;
-            left_out = std::exchange(left_out_, 0);
         }
+        if (logged_ >= count_) {
+            ++left_out_;
+            return std::nullopt;
+        }
+        const uint64_t left_out = std::exchange(left_out_, 0);
         quiet_until_ = now + pause_;
         std::string text = left_out > 0 ? " (" + std::to_string(left_out) + " more were not logged)" : "";
         if (++logged_ == count_) {
@@ -34,6 +33,10 @@ class LogRestraint {
         }
         return text;
     }
+
+    // Returns when the pause ends.
+    Nanos quiet_until() const { return quiet_until_; }
+    uint64_t left_out() const { return left_out_; }
 
   private:
     const int64_t count_;

@@ -106,8 +106,9 @@ class ErrorWriter {
             write_whole_line(line.text);
             (void)if_memory_allows([dropped = line.dropped_after] {
                 if (dropped > 0) {
-                    write_whole_line("motet: " + std::to_string(dropped) +
-                                     " lines of the log were dropped: standard error was not read in time\n");
+                    const std::string text =
+                        std::to_string(dropped) + " lines of the log were dropped: standard error was not read in time";
+                    write_whole_line(format_log_line({LogLevel::warning, log_time(), "motet", "system", text}));
                 }
             });
             lock.lock();

@@ -7,12 +7,14 @@
 #include "core/base/config/cluster_use.h"
 #include "core/base/standard_error.h"
 #include "core/base/trace/span_file.h"
+#include "core/base/version.h"
 #include "core/features/client/cluster_client.h"
 #include "core/features/client/receptionist.h"
 #include "core/features/contract/contracts.h"
 #include "core/features/map/maps.h"
 #include "core/node/cluster_hooks.h"
 #include "core/node/manage/metrics.h"
+#include "core/node/manage/prometheus.h"
 #include "core/node/modules.h"
 
 namespace motet {
@@ -40,6 +42,7 @@ Result<Ptr<Node>> Node::start(const Config &config, Seams seams, std::unique_ptr
         return std::move(system.status());
     }
     node->system_ = std::move(system.value());
+    node->started_ = node->system_->clock().now().wall;
     Node *self = node.get();
     node->begin_waiting();  // a shutdown can begin from here on, but must not end the parts that are still starting
     node->shutdown_ = make_counted<CoordinatedShutdown>(
@@ -102,21 +105,32 @@ Status Node::begin(std::unique_ptr<Transport> transport) {
                         std::string hindrance = cluster ? cluster->hindrance() : std::string();
                         return hindrance.empty() && singletons ? singletons->mismatch() : hindrance;
                     });
+    Result<Ptr<Console>> console = Console::open(*system_, cluster_, *health_);
+    if (!console.ok()) {
+        return std::move(console.status());
+    }
+    console_ = std::move(console.value());
     return control_.open(config, system_->log(), cluster_, *health_,
-                         {[this] { return metrics(); }, [this] { return Contracts::of(*system_).catalog(); }});
+                         {[this] { return metrics(); }, [this] { return Contracts::of(*system_).catalog(); },
+                          [this](std::string_view key) { return console_->snapshot(key); }});
 }
 
-Status Node::export_spans(std::unique_ptr<SpanSink> sink) {
-    const Config &config = system_->config();
-    Result<std::unique_ptr<SpanExporter>> exporter =
-        SpanExporter::start(system_->recorder(), system_->log(),
-                            {.flush_interval = config.duration("trace.flush-interval"),
-                             .resource = {{"service.name", system_->name()},
-                                          {"service.instance.id", system_->address().text()},
-                                          {"process.pid", static_cast<int64_t>(getpid())},
-                                          {"telemetry.sdk.name", std::string("motet")},
-                                          {"telemetry.sdk.language", config.text("system.language")}}},
-                            std::move(sink));
+// Without remoting, all processes of a service have the same address.
+std::vector<Attribute> Node::resource() const {
+    const std::string address = system_->address().text();
+    return {{"service.name", system_->name()},
+            {"service.instance.id", remoting_ ? address : address + "#" + std::to_string(system_->uid())},
+            {"process.pid", static_cast<int64_t>(getpid())},
+            {"telemetry.sdk.name", std::string("motet")},
+            {"telemetry.sdk.version", std::string(kEngineVersion)},
+            {"telemetry.sdk.language", system_->config().text("system.language")}};
+}
+
+Status Node::export_spans(std::unique_ptr<OtlpSink> sink) {
+    Result<std::unique_ptr<SpanExporter>> exporter = SpanExporter::start(
+        system_->recorder(), system_->log(),
+        {.flush_interval = system_->config().duration("trace.flush-interval"), .resource = resource()},
+        std::move(sink));
     if (!exporter.ok()) {
         return std::move(exporter.status());
     }
@@ -174,12 +188,20 @@ Result<std::vector<PeerReport>> Node::peers() const {
     return reports;
 }
 
-Result<std::string> Node::metrics() const {
+Result<std::vector<Metric>> Node::metric_values() const {
     Result<std::vector<PeerReport>> reports = remoting_ ? peers() : std::vector<PeerReport>();
     if (!reports.ok()) {
         return std::move(reports.status());
     }
-    return metrics_text(*system_, cluster_, remoting_, reports.value());
+    return collect_metrics({*system_, *health_, started_, cluster_.get(), remoting_.get(), reports.value()});
+}
+
+Result<std::string> Node::metrics() const {
+    Result<std::vector<Metric>> values = metric_values();
+    if (!values.ok()) {
+        return std::move(values.status());
+    }
+    return prometheus_text(values.value());
 }
 
 void Node::before_end(std::function<void()> call) {

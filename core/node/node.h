@@ -16,8 +16,10 @@
 #include "core/features/partition/singletons.h"
 #include "core/local/actor/system.h"
 #include "core/local/shutdown/coordinated_shutdown.h"
+#include "core/node/console/console.h"
 #include "core/node/manage/control.h"
 #include "core/node/manage/health.h"
+#include "core/node/manage/metric.h"
 #include "core/node/termination.h"
 #include "core/remote/peer/remoting.h"
 
@@ -40,13 +42,21 @@ class Node final : public RefCounted {
     // remoting), CLOSED.
     Result<std::vector<PeerReport>> peers() const;
 
-    // Returns its metrics, see metrics_text(). Errors: CLOSED, TIMEOUT.
+    // Return its metrics, as values and as text for Prometheus. Errors: CLOSED, TIMEOUT.
+    Result<std::vector<Metric>> metric_values() const;
     Result<std::string> metrics() const;
 
+    // Returns the time of its start, since 1970.
+    Nanos started() const { return started_; }
+
+    // Returns the attributes by which OpenTelemetry identifies this node.
+    std::vector<Attribute> resource() const;
+
     Health &health() { return *health_; }
+    Console &console() { return *console_; }
 
     // Sends finished spans to a sink, until the end. Errors: NO_THREAD.
-    Status export_spans(std::unique_ptr<SpanSink> sink);
+    Status export_spans(std::unique_ptr<OtlpSink> sink);
 
     // Sets a function that is called once, when no further request is answered. Everything else still works then.
     void before_end(std::function<void()> call);
@@ -92,12 +102,14 @@ class Node final : public RefCounted {
     Status end(Nanos deadline);
 
     Ptr<System> system_;
+    Nanos started_ = 0;
     Ptr<Remoting> remoting_;
     Ptr<Cluster> cluster_;
     Ptr<Singletons> singletons_;  // if it has a cluster
     Ptr<CoordinatedShutdown> shutdown_;
     std::unique_ptr<SpanExporter> exporter_;
     std::optional<Health> health_;
+    Ptr<Console> console_;
     Control control_;
     Termination termination_;
 

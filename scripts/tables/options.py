@@ -20,6 +20,7 @@ TYPES = {
     "supervision.on.<CODE>": "directives",
     "process.command": "command",
     "process.environment.<NAME>": "variables",
+    "process.max-memory": "text",
     "partitions.preferred": "numbers",
     "remote": "text",
     "router.use-roles": "list",
@@ -124,8 +125,8 @@ def features():
             "supervised", "Supervision", "Returns props with rules for the failures of the actor (docs/actors.md).",
             None, [], below("supervision"), False),
         Feature(
-            "with_mailbox", "Mailbox", "Returns props with another mailbox or stash.",
-            None, [], [option("mailbox", "name"), *below("mailbox"), option("stash-capacity")], False),
+            "with_mailbox", "Mailbox", "Returns props with another mailbox, stash or size of batches.",
+            None, [], [option("mailbox", "name"), *below("mailbox"), option("stash-capacity"), option("batch-size")], False),
         Feature(
             "on_node", None, "Returns props whose actor is created on another node. They name a type that is registered there (docs/remoting.md).",
             None, required("remote", "address", "the address of the node, such as motet.tcp://System@host:2552"), [], False),

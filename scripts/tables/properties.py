@@ -7,7 +7,7 @@ from tables.types import arguments
 
 #: The headings in motet/actor.h, and the first parts of the keys below them.
 GROUPS = {
-    "Execution:": ("dispatcher", "mailbox", "stash-capacity"),
+    "Execution:": ("dispatcher", "mailbox", "stash-capacity", "batch-size"),
     "Supervision determines what happens when the actor fails:": ("supervision",),
     "Placement:": ("remote", "singleton", "partitions"),
     "A worker process:": ("process",),
@@ -38,6 +38,8 @@ class Property:
                 return self.accepts.replace("..", " to ")
             case "duration":
                 return "a duration"
+            case "size":
+                return "a size, such as 2GiB"
             case "choice":
                 return " or ".join(self.accepts.replace("|", ", ").rsplit(", ", 1))
             case "own":

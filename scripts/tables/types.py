@@ -9,7 +9,7 @@ OUTSIDE = ("sender", "optional_sender", "any")
 #: A message within the payload.
 INNER = ("message", "optional_message")
 
-MODULES = "message cluster remote router map topic load ticket partition client contract".split()
+MODULES = "message cluster remote router map topic load ticket partition client contract console".split()
 #: The namespaces in C++, Python and Java that do not have the name of their module. Empty: that of Motet itself.
 NAMESPACES = {"message": "", "remote": "remoting", "contract": ""}
 

@@ -194,7 +194,7 @@ static void durations(void) {
         CHECK_ERROR(MOTET_E_INVALID, named, motet_ref_ask(ref, times.type, NULL, 0, bad[i], NULL, 0, &future));
         CHECK(future == NULL);
     }
-    CHECK_CODE(MOTET_E_INVALID, motet_dispatcher_ask(dispatcher, ref, 1, times.type, NULL, 0, -1, NULL, 0));
+    CHECK_CODE(MOTET_E_INVALID, motet_dispatcher_ask(dispatcher, ref, 1, times.type, NULL, 0, -1, NULL, NULL, 0));
     motet_dispatcher_free(dispatcher);
     CHECK_ERROR(MOTET_E_INVALID, "timeout_ms -1", motet_system_close(system, -1));
     CHECK_ERROR(MOTET_E_INVALID, "timeout_ms -9223372036854775808", motet_system_close(system, INT64_MIN));

@@ -250,7 +250,7 @@ static void a_state_tells_more_in_fields_and_as_json(void) {
     CHECK(strstr(json, address) != NULL && strstr(json, "\"roles\":[\"seed\"]") != NULL);
     CHECK(strstr(json, "\"converged\":true") != NULL);
     motet_cluster_state_free(state);
-    char metrics[16384];
+    static char metrics[65536];
     const int64_t length = motet_system_metrics(first, metrics, sizeof metrics);
     CHECK(length > 0 && length == (int64_t)strlen(metrics));
     CHECK(strstr(metrics, "\nmotet_cluster_members{status=\"up\"} 1\n") != NULL);

@@ -104,9 +104,11 @@ static int32_t relay_on(motet_context_t *context, const motet_message_t *message
 static int32_t create(motet_context_t *context, void *argument, void **state) {
     CHECK(motet_context_message(context) == NULL);
     relay_t *relay = argument;
-    /* No message is being handled, so the call fails and the state still belongs to the caller. */
+    /* No message is being handled, so the call fails and the state still belongs to the caller. The ask is
+     * canceled. */
     CHECK_CODE(MOTET_E_INVALID_STATE,
-               motet_context_then(context, ask_other(context, relay, "early"), give_answer, NULL, end_visit));
+               motet_context_then(context, ask_for(motet_context_self(context), relay->world->word, "early"),
+                                  give_answer, NULL, end_visit));
     atomic_fetch_add(&relay->instances, 1);
     *state = argument;
     return MOTET_OK;
@@ -115,6 +117,11 @@ static int32_t create(motet_context_t *context, void *argument, void **state) {
 static void destroy(void *state) {
     relay_t *relay = state;
     atomic_fetch_sub(&relay->instances, 1);
+}
+
+/* Each instance cancels one ask. */
+static void expect_instance(const world_t *world) {
+    CHECK_OK(motet_dead_letter_watch_expect(world->letters, MOTET_E_CANCELED, world->word, 1, PATIENCE_MS));
 }
 
 static motet_ref_t *spawn_relay(relay_t *relay, const char *key, const char *value) {
@@ -126,10 +133,7 @@ static motet_ref_t *spawn_relay(relay_t *relay, const char *key, const char *val
     motet_ref_t *ref = NULL;
     CHECK_OK(motet_system_spawn(relay->world->system, props, NULL, &ref));
     motet_props_free(props);
-    expect(relay->world, relay->world->word, "early");
-    CHECK_CODE(MOTET_E_STOPPED, motet_probe_reply(relay->world->probe, relay->world->word, NULL, 0));
-    CHECK_OK(
-        motet_dead_letter_watch_expect(relay->world->letters, MOTET_E_STOPPED, relay->world->word, 1, PATIENCE_MS));
+    expect_instance(relay->world);
     return ref;
 }
 
@@ -224,7 +228,7 @@ static void a_failure_is_one_of_the_actor(const world_t *world) {
     /* The ask fails. After the restart, there is another instance. */
     CHECK_ERROR(MOTET_E_TIMEOUT, "no answer within 50 ms", motet_future_wait(lost));
     motet_future_free(lost);
-    expect(world, world->word, "early");
+    expect_instance(world);
     CHECK(atomic_load(&relay.continued) == 1);
     relay.timeout_ms = PATIENCE_MS;
     end_relay(&relay, ref);
@@ -237,7 +241,7 @@ static void an_instance_that_ends_goes_on_with_nothing(const world_t *world) {
     expect(world, world->word, "first");
     motet_ref_t *asker = motet_ref_retain(motet_message_sender(motet_probe_message(world->probe, 0)));
     CHECK_CODE(MOTET_OK, tell(ref, world->other, "fail"));
-    expect(world, world->word, "early"); /* the next instance */
+    expect_instance(world); /* the next instance */
     CHECK(atomic_load(&relay.waiting) == 0);
     CHECK_CODE(MOTET_E_STOPPED, tell(asker, world->word, "too late"));
     motet_ref_free(asker);
@@ -406,9 +410,9 @@ static int32_t misuse(motet_context_t *context, const motet_message_t *message, 
     }
     /* The state still belongs to the caller. Freeing it here would be an error. */
     CHECK_CODE(MOTET_E_INVALID, motet_context_then(context, NULL, take_one, &world, free));
-    CHECK_CODE(MOTET_E_INVALID, motet_context_then(context, ask_for(motet_probe_ref(world->probe), world->word, "a"),
-                                                   NULL, &world, free));
-    CHECK_CODE(MOTET_E_INVALID, motet_context_then(NULL, ask_for(motet_probe_ref(world->probe), world->word, "b"),
+    CHECK_CODE(MOTET_E_INVALID,
+               motet_context_then(context, ask_for(motet_context_self(context), world->word, "a"), NULL, &world, free));
+    CHECK_CODE(MOTET_E_INVALID, motet_context_then(NULL, ask_for(motet_context_self(context), world->word, "b"),
                                                    take_one, &world, free));
     return motet_context_reply(context, world->word, NULL, 0);
 }
@@ -418,10 +422,7 @@ static void bad_uses_are_refused(const world_t *world) {
     motet_future_t *future = ask_for(ref, world->word, "go");
     CHECK_OK(motet_future_wait(future));
     motet_future_free(future);
-    expect(world, world->word, "a");
-    CHECK_CODE(MOTET_E_STOPPED, motet_probe_reply(world->probe, world->word, NULL, 0)); /* the ask was cancelled */
-    expect(world, world->word, "b");
-    CHECK_CODE(MOTET_E_STOPPED, motet_probe_reply(world->probe, world->word, NULL, 0));
+    CHECK_OK(motet_dead_letter_watch_expect(world->letters, MOTET_E_CANCELED, world->word, 2, PATIENCE_MS));
     motet_ref_free(ref);
 }
 

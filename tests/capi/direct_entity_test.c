@@ -240,7 +240,7 @@ static void the_successor_of_an_entity_gets_its_direct_messages_in_order(void) {
     CHECK_CODE(MOTET_TYPE_POST_STOP, got->type);
     send_work(&polled, orders, 4);
     motet_ref_t *asker = NULL;
-    CHECK_OK(motet_direct_ask(polled.dispatcher, orders, 9, polled.type, 60000, 0, &asker));
+    CHECK_OK(motet_direct_ask(polled.dispatcher, orders, 9, polled.type, 60000, 0, NULL, &asker));
     CHECK_CODE(MOTET_OK, motet_direct_return(entity.self, state, NULL, polled.type, work(2), WORK_SIZE, NULL, 0));
     CHECK_CODE(MOTET_OK, motet_direct_return(entity.self, state, asker, polled.type, work(3), WORK_SIZE, NULL, 0));
     CHECK_CODE(MOTET_OK, complete(&polled, entity.number, 1));
@@ -351,9 +351,10 @@ static void an_ask_that_was_handed_over_ends_like_any_other(void) {
     const made_t actor = expect_start(&polled);
     borrow(&polled, actor);
     motet_ref_t *asks[5];
-    CHECK_ERROR(MOTET_E_INVALID, "above 0", motet_direct_ask(polled.dispatcher, plain, 9, polled.type, 0, 0, asks));
+    CHECK_ERROR(MOTET_E_INVALID, "above 0",
+                motet_direct_ask(polled.dispatcher, plain, 9, polled.type, 0, 0, NULL, asks));
     for (uint64_t i = 0; i < 5; i++) {
-        CHECK_OK(motet_direct_ask(polled.dispatcher, plain, i, polled.type, 5000, i == 0 ? 4000 : 0, &asks[i]));
+        CHECK_OK(motet_direct_ask(polled.dispatcher, plain, i, polled.type, 5000, i == 0 ? 4000 : 0, NULL, &asks[i]));
     }
 
     pass_ms(990);

@@ -152,7 +152,7 @@ static void a_full_direct_mailbox_refuses_all_messages_until_there_is_room(void)
     polled_t polled = begin();
     motet_ref_t *actor = spawn_lent(&polled);
     CHECK_CODE(MOTET_E_INVALID,
-               motet_direct_dead_letter(actor, MOTET_E_TIMEOUT, NULL, NULL, polled.type, NULL, 0, NULL, 0));
+               motet_direct_dead_letter(actor, MOTET_E_GATED, NULL, NULL, polled.type, NULL, 0, NULL, 0));
     CHECK_CODE(MOTET_E_MAILBOX_FULL,
                motet_direct_dead_letter(actor, MOTET_E_MAILBOX_FULL, NULL, NULL, polled.type, NULL, 0, NULL, 0));
     CHECK_CODE(MOTET_DELIVERY_RECALL, next(&polled)->kind);
@@ -207,7 +207,7 @@ static void the_thread_that_asks_takes_the_reply_itself(void) {
     motet_ref_t *answers = spawn(polled.system, "echo", echo, NULL);
     for (uint64_t number = 1; number <= 1000; number++) {
         CHECK_CODE(MOTET_OK, motet_dispatcher_ask(polled.dispatcher, answers, number, polled.type, NULL, 0, PATIENCE_MS,
-                                                  NULL, 0));
+                                                  NULL, NULL, 0));
         CHECK_CODE(1, motet_dispatcher_await(polled.dispatcher, polled.batch, number, PATIENCE_MS));
         CHECK(delivery(&polled, 0)->kind == MOTET_DELIVERY_REPLY && delivery(&polled, 0)->correlation == number);
     }
@@ -215,7 +215,7 @@ static void the_thread_that_asks_takes_the_reply_itself(void) {
 
     motet_ref_t *silent = spawn_polled(&polled, ACTOR, "silent");
     CHECK_CODE(MOTET_OK,
-               motet_dispatcher_ask(polled.dispatcher, silent, 1, polled.type, NULL, 0, PATIENCE_MS, NULL, 0));
+               motet_dispatcher_ask(polled.dispatcher, silent, 1, polled.type, NULL, 0, PATIENCE_MS, NULL, NULL, 0));
     CHECK_CODE(0, motet_dispatcher_await(polled.dispatcher, polled.batch, 1, 1));
     CHECK_CODE(MOTET_OK, motet_ref_stop(silent));
     expect(&polled, ACTOR, MOTET_TYPE_POST_STOP);

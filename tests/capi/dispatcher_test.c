@@ -13,7 +13,7 @@ static void the_record_is_laid_out_as_documented(void) {
     CHECK(offsetof(motet_delivery_t, sender) == 24 && offsetof(motet_delivery_t, self) == 32);
     CHECK(offsetof(motet_delivery_t, data_offset) == 40 && offsetof(motet_delivery_t, data_size) == 48);
     CHECK(offsetof(motet_delivery_t, index) == 56 && offsetof(motet_delivery_t, arrival) == 60);
-    CHECK(offsetof(motet_delivery_t, trace) == 64 && offsetof(motet_delivery_t, padding) == 90);
+    CHECK(offsetof(motet_delivery_t, trace) == 64 && offsetof(motet_delivery_t, flags) == 90);
 }
 
 static void messages_come_in_batches(void) {
@@ -40,6 +40,37 @@ static void messages_come_in_batches(void) {
     motet_ref_free(ref);
     end(&polled);
     probe_free(sender);
+}
+
+static void a_large_payload_is_shared(void) {
+    polled_t polled = begin();
+    motet_ref_t *ref = spawn_polled(&polled, 7, "worker");
+    expect(&polled, 7, MOTET_TYPE_PRE_START);
+    motet_payload_t *sent = motet_payload_new(MOTET_LARGE_PAYLOAD);
+    uint8_t *data = motet_payload_data(sent);
+    memset(data, 'a', MOTET_LARGE_PAYLOAD);
+    motet_ref_tell(ref, NULL, polled.type, data, MOTET_LARGE_PAYLOAD, NULL, 0);
+    take_together(&polled, 7, 1);
+    CHECK(delivery(&polled, 0)->data_offset == (uintptr_t)data && motet_batch_arena_size(polled.batch) == 0);
+    motet_batch_complete(polled.batch);
+
+    const motet_type_t other = motet_system_type(polled.system, "test.OtherLarge");
+    motet_ref_tell(ref, NULL, other, data, MOTET_LARGE_PAYLOAD, NULL, 0);
+    motet_payload_free(sent);
+    take_together(&polled, 7, 1);
+    const uint8_t *copy = (const uint8_t *)(uintptr_t)delivery(&polled, 0)->data_offset;
+    CHECK(copy != data && delivery(&polled, 0)->type == other);
+    CHECK(motet_payload_retain(copy + 1, MOTET_LARGE_PAYLOAD) == NULL);
+    CHECK(motet_payload_retain((const uint8_t *)&other, 1) == NULL && motet_payload_retain(NULL, 0) == NULL);
+    CHECK(motet_payload_new(SIZE_MAX) == NULL && motet_payload_data(NULL) == NULL);
+    CHECK_CODE(0, motet_payload_arrays(copy, MOTET_LARGE_PAYLOAD, NULL, 0));
+    CHECK_CODE(MOTET_E_INVALID, motet_payload_arrays(NULL, 1, NULL, 0));
+    motet_payload_t *kept = motet_payload_retain(copy + 1, 10);
+    motet_batch_complete(polled.batch);
+    motet_ref_free(ref);
+    end(&polled);
+    CHECK(motet_payload_data(kept) == copy && copy[MOTET_LARGE_PAYLOAD - 1] == 'a');
+    motet_payload_free(kept);
 }
 
 static void an_actor_is_in_one_batch_at_a_time(void) {
@@ -97,7 +128,8 @@ static void unhandled_deliveries_become_dead_letters(void) {
     CHECK_CODE(MOTET_E_UNHANDLED, record_number(record, "cause"));
 
     /* The reply to an ask of the same dispatcher comes back to it. */
-    CHECK_CODE(MOTET_OK, motet_dispatcher_ask(polled.dispatcher, ref, 42, polled.type, NULL, 0, PATIENCE_MS, NULL, 0));
+    CHECK_CODE(MOTET_OK,
+               motet_dispatcher_ask(polled.dispatcher, ref, 42, polled.type, NULL, 0, PATIENCE_MS, NULL, NULL, 0));
     CHECK_CODE(polled.type, next(&polled)->type);
     CHECK_CODE(MOTET_OK, motet_dispatcher_unhandled(polled.dispatcher, 5, 0, "field \"a\" is missing"));
     CHECK_CODE(MOTET_OK, motet_dispatcher_complete(polled.dispatcher, 5, 1, MOTET_OK, NULL));
@@ -179,18 +211,20 @@ static void answers_and_failures_come_as_deliveries(void) {
     polled_t polled = begin();
     motet_ref_t *ref = spawn(polled.system, "answerer", answer, NULL);
     CHECK_CODE(MOTET_OK, motet_dispatcher_ask(polled.dispatcher, ref, 42, polled.type, (const uint8_t *)"?", 1,
-                                              PATIENCE_MS, NULL, 0));
+                                              PATIENCE_MS, NULL, NULL, 0));
     const motet_delivery_t *got = next(&polled);
     CHECK_CODE(MOTET_DELIVERY_REPLY, got->kind);
     CHECK(got->correlation == 42 && got->type == polled.type && got->data_size == 3);
     CHECK(memcmp(motet_batch_arena(polled.batch) + got->data_offset, "yes", 3) == 0);
-    CHECK_CODE(MOTET_OK, motet_dispatcher_ask(polled.dispatcher, ref, 43, polled.type, NULL, 0, 20, NULL, 0));
+    CHECK_CODE(MOTET_OK, motet_dispatcher_ask(polled.dispatcher, ref, 43, polled.type, NULL, 0, 20, NULL, NULL, 0));
     got = next(&polled);
     CHECK_CODE(MOTET_DELIVERY_FAILURE, got->kind);
     CHECK_CODE(MOTET_E_TIMEOUT, got->type);
     CHECK(got->correlation == 43 && got->data_size > 0);
-    CHECK_CODE(MOTET_E_INVALID, motet_dispatcher_ask(polled.dispatcher, NULL, 1, polled.type, NULL, 0, 20, NULL, 0));
-    CHECK_CODE(MOTET_E_INVALID, motet_dispatcher_ask(polled.dispatcher, ref, 1, polled.type, NULL, 0, 0, NULL, 0));
+    CHECK_CODE(MOTET_E_INVALID,
+               motet_dispatcher_ask(polled.dispatcher, NULL, 1, polled.type, NULL, 0, 20, NULL, NULL, 0));
+    CHECK_CODE(MOTET_E_INVALID,
+               motet_dispatcher_ask(polled.dispatcher, ref, 1, polled.type, NULL, 0, 0, NULL, NULL, 0));
     motet_ref_free(ref);
     end(&polled);
 }
@@ -530,6 +564,7 @@ int main(int argc, char **argv) {
     static const test_t tests[] = {
         TEST(the_record_is_laid_out_as_documented),
         TEST(messages_come_in_batches),
+        TEST(a_large_payload_is_shared),
         TEST(an_actor_is_in_one_batch_at_a_time),
         TEST(a_failure_is_supervised_and_the_rest_goes_back),
         TEST(unhandled_deliveries_become_dead_letters),

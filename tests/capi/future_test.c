@@ -146,8 +146,9 @@ static void bad_uses_are_refused(const world_t *world) {
     CHECK_CODE(MOTET_E_INVALID, motet_future_poll(NULL, NULL));
     CHECK_ERROR(MOTET_E_INVALID, "future", motet_future_wait_for(NULL, 0));
     CHECK_CODE(MOTET_E_INVALID, motet_future_pipe(NULL, ref, NULL));
-    CHECK_CODE(MOTET_E_INVALID, motet_future_pipe(ask_for(ref, world->word, "la"), NULL, NULL));
+    future = ask_for(ref, world->word, "la");
     expect(world, world->word, "la");
+    CHECK_CODE(MOTET_E_INVALID, motet_future_pipe(future, NULL, NULL));
     CHECK_CODE(MOTET_E_STOPPED, motet_probe_reply(world->probe, world->word, NULL, 0));
     future = ask_for(ref, world->word, "la");
     CHECK_ERROR(MOTET_E_INVALID, "-1", motet_future_wait_for(future, -1));

@@ -7,6 +7,7 @@ static motet_system_t *start_logged(motet_log_t *log, const char *name) {
     motet_config_t *config = motet_config_new();
     CHECK_OK(motet_config_set(config, "remote.enabled", "off"));
     CHECK_OK(motet_config_set(config, "system.name", name));
+    CHECK_OK(motet_config_set(config, "log.failure-count", "50"));
     CHECK_OK(motet_config_set_log(config, log));
     motet_system_t *system = NULL;
     CHECK_OK(motet_system_start(config, &system));
@@ -72,6 +73,9 @@ static void systems_share_a_log_that_a_thread_reads_to_its_end(void) {
         char *answer = NULL;
         CHECK_SOON((answer = ask(ref, MOTET_TYPE_IDENTIFY, "")) != NULL);
         free(answer);
+        for (int traces = 0; traces < 60; traces++) {
+            CHECK_CODE(traces < 50, motet_log_admit_stack_trace(system, "the till is empty"));
+        }
         motet_ref_free(ref);
         end_system(system);
     }

@@ -336,6 +336,19 @@ TEST(CppArrays, ElementsAreTakenFromAnyLayout) {
     EXPECT_TRUE(read<motet::AnyArray>(written(half)).is<motet::BFloat16>());
 }
 
+TEST(CppArrays, LargeArrayIsAViewOfItsPayload) {
+    const motet::Array<float> sent({100'000}, std::vector<float>(100'000, 1.5F));
+    const std::vector<std::uint8_t> bytes = bytes_of(written(sent));
+    motet_payload_t *payload = motet_payload_new(bytes.size());
+    std::uint8_t *data = motet_payload_data(payload);
+    std::copy(bytes.begin(), bytes.end(), data);
+    const motet::AnyArray view(motet::DType::f32, sent.shape(), std::span(data, bytes.size()).last(400'000));
+    motet_payload_free(payload);
+    EXPECT_EQ(view.bytes().data(), data + 64);
+    EXPECT_EQ(view, sent);
+    EXPECT_EQ(read<motet::Array<float>>(written(sent)), sent);
+}
+
 TEST(CppArrays, MistakesAreNamed) {
     const motet::Array<float> row({2}, {1, 2});
     EXPECT_EQ(error_of([] {

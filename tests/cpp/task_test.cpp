@@ -198,7 +198,7 @@ TEST(CppTask, AnErrorIsThrownWhereItWaits) {
             return world.system.ask<Text>(guest, Visit{host, name}, patience);
         };
         EXPECT_TRUE(visit(nobody).get().text.starts_with("STOPPED: ask to "));
-        EXPECT_TRUE(visit(world.host.ref(), "hasty").get().text.ends_with("no answer within 30 ms"));
+        EXPECT_NE(visit(world.host.ref(), "hasty").get().text.find(": no answer within 30 ms"), std::string::npos);
         (void)world.host.expect<Greet>(patience);
         auto failing = visit(world.host.ref());
         (void)world.host.expect<Greet>(patience);

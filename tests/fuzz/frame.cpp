@@ -31,12 +31,13 @@ void envelope(Bytes body) {
     require(again.target == read.target && again.type == read.type && again.has_sender == read.has_sender &&
                 (!read.has_sender || again.sender == read.sender) && again.selection == read.selection &&
                 again.hops == read.hops && same_bytes(again.trace, read.trace) && again.same_trace == read.same_trace &&
-                same_bytes(again.payload, read.payload),
+                same_bytes(again.payload, read.payload) && again.call.time_left == read.call.time_left &&
+                again.call.items == read.call.items && again.call.bytes == read.call.bytes,
             "an envelope comes back as it was");
 }
 
 void system(Bytes body) {
-    System read;
+    wire::System read;
     if (read_system(body, read) != nullptr) {
         return;
     }
@@ -66,6 +67,21 @@ void any_record(Bytes body) {
     envelope(body);
     system(body);
     large(body);
+    if (CallUpdate update; read_call(body, update) == nullptr) {
+        ByteBuffer out;
+        write_call(out, update);
+        require(same_bytes(body_of(out), body), "a record about a call comes back as it was");
+    }
+    if (AskPlace place; read_place(body, place) == nullptr) {
+        ByteBuffer out;
+        write_place(out, place);
+        require(same_bytes(body_of(out), body), "a place comes back as it was");
+    }
+    if (Trail trail; read_trail(body, trail) == nullptr) {
+        ByteBuffer out;
+        write_trail(out, trail);
+        require(same_bytes(body_of(out), body), "a trail comes back as it was");
+    }
     if (Piece piece; read_piece(body, piece) == nullptr) {
         require(!piece.bytes.empty() && piece.bytes.size() < body.size(), "a piece stands within the bytes");
     }

@@ -40,7 +40,8 @@ def read_seeds():
         if data[5:6] == bytes([RECORDS]) and data[6] < 3:
             seeds.append((data[6], split_records(data[HEADER:])))
     for folder, target, name in (("cluster_packet", "/system/cluster", "cluster.Packet"), ("map_exchange", "/user/target", "map.Exchange"),
-                                 ("signal", "/user/target", "Broadcast")):
+                                 ("signal", "/user/target", "Broadcast"), ("console_part", "/system/console", "console.Question"),
+                                 ("console_part", "/system/console", "console.Answer")):
         for file in sorted((CORPUS / folder).iterdir()):
             payload = file.read_bytes()
             if folder == "cluster_packet":  # valid for any node at the address

@@ -22,6 +22,7 @@ MAX_32, MAX_64 = (1 << 32) - 1, (1 << 64) - 1
 NEVER = MAX_64 - 1
 MAX_GROWTH = 50  # MB for one attack; twice as much for all, because the C library keeps part of what is free
 MAX_LINES = 100
+MAX_DEAD_LETTER_LINES = 200
 FILES = 200  # that the node may open, in the tests of connections
 REMEMBERED = 1024  # peers that have closed their connections
 SPARED = "/user/target"  # no attack floods this actor
@@ -136,6 +137,9 @@ ATTACKS = {
     "greatest numbers": flood(ORDINARY, lambda n: record(0x81 + n % 3, struct.pack("<I", MAX_32 >> n % 32) + b"/user/a"), 1000),
     "types in full": flood(ORDINARY, lambda n: envelope(NOBODY, f"t{n}".ljust(255, "x")), 70_000),
     "types that an actor takes": flood(ORDINARY, lambda n: envelope(ECHO, f"t{n}".ljust(255, "x")), 70_000),
+    "cancels of unknown asks": flood(CONTROL, lambda n: record(0x07, struct.pack("<BQQQ", 1 + n % 4, n, MAX_64, MAX_64)), 300_000),
+    "streams with the greatest numbers": flood(ORDINARY, lambda n: envelope(
+        ECHO, "hostile.Question", sender=f"/temp/$a#{n % 7 + 1}", sections=section(0x05, struct.pack("<QQQ", *[MAX_64] * 3))), 5_000),
     "selections": flood(ORDINARY, lambda n: envelope("/", "hostile.Order", sections=section(0x82, SELECTION)), 200),
     "selections as senders": ask_for_many_answers,
     "hops": flood(ORDINARY, lambda n: envelope(NOBODY, "hostile.Order", sections=section(3, b"%d" % MAX_64 + b" /a" * 1300)), 5000),
@@ -268,7 +272,9 @@ class LowLimits(Attacked):
         begin = node.memory()
         self.run_attacks(node, lambda _: MAX_GROWTH)
         self.assertLess(node.memory() - begin, 2 * MAX_GROWTH, "MB more, by all attacks")
-        self.assertLess(node.log().count("\n"), MAX_LINES, node.log()[:20_000])
+        dead_letters = node.log().count(" dead letter, cause ")  # each cause and target has its own limit
+        self.assertLess(dead_letters, MAX_DEAD_LETTER_LINES, node.log()[:20_000])
+        self.assertLess(node.log().count("\n") - dead_letters, MAX_LINES, node.log()[:20_000])
         self.assertEqual(node.close(), 0)
 
     def test_peers_that_have_left_are_forgotten(self):
@@ -280,7 +286,12 @@ class LowLimits(Attacked):
 
         with concurrent.futures.ThreadPoolExecutor(8) as pool:
             list(pool.map(call, range(2 * REMEMBERED)))
-        self.wait_for(lambda: node.control("metrics").count("\nmotet_remote_phi{") <= REMEMBERED, node.log)
+        self.assertEqual(node.control("metrics").count("\nmotet_remote_phi{"), 1)  # strangers share one series
+
+        def known():
+            return sum(count for name, count in node.counters().items() if name.startswith("motet_remote_associations{"))
+
+        self.wait_for(lambda: known() <= REMEMBERED, node.log)
 
 
 if __name__ == "__main__":

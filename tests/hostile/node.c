@@ -1,5 +1,6 @@
 /* A node for the tests with hostile peers. Its actors /user/echo and /user/target reply to asks. It also asks actors of
- * other nodes. A hostile.Fetch gets a reply of 1 MiB.
+ * other nodes. A hostile.Fetch gets a reply of 1 MiB. /user/relay waits 3 s for the actor whose path is in its message,
+ * and prints the error.
  *
  *   hostile_node [KEY VALUE]...
  *
@@ -28,6 +29,26 @@ static int32_t echo(motet_context_t *context, const motet_message_t *message, vo
         motet_context_reply(context, question_, motet_message_data(message), motet_message_size(message));
     } else if (motet_message_type(message) == fetch_) {
         motet_context_reply(context, question_, zeros_, sizeof zeros_);
+    }
+    return MOTET_OK;
+}
+
+/* The question is its own full path. */
+static int32_t relay(motet_context_t *context, const motet_message_t *message, void *system) {
+    char path[256];
+    motet_ref_t *ref = NULL;
+    motet_future_t *future = NULL;
+    if (motet_message_type(message) == question_) {
+        snprintf(path, sizeof path, "%.*s", (int)motet_message_size(message),
+                 (const char *)motet_message_data(message));
+        must(motet_system_ref(system, path, &ref));
+        motet_ref_path(motet_context_self(context), path, sizeof path);
+        must(motet_ref_ask(ref, question_, (const uint8_t *)path, strlen(path) + 1, 3000, NULL, 0, &future));
+        motet_error_t *error = motet_future_wait(future);
+        puts(error == NULL ? "answered" : motet_error_message(error));
+        motet_error_free(error);
+        motet_future_free(future);
+        motet_ref_free(ref);
     }
     return MOTET_OK;
 }
@@ -62,6 +83,10 @@ int main(int argc, char **argv) {
     must(motet_system_spawn(system, props, "echo", NULL));
     must(motet_system_spawn(system, props, "target", NULL));
     must(motet_system_register_actor(system, "hostile.Worker", props));
+    motet_props_free(props);
+    props = motet_props_new(relay, system);
+    must(motet_props_set(props, "dispatcher", "blocking"));
+    must(motet_system_spawn(system, props, "relay", NULL));
     motet_props_free(props);
     char line[512];
     setvbuf(stdout, NULL, _IOLBF, 0);

@@ -11,6 +11,7 @@ from world import PATIENCE
 MAX_GROWTH = 20  # MB
 MAX_LINES = 30
 GET = b"GET /metrics HTTP/1.1\r\nHost: a\r\n"
+SNAPSHOT = b"GET /console/snapshot?key=%b HTTP/1.1\r\nHost: localhost\r\n\r\n"
 
 
 def drip(connection):
@@ -42,6 +43,8 @@ REQUESTS = {
     "broken line": send_all(b"GET\r\n\r\n", b" / HTTP/1.1\r\n\r\n", b"\r\n" * 10_000),
     "many requests": send_all((GET + b"\r\n") * 200),
     "answers that are not read": lambda connection: connection.sendall((GET + b"\r\n") * 10_000),
+    "many snapshots": send_all(*(SNAPSHOT % key for key in (b"", b"%00", b"%ff%1b%22", b"%", b"a" * 8000) * 4)),
+    "snapshots that are not awaited": lambda connection: connection.sendall(SNAPSHOT % b"a" * 100),
 }
 COMMANDS = {
     "silent": lambda connection: connection.recv(1),
@@ -49,6 +52,7 @@ COMMANDS = {
     "broken": send_all(bytes(range(255, -1, -1)) * 10),
     "unknown": send_all(b"json json json\n"),
     "several": send_all(b"status\n" * 1000),
+    "key": send_all(b"snapshot " + b"\xff\x1b\"" * 1000 + b"\n"),
     "gone at once": lambda connection: connection.sendall(b"metrics\n"),
 }
 

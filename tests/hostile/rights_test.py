@@ -4,22 +4,23 @@ The tables list the required rights. A kind or type in the source without a row 
 """
 import pathlib
 import re
+import struct
 
 import world
-from peer import ORDINARY, REJECT, WELCOME, Peer, Refused, envelope
+from peer import ORDINARY, REJECT, WELCOME, Peer, Refused, envelope, record, section
 from samples import CLIENT, ECHO, MEMBER, NOBODY, RECORDS, SELF, SYSTEM
 from world import UNTRUSTED
 
 SOURCE = pathlib.Path(__file__).resolve().parents[2] / "core/local/message"
 
 TYPES = {
-    CLIENT: """Identify ActorIdentity Failure client.Question client.Answer GetEntry GetEntries SubscribeEntries GetData SubscribeData
+    CLIENT: """Identify ActorIdentity Failure StreamEnd client.Question client.Answer GetEntry GetEntries SubscribeEntries GetData SubscribeData
         GetListing GetLoads ticket.Question ticket.Answer contract.Summary contract.Request contract.Page""",
     MEMBER: """PoisonPill Kill Stopped GetRoutees Routees AddRoutee RemoveRoutee AdjustPoolSize Broadcast ConsistentHashableEnvelope
         SetPartitionShare singleton.Question singleton.Answer handover.Question handover.Answer Entry Entries map.Exchange PutEntry
         AddToCounter AddToSet RemoveFromSet SetFlag SetRegister RemoveData DataUpdated MergedData map.Quorum
         cluster.Packet Subscribe Unsubscribe Subscribed Unsubscribed WatchListing Listing topic.Update WatchLoads SetLoad Loads load.Gossip
-        FinishSpan SpanFinished PartitionShare ChildEnvelope""",
+        FinishSpan SpanFinished PartitionShare ChildEnvelope console.Question console.Answer""",
     SELF: """PreStart PostStop PreRestart PostRestart Terminated DeadLetter MailboxHighWatermark TimerTick ReceiveTimeout RemoteChild Writable
         Continuation Check ContractMismatch cluster.Tick cluster.State cluster.MemberJoined cluster.MemberWeaklyUp cluster.MemberUp cluster.MemberLeft
         cluster.MemberExited cluster.MemberDowned cluster.MemberRemoved cluster.MemberUnreachable cluster.MemberReachable
@@ -32,7 +33,7 @@ NEEDED = {f"motet.{name}": rights for rights, names in TYPES.items() for name in
 # In these protocols, a node may send only in its own name.
 PROTOCOLS = {f"motet.{name}" for name in """singleton.Question singleton.Answer handover.Question handover.Answer client.Question client.Answer
     map.Exchange map.Quorum cluster.Packet topic.Update load.Gossip ticket.Question ticket.Answer
-    contract.Summary contract.Request contract.Page""".split()}
+    contract.Summary contract.Request contract.Page console.Question console.Answer""".split()}
 # The engine drops these without counting them. A lost notice about a dead letter must not cause another dead letter.
 UNCOUNTED = {"motet.DeadLetter", "motet.Check"}
 
@@ -134,6 +135,20 @@ class Rights(world.World):
         for new_peer in (peer_of("stranger", "127.0.0.3"), lambda: Peer(self.node.address)):
             with self.assertRaises(Refused):
                 new_peer().hello()
+
+    def test_a_peer_cancels_only_its_own_asks(self):
+        node = self.start("node", **UNTRUSTED)
+        with Peer(node.address) as caller, Peer(node.address, "motet.tcp://motet@127.0.0.1:10") as other:
+            for canceler, canceled in ((other, 0), (caller, 1)):
+                number = 77 + canceled  # the node can still hold the first ask
+                cancel = record(0x07, struct.pack("<BQQQ", 1, number, 0, 0))
+                ask = envelope(ECHO, "hostile.Question", sender=f"/temp/$a#{number}", sections=section(0x05, struct.pack("<Q", 10**12)))
+                for peer, records in ((canceler, cancel), (caller, ask)):
+                    self.assertEqual(peer.hello(), WELCOME)
+                    peer.send(records)
+                    self.assertEqual(peer.hello(), WELCOME)
+                self.assertEqual(node.ask(node.address + ECHO), "answered")  # after the ask of the peer
+                self.assertEqual(node.counters().get('motet_dead_letters_total{cause="CANCELED"}', 0), canceled)
 
     def test_a_client_that_joins_is_told_the_cause_and_the_cure(self):
         settings = self.make_keys("node=127.0.0.1", "--client", "client=127.0.0.2")

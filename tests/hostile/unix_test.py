@@ -1,5 +1,6 @@
 """A peer that takes the steps to the Unix socket of a node by hand, and wrong ones: unix_test.py BUILD"""
 import contextlib
+import fcntl
 import os
 import random
 import socket
@@ -8,7 +9,7 @@ import unittest
 
 import msgpack
 import world
-from peer import ACK, HELLO, ORDINARY, PATIENCE, RECORDS, REJECT, WELCOME, Connection, Peer, Refused, frame
+from peer import ACK, HELLO, LARGE, ORDINARY, PATIENCE, RECORDS, REJECT, WELCOME, Connection, Peer, Refused, envelope_body, frame, record
 from samples import ECHO
 
 REQUEST, OFFER, MOVED = range(1, 4)
@@ -28,6 +29,14 @@ def sized(data):
 
 def empty_frame(peer, sequence):
     return frame(RECORDS, ORDINARY, peer.uid, peer.receiver, b"", sequence, 1)
+
+
+SECRET, ELEMENTS = 77, 1 << 18
+SEALS = fcntl.F_SEAL_SHRINK | fcntl.F_SEAL_GROW | 0x10  # and no further writer
+
+
+def array_payload(dtype="u8", tag="motet.Array"):
+    return msgpack.packb({"$type": tag, "dtype": dtype, "shape": [ELEMENTS], "data": bytes(ELEMENTS)})
 
 
 def is_closed(connection):
@@ -71,6 +80,59 @@ class UnixSocket(world.World):
     def expect_end(self, peer):
         with self.assertRaisesRegex(Refused, "closed|reset"):
             peer.connection.receive()
+
+    def offer_payload(self, peer, payload=array_payload(), name="motet-segment", seals=SEALS, cut=0, type_name="hostile.Order", **wrong):
+        """Offers a payload as the next large message, and returns the file. wrong: other fields of the offer."""
+        file = os.memfd_create(name, os.MFD_ALLOW_SEALING)
+        self.addCleanup(os.close, file)
+        os.write(file, payload[: len(payload) - cut] + struct.pack("<Q", SECRET))
+        fcntl.fcntl(file, fcntl.F_ADD_SEALS, seals)
+        number = peer.sequences[LARGE] + 1
+        fields = {"number": number, "file": file, "secret": SECRET, "offset": len(payload) - ELEMENTS, "size": ELEMENTS} | wrong
+        large = record(0x86, struct.pack("<IIQ", number, len(payload), 0) + envelope_body(ECHO, type_name, b""))
+        rest = [record(0x87, struct.pack("<I", number) + payload[at : at + 200_000]) for at in (0, 200_000)]
+        peer.send(large + record(0x08, struct.pack("<IIQII", *fields.values())) + rest[0], LARGE)
+        peer.send(rest[1], LARGE)
+        self.assertEqual(peer.hello(LARGE), WELCOME)
+        return file
+
+    def test_only_a_valid_offer_of_a_local_peer_is_taken(self):
+        node = self.start("node")
+        peer = self.peer_of(node)
+        self.assertEqual(peer.hello(LARGE), WELCOME)
+        pipe = os.pipe()
+        for end in pipe:
+            self.addCleanup(os.close, end)
+        self.offer_payload(peer)  # without the Unix socket
+        self.admitted(peer)
+        self.assertEqual(peer.hello(LARGE), WELCOME)
+        wrong = [
+            {"seals": SEALS & ~fcntl.F_SEAL_SHRINK},
+            {"cut": 4096},
+            {"name": "other"},
+            {"secret": SECRET + 1},
+            {"file": pipe[0]},
+            {"file": 2**32 - 1},
+            {"number": 1000},
+            {"offset": 0},
+            {"offset": 2**32 - 1},
+            {"size": ELEMENTS + 1},
+            {"size": ELEMENTS // 2},
+            {"payload": array_payload(tag="motet.Other")},
+            {"payload": array_payload(dtype="bool")},
+            {"type_name": "hostile.Order+json"},
+        ]
+        for count, fault in enumerate(wrong, 2):
+            with self.subTest(fault=list(fault)):
+                self.offer_payload(peer, **fault)
+                counters = node.counters()
+                self.assertNotIn("motet_remote_messages_shared_total", counters)
+                self.assertEqual(counters["motet_remote_messages_received_total"], count, "its pieces have arrived")
+        file = self.offer_payload(peer)
+        counters = node.counters()
+        self.assertEqual((counters["motet_remote_messages_shared_total"], counters["motet_remote_messages_received_total"]), (1, count + 1))
+        self.assertRaises(PermissionError, os.ftruncate, file, 0)
+        self.assertEqual(node.close(), 0)
 
     def test_frames_on_the_socket_wait_for_those_on_zeromq(self):
         peer = self.peer_of(self.start("node"))

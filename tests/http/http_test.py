@@ -6,6 +6,7 @@ import http.client
 import json
 import pathlib
 import re
+import select
 import socket
 import subprocess
 import sys
@@ -16,16 +17,20 @@ import urllib.parse
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests/cli"))
 
-from nodes import FAST, PATIENCE, Scratch, node_command  # noqa: E402
+from nodes import FAST, PATIENCE, Scratch, node_command, stop  # noqa: E402
+
+PAGE = ROOT / "capi/plugins/http/page"
+SNAPSHOT = "/console/snapshot"
+TOKEN = "0123456789abcdef"
 
 
 class Http(Scratch):
-    def start(self, **settings):
+    def start(self, name="node", **settings):
         """Starts a node that answers over HTTP. Returns its process."""
         log = open(self.folder / "log", "w+")
         self.addCleanup(log.close)
         settings = {**FAST, "log.level": "info", "http.enabled": "on", "http.port": "0", **settings}
-        node = subprocess.Popen(node_command(sys.motet, "node", settings), cwd=self.folder, stdout=subprocess.PIPE, stderr=log, text=True)
+        node = subprocess.Popen(node_command(sys.motet, name, settings), cwd=self.folder, stdout=subprocess.PIPE, stderr=log, text=True)
         self.addCleanup(self.end, node)
         self.address = node.stdout.readline().strip()
         deadline = time.monotonic() + PATIENCE
@@ -38,17 +43,17 @@ class Http(Scratch):
     def connect(self, source="127.0.0.1"):
         return http.client.HTTPConnection(self.place.hostname, self.place.port, PATIENCE, source and (source, 0))
 
-    def get(self, path, method="GET", **how):
+    def get(self, path, method="GET", headers=(), **how):
         """Returns status, headers and body."""
         connection = self.connect(**how)
         try:
-            connection.request(method, path)
+            connection.request(method, path, headers=dict(headers))
             answer = connection.getresponse()
             return answer.status, answer.headers, answer.read().decode()
         finally:
             connection.close()
 
-    def wait_for(self, status, path):
+    def wait_status(self, status, path):
         deadline = time.monotonic() + PATIENCE
         while (answer := self.get(path))[0] != status:
             self.assertLess(time.monotonic(), deadline, answer)
@@ -62,7 +67,7 @@ class Http(Scratch):
         self.assertEqual(status, 503)
         self.assertIn("not up in a cluster", why)
         self.ask("node", "join", self.address)
-        self.assertEqual(self.wait_for(200, "/ready"), "yes\n")
+        self.assertEqual(self.wait_status(200, "/ready"), "yes\n")
         self.assertEqual(self.ask("node", "ready"), {"ok": True})
 
         status, headers, metrics = self.get("/metrics")
@@ -73,12 +78,102 @@ class Http(Scratch):
         self.assertEqual((status, headers["Content-Type"]), (200, "application/json"))
         self.assertEqual([member["address"] for member in json.loads(members)["members"]], [self.address])
 
-        status, _, paths = self.get("/")
-        self.assertEqual(status, 200)
-        self.assertEqual(re.findall(r"^(/\S+) ", paths, re.MULTILINE), ["/alive", "/ready", "/metrics", "/cluster/members"])
-        status, _, none = self.get("/cluster")
+        status, headers, snapshot = self.get(f"{SNAPSHOT}?key=a%20%22b%FF")
+        self.assertEqual((status, headers["Content-Type"]), (200, "application/json"))
+        self.assertEqual([node["address"] for node in json.loads(snapshot)["nodes"]], [self.address])
+        self.assertEqual(self.get(SNAPSHOT, "HEAD")[::2], (200, ""))
+
+        status, _, paths = self.get("/cluster")
         self.assertEqual(status, 404)
-        self.assertIn(paths, none)
+        self.assertEqual(re.findall(r"^(/\S*) ", paths, re.MULTILINE), ["/", SNAPSHOT, "/alive", "/ready", "/metrics", "/cluster/members"])
+
+    def test_the_page_is_in_the_library(self):
+        self.start()
+        types = {".html": "text/html", ".css": "text/css", ".svg": "image/svg+xml", ".js": "text/javascript", ".mjs": "text/javascript", "": "text/plain"}
+        files = {f"/console/{file.relative_to(PAGE)}": file for file in PAGE.rglob("*") if file.is_file()}
+        for path, file in {"/": PAGE / "index.html", **files}.items():
+            status, headers, body = self.get(path)
+            self.assertEqual((status, headers.get_content_type(), body.encode()), (200, types[file.suffix], file.read_bytes()), path)
+            self.assertRegex(headers["Content-Security-Policy"], "^default-src 'none'; script-src 'self';.*frame-ancestors 'none'")
+            self.assertEqual((headers["X-Content-Type-Options"], headers["Access-Control-Allow-Origin"]), ("nosniff", None))
+        for path in "/console/", "/console/libraries", "/console/../page.h", "/console/%2e%2e/page.h", "/console//etc/passwd", "/main.js":
+            self.assertEqual(self.get(path)[0], 404, path)
+
+    def test_without_a_token_only_this_machine_reads_the_snapshot(self):
+        self.start(**{"http.host": "::"})
+        port = self.place.port
+        for host in "127.0.0.1", "[::1]":
+            self.place = urllib.parse.urlsplit(f"//{host}:{port}")
+            for name in "localhost", "LocalHost:80", "127.0.0.1:7626", "[::1]:7626":
+                self.assertEqual(self.get(SNAPSHOT, headers={"Host": name}, source=None)[0], 200, name)
+        names = "evil.example", "localhost.evil.example", "127.0.0.1.evil.example:80", "[evil.example]", "[", ":"
+        for headers in [{"Host": name} for name in names] + [{"X-Forwarded-For": "10.0.0.1"}, {"Forwarded": "for=10.0.0.1"}]:
+            status, _, text = self.get(SNAPSHOT, headers=headers, source=None)
+            self.assertEqual((status, "http.token-file" in text), (403, True), headers)
+
+    def test_without_a_token_other_machines_read_only_probes_and_metrics(self):
+        with socket.socket(type=socket.SOCK_DGRAM) as route:
+            try:
+                route.connect(("192.0.2.1", 9))  # it sends nothing
+            except OSError:
+                self.skipTest("this machine has only loopback addresses")
+            own = route.getsockname()[0]
+        for host in "0.0.0.0", "::":
+            self.start(host, **{"http.host": host})
+            self.place = urllib.parse.urlsplit(f"//{own}:{self.place.port}")
+            found = [self.get(path, headers={"Host": "localhost"}, source=own)[0] for path in (SNAPSHOT, "/", "/alive", "/metrics")]
+            self.assertEqual(found, [403, 200, 200, 200])
+
+    def write_token(self, text, mode=0o600):
+        (self.folder / "token").write_text(text)
+        (self.folder / "token").chmod(mode)
+
+    def test_with_a_token_every_reader_needs_it(self):
+        def read(authorization):
+            return self.get(SNAPSHOT, headers={"Host": "proxy.example", "Authorization": authorization})
+
+        self.write_token(f"{TOKEN}\n")
+        self.start(**{"http.token-file": "token"})
+        self.assertEqual((read(f"Bearer {TOKEN}")[0], read(f"bearer {TOKEN}")[0], self.get("/alive")[0]), (200, 200, 200))
+        for wrong in "", "Bearer", "Bearer ", TOKEN, f"Basic: {TOKEN}", f"Bearer {TOKEN[:-1]}", f"Bearer {TOKEN[:-1]}x", f"Bearer {TOKEN * 2}":
+            status, headers, _ = read(wrong)
+            self.assertEqual((status, headers["WWW-Authenticate"]), (401, "Bearer"), wrong)
+        self.assertEqual(self.get(f"{SNAPSHOT}?token={TOKEN}&access_token={TOKEN}")[0], 401)
+        self.write_token(TOKEN[::-1])
+        self.assertEqual((read(f"Bearer {TOKEN}")[0], read(f"Bearer {TOKEN[::-1]}")[0]), (401, 200))
+        self.write_token("")
+        self.assertEqual(read("Bearer ")[0], 503)
+        self.assertNotIn(TOKEN, (self.folder / "log").read_text())
+
+    def test_with_a_bad_token_the_node_does_not_start(self):
+        for file, text, mode, named in (("none", TOKEN, 0o600, "cannot be read"), (".", TOKEN, 0o600, "cannot be read"),
+                                        ("token", TOKEN, 0o640, "chmod 600"), ("token", TOKEN[1:], 0o600, "16 to 1024"),
+                                        ("token", f"{TOKEN} {TOKEN}", 0o600, "one word"), ("token", TOKEN * 65, 0o600, "16 to 1024")):
+            self.write_token(text, mode)
+            done = self.run_motet("node", "--set", "http.enabled=on", "--set", "http.port=0", "--set", f"http.token-file={file}")
+            self.assertEqual(done.returncode, 1)
+            self.assertRegex(done.stderr, f'http.token-file "{file}": .*{named}')
+            self.assertNotIn(TOKEN[1:], done.stderr)
+
+    def probes_overtake_pages(self):
+        pages = [self.connect() for _ in range(3)]
+        for page in pages:
+            self.addCleanup(page.close)
+            page.request("GET", SNAPSHOT)
+        self.assertEqual([self.get("/alive")[0] for _ in range(3)], [200] * 3)
+        return not select.select([page.sock for page in pages], [], [], 0)[0]
+
+    def test_a_snapshot_that_waits_holds_back_no_probe(self):
+        patient = {"cluster.failure-detector.acceptable-pause": "100s", "cluster.downing.stable-after": "200s"}
+        self.start(**patient)
+        self.ask("node", "join", self.address)
+        other, _ = self.start_node("other", **patient, **{"cluster.seed-nodes": self.address})
+        self.wait_up("node", 2)
+        stop(other)
+        deadline = time.monotonic() + PATIENCE
+        while not self.probes_overtake_pages():
+            self.assertLess(time.monotonic(), deadline)
+            time.sleep(4)  # only the first snapshot after a pause waits for the members
 
     def test_it_can_only_be_read(self):
         self.start()
@@ -125,6 +220,9 @@ class Http(Scratch):
         listening = self.connect()
         listening.connect()  # and sends nothing
         self.addCleanup(listening.close)
+        for _ in range(10):  # some of them wait for a snapshot when the node ends
+            page = self.enterContext(socket.create_connection((self.place.hostname, self.place.port), PATIENCE))
+            page.sendall(f"GET {SNAPSHOT} HTTP/1.1\r\nHost: localhost\r\n\r\n".encode() * 300)
         node.terminate()
         self.assertEqual(node.wait(PATIENCE), 0)
         with self.assertRaises(ConnectionRefusedError):

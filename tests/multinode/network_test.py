@@ -9,7 +9,6 @@ import concurrent.futures
 import contextlib
 import json
 import os
-import re
 import signal
 import subprocess
 import sys
@@ -230,14 +229,11 @@ for i in range(1000):
         rubbish = random.randbytes(random.randrange(200))
         stranger.sendall([b"", rubbish, greeting[:random.randrange(64)], greeting + rubbish][i % 4])"""
     a.tell(f"send {SINK} 2000 1000")
-    before = b.memory()
+    before = int(b.tell("heap"))
     subprocess.run(network.within(0, sys.executable, "-c", script), check=True)
     all_arrive(a, b, 2000)
-    grown = (b.memory() - before) >> 20
-    with open(f"/proc/{b.process.pid}/maps") as maps:
-        sanitizer = re.search("lib[at]san", maps.read())
-    limit = {"libtsan": 96, "libasan": 64}[sanitizer[0]] if sanitizer else 16  # measured: 72, 24 and 2
-    assert grown < limit, f"{grown} MiB more; at most {limit} are expected"
+    # Not the resident memory: that keeps the peak of connections that were open at once, many times under a sanitizer.
+    wait("the memory of the connections is freed", lambda: int(b.tell("heap")) - before < 1 << 20)  # measured: 0.2 MiB
 
 
 def forged(network, a, b):

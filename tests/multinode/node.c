@@ -5,11 +5,13 @@
  *   send <path> <count> <pause in microseconds> [<bytes>]   sends numbered messages on another thread
  *   watch <path>             watches the current actor at this path
  *   stats                    prints a JSON object: sent, received and lost messages, and the state of the other node
+ *   heap                     prints the bytes that are allocated
  *   slow <microseconds>      sets how long the receiver needs for each message
  *   quit
  */
 #define _DEFAULT_SOURCE
 #include <inttypes.h>
+#include <malloc.h>
 #include <pthread.h>
 #include <stdatomic.h>
 #include <stdio.h>
@@ -24,6 +26,13 @@ static motet_system_t *system_;
 static motet_type_t number_;
 static atomic_long accepted, refused, received, disorder, terminated, quarantined, pause_us, sending;
 static long last = -1;
+
+#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
+size_t __sanitizer_get_current_allocated_bytes(void); /* not every compiler has the header */
+static size_t heap_in_use(void) { return __sanitizer_get_current_allocated_bytes(); }
+#else
+static size_t heap_in_use(void) { return mallinfo2().uordblks + mallinfo2().hblkhd; }
+#endif
 
 static void must(motet_error_t *error) {
     if (error != NULL) {
@@ -163,6 +172,8 @@ int main(int argc, char **argv) {
         } else if (sscanf(line, "slow %ld", &pause) == 1) {
             pause_us = pause;
             puts("slow");
+        } else if (strncmp(line, "heap", 4) == 0) {
+            printf("%zu\n", heap_in_use());
         } else if (strncmp(line, "stats", 5) == 0) {
             print_stats();
         } else {

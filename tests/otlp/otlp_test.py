@@ -1,6 +1,10 @@
-"""The export of spans to a collector: the data that it gets, and the effect of a missing, busy or slow collector."""
+"""The export of spans and metrics to a collector: the data that it gets, and the effect of a missing, busy or slow collector."""
+import asyncio
 import http.server
+import itertools
 import json
+import logging
+import logging.handlers
 import pathlib
 import re
 import sys
@@ -16,7 +20,7 @@ from nodes import PATIENCE, reserve_port  # noqa: E402
 
 
 class Collector(http.server.ThreadingHTTPServer):
-    """Accepts spans. Each answer has the next of the given statuses, or 200 after the last of them."""
+    """Accepts spans and metrics. Each answer has the next of the given statuses, or 200 after the last of them."""
 
     answer = b""
 
@@ -48,17 +52,19 @@ class Collector(http.server.ThreadingHTTPServer):
                 for span in body["resourceSpans"][0]["scopeSpans"][0]["spans"]]
 
 
-class Otlp(unittest.TestCase):
-    def system(self, collector, **settings):
-        endpoint = f"http://127.0.0.1:{collector if isinstance(collector, int) else collector.server_port}/v1/traces"
-        return motet.System({"remote.enabled": False, "log.level": "off", "trace.export": "otlp", "trace.flush-interval": "10ms",
-                             "trace.otlp.endpoint": endpoint, **settings})
-
+class WithCollector(unittest.TestCase):
     def wait_for(self, condition):
         deadline = time.monotonic() + PATIENCE
         while not condition():
             self.assertLess(time.monotonic(), deadline)
             time.sleep(0.01)
+
+
+class Spans(WithCollector):
+    def system(self, collector, **settings):
+        endpoint = f"http://127.0.0.1:{collector if isinstance(collector, int) else collector.server_port}/v1/traces"
+        return motet.System({"remote.enabled": False, "log.level": "off", "trace.export": "otlp", "trace.flush-interval": "10ms",
+                             "trace.otlp.endpoint": endpoint, **settings})
 
     def lost(self, system):
         return int(re.search(r"^motet_trace_spans_dropped_total (\d+)$", system.metrics(), re.MULTILINE)[1])
@@ -129,6 +135,108 @@ class Otlp(unittest.TestCase):
             with self.assertRaisesRegex(motet.Error, named) as refused:
                 self.system(1, **{f"trace.otlp.{key}": value})
             self.assertIn(f"trace.otlp.{key}", str(refused.exception))
+
+
+def attributes_of(owner):
+    return {each["key"]: next(iter(each["value"].values())) for each in owner["attributes"]}
+
+
+def samples_of(request):
+    """Returns the values by their series in Prometheus, as its receiver for OTLP translates them."""
+    samples = {}
+
+    def add(name, labels, value):
+        samples[name + ("{" + ",".join(f'{label}="{text}"' for label, text in labels.items()) + "}" if labels else "")] = value
+
+    for metric in request["resourceMetrics"][0]["scopeMetrics"][0]["metrics"]:
+        name = metric["name"].replace(".", "_") + {"": "", "s": "_seconds", "By": "_bytes"}[metric["unit"]]
+        (kind,) = metric.keys() & {"gauge", "sum", "histogram"}
+        assert kind == "gauge" or metric[kind]["aggregationTemporality"] == 2, "not cumulative"
+        for point in metric[kind]["dataPoints"]:
+            labels = attributes_of(point)
+            if kind != "histogram":
+                add(name + ("_total" if metric[kind].get("isMonotonic") else ""), labels, point["asDouble"])
+                continue
+            bounds = [f"{bound:g}" for bound in point["explicitBounds"]] + ["+Inf"]
+            for bound, count in zip(bounds, itertools.accumulate(map(int, point["bucketCounts"])), strict=True):
+                add(name + "_bucket", {**labels, "le": bound}, count)
+            add(name + "_sum", labels, point["sum"])
+            add(name + "_count", labels, int(point["count"]))
+    return samples
+
+
+class Metrics(WithCollector):
+    LOST = 'motet_dead_letters_total{cause="STOPPED"}'
+
+    def system(self, collector, log=None, **settings):
+        endpoint = f"http://127.0.0.1:{collector.server_port}/v1/metrics"
+        return motet.System({"log.level": "info" if log else "off", "metrics.export": "otlp", "metrics.interval": "50ms",
+                             "metrics.otlp.endpoint": endpoint, **settings}, log=log)
+
+    def test_both_formats_have_the_same_series(self):
+        def of_actors(samples):
+            return {name: float(f"{value:.15g}") for name, value in samples.items() if name.startswith("motet_actor")}
+
+        def scrape():
+            return {name: float(value) for name, value in re.findall(r"^(motet_.*) (.*)$", system.metrics(), re.MULTILINE)}
+
+        collector = Collector()
+        with self.system(collector) as system:
+            sink = system.spawn(lambda context, message: None, "sink")
+            for number in range(1000):
+                sink.tell(motet.Message("test.Number", number))
+            self.wait_for(lambda: system.run(asyncio.sleep(0.01)) or scrape()['motet_actor_messages_total{group="/user/sink"}'] == 1000)
+            self.wait_for(lambda: collector.requests and of_actors(samples_of(collector.requests[-1][3])) == of_actors(scrape()))
+            samples = samples_of(collector.requests[-1][3])
+            self.assertEqual(samples.keys(), scrape().keys())
+            self.assertGreater(samples['motet_actor_handler_duration_seconds_count{group="/user/sink"}'], 0)
+
+    def test_the_start_and_the_end_are_exported(self):
+        collector = Collector()
+        with self.system(collector, **{"metrics.interval": "1h", "metrics.otlp.headers": "x-tenant=shop"}) as system:
+            self.wait_for(lambda: collector.requests)
+            system.ref("/user/missing").tell(motet.Message("test.Number", 1))
+            address = system.address
+        self.wait_for(lambda: len(collector.requests) == 2)
+        self.assertEqual([samples_of(body)[self.LOST] for *_, body in collector.requests], [0, 1])
+        self.assertEqual({(path, headers["x-tenant"]) for _, path, headers, _ in collector.requests}, {("/v1/metrics", "shop")})
+        first, last = (body["resourceMetrics"][0] for *_, body in collector.requests)
+        self.assertEqual(attributes_of(first["resource"])["service.instance.id"], address)
+        points = [point for each in (first, last) for metric in each["scopeMetrics"][0]["metrics"] if "sum" in metric
+                  for point in metric["sum"]["dataPoints"]]
+        self.assertEqual([len({point[time] for point in points}) for time in ("startTimeUnixNano", "timeUnixNano")], [1, 2])
+
+    def test_nodes_without_remoting_have_different_ids(self):
+        collector = Collector()
+        settings = {"remote.enabled": False, "metrics.interval": "1h"}
+        with self.system(collector, **settings), self.system(collector, **settings):
+            self.wait_for(lambda: len(collector.requests) == 2)
+            first, second = (attributes_of(body["resourceMetrics"][0]["resource"]) for *_, body in collector.requests)
+        self.assertNotEqual(first["service.instance.id"], second["service.instance.id"])
+
+    def test_an_outage_is_logged_once_and_loses_no_count(self):
+        collector, log, kept = Collector(400, 400, 400), logging.Logger("metrics"), logging.handlers.BufferingHandler(1000)
+        log.addHandler(kept)
+
+        def lines():
+            return [record.getMessage() for record in kept.buffer if "metrics are" in record.getMessage()]
+
+        with self.system(collector, log) as system:
+            system.ref("/user/missing").tell(motet.Message("test.Number", 1))
+            self.wait_for(lambda: len(lines()) >= 2 and samples_of(collector.requests[-1][3])[self.LOST] == 1)
+            failed, recovered = lines()
+        self.assertRegex(failed, r"not exported: .*metrics\.otlp\.endpoint.* 400")
+        self.assertIn("exported again", recovered)
+
+    def test_a_collector_that_hangs_does_not_hold_up_the_end(self):
+        with self.system(Collector(delay=PATIENCE), **{"metrics.otlp.timeout": "1h"}):
+            begun = time.monotonic()
+        self.assertLess(time.monotonic() - begun, PATIENCE / 2)
+
+    def test_a_wrong_setting_is_refused_at_the_start(self):
+        for key, value, named in (("endpoint", "127.0.0.1:4318", "/v1/metrics"), ("headers", "secret", "name=value")):
+            with self.assertRaisesRegex(motet.Error, f"metrics.otlp.{key}.*{named}"):
+                self.system(Collector(), **{f"metrics.otlp.{key}": value})
 
 
 if __name__ == "__main__":

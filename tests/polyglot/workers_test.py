@@ -148,7 +148,7 @@ class Messages(Fixture):
         self.assertNotEqual(replies[0].pid, os.getpid())
 
     async def test_waiting_messages_are_limited(self):
-        worker = self.start().spawn(in_process("sleep 3600", {"stash-capacity": 2}))
+        worker = self.start().spawn(in_process("sleep 3600", {"mailbox.capacity": 2, "process.stop-timeout": "100ms"}))
         with self.assertRaises(motet.Error) as refused:
             await asyncio.gather(*(ask(worker) for _ in range(3)))
         self.assertEqual(refused.exception.code, motet.Code.MAILBOX_FULL)
@@ -157,7 +157,7 @@ class Messages(Fixture):
         system = self.start({"remote.queue-size": "1MiB"})
         lost = []
         system.events.subscribe(system.spawn(lambda context, letter: lost.append(letter)), motet.DeadLetter)
-        worker = system.spawn(in_process(command()))
+        worker = system.spawn(in_process(command(), {"process.max-in-flight": 1000}))
         pid = (await ask(worker)).pid
         os.kill(pid, signal.SIGSTOP)
         replies = [asyncio.create_task(ask(worker, "x" * 30_000)) for _ in range(1000)]
@@ -181,7 +181,8 @@ class Messages(Fixture):
         system = self.start({f'actor.deployment."/pool".{key}': value for key, value in deployed.items()})
         system.register_actor("test.Worker", Worker)
         pool = system.spawn(motet.Props.of_type("test.Worker"), "pool")
-        self.assertEqual(len({(await ask(pool)).pid for _ in range(2)} - {os.getpid()}), 2)
+        routees = (await pool.ask(motet.router.GetRoutees(), timeout=PATIENCE)).routees
+        self.assertEqual(len({(await ask(routee)).pid for routee in routees} - {os.getpid()}), 2)
 
 
 class Failures(Fixture):

@@ -8,10 +8,14 @@ import pathlib
 import re
 import shutil
 import signal
+import socket
 import subprocess
 import sys
 import tempfile
+import time
 import unittest
+import urllib.error
+import urllib.request
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 
@@ -23,6 +27,18 @@ def run(command, folder, environment):
     if done.returncode != 0:
         raise AssertionError(f"{' '.join(map(str, command))}\n{done.stdout}{done.stderr}")
     return done.stdout
+
+
+def fetch(server, url):
+    """Returns the body of a response, as soon as the server listens."""
+    while True:
+        try:
+            with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(url) as response:
+                return response.read().decode()
+        except urllib.error.URLError as error:
+            if server.poll() is not None or not isinstance(error.reason, ConnectionRefusedError):
+                raise
+            time.sleep(0.02)
 
 
 def msgpack_package():
@@ -330,6 +346,20 @@ class Readme(unittest.TestCase):
         (self.folder / "parent.py").write_text(program.replace("})", '}, file="motet.toml")'))
         self.environment["PATH"] = "/usr/bin"
         self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "parent.py"), output)
+
+    def test_serving_models(self):
+        self.take("python", "model.py", "docs/serving-models.md")
+        self.take("go", "server.go", "docs/serving-models.md")
+        self.assertLess(sum(len((self.folder / name).read_text().splitlines()) for name in ("model.py", "server.go")), 100)
+        self.run_go("build")
+        with socket.create_server(("127.0.0.1", 0)) as free:
+            address = f"127.0.0.1:{free.getsockname()[1]}"
+        with subprocess.Popen(["./hello", address], cwd=self.folder, env={**self.environment, "PATH": "/usr/bin"}) as server:
+            try:
+                self.assertEqual(fetch(server, f"http://{address}/embed?text=one+little+test"), "[3 6 4]\n")
+                self.assertEqual(fetch(server, f"http://{address}/generate?text=one+little+test"), "one\nlittle\ntest\n")
+            finally:
+                server.kill()
 
     def test_health(self):
         output = self.take("python", "served.py", "docs/health.md")

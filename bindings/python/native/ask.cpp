@@ -8,6 +8,7 @@ namespace motet::python {
 static constexpr int64_t kMillisecond = 1'000'000;
 static constexpr int64_t kOldest = 1000 * kMillisecond;  // an older ask is handed over
 static constexpr int64_t kMargin = 30 * kMillisecond;  // three ticks: an ask is handed over so long before its timeout
+static constexpr int kDeepest = 16;                    // each ask looks at all direct ones that it inherits
 
 // Returns nanoseconds; 0 if the engine must take the ask, because its timeout is short or may be invalid.
 static int64_t direct_timeout(PyObject *timeout) {
@@ -18,6 +19,37 @@ static int64_t direct_timeout(PyObject *timeout) {
     }
     PyErr_Clear();
     return 0;
+}
+
+// Returns nanoseconds, or -1 if the handle is not that of an open call.
+static int64_t time_left(PyObject *handle) {
+    const Ask *ask = as_ask(handle);
+    if (!ask) {
+        return handle == Py_None ? -1 : motet_call_time_left(ref_of(handle));
+    }
+    return ask->is_answered ? -1
+           : ask->ref       ? motet_call_time_left(ask->ref)
+                            : std::max<int64_t>(ask->deadline - now_on(CLOCK_MONOTONIC), 0);
+}
+
+// Only a cancel ends the future of an ask that still has it.
+static bool is_done(PyObject *future) {
+    const Object held = Object::share(future);
+    const Object done = held ? call_method(held.get(), constants.done) : none();
+    if (!done) {
+        PyErr_WriteUnraisable(held.get());
+    }
+    return done.get() == Py_True;
+}
+
+// Returns whether a call, or one that it inherits, was canceled or is known to have timed out.
+static bool is_given_up(PyObject *handle) {
+    const Ask *ask = as_ask(handle);
+    if (ask && !ask->ref) {
+        return is_done(ask->future) || (ask->within && is_given_up(Object::share(ask->within).get()));
+    }
+    const int32_t status = ask && ask->is_answered ? MOTET_OK : motet_call_status(ask ? ask->ref : ref_of(handle));
+    return status == MOTET_E_TIMEOUT || status == MOTET_E_CANCELED;
 }
 
 // In Python 3.11, asyncio makes a system call to find the loop. Two of them are a tenth of an ask.
@@ -31,9 +63,13 @@ Object AsksBase::running_loop() const {
 }
 
 Object AsksBase::send(SchedulerBase &scheduler, PyObject *target, PyObject *message, PyObject *timeout, PyObject *asker,
-                      PyObject *trace) {
+                      PyObject *within, PyObject *trace) {
     const int64_t nanoseconds = direct_timeout(timeout);
-    Route route = nanoseconds > 0 ? scheduler.route(target, message, trace) : Route();
+    const int64_t inherited = time_left(within);
+    const Ask *outer = inherited < 0 ? nullptr : as_ask(within);
+    const int depth = outer && !outer->ref ? outer->depth + 1 : 0;
+    const bool may_stay = nanoseconds > 0 && (inherited < 0 || inherited > kMargin) && depth <= kDeepest;
+    Route route = may_stay ? scheduler.route(target, message, trace) : Route();
     if (!route.receiver || route.receiver.get() == asker) {  // the other way refuses an ask that cannot be answered
         return PyErr_Occurred() ? Object() : none();
     }
@@ -48,12 +84,15 @@ Object AsksBase::send(SchedulerBase &scheduler, PyObject *target, PyObject *mess
     }
     Ask &ask = *Ask::from(made.get());
     ask.asks = Py_NewRef(object());
-    ask.target = Py_NewRef(target);
+    ask.receiver = Py_NewRef(route.receiver.get());
     ask.message_class = Py_NewRef(reinterpret_cast<PyObject *>(Py_TYPE(message)));
     ask.loop = running.release();
     ask.future = Py_NewRef(future.get());
     ask.begun = scheduler.simulated ? 0 : now_on(CLOCK_MONOTONIC);
     ask.timeout = nanoseconds;
+    ask.deadline = ask.begun + (inherited < 0 ? nanoseconds : std::min(nanoseconds, inherited));
+    ask.within = inherited < 0 ? nullptr : Py_NewRef(within);
+    ask.depth = static_cast<uint8_t>(depth);
     if (PySet_Add(young, made.get()) < 0) {
         return Object();
     }
@@ -83,12 +122,29 @@ Object AsksBase::hand_over_old(PyObject *all) {
     const int64_t now = now_on(CLOCK_MONOTONIC);
     for (Py_ssize_t i = 0; open && i < PyList_Size(open.get()); ++i) {
         Ask &ask = *Ask::from(PyList_GetItem(open.get(), i));
-        const bool is_old = all == Py_True || now - ask.begun >= std::min(kOldest, ask.timeout - kMargin);
-        if (is_old && !ask.is_answered && !ask.hand_over()) {
+        const bool is_old = all == Py_True || now >= std::min(ask.begun + kOldest, ask.deadline - kMargin);
+        const bool has_ended = ask.within && is_given_up(Object::share(ask.within).get());
+        if ((is_old || has_ended) && !ask.is_answered && !ask.hand_over()) {
             return Object();
         }
     }
     return open ? none() : Object();
+}
+
+Object AsksBase::call_of(PyObject *sender) {
+    Ask *ask = as_ask(sender);
+    if (ask && !ask->is_answered && !ask->hand_over()) {
+        return Object();
+    }
+    return ask && ask->is_answered ? none() : Object::share(sender);
+}
+
+// The engine decides on an ask that has waited for a sixteenth of its time: it knows whether the actor is overloaded.
+int32_t Ask::begin(const motet_ref_t *actor) {
+    if (!ref && 16 * (coarse_now() - begun) < deadline - begun && !is_given_up(object())) {
+        return MOTET_OK;
+    }
+    return hand_over() ? motet_call_begin(actor, ref, type) : 1;
 }
 
 Object Ask::answer(SchedulerBase &scheduler, PyObject *reply) {
@@ -101,11 +157,12 @@ Object Ask::answer(SchedulerBase &scheduler, PyObject *reply) {
         return PyErr_Occurred() ? Object() : none();
     }
     // A handler that blocks the loop also holds up the ticks, so the timeout can have passed.
-    if (!future || is_cancelled.get() != Py_False || coarse_now() - begun >= timeout) {
+    if (!future || is_cancelled.get() != Py_False || coarse_now() >= deadline) {
         return none();
     }
     is_answered = true;
     assign(future, nullptr);
+    assign(within, nullptr);
     PySet_Discard(owner.young, object());
     const bool is_passed_on = running.get() == loop && loop == owner.loop
                                   ? owner.add_reply(waiting.get(), own.get())
@@ -115,22 +172,38 @@ Object Ask::answer(SchedulerBase &scheduler, PyObject *reply) {
 
 // An answered ask is handed over as one that has timed out. Further replies are then dead letters.
 bool Ask::hand_over() {
-    const Object type = ref ? none() : call_method(asks, constants.number_of, message_class);
-    if (!type || ref) {  // another thread can have come first. From here on, the lock is held until ref is set
-        return static_cast<bool>(type);
+    if (ref) {
+        return true;
     }
-    const AsksBase &owner = *AsksBase::from(asks);
+    AsksBase &owner = *AsksBase::from(asks);
+    const Object number = call_method(asks, constants.number_of, message_class);
+    const Object outer = number ? owner.call_of(Object::share(within ? within : Py_None).get()) : Object();
+    if (!outer || ref) {  // another thread can have come first. From here on, the lock is held until ref is set
+        return static_cast<bool>(outer);
+    }
     const Object correlation(PyIter_Next(owner.numbers));
     if (!correlation || (future && PyDict_SetItem(owner.futures, correlation.get(), future) < 0)) {
         return false;
     }
-    const Object held[] = {Object::share(object()), Object(std::exchange(future, nullptr))};
+    const Object held[] = {Object::share(object()), Object(std::exchange(future, nullptr)),
+                           Object(std::exchange(within, nullptr))};
     PySet_Discard(owner.young, object());
     const int64_t elapsed = is_answered ? timeout : begun == 0 ? 0 : now_on(CLOCK_MONOTONIC) - begun;
-    motet_error_t *error = motet_direct_ask(
-        dispatcher_of(owner.dispatcher), ref_of(target), PyLong_AsUnsignedLongLong(correlation.get()),
-        static_cast<motet_type_t>(PyLong_AsLong(type.get())), timeout / kMillisecond, elapsed / kMillisecond, &ref);
+    const Ask *outer_ask = as_ask(outer.get());
+    motet_dispatcher_t *dispatcher = dispatcher_of(owner.dispatcher);
+    const uint64_t id = is_answered ? 0 : PyLong_AsUnsignedLongLong(correlation.get());
+    type = static_cast<motet_type_t>(PyLong_AsLong(number.get()));
+    motet_error_t *error =
+        motet_direct_ask(dispatcher, CellBase::from(receiver)->ref, id, type, timeout / kMillisecond,
+                         elapsed / kMillisecond, outer_ask ? outer_ask->ref : ref_of(outer.get()), &ref);
     if (!error) {
+        PyObject *waiting = held[1].get();
+        if (waiting && PyObject_SetAttr(waiting, constants.correlation, correlation.get()) < 0) {
+            return false;
+        }
+        if (is_done(waiting)) {  // Asks.cancel() did not find the correlation number
+            motet_dispatcher_cancel(dispatcher, id);
+        }
         return true;
     }
     motet_error_free(error);

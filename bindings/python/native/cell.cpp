@@ -26,14 +26,15 @@ Object CellBase::attach(PyObject *handle) {
     const auto *own = static_cast<motet_ref_t *>(PyCapsule_GetPointer(handle, "motet_ref_t"));
     if (own && !ref) {
         ref = motet_ref_retain(own);
+        group = static_cast<uint8_t>(motet_meter_group(ref));
         state_address = reinterpret_cast<const uint32_t *>(static_cast<uintptr_t>(motet_direct_state(ref)));
     }
     return own ? none() : Object();
 }
 
 Object CellBase::refuse(int32_t cause, const Copy &copy, PyObject *sender, PyObject *trace) {
-    const Object number(PyLong_FromLong(cause));
-    return number ? call_method(object(), constants.refuse, number.get(), copy.message.get(), sender, trace) : Object();
+    const Object code(PyLong_FromLong(cause));
+    return code ? call_method(object(), constants.refuse, code.get(), copy.message.get(), sender, trace) : Object();
 }
 
 Object CellBase::push(Copy copy, PyObject *sender, PyObject *trace) {
@@ -76,6 +77,9 @@ Object CellBase::push(Copy copy, PyObject *sender, PyObject *trace) {
     last = added;
     ++count;
     bytes += copy.size;
+    if (count % MOTET_METER_BACKLOG_STEP == 0) {
+        report_backlog();
+    }
     SchedulerBase &owner = *SchedulerBase::from(scheduler);
     return !idle || owner.add(*this) ? Object::share(owner.accepted) : Object();
 }
@@ -110,7 +114,7 @@ bool CellBase::take(Object &context) {
     return true;
 }
 
-Object CellBase::make_variables(PyObject *trace) {
+Object CellBase::make_variables(PyObject *trace, PyObject *within) {
     const SchedulerBase &owner = *SchedulerBase::from(scheduler);
     const Object scope(PyType_GenericAlloc(reinterpret_cast<PyTypeObject *>(owner.scope_class), 0));
     Object variables(scope ? PyObject_CallNoArgs(constants.new_variables) : nullptr);
@@ -121,6 +125,7 @@ Object CellBase::make_variables(PyObject *trace) {
     filled.node = Py_NewRef(owner.node);
     filled.self_handle = Py_NewRef(object());
     filled.trace = Py_NewRef(trace);
+    filled.call = Py_NewRef(within);
     if (!call(constants.run_in_variables, variables.get(), constants.set_scope, scope.get())) {
         return Object();
     }
@@ -132,21 +137,50 @@ Object CellBase::make_variables(PyObject *trace) {
                                                                                           : Object();
 }
 
+// Copies of context variables share their map until one of them changes. Returns whether there is such a copy.
+static bool has_copies(PyObject *variables) {
+    const auto traverse = reinterpret_cast<traverseproc>(PyType_GetSlot(Py_TYPE(variables), Py_tp_traverse));
+    return traverse(
+               variables, [](PyObject *map, void *) { return Py_REFCNT(map) > 1 ? 1 : 0; }, nullptr) != 0;
+}
+
+// Each ask needs a scope of its own, because tasks inherit its call. A new one would be a tenth of an ask. So the
+// previous one is used again, unless a copy of its variables is left. A copy that has changed refers to the scope.
+Object CellBase::variables_of_ask(PyObject *ask) {
+    SchedulerBase &owner = *SchedulerBase::from(scheduler);
+    if (owner.ask_scope && Py_REFCNT(owner.ask_scope) == 2 && !has_copies(owner.ask_variables)) {
+        assign(ScopeBase::from(owner.ask_scope)->self_handle, object());
+        assign(ScopeBase::from(owner.ask_scope)->call, ask);
+    } else {
+        const Object made = make_variables(Py_None, ask);
+        const Object scope(made ? PyObject_GetItem(made.get(), constants.current_scope) : nullptr);
+        if (!scope) {
+            return Object();
+        }
+        assign(owner.ask_variables, made.get());
+        assign(owner.ask_scope, scope.get());
+    }
+    return call(constants.copy_variables, owner.ask_variables);
+}
+
 // A copy of the variables of an earlier message is faster than new ones. Keeping them takes time too, so that is done
 // only now and then. A busy actor soon gets its turn.
-Object CellBase::variables_for(PyObject *trace) {
+Object CellBase::variables_for(PyObject *trace, PyObject *within) {
     constexpr Py_ssize_t kMostKept = 256;
     constexpr uint32_t kKeptOneIn = 31;
     SchedulerBase &owner = *SchedulerBase::from(scheduler);
+    if (trace == Py_None && within != Py_None) {
+        return variables_of_ask(within);
+    }
     Object first = Object::share(trace == Py_None ? PyDict_GetItem(owner.variables, object()) : nullptr);
     if (!first) {
         if (trace != Py_None || ++owner.misses % kKeptOneIn != 0) {
-            return make_variables(trace);
+            return make_variables(trace, within);
         }
         if (PyDict_Size(owner.variables) >= kMostKept) {
             PyDict_Clear(owner.variables);
         }
-        if (!(first = make_variables(trace)) || PyDict_SetItem(owner.variables, object(), first.get()) < 0) {
+        if (!(first = make_variables(trace, within)) || PyDict_SetItem(owner.variables, object(), first.get()) < 0) {
             return Object();
         }
     }
@@ -189,10 +223,19 @@ Object CellBase::handle_next(Object &context) {
     }
     handled_direct = true;
     const ContextBase &handled = *ContextBase::from(context.get());
-    const Object variables = variables_for(handled.trace);
+    Ask *ask = as_ask(handled.sender);
+    if (const int32_t refusal = ask ? ask->begin(ref) : MOTET_OK; refusal != MOTET_OK) {
+        const bool is_reported =
+            refusal < 0 && refuse(refusal, {Object::share(handled.message)}, handled.sender, handled.trace);
+        return is_reported ? none() : Object();
+    }
+    show_handler(SchedulerBase::from(scheduler)->type_of(handled.message), handled.trace);
+    const Object variables = variables_for(handled.trace, ask ? handled.sender : Py_None);
+    count_message(ask != nullptr);
     const Object result =
         variables ? call(constants.run_in_variables, variables.get(), constants.handle_message, context.get())
                   : Object();
+    hide_handler(result.get());
     // A lambda that sends a message returns the code.
     const bool is_done = result.get() == Py_None || result.get() == SchedulerBase::from(scheduler)->accepted;
     return is_done ? release_ask(handled.sender) : make_outcome(context, variables, result);
@@ -222,10 +265,10 @@ template <class Condition> Object CellBase::handle_while(Object &context, Condit
 }
 
 Object CellBase::handle_before(PyObject *arrival) {
-    const auto number = static_cast<uint32_t>(PyLong_AsUnsignedLongMask(arrival));
+    const auto place = static_cast<uint32_t>(PyLong_AsUnsignedLongMask(arrival));
     Object context;
-    Object outcome = handle_while(context, [number](const DirectMessage &first) {
-        return number != 0 && static_cast<int32_t>(number - first.state) > 0;
+    Object outcome = handle_while(context, [place](const DirectMessage &first) {
+        return place != 0 && static_cast<int32_t>(place - first.state) > 0;
     });
     return outcome.get() == Py_None && motet_ref_interrupted(ref) ? boolean(false) : std::move(outcome);
 }
@@ -252,6 +295,9 @@ bool CellBase::run_slice(int most, Object &context) {
 
 Object CellBase::pause() {
     make_room();
+    if (has_backlog && !last) {
+        report_backlog();
+    }
     idle = true;
     return last || has_engine_work() ? wake() : none();
 }

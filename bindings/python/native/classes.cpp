@@ -31,6 +31,7 @@ static PyTypeObject *make_scope_class() {
     static PyMemberDef fields[] = {object_field("node", offsetof(ScopeBase, node)),
                                    object_field("self_handle", offsetof(ScopeBase, self_handle)),
                                    object_field("trace", offsetof(ScopeBase, trace)),
+                                   object_field("call", offsetof(ScopeBase, call)),
                                    {}};
     static PyMethodDef methods[] = {{}};
     return ScopeBase::make_class("motet._native.ScopeBase", fields, methods);
@@ -93,7 +94,8 @@ static PyTypeObject *make_asks_class() {
                                    flag_field("loop_names_thread", offsetof(AsksBase, loop_names_thread)),
                                    flag_field("ticking", offsetof(AsksBase, ticking)),
                                    {}};
-    static PyMethodDef methods[] = {method<&AsksBase::hand_over_old>("hand_over_old"), {}};
+    static PyMethodDef methods[] = {
+        method<&AsksBase::hand_over_old>("hand_over_old"), method<&AsksBase::call_of>("call_of"), {}};
     return AsksBase::make_class("motet._native.AsksBase", fields, methods);
 }
 
@@ -101,6 +103,7 @@ static PyTypeObject *make_cell_class() {
     static PyMemberDef fields[] = {object_field("scheduler", offsetof(CellBase, scheduler)),
                                    object_field("instance", offsetof(CellBase, instance)),
                                    object_field("receive", offsetof(CellBase, receive)),
+                                   {"number", T_ULONGLONG, offsetof(CellBase, number), 0, nullptr},
                                    flag_field("idle", offsetof(CellBase, idle)),
                                    flag_field("must_complete", offsetof(CellBase, must_complete)),
                                    flag_field("handled_direct", offsetof(CellBase, handled_direct)),
@@ -115,6 +118,9 @@ static PyTypeObject *make_cell_class() {
                                     method<&CellBase::wake>("wake"),
                                     method<&CellBase::make_room>("make_room"),
                                     method<&CellBase::close>("close_mailbox"),
+                                    method<&CellBase::begin_handler>("begin_handler"),
+                                    method<&CellBase::end_handler>("end_handler"),
+                                    method<&CellBase::record>("record"),
                                     {}};
     return CellBase::make_class("motet._native.CellBase", fields, methods);
 }
@@ -132,6 +138,7 @@ static PyTypeObject *make_scheduler_class() {
                                    object_field("accepted", offsetof(SchedulerBase, accepted)),
                                    object_field("find_trace", offsetof(SchedulerBase, find_trace)),
                                    object_field("ready", offsetof(SchedulerBase, ready)),
+                                   {"timed_since", T_LONGLONG, offsetof(SchedulerBase, timed_since), 0, nullptr},
                                    flag_field("scheduled", offsetof(SchedulerBase, scheduled)),
                                    flag_field("simulated", offsetof(SchedulerBase, simulated)),
                                    flag_field("records_spans", offsetof(SchedulerBase, records_spans)),
@@ -141,6 +148,10 @@ static PyTypeObject *make_scheduler_class() {
                                     method<&SchedulerBase::run_ready>("run_ready"),
                                     method<&SchedulerBase::start_clock>("start_clock"),
                                     method<&SchedulerBase::is_late>("is_late"),
+                                    method<&SchedulerBase::open_meter>("open_meter"),
+                                    method<&SchedulerBase::show_task>("show_task"),
+                                    method<&SchedulerBase::show_wait>("show_wait"),
+                                    method<&SchedulerBase::read_meter>("read_meter"),
                                     {}};
     return SchedulerBase::make_class("motet._native.SchedulerBase", fields, methods);
 }
@@ -170,6 +181,7 @@ static bool make_constants() {
                                                           {&constants.number_of, "number_of"},
                                                           {&constants.start_ticks, "start_ticks"},
                                                           {&constants.thread_id, "_thread_id"},
+                                                          {&constants.correlation, "correlation"},
                                                           {&constants.tag, "$type"}};
     for (const auto &[constant, text] : names) {
         if (!(*constant = PyUnicode_InternFromString(text))) {
@@ -206,7 +218,8 @@ bool add_classes(PyObject *module) {
             return false;
         }
     }
-    return PyModule_AddObjectRef(module, "current_scope", constants.current_scope) == 0 && add_value_functions(module);
+    return PyModule_AddObjectRef(module, "current_scope", constants.current_scope) == 0 &&
+           add_value_functions(module) && add_payload_functions(module);
 }
 
 }  // namespace motet::python

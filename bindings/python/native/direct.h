@@ -9,6 +9,7 @@
 #include "object.h"
 
 #include <motet/direct.h>
+#include <motet/meter.h>
 #include <motet/trace.h>
 
 #include <ctime>
@@ -72,9 +73,10 @@ struct ScopeBase : Instance<ScopeBase> {
     PyObject *node;
     PyObject *self_handle;
     PyObject *trace;
+    PyObject *call;  // the handle of the call that asks inherit, or None
 
     void each_object(auto visit) {
-        for (PyObject **field : {&node, &self_handle, &trace}) {
+        for (PyObject **field : {&node, &self_handle, &trace, &call}) {
             visit(*field);
         }
     }
@@ -97,19 +99,23 @@ struct RefBase : Instance<RefBase> {
 // The sender of the direct message of an ask. It is also a handle: its first use as one hands it over to the engine.
 struct Ask : Instance<Ask> {
     PyObject *asks;
-    PyObject *target;  // a handle
+    PyObject *receiver;  // the cell that got the message
     PyObject *message_class;
-    PyObject *loop;    // of the future
-    PyObject *future;  // nullptr: it was answered or handed over
-    motet_ref_t *ref;  // nullptr: it was not handed over
-    int64_t begun;     // nanoseconds
-    int64_t timeout;   // nanoseconds
-    bool is_answered;  // by a direct message
+    PyObject *loop;     // of the future
+    PyObject *future;   // nullptr: it was answered or handed over
+    PyObject *within;   // the handle of the call that it inherits; nullptr: none, or it was answered or handed over
+    motet_ref_t *ref;   // nullptr: it was not handed over
+    int64_t begun;      // nanoseconds
+    int64_t timeout;    // nanoseconds
+    int64_t deadline;   // its own, or the inherited one
+    motet_type_t type;  // set with ref
+    uint8_t depth;      // how many direct asks it inherits
+    bool is_answered;   // by a direct message
 
     ~Ask() { motet_ref_free(ref); }
 
     void each_object(auto visit) {
-        for (PyObject **field : {&asks, &target, &message_class, &loop, &future}) {
+        for (PyObject **field : {&asks, &receiver, &message_class, &loop, &future, &within}) {
             visit(*field);
         }
     }
@@ -118,6 +124,8 @@ struct Ask : Instance<Ask> {
     Object answer(SchedulerBase &scheduler, PyObject *reply);
     // Sets ref. Returns false after an exception.
     bool hand_over();
+    // Returns the result of motet_call_begin(), or a positive number after an exception.
+    int32_t begin(const motet_ref_t *actor);
 };
 
 struct AsksBase : Instance<AsksBase> {
@@ -137,14 +145,15 @@ struct AsksBase : Instance<AsksBase> {
         }
     }
 
-    // Returns the future of the reply, or None if the engine must take the ask. asker: a handle, or None.
+    // Returns the future of the reply, or None if the engine must take the ask. asker, within: a handle, or None.
     Object send(SchedulerBase &scheduler, PyObject *target, PyObject *message, PyObject *timeout, PyObject *asker,
-                PyObject *trace);
+                PyObject *within, PyObject *trace);
     // Returns the event loop of this thread, or None.
     Object running_loop() const;
     // Returns false after an exception.
     bool add_reply(PyObject *future, PyObject *reply);
     Object hand_over_old(PyObject *all);
+    Object call_of(PyObject *sender);
 };
 
 struct CellBase : Instance<CellBase> {
@@ -152,16 +161,19 @@ struct CellBase : Instance<CellBase> {
     PyObject *instance;
     PyObject *receive;
     motet_ref_t *ref;
+    uint64_t number;
     const uint32_t *state_address;  // nullptr: the actor accepts no direct messages
     DirectMessage *last;            // of a ring, so that its next is the first
     uint32_t count;
     uint32_t capacity;
     uint32_t bytes;
     uint32_t most_bytes;
-    uint16_t unreserved;  // the bytes since the last step
-    bool idle;            // Python has the turn, and no handler runs or waits
-    bool ready;           // it is in the list of its scheduler
-    bool closed;
+    uint16_t unreserved;   // the bytes since the last step
+    uint8_t group;         // its row in a meter
+    bool has_backlog : 1;  // as far as the engine knows
+    bool ready : 1;        // it is in the list of its scheduler
+    bool closed : 1;
+    bool idle;  // Python has the turn, and no handler runs or waits
     bool must_complete;
     bool handled_direct;
     bool needs_resume;
@@ -188,7 +200,7 @@ struct CellBase : Instance<CellBase> {
     bool run_slice(int most, Object &context);
 
     Object attach(PyObject *handle);
-    Object variables_for(PyObject *trace);
+    Object variables_for(PyObject *trace, PyObject *within);
     Object dispatch(PyObject *context);
     Object call_handler(PyObject *context, PyObject *message);
     Object handle_before(PyObject *arrival);
@@ -197,13 +209,23 @@ struct CellBase : Instance<CellBase> {
     Object wake();
     Object make_room();
     Object close();
+    Object begin_handler(PyObject *type, PyObject *trace, PyObject *is_ask);
+    Object end_handler(PyObject *result);
+    Object record(PyObject *since);
 
   private:
+    void count_message(bool is_ask);
+    void show_handler(motet_type_t type, PyObject *trace);
+    // The time of a handler whose result is awaitable is recorded at the end of its task. result: nullptr if it raised.
+    void hide_handler(PyObject *result);
+    void record_time(int64_t since);
+    void report_backlog();
     bool has_engine_work() const { return must_complete || (state() & (MOTET_DIRECT_MAIL | MOTET_DIRECT_INTERRUPTED)); }
     bool is_full() const { return count > capacity || bytes >= most_bytes; }
     Object refuse(int32_t cause, const Copy &copy, PyObject *sender, PyObject *trace);
     bool take(Object &context);
-    Object make_variables(PyObject *trace);
+    Object make_variables(PyObject *trace, PyObject *within);
+    Object variables_of_ask(PyObject *ask);
     Object handle_next(Object &context);
     template <class Condition> Object handle_while(Object &context, Condition may_begin);
 };
@@ -222,11 +244,19 @@ struct SchedulerBase : Instance<SchedulerBase> {
     PyObject *shapes;
     PyObject *keys;
     PyObject *variables;
+    PyObject *ask_variables;  // of which the handlers of asks get copies; nullptr: none yet
+    PyObject *ask_scope;      // their scope
     PyObject *context_class;
     PyObject *scope_class;
     PyObject *accepted;
     PyObject *find_trace;  // a function that replaces the trace of the scope, or None
     PyObject *ready;
+    uint64_t *meter;      // see motet/meter.h
+    int64_t timed_since;  // the start of the last handler, if it is timed and not recorded; else 0
+    struct KnownType {
+        PyObject *type;
+        motet_type_t number;
+    } known_types[61];  // by a hash of the class
     int64_t deadline;
     // For may_continue().
     int64_t early_deadline;
@@ -239,9 +269,11 @@ struct SchedulerBase : Instance<SchedulerBase> {
     bool records_spans;
     bool closed;
 
+    ~SchedulerBase();
+
     void each_object(auto visit) {
-        for (PyObject **field : {&node, &asks, &dispatcher, &cells, &shapes, &keys, &variables, &context_class,
-                                 &scope_class, &accepted, &find_trace, &ready}) {
+        for (PyObject **field : {&node, &asks, &dispatcher, &cells, &shapes, &keys, &variables, &ask_variables,
+                                 &ask_scope, &context_class, &scope_class, &accepted, &find_trace, &ready}) {
             visit(*field);
         }
     }
@@ -256,7 +288,13 @@ struct SchedulerBase : Instance<SchedulerBase> {
     // Sets an exception only if the class of the message is invalid.
     Copy copy(PyObject *message, Mutable changes = Mutable::items);
     Route route(PyObject *target, PyObject *message, PyObject *trace);
+    // Returns the number of the type of a direct message.
+    motet_type_t type_of(PyObject *message);
 
+    Object open_meter();
+    Object show_task(PyObject *address, PyObject *actor, PyObject *type, PyObject *trace);
+    Object show_wait(PyObject *address, PyObject *what);
+    Object read_meter(PyObject *address, PyObject *word);
     Object send(PyObject *target, PyObject *message, PyObject *sender, PyObject *trace);
     Object run_ready(PyObject *nanoseconds);
     Object start_clock();
@@ -279,7 +317,7 @@ struct Constants {
     // Names of attributes.
     PyObject *receive, *share_trace, *resume, *complete, *refuse, *fields_of, *key_attribute, *schedule, *scheduler;
     PyObject *tell_encoded, *ask_encoded, *create_future, *done, *resume_soon, *settle, *fail_closed, *number_of,
-        *start_ticks, *thread_id;
+        *start_ticks, *thread_id, *correlation;
     PyObject *tag;  // the key that names the type of a map
 };
 inline Constants constants;
@@ -311,5 +349,9 @@ Copy copy_message(PyObject *message, PyObject *fields, Mutable changes, Schedule
 // These return false after an exception.
 bool add_classes(PyObject *module);
 bool add_value_functions(PyObject *module);
+bool add_payload_functions(PyObject *module);
+
+// Returns a memoryview that keeps a large payload of the engine; nullptr after an exception.
+PyObject *view_payload(const uint8_t *data, size_t size);
 
 }  // namespace motet::python

@@ -2,7 +2,8 @@
 
 namespace motet::python {
 
-// Calls a function with the scheduler of a reference, the handle of the actor that runs now, and the current trace.
+// Calls a function with the scheduler of a reference, the handle of the actor that runs now, its call, and the
+// current trace.
 template <class Send> static Object in_scope(const RefBase &target, Send send) {
     if (!target.node || !target.handle) {
         return Object(PyErr_Format(PyExc_TypeError, "the reference is not initialized"));
@@ -18,17 +19,18 @@ template <class Send> static Object in_scope(const RefBase &target, Send send) {
     const ScopeBase *scope = found.get() == Py_None ? nullptr : ScopeBase::from(found.get());
     // Sending can run Python code, which can replace the fields of the scope.
     const Object self = Object::share(scope ? scope->self_handle : Py_None);
+    const Object within = Object::share(scope && scope->node == target.node ? scope->call : Py_None);
     const Object trace = scheduler.find_trace != Py_None
                              ? Object(PyObject_CallNoArgs(scheduler.find_trace))
                              : Object::share(scope && scope->node == target.node ? scope->trace : Py_None);
-    return trace ? send(scheduler, self.get(), trace.get()) : Object();
+    return trace ? send(scheduler, self.get(), within.get(), trace.get()) : Object();
 }
 
 Object RefBase::tell(PyObject *message, PyObject *sender) {
     if (sender != Py_None && !PyObject_TypeCheck(sender, constants.ref_class)) {
         return Object(PyErr_Format(PyExc_TypeError, "the sender must be a motet.ActorRef or None, not %R", sender));
     }
-    return in_scope(*this, [&](SchedulerBase &scheduler, PyObject *self, PyObject *trace) {
+    return in_scope(*this, [&](SchedulerBase &scheduler, PyObject *self, PyObject *, PyObject *trace) {
         PyObject *from = sender != Py_None ? RefBase::from(sender)->handle : self;
         Object code = scheduler.send(handle, message, from, trace);
         return code.get() == Py_None ? call_method(object(), constants.tell_encoded, message, from, trace)
@@ -37,10 +39,10 @@ Object RefBase::tell(PyObject *message, PyObject *sender) {
 }
 
 Object RefBase::ask(PyObject *message, PyObject *timeout) {
-    return in_scope(*this, [&](SchedulerBase &scheduler, PyObject *self, PyObject *trace) {
-        Object future = AsksBase::from(scheduler.asks)->send(scheduler, handle, message, timeout, self, trace);
+    return in_scope(*this, [&](SchedulerBase &scheduler, PyObject *self, PyObject *within, PyObject *trace) {
+        Object future = AsksBase::from(scheduler.asks)->send(scheduler, handle, message, timeout, self, within, trace);
         return future.get() == Py_None
-                   ? call_method(scheduler.asks, constants.ask_encoded, handle, message, timeout, trace)
+                   ? call_method(scheduler.asks, constants.ask_encoded, handle, message, timeout, within, trace)
                    : std::move(future);
     });
 }

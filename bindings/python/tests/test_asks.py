@@ -313,20 +313,21 @@ def test_an_actor_that_asks_itself_is_refused():
 @pytest.mark.parametrize("give_up", ["wait_for", "cancel"])
 def test_an_answer_after_its_ask_was_given_up_is_a_dead_letter(give_up):
     async def main(system):
-        gate, letters = asyncio.Event(), []
+        begun, gate, letters = asyncio.Event(), asyncio.Event(), []
 
         async def slow(context, message):
+            begun.set()
             await gate.wait()
             context.reply(message)
 
         system.events.subscribe(system.spawn(lambda context, letter: letters.append(letter)), "dead-letters")
         ref = system.spawn(slow)
+        ask = asyncio.create_task(ref.ask(Ping(), PATIENCE))
+        await begun.wait()
         if give_up == "wait_for":
             with pytest.raises(TimeoutError):
-                await asyncio.wait_for(ref.ask(Ping()), 0.01)
+                await asyncio.wait_for(ask, 0.01)
         else:
-            ask = asyncio.create_task(ref.ask(Ping()))
-            await asyncio.sleep(0)
             ask.cancel()
         gate.set()
         await until(lambda: letters, "the dead letter")

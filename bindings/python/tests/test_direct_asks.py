@@ -109,8 +109,7 @@ def test_a_reply_gets_the_verdict_of_an_encoded_one():
         assert "items[0]" in str(await failure_of(invalid.ask(NOTE, PATIENCE)))
         with pytest.raises(ValueError, match="items"):
             await invalid.ask(Box(["a"]))
-        with pytest.raises(OverflowError):
-            await invalid.ask(NOTE, float("inf"))
+        assert "items[0]" in str(await failure_of(invalid.ask(NOTE, float("inf"))))
         assert is_settled(system)
 
     run_local(main)
@@ -250,7 +249,8 @@ def test_an_ask_times_out_while_it_waits_or_is_handled(other_loop):
             assert failure.code is Code.TIMEOUT and "direct.asks.Note to " in str(failure) and "/user/slow" in str(failure)
             assert "no answer within 100 ms" in str(failure)
         gate.set()
-        assert [(await letters.expect(motet.DeadLetter)).cause for _ in range(2)] == [Code.STOPPED] * 2
+        late_reply_or_not_begun, not_begun = [(await letters.expect(motet.DeadLetter)).cause for _ in range(2)]
+        assert late_reply_or_not_begun in (Code.STOPPED, Code.TIMEOUT) and not_begun == Code.TIMEOUT
         await until(lambda: not system._node.asks.ticking, "the end of the ticks")
         assert is_settled(system)
 

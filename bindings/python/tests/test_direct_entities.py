@@ -195,7 +195,9 @@ def test_the_successor_gets_the_messages_that_were_left_in_order():
         await first.close(10)
         assert len(log.numbers()) < 200
         await asyncio.sleep(40)
-        assert log.numbers() == list(range(1, 301)) and log.places[-1].path.startswith(second.address)
+        answered = {ask.result().number for ask in asks if not ask.exception()}  # the close has canceled the others
+        assert log.numbers() == [number for number in range(1, 301) if number % 3 or number in answered]
+        assert log.places[-1].path.startswith(second.address)
         assert asks[0].result().number == 3 and {getattr(ask.exception(), "code", None) for ask in asks} == {None, Code.CLOSED}
         await second.close()
 
@@ -355,5 +357,63 @@ def test_a_cancel_before_the_first_step_of_a_handler_ends_its_turn():
         one.tell(Work(number=1, seconds=600.0))
         assert await one.ask(Work(number=2), PATIENCE) == Work(number=2) and log.cancelled == [1]
         await system.close()
+
+    TestKit().run(story())
+
+
+@pytest.mark.parametrize("waiting_on_successor", [0, 3600])
+def test_large_backlog_moves_without_loss(waiting_on_successor):
+    """It is larger than the queue between the nodes. That of the successor would make it hold back further messages."""
+    count, padding = 2500, bytes(10_000)
+
+    async def story():
+        class Leaving(motet.Actor):
+            def receive(self, context, work):
+                return log.work(context, work)
+
+            async def post_stop(self, context):
+                handing_over.set()
+                await sent.wait()
+
+        log, handing_over, sent = Log(), asyncio.Event(), asyncio.Event()
+        first, through_first = await start(motet.singleton(Leaving))
+        second, through_second = await start(motet.singleton(log.work))
+        await through_second.ask(Work(), PATIENCE)
+        closing = asyncio.ensure_future(first.close(60))
+        await handing_over.wait()
+        for number in range(1, count + 1):
+            through_first.tell(Work("a", number, padding=padding))
+        for number in range(1, waiting_on_successor + 1):
+            through_second.tell(Work("b", number, padding=padding))
+        assert log.numbers() == []
+        sent.set()
+        await closing
+        await through_second.ask(Work(), PATIENCE)
+        assert log.numbers() == list(range(1, count + 1))
+        assert log.numbers("b") == list(range(1, waiting_on_successor + 1))
+        assert all(place.path.startswith(second.address) for place, work in zip(log.places, log.seen) if work.number)
+        await second.close()
+
+    TestKit().run(story())
+
+
+@pytest.mark.parametrize("asker", ["direct", "encoded", "remote"])
+def test_a_timeout_names_the_node_and_the_key_of_an_entity(asker):
+    async def slow(context, work):
+        await asyncio.sleep(work.seconds)
+        context.reply(work)
+
+    async def story():
+        backend, near = await start(KINDS["entities"](slow))
+        frontend, far = await start(KINDS["entities"](None))
+        target = far if asker == "remote" else near
+        await target.ask(Work("c 17"), PATIENCE)
+        await asyncio.sleep(0.01)
+        with pytest.raises(motet.Error) as timeout:
+            await target.ask(Work("c 17", seconds=4.0, padding=LARGE if asker == "encoded" else b""), 2)
+        assert str(timeout.value).endswith(f"its message is at {backend.address}/user/workers key c 17")
+        assert ("/singleton/" in str(timeout.value)) == (asker == "direct")
+        await frontend.close()
+        await backend.close()
 
     TestKit().run(story())

@@ -25,6 +25,14 @@ def test_the_program_says_what_is_not_ready():
     run_local(main)
 
 
+def is_alive(system):
+    try:
+        system.check_alive()
+    except motet.Error:
+        return False
+    return True
+
+
 def test_a_blocked_event_loop_is_noticed():
     """The handler blocks the loop until another thread has noticed it. Meanwhile, messages wait for another actor."""
     seen = threading.Event()
@@ -36,8 +44,8 @@ def test_a_blocked_event_loop_is_noticed():
                 system.check_alive()
             except motet.Error as error:
                 assert '"polled"' in str(error)
-                assert "/user/blocker with test.Block" in str(error)
-                seen.set()
+                if "/user/blocker with test.Block" in str(error):  # the engine names it after a second
+                    seen.set()
             time.sleep(0.01)
 
     async def main(system):
@@ -52,7 +60,7 @@ def test_a_blocked_event_loop_is_noticed():
         system.spawn(block, "blocker").tell(motet.Message("test.Block"))
         await until(seen.is_set, "that the loop was blocked")
         watcher.join()
-        system.check_alive()
+        await until(lambda: is_alive(system), "the recovery")
 
     run_local(main, **{"health.stalled-after": "50ms"})
 

@@ -139,7 +139,7 @@ def test_a_blocked_logger_stops_no_actor_and_hides_no_warning(capfd):
         return os.pread(2, os.fstat(2).st_size, 0)  # readouterr() would lose what is written meanwhile
 
     async def main():
-        async with motet.System({"remote.enabled": False}, log=logger) as system:
+        async with motet.System({"remote.enabled": False, "log.failure-count": 1100}, log=logger) as system:
             for _ in range(1100):
                 await fails(system)
             await until(lambda: printed().count(b"Traceback (most") == 1100, "all are in standard error")
@@ -154,7 +154,7 @@ def test_a_blocked_logger_stops_no_actor_and_hides_no_warning(capfd):
 def test_standard_error_that_is_not_read_stops_neither_actors_nor_the_exit():
     program = """
 import motet
-with motet.System({"remote.enabled": False}) as system:
+with motet.System({"remote.enabled": False, "log.failure-count": 2000}) as system:
     async def fail():
         for _ in range(2000):
             try:

@@ -45,7 +45,7 @@ typedef struct motet_future motet_future_t;
  *
  *   code     MOTET_OK, or why there is no reply
  *   message  describes the failure; NULL for MOTET_OK
- *   reply    valid during the call; NULL unless code is MOTET_OK
+ *   reply    valid during the call; NULL unless code is MOTET_OK, and for the end of a stream or of a wait
  */
 typedef void (*motet_reply_fn)(int32_t code, MOTET_NULLABLE const char *message,
                                MOTET_NULLABLE const motet_message_t *reply, void *argument);
@@ -65,6 +65,8 @@ typedef int32_t (*motet_continue_fn)(motet_context_t *context, int32_t code, MOT
  *                      dead letter
  *   with another code  if the reply is a MOTET_TYPE_FAILURE. It has the code and the message of that reply
  *   with the cause     if the message becomes a dead letter, on any node
+ *
+ * In a handler, it inherits the deadline and the cancellation of the ask that is handled: see motet_call_enter().
  *
  * Errors of the call: INVALID, CLOSED, and those of motet_ref_tell(). Since 0.1.
  */
@@ -153,7 +155,8 @@ MOTET_API int32_t motet_context_then(motet_context_t *context, MOTET_TAKES motet
                                      motet_continue_fn function, MOTET_NULLABLE void *state,
                                      MOTET_NULLABLE motet_destroy_fn destroy);
 
-/* Frees a future. If it is not complete, its reply becomes a dead letter. Since 0.1. */
+/* Frees a future. If it is not complete, its ask is canceled (motet/call.h), and a later reply becomes a dead letter.
+ * Since 0.1. */
 MOTET_API void motet_future_free(MOTET_TAKES MOTET_NULLABLE motet_future_t *future);
 
 #ifdef __cplusplus

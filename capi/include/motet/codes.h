@@ -41,5 +41,7 @@
 #define MOTET_E_UNTRUSTED (-33)        /* only members may do this; the sender is a client, by its key or remote.untrusted-mode */
 #define MOTET_E_INCOMPATIBLE (-34)     /* the configuration does not match that of the cluster */
 #define MOTET_E_MISFIT (-35)           /* the payload does not fit the type that the receiver has declared */
+#define MOTET_E_CANCELED (-36)         /* the caller has canceled the ask */
+#define MOTET_E_NOT_BEGUN (-37)        /* the worker process ended before it had begun to handle the message */
 
 #endif

@@ -4,8 +4,8 @@
  * ones (dead-letters.history-size). Actors that subscribe to "dead-letters" receive each one as a
  * MOTET_TYPE_DEAD_LETTER.
  *
- * The engine also logs dead letters. After dead-letters.log-count of them in a row, it logs none for
- * dead-letters.log-pause, and then their number.
+ * The engine also logs dead letters. After dead-letters.log-count with the same cause, type and target, it logs none of
+ * these for dead-letters.log-pause, and then their number.
  *
  * Messages between the engines of two nodes are not dead letters, because their protocols handle losses.
  *
@@ -24,6 +24,9 @@
  *                 receiver. A router has no routees.
  *   UNHANDLED     The target does not handle messages of this type.
  *   MISFIT        The payload does not fit the type that the target has declared. The reason names the field.
+ *   TIMEOUT       The message is an ask that was not begun: its deadline had passed, or was too near for an actor that
+ *                 is overloaded.
+ *   CANCELED      The message is an ask that was not begun: its caller had canceled it, or was lost.
  *   MAILBOX_FULL  The mailbox of the target was full. If the mailbox drops its oldest message instead, that one has
  *                 this cause.
  *   INVALID       The message cannot be sent to this target. It is a signal that only the engine sends. Or its router

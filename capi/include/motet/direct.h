@@ -100,7 +100,8 @@ MOTET_API void motet_direct_release(const motet_ref_t *actor);
  *
  *   cause   UNHANDLED or MAILBOX_FULL. MAILBOX_FULL sets the flag FULL. While it is set, the engine refuses
  *           messages for the actor too, and the actor is not writable.
- *           NO_MEMORY stands for MAILBOX_FULL without the flag: other actors can make room too
+ *           NO_MEMORY stands for MAILBOX_FULL without the flag: other actors can make room too.
+ *           TIMEOUT or CANCELED: it is an ask that is not begun, because its caller has given up
  *   reason  a description for the log; NULL: none
  *
  * Returns the cause; or INVALID, or NO_MEMORY. Since 0.1. */
@@ -127,15 +128,18 @@ MOTET_API int32_t motet_direct_stash(const motet_ref_t *actor, MOTET_NULLABLE co
  * it is like one of motet_dispatcher_ask(): its end is a delivery with this correlation number, and *out is the sender
  * of its message. Free *out with motet_ref_free().
  *
- *   target, type  of the message, for the text of a timeout
+ *   target        the actor whose direct mailbox got the message, so the entity and not its router
+ *   correlation   0 if the ask has ended, and only its sender is needed. Its timeout is then not counted
+ *   type          of the message
  *   timeout_ms    the whole timeout, above 0
  *   elapsed_ms    how much of it has passed, 0 or more. If all of it has, the ask times out during the call
+ *   within        as for motet_dispatcher_ask()
  *
  * Errors: INVALID, CLOSED. Since 0.1. */
-MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_direct_ask(motet_dispatcher_t *dispatcher,
-                                                                     const motet_ref_t *target, uint64_t correlation,
-                                                                     motet_type_t type, int64_t timeout_ms,
-                                                                     int64_t elapsed_ms, MOTET_OWNED motet_ref_t **out);
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
+motet_direct_ask(motet_dispatcher_t *dispatcher, const motet_ref_t *target, uint64_t correlation, motet_type_t type,
+                 int64_t timeout_ms, int64_t elapsed_ms, MOTET_NULLABLE const motet_ref_t *within,
+                 MOTET_OWNED motet_ref_t **out);
 
 /* Reports that a handler has returned without a reply to the direct message of such an ask. Unless the message was
  * forwarded or stashed, the ask fails when the instance of the actor ends. Call it once, before the actor is completed.

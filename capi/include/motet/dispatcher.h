@@ -10,7 +10,9 @@
  *         const uint8_t *records = motet_batch_records(batch);
  *         for (int64_t i = 0; i < count; ++i) {
  *             const motet_delivery_t *delivery = (const void *)(records + i * motet_batch_stride(batch));
- *             const uint8_t *payload = motet_batch_arena(batch) + delivery->data_offset;
+ *             const uint8_t *payload = delivery->data_size < MOTET_LARGE_PAYLOAD
+ *                                          ? motet_batch_arena(batch) + delivery->data_offset
+ *                                          : (const uint8_t *)(uintptr_t)delivery->data_offset;
  *             // ... handle it ...
  *         }
  *         motet_batch_complete(batch);
@@ -21,6 +23,9 @@
  * actor in a batch are adjacent. Handle them in order, one at a time. The actor appears in no other batch until it is
  * completed.
  *
+ * A large payload (motet/payload.h) is not copied into the arena. Its data_offset is its address, and it is valid as
+ * long as the arena.
+ *
  * To complete all actors of a batch, call motet_batch_complete(). To complete a single one, call
  * motet_dispatcher_complete(). An asynchronous handler can do this long after the batch was filled again.
  *
@@ -30,7 +35,8 @@
 #ifndef MOTET_DISPATCHER_H
 #define MOTET_DISPATCHER_H
 
-#include <motet/actor.h>
+#include <motet/call.h>
+#include <motet/payload.h>
 
 #ifdef __cplusplus
 extern "C" {
@@ -42,7 +48,9 @@ typedef struct motet_batch motet_batch_t;
 /* The kind of a delivery. Ignore all other numbers.
  *
  *   MESSAGE    a message or signal for an actor. type is the type of the message
- *   REPLY      the reply to motet_dispatcher_ask(). correlation is the number of the ask
+ *   REPLY      the reply to motet_dispatcher_ask(). correlation is the number of the ask. The end of a stream or of a
+ *              wait is a REPLY with the type 0
+ *   ITEM       an item of motet_dispatcher_stream(), with its correlation. Ignore one that comes after the end
  *   FAILURE    the ask has failed. type is the code, and the payload is a description in UTF-8
  *   TASK       a task of the shutdown must run: see motet_shutdown_add_polled()
  *   LEASE      a request for a lease: see motet_lease_set_polled()
@@ -67,6 +75,15 @@ typedef struct motet_batch motet_batch_t;
 #define MOTET_DELIVERY_CANCEL 7
 #define MOTET_DELIVERY_TURN 8
 #define MOTET_DELIVERY_RECALL 9
+#define MOTET_DELIVERY_ITEM 10
+
+/* The flags of a MESSAGE.
+ *
+ *   ASK     its sender is a call (motet/call.h). Call motet_call_begin() before you handle it
+ *   STREAM  the caller reads a stream
+ */
+#define MOTET_DELIVERY_IS_ASK 1
+#define MOTET_DELIVERY_IS_STREAM 2
 
 /* A delivery: 96 bytes, little-endian. The records of a batch are motet_batch_stride() bytes apart. Later versions can
  * add fields at the end, which makes this distance larger. The references belong to the batch; to keep one longer, use
@@ -78,12 +95,13 @@ typedef struct motet_delivery {
     uint64_t correlation; /* 16  the number of the ask or request */
     uint64_t sender;      /* 24  a motet_ref_t pointer: the sender; 0: none */
     uint64_t self;        /* 32  a motet_ref_t pointer: the actor itself */
-    uint64_t data_offset; /* 40  where the payload begins in the arena */
+    uint64_t data_offset; /* 40  where the payload begins in the arena; the address of a large one */
     uint64_t data_size;   /* 48  the size of the payload in bytes */
     int32_t index;        /* 56  counts the deliveries of the actor since it was last completed, from 0 */
     uint32_t arrival;     /* 60  its place among direct messages, see motet_direct_state(); 0: before all */
     uint8_t trace[26];    /* 64  the trace context of the handler */
-    uint8_t padding[6];   /* 90  zero */
+    uint8_t flags;        /* 90  MOTET_DELIVERY_IS_* */
+    uint8_t padding[5];   /* 91  zero */
 } motet_delivery_t;
 
 /* Creates a polled dispatcher for a system. Free it with motet_dispatcher_free(). Errors: CLOSED, IO. Since 0.1. */
@@ -109,7 +127,8 @@ MOTET_API void motet_dispatcher_wakeup(motet_dispatcher_t *dispatcher);
  *   max         the number of deliveries, above 0. Messages of one actor, replies and cancellations can exceed it
  *   timeout_ms  how long to wait for the first delivery, in milliseconds; 0: does not wait; negative: without limit
  *
- * An actor gets about as many messages at a time as it handles in five milliseconds, measured by its previous ones.
+ * An actor gets about as many messages at a time as it handles in five milliseconds, measured by its previous ones. One
+ * with a "batch-size" above 1 gets the waiting messages that have the type of the first one, up to that number.
  *
  * Returns the number of deliveries; 0 after the timeout or a wakeup; CLOSED if the dispatcher is closed; or INVALID.
  * Since 0.1.
@@ -139,8 +158,16 @@ MOTET_API int32_t motet_dispatcher_complete(motet_dispatcher_t *dispatcher, uint
  */
 MOTET_API int32_t motet_ref_interrupted(MOTET_NULLABLE const motet_ref_t *actor);
 
+/* Decides whether an actor begins to handle an ask of this type. actor, call: `self` and `sender` of the delivery.
+ *
+ * Returns MOTET_OK; or TIMEOUT or CANCELED, if the caller has given up or the reply would come too late. Then do not
+ * handle the message, and call motet_dispatcher_unhandled(). Since 0.1. */
+MOTET_API int32_t motet_call_begin(MOTET_NULLABLE const motet_ref_t *actor, MOTET_NULLABLE const motet_ref_t *call,
+                                   motet_type_t type);
+
 /* Reports that an actor does not handle a delivery, before the actor is completed. The message becomes a dead letter
- * with the cause UNHANDLED, or with MISFIT if there is a reason. A signal does so only if there is a reason.
+ * with the cause UNHANDLED, or with MISFIT if there is a reason. A signal does so only if there is a reason. After
+ * motet_call_begin() has refused it, that result is the cause.
  *
  *   index   the index of the delivery
  *   reason  why the payload does not fit its type, for the log and for an ask. NULL or empty: there is no handler
@@ -208,13 +235,34 @@ MOTET_API int32_t motet_dispatcher_answer(motet_dispatcher_t *dispatcher, uint64
                                           MOTET_NULLABLE const char *text);
 
 /* Sends a message as motet_ref_ask() does. The reply is a delivery of this dispatcher with this correlation number.
- * Since 0.1. */
+ * within: the call whose deadline and cancellation it inherits, as after motet_call_enter(); NULL: none. Since 0.1. */
 MOTET_API int32_t motet_dispatcher_ask(motet_dispatcher_t *dispatcher, const motet_ref_t *target, uint64_t correlation,
                                        motet_type_t type, MOTET_NULLABLE const uint8_t *data, size_t size,
-                                       int64_t timeout_ms, MOTET_NULLABLE const uint8_t *trace, size_t trace_size);
+                                       int64_t timeout_ms, MOTET_NULLABLE const motet_ref_t *within,
+                                       MOTET_NULLABLE const uint8_t *trace, size_t trace_size);
+
+/* Does the same for motet_ref_stream(). Each item is a delivery, and so is the end. Since 0.1. */
+MOTET_API int32_t motet_dispatcher_stream(motet_dispatcher_t *dispatcher, const motet_ref_t *target,
+                                          uint64_t correlation, motet_type_t type, MOTET_NULLABLE const uint8_t *data,
+                                          size_t size, int64_t timeout_ms, int64_t window, int64_t silence_ms,
+                                          MOTET_NULLABLE const motet_ref_t *within, MOTET_NULLABLE const uint8_t *trace,
+                                          size_t trace_size);
+
+/* Reports that the program has read this many further items of a stream, so that the receiver can send more. Call it
+ * at the latest when all delivered items were read. Has no effect after the end. Since 0.1. */
+MOTET_API void motet_dispatcher_read(motet_dispatcher_t *dispatcher, uint64_t correlation, int64_t count);
+
+/* Waits as motet_call_wait() does. The result is a delivery with this correlation number. Returns MOTET_OK, INVALID,
+ * INVALID_STATE or CLOSED. Since 0.1. */
+MOTET_API int32_t motet_dispatcher_wait(motet_dispatcher_t *dispatcher, const motet_ref_t *call, uint64_t correlation,
+                                        int32_t until);
+
+/* Cancels an ask, a stream or a wait of this dispatcher. Unless it has ended already, it ends with a FAILURE that has
+ * the code CANCELED. Since 0.1. */
+MOTET_API void motet_dispatcher_cancel(motet_dispatcher_t *dispatcher, uint64_t correlation);
 
 /* Waits for the end of an ask of this dispatcher, and fills a batch with its delivery. The calling thread then needs
- * no other thread to poll for it. One thread at a time may wait for an ask.
+ * no other thread to poll for it. One thread at a time may wait for an ask. Do not use it for a stream.
  *
  *   timeout_ms  above 0. A simulated system does not wait
  *

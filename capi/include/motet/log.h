@@ -24,6 +24,7 @@
 #define MOTET_LOG_H
 
 #include <motet/config.h>
+#include <motet/system.h>
 
 #ifdef __cplusplus
 extern "C" {
@@ -52,6 +53,11 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_config_set_log(motet_c
  * 0.1. */
 MOTET_API void motet_log_add(MOTET_NULLABLE motet_log_t *log, int32_t level, const char *system, const char *category,
                              const char *text, int64_t tag);
+
+/* Returns 1 if a binding should log the stack trace of a failure in an actor, and 0 if it must leave it out. error: the
+ * text of the failure. After log.failure-count equal ones, the result is 0 for a minute. The system then logs their
+ * number. Returns 1 if the system is closed, or an argument is NULL. Since 0.1. */
+MOTET_API int32_t motet_log_admit_stack_trace(const motet_system_t *system, const char *error);
 
 /* Takes the oldest line. If there is none, waits for one, at most timeout_ms milliseconds (negative: without limit).
  * Free the line with motet_log_line_free(). Errors: TIMEOUT, CLOSED (the log is closed, and all lines were taken),

@@ -30,7 +30,7 @@
  *   for                          read
  *   the basics                   system.h, actor.h, message.h, types.h, ref.h, ask.h, config.h, error.h, contract.h
  *   clusters                     cluster.h, quorum_lease.h, discovery.h, lease.h, map.h, topic.h, load.h
- *   distribution of work         router.h
+ *   distribution of work         router.h, call.h
  *   operation                    shutdown.h, log.h, trace.h, dead_letters.h, remoting.h, control.h, keys.h
  *   bindings of other languages  dispatcher.h, codec.h, wire.h, version.h
  *   tests                        testkit.h
@@ -40,9 +40,11 @@
 
 #include <motet/actor.h>
 #include <motet/ask.h>
+#include <motet/call.h>
 #include <motet/cluster.h>
 #include <motet/codec.h>
 #include <motet/config.h>
+#include <motet/console.h>
 #include <motet/contract.h>
 #include <motet/control.h>
 #include <motet/dead_letters.h>
@@ -57,6 +59,8 @@
 #include <motet/log.h>
 #include <motet/map.h>
 #include <motet/message.h>
+#include <motet/meter.h>
+#include <motet/payload.h>
 #include <motet/quorum_lease.h>
 #include <motet/ref.h>
 #include <motet/remoting.h>

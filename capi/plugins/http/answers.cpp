@@ -1,17 +1,24 @@
 #include "capi/plugins/http/answers.h"
 
 #include <motet/cluster.h>
+#include <motet/console.h>
+
+#include "capi/plugins/http/page.h"
 
 namespace motet::http {
 namespace {
 
 constexpr int kNotFound = 404;
 constexpr int kUnavailable = 503;
+constexpr size_t kFirstCapacity = 1 << 17;  // most texts are then made only once
 
-constexpr const char *kPaths = "/alive            whether the process still works, or must be restarted\n"
-                               "/ready            whether this node can receive work\n"
-                               "/metrics          the metrics of the node, for Prometheus\n"
-                               "/cluster/members  the members of the cluster, and all that this node knows about it\n";
+constexpr std::string_view kConsole = "/console/";
+constexpr const char *kPaths = "/                  the console: a page that shows the whole cluster\n"
+                               "/console/snapshot  what it shows, as JSON\n"
+                               "/alive             whether the process still works, or must be restarted\n"
+                               "/ready             whether this node can receive work\n"
+                               "/metrics           the metrics of the node, for Prometheus\n"
+                               "/cluster/members   the members of the cluster, and all that this node knows about it\n";
 
 Answer failed(motet_error_t *error) {
     Answer answer{kUnavailable, std::string(motet_error_message(error)) + "\n"};
@@ -21,18 +28,32 @@ Answer failed(motet_error_t *error) {
 
 Answer health(motet_error_t *problem) { return problem == nullptr ? Answer{200, "yes\n"} : failed(problem); }
 
-Answer metrics(motet_system_t *system) {
-    std::string text;
-    int64_t size = motet_system_metrics(system, nullptr, 0);
-    while (size >= static_cast<int64_t>(text.size())) {  // it can have grown meanwhile
-        text.resize(static_cast<size_t>(size) + 1024);
-        size = motet_system_metrics(system, text.data(), text.size());
+// The reason ends with the names of actors and keys, which only the readers of the console may see.
+Answer alive(motet_system_t *system, const Access &access, const Request &request) {
+    Answer answer = health(motet_system_check_alive(system));
+    if (const size_t names = answer.body.find(": "); names != std::string::npos && access.refusal(request)) {
+        answer.body.replace(names, std::string::npos, "\n");
+    }
+    return answer;
+}
+
+// Returns the text of a function that writes to a buffer, and returns the full length or an error.
+template <typename Write> Answer written(const char *type, Write write) {
+    std::string text(kFirstCapacity, '\0');
+    int64_t size = 0;
+    while ((size = write(text.data(), text.size())) >= static_cast<int64_t>(text.size())) {
+        text.resize(static_cast<size_t>(size + size / 8));  // it can grow meanwhile
     }
     if (size < 0) {
         return {kUnavailable, std::string(motet_code_text(static_cast<int32_t>(size))) + "\n"};
     }
     text.resize(static_cast<size_t>(size));
-    return {200, std::move(text), "text/plain; version=0.0.4; charset=utf-8"};
+    return {200, std::move(text), type};
+}
+
+Answer metrics(motet_system_t *system) {
+    return written("text/plain; version=0.0.4; charset=utf-8",
+                   [system](char *buffer, size_t capacity) { return motet_system_metrics(system, buffer, capacity); });
 }
 
 Answer members(motet_system_t *system) {
@@ -45,15 +66,44 @@ Answer members(motet_system_t *system) {
     return answer;
 }
 
+Answer snapshot(motet_system_t *system, const std::string &key) {
+    return written("application/json", [&](char *buffer, size_t capacity) {
+        return motet_console_snapshot(system, key.c_str(), buffer, capacity);
+    });
+}
+
+// A snapshot waits for other nodes, and must not delay a probe.
+Answer snapshot_later(motet_system_t *system, const Access &access, const Request &request) {
+    Answer later;
+    later.slow = [system, key = std::string(request.key)] { return snapshot(system, key); };
+    return access.refusal(request).value_or(later);
+}
+
+// These files are the same in every node, so they need no token.
+Answer file(std::string_view name) {
+    Answer answer{200, std::string(page_file(name))};
+    if (answer.body.empty()) {
+        return {kNotFound, std::string("not found; there is\n") + kPaths};
+    }
+    answer.type = name.ends_with(".html")  ? "text/html; charset=utf-8"
+                  : name.ends_with(".css") ? "text/css; charset=utf-8"
+                  : name.ends_with("js")   ? "text/javascript; charset=utf-8"
+                  : name.ends_with(".svg") ? "image/svg+xml"
+                                           : answer.type;
+    return answer;
+}
+
 }  // namespace
 
-Answer answer(motet_system_t *system, std::string_view path) {
-    return path == "/alive"             ? health(motet_system_check_alive(system))
-           : path == "/ready"           ? health(motet_system_check_ready(system))
-           : path == "/metrics"         ? metrics(system)
-           : path == "/cluster/members" ? members(system)
-           : path == "/"                ? Answer{200, kPaths}
-                                        : Answer{kNotFound, std::string("not found; there is\n") + kPaths};
+Answer answer(motet_system_t *system, const Access &access, const Request &request) {
+    const std::string_view path = request.path;
+    return path == "/alive"              ? alive(system, access, request)
+           : path == "/ready"            ? health(motet_system_check_ready(system))
+           : path == "/metrics"          ? metrics(system)
+           : path == "/cluster/members"  ? members(system)
+           : path == "/console/snapshot" ? snapshot_later(system, access, request)
+           : path == "/"                 ? file("index.html")
+                                         : file(path.starts_with(kConsole) ? path.substr(kConsole.size()) : "");
 }
 
 }  // namespace motet::http

@@ -4,17 +4,11 @@
 
 #include <motet/system.h>
 
-#include <string>
-#include <string_view>
+#include "capi/plugins/http/access.h"
+#include "capi/plugins/http/message.h"
 
 namespace motet::http {
 
-struct Answer {
-    int status = 200;
-    std::string body;
-    const char *type = "text/plain; charset=utf-8";
-};
-
-Answer answer(motet_system_t *system, std::string_view path);
+Answer answer(motet_system_t *system, const Access &access, const Request &request);
 
 }  // namespace motet::http

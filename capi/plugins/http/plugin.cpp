@@ -9,6 +9,7 @@
 #include <cerrno>
 #include <cstring>
 
+#include "capi/plugins/http/answers.h"
 #include "capi/plugins/http/server.h"
 #include "core/base/fork.h"
 #include "core/base/text.h"
@@ -65,6 +66,10 @@ Result<std::string> listen_at(const std::string &host, const std::string &port, 
 
 Status serve(motet_system_t *system, Node &node) {
     const Config &config = node.system().config();
+    const Access access(config.text("http.token-file"));
+    if (Status status = access.check(); !status.ok()) {
+        return status;
+    }
     int socket = -1;
     const Result<std::string> url =
         listen_at(config.text("http.host"), std::to_string(config.integer("http.port")), socket);
@@ -72,7 +77,7 @@ Status serve(motet_system_t *system, Node &node) {
         return {url.status().code(), without_secrets(url.status().message())};
     }
     std::shared_ptr<Server> server =
-        Server::start(socket, [system](std::string_view path) { return answer(system, path); });
+        Server::start(socket, [system, access](const Request &request) { return answer(system, access, request); });
     if (!server) {  // the socket is closed
         return {Code::NO_THREAD, "no thread can be started that answers at " + url.value()};
     }

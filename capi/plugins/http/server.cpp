@@ -1,5 +1,6 @@
 #include "capi/plugins/http/server.h"
 
+#include <netinet/in.h>
 #include <poll.h>
 #include <sys/eventfd.h>
 #include <sys/socket.h>
@@ -7,7 +8,9 @@
 
 #include <algorithm>
 #include <exception>
+#include <string_view>
 #include <system_error>
+#include <utility>
 
 namespace motet::http {
 namespace {
@@ -21,16 +24,48 @@ constexpr std::chrono::seconds kPatience = 10s;      // for a request to arrive,
 constexpr std::chrono::milliseconds kLook = 1s;      // between checks of the time while there are connections
 constexpr std::chrono::milliseconds kPause = 100ms;  // if no connection can be accepted
 
-MHD_Result send(MHD_Connection *connection, const Answer &answer, const char *allowed = nullptr) {
+// A browser runs only the files of this server, lets them insert no markup, and gives no answer to other sites.
+constexpr std::pair<const char *, const char *> kHeaders[] = {
+    {"Cache-Control", "no-store"},
+    {"Content-Security-Policy",
+     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; "
+     "form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'"},
+    {"Cross-Origin-Resource-Policy", "same-origin"},
+    {"X-Content-Type-Options", "nosniff"},
+};
+
+bool is_loopback(const sockaddr *peer) {
+    if (peer->sa_family == AF_INET) {
+        return ntohl(reinterpret_cast<const sockaddr_in *>(peer)->sin_addr.s_addr) >> 24 == IN_LOOPBACKNET;
+    }
+    const in6_addr *address = &reinterpret_cast<const sockaddr_in6 *>(peer)->sin6_addr;
+    return IN6_IS_ADDR_LOOPBACK(address) || (IN6_IS_ADDR_V4MAPPED(address) && address->s6_addr[12] == IN_LOOPBACKNET);
+}
+
+Request request_of(MHD_Connection *connection, const char *path) {
+    const auto part = [connection](const char *name, MHD_ValueKind kind = MHD_HEADER_KIND) {
+        const char *value = MHD_lookup_connection_value(connection, kind, name);
+        return std::string_view(value == nullptr ? "" : value);
+    };
+    const sockaddr *peer = MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CLIENT_ADDRESS)->client_addr;
+    return {path, part("key", MHD_GET_ARGUMENT_KIND), part("Host"), part("Authorization"),
+            is_loopback(peer) && part("Forwarded").empty() && part("X-Forwarded-For").empty()};
+}
+
+MHD_Result send(MHD_Connection *connection, const Answer &answer) {
     MHD_Response *response = MHD_create_response_from_buffer(answer.body.size(), const_cast<char *>(answer.body.data()),
                                                              MHD_RESPMEM_MUST_COPY);
     if (response == nullptr) {
         return MHD_NO;
     }
     MHD_add_response_header(response, MHD_HTTP_HEADER_CONTENT_TYPE, answer.type);
-    MHD_add_response_header(response, MHD_HTTP_HEADER_CACHE_CONTROL, "no-store");
-    if (allowed != nullptr) {
-        MHD_add_response_header(response, MHD_HTTP_HEADER_ALLOW, allowed);
+    for (const auto &[name, value] : kHeaders) {
+        MHD_add_response_header(response, name, value);
+    }
+    if (answer.status == MHD_HTTP_METHOD_NOT_ALLOWED) {
+        MHD_add_response_header(response, MHD_HTTP_HEADER_ALLOW, "GET, HEAD");
+    } else if (answer.status == MHD_HTTP_UNAUTHORIZED) {
+        MHD_add_response_header(response, MHD_HTTP_HEADER_WWW_AUTHENTICATE, "Bearer");
     }
     const MHD_Result sent = MHD_queue_response(connection, static_cast<unsigned>(answer.status), response);
     MHD_destroy_response(response);
@@ -46,11 +81,11 @@ std::unique_ptr<Server> Server::start(int socket, Answering answering) {
 
 bool Server::begin(int socket) {
     wake_ = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-    daemon_ = MHD_start_daemon(MHD_USE_EPOLL, 0, nullptr, nullptr, serve, this, MHD_OPTION_LISTEN_SOCKET, socket,
-                               MHD_OPTION_CONNECTION_LIMIT, kMostConnections, MHD_OPTION_PER_IP_CONNECTION_LIMIT,
-                               kMostOfAddress, MHD_OPTION_CONNECTION_MEMORY_LIMIT, kConnectionMemory,
-                               MHD_OPTION_NOTIFY_CONNECTION, connected, this, MHD_OPTION_NOTIFY_COMPLETED, answered,
-                               this, MHD_OPTION_END);
+    daemon_ = MHD_start_daemon(MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME, 0, nullptr, nullptr, serve, this,
+                               MHD_OPTION_LISTEN_SOCKET, socket, MHD_OPTION_CONNECTION_LIMIT, kMostConnections,
+                               MHD_OPTION_PER_IP_CONNECTION_LIMIT, kMostOfAddress, MHD_OPTION_CONNECTION_MEMORY_LIMIT,
+                               kConnectionMemory, MHD_OPTION_NOTIFY_CONNECTION, connected, this,
+                               MHD_OPTION_NOTIFY_COMPLETED, answered, this, MHD_OPTION_END);
     if (daemon_ == nullptr || wake_ < 0) {
         return false;
     }
@@ -63,11 +98,18 @@ bool Server::begin(int socket) {
 
 Server::~Server() {
     if (thread_.joinable()) {
+        ending_ = true;
         eventfd_write(wake_, 1);
         thread_.join();
     }
+    for (const SlowRequest &request : slow_) {  // the daemon cannot stop with suspended connections
+        MHD_resume_connection(request.connection);
+    }
     if (daemon_ != nullptr) {
         MHD_stop_daemon(daemon_);
+    }
+    if (slow_thread_.joinable()) {
+        slow_thread_.join();
     }
     if (wake_ >= 0) {
         close(wake_);
@@ -77,10 +119,15 @@ Server::~Server() {
 void Server::run() {
     const int events = MHD_get_daemon_info(daemon_, MHD_DAEMON_INFO_EPOLL_FD)->epoll_fd;
     pollfd waiting[2] = {{wake_, POLLIN, 0}, {events, POLLIN, 0}};
-    while (waiting[0].revents == 0) {
+    while (!ending_) {
         const int ready = poll(waiting, 2, wait_time());
         moved_ = false;
+        if (eventfd_t count = 0; waiting[0].revents != 0 && eventfd_read(wake_, &count) == 0 && !ending_) {
+            slow_thread_.join();
+            finish_slow();
+        }
         MHD_run(daemon_);
+        begin_slow();
         close_late();
         if (ready > 0 && since_.empty() && !moved_) {  // a client waits, but the process has no free descriptor
             poll(waiting, 1, static_cast<int>(kPause.count()));
@@ -106,6 +153,39 @@ void Server::close_late() {
     }
 }
 
+MHD_Result Server::respond(MHD_Connection *connection, const char *path) {
+    Answer answer = answering_(request_of(connection, path));
+    if (!answer.slow) {
+        return send(connection, answer);
+    }
+    slow_.push_back({connection, std::move(answer.slow)});
+    MHD_suspend_connection(connection);
+    return MHD_YES;
+}
+
+void Server::begin_slow() {
+    while (!slow_.empty() && !slow_thread_.joinable()) {
+        slow_answer_ = {MHD_HTTP_SERVICE_UNAVAILABLE, "overloaded\n"};  // if there is no thread or memory
+        try {
+            slow_thread_ = std::thread([this, answer = std::move(slow_.front().answer)] {
+                try {
+                    slow_answer_ = answer();
+                } catch (const std::exception &) {
+                }
+                eventfd_write(wake_, 1);
+            });
+        } catch (const std::exception &) {
+            finish_slow();
+        }
+    }
+}
+
+void Server::finish_slow() {
+    send(slow_.front().connection, slow_answer_);
+    MHD_resume_connection(slow_.front().connection);
+    slow_.pop_front();
+}
+
 void Server::connected(void *server, MHD_Connection *connection, void **, MHD_ConnectionNotificationCode what) {
     Server &self = *static_cast<Server *>(server);
     self.moved_ = true;
@@ -129,17 +209,15 @@ MHD_Result Server::serve(void *server, MHD_Connection *connection, const char *p
     try {
         const std::string_view asked = method;
         if (asked != MHD_HTTP_METHOD_GET && asked != MHD_HTTP_METHOD_HEAD) {
-            return send(connection,
-                        {MHD_HTTP_METHOD_NOT_ALLOWED, "only GET and HEAD are allowed; a node is controlled "
-                                                      "by its program, or by the command motet\n"},
-                        "GET, HEAD");
+            return send(connection, {MHD_HTTP_METHOD_NOT_ALLOWED, "only GET and HEAD are allowed; a node is controlled "
+                                                                  "by its program, or by the command motet\n"});
         }
         if (*seen == nullptr || *body != 0) {
             *seen = server;
             *body = 0;
             return MHD_YES;
         }
-        return send(connection, static_cast<Server *>(server)->answering_(path));
+        return static_cast<Server *>(server)->respond(connection, path);
     } catch (const std::exception &) {  // no memory
         return MHD_NO;
     }

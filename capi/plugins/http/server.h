@@ -4,20 +4,21 @@
 
 #include <microhttpd.h>
 
+#include <atomic>
 #include <chrono>
+#include <deque>
 #include <functional>
 #include <memory>
-#include <string_view>
 #include <thread>
 #include <unordered_map>
 
-#include "capi/plugins/http/answers.h"
+#include "capi/plugins/http/message.h"
 
 namespace motet::http {
 
 class Server {
   public:
-    using Answering = std::function<Answer(std::string_view path)>;
+    using Answering = std::function<Answer(const Request &)>;
 
     // Takes a listening socket. Returns nullptr if there is no thread or memory.
     static std::unique_ptr<Server> start(int socket, Answering answering);
@@ -26,11 +27,20 @@ class Server {
   private:
     using Clock = std::chrono::steady_clock;
 
+    // A suspended connection, and what makes its answer.
+    struct SlowRequest {
+        MHD_Connection *connection;
+        std::function<Answer()> answer;
+    };
+
     explicit Server(Answering answering) : answering_(std::move(answering)) {}
     bool begin(int socket);
     void run();
     int wait_time() const;
     void close_late();
+    MHD_Result respond(MHD_Connection *connection, const char *path);
+    void begin_slow();
+    void finish_slow();
 
     static MHD_Result serve(void *server, MHD_Connection *connection, const char *path, const char *method,
                             const char *version, const char *upload, size_t *size, void **seen);
@@ -40,7 +50,11 @@ class Server {
 
     const Answering answering_;
     MHD_Daemon *daemon_ = nullptr;
-    int wake_ = -1;  // readable when the thread must end
+    int wake_ = -1;  // readable when the thread must end, or a slow answer is ready
+    std::atomic<bool> ending_ = false;
+    std::deque<SlowRequest> slow_;  // at most one for each connection
+    std::thread slow_thread_;       // makes the answer to the first of them
+    Answer slow_answer_;            // belongs to that thread until it is joined
     std::thread thread_;
     std::unordered_map<MHD_Connection *, Clock::time_point> since_;  // when each was opened, or got its last answer
     bool moved_ = false;                                             // a connection was opened or closed

@@ -4,7 +4,9 @@
 #include <unistd.h>
 
 #include <exception>
+#include <memory>
 
+#include "capi/plugins/otlp/metrics_exporter.h"
 #include "capi/plugins/otlp/sender.h"
 #include "core/base/text.h"
 #include "core/base/trace/exporter.h"
@@ -19,7 +21,7 @@ std::string read_headers(const std::string &text, std::vector<std::string> &head
         const std::string item = text.substr(at, comma - at);
         const size_t equal = item.find('=');
         if (equal == std::string::npos || equal == 0 || item.find_first_of("\r\n") != std::string::npos) {
-            return "trace.otlp.headers: expected is name=value, with commas between several";
+            return "headers: expected is name=value, with commas between several";
         }
         headers.push_back(item.substr(0, equal) + ": " + item.substr(equal + 1));
         at = comma + 1;
@@ -27,27 +29,31 @@ std::string read_headers(const std::string &text, std::vector<std::string> &head
     return "";
 }
 
-Status read_settings(const Config &config, SenderSettings &settings) {
-    settings.endpoint = config.text("trace.otlp.endpoint");
-    settings.ca_file = config.text("trace.otlp.ca-file");
-    settings.timeout = std::chrono::duration_cast<std::chrono::milliseconds>(
-        std::chrono::nanoseconds(config.duration("trace.otlp.timeout")));
+// The values of the settings of a signal.
+struct Destination {
+    std::string endpoint;
+    std::string headers;
+    std::string ca_file;
+    Nanos timeout;
+};
+
+// Returns the problem with a setting, without the prefix of its key.
+std::string read_settings(const Destination &given, SenderSettings &settings) {
+    settings.endpoint = given.endpoint;
+    settings.ca_file = given.ca_file;
+    settings.timeout = std::chrono::milliseconds(given.timeout / kMillisecond);
     if (settings.endpoint.rfind("http://", 0) != 0 && settings.endpoint.rfind("https://", 0) != 0) {
         const bool secret = settings.endpoint.find('@') != std::string::npos;  // it can contain a password
-        return {Code::BAD_VALUE, "trace.otlp.endpoint: " + (secret ? "the value" : "\"" + settings.endpoint + "\"") +
-                                     " does not begin with http:// or https://, as "
-                                     "http://127.0.0.1:4318/v1/traces does"};
-    }
-    if (std::string wrong = read_headers(config.text("trace.otlp.headers"), settings.headers); !wrong.empty()) {
-        return {Code::BAD_VALUE, std::move(wrong)};
+        return "endpoint: " + (secret ? "the value" : "\"" + settings.endpoint + "\"") +
+               " does not begin with http:// or https://, as http://127.0.0.1:4318" + settings.signal.path + " does";
     }
     if (!settings.ca_file.empty() && access(settings.ca_file.c_str(), R_OK) != 0) {
-        return {Code::BAD_VALUE, "trace.otlp.ca-file: the file " + settings.ca_file + " cannot be read"};
+        return "ca-file: the file " + settings.ca_file + " cannot be read";
     }
-    return {};
+    return read_headers(given.headers, settings.headers);
 }
 
-class Collector final : public SpanSink {
+class Collector final : public OtlpSink {
   public:
     explicit Collector(SenderSettings settings) : sender_(std::move(settings)) {}
 
@@ -66,18 +72,43 @@ class Collector final : public SpanSink {
     Sender sender_;
 };
 
+Result<std::unique_ptr<OtlpSink>> open_collector(Signal signal, const Destination &given) {
+    static const CURLcode ready = curl_global_init(CURL_GLOBAL_DEFAULT);
+    if (ready != CURLE_OK) {
+        return Status(Code::NO_MEMORY, "libcurl cannot be used");
+    }
+    SenderSettings settings;
+    settings.signal = signal;
+    if (const std::string wrong = read_settings(given, settings); !wrong.empty()) {
+        return Status(Code::BAD_VALUE, without_secrets(signal.settings + wrong));
+    }
+    return std::unique_ptr<OtlpSink>(std::make_unique<Collector>(std::move(settings)));
+}
+
 }  // namespace
 
 Status export_spans(Node &node) {
-    static const CURLcode ready = curl_global_init(CURL_GLOBAL_DEFAULT);
-    if (ready != CURLE_OK) {
-        return {Code::NO_MEMORY, "libcurl cannot be used"};
+    const Config &config = node.system().config();
+    Result<std::unique_ptr<OtlpSink>> collector =
+        open_collector(kSpans, {config.text("trace.otlp.endpoint"), config.text("trace.otlp.headers"),
+                                config.text("trace.otlp.ca-file"), config.duration("trace.otlp.timeout")});
+    return collector.ok() ? node.export_spans(std::move(collector.value())) : std::move(collector.status());
+}
+
+Status export_metrics(Node &node) {
+    const Config &config = node.system().config();
+    Result<std::unique_ptr<OtlpSink>> collector =
+        open_collector(kMetrics, {config.text("metrics.otlp.endpoint"), config.text("metrics.otlp.headers"),
+                                  config.text("metrics.otlp.ca-file"), config.duration("metrics.otlp.timeout")});
+    if (!collector.ok()) {
+        return std::move(collector.status());
     }
-    SenderSettings settings;
-    if (const Status read = read_settings(node.system().config(), settings); !read.ok()) {
-        return {read.code(), without_secrets(read.message())};
+    const auto exporter = std::make_shared<MetricsExporter>(node, std::move(collector.value()));
+    Status started = exporter->start(config.duration("metrics.interval"));
+    if (started.ok()) {
+        node.before_end([exporter] { exporter->finish(); });
     }
-    return node.export_spans(std::make_unique<Collector>(std::move(settings)));
+    return started;
 }
 
 }  // namespace motet::otlp

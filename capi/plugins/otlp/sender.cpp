@@ -70,12 +70,12 @@ Outcome Sender::send(const char *request, size_t size, size_t &lost) {
     }
 }
 
-// A collector can accept only a part of the spans. It reports this in a successful answer.
+// A collector can accept only a part of a request. It reports this in a successful answer.
 Outcome Sender::read_success(size_t &lost) const {
     using nlohmann::json;
     const json answer = json::parse(handle_->answer, nullptr, false);
     const json partial = answer.is_object() ? answer.value("partialSuccess", json::object()) : json::object();
-    const json rejected = partial.is_object() ? partial.value("rejectedSpans", json(0)) : json(0);
+    const json rejected = partial.is_object() ? partial.value(settings_.signal.rejected, json(0)) : json(0);
     // A number of 64 bits should be a string in this JSON, but some collectors send a number.
     const std::string count = rejected.is_string() ? rejected.get<std::string>() : rejected.dump();
     const unsigned long long refused = std::strtoull(count.c_str(), nullptr, 10);
@@ -84,8 +84,13 @@ Outcome Sender::read_success(size_t &lost) const {
     }
     lost = refused;
     const json why = partial.value("errorMessage", json(""));
-    return {MOTET_E_REFUSED, "the collector at " + settings_.endpoint + " (trace.otlp.endpoint) refuses " + count +
-                                 " of them: " + (why.is_string() ? why.get<std::string>() : why.dump())};
+    return {MOTET_E_REFUSED,
+            collector() + "refuses " + count + " of them: " + (why.is_string() ? why.get<std::string>() : why.dump())};
+}
+
+// Returns the subject of an error message.
+std::string Sender::collector() const {
+    return "the collector at " + settings_.endpoint + " (" + settings_.signal.settings + "endpoint) ";
 }
 
 // Returns a CURLcode; CURLE_OPERATION_TIMEDOUT after the deadline.
@@ -108,7 +113,7 @@ int Sender::perform(Clock::time_point deadline) {
 Outcome Sender::post(const char *request, size_t size, Clock::time_point deadline,
                      std::optional<Clock::duration> &again) {
     CURL *curl = handle_->curl;
-    const std::string where = "the collector at " + settings_.endpoint + " (trace.otlp.endpoint) ";
+    const std::string where = collector();
     if (curl == nullptr || handle_->multi == nullptr || handle_->headers == nullptr) {
         return {MOTET_E_NO_MEMORY, "libcurl cannot be used"};
     }

@@ -1,6 +1,6 @@
-// Sender sends spans to a collector over OTLP/HTTP, in JSON.
+// Sender sends spans or metrics to a collector over OTLP/HTTP, in JSON.
 //
-// Knows: HTTP, the answers of collectors. Must never know: the content of spans.
+// Knows: HTTP, the answers of collectors. Must never know: the content of a request.
 // Source: https://opentelemetry.io/docs/specs/otlp, OTLP/HTTP
 #pragma once
 
@@ -24,7 +24,17 @@ struct Outcome {
     bool ok() const { return code == MOTET_OK; }
 };
 
+// What differs between spans and metrics.
+struct Signal {
+    const char *settings;  // the prefix of their keys
+    const char *path;      // the usual one of an endpoint
+    const char *rejected;  // the field in which a collector counts what it has refused
+};
+constexpr Signal kSpans = {"trace.otlp.", "/v1/traces", "rejectedSpans"};
+constexpr Signal kMetrics = {"metrics.otlp.", "/v1/metrics", "rejectedDataPoints"};
+
 struct SenderSettings {
+    Signal signal = kSpans;
     std::string endpoint;                       // "http://host:port/v1/traces"
     std::vector<std::string> headers;           // "name: value", in addition to those of every request
     std::string ca_file;                        // certificates of the authorities; empty: those of the system
@@ -38,8 +48,8 @@ class Sender {
     Sender(const Sender &) = delete;
     Sender &operator=(const Sender &) = delete;
 
-    // Sends a request. If the collector accepts only some of the spans, lost is the number of the others. One thread at
-    // a time.
+    // Sends a request. lost: the number of its spans or data points; if the collector accepts only some, it becomes the
+    // number of the others. One thread at a time.
     Outcome send(const char *request, size_t size, size_t &lost);
 
     // Limits the time of the present request and all further ones together. Can be called from any thread.
@@ -53,6 +63,7 @@ class Sender {
     // again: the pause before another attempt; nothing if that would not help.
     Outcome post(const char *request, size_t size, Clock::time_point deadline, std::optional<Clock::duration> &again);
     Outcome read_success(size_t &lost) const;
+    std::string collector() const;
     int perform(Clock::time_point deadline);
     bool is_late(Clock::time_point deadline) const { return Clock::now() >= std::min(deadline, end_.load()); }
 

@@ -11,7 +11,7 @@ namespace motet {
 constexpr size_t kSpansAtOnce = 512;  // the receiver reads a whole request into memory
 
 Result<std::unique_ptr<SpanExporter>> SpanExporter::start(SpanRecorder &recorder, Logger &logger, Options options,
-                                                          std::unique_ptr<SpanSink> sink) {
+                                                          std::unique_ptr<OtlpSink> sink) {
     std::unique_ptr<SpanExporter> exporter(new SpanExporter(recorder, logger, std::move(options), std::move(sink)));
     auto thread = start_thread("motet-trace", [raw = exporter.get()] { raw->run(); });
     if (!thread.ok()) {
@@ -21,7 +21,7 @@ Result<std::unique_ptr<SpanExporter>> SpanExporter::start(SpanRecorder &recorder
     return exporter;
 }
 
-SpanExporter::SpanExporter(SpanRecorder &recorder, Logger &logger, Options options, std::unique_ptr<SpanSink> sink)
+SpanExporter::SpanExporter(SpanRecorder &recorder, Logger &logger, Options options, std::unique_ptr<OtlpSink> sink)
     : recorder_(recorder), logger_(logger), options_(std::move(options)), sink_(std::move(sink)) {}
 
 void SpanExporter::finish(Nanos within) {

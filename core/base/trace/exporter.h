@@ -14,12 +14,12 @@
 
 namespace motet {
 
-// Accepts spans as OTLP JSON, one ExportTraceServiceRequest at a time.
-class SpanSink {
+// Accepts spans or metrics as OTLP JSON, one request at a time.
+class OtlpSink {
   public:
-    virtual ~SpanSink() = default;
+    virtual ~OtlpSink() = default;
 
-    // May block. An error means that the spans are lost, or only some of them if lost is set.
+    // May block. An error means that its spans or data points are lost, or only some of them if lost is set.
     virtual Status send(const std::string &request, size_t &lost) = 0;
 
     // The system ends. All present and later requests together have this time. Can be called from any thread.
@@ -35,14 +35,14 @@ class SpanExporter {
 
     // Errors: NO_THREAD. recorder and logger must outlive it.
     static Result<std::unique_ptr<SpanExporter>> start(SpanRecorder &recorder, Logger &logger, Options options,
-                                                       std::unique_ptr<SpanSink> sink);
+                                                       std::unique_ptr<OtlpSink> sink);
 
     // Sends the remaining spans, and ends the thread. Further calls have no effect.
     void finish(Nanos within);
     ~SpanExporter() { finish(0); }
 
   private:
-    SpanExporter(SpanRecorder &recorder, Logger &logger, Options options, std::unique_ptr<SpanSink> sink);
+    SpanExporter(SpanRecorder &recorder, Logger &logger, Options options, std::unique_ptr<OtlpSink> sink);
 
     void run();
     void flush();
@@ -50,7 +50,7 @@ class SpanExporter {
     SpanRecorder &recorder_;
     Logger &logger_;
     const Options options_;
-    const std::unique_ptr<SpanSink> sink_;
+    const std::unique_ptr<OtlpSink> sink_;
     bool failed_ = false;  // the last spans were lost, and the log contains this
     std::mutex mutex_;
     std::condition_variable ending_;

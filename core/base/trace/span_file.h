@@ -6,7 +6,7 @@
 
 namespace motet {
 
-class SpanFile final : public SpanSink {
+class SpanFile final : public OtlpSink {
   public:
     // Errors: IO, with the name of the file.
     static Result<std::unique_ptr<SpanFile>> open(const std::string &path);

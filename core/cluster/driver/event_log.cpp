@@ -8,12 +8,19 @@ namespace motet {
 
 std::optional<WriteLog> EventLog::line_for(const ClusterEvent &event, const State &state, Nanos now) {
     std::string text = in_words(event);
-    if (text.empty() || (event.member.uid() == state.self() && event.kind != ClusterEvent::Kind::member_up)) {
-        return std::nullopt;
+    const bool is_up = event.kind == ClusterEvent::Kind::member_up;
+    if (text.empty() || event.member.uid() == state.self()) {
+        return is_up ? std::optional(WriteLog{LogLevel::info, text}) : std::nullopt;
     }
+    const Member *own = state.own();
+    const bool is_older =
+        is_up && !event.previous && own && (own->up_number == 0 || event.member.up_number < own->up_number);
     const bool unreachable = event.kind == ClusterEvent::Kind::member_unreachable;
     const bool bad = unreachable || event.kind == ClusterEvent::Kind::member_downed;
-    const std::optional<std::string> addition = (bad ? problem_lines_ : routine_lines_).admit(now);
+    const std::optional<std::string> addition = (bad        ? problem_lines_
+                                                 : is_older ? older_member_lines_
+                                                            : routine_lines_)
+                                                    .admit(now);
     if (!addition) {
         return std::nullopt;
     }

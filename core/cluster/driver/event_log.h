@@ -16,11 +16,9 @@ class EventLog {
     std::optional<WriteLog> line_for(const ClusterEvent &event, const State &state, Nanos now);
 
   private:
-    static constexpr int64_t kLogCount = 20;
-    static constexpr Nanos kLogPause = 10 * kSecond;
-
-    LogRestraint routine_lines_{kLogCount, kLogPause};
-    LogRestraint problem_lines_{kLogCount, kLogPause};
+    LogRestraint older_member_lines_{20, 10 * kSecond};  // those that were up before this node has joined
+    LogRestraint routine_lines_{40, kSecond};
+    LogRestraint problem_lines_{20, 10 * kSecond};
 };
 
 }  // namespace motet

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <utility>
 
 namespace motet {
 
@@ -10,6 +11,7 @@ namespace {
 constexpr Nanos kPatience = 10 * kSecond;
 constexpr size_t kMostAskers = 1'000;  // nodes notified when a cluster is founded; others ask again
 constexpr Nanos kBetweenComplaints = 60 * kSecond;
+constexpr Nanos kFailureAge = 30 * kSecond;  // a failure that lasts is repeated within this time
 
 }  // namespace
 
@@ -23,6 +25,7 @@ void JoinProcess::start(const Address &self, const std::vector<Address> &seeds, 
     without_cluster_.clear();
     asked_by_.clear();
     refused_by_.clear();
+    lacks_reason_ = false;
     may_found_ = !seeds.empty() && seeds.front() == self;
     discovers_ = false;
     phase_ = seeds.empty() ? Phase::idle : Phase::looking;
@@ -35,6 +38,7 @@ void JoinProcess::start_discovery(Now now) {
     without_cluster_.clear();
     asked_by_.clear();
     refused_by_.clear();
+    lacks_reason_ = false;
     may_found_ = false;
     discovers_ = true;
     phase_ = Phase::looking;
@@ -86,7 +90,9 @@ JoinProcess::Step JoinProcess::step(Now now) {
         step.given_up = true;
         return step;
     }
+    std::erase_if(failures_, [now](const auto &entry) { return now.mono - entry.second.at > kFailureAge; });
     if (active() && now.mono >= next_complaint_) {
+        lacks_reason_ = failures_.empty();
         next_complaint_ = now.mono + kBetweenComplaints;
         step.takes_long = true;
     }
@@ -110,13 +116,28 @@ JoinProcess::Step JoinProcess::step(Now now) {
 std::string JoinProcess::situation() const {
     std::string text;
     for (const Address &contact : contacts_) {
+        const auto failure = failures_.find(contact);
         text += (text.empty() ? "" : ", ") + contact.text() +
                 (awaits(contact)                        ? " has a cluster but has not admitted it"
                  : refused_by_.count(contact) != 0      ? " has refused it"
+                 : failure != failures_.end()           ? " cannot be reached (" + failure->second.reason + ")"
                  : without_cluster_.count(contact) != 0 ? " has no cluster"
                                                         : " does not answer");
     }
     return text.empty() ? "no node is left to ask" : text;
+}
+
+bool JoinProcess::reaches_none() const {
+    return std::all_of(contacts_.begin(), contacts_.end(),
+                       [this](const Address &contact) { return failures_.contains(contact); });
+}
+
+// A lookup of a name can fail after the first complaint. The reason must not wait for the next one.
+void JoinProcess::unreachable(const Address &to, const std::string &reason, Now now) {
+    if (asks(to)) {
+        failures_[to] = {reason, now.mono};
+        next_complaint_ = std::exchange(lacks_reason_, false) ? now.mono : next_complaint_;
+    }
 }
 
 bool JoinProcess::is_contact(const Address &address) const {
@@ -132,6 +153,7 @@ void JoinProcess::asked(const Address &by) {
 void JoinProcess::has_none(const Address &from) {
     if (phase_ == Phase::looking && is_contact(from)) {
         without_cluster_.insert(from);
+        failures_.erase(from);
     }
 }
 
@@ -140,6 +162,7 @@ void JoinProcess::offered(const Address &from, bool cut_off, Now now) {
         return;
     }
     without_cluster_.erase(from);
+    failures_.erase(from);
     if (cut_off && now.mono - started_ < settings_.seed_timeout / 2) {
         return;
     }

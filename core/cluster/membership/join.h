@@ -2,6 +2,7 @@
 // Knows: what was asked and when. Must never know: the state of the cluster it gets into.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -54,6 +55,8 @@ class JoinProcess {
 
     // Returns which nodes have not replied, and the replies of the others.
     std::string situation() const;
+    // Returns whether the last attempt to connect has failed for all nodes that are asked.
+    bool reaches_none() const;
 
     // Another node looks for a cluster here.
     void asked(const Address &by);
@@ -68,11 +71,17 @@ class JoinProcess {
     void remembered(const Address &by, Now now);
     // A node that has refused is asked again after a pause, since the reason may go away.
     void refused(const Address &from, Now now);
+    // This node could not connect to another one.
+    void unreachable(const Address &to, const std::string &reason, Now now);
     // Returns whether the answer of a node counts, however late it comes.
     bool asks(const Address &address) const;
 
   private:
     enum class Phase { idle, looking, asking };
+    struct Failure {
+        std::string reason;
+        Nanos at;
+    };
 
     bool is_contact(const Address &address) const;
     bool awaits(const Address &from) const { return phase_ == Phase::asking && contact_ == from; }
@@ -83,6 +92,8 @@ class JoinProcess {
     std::set<Address> without_cluster_;
     std::set<Address> asked_by_;  // as long as this node may found the cluster
     std::set<Address> refused_by_;
+    std::map<Address, Failure> failures_;  // of connections
+    bool lacks_reason_ = false;            // the last complaint knew no failure
     bool may_found_ = false;
     bool discovers_ = false;
     Nanos found_from_ = 0;  // the time allowed for founding begins then

@@ -44,9 +44,9 @@ void Joining::on_discovered(Now now, std::vector<Address> addresses) {
 void Joining::run(Now now) {
     const JoinProcess::Step step = process_.step(now);
     if (step.takes_long) {
+        const std::string hint = "; the nodes that it asks must be able to reach it at " + node_.self().address.text();
         node_.log(LogLevel::warning, "no cluster has admitted this node yet: " + process_.situation() +
-                                         "; the nodes that it asks must be able to reach it at " +
-                                         node_.self().address.text());
+                                         (process_.reaches_none() ? "" : hint));
     }
     if (step.look_up) {
         node_.want(LookUp{});

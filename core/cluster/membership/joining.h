@@ -35,6 +35,7 @@ class Joining {
     // Returns whether the membership of this node must end.
     bool on_refusal(Now now, const Packet &packet, const Address &from, const Refusal &refusal);
     void on_refused(Now now, const Address &by, Code code, const std::string &reason);
+    void on_link_lost(Now now, const Address &to, const std::string &reason) { process_.unreachable(to, reason, now); }
 
     // Whether this node does not join now, or all that it could ask have refused it.
     bool is_stuck() const { return process_.refused_by_all() || !process_.active(); }

@@ -230,6 +230,7 @@ void Membership::on_lease(Now now, bool granted) {
 void Membership::on_refused(Now now, const Address &by, Code code, const std::string &reason) {
     if (code == Code::UNREACHABLE) {
         suspicions_.on_link_lost(now, by);
+        joining_.on_link_lost(now, by, reason);
         return;
     }
     downing_.on_refused(by, code);

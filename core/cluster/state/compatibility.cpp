@@ -53,7 +53,7 @@ Status add_values_of_program(const Config &config, Requirements &requirements) {
 
 // The settings whose values must never be sent to other nodes.
 bool is_secret(const std::string &key) {
-    return key == "remote.cookie" || key == "trace.otlp.endpoint" || key == "trace.otlp.headers" ||
+    return key == "remote.cookie" || key.ends_with(".otlp.endpoint") || key.ends_with(".otlp.headers") ||
            key == "cluster.etcd.endpoints" || key.rfind("remote.curve.", 0) == 0;
 }
 

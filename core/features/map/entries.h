@@ -85,8 +85,9 @@ class Entries {
 
     const Bucket &bucket(size_t number) const { return buckets_[number]; }
     static size_t bucket_of(std::string_view key);
-    const Sums &sums() const { return sums_; }  // of each bucket; equal if two copies are
-    size_t size() const { return size_; }       // in bytes
+    const Sums &sums() const { return sums_; }        // of each bucket; equal if two copies are
+    size_t size() const { return size_; }             // in bytes
+    size_t count() const { return present_.size(); }  // of the entries and parts with a value
     static size_t size_of(std::string_view key, const Entry &entry) {
         return key.size() + entry.type.size() + entry.payload.size();
     }

@@ -1,5 +1,6 @@
 #include "core/features/map/maps.h"
 
+#include "core/local/actor/monitor/monitor.h"
 #include "core/local/actor/system.h"
 
 namespace motet {
@@ -30,6 +31,31 @@ void Maps::remove(const Cell &map) {
     Table::node_type removed;  // released after the lock
     const std::lock_guard lock(mutex_);
     removed = running_.extract(map.incarnation());
+}
+
+void Maps::set_figures(const Cell &map, MapReport figures) {
+    const std::lock_guard lock(mutex_);
+    if (const auto found = running_.find(map.incarnation()); found != running_.end()) {
+        found->second.figures = figures;
+    }
+}
+
+std::map<std::string, MapReport> Maps::report() const {
+    std::vector<std::pair<Ptr<Cell>, MapReport>> maps;
+    {
+        const std::lock_guard lock(mutex_);
+        for (const auto &[incarnation, map] : running_) {
+            maps.emplace_back(map.cell, map.figures);
+        }
+    }
+    std::map<std::string, MapReport> groups;
+    for (const auto &[cell, map] : maps) {
+        MapReport &sum = groups[ActorMonitor::id_of(*cell).group];
+        sum = {sum.entries + map.entries, sum.size + map.size, sum.peers + map.peers,
+               sum.unconfirmed + map.unconfirmed};
+    }
+    groups.erase("");  // those of the engine
+    return groups;
 }
 
 void Maps::begin_sending() {

@@ -1,11 +1,13 @@
 // Maps is the state that the replicated maps of a node share. It makes a close wait for them, and keeps what they lose.
-// Knows: which maps run, and which still send their last changes. Must never know: entries, other nodes.
+// Knows: which maps run, and which still send their last changes. Must never know: an entry, another node.
 #pragma once
 
 #include <condition_variable>
+#include <cstdint>
 #include <map>
 #include <mutex>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "core/base/lock_check.h"
@@ -14,6 +16,13 @@
 
 namespace motet {
 
+struct MapReport {
+    uint64_t entries = 0;
+    uint64_t size = 0;  // bytes
+    uint64_t peers = 0;
+    uint64_t unconfirmed = 0;  // puts whose caller waits for the other copies
+};
+
 // All functions can be called from any thread.
 class Maps final : public Extension {
   public:
@@ -21,6 +30,10 @@ class Maps final : public Extension {
     void add(Cell &map);
     void release_hold(const Cell &map) MOTET_OUTWARD;
     void remove(const Cell &map) MOTET_OUTWARD;
+
+    // Each map sets its figures once a second. report() returns their sums by the group of the maps.
+    void set_figures(const Cell &map, MapReport figures);
+    std::map<std::string, MapReport> report() const;
 
     // A shutdown also waits from each begin_sending() to its end_sending(). loss: the result of the close, unless it
     // has an error already.
@@ -37,6 +50,7 @@ class Maps final : public Extension {
     struct Running {
         Ptr<Cell> cell;
         std::optional<std::shared_ptr<void>> hold = {};
+        MapReport figures = {};
     };
     using Table = std::map<uint64_t, Running>;  // by incarnation
 

@@ -149,6 +149,10 @@ void ReplicatedMap::tick() {
     subscribers_.try_again();
     replica_.tick(system_.clock().now().wall, copies_.all_there());
     data_.tick();
+    if (maps_) {
+        const Entries &entries = replica_.entries();
+        maps_->set_figures(self_, {entries.count(), entries.size(), replica_.peers().size(), askers_.size()});
+    }
 }
 
 // A subscriber or another copy has stopped.

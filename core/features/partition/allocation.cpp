@@ -7,6 +7,7 @@
 namespace motet {
 
 void Allocation::follow(const State &state) {
+    constexpr size_t kMaxMoves = 16;  // that were not taken
     if (version_ == state.version()) {
         return;
     }
@@ -35,9 +36,22 @@ void Allocation::follow(const State &state) {
         candidates.push_back({one->node, Share()});
     }
     if (candidates != candidates_) {
+        const Owners before = owners();
         candidates_ = std::move(candidates);
         distribute();
+        std::string moves = of_singleton_ ? "" : describe_moves(before, owners(), state.self());
+        if (!moves.empty() && moves_.size() < kMaxMoves) {
+            moves_.push_back(std::move(moves));
+        }
     }
+}
+
+Owners Allocation::owners() const {
+    Owners result{{}, owners_};
+    for (const Candidate &candidate : candidates_) {
+        result.candidates.push_back(candidate.node);
+    }
+    return result;
 }
 
 bool Allocation::is_candidate(const Member &member) const {

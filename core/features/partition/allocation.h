@@ -13,10 +13,12 @@
 
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "core/cluster/membership/membership.h"
 #include "core/features/partition/allocation_strategy.h"
+#include "core/features/partition/moves.h"
 #include "core/features/partition/participation.h"
 #include "core/features/partition/share.h"
 
@@ -53,6 +55,9 @@ class Allocation {
     // all others() have confirmed that they do not run the partition.
     Assignment assignment(const Membership &machine, Now now, size_t partition);
 
+    // Returns a text for each change of the partitions of this node since the last call.
+    std::vector<std::string> take_moves() { return std::exchange(moves_, {}); }
+
     // Returns the state that it has followed last.
     const StateVersion &version() const { return version_; }
 
@@ -77,6 +82,7 @@ class Allocation {
 
     bool is_candidate(const Member &member) const;
     void distribute();
+    Owners owners() const;
     std::optional<UniqueAddress> any_other_candidate(const View &view) const;
 
     const Participation participation_;
@@ -91,6 +97,7 @@ class Allocation {
     std::vector<size_t> owners_;         // of each partition, in candidates_
     std::vector<UniqueAddress> others_;
     std::optional<Member> overruled_by_;
+    std::vector<std::string> moves_;
 };
 
 }  // namespace motet

@@ -87,6 +87,17 @@ Assignment Allocator::look(size_t number) {
     return now;
 }
 
+void Allocator::log_moves(Logger &log) {
+    std::vector<std::string> moves;
+    {
+        const std::lock_guard lock(mutex_);
+        moves = allocation_.take_moves();
+    }
+    for (const std::string &text : moves) {
+        log.write(LogLevel::info, [&] { return path_ + ": " + text; });
+    }
+}
+
 std::string Allocator::describe_mismatch(const Member &older) const {
     const uint32_t count = *participation_.layout_at(older) >> kCountAt;
     const bool same_count = count == participation_.layout >> kCountAt;

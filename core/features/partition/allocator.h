@@ -4,6 +4,8 @@
 // Knows: the allocation. Must never know: the actors.
 #pragma once
 
+#include <atomic>
+
 #include "core/base/lock_check.h"
 #include "core/features/partition/allocation.h"
 #include "core/features/partition/handover.h"
@@ -29,6 +31,9 @@ class Allocator final : public RefCounted {
     // Returns the node that must run one of them, and what this node must do.
     Assignment look(size_t number);
 
+    // Logs the changes of the partitions of this node that look() has found.
+    void log_moves(Logger &log);
+
     // Messages wait, and no member can run them. Logs a warning when that lasts. Returns when to call it again; 0: not.
     Nanos warn_if_unowned(System &system);
 
@@ -36,11 +41,15 @@ class Allocator final : public RefCounted {
     // other nodes. All others may start, and this node has a higher fencing token than their previous owners had.
     std::optional<Handover::Names> ask_for(size_t number);
 
+    // Returns why no member can run them.
+    std::string describe_missing_owner() const;
+
+    std::atomic<uint64_t> starts{0};  // on this node, for the report
+
   private:
     Status participate(uint32_t layout);
     Assignment assignment(size_t number) MOTET_REQUIRES(mutex_);
     std::string describe_mismatch(const Member &older) const;
-    std::string describe_missing_owner() const;
 
     const std::string path_;
     const Ptr<Cluster> cluster_;
@@ -69,6 +78,10 @@ class LocalPartition final : public RefCounted {
 
     const Ptr<Allocator> allocator;
     const size_t number;
+
+    // For the report: the messages that wait for it on this node, and when the first one came.
+    std::atomic<int64_t> waiting{0};
+    std::atomic<Nanos> waiting_since{0};
 
     Assignment look() const { return allocator->look(number); }
 

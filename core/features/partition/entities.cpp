@@ -1,7 +1,6 @@
 #include "core/features/partition/entities.h"
 
-#include <unordered_map>
-
+#include "core/base/flat_map.h"
 #include "core/base/hash.h"
 #include "core/base/text.h"
 #include "core/features/router/hash_key.h"
@@ -72,6 +71,7 @@ class Entities final : public Behavior {
     static void look_again(Context &context);
     void route(Context &context, const Envelope &envelope);
     void route_by_key(Context &context, const Envelope &envelope, const Envelope &content);
+    bool must_wait(const std::string &name, FlatMap<Entity>::Iterator found);
     void note_use(const System &system, Entity &entity) const;
     void broadcast(Context &context, const Envelope &content);
     static void forward(Context &context, const Envelope &content, Entity &entity);
@@ -86,10 +86,10 @@ class Entities final : public Behavior {
     const PartitionSettings settings_;
     const Ptr<LocalPartition> partition_;
     const Ptr<const Props> entity_;
-    std::unordered_map<std::string, Entity> entities_;  // by name
-    LocalPartition::Names elsewhere_;                   // must end on other nodes first
-    std::optional<Nanos> ends_since_;                   // when the last of them began to end
-    bool named_ = false;                                // the log names those that do not end
+    FlatMap<Entity> entities_;         // by name
+    LocalPartition::Names elsewhere_;  // must end on other nodes first
+    std::optional<Nanos> ends_since_;  // when the last of them began to end
+    bool named_ = false;               // the log names those that do not end
 };
 
 Code Entities::receive(Context &context, const Envelope &envelope) {
@@ -183,8 +183,7 @@ void Entities::route_by_key(Context &context, const Envelope &envelope, const En
     }
     const std::string name = name_of_key(*key);
     auto found = entities_.find(name);
-    const bool has_to_end = found != entities_.end() && (found->second.ending || found->second.actor->stopped());
-    if (has_to_end || elsewhere_.contains(name)) {
+    if (must_wait(name, found)) {
         return context.stash_or_drop();  // for the next entity of this key
     }
     if (found == entities_.end()) {
@@ -192,7 +191,7 @@ void Entities::route_by_key(Context &context, const Envelope &envelope, const En
         if (!made) {
             return;
         }
-        found = entities_.emplace(name, Entity{std::move(made)}).first;
+        found = entities_.add(name, Entity{std::move(made)});
     }
     note_use(context.system(), found->second);
     forward(context, content, found->second);
@@ -201,12 +200,17 @@ void Entities::route_by_key(Context &context, const Envelope &envelope, const En
 Ptr<Cell> Entities::receiver_of(Cell &self, std::string_view key) {
     const std::string name = name_of_key(key);
     const auto found = entities_.find(name);
-    if (found == entities_.end() || found->second.ending || found->second.actor->stopped() ||
-        elsewhere_.contains(name)) {
+    if (found == entities_.end() || must_wait(name, found)) {
         return {};
     }
     note_use(self.system(), found->second);
     return found->second.actor;
+}
+
+// Returns whether an earlier entity of this name must end first, here or on another node.
+bool Entities::must_wait(const std::string &name, FlatMap<Entity>::Iterator found) {
+    return (found != entities_.end() && (found->second.ending || found->second.actor->stopped())) ||
+           elsewhere_.contains(name);
 }
 
 // Reading the clock is a large part of a message, and only passivation needs it.
@@ -359,6 +363,7 @@ Ptr<const Props> entities_props(const PartitionSettings &settings, Ptr<LocalPart
     props->on_returned = [field = settings.key](const Cell &child, std::vector<Envelope *> &messages) {
         address_returned(child, messages, field);
     };
+    props->has_entities = true;
     props->stash_capacity = most_waiting;
     props->make_behavior = [settings, local = std::move(local),
                             entity = std::move(entity)](Context &) -> Result<std::unique_ptr<Behavior>> {

@@ -6,6 +6,7 @@
 #include "core/local/actor/path.h"
 #include "core/local/actor/stash.h"
 #include "core/local/actor/system.h"
+#include "core/remote/peer/remote_ref.h"
 
 namespace motet {
 
@@ -135,8 +136,12 @@ void SingletonActor::route(Context &context, const Envelope &envelope) {
     switch (machine_.route()) {
     case Machine::Route::local:
         return (void)context.forward(*actor_);
-    case Machine::Route::owner:
     case Machine::Route::successor:
+        if (!inherited_.list.empty()) {  // it must not overtake the rest of a transfer
+            return add_to_backlog(context, envelope);
+        }
+        [[fallthrough]];
+    case Machine::Route::owner:
         if (!remote_) {
             Result<Ref> found = machine_.route() == Machine::Route::owner ? find(context, machine_.owner(), kName)
                                                                           : find(context, machine_.successor());
@@ -166,6 +171,10 @@ void SingletonActor::add_to_backlog(Context &context, const Envelope &envelope) 
     } else {
         context.stash_or_drop();
     }
+    if (before == Machine::Backlog::empty) {
+        partition_->waiting_since = context.system().clock().mono();
+    }
+    partition_->waiting = context.self().stash().size() + static_cast<int64_t>(inherited_.list.size());
     if (backlog(context) != before) {
         update_holds(context);
         follow(context);
@@ -188,6 +197,7 @@ SingletonMachine::Facts SingletonActor::facts(Context &context) const {
 }
 
 void SingletonActor::apply(Context &context, Machine::Step step) {
+    partition_->allocator->log_moves(context.system().log());
     for (;;) {
         bool has_started = false;
         for (const Machine::Effect effect : step.effects) {
@@ -239,6 +249,7 @@ bool SingletonActor::carry_out(Context &context, Machine::Effect effect) {
     case Machine::Effect::release:
         context.self().stash().push_front(inherited_.list);
         (void)context.unstash_all();
+        partition_->waiting = 0;
         break;
     case Machine::Effect::finish:
         context.self().deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
@@ -283,11 +294,13 @@ bool SingletonActor::claim(Context &context) {
     system.log().write(partition_->allocator->of_singleton() ? LogLevel::info : LogLevel::debug, [&] {
         return context.self().path() + ": the singleton of the cluster is on this node from now on";
     });
+    ++partition_->allocator->starts;
     actor_ = std::move(made.value());
     context.self().watch(*actor_);
     return true;
 }
 
+// What does not fit into the queue to the successor stays here as inherited, for the next change or check.
 void SingletonActor::transfer(Context &context, bool with_stash) {
     const Result<Ref> part = find(context, machine_.successor());
     if (!part.ok()) {
@@ -296,10 +309,15 @@ void SingletonActor::transfer(Context &context, bool with_stash) {
     Stash &stash = context.self().stash();
     const int64_t kept = with_stash ? 0 : stash.size();
     stash.push_front(inherited_.list);
+    const auto *remote = dynamic_cast<const RemoteRef *>(part.value().get());
     while (stash.size() > kept) {
         Envelope *message = stash.pop();
-        message->pass(context.self().hop());
-        (void)part.value()->deliver(message);
+        if (!inherited_.list.empty() || (remote && remote->is_full(message->payload().size()))) {
+            patiently([&] { inherited_.list.push_back(message); });
+        } else {
+            message->pass(context.self().hop());
+            (void)part.value()->deliver(message);
+        }
     }
 }
 

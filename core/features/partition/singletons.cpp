@@ -42,9 +42,13 @@ Result<Ptr<Cell>> Singletons::spawn(const PartitionSettings &layout, Cell &paren
     const std::string path = ActorPath::parse(parent.path() + "/" + name.text()).value().local_text();
     const auto allocator = make_counted<Allocator>(path, cluster, handover, layout);
     if (layout.count == 0) {
-        return system.spawner().create(
+        Result<Ptr<Cell>> made = system.spawner().create(
             parent, singleton_props(all, cluster, make_counted<LocalPartition>(allocator), props, one),
             std::move(name));
+        if (made.ok()) {
+            remember({made.value(), allocator});
+        }
+        return made;
     }
     if (const Status wrong = families_.check(path, layout); !wrong.ok()) {
         return Status(wrong.code(), "actor \"" + name.text() + "\": " + wrong.message());
@@ -52,8 +56,19 @@ Result<Ptr<Cell>> Singletons::spawn(const PartitionSettings &layout, Cell &paren
     Result<Ptr<Cell>> made = spawn_partitions(all, cluster, allocator, layout, parent, props, one, std::move(name));
     if (made.ok()) {
         families_.add(path, layout, made.value());
+        remember({made.value(), allocator, layout.count});
     }
     return made;
+}
+
+void Singletons::remember(Spawned spawned) {
+    std::vector<Spawned> before;  // destroyed after the lock is released
+    const std::lock_guard lock(mutex_);
+    before = spawned_;
+    std::erase_if(spawned_, [](const Spawned &each) { return each.actor->stopped(); });
+    if (cluster_) {
+        spawned_.push_back(spawned);
+    }
 }
 
 std::unique_ptr<Singletons::Held> Singletons::begin(Ptr<LocalPartition> local) {
@@ -193,8 +208,10 @@ void Singletons::close(Nanos) {
     Ptr<System> system;  // destroyed after the lock is released
     Ptr<Cluster> cluster;
     Ptr<Handover> handover;
+    std::vector<Spawned> spawned;
     {
         const std::lock_guard lock(mutex_);
+        spawned.swap(spawned_);
         if (system_) {
             system_->timers().cancel(right_timer_);
         }

@@ -18,6 +18,7 @@
 #include "core/base/lock_check.h"
 #include "core/features/partition/allocator.h"
 #include "core/features/partition/families.h"
+#include "core/features/partition/report.h"
 #include "core/local/actor/extensions.h"
 
 namespace motet {
@@ -67,12 +68,22 @@ class Singletons final : public Extension {
     // Returns why this node has no share of some partitions; see Handover.
     std::string mismatch();
 
+    // See partition_reports().
+    std::vector<PartitionsReport> reports(Nanos now);
+
     // Releases the system, which owns this object, and the cluster.
     void close(Nanos) override;
 
   private:
     Singletons(Ptr<System> system, Ptr<Cluster> cluster) : system_(std::move(system)), cluster_(std::move(cluster)) {}
 
+    struct Spawned {
+        Ptr<Cell> actor;
+        Ptr<Allocator> allocator;
+        int64_t count = 0;
+    };
+
+    void remember(Spawned spawned);
     void let_go(const Held &one);
     void watch_right() MOTET_REQUIRES(mutex_);
     std::optional<Handover::Kept> still_has(std::string_view path, std::string_view state);
@@ -83,6 +94,7 @@ class Singletons final : public Extension {
     Ptr<System> system_ MOTET_GUARDED_BY(mutex_);
     Ptr<Cluster> cluster_ MOTET_GUARDED_BY(mutex_);
     Ptr<Handover> handover_ MOTET_GUARDED_BY(mutex_);
+    std::vector<Spawned> spawned_ MOTET_GUARDED_BY(mutex_);
     std::set<const Held *> running_ MOTET_GUARDED_BY(mutex_);
     std::set<const Held *> waiting_ MOTET_GUARDED_BY(mutex_);
     bool leaving_ MOTET_GUARDED_BY(mutex_) = false;

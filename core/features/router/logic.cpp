@@ -22,14 +22,36 @@ class Turn {
     std::atomic<uint64_t> turn_{0};
 };
 
-class RoundRobin final : public RoutingLogic {
+// Replaces a routee that is not available. The others take its messages in turn.
+class Substitution {
   public:
-    Choice choose(const Message &, std::optional<uint64_t>, const Routees &routees) override {
-        return {Choice::Who::one, turn_.next() % routees.size()};
+    Choice choose(size_t index, const Routees &routees) {
+        if (routees[index].is_available()) [[likely]] {
+            return {Choice::Who::one, index};
+        }
+        const auto available = static_cast<uint64_t>(std::ranges::count_if(routees, &Routee::is_available));
+        uint64_t skipped = available > 0 ? turn_.next() % available : 0;
+        for (size_t other = 0; other < routees.size(); ++other) {
+            if (routees[other].is_available() && skipped-- == 0) {
+                return {Choice::Who::one, other};
+            }
+        }
+        return {Choice::Who::one, index};
     }
 
   private:
     Turn turn_;
+};
+
+class RoundRobin final : public RoutingLogic {
+  public:
+    Choice choose(const Message &, std::optional<uint64_t>, const Routees &routees) override {
+        return substitution_.choose(turn_.next() % routees.size(), routees);
+    }
+
+  private:
+    Turn turn_;
+    Substitution substitution_;
 };
 
 class RandomLogic final : public RoutingLogic {
@@ -37,12 +59,13 @@ class RandomLogic final : public RoutingLogic {
     explicit RandomLogic(uint64_t seed) : seed_(seed) {}
 
     Choice choose(const Message &, std::optional<uint64_t>, const Routees &routees) override {
-        return {Choice::Who::one, Random::keyed(seed_, turn_.next()).below(routees.size())};
+        return substitution_.choose(Random::keyed(seed_, turn_.next()).below(routees.size()), routees);
     }
 
   private:
     const uint64_t seed_;
     Turn turn_;
+    Substitution substitution_;
 };
 
 // Chooses the routee with the fewest waiting messages. Each search begins at another routee, so that equal ones get
@@ -66,13 +89,18 @@ class SmallestMailbox final : public RoutingLogic {
 
   private:
     static constexpr int64_t kUnknown = INT64_MAX - 2;
+    static constexpr int64_t kUnavailable = INT64_MAX / 2;
 
     static int64_t load(const Routee &routee) {
         if (!routee.actor) {
             return kUnknown;
         }
         const MailboxLoad load(*routee.actor);
-        return routee.actor->stopped() ? kUnknown + 1 : load.waiting() + (load.is_idle() ? 0 : 1);
+        if (routee.actor->stopped()) {
+            return kUnknown + 1;
+        }
+        const bool is_dormant = load.delegate() && load.delegate()->state() == Delegate::State::dormant;
+        return load.queued() + (load.is_idle() && !is_dormant ? 0 : 1) + (load.is_available() ? 0 : kUnavailable);
     }
 
     Turn turn_;

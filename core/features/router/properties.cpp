@@ -1,5 +1,6 @@
 #include "core/features/router/properties.h"
 
+#include "core/features/router/pools.h"
 #include "core/features/router/router_strategy.h"
 
 namespace motet {
@@ -41,8 +42,11 @@ Status deploy_router(Props &props, Properties &properties) {
     return settings.check();
 }
 
+Result<Ptr<Extension>> extend_with_pools(Config &) { return Ptr<Extension>(make_counted<Pools>()); }
+
 }  // namespace
 
-constinit const Module kRouterModule{.properties = kRouterProperties, .deploy = deploy_router};
+constinit const Module kRouterModule{
+    .properties = kRouterProperties, .deploy = deploy_router, .extend = extend_with_pools, .extends_simulated = true};
 
 }  // namespace motet

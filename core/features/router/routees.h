@@ -9,6 +9,7 @@
 
 #include "core/features/router/hash_ring.h"
 #include "core/local/actor/cell.h"
+#include "core/local/actor/mailbox_load.h"
 #include "core/local/message/actor_ref.h"
 
 namespace motet {
@@ -29,6 +30,9 @@ struct Routee {
 
     // Returns whether ref must search for the actor with each message, because there was none or it has stopped.
     bool stale() const { return by_path && (!actor || actor->stopped()); }
+
+    // Returns false while its messages would wait for the start of a worker process.
+    bool is_available() const { return !actor || MailboxLoad(*actor).is_available(); }
 
     // Returns the present receiver.
     ActorRef &target() const { return by_path && !stale() ? static_cast<ActorRef &>(*actor) : *ref; }

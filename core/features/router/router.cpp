@@ -117,7 +117,7 @@ std::vector<Load> Router::loads() const {
     const Snapshot<Routees>::Reading routees = this->routees();
     for (const Routee &routee : *routees) {
         loads.push_back(routee.actor
-                            ? Load{!MailboxLoad(*routee.actor).is_idle(), MailboxLoad(*routee.actor).waiting() + shared}
+                            ? Load{!MailboxLoad(*routee.actor).is_idle(), MailboxLoad(*routee.actor).queued() + shared}
                             : Load{});
     }
     return loads;
@@ -164,6 +164,13 @@ Code Router::choose_and_send(Envelope *envelope, std::optional<uint64_t> key, bo
             return refuse(envelope, router);
         }
         const Choice choice = to_all ? Choice{Choice::Who::all} : logic_->choose(envelope->message(), key, *routees);
+        if ((choice.who == Choice::Who::all || choice.who == Choice::Who::first_answer) &&
+            is_stream(envelope->sender())) {
+            return router.system().dead_letters().take(
+                envelope, Code::INVALID, router, 0,
+                "a stream has one producer, but this router sends the message to several routees: use a logic that "
+                "chooses one, such as balancing");
+        }
         if (choice.who != Choice::Who::none) {
             envelope->pass(hop_);
         }

@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <set>
 
+#include "core/features/router/pools.h"
 #include "core/features/router/protocol.h"
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/context.h"
+#include "core/local/actor/open_asks.h"
 #include "core/local/actor/system.h"
 
 namespace motet {
@@ -35,7 +37,18 @@ class RouterActor final : public Behavior {
           make_routee_(std::move(make_routee)), cluster_(std::move(cluster)),
           resizer_(make_resizer(settings.resizer, self.incarnation())),
           least_(resizer_ ? settings.resizer.lower_bound : 1),
-          most_(resizer_ ? settings.resizer.upper_bound : kMaxPoolSize) {}
+          most_(resizer_ ? settings.resizer.upper_bound : kMaxPoolSize),
+          pools_(pool_ ? self.system().extensions().find<Pools>() : nullptr) {
+        if (pools_) {
+            pools_->add(this, self);
+        }
+    }
+
+    ~RouterActor() override {
+        if (pools_) {
+            pools_->remove(this);
+        }
+    }
 
     Code receive(Context &context, const Envelope &envelope) override;
 
@@ -50,6 +63,7 @@ class RouterActor final : public Behavior {
     Code adjust(const Envelope &request);
     Code refuse(const Envelope &request, Code cause);
     void check();
+    bool has_starting_routee() const;
     void resize(int64_t change);
     void follow_cluster() { end(cluster_->follow(self_, router_)); }
     void end(const std::vector<Routee> &taken);
@@ -67,6 +81,7 @@ class RouterActor final : public Behavior {
     const std::unique_ptr<Resizer> resizer_;
     const int64_t least_;  // the smallest size of a pool
     const int64_t most_;
+    const Ptr<Pools> pools_;    // none for a group, and in a system without a node
     int64_t not_started_ = 0;   // routees of a pool that failed in their start
     int failed_starts_ = 0;     // consecutive pauses
     Nanos start_again_at_ = 0;  // the next attempt, or the last one
@@ -161,9 +176,18 @@ void RouterActor::check() {
         follow_cluster();
     }
     start_again();
-    if (resizer_) {
+    if (resizer_ && !has_starting_routee()) {
         resize(resizer_->change(router_.loads(), router_.messages(), self_.system().clock().now().mono));
     }
+}
+
+// The load of a pool says nothing about its size until its new worker processes run.
+bool RouterActor::has_starting_routee() const {
+    const auto routees = router_.routees();
+    return std::ranges::any_of(*routees, [](const Routee &routee) {
+        const Delegate *delegate = routee.actor ? MailboxLoad(*routee.actor).delegate() : nullptr;
+        return delegate && delegate->state() == Delegate::State::starting;
+    });
 }
 
 // Changes the size of the pool, within its bounds.
@@ -201,7 +225,7 @@ void RouterActor::end(const std::vector<Routee> &taken) {
     for (const Routee &routee : taken) {
         if (!routee.own) {
             self_.unwatch(*routee.ref);
-        } else if (Envelope *pill = Envelope::make(types::poison_pill, {}, &self_, {})) {
+        } else if (Envelope *pill = make_patient_pill(&self_)) {
             routee.ref->deliver(pill);
         }
     }

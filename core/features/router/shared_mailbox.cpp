@@ -1,8 +1,10 @@
 #include "core/features/router/shared_mailbox.h"
 
+#include <algorithm>
 #include <mutex>
 #include <thread>
 
+#include "core/local/actor/call.h"
 #include "core/local/actor/system.h"
 
 namespace motet {
@@ -13,8 +15,16 @@ class SharedMailbox::Taker final : public HandlerObserver {
     Taker(std::shared_ptr<SharedMailbox> mailbox, Cell &routee)
         : mailbox_(std::move(mailbox)), slot_(std::make_shared<RouteeSlot>(routee)) {
         mailbox_->join(slot_);
+        if (slot_->delegate) {
+            slot_->delegate->on_accepting([shared = mailbox_, slot = slot_] { shared->offer(slot); });
+        }
     }
-    ~Taker() override { mailbox_->leave(slot_); }
+    ~Taker() override {
+        mailbox_->leave(slot_);
+        if (slot_->delegate) {
+            slot_->delegate->on_accepting({});
+        }
+    }
 
     void begins(const Envelope &envelope) override {
         if (envelope.type() == types::pre_restart || envelope.type() == types::post_stop) {
@@ -32,8 +42,13 @@ class SharedMailbox::Taker final : public HandlerObserver {
         // A failed routee gets the next message when it continues: as a new instance, or at once after "resume".
         const Supervisor supervisor(slot_->cell->props().supervision);
         if (well ? begun || given : given && supervisor.decide(code, FailedAt::work).directive == Directive::resume) {
-            mailbox_->take_next(slot_);
+            mailbox_->take_next(slot_, is_stream(envelope.sender()));
         }
+    }
+
+    Envelope *take_shared() override {
+        const std::lock_guard lock(mailbox_->lock_);
+        return slot_->left ? nullptr : mailbox_->queue_.pop();
     }
 
   private:
@@ -90,9 +105,8 @@ Code SharedMailbox::put(Envelope *envelope, Cell &router) {
     }
     {
         std::lock_guard lock(lock_);
-        if (!free_.empty()) {
-            slot = std::move(free_.back());
-            free_.pop_back();
+        slot = take_free();
+        if (slot) {
             slot->in_flight.fetch_add(1, std::memory_order_relaxed);
             routee = Ptr<Cell>(slot->cell);  // it exists, because its instance has not left
         } else {
@@ -108,21 +122,55 @@ Code SharedMailbox::put(Envelope *envelope, Cell &router) {
     return pushed.code == Code::OK ? Code::OK : dead_letters.take(envelope, pushed.code, router);
 }
 
-void SharedMailbox::take_next(const std::shared_ptr<RouteeSlot> &slot) {
+// Returns the routee that became idle last; or the delegate with the least work, a dormant one last; or nullptr.
+std::shared_ptr<SharedMailbox::RouteeSlot> SharedMailbox::take_free() {
+    auto best = free_.rbegin();
+    if (!free_.empty() && free_.back()->delegate) {
+        const auto work = [](const std::shared_ptr<RouteeSlot> &slot) {
+            const bool runs = slot->delegate->state() == Delegate::State::running;
+            return !slot->accepts() ? INT64_MAX : runs ? slot->delegate->unfinished() : INT64_MAX - 1;
+        };
+        best = std::ranges::min_element(free_.rbegin(), free_.rend(), {}, work);
+        if (!(*best)->accepts() || queue_.waiting() > 0) {  // older messages come first, and offer() will follow
+            return nullptr;
+        }
+    }
+    if (best == free_.rend()) {
+        return nullptr;
+    }
+    std::shared_ptr<RouteeSlot> slot = std::move(*best);
+    free_.erase(std::next(best).base());
+    return slot;
+}
+
+void SharedMailbox::offer(const std::shared_ptr<RouteeSlot> &slot) {
+    {
+        std::lock_guard lock(lock_);
+        if (std::erase(free_, slot) == 0) {
+            return;  // it has a message, and takes the next one itself
+        }
+    }
+    take_next(slot);
+}
+
+// A routee that produces a new stream lets the other idle ones go first.
+void SharedMailbox::take_next(const std::shared_ptr<RouteeSlot> &slot, bool has_new_stream) {
     Envelope *next = nullptr;
+    Ptr<Cell> routee;
     {
         std::lock_guard lock(lock_);
         if (slot->left) {
             return;
         }
-        next = queue_.pop();
+        next = slot->accepts() ? queue_.pop() : nullptr;
         if (!next) {
-            free_.push_back(slot);
+            free_.insert(has_new_stream ? free_.begin() : free_.end(), slot);
             return;
         }
         slot->in_flight.fetch_add(1, std::memory_order_relaxed);
+        routee = Ptr<Cell>(slot->cell);
     }
-    give(next, slot, Ptr<Cell>(slot->cell));
+    give(next, slot, std::move(routee));
 }
 
 Code SharedMailbox::give(Envelope *envelope, const std::shared_ptr<RouteeSlot> &slot, Ptr<Cell> routee) {

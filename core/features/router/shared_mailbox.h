@@ -3,6 +3,9 @@
 // A routee gets one message at a time into its own mailbox. So supervision, spans and dead letters work as for other
 // actors. All routees share one lock, which is held only briefly.
 //
+// A routee with a Delegate is idle when it has passed its message on. It gets the next one when the delegate accepts
+// it.
+//
 // Knows: which routees are idle. Must never know: how the pool grows, and the meaning of messages.
 #pragma once
 
@@ -14,6 +17,7 @@
 #include "core/base/spin_lock.h"
 #include "core/local/actor/backlog.h"
 #include "core/local/actor/cell.h"
+#include "core/local/actor/mailbox_load.h"
 
 namespace motet {
 
@@ -44,8 +48,11 @@ class SharedMailbox : public std::enable_shared_from_this<SharedMailbox> {
 
     // One instance of a routee, in any language.
     struct RouteeSlot {
-        explicit RouteeSlot(Cell &routee) : cell(&routee) {}
+        explicit RouteeSlot(Cell &routee) : cell(&routee), delegate(MailboxLoad(routee).delegate()) {}
+        bool accepts() const { return !delegate || (delegate->is_available() && delegate->accepts()); }
+
         Cell *const cell;                              // owns the instance
+        Delegate *const delegate;                      // of the cell, or nullptr
         std::atomic<const Envelope *> given{nullptr};  // a message that it has received but not begun
         std::atomic<int> in_flight{0};                 // messages in flight to its mailbox; started under lock_
         bool left = false;                             // under lock_
@@ -53,7 +60,9 @@ class SharedMailbox : public std::enable_shared_from_this<SharedMailbox> {
 
     void join(const std::shared_ptr<RouteeSlot> &slot);
     void leave(const std::shared_ptr<RouteeSlot> &slot);
-    void take_next(const std::shared_ptr<RouteeSlot> &slot);
+    std::shared_ptr<RouteeSlot> take_free() MOTET_REQUIRES(lock_);
+    void offer(const std::shared_ptr<RouteeSlot> &slot);
+    void take_next(const std::shared_ptr<RouteeSlot> &slot, bool has_new_stream = false);
     Code give(Envelope *envelope, const std::shared_ptr<RouteeSlot> &slot, Ptr<Cell> routee);
 
     SpinLock lock_;

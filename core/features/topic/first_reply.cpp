@@ -31,12 +31,12 @@ void FirstReply::ask(const Envelope &question, const std::vector<ActorRef *> &re
     }
 }
 
-// The timeout of an ask of another node is not known here.
+// An ask that is known only by its path has no deadline to inherit.
 Code FirstReply::ask_remote(const Envelope &question, ActorRef &receiver) {
     constexpr Nanos kLongestRelayedAsk = 600 * kSecond;
-    const Ask *own = Ask::from(asker_.get());
+    const Nanos timeout = call() && call()->time_left() > 0 ? kMaxDelay : kLongestRelayedAsk;
     const Result<Ptr<Ask>> sent = Ask::send(
-        system(), receiver, question.message(), own ? own->timeout() : kLongestRelayedAsk, question.trace(),
+        system(), receiver, question.message(), {timeout, asker_.get()}, question.trace(),
         [self = Ptr<FirstReply>(this), trace = question.trace()](const Status &status, Envelope *reply) {
             if (reply) {
                 self->deliver(reply);
@@ -54,7 +54,7 @@ Code FirstReply::ask_remote(const Envelope &question, ActorRef &receiver) {
             return Code::OK;
         }
     }
-    sent.value()->cancel();
+    sent.value()->drop();
     return Code::OK;
 }
 
@@ -77,7 +77,7 @@ Code FirstReply::deliver(Envelope *envelope) {
     }
     answered();
     for (const Ptr<Ask> &other : needless) {
-        other->cancel();
+        other->drop();
     }
     return asker_->deliver(envelope);
 }

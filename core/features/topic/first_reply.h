@@ -27,6 +27,7 @@ class FirstReply final : public ActorRef {
     System &system() const override { return asker_->system(); }
     std::string path() const override { return asker_->path(); }
     uint64_t incarnation() const override { return asker_->incarnation(); }
+    Call *call() const override { return asker_->call(); }
 
   private:
     FirstReply(Ref asker, size_t copies);

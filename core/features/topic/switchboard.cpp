@@ -47,6 +47,9 @@ Code Switchboard::publish(System &system, const TopicPath &topic, Letter letter)
         } else if (const auto found = audiences_.find(topic.name); found != audiences_.end()) {
             receivers = is_local ? found->second.select_here() : found->second.select();
         }
+        if (!is_local) {  // the copies for other nodes are local there, and must not count again
+            ++(!relay.empty() || receivers.hop ? sent_ : unheard_);
+        }
     }
     if (!relay.empty()) {
         const Result<Ref> there = system.resolve(relay + topic.text());
@@ -109,6 +112,11 @@ void Switchboard::hold_until_published(std::shared_ptr<void> hold) {
     if (has_unpublished_ && !hold_ && !closed_) {
         hold_ = std::move(hold);
     }
+}
+
+TopicsReport Switchboard::report() const {
+    const std::lock_guard lock(mutex_);
+    return {audiences_.size(), sent_, unheard_, ordered_.letters.size() + questions_.letters.size()};
 }
 
 void Switchboard::close(System &system) {

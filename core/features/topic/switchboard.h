@@ -24,6 +24,7 @@
 
 #include "core/base/lock_check.h"
 #include "core/features/topic/audience.h"
+#include "core/features/topic/report.h"
 #include "core/features/topic/topic_path.h"
 
 namespace motet {
@@ -60,6 +61,8 @@ class Switchboard final : public RefCounted {
 
     // Keeps the hold until the queued messages are published. If an earlier one has waited in vain, it keeps no other.
     void hold_until_published(std::shared_ptr<void> hold);
+
+    TopicsReport report() const;
 
     // Releases all refs, and refuses later letters. The queued ones become dead letters.
     void close(System &system) MOTET_OUTWARD;
@@ -112,6 +115,8 @@ class Switchboard final : public RefCounted {
     bool is_behind_ MOTET_GUARDED_BY(mutex_) = false;
     std::condition_variable caught_up_;
     bool is_woken_ MOTET_GUARDED_BY(mutex_) = false;
+    uint64_t sent_ MOTET_GUARDED_BY(mutex_) = 0;  // this and the next: see TopicsReport
+    uint64_t unheard_ MOTET_GUARDED_BY(mutex_) = 0;
     bool closed_ MOTET_GUARDED_BY(mutex_) = false;
 };
 

@@ -75,6 +75,8 @@ class Topics final : public PathProvider {
 
     void close(Nanos) override { switchboard_->close(*system_); }
 
+    TopicsReport report() const { return switchboard_->report(); }
+
     // Updates are sent to "/topics", because messages to /system share a connection with the heartbeats.
     Result<Ref> find(System &system, const ActorPath &path) override {
         if (path.elements.size() == 1 && path.elements[0] == kDirectoryElement && path.incarnation == 0) {
@@ -100,5 +102,10 @@ Result<Ptr<Extension>> extend_with_topics(Config &) { return Ptr<Extension>(make
 }  // namespace
 
 constinit const Module kTopicModule{.extend = extend_with_topics, .extends_simulated = true};
+
+TopicsReport topics_report(System &system) {
+    const Topics *const topics = system.extensions().find<Topics>();
+    return topics ? topics->report() : TopicsReport();
+}
 
 }  // namespace motet

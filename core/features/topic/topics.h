@@ -4,11 +4,15 @@
 // Knows: which nodes exist. Must never know: how members agree on that, and the meaning of messages.
 #pragma once
 
+#include "core/features/topic/report.h"
 #include "core/local/actor/modules.h"
 
 namespace motet {
 
 // Has no properties.
 extern const Module kTopicModule;
+
+// Can be called from any thread.
+TopicsReport topics_report(System &system);
 
 }  // namespace motet

@@ -1,10 +1,14 @@
 // Channel is one end of the socket pair between a node and its worker process. It has no address, so no other process
 // can connect. A packet is a list of words. The first word is its kind:
 //
-//   to the worker  settings   the address of the parent, the stop timeout, and pairs of a key and a value
+//   to the worker  settings   the address of the parent, the stop timeout, the interval of heartbeats, and pairs of a
+//                             key and a value. It carries the file of the ReportRing
 //   to the parent  listening  the address of the worker
-//   to the worker  create     the type and the arguments of the actor
-//   to the parent  ready      the path of the actor, when it has started
+//   to the worker  create     the type, the arguments and the batch size of the actor
+//   to the parent  ready      the path for jobs and the batch size, when the actor has started
+//   to the parent  failing    why an instance of the actor could not start; empty: one has started
+//   to the parent  reports    nothing: the ReportRing is full, or the parent has requested a signal
+//   to the parent  alive      the fields of a WorkerHeartbeat
 //   to the parent  stopped    the failure that has stopped the actor; empty: none
 //   to the parent  closing    the program closes its system
 //
@@ -42,11 +46,13 @@ class Channel {
 
     int descriptor() const { return socket_.get(); }
 
-    // Never blocks. Returns false if the packet is too large, or the other end is closed.
-    bool send(const Packet &packet) const;
+    // Blocks while the socket is full, which only the packets of a worker can cause. Returns false if the packet is too
+    // large, or the other end is closed. Any thread can call it. file: travels with the packet; -1: none.
+    bool send(const Packet &packet, int file = -1) const;
 
     // Never blocks. Returns an empty packet if none waits or it is malformed, and nothing at the end of the stream.
-    std::optional<Packet> receive() const;
+    // file: gets that of the packet; nullptr: it is closed.
+    std::optional<Packet> receive(Descriptor *file = nullptr) const;
 
     void end_stream() const;
 

@@ -12,14 +12,32 @@ std::vector<std::string> OutputLines::add(std::string_view bytes, Nanos now) {
         report_dropped(lines);
     }
     for (const char byte : bytes) {
-        if (byte == '\n' || line_.size() == kMaxLine) {
+        if (byte == '\n') {
             end_line(lines);
-        }
-        if (byte != '\n') {
+        } else if (byte == '\r') {
+            has_returned_ = is_progress_ = true;
+        } else {
+            if (std::exchange(has_returned_, false)) {
+                line_.clear();
+            } else if (line_.size() == kMaxLine) {
+                end_line(lines);
+            }
             line_ += byte;
+            is_shown_ = false;
         }
     }
+    if (is_progress_ && !is_shown_ && !line_.empty() && now >= next_progress_) {
+        next_progress_ = now + kSecond;
+        show_line(lines);
+    }
     return lines;
+}
+
+std::optional<Nanos> OutputLines::report_at() const {
+    if (dropped_ > 0) {
+        return second_ends_;
+    }
+    return is_progress_ && !is_shown_ && !line_.empty() ? std::optional(next_progress_) : std::nullopt;
 }
 
 std::vector<std::string> OutputLines::finish() {
@@ -31,14 +49,22 @@ std::vector<std::string> OutputLines::finish() {
     return lines;
 }
 
-void OutputLines::end_line(std::vector<std::string> &lines) {
+void OutputLines::show_line(std::vector<std::string> &lines) {
+    if (std::exchange(is_shown_, true)) {
+        return;
+    }
     if (allowed_ > 0) {
         --allowed_;
         lines.push_back(line_);
     } else {
         ++dropped_;
     }
+}
+
+void OutputLines::end_line(std::vector<std::string> &lines) {
+    show_line(lines);
     line_.clear();
+    has_returned_ = is_progress_ = is_shown_ = false;
 }
 
 void OutputLines::report_dropped(std::vector<std::string> &lines) {

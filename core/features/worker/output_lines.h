@@ -1,5 +1,6 @@
 // OutputLines cuts one output stream of a process into lines for the log, and limits their length and rate. Pure.
-// Knows: lines, the limits. Must never know: pipes, the log.
+// After a carriage return, the next byte begins the line again. Such a line shows progress, and is logged once a
+// second. Knows: lines, the limits. Must never know: pipes, the log.
 #pragma once
 
 #include <optional>
@@ -19,17 +20,22 @@ class OutputLines {
     // Returns the lines that these bytes complete. Lines above the rate are counted, and a later line has their number.
     std::vector<std::string> add(std::string_view bytes, Nanos now);
 
-    // Returns when add() must be called to report dropped lines, even without bytes.
-    std::optional<Nanos> report_at() const { return dropped_ > 0 ? std::optional(second_ends_) : std::nullopt; }
+    // Returns when add() must be called to report dropped lines or progress, even without bytes.
+    std::optional<Nanos> report_at() const;
 
     // Returns the remaining lines at the end of the stream.
     std::vector<std::string> finish();
 
   private:
+    void show_line(std::vector<std::string> &lines);
     void end_line(std::vector<std::string> &lines);
     void report_dropped(std::vector<std::string> &lines);
 
     std::string line_;
+    bool has_returned_ = false;  // the last byte was a carriage return
+    bool is_progress_ = false;   // the line has one
+    bool is_shown_ = false;      // the line was logged as it is
+    Nanos next_progress_ = 0;
     Nanos second_ends_ = 0;
     int allowed_ = 0;  // lines until then
     int64_t dropped_ = 0;

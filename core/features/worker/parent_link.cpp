@@ -23,7 +23,7 @@ namespace {
 // The actor /system/parent. A Check makes it read the channel. A timer repeats that until the actor is created.
 class ParentAgent final : public Behavior {
   public:
-    ParentAgent(Ptr<ParentLink> owner, const Channel &channel) : owner_(std::move(owner)), channel_(channel) {}
+    explicit ParentAgent(Ptr<JobReports> reports) : reports_(std::move(reports)), channel_(reports_->channel()) {}
 
     Code receive(Context &context, const Envelope &envelope) override {
         switch (envelope.type()) {
@@ -38,7 +38,7 @@ class ParentAgent final : public Behavior {
             return Code::OK;
         case types::actor_identity:
             if (envelope.sender()) {
-                (void)channel_.send({"ready", envelope.sender()->full_path()});
+                (void)channel_.send(ready_);
             }
             return Code::OK;
         default:
@@ -57,7 +57,7 @@ class ParentAgent final : public Behavior {
             context.system().guardians().request_close();
             return;
         }
-        if (is_packet(*packet, "create", 2)) {
+        if (is_packet(*packet, "create", 3)) {
             request_ = std::move(*packet);
         }
         if (const Ptr<const Props> type =
@@ -72,13 +72,23 @@ class ParentAgent final : public Behavior {
         const Ptr<Props> props = type.copy();
         props->type = request[1];
         props->arguments = std::make_shared<const std::vector<uint8_t>>(request[2].begin(), request[2].end());
+        if (const int64_t batch_size = parse_integer(request[3]).value_or(1); batch_size > 1) {
+            props->batch_size = batch_size;
+        }
         props->strategies[SpawnStage::execution] = nullptr;  // the parent can be the same program, with the same props
+        reports_->observe(*props);
         const Result<Ptr<Cell>> made = system.spawner().spawn_from(SpawnStage::composition, *system.user_guardian(),
                                                                    props, ActorName::of("$worker"));
-        if (!made.ok()) {
-            (void)channel_.send({"stopped", made.status().message()});
+        const Result<Ptr<Cell>> intake =
+            made.ok() ? system.spawner().create(
+                            *system.user_guardian(), reports_->intake_props(*made.value()),
+                            ActorName::of(std::string(kWorkerIntake.substr(kWorkerIntake.rfind('/') + 1))))
+                      : Result<Ptr<Cell>>(Status(made.status().code(), made.status().message()));
+        if (!intake.ok()) {
+            (void)channel_.send({"stopped", intake.status().message()});
             return;
         }
+        ready_ = {"ready", intake.value()->full_path(), std::to_string(props->batch_size)};
         context.self().watch(*made.value());
         (void)context.tell(*made.value(), types::identify, {});  // it answers when it has started
     }
@@ -89,8 +99,9 @@ class ParentAgent final : public Behavior {
                                 : Channel::Packet{"stopped", std::string(actor.end_reason().substr(0, kMaxEndReason))});
     }
 
-    const Ptr<ParentLink> owner_;  // of the channel
+    const Ptr<JobReports> reports_;
     const Channel &channel_;
+    Channel::Packet ready_;    // for the start of the actor
     Channel::Packet request_;  // to create the actor, while its type is not registered
 };
 
@@ -105,25 +116,32 @@ Result<Ptr<ParentLink>> ParentLink::claim(Config &config) {
     (void)fcntl(ChildProcess::kInherited, F_SETFD, FD_CLOEXEC);
     close_in_child(ChildProcess::kInherited);
     auto link = make_counted<ParentLink>();
-    link->channel_ = Channel(Descriptor(ChildProcess::kInherited));
-    const Channel::Packet settings = link->channel_.receive().value_or(Channel::Packet());
-    if (settings.size() < 3 || settings[0] != "settings") {  // an earlier program of the same command has read them
+    Channel channel{Descriptor(ChildProcess::kInherited)};
+    Descriptor shared;
+    const Channel::Packet settings = channel.receive(&shared).value_or(Channel::Packet());
+    if (settings.size() < 4 || settings[0] != "settings") {  // an earlier program of the same command has read them
         return Ptr<ParentLink>();
     }
     Result<Address> parent = Address::parse(settings[1]);
-    Status applied = parent.ok() ? Status() : std::move(parent.status());
-    for (size_t key = 3; applied.ok() && key + 1 < settings.size(); key += 2) {
+    ReportRing ring;
+    Status applied = parent.ok() ? ring.map(shared) : std::move(parent.status());
+    for (size_t key = 4; applied.ok() && key + 1 < settings.size(); key += 2) {
         applied = config.set(settings[key], settings[key + 1]);
     }
     if (applied.ok() && config.text("log.level") == "info") {  // the parent logs standard error as warnings
         applied = config.set("log.level", "warning");
     }
+    if (applied.ok()) {
+        applied = config.set("log.format", "text");  // each line becomes the text of a line of the parent
+    }
     if (!applied.ok()) {
         return Status(Code::INCOMPATIBLE, "this worker process cannot use the settings of its parent: " +
                                               applied.message() + "; use the same version of Motet in both");
     }
+    link->reports_ = make_counted<JobReports>(std::move(channel), std::move(ring));
     link->parent_ = std::move(parent.value());
     link->stop_timeout_ = parse_integer(settings[2]).value_or(0);
+    link->heartbeat_interval_ = parse_integer(settings[3]).value_or(kSecond);
     return link;
 }
 
@@ -135,15 +153,15 @@ Status ParentLink::start(System &system) {
     const auto props = make_counted<Props>();
     props->dispatcher = "internal";
     props->make_behavior = [link](Context &) -> Result<std::unique_ptr<Behavior>> {
-        return std::unique_ptr<Behavior>(std::make_unique<ParentAgent>(link, link->channel_));
+        return std::unique_ptr<Behavior>(std::make_unique<ParentAgent>(link->reports_));
     };
     Result<Ptr<Cell>> agent = system.spawn(*system.guardians().system(), props, "parent");
     if (!agent.ok()) {
         return std::move(agent.status());
     }
-    (void)channel_.send({"listening", system.address().text()});
+    (void)reports_->channel().send({"listening", system.address().text()});
     return system.run_elsewhere("motet-parent", [link, agent = agent.value()] {
-        link->wait_for_end();
+        link->beat_until_end();
         agent->deliver_unbounded(patiently([] { return Envelope::certain(types::check, {}, nullptr, {}); }));
         // A living parent kills the process first, and logs that.
         std::this_thread::sleep_for(std::chrono::nanoseconds(link->stop_timeout_));
@@ -152,10 +170,12 @@ Status ParentLink::start(System &system) {
     });
 }
 
-void ParentLink::wait_for_end() const {
-    pollfd end = {channel_.descriptor(), POLLRDHUP, 0};
-    while (::poll(&end, 1, -1) <= 0) {
+void ParentLink::beat_until_end() const {
+    pollfd end = {reports_->channel().descriptor(), POLLRDHUP, 0};
+    while (::poll(&end, 1, static_cast<int>(heartbeat_interval_ / kMillisecond)) <= 0) {
+        (void)if_memory_allows([&] { reports_->send_heartbeat(); });
     }
+    reports_->close();
 }
 
 }  // namespace motet

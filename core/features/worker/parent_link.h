@@ -1,5 +1,5 @@
 // ParentLink is the side of a worker process. It configures the system for its parent node, creates the actor when its
-// type is registered, and reports the end of the actor.
+// type is registered, and reports the start and the end of the actor. It also sends the heartbeats.
 //
 // When the parent ends the channel or dies, the system closes. If the process does not exit then, it kills itself.
 //
@@ -9,7 +9,7 @@
 #include "core/base/clock.h"
 #include "core/base/config/config.h"
 #include "core/base/ref_counted.h"
-#include "core/features/worker/channel.h"
+#include "core/features/worker/job_reports.h"
 #include "core/local/message/address.h"
 
 namespace motet {
@@ -26,11 +26,12 @@ class ParentLink final : public RefCounted {
     Status start(System &system);
 
   private:
-    void wait_for_end() const;
+    void beat_until_end() const;
 
-    Channel channel_;
+    Ptr<JobReports> reports_;
     Address parent_;
     Nanos stop_timeout_ = 0;
+    Nanos heartbeat_interval_ = 0;
 };
 
 }  // namespace motet

@@ -1,9 +1,13 @@
 #include "core/features/worker/properties.h"
 
+#include <set>
+
 #include "core/base/config/keys.h"
+#include "core/features/worker/worker.h"
 #include "core/features/worker/worker_processes.h"
 #include "core/features/worker/worker_proxy.h"
 #include "core/local/actor/cell.h"
+#include "core/local/actor/mailbox_load.h"
 #include "core/local/actor/system.h"
 
 namespace motet {
@@ -35,6 +39,31 @@ Status check_worker(System &system, const Props &props) {
                                      " bytes of arguments; accepted are " + std::to_string(kMaxWorkerArguments)};
     }
     return {};
+}
+
+// Returns the lowest index that no other routee has; 0 outside of a pool.
+int free_index(const Cell &parent) {
+    std::set<int> used;
+    for (const Ptr<Cell> &routee : parent.routing() ? parent.children().all() : std::vector<Ptr<Cell>>()) {
+        if (const auto *worker = dynamic_cast<const Worker *>(MailboxLoad(*routee).delegate())) {
+            used.insert(worker->settings().index);
+        }
+    }
+    int index = 0;
+    while (used.contains(index)) {
+        ++index;
+    }
+    return index;
+}
+
+void set_index(WorkerSettings &settings, int index) {
+    constexpr std::string_view kPlaceholder = "{index}";
+    settings.index = index;
+    for (auto &[name, value] : settings.command.environment) {
+        for (size_t at; (at = value.find(kPlaceholder)) != std::string::npos;) {
+            value.replace(at, kPlaceholder.size(), std::to_string(index));
+        }
+    }
 }
 
 class ProcessStrategy final : public SpawnStrategy {
@@ -70,12 +99,13 @@ constexpr Property kProcessProperties[] = {
 
 Result<Ptr<Cell>> ProcessStrategy::spawn(Cell &parent, const Props &props, ActorName name) const {
     System &system = parent.system();
-    if (const Status idle =
-            check_not_set(props, "dispatcher", "in a worker process; set it on the props that the worker registers");
+    if (const Status idle = check_not_set(props, "dispatcher|stash-capacity",
+                                          "in a worker process; set it on the props that the worker registers");
         !idle.ok()) {
         return Status(idle.code(), "actor \"" + name.text() + "\": " + idle.message());
     }
     WorkerSettings settings = worker;
+    set_index(settings, free_index(parent));
     Status valid = check_worker(system, props);
     if (valid.ok()) {
         valid = settings.command.resolve();
@@ -83,11 +113,20 @@ Result<Ptr<Cell>> ProcessStrategy::spawn(Cell &parent, const Props &props, Actor
     if (!valid.ok()) {
         return Status(valid.code(), "actor \"" + name.text() + "\": process.command: " + valid.message());
     }
+    settings.is_plain =
+        !parent.routing() && props.mailbox.empty() && props.mailbox_capacity == 0 && props.mailbox_overflow.empty();
     settings.type = props.type;
+    settings.batch_size = props.batch_size;
     if (props.arguments) {
         settings.arguments.assign(props.arguments->begin(), props.arguments->end());
     }
-    return system.spawner().create(parent, worker_proxy_props(props, std::move(settings)), std::move(name));
+    const auto delegate = std::make_shared<Worker>(std::move(settings));
+    Result<Ptr<Cell>> proxy = system.spawner().create(parent, worker_proxy_props(props, delegate), std::move(name));
+    if (proxy.ok() && worker.affects_readiness) {
+        system.extensions().find<WorkerProcesses>()->add_proxy(*proxy.value(),
+                                                               [delegate] { return delegate->problem(); });
+    }
+    return proxy;
 }
 
 }  // namespace

@@ -7,13 +7,14 @@
 #include <cerrno>
 #include <csignal>
 
+#include "core/base/config/value.h"
 #include "core/local/actor/system.h"
 #include "core/remote/peer/remoting.h"
 
 namespace motet {
 
-WorkerProcess::WorkerProcess(std::shared_ptr<const WorkerSettings> settings)
-    : settings_(std::move(settings)), wake_(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {}
+WorkerProcess::WorkerProcess(std::shared_ptr<const WorkerSettings> settings, double chance)
+    : settings_(std::move(settings)), wake_(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)), health_(*settings_, chance) {}
 
 WorkerProcess::State WorkerProcess::state() const {
     const std::lock_guard lock(mutex_);
@@ -24,50 +25,82 @@ void WorkerProcess::stop(Nanos most) {
     const Nanos now = clock_.mono();
     {
         const std::lock_guard lock(mutex_);
-        kill_at_ = std::min(kill_at_, now + std::min({most, settings_->stop_timeout, kNever / 2}));
+        const Nanos kill_at = now + std::min({most, settings_->stop_timeout, kNever / 2});
+        if (kill_at >= kill_at_) {
+            return;
+        }
+        kill_at_ = kill_at;
     }
     (void)eventfd_write(wake_.get(), 1);
 }
 
-void WorkerProcess::run(Cell &proxy) {
+// A process that has crashed is cut off a moment before its exit is seen. Its exit code is the better reason.
+void WorkerProcess::disconnect() {
+    const Nanos now = clock_.mono();
+    const std::lock_guard lock(mutex_);
+    lost_at_ = std::min(lost_at_, now + kSecond);
+    state_.intake = nullptr;
+}
+
+void WorkerProcess::watch_jobs() {
+    if (!jobs_.request_signal()) {
+        (void)eventfd_write(wake_.get(), 1);
+    }
+}
+
+void WorkerProcess::abandon(std::string failure) {
+    publish([&](State &state) {
+        state.ended = true;
+        state.failure = std::move(failure);
+    });
+}
+
+void WorkerProcess::run(Cell &proxy, const std::function<void()> &changed) {
     proxy_ = &proxy;
     std::string failure;
-    if (!if_memory_allows([&] { failure = supervise(); })) {
+    if (!if_memory_allows([&] { failure = supervise(changed); })) {
         patiently([&] { failure = "there was no memory to supervise the worker process, so it " + child_.finish(); });
     }
     channel_ = Channel();
-    publish({});  // first, so that a sender whose ask fails below can try again at once
+    jobs_.read_reports();
+    publish([](State &state) { state.intake = nullptr; });
+    changed();  // first, so that a sender whose ask fails below can try again at once
+    const bool was_orderly = failure.empty() && !is_killed_;
+    (void)if_memory_allows(
+        [&] { jobs_.close(proxy, failure.empty() ? "its worker process was stopped" : failure, was_orderly); });
     if (address_) {
         Remoting &remoting = *proxy.system().extensions().find<Remoting>();
         patiently([&] { (void)remoting.share_key(*address_, false); });
-        if (!failure.empty()) {  // ends the asks and watches that wait for it
+        if (!failure.empty()) {  // ends the other asks and the watches that wait for it
             patiently([&] { remoting.node_lost(*address_, 0, failure); });
         }
     }
-    publish({.ended = true, .failure = std::move(failure)});
+    abandon(std::move(failure));
+    changed();
 }
 
 // Returns the failure.
-std::string WorkerProcess::supervise() {
+std::string WorkerProcess::supervise(const std::function<void()> &changed) {
     if (const Status started = start(); !started.ok()) {
         return started.message();
     }
     while (!child_.has_exited()) {
         const Nanos deadline = enforce_deadlines();
-        if (asked_to_exit_ && clock_.mono() >= deadline) {
+        if (!is_killed_ && asked_to_exit_ && clock_.mono() >= deadline) {
             proxy_->system().log().warning(name_ + "the process has not exited in time, and is killed");
+            is_killed_ = true;
+        }
+        if (is_killed_) {
             break;
         }
-        wait_for_input(
+        changed();
+        read_input(
             std::min({deadline, outputs_[0].report_at().value_or(kNever), outputs_[1].report_at().value_or(kNever)}));
-        read_reports();
-        log_output(0);
-        log_output(1);
     }
     const std::string process =
         "worker process " + std::to_string(child_.id()) + " (" + settings_->command.words[0] + ")";
     const std::string exit = child_.finish();
-    read_reports();
+    read_reports(1'000'000);  // all, unless a process outside of its group still writes
     log_output(0);
     log_output(1);
     return !outcome_ ? process + " " + exit : outcome_->empty() ? "" : process + ": " + *outcome_;
@@ -78,12 +111,16 @@ Status WorkerProcess::start() {
     Channel of_worker;
     Status started = wake_.get() < 0 ? io_error("cannot create a descriptor for the process", EMFILE)
                                      : Channel::open(channel_, of_worker);
+    const Result<Descriptor> reports =
+        started.ok() ? ReportRing::create_file() : Result<Descriptor>(std::move(started));
+    started = reports.ok() ? jobs_.open(reports.value()) : Status(reports.status().code(), reports.status().message());
     if (!started.ok()) {
         return started;
     }
     Channel::Packet settings = configuration_for_worker(system.config());
-    settings.insert(settings.begin(), {"settings", system.address().text(), std::to_string(settings_->stop_timeout)});
-    if (!channel_.send(settings)) {
+    settings.insert(settings.begin(), {"settings", system.address().text(), std::to_string(settings_->stop_timeout),
+                                       std::to_string(settings_->heartbeat_interval())});
+    if (!channel_.send(settings, reports.value().get())) {
         return {Code::TOO_LARGE, "the settings remote.* are too large for a worker process"};
     }
     Command command = settings_->command;
@@ -97,8 +134,12 @@ Status WorkerProcess::start() {
     return started;
 }
 
-void WorkerProcess::wait_for_input(Nanos deadline) {
-    const Nanos longest = child_.exit_descriptor() < 0 ? 50 * kMillisecond : 3600 * kSecond;
+// While jobs end, this thread looks for their reports now and then, which costs less than a signal for each.
+void WorkerProcess::read_input(Nanos deadline) {
+    const int64_t finished = jobs_.finished();
+    const bool is_busy = std::exchange(finished_, finished) != finished || !jobs_.request_signal();
+    const Nanos longest = std::min({settings_->heartbeat_interval(), is_busy ? kReportDelay : kNever,
+                                    child_.exit_descriptor() < 0 ? 50 * kMillisecond : kNever});
     const Nanos timeout = std::clamp<Nanos>(deadline - clock_.mono(), 0, longest);
     pollfd inputs[] = {{wake_.get(), POLLIN, 0},
                        {channel_.descriptor(), POLLIN, 0},
@@ -106,26 +147,40 @@ void WorkerProcess::wait_for_input(Nanos deadline) {
                        {child_.outputs()[1].get(), POLLIN, 0},
                        {child_.exit_descriptor(), POLLIN, 0}};
     (void)::poll(inputs, std::size(inputs), static_cast<int>(timeout / kMillisecond) + 1);
-    eventfd_t ignored = 0;
-    (void)eventfd_read(wake_.get(), &ignored);
-}
-
-void WorkerProcess::read_reports() {
-    constexpr int kAllReports = 3;  // of one process, so a faulty one cannot delay its deadlines
-    for (int count = 0; count < kAllReports && channel_.descriptor() >= 0; ++count) {
-        if (const std::optional<Channel::Packet> packet = channel_.receive()) {
-            on_report(*packet);
-        } else {
-            channel_ = Channel();
+    if (eventfd_t ignored = 0; inputs[0].revents != 0) {
+        (void)eventfd_read(wake_.get(), &ignored);
+    }
+    if (address_) {
+        health_.advance(clock_.mono());
+    }
+    read_reports(inputs[1].revents != 0 ? 256 : 0);  // a faulty process must not delay its deadlines
+    for (const size_t stream : {size_t{0}, size_t{1}}) {
+        if (inputs[2 + stream].revents != 0 || outputs_[stream].report_at()) {
+            log_output(stream);
         }
     }
 }
 
+void WorkerProcess::read_reports(int most) {
+    for (; most > 0 && channel_.descriptor() >= 0; --most) {
+        const std::optional<Channel::Packet> packet = channel_.receive();
+        if (!packet) {
+            channel_ = Channel();
+        } else if (packet->empty()) {
+            break;
+        } else if (is_packet(*packet, "alive", 3)) {
+            const auto number = [&packet](size_t word) { return parse_integer((*packet)[word]).value_or(0); };
+            health_.on_heartbeat({number(1), number(2), number(3)}, jobs_.given());
+        } else if (!asked_to_exit_) {
+            on_report(*packet);
+        }
+    }
+    jobs_.read_reports();
+    health_.on_jobs_ended(jobs_.finished());
+}
+
 void WorkerProcess::on_report(const Channel::Packet &packet) {
     System &system = proxy_->system();
-    if (asked_to_exit_) {
-        return;
-    }
     if (is_packet(packet, "listening", 1) && !address_) {
         Result<Address> address = Address::parse(packet[1]);
         if (address.ok()) {
@@ -136,14 +191,19 @@ void WorkerProcess::on_report(const Channel::Packet &packet) {
         if (!shared.ok()) {
             return end_with(shared.message());
         }
-        (void)channel_.send({"create", settings_->type, settings_->arguments});
-    } else if (is_packet(packet, "ready", 1)) {
-        Result<Ref> actor = system.resolve(packet[1]);
-        if (!actor.ok()) {
-            return end_with(actor.status().message());
+        (void)channel_.send({"create", settings_->type, settings_->arguments, std::to_string(settings_->batch_size)});
+    } else if (is_packet(packet, "ready", 2)) {
+        Result<Ref> intake = system.resolve(packet[1]);
+        if (!intake.ok()) {
+            return end_with(intake.status().message());
         }
         ready_by_ = kNever;
-        publish({.actor = std::move(actor.value())});
+        publish([&](State &state) {
+            state.intake = std::move(intake.value());
+            state.batch_size = parse_integer(packet[2]).value_or(1);
+        });
+    } else if (is_packet(packet, "failing", 1)) {
+        publish([&](State &state) { state.failing = packet[1]; });
     } else if (is_packet(packet, "stopped", 1)) {
         end_with(packet[1]);
     } else if (is_packet(packet, "closing", 0)) {
@@ -172,17 +232,31 @@ void WorkerProcess::log_output(size_t stream) {
 // Returns the next deadline.
 Nanos WorkerProcess::enforce_deadlines() {
     if (clock_.mono() >= ready_by_) {
+        const std::string failing = state().failing;
         end_with("it has not " +
                  (address_ ? "registered and started the actor type \"" + settings_->type + "\"" : "started a system") +
-                 " within process.start-timeout, " + std::to_string(settings_->start_timeout / kMillisecond) + " ms");
+                 " within process.start-timeout, " + std::to_string(settings_->start_timeout / kMillisecond) + " ms" +
+                 (failing.empty() ? "" : "; " + failing));
     }
     Nanos kill_at = kNever;
+    Nanos lost_at = kNever;
     {
         const std::lock_guard lock(mutex_);
+        state_.wear = health_.wear();
         kill_at = kill_at_;
+        lost_at = lost_at_;
     }
-    if (kill_at != kNever && !asked_to_exit_) {
+    if (asked_to_exit_) {
+        return kill_at;
+    }
+    if (std::string failure = health_.failure(); !failure.empty()) {  // it may not exit by itself
+        child_.signal(SIGKILL);  // first, or it could still end its asks with another reason
+        end_with(std::move(failure));
+        is_killed_ = true;
+    } else if (kill_at != kNever) {
         end_with("");
+    } else if (clock_.mono() >= lost_at) {
+        end_with("the connection to it was lost");
     }
     return std::min(ready_by_, kill_at);
 }
@@ -197,15 +271,7 @@ void WorkerProcess::end_with(std::optional<std::string> outcome) {
         child_.signal(SIGTERM);
     }
     stop();
-    publish({});
-}
-
-void WorkerProcess::publish(State state) {
-    {
-        const std::lock_guard lock(mutex_);
-        std::swap(state_, state);
-    }
-    proxy_->deliver_unbounded(patiently([] { return Envelope::certain(types::check, {}, nullptr, {}); }));
+    publish([](State &state) { state.intake = nullptr; });
 }
 
 }  // namespace motet

@@ -1,10 +1,11 @@
 // WorkerProcess is one run of a worker process, as seen by its parent node. One thread calls run(), which starts the
 // process, reads its reports and output, and ends it.
 //
-// Knows: the process, the channel, the time limits. Must never know: messages, supervision.
+// Knows: the process, the channel, the time limits. Must never know: supervision, its successor.
 #pragma once
 
 #include <array>
+#include <functional>
 #include <limits>
 #include <memory>
 #include <mutex>
@@ -14,7 +15,9 @@
 #include "core/base/lock_check.h"
 #include "core/features/worker/channel.h"
 #include "core/features/worker/child_process.h"
+#include "core/features/worker/given_jobs.h"
 #include "core/features/worker/output_lines.h"
+#include "core/features/worker/worker_health.h"
 #include "core/features/worker/worker_settings.h"
 #include "core/local/actor/cell.h"
 #include "core/local/message/address.h"
@@ -24,34 +27,53 @@ namespace motet {
 class WorkerProcess final : public RefCounted {
   public:
     struct State {
-        Ref actor;            // while it can receive messages
-        bool ended = false;   // the process has exited, or could not start
-        std::string failure;  // then: what went wrong; empty after stop(), or if the actor has stopped normally
+        Ref intake;              // while it can receive jobs
+        int64_t batch_size = 1;  // of its actor
+        std::string failing;     // why its actor does not start; empty after it has
+        std::string wear;        // why it should be recycled; empty: it can stay
+        bool ended = false;      // the process has exited, or could not start
+        std::string failure;     // then: what went wrong; empty after stop(), or if the actor has stopped normally
     };
 
-    explicit WorkerProcess(std::shared_ptr<const WorkerSettings> settings);
+    // chance: see WorkerHealth.
+    WorkerProcess(std::shared_ptr<const WorkerSettings> settings, double chance);
 
-    // Returns when the process has ended. Sends a Check to the proxy after each change of the state.
-    void run(Cell &proxy);
+    // Returns when the process has ended. Calls changed after each change of the state or the jobs, and at least once
+    // in each interval of heartbeats.
+    void run(Cell &proxy, const std::function<void()> &changed);
 
-    // Any thread may call these two.
+    // Takes the place of run(), if that cannot be called.
+    void abandon(std::string failure);
+
+    // Any thread may call the other functions.
     State state() const;
+    GivenJobs &jobs() { return jobs_; }
+
+    // Makes run() notice the end of the next job at once. Otherwise that can take kReportDelay.
+    void watch_jobs();
+
+    // Remoting refuses messages to the process. It gets no more jobs, and is replaced if it does not exit by itself.
+    void disconnect();
 
     // Asks the process to exit. It is killed after its stop timeout, or after most if that is shorter.
     void stop(Nanos most = kNever);
 
   private:
     static constexpr Nanos kNever = std::numeric_limits<Nanos>::max();
+    static constexpr Nanos kReportDelay = 10 * kMillisecond;
 
-    std::string supervise();
+    std::string supervise(const std::function<void()> &changed);
     Status start();
-    void wait_for_input(Nanos deadline);
-    void read_reports();
+    void read_input(Nanos deadline);
+    void read_reports(int most);
     void on_report(const Channel::Packet &packet);
     void log_output(size_t stream);
     Nanos enforce_deadlines();
     void end_with(std::optional<std::string> outcome);
-    void publish(State state);
+    template <typename Change> void publish(const Change &change) {
+        const std::lock_guard lock(mutex_);
+        change(state_);
+    }
 
     const std::shared_ptr<const WorkerSettings> settings_;
     const SystemClock clock_{};
@@ -60,6 +82,8 @@ class WorkerProcess final : public RefCounted {
     mutable std::mutex mutex_;
     State state_ MOTET_GUARDED_BY(mutex_);
     Nanos kill_at_ MOTET_GUARDED_BY(mutex_) = kNever;
+    Nanos lost_at_ MOTET_GUARDED_BY(mutex_) = kNever;  // after disconnect()
+    GivenJobs jobs_;
 
     // Only run() uses these.
     Cell *proxy_ = nullptr;
@@ -69,7 +93,10 @@ class WorkerProcess final : public RefCounted {
     std::array<OutputLines, 2> outputs_;
     std::optional<Address> address_;  // of its system, once that has started
     Nanos ready_by_ = kNever;         // until it is ready, or asked to exit
+    WorkerHealth health_;
+    int64_t finished_ = 0;  // jobs, before the last wait for input
     bool asked_to_exit_ = false;
+    bool is_killed_ = false;
     std::optional<std::string> outcome_;  // State::failure; nothing: the exit itself is the failure
 };
 

@@ -1,6 +1,7 @@
 #include "core/features/worker/worker_processes.h"
 
 #include <algorithm>
+#include <map>
 
 #include "core/local/actor/system.h"
 
@@ -16,21 +17,71 @@ Result<Ptr<Extension>> WorkerProcesses::extend(Config &config) {
     return Ptr<Extension>(processes);
 }
 
-Result<Ptr<WorkerProcess>> WorkerProcesses::run(std::shared_ptr<const WorkerSettings> settings, Cell &proxy) {
-    auto process = make_counted<WorkerProcess>(std::move(settings));
+Status WorkerProcesses::start(System &system) {
+    system_ = &system;
+    return parent_ ? parent_->start(system) : Status();
+}
+
+// The asks of a node fail soon after its actors have stopped. A process has sent all its replies when it has exited.
+void WorkerProcesses::drain(std::shared_ptr<void> hold) {
+    const bool have_stopped = system_ && system_->guardians().closing();
+    const std::lock_guard lock(mutex_);
+    for (auto &[process, its_hold] : running_) {
+        if (have_stopped && !its_hold && process->jobs().is_awaited()) {
+            its_hold = hold;
+        }
+    }
+}
+
+void WorkerProcesses::add_proxy(Cell &proxy, std::function<std::string()> problem) {
+    const Cell &named = proxy.parent()->routing() ? *proxy.parent() : proxy;
+    Needed needed{Ptr<Cell>(&proxy), named.tree().local_path(), std::move(problem)};
+    const std::lock_guard lock(mutex_);
+    std::erase_if(needed_, [](const Needed &each) { return each.proxy->stopped(); });
+    if (!closed_) {
+        needed_.push_back(std::move(needed));
+    }
+}
+
+std::string WorkerProcesses::hindrance() const {
+    std::unique_lock lock(mutex_);
+    std::vector<Needed> all = needed_;
+    lock.unlock();
+    std::erase_if(all, [](const Needed &each) { return each.proxy->stopped(); });
+    std::map<std::string, std::string> problems;  // by path; empty: a worker runs
+    for (const Needed &needed : all) {
+        const std::string problem = needed.problem();
+        const auto [known, is_new] = problems.try_emplace(needed.path, problem);
+        // The longer text has the reason of a failure.
+        if (problem.empty() || (!known->second.empty() && problem.size() > known->second.size())) {
+            known->second = problem;
+        }
+    }
+    for (const auto &[path, problem] : problems) {
+        if (!problem.empty()) {
+            std::string line = path + " has no worker process that runs: " + problem;
+            std::ranges::replace(line, '\n', ' ');
+            return line;
+        }
+    }
+    return {};
+}
+
+Status WorkerProcesses::run(const Ptr<WorkerProcess> &process, Cell &proxy, const std::function<void()> &changed) {
     {
         const std::lock_guard lock(mutex_);
         if (closed_) {
             return Status(Code::CLOSED, "no worker process was started: the system is closing");
         }
-        running_.insert(process.get());
+        running_.try_emplace(process.get());
     }
     Status started(Code::NO_MEMORY, "");
     (void)if_memory_allows([&] {
         started = proxy.system().run_elsewhere("motet-process", [all = Ptr<WorkerProcesses>(this), process,
-                                                                 cell = Ptr<Cell>(&proxy),
+                                                                 notify = changed, cell = Ptr<Cell>(&proxy),
                                                                  system = Ptr<System>(&proxy.system())]() mutable {
-            process->run(*cell);
+            process->run(*cell, notify);
+            notify = nullptr;
             cell = nullptr;  // before close() returns, so that the system is not destroyed on this thread
             system = nullptr;
             all->remove(*process);
@@ -38,12 +89,17 @@ Result<Ptr<WorkerProcess>> WorkerProcesses::run(std::shared_ptr<const WorkerSett
     });
     if (!started.ok()) {
         remove(*process);
-        return started;
     }
-    return process;
+    return started;
 }
 
 void WorkerProcesses::remove(WorkerProcess &process) {
+    std::shared_ptr<void> hold;
+    {
+        const std::lock_guard lock(mutex_);
+        hold = std::move(running_[&process]);
+    }
+    hold = nullptr;  // continues the shutdown, which the system must outlast
     const std::lock_guard lock(mutex_);
     running_.erase(&process);
     ended_.notify_all();
@@ -54,7 +110,8 @@ void WorkerProcesses::close(Nanos most) {
     const Nanos for_exiting = std::max<Nanos>(most - kForKilling, 0);
     std::unique_lock lock(mutex_);
     closed_ = true;
-    for (WorkerProcess *process : running_) {
+    needed_.clear();  // a cell keeps its system in memory
+    for (const auto &[process, hold] : running_) {
         process->stop(for_exiting);
     }
     ended_.wait_for(lock, std::chrono::nanoseconds(for_exiting + kForKilling),

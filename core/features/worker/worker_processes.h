@@ -1,13 +1,16 @@
 // WorkerProcesses is the extension of each real node for worker processes. It runs a thread for each worker of this
 // node. If this process is itself a worker, it also starts the link to the parent.
 //
-// Knows: which processes run. Must never know: their state.
+// Knows: which processes run, and which the node needs. Must never know: their jobs.
 #pragma once
 
 #include <condition_variable>
+#include <functional>
+#include <map>
 #include <memory>
 #include <mutex>
-#include <set>
+#include <string>
+#include <vector>
 
 #include "core/features/worker/parent_link.h"
 #include "core/features/worker/worker_process.h"
@@ -21,20 +24,35 @@ class WorkerProcesses final : public Extension {
     static Result<Ptr<Extension>> extend(Config &config);
 
     // Extension
-    Status start(System &system) override { return parent_ ? parent_->start(system) : Status(); }
+    Status start(System &system) override;
+    void drain(std::shared_ptr<void> hold) override;
+    std::string hindrance() const override;
     void close(Nanos most) override;
 
-    // Starts a process for a proxy. Errors: NO_THREAD, CLOSED.
-    Result<Ptr<WorkerProcess>> run(std::shared_ptr<const WorkerSettings> settings, Cell &proxy);
+    // Starts a thread for WorkerProcess::run(). Errors: NO_THREAD, NO_MEMORY, CLOSED.
+    Status run(const Ptr<WorkerProcess> &process, Cell &proxy, const std::function<void()> &changed);
+
+    // Makes a proxy count for the readiness of the node, until it stops. problem: returns why it has no worker
+    // that runs; empty: it has one.
+    void add_proxy(Cell &proxy, std::function<std::string()> problem);
 
   private:
     void remove(WorkerProcess &process);
 
+    System *system_ = nullptr;
     Ptr<ParentLink> parent_;  // only in a worker
 
-    std::mutex mutex_;
+    struct Needed {
+        Ptr<Cell> proxy;
+        std::string path;  // of its pool, or its own
+        std::function<std::string()> problem;
+    };
+
+    mutable std::mutex mutex_;
+    std::vector<Needed> needed_ MOTET_GUARDED_BY(mutex_);
     std::condition_variable ended_;
-    std::set<WorkerProcess *> running_ MOTET_GUARDED_BY(mutex_);  // their threads own them
+    // Their threads own the processes. The values hold back the shutdown.
+    std::map<WorkerProcess *, std::shared_ptr<void>> running_ MOTET_GUARDED_BY(mutex_);
     bool closed_ MOTET_GUARDED_BY(mutex_) = false;
 };
 

@@ -1,11 +1,20 @@
 #include "core/features/worker/worker_settings.h"
 
+#include <algorithm>
 #include <filesystem>
 #include <map>
 
 #include "core/base/config/keys.h"
 
 namespace motet {
+
+Nanos WorkerSettings::heartbeat_interval() const {
+    Nanos interval = kSecond;
+    for (const Nanos limit : {heartbeat_timeout, handler_timeout, idle_timeout}) {
+        interval = limit > 0 ? std::min(interval, limit / 4) : interval;
+    }
+    return std::max(interval, 10 * kMillisecond);
+}
 
 std::vector<std::string> configuration_for_worker(const Config &parent) {
     std::map<std::string, std::string> values = {{"system.name", parent.text("system.name")},

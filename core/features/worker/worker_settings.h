@@ -16,8 +16,21 @@ struct WorkerSettings {
     Nanos start_timeout = 60 * kSecond;  // 0: no limit
     Nanos idle_timeout = 0;              // 0: never
     Nanos stop_timeout = 5 * kSecond;
+    Nanos heartbeat_timeout = 10 * kSecond;  // 0 for this and the next three: no limit
+    Nanos handler_timeout = 0;
+    int64_t max_messages = 0;
+    int64_t max_memory = 0;     // bytes
+    int64_t max_in_flight = 0;  // 0: its Pace if is_plain, otherwise 1
+    int64_t max_streams = 0;    // 0: no limit
+    bool affects_readiness = true;
+    bool is_plain = false;   // it is not in a pool, and its props have no properties of the mailbox
+    int index = 0;           // in its pool
+    int64_t batch_size = 1;  // above 1: instead of that of the registered type
     std::string type;
     std::string arguments;  // MessagePack
+
+    // Returns the time between two heartbeats, and between two checks of the limits.
+    Nanos heartbeat_interval() const;
 };
 
 // Returns keys and values, in turn, that replace those of the worker's own configuration. The worker has the name,

@@ -101,8 +101,8 @@ class ActorLifecycle {
     State state_ = State::fresh;
     Signal signal_ = Signal::none;
     FailedAt failed_at_ = FailedAt::work;
-    bool has_instance_ = false;
-    const bool always_post_stop_;
+    bool has_instance_ : 1 = false;
+    const bool always_post_stop_ : 1;
     uint16_t suspensions_ = 0;
 };
 

@@ -10,6 +10,7 @@
 
 #include "core/local/actor/actor_lifecycle.h"
 #include "core/local/actor/backlog.h"
+#include "core/local/actor/monitor/place.h"
 #include "core/local/actor/props.h"
 #include "core/local/actor/supervisor.h"
 #include "core/local/dispatch/timers.h"
@@ -71,6 +72,10 @@ class ActorState {
     Behavior *behavior() const { return behavior_.get(); }
     void set_behavior(std::unique_ptr<Behavior> behavior) { behavior_ = std::move(behavior); }
 
+    // It is set before any other thread knows the actor, so all can read it.
+    Place place() const { return place_; }
+    void set_place(Place place) { place_ = place; }
+
     // Creates the cold state if needed, and waits for memory.
     ColdState &cold();
     ColdState *cold_if_any() const { return cold_.get(); }
@@ -84,6 +89,7 @@ class ActorState {
     std::unique_ptr<Behavior> behavior_;
     std::unique_ptr<ColdState> cold_;
     ActorLifecycle lifecycle_;
+    Place place_;
 };
 
 }  // namespace motet

@@ -29,6 +29,19 @@ Ref AskTable::find(uint64_t incarnation) const {
     return found == asks_.end() ? Ref() : found->second;
 }
 
+void AskTable::note_given_up(uint64_t incarnation, bool is_stream, Nanos now) {
+    (void)if_memory_allows([&] {
+        const std::lock_guard lock(mutex_);
+        given_up_.add({incarnation, is_stream}, now);
+    });
+}
+
+bool AskTable::was_given_up(uint64_t incarnation, bool only_stream, Nanos now) {
+    const std::lock_guard lock(mutex_);
+    return given_up_.contains({incarnation, true}, now) ||
+           (!only_stream && given_up_.contains({incarnation, false}, now));
+}
+
 std::vector<Ref> AskTable::all() const {
     std::lock_guard lock(mutex_);
     std::vector<Ref> asks;

@@ -5,6 +5,7 @@
 
 #include <functional>
 #include <map>
+#include <memory>
 #include <vector>
 
 #include "core/base/lock_check.h"
@@ -13,6 +14,8 @@
 #include "core/local/message/message.h"
 
 namespace motet {
+
+class Delegate;
 
 enum class Overflow { drop_newest, drop_oldest, fail_sender, stop };
 
@@ -24,11 +27,13 @@ struct MailboxSettings {
     int64_t high_watermark = 0;            // this number of waiting messages causes an event; 0: none does
     std::map<TypeId, int64_t> priorities;  // the smallest number comes first; other types have 0
     std::function<bool()> may_act;         // see Props
+    bool takes_batches = false;            // see take_for_batch()
+    std::shared_ptr<Delegate> delegate;    // see Props
 
     // size_of_all: the size of mailboxes that have no setting of their own.
     bool plain(int64_t size_of_all) const {
         return size == size_of_all && overflow == Overflow::drop_newest && high_watermark == 0 && priorities.empty() &&
-               !may_act;
+               !may_act && !takes_batches;
     }
 };
 

@@ -1,5 +1,7 @@
 #include "core/local/actor/catch_up.h"
 
+#include <algorithm>
+
 #include "core/local/actor/mailbox_load.h"
 #include "core/local/actor/system.h"
 #include "core/local/message/signals.h"
@@ -19,6 +21,12 @@ Code CatchUp::deliver(Envelope *envelope) {
 
 std::string CatchUp::path() const { return system_.address().text() + "/system/catch-up"; }
 
+// Returns the number of messages that wait for the actor or one of its siblings.
+static int64_t shared_waiting(const Cell &cell) {
+    const Routing *routing = cell.parent() ? cell.parent()->routing() : nullptr;
+    return routing ? routing->waiting() : 0;
+}
+
 static void add_busy(const Ptr<Cell> &cell, CatchUp::Blocked blocked, std::vector<Ptr<Cell>> &busy) {
     for (const Ptr<Cell> &child : cell->children().all()) {
         add_busy(child, blocked, busy);
@@ -28,7 +36,8 @@ static void add_busy(const Ptr<Cell> &cell, CatchUp::Blocked blocked, std::vecto
     const bool was_open = cell->polled() && cell->polled()->direct().clear(DirectState::kOpen) &&
                           (blocked == CatchUp::Blocked::awaited || cell->may_act());
     const MailboxLoad load(*cell);
-    const bool is_awaited = blocked == CatchUp::Blocked::awaited && load.waiting() > 0;
+    const bool is_awaited =
+        (blocked == CatchUp::Blocked::awaited && load.waiting() > 0) || (load.delegate() && shared_waiting(*cell) > 0);
     if ((was_open || !load.is_idle() || is_awaited) && !cell->stopped()) {
         busy.push_back(cell);
     }
@@ -49,7 +58,13 @@ void CatchUp::next_round() {
         std::exchange(done_, nullptr)();
         return;
     }
-    ++round_;
+    // A mark is not behind the messages of a shared mailbox. So rounds do not count while those become fewer.
+    int64_t shared = 0;
+    for (const Ptr<Cell> &cell : busy) {
+        shared = std::max(shared, shared_waiting(*cell));
+    }
+    round_ = shared > 0 && shared < least_shared_ ? 1 : round_ + 1;
+    least_shared_ = shared > 0 ? std::min(least_shared_, shared) : least_shared_;
     {
         const std::lock_guard lock(mutex_);
         patiently([&]() MOTET_REQUIRES(mutex_) {
@@ -59,6 +74,9 @@ void CatchUp::next_round() {
         });
     }
     for (const Ptr<Cell> &cell : busy) {
+        if (Delegate *delegate = MailboxLoad(*cell).delegate()) {
+            delegate->catch_up();
+        }
         cell->deliver_system(SystemMessage::certain({SystemKind::watch, hold(this)}));  // it may stop before the mark
         cell->deliver_unbounded(patiently([&] { return Envelope::certain(types::terminated, {}, this, {}); }));
     }

@@ -45,6 +45,7 @@ class CatchUp final : public ActorRef {
     const Blocked blocked_;
     std::function<void()> done_;
     int round_ = 0;
+    int64_t least_shared_ = INT64_MAX;  // messages that have waited in the fullest shared mailbox
     std::mutex mutex_;
     std::unordered_set<const ActorRef *>
         behind_ MOTET_GUARDED_BY(mutex_);  // the actors that have not reached their mark

@@ -67,6 +67,9 @@ void announce_backlog(Cell &cell) {
     if (pushed.code != Code::OK) {
         return refuse(cell, envelope, pushed.code);
     }
+    if (backlog.waiting() % TopActors::kBacklog == 0) {
+        cell.system().monitor().top_actors().note_backlog(cell);
+    }
     announce_backlog(cell);
     while (Envelope *dropped = pushed.dropped.pop_front()) {
         refuse(cell, dropped, Code::MAILBOX_FULL);
@@ -85,19 +88,30 @@ void announce_backlog(Cell &cell) {
 [[gnu::always_inline]] inline Code accept(Cell &cell, Envelope *envelope) {
     Inbox &inbox = cell.inbox();
     hold_ask(*envelope);
+    if (envelope->question && !cell.is_proxy()) [[unlikely]] {
+        note_place(cell, envelope->sender());
+    }
     if (inbox.is_diverted()) [[unlikely]] {
         if (Routing *routing = cell.routing(); routing && routing->routes(envelope->type())) {
             return routing->route(envelope, cell);
         }
-        if (cell.is_proxy() && envelope->type() >= types::first_user && pass_proxy(cell, envelope)) {
-            return Code::OK;
+        if (lends_turns(cell)) {
+            if (envelope->type() >= types::first_user && pass_proxy(cell, envelope)) {
+                return Code::OK;
+            }
+            note_place(cell, envelope->sender());
         }
         if (Backlog *backlog = cell.backlog()) {
             return push_to_backlog(cell, *backlog, envelope);
         }
     }
-    if (inbox.mailbox().is_at_step(Mailboxes::kFew) && MailboxLoad(cell).is_crowded(*envelope)) [[unlikely]] {
-        return refuse(cell, envelope, Code::MAILBOX_FULL);
+    if (inbox.mailbox().is_at_step(Mailboxes::kFew)) [[unlikely]] {
+        if (MailboxLoad(cell).is_crowded(*envelope)) {
+            return refuse(cell, envelope, Code::MAILBOX_FULL);
+        }
+        if (inbox.mailbox().is_at_step(TopActors::kBacklog)) {
+            cell.system().monitor().top_actors().note_backlog(cell);
+        }
     }
     if (!inbox.weighs(envelope->payload().size())) [[likely]] {
         envelope->weighed = false;  // another inbox may have weighed it

@@ -131,12 +131,4 @@ class Cell final : public ActorRef, public Runnable, public Pooled {
 
 static_assert(sizeof(Cell) <= 192, "an idle actor is small: three cache lines");
 
-// The Occupation of a thread that handles a message: half of the actor's incarnation, and the type of the message.
-inline uint64_t occupation_of(const Cell &cell, const Envelope &message) {
-    return cell.incarnation() << 32 | static_cast<uint32_t>(message.type());
-}
-inline bool is_occupation_of(const Cell &cell, uint64_t occupation) {
-    return occupation >> 32 == static_cast<uint32_t>(cell.incarnation());
-}
-
 }  // namespace motet

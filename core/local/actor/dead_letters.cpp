@@ -39,9 +39,9 @@ static bool answer_identify(const Envelope &question) {
     return true;
 }
 
-// The protocols of the engine expect that packets are lost. A failure for an ask that has ended is not needed either.
+// The protocols of the engine expect that packets are lost. An ask that has ended needs no failure or end either.
 static bool is_expendable(TypeId type, const char *name) {
-    return type == types::check || type == types::failure || is_protocol(type) ||
+    return type == types::check || type == types::failure || type == types::stream_end || is_protocol(type) ||
            ((type == 0 || type >= types::first_user) && name && is_engines(name));
 }
 
@@ -74,6 +74,7 @@ Code DeadLetters::take(Envelope *envelope, Code cause, const std::string &target
                     envelope->hops(),
                     limit};
             keep(body);
+            system_.monitor().note_lost(cause, target, body.type);
         });
         count(cause, 1);
         if (kept) {
@@ -117,11 +118,10 @@ static std::string describe_hops(const Hops &hops) {
 }
 
 void DeadLetters::log(const DeadLetterBody &body, std::string_view why) {
-    std::optional<std::string> addition;
-    {
-        std::lock_guard lock(mutex_);
-        addition = restraint_.admit(system_.clock().now().mono);
-    }
+    const std::string group = "dead letters with cause " + std::string(code_name(body.cause));
+    const std::string subject = body.type + " to " + body.target;
+    const std::optional<std::string> addition = system_.log().admit(
+        LogLevel::info, {group, subject, settings_.log_count, settings_.log_pause}, system_.clock().mono());
     if (!addition) {
         return;
     }

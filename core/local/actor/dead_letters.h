@@ -11,7 +11,6 @@
 
 #include "core/base/clock.h"
 #include "core/base/lock_check.h"
-#include "core/base/log_restraint.h"
 #include "core/local/message/actor_ref.h"
 #include "core/local/message/signals.h"
 
@@ -20,10 +19,10 @@ namespace motet {
 class System;
 
 // The causes of dead letters. motet/dead_letters.h explains them.
-constexpr Code kDeadLetterCauses[] = {Code::STOPPED,     Code::UNHANDLED,   Code::MAILBOX_FULL, Code::INVALID,
-                                      Code::MALFORMED,   Code::TOO_LARGE,   Code::QUEUE_FULL,   Code::GATED,
-                                      Code::QUARANTINED, Code::UNREACHABLE, Code::TRANSPORT,    Code::CLOSED,
-                                      Code::NO_MEMORY,   Code::UNTRUSTED,   Code::MISFIT};
+constexpr Code kDeadLetterCauses[] = {
+    Code::STOPPED,    Code::UNHANDLED, Code::MAILBOX_FULL, Code::INVALID,     Code::MALFORMED, Code::TOO_LARGE,
+    Code::QUEUE_FULL, Code::GATED,     Code::QUARANTINED,  Code::UNREACHABLE, Code::TRANSPORT, Code::CLOSED,
+    Code::NO_MEMORY,  Code::UNTRUSTED, Code::MISFIT,       Code::TIMEOUT,     Code::CANCELED};
 
 // Returns whether a handler that returned this code has declined its message. The actor has not failed.
 constexpr bool is_declined(Code code) { return code == Code::UNHANDLED || code == Code::MISFIT; }
@@ -31,13 +30,12 @@ constexpr bool is_declined(Code code) { return code == Code::UNHANDLED || code =
 class DeadLetters {
   public:
     struct Settings {
-        int64_t log_count;     // lines that are logged before a pause
+        int64_t log_count;     // equal lines that are logged before a pause
         Nanos log_pause;       // the length of the pause
         int64_t history_size;  // dead letters that recent() returns
     };
 
-    DeadLetters(System &system, Settings settings)
-        : system_(system), settings_(settings), restraint_(settings.log_count, settings.log_pause) {}
+    DeadLetters(System &system, Settings settings) : system_(system), settings_(settings) {}
 
     // Takes a message that cannot be delivered to target. Returns cause, so that deliver() can return it. For an
     // Identify to a stopped actor it returns OK, because that gets an answer. limit: of the payload, if that is too
@@ -63,7 +61,6 @@ class DeadLetters {
     mutable std::mutex mutex_;
     std::map<Code, uint64_t> counts_ MOTET_GUARDED_BY(mutex_);
     std::deque<DeadLetterBody> recent_ MOTET_GUARDED_BY(mutex_);
-    LogRestraint restraint_ MOTET_GUARDED_BY(mutex_);
 };
 
 }  // namespace motet

@@ -140,13 +140,14 @@ std::map<std::string, Nanos> Dispatchers::stall_times(Nanos now) {
     return ages;
 }
 
-std::vector<uint64_t> Dispatchers::occupations(const std::string &name) const {
-    if (name == "polled") {
-        return polled_.occupations();
-    }
+std::string Dispatchers::name_of(const Dispatcher &dispatcher) const {
     const std::lock_guard lock(mutex_);
-    const auto found = named_.find(name);
-    return found == named_.end() ? std::vector<uint64_t>() : found->second.dispatcher->occupations();
+    for (const auto &[name, named] : named_) {
+        if (named.dispatcher.get() == &dispatcher) {
+            return name;
+        }
+    }
+    return "pinned";
 }
 
 static bool shut_down_all(const std::vector<Dispatcher *> &dispatchers, const Clock &clock, Nanos deadline) {

@@ -53,8 +53,8 @@ class Dispatchers {
     // seen. "pinned" and "polled" have the longest time of their kind.
     std::map<std::string, Nanos> stall_times(Nanos now);
 
-    // Returns what the threads of a dispatcher handle now; see Occupation.
-    std::vector<uint64_t> occupations(const std::string &name) const;
+    // Returns the name of a dispatcher with threads of the engine.
+    std::string name_of(const Dispatcher &dispatcher) const;
 
     // Ends all threads, and starts no further ones. deadline: a time of clock. Returns false if a thread has not ended
     // by then; this object must then never be destroyed. Idempotent.

@@ -8,6 +8,12 @@
 
 namespace motet {
 
+// An actor of the engine that misses an event does not look again. So messages of users must not crowd it out.
+static bool must_get_event(const Cell &subscriber, TypeId type) {
+    return type < types::first_user && type != types::dead_letter &&
+           (subscriber.is_proxy() || subscriber.tree().is_system_actor());
+}
+
 // "a, b and c"
 static std::string topic_names() {
     std::string names;
@@ -131,7 +137,11 @@ int64_t EventStream::publish(TypeId type, Bytes payload, const ActorRef *sender,
     }
     int64_t taken = 0;
     for (const Ref &subscriber : subscribers) {
-        if (Envelope *envelope = Envelope::share(*message, sender, trace)) {
+        Envelope *envelope = Envelope::share(*message, sender, trace);
+        if (Cell *cell = Cell::from(subscriber.get()); envelope && cell && must_get_event(*cell, type)) {
+            cell->deliver_unbounded(envelope);
+            ++taken;
+        } else if (envelope) {
             taken += subscriber->deliver(envelope) == Code::OK ? 1 : 0;
         }
     }

@@ -19,6 +19,15 @@ bool Extensions::are_ready() const {
     return std::all_of(all_.begin(), all_.end(), [](const Ptr<Extension> &extension) { return extension->is_ready(); });
 }
 
+std::string Extensions::hindrance() const {
+    for (const Ptr<Extension> &extension : all()) {
+        if (std::string found = extension->hindrance(); !found.empty()) {
+            return found;
+        }
+    }
+    return {};
+}
+
 void Extensions::drain(std::function<void()> done) const {
     const std::shared_ptr<void> hold(nullptr, [done = std::move(done)](void *) { done(); });
     for (const Ptr<Extension> &extension : all()) {

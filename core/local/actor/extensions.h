@@ -5,6 +5,7 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <string>
 #include <vector>
 
 #include "core/base/clock.h"
@@ -24,6 +25,9 @@ class Extension : public RefCounted {
     // Returns false while the members lack data of this node that they need as soon as it is up. A wait for the node to
     // be up then takes a moment longer. Takes no lock.
     virtual bool is_ready() const { return true; }
+
+    // Returns why the node should get no work now; empty: no reason. Any thread can call it.
+    virtual std::string hindrance() const { return {}; }
 
     // Called before the membership ends, and before and after the actors of users stop. The shutdown continues
     // when the extension releases the hold. It keeps it while it has accepted messages that it has not passed on.
@@ -50,6 +54,9 @@ class Extensions {
     }
 
     bool are_ready() const;
+
+    // Returns the first hindrance of an extension; empty: none has one.
+    std::string hindrance() const;
 
     // Calls done when all are drained.
     void drain(std::function<void()> done) const;

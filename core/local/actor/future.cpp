@@ -1,15 +1,15 @@
 #include "core/local/actor/future.h"
 
+#include "core/local/actor/monitor/meter.h"
 #include "core/local/message/signals.h"
 
 namespace motet {
 
-Result<Ptr<Future>> Future::begin(Send send, ActorRef &target, TypeId type, Bytes payload, Nanos timeout,
-                                  const TraceContext &trace) {
-    auto future = Ptr<Future>::adopt(new Future(target.system(), trace, timeout));
+template <typename Send>
+Result<Ptr<Future>> Future::begin(System &system, const TraceContext &trace, Nanos timeout, const Send &send) {
+    auto future = Ptr<Future>::adopt(new Future(system, trace, timeout));
     Result<Ptr<Ask>> sent =
-        send(target.system(), target, type, payload, timeout, trace,
-             [future](Status status, Envelope *reply) { future->complete(std::move(status), reply); });
+        send([future](Status status, Envelope *reply) { future->complete(std::move(status), reply); });
     if (!sent.ok()) {
         return std::move(sent.status());
     }
@@ -17,14 +17,24 @@ Result<Ptr<Future>> Future::begin(Send send, ActorRef &target, TypeId type, Byte
     return future;
 }
 
-Result<Ptr<Future>> Future::ask(ActorRef &target, TypeId type, Bytes payload, Nanos timeout,
+Result<Ptr<Future>> Future::ask(ActorRef &target, TypeId type, Bytes payload, const AskOptions &options,
                                 const TraceContext &trace) {
-    return begin(&Ask::send, target, type, payload, timeout, trace);
+    return begin(target.system(), trace, options.timeout, [&](AskDone done) {
+        return Ask::send(target.system(), target, type, payload, options, trace, std::move(done));
+    });
 }
 
 Result<Ptr<Future>> Future::stop(ActorRef &target, TypeId type, Bytes payload, Nanos timeout,
                                  const TraceContext &trace) {
-    return begin(&Ask::stop, target, type, payload, timeout, trace);
+    return begin(target.system(), trace, timeout, [&](AskDone done) {
+        return Ask::stop(target.system(), target, type, payload, timeout, trace, std::move(done));
+    });
+}
+
+Result<Ptr<Future>> Future::change_of(const ActorRef &call, Call::Until until) {
+    const Call *open = Call::of(&call);
+    return begin(call.system(), {}, open ? open->time_left() : 0,
+                 [&](AskDone done) { return Ask::wait_for(call, until, std::move(done)); });
 }
 
 Future::~Future() {
@@ -75,6 +85,7 @@ Status Future::wait() {
         return may;
     }
     const auto done = [this]() MOTET_REQUIRES(mutex_) { return done_; };
+    const Meter::Waiting waiting(ask_->incarnation());
     const Ptr<SharedIo> input = ask_->input();
     std::unique_lock lock(mutex_);
     const Nanos left = reader_.read_until(lock, input, timeout_, done);
@@ -89,6 +100,7 @@ Status Future::wait_for(Nanos timeout) {
         return may;
     }
     const auto done = [this]() MOTET_REQUIRES(mutex_) { return done_; };
+    const Meter::Waiting waiting(ask_->incarnation());
     const Ptr<SharedIo> input = ask_->input();
     std::unique_lock lock(mutex_);
     if (!system_->await(lock, changed_, reader_.read_until(lock, input, timeout, done), done)) {
@@ -111,7 +123,10 @@ void Future::then(Use use) {
 // Returns the result as a message.
 Envelope *Future::copy_for(const ActorRef *sender) const {
     if (!reply_) {
-        return Envelope::make(types::failure, encode_failure(status_.code(), status_.message()), sender, trace_);
+        return Envelope::make(types::failure,
+                              status_.ok() ? encode_failure(Code::CLOSED, "the stream or the wait has ended")
+                                           : encode_failure(status_.code(), status_.message()),
+                              sender, trace_);
     }
     return Envelope::share(reply_->message(), sender ? sender : reply_->sender(), reply_->trace());
 }

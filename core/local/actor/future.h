@@ -16,11 +16,12 @@ class Future final : public RefCounted, public Pooled {
     // Gets the complete future, on any thread.
     using Use = std::function<void(Future &)>;
 
-    // Call Ask::send() and Ask::stop(), and have their errors.
-    static Result<Ptr<Future>> ask(ActorRef &target, TypeId type, Bytes payload, Nanos timeout,
+    // Call Ask::send(), Ask::stop() and Ask::wait_for(), and have their errors.
+    static Result<Ptr<Future>> ask(ActorRef &target, TypeId type, Bytes payload, const AskOptions &options,
                                    const TraceContext &trace);
     static Result<Ptr<Future>> stop(ActorRef &target, TypeId type, Bytes payload, Nanos timeout,
                                     const TraceContext &trace);
+    static Result<Ptr<Future>> change_of(const ActorRef &call, Call::Until until);
 
     ~Future() override;
 
@@ -43,15 +44,15 @@ class Future final : public RefCounted, public Pooled {
     // Sends the answer or a failure to target when the future is complete. sender: replaces that of the answer.
     void pipe(Ref target, Ref sender);
 
-    // Ends the ask, unless the future is complete. A later answer is a dead letter.
+    // Cancels the ask, unless the future is complete. A later answer is a dead letter.
     void cancel();
 
   private:
+    friend class Stream;
     Future(System &system, const TraceContext &trace, Nanos timeout)
         : system_(&system), trace_(trace), timeout_(timeout) {}
-    using Send = Result<Ptr<Ask>> (*)(System &, ActorRef &, TypeId, Bytes, Nanos, const TraceContext &, AskDone);
-    static Result<Ptr<Future>> begin(Send send, ActorRef &target, TypeId type, Bytes payload, Nanos timeout,
-                                     const TraceContext &trace);
+    template <typename Send>
+    static Result<Ptr<Future>> begin(System &system, const TraceContext &trace, Nanos timeout, const Send &send);
     void complete(Status status, Envelope *reply);
     Status check_wait() const;
     Status outcome() const { return status_.ok() ? Status() : Status(status_.code(), status_.message()); }

@@ -65,9 +65,11 @@ void Guardians::request_close() const {
 }
 
 void Guardians::begin_stop_users(std::function<void()> stopped) {
+    const Nanos now = system_.clock().mono();
     Ptr<Cell> catching_up;
     {
         std::lock_guard lock(mutex_);
+        stopping_since_ = stopping_since_.value_or(now);
         if (user_ && !user_->stopped()) {
             users_stopped_ = std::exchange(stopped, nullptr);
             catching_up = has_failed_ ? nullptr : user_;
@@ -101,6 +103,7 @@ void Guardians::on_root_failed() {
 }
 
 Status Guardians::stop_users(Nanos timeout) {
+    constexpr Nanos kLeastStall = 10 * kMillisecond;  // a shorter one is the time between two polls
     closing_.store(true);
     PolledDispatchers &polled = system_.dispatchers().polled();
     (void)polled.stall_time(system_.clock().now().mono);  // starts the measurement
@@ -112,9 +115,12 @@ Status Guardians::stop_users(Nanos timeout) {
     if (stopped) {
         return {};
     }
-    const bool is_polled = polled.stall_time(system_.clock().now().mono).value_or(0) < timeout / 2;
+    const Nanos now = system_.clock().mono();
+    const bool is_polled = polled.stall_time(now).value_or(0) < std::max(timeout / 2, kLeastStall);
+    const std::lock_guard lock(mutex_);
+    const Nanos waited = std::max(timeout, now - stopping_since_.value_or(now));
     return Status(Code::TIMEOUT, "system \"" + system_.name() + "\": its actors had not stopped after " +
-                                     std::to_string(timeout / kMillisecond) + " ms" +
+                                     std::to_string(waited / kMillisecond) + " ms" +
                                      (is_polled ? ""
                                                 : "; nothing polls their polled dispatcher: if that is over, call "
                                                   "motet_dispatcher_close() before the system is closed"));

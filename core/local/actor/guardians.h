@@ -6,6 +6,7 @@
 #include <condition_variable>
 #include <functional>
 #include <mutex>
+#include <optional>
 
 #include "core/base/clock.h"
 #include "core/base/lock_check.h"
@@ -64,7 +65,8 @@ class Guardians {
 
     mutable std::mutex mutex_;
     std::condition_variable terminated_;
-    bool has_failed_ MOTET_GUARDED_BY(mutex_) = false;  // the root
+    bool has_failed_ MOTET_GUARDED_BY(mutex_) = false;              // the root
+    std::optional<Nanos> stopping_since_ MOTET_GUARDED_BY(mutex_);  // the actors of users
     std::function<void()> users_stopped_ MOTET_GUARDED_BY(mutex_);
     Ptr<Cell> root_ MOTET_GUARDED_BY(mutex_);
     Ptr<Cell> user_ MOTET_GUARDED_BY(mutex_);

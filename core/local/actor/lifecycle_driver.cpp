@@ -4,6 +4,7 @@
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/continuations.h"
+#include "core/local/actor/failure_log.h"
 #include "core/local/actor/open_asks.h"
 #include "core/local/actor/stash.h"
 #include "core/local/actor/system.h"
@@ -82,6 +83,9 @@ void LifecycleDriver::child_terminated() {
 
 void LifecycleDriver::fail(Code code, std::string_view text, FailedAt at, const SystemMessage *escalated) {
     start({});  // a child can fail before the first turn of this actor
+    if (!escalated) {
+        cell_.system().monitor().note_failure(cell_, text);
+    }
     const Failure failure{code, text, escalated};
     apply(lifecycle_.fail(at), &failure);
 }
@@ -113,10 +117,10 @@ void LifecycleDriver::signal_handled(const Envelope &signal, Code code, std::str
         return;
     }
     const Failure failure{code, text.empty() ? code_text(code) : text};
+    cell_.system().monitor().note_failure(cell_, failure.text);
     if (type == types::pre_restart || type == types::post_stop) {
-        const char *hook = type == types::post_stop ? ": post-stop failed: " : ": pre-restart failed: ";
-        cell_.system().log().write(LogLevel::warning,
-                                   [&] { return cell_.full_path() + hook + std::string(failure.text); });
+        const char *hook = type == types::post_stop ? ": post-stop failed" : ": pre-restart failed";
+        log_failure(cell_.system(), LogLevel::warning, failure.text, [&] { return cell_.full_path() + hook; });
     } else if (!lifecycle_.is_ending()) {
         state_.set_cause(signal.trace());
     }
@@ -125,9 +129,8 @@ void LifecycleDriver::signal_handled(const Envelope &signal, Code code, std::str
 
 void LifecycleDriver::apply(LifecycleEffects effects, const Failure *failure) {
     if (effects.log_late_failure) {
-        cell_.system().log().write(LogLevel::warning, [&] {
-            return cell_.full_path() + " failed while it was stopping or restarting: " + std::string(failure->text);
-        });
+        log_failure(cell_.system(), LogLevel::warning, failure->text,
+                    [&] { return cell_.full_path() + " failed while it was stopping or restarting"; });
     }
     if (effects.drop_instance) {
         drop_instance();
@@ -237,6 +240,9 @@ void LifecycleDriver::send_to(const std::vector<Ptr<Cell>> &children, SystemKind
 }
 
 void LifecycleDriver::notify_supervisor(const Failure &failure) {
+    if (cell_.props().on_failure) {
+        patiently([&] { cell_.props().on_failure(lifecycle_.failed_at(), failure.text); });
+    }
     const Envelope *failed = state_.cold().failed_message;
     auto *message = SystemMessage::certain({SystemKind::failed, hold(&cell_), failure.code});
     patiently([&] { message->text = failure.text; });

@@ -2,7 +2,10 @@
 // Knows: both kinds of mailboxes, and the limits of the process. Must never know: what the caller does about the load.
 #pragma once
 
+#include <algorithm>
+
 #include "core/local/actor/cell.h"
+#include "core/local/actor/delegate.h"
 
 namespace motet {
 
@@ -13,8 +16,20 @@ class MailboxLoad {
     // Returns about how many messages wait.
     int64_t waiting() const { return backlog_ ? backlog_->waiting() : cell_.inbox().mailbox().waiting(); }
 
-    // Returns whether the actor neither runs nor is scheduled.
-    bool is_idle() const { return cell_.inbox().mailbox().is_idle(); }
+    // Returns nullptr unless the handlers of the actor run outside of this system.
+    Delegate *delegate() const { return backlog_ ? backlog_->settings().delegate.get() : nullptr; }
+
+    // Returns whether the actor neither runs nor is scheduled, and has no work for a delegate.
+    bool is_idle() const {
+        return (!delegate() || waiting() == 0) && cell_.inbox().mailbox().is_idle() &&
+               (!delegate() || delegate()->unfinished() == 0);
+    }
+
+    // Returns about how many messages have not begun, also those that a delegate has.
+    int64_t queued() const { return waiting() + (delegate() ? std::max<int64_t>(delegate()->unfinished() - 1, 0) : 0); }
+
+    // Returns false while messages must wait for the start of a delegate.
+    bool is_available() const { return !delegate() || delegate()->is_available(); }
 
     // Returns how many messages the actor has ever taken, with the ticks of its timers; 0 for a plain mailbox.
     int64_t taken() const { return backlog_ ? backlog_->taken() : 0; }

@@ -50,6 +50,8 @@ Result<MailboxSettings> Mailboxes::of(const Props &props) const {
     settings.capacity = props.mailbox_capacity > 0 ? props.mailbox_capacity : capacity_;
     settings.size = size_;
     settings.may_act = props.may_act;
+    settings.takes_batches = props.batch_size > 1;
+    settings.delegate = props.delegate;
     if (!props.mailbox_overflow.empty()) {
         settings.overflow = overflow_named(props.mailbox_overflow);
     }

@@ -32,7 +32,7 @@ ActorName ActorName::of(std::string_view text) {
 }
 
 size_t ActorName::size() const {
-    if (!is_number()) {
+    if (!is_generated()) {
         return string()->size();
     }
     size_t size = 2;
@@ -42,10 +42,10 @@ size_t ActorName::size() const {
     return size;
 }
 
-uint64_t ActorName::hash() const { return Random::mix(is_number() ? bits_ : std::hash<std::string>()(*string())); }
+uint64_t ActorName::hash() const { return Random::mix(is_generated() ? bits_ : std::hash<std::string>()(*string())); }
 
 bool ActorName::operator==(const ActorName &other) const {
-    return bits_ == other.bits_ || (!is_number() && !other.is_number() && *string() == *other.string());
+    return bits_ == other.bits_ || (!is_generated() && !other.is_generated() && *string() == *other.string());
 }
 
 }  // namespace motet

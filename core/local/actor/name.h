@@ -25,22 +25,22 @@ class ActorName {
         return *this;
     }
     ~ActorName() {
-        if (!is_number()) {
+        if (!is_generated()) {
             delete string();
         }
     }
 
     size_t size() const;  // of the text
-    std::string text() const { return is_number() ? generated_name(bits_ >> 1) : *string(); }
+    std::string text() const { return is_generated() ? generated_name(bits_ >> 1) : *string(); }
+    bool is_generated() const { return (bits_ & 1) != 0; }
     uint64_t hash() const;
     bool operator==(const ActorName &other) const;
 
     // Returns whether a program has given the actor this name.
-    bool is(std::string_view given) const { return !is_number() && *string() == given; }
+    bool is(std::string_view given) const { return !is_generated() && *string() == given; }
 
   private:
     explicit ActorName(uint64_t bits) : bits_(bits) {}
-    bool is_number() const { return (bits_ & 1) != 0; }
     const std::string *string() const { return reinterpret_cast<const std::string *>(bits_); }
 
     uint64_t bits_;  // a number and a set lowest bit, or the address of a string

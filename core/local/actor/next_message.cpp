@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/local/actor/actor_timers.h"
+#include "core/local/actor/call.h"
 #include "core/local/actor/catch_up.h"
 #include "core/local/actor/inner_message.h"
 #include "core/local/actor/lifecycle_driver.h"
@@ -157,7 +158,9 @@ Envelope *receive_signal(Cell &cell, Envelope *signal) {
         if (takes_poison(cell)) {
             return signal;
         }
-        take_poison(cell, *signal);
+        if (!is_patient_pill(*signal) || !delay_pill_for_stream(cell)) {
+            take_poison(cell, *signal);
+        }
         break;
     case types::child_envelope:
         if (takes_poison(cell)) {
@@ -214,6 +217,47 @@ void nudge_later(Cell &cell) {
     }
 }
 
+HandlerObserver *handler_observer_of(const Cell &cell) {
+    const ColdState *cold = cell.state().cold_if_any();
+    return cold ? cold->handler_observer.get() : nullptr;
+}
+
+bool admit(Cell &cell, Envelope *message) {
+    const Code refusal = message->question ? begin_ask(cell, message->sender(), message->type()) : Code::OK;
+    if (refusal == Code::OK) [[likely]] {
+        return true;
+    }
+    if (HandlerObserver *observer = handler_observer_of(cell)) {
+        observer->begins(*message);
+        observer->ended(*message, Code::UNHANDLED);
+    }
+    skip_ask(cell, message, refusal);
+    return false;
+}
+
+// Such an actor has a backlog, so its mailbox holds no messages.
+Envelope *take_for_batch(Cell &cell, TypeId type) {
+    Inbox &inbox = cell.inbox();
+    while (cell.props().batch_size > 1 && !is_signal(type) && !inbox.has_system_messages() && cell.may_act()) {
+        Envelope *next = inbox.set_aside().empty() ? cell.backlog()->pop() : inbox.pop().envelope;
+        if (HandlerObserver *observer = next ? nullptr : handler_observer_of(cell)) {
+            next = observer->take_shared();
+        }
+        if (!next) {
+            break;
+        }
+        if (next->type() != type) {
+            inbox.count_returned(*next);
+            inbox.set_aside().push_front(next);
+            break;
+        }
+        if (admit(cell, next)) {
+            return next;
+        }
+    }
+    return nullptr;
+}
+
 Envelope *take_next_message(Cell &cell) {
     Inbox &inbox = cell.inbox();
     const ActorLifecycle &lifecycle = cell.state().lifecycle();
@@ -255,6 +299,8 @@ Envelope *take_next_message(Cell &cell) {
                 return nullptr;
             }
             message = receive_signal(cell, message);
+        } else if (!admit(cell, message)) {
+            message = nullptr;
         }
         if (message || open_claim(cell)) {  // a claim must look at the next message before it takes it
             return message;

@@ -9,9 +9,20 @@
 namespace motet {
 
 class Cell;
+class HandlerObserver;
+
+// Returns nullptr if the actor has none.
+HandlerObserver *handler_observer_of(const Cell &cell);
 
 // Takes the next message for the behavior, in a turn of the actor. Returns nullptr if there is none now.
 Envelope *take_next_message(Cell &cell);
+
+// Takes the next message if it has this type, and the actor takes batches. Otherwise returns nullptr.
+Envelope *take_for_batch(Cell &cell, TypeId type);
+
+// Returns whether a message that has left the mailbox is begun. If not, it has become a dead letter.
+// The language of a polled actor decides again, just before the handler.
+bool admit(Cell &cell, Envelope *message);
 
 // Returns whether take_next_message() must look at a message of this type before a behavior gets it.
 constexpr bool is_intercepted(TypeId type) {

@@ -54,6 +54,8 @@ int64_t PropertyValue::number() const {
         return parse_boolean(text_).value() ? 1 : 0;
     case Kind::duration:
         return parse_duration(text_).value();
+    case Kind::size:
+        return parse_size(text_).value();
     case Kind::choice:
         return find_choice(property_.setting.accepts, text_).value();
     default:

@@ -12,16 +12,16 @@ namespace motet {
 static bool has_only_values(const Props &props) {
     const auto has_strategy = [&props](SpawnStage stage) { return props.strategies[stage] != nullptr; };
     return !props.make_behavior && !props.make_handler_observer && !props.make_routing && !props.may_act &&
-           !props.on_returned && !props.supervision.elsewhere &&
+           !props.on_returned && !props.on_failure && !props.supervision.elsewhere &&
            std::none_of(std::begin(kSpawnStages), std::end(kSpawnStages), has_strategy);
 }
 
 static auto values_of(const Props &props) {
     const Supervision &supervision = props.supervision;
     return std::tie(props.dispatcher, props.mailbox, props.mailbox_capacity, props.mailbox_overflow, props.changed,
-                    props.stash_capacity, props.type, props.arguments, props.polled_props, props.stops_last,
-                    supervision.directive, supervision.by_code, supervision.all_for_one, supervision.max_retries,
-                    supervision.within, supervision.backoff);
+                    props.stash_capacity, props.batch_size, props.type, props.arguments, props.polled_props,
+                    props.stops_last, supervision.directive, supervision.by_code, supervision.all_for_one,
+                    supervision.max_retries, supervision.within, supervision.backoff);
 }
 
 Ptr<Cell> Behavior::receiver_of(Cell &, std::string_view) { return {}; }
@@ -42,10 +42,15 @@ Ptr<Props> Props::copy() const {
     result->mailbox_overflow = mailbox_overflow;
     result->supervision = supervision;
     result->stash_capacity = stash_capacity;
+    result->batch_size = batch_size;
     result->may_act = may_act;
+    result->delegate = delegate;
+    result->on_failure = on_failure;
     result->on_returned = on_returned;
     result->stops_last = stops_last;
     result->is_proxy = is_proxy;
+    result->is_metered = is_metered;
+    result->has_entities = has_entities;
     result->changed = changed;
     result->type = type;
     result->arguments = arguments;

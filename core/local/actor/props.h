@@ -21,6 +21,7 @@ namespace motet {
 
 class Cell;
 class Context;
+class Delegate;
 class PolledDispatcher;
 struct Props;
 
@@ -55,6 +56,9 @@ class HandlerObserver : public Pooled {
 
     // The handler has returned this code. Supervision has not seen it yet.
     virtual void ended(const Envelope &envelope, Code code) = 0;
+
+    // Returns a further message for a batch, from a queue that the actor shares with others; nullptr if none waits.
+    virtual Envelope *take_shared() { return nullptr; }
 };
 
 // Receives messages instead of the mailbox of an actor, on the threads of the senders. core/features/router implements
@@ -105,13 +109,19 @@ struct Props final : RefCounted {
     int64_t mailbox_capacity = 0;  // above 0: instead of what is configured
     std::string mailbox_overflow;  // not empty: instead of what is configured
     Supervision supervision;
-    int64_t stash_capacity = 0;     // above 0: instead of what is configured
-    std::function<bool()> may_act;  // messages wait while it returns false; optional
+    int64_t stash_capacity = 0;          // above 0: instead of what is configured
+    int64_t batch_size = 1;              // the most messages that a handler takes at once
+    std::function<bool()> may_act;       // messages wait while it returns false; optional
+    std::shared_ptr<Delegate> delegate;  // of a single actor, which also needs may_act; optional
+    // Called in the turn of the actor, before its supervisor gets the failure; optional.
+    std::function<void(FailedAt at, std::string_view text)> on_failure;
     // Can replace the messages that a child has returned, before they enter the stash; optional. See Cell::hand_over().
     std::function<void(const Cell &child, std::vector<Envelope *> &messages)> on_returned;
     // A parent stops it after its other children. While the system closes, it first handles their last messages.
     bool stops_last = false;
     bool is_proxy = false;                 // see proxy.h
+    bool is_metered = false;               // see Place. Actors of another language always are
+    bool has_entities = false;             // see Place
     std::vector<ChangedProperty> changed;  // by set_property(), for check_effects()
 
     std::string type;                                       // the name of a registered type, or empty

@@ -48,15 +48,17 @@ class BorrowedTurn {
 
 }  // namespace
 
+bool lends_turns(const Cell &cell) {
+    return cell.is_proxy() || (cell.backlog() && cell.backlog()->settings().delegate);
+}
+
 bool pass_proxy(Cell &proxy, Envelope *message) {
     const BorrowedTurn turn(proxy);
     const Behavior *behavior = turn.ready_behavior();
     if (!behavior || !behavior->passes_messages()) {
         return false;
     }
-    const uint64_t outer = Occupation::of_this_thread()->load(std::memory_order_relaxed);
     handle_message(proxy, message);
-    Occupation::set(outer);
     return true;
 }
 

@@ -35,6 +35,7 @@ Code Stash::push(Envelope *message) {
         return Code::MAILBOX_FULL;
     }
     hold_ask(*message);
+    note_place(owner_, message->sender(), CallPlace::Stage::stashed);
     messages_.push_back(message);
     ++size_;
     return Code::OK;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/local/actor/cell.h"
+#include "core/local/actor/failure_log.h"
 #include "core/local/actor/supervisor.h"
 #include "core/local/actor/system.h"
 
@@ -40,10 +41,10 @@ void send_directive(Cell &child, Directive directive, const SystemMessage &failu
     }
 }
 
-void log_directive(Logger &log, Directive directive, bool with_siblings, const SystemMessage &failure) {
+void log_directive(System &system, Directive directive, bool with_siblings, const SystemMessage &failure) {
     const bool restart = directive == Directive::restart;
     const bool resume = directive == Directive::resume;
-    log.write(resume ? LogLevel::warning : LogLevel::error, [&] {
+    log_failure(system, resume ? LogLevel::warning : LogLevel::error, failure.text, [&] {
         std::string outcome = restart ? "is restarted" : resume ? "goes on" : "is stopped";
         if (with_siblings) {
             outcome += " with its siblings";
@@ -51,7 +52,7 @@ void log_directive(Logger &log, Directive directive, bool with_siblings, const S
         if (restart && failure.delay > 0) {
             outcome += " in " + std::to_string(failure.delay / kMillisecond) + " ms";
         }
-        return failure.subject->full_path() + " failed and " + outcome + ": " + failure.text;
+        return failure.subject->full_path() + " failed and " + outcome;
     });
 }
 
@@ -67,10 +68,9 @@ bool count_restarts(Cell &parent, const std::vector<Ptr<Cell>> &children, const 
 
 bool supervise(Cell &parent, const SystemMessage &failure) {
     auto &child = static_cast<Cell &>(*failure.subject);
-    Logger &log = parent.system().log();
     if (!parent.children().contains(child)) {
-        log.write(LogLevel::warning,
-                  [&] { return child.full_path() + " failed, and has stopped meanwhile: " + failure.text; });
+        log_failure(parent.system(), LogLevel::warning, failure.text,
+                    [&] { return child.full_path() + " failed, and has stopped meanwhile"; });
         return true;
     }
     const Supervision &settings = static_cast<const Props &>(*failure.props).supervision;
@@ -93,7 +93,7 @@ bool supervise(Cell &parent, const SystemMessage &failure) {
         !count_restarts(parent, children, supervisor)) {
         decision.directive = Directive::stop;
     }
-    log_directive(log, decision.directive, children.size() > 1, failure);
+    log_directive(parent.system(), decision.directive, children.size() > 1, failure);
     for (const Ptr<Cell> &each : children) {
         send_directive(*each, decision.directive, failure);
     }

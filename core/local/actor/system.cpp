@@ -3,11 +3,13 @@
 #include <algorithm>
 #include <thread>
 
+#include "core/base/log_queue.h"
 #include "core/base/random.h"
 #include "core/base/thread.h"
 #include "core/local/actor/cell.h"
 #include "core/local/actor/path_provider.h"
 #include "core/local/actor/selection.h"
+#include "core/local/actor/wait_graph.h"
 
 namespace motet {
 
@@ -66,20 +68,24 @@ DeadLetters::Settings dead_letter_settings(const Config &config) {
 
 System::System(const Config &config, Seams seams)
     : config_(config), seams_(std::move(seams)), clock_(seams_.clock ? seams_.clock : &system_clock_),
-      name_(config.text("system.name")), uid_(seams_.uid != 0 ? seams_.uid : random_number()),
-      log_(name_, log_levels(config), seams_.log), local_address_(Address::local(name_)),
-      timers_(*clock_, timer_shards(seams_)), dead_letters_(*this, dead_letter_settings(config)),
+      uid_(seams_.uid != 0 ? seams_.uid : random_number()),
+      log_(config.text("system.name"), log_levels(config), seams_.log),
+      local_address_(Address::local(config.text("system.name"))), timers_(*clock_, timer_shards(seams_)),
+      dead_letters_(*this, dead_letter_settings(config)),
       recorder_(config.text("trace.export") != "off", config.real("trace.sample-ratio"),
                 static_cast<size_t>(config.integer("trace.queue-size")), uid_,
                 static_cast<size_t>(config.size("trace.baggage-memory"))),
       spawner_(*this, seams_.modules), dispatchers_(config_, seams_.dispatcher), mailboxes_(config_, types()),
-      guardians_(*this), secret_numbers_(seams_.uid) {}
+      monitor_(*this, seams_.driver != nullptr), guardians_(*this), secret_numbers_(seams_.uid) {}
 
 System::~System() = default;
 
 Result<Ptr<System>> System::start(const Config &config, Seams seams) {
     if (Status checked = check_log_categories(config); !checked.ok()) {
         return checked;
+    }
+    if (config.text("log.format") == "json") {
+        set_log_format(LogFormat::json);
     }
     auto system = Ptr<System>::adopt(new System(config, std::move(seams)));
     Status started = Status(Code::NO_MEMORY);
@@ -92,6 +98,7 @@ Result<Ptr<System>> System::start(const Config &config, Seams seams) {
 }
 
 Status System::begin() {
+    WaitGraph::add_to(*this);
     Status begun = spawner_.read_deployments();
     if (begun.ok()) {
         begun = dispatchers_.start();
@@ -106,6 +113,7 @@ Status System::begin() {
     }
     if (begun.ok()) {
         guardians_.start();
+        monitor_.start();
     }
     return begun;
 }
@@ -158,6 +166,7 @@ Result<Ptr<Cell>> System::spawn(Cell &parent, Ptr<const Props> props, const std:
 }
 
 void System::cell_terminated(const Cell &cell) {
+    monitor_.note_stop(cell);
     spawner_.release(cell.props(), cell.dispatcher(), &cell);
     if (!cell.parent() || !cell.parent()->parent()) {
         guardians_.on_terminated(cell);
@@ -183,42 +192,18 @@ Status System::shut_down(Nanos timeout) {
     if (timer_thread_) {
         timer_thread_->stop();
     }
+    monitor_.close();
     const Nanos deadline = std::max(begun + timeout, system_clock_.now().mono + kLeastForThreads);
     if (!dispatchers_.shut_down(system_clock_, deadline)) {
         cut_off_.store(true);
+        log_.summarize(INT64_MAX);
         retain();  // the running handler still uses the system
-        return Status(Code::TIMEOUT, "system \"" + name_ + "\": a handler has not ended");
+        return Status(Code::TIMEOUT, "system \"" + name() + "\": a handler has not ended");
     }
     guardians_.abandon();
+    log_.summarize(INT64_MAX);
     spawner_.types().clear();
     return {};
-}
-
-// Returns the actor of an occupation: top, or an actor below it.
-static Ptr<Cell> find_occupied(const Ptr<Cell> &top, uint64_t occupation) {
-    std::vector<Ptr<Cell>> left = {top};
-    while (!left.empty()) {
-        const Ptr<Cell> next = std::move(left.back());
-        left.pop_back();
-        if (!next || is_occupation_of(*next, occupation)) {
-            return next;
-        }
-        for (Ptr<Cell> &child : next->children().all()) {
-            left.push_back(std::move(child));
-        }
-    }
-    return {};
-}
-
-std::vector<std::string> System::busy_actors(const std::string &dispatcher) const {
-    std::vector<std::string> busy;
-    for (const uint64_t what : dispatchers_.occupations(dispatcher)) {
-        if (const Ptr<Cell> actor = find_occupied(guardians_.root(), what)) {
-            const char *type = TypeTable::of_process().name(static_cast<TypeId>(what));
-            busy.push_back(actor->path().substr(address().text().size()) + " with " + (type ? type : "a message"));
-        }
-    }
-    return busy;
 }
 
 bool System::await(std::unique_lock<std::mutex> &lock, std::condition_variable &changed, Nanos timeout,

@@ -25,6 +25,7 @@
 #include "core/local/actor/extensions.h"
 #include "core/local/actor/guardians.h"
 #include "core/local/actor/mailboxes.h"
+#include "core/local/actor/monitor/monitor.h"
 #include "core/local/actor/properties.h"
 #include "core/local/actor/props.h"
 #include "core/local/actor/remote_provider.h"
@@ -54,7 +55,7 @@ class System : public RefCounted {
     static Result<Ptr<System>> start(const Config &config, Seams seams = {});
     ~System() override;
 
-    const std::string &name() const { return name_; }
+    const std::string &name() const { return local_address_.system; }
     uint64_t uid() const { return uid_; }
     const Config &config() const { return config_; }
     const Clock &clock() const { return *clock_; }
@@ -71,6 +72,7 @@ class System : public RefCounted {
     Dispatchers &dispatchers() { return dispatchers_; }
     Spawner &spawner() { return spawner_; }
     Guardians &guardians() { return guardians_; }
+    ActorMonitor &monitor() { return monitor_; }
     Extensions &extensions() { return extensions_; }
 
     // Returns a number that a peer cannot guess, for an incarnation or an ask.
@@ -121,9 +123,6 @@ class System : public RefCounted {
     void set_handle(void *handle) { handle_.store(handle); }
     void *handle() const { return handle_.load(); }
 
-    // Returns the actors and messages that the threads of a dispatcher handle now: "/user/a with shop.Order".
-    std::vector<std::string> busy_actors(const std::string &dispatcher) const;
-
     // Each cell calls this at its end.
     void cell_terminated(const Cell &cell);
 
@@ -135,7 +134,6 @@ class System : public RefCounted {
     const Seams seams_;
     SystemClock system_clock_;
     const Clock *clock_;
-    const std::string name_;
     const uint64_t uid_;
     Logger log_;
     const Address local_address_;
@@ -154,6 +152,7 @@ class System : public RefCounted {
     std::unique_ptr<TimerThread> timer_thread_;
     Dispatchers dispatchers_;
     Mailboxes mailboxes_;
+    ActorMonitor monitor_;
     Guardians guardians_;
     alignas(64) SecretNumbers secret_numbers_;  // is written often, so it has a cache line of its own
 };

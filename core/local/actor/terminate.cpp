@@ -126,7 +126,7 @@ void terminate_actor(Cell &cell) {
 }
 
 void abandon_actor(Cell &cell) {
-    if (cell.is_proxy()) {
+    if (lends_turns(cell)) {
         close_proxy(cell);
     }
     for (const Ptr<Cell> &child : cell.children().all()) {

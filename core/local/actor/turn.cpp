@@ -5,6 +5,7 @@
 #include "core/local/actor/context.h"
 #include "core/local/actor/continuations.h"
 #include "core/local/actor/lifecycle_driver.h"
+#include "core/local/actor/monitor/metered.h"
 #include "core/local/actor/next_message.h"
 #include "core/local/actor/open_asks.h"
 #include "core/local/actor/process_span.h"
@@ -23,9 +24,12 @@ template <typename Handler>
 inline Code run_in_trace(Cell &cell, const Envelope &message, const TraceContext &trace, const Handler &handler) {
     Context context(cell, &message, trace);
     CurrentTrace current(trace);
-    Occupation::set(occupation_of(cell, message));
+    CurrentCall call(message.sender());
     Code code = Code::NO_MEMORY;
     (void)if_memory_allows([&] { code = handler(context); });
+    if (code != Code::OK) [[unlikely]] {
+        code = excuse(message.sender(), code);
+    }
     if (ColdState *cold = cell.state().cold_if_any()) [[unlikely]] {
         if (cold->timers) {
             cold->timers->handled();
@@ -47,25 +51,32 @@ template <typename Handler> [[gnu::noinline]] Code run_in_span(Cell &cell, const
 }
 
 // Runs a handler, in a span of its own if the trace of the message is recorded.
-template <typename Handler> inline Code run_handler(Cell &cell, const Envelope &message, const Handler &handler) {
+// is_new: see Metered.
+template <typename Handler>
+inline Code run_handler(Cell &cell, const Envelope &message, bool is_new, const Handler &handler) {
+    const Metered metered(cell, message, is_new);
     if (cell.system().recorder().records(message.trace())) [[unlikely]] {
         return run_in_span(cell, message, handler);
     }
     return run_in_trace(cell, message, message.trace(), handler);
 }
 
-inline Code run_behavior(Cell &cell, const Envelope &message) {
+template <typename Handler> inline Code run_observed(Cell &cell, const Envelope &message, const Handler &handler) {
     const ActorState &state = cell.state();
     if (const ColdState *cold = state.cold_if_any(); cold && cold->handler_observer) [[unlikely]] {
         cold->handler_observer->begins(message);
     }
-    const Code code = run_handler(cell, message, [behavior = state.behavior()](Context &context) {
-        return behavior->receive(context, *context.envelope());
-    });
+    const Code code = run_handler(cell, message, true, handler);
     if (const ColdState *cold = state.cold_if_any(); cold && cold->handler_observer) [[unlikely]] {
         cold->handler_observer->ended(message, code);
     }
     return code;
+}
+
+inline Code run_behavior(Cell &cell, const Envelope &message) {
+    return run_observed(cell, message, [behavior = cell.state().behavior()](Context &context) {
+        return behavior->receive(context, *context.envelope());
+    });
 }
 
 // Keeps the message, because pre-restart shows it.
@@ -87,7 +98,7 @@ void run_continuation(Cell &cell, Envelope *tick) {
     }
     Code code = Code::OK;
     if (can_run_handler(cell)) {
-        code = run_handler(cell, *entry->message,
+        code = run_handler(cell, *entry->message, false,
                            [&](Context &context) { return entry->continuation->run(context, *entry->future); });
     }
     const std::string text = cell.state().take_explanation();
@@ -108,7 +119,9 @@ void run_continuation(Cell &cell, Envelope *tick) {
 // The usual case: a message of a user is at the front of the mailbox, and nothing comes before it.
 inline Envelope *usual_message(const Cell &cell) {
     Envelope *front = cell.state().lifecycle().is_running() ? cell.inbox().front() : nullptr;
-    return front && !is_intercepted(front->type()) && can_run_handler(cell) ? front : nullptr;
+    const bool is_usual = front && !is_intercepted(front->type()) && can_run_handler(cell) &&
+                          (!front->question || begin_ask(cell, front->sender(), front->type()) == Code::OK);
+    return is_usual ? front : nullptr;
 }
 
 // The message stays in the mailbox while its handler runs, so that one atomic step removes it and makes the actor idle.
@@ -140,6 +153,23 @@ inline bool handle_usual_message(Cell &cell, Envelope &message) {
     } else {
         cell.system().dead_letters().take(message, Code::STOPPED, cell);
     }
+}
+
+int64_t collect_batch(Cell &cell, TypeId type, const std::function<Code(Context &)> &collect) {
+    int64_t accepted = 0;
+    for (int64_t taken = 1; taken < cell.props().batch_size; ++taken) {
+        Envelope *message = take_for_batch(cell, type);
+        if (!message) {
+            break;
+        }
+        const Code code = run_observed(cell, *message, [&](Context &context) {
+            const Code result = collect(context);
+            return result == Code::OK || is_declined(result) ? result : Code::MISFIT;
+        });
+        accepted += code == Code::OK ? 1 : 0;
+        apply_outcome(cell, message, code, cell.state().take_explanation());
+    }
+    return accepted;
 }
 
 bool run_turn(Cell &cell, int throughput) {

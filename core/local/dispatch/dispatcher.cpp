@@ -4,8 +4,6 @@
 
 namespace motet {
 
-constinit thread_local std::atomic<uint64_t> Occupation::current_ __attribute__((tls_model("initial-exec"))){0};
-
 bool Slice::run_timed(Runnable &runnable) const {
     const auto end = std::chrono::steady_clock::now() + std::chrono::nanoseconds(deadline);
     bool more = true;

@@ -33,16 +33,6 @@ struct Slice {
     bool run_timed(Runnable &runnable) const;
 };
 
-// The present work of a thread, as a number with a meaning for the runnables; 0: none. Other threads can read it.
-class Occupation {
-  public:
-    static void set(uint64_t what) { current_.store(what, std::memory_order_relaxed); }
-    static const std::atomic<uint64_t> *of_this_thread() { return &current_; }
-
-  private:
-    static constinit thread_local std::atomic<uint64_t> current_ __attribute__((tls_model("initial-exec")));
-};
-
 class Dispatcher {
   public:
     virtual ~Dispatcher() = default;
@@ -65,9 +55,6 @@ class Dispatcher {
         bool working = false;
     };
     virtual Progress progress() const { return {}; }
-
-    // Returns the present work of its threads; see Occupation.
-    virtual std::vector<uint64_t> occupations() const { return {}; }
 };
 
 // ProgressWatch measures how long a dispatcher has had work without progress, between its own calls.

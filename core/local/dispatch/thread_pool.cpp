@@ -193,10 +193,6 @@ inline Runnable *ThreadPool::find_work(Worker &worker) {
 
 void ThreadPool::work(Worker &worker) {
     current_ = &worker;
-    {
-        const std::lock_guard lock(mutex_);
-        worker.occupation = Occupation::of_this_thread();
-    }
     RefBank bank;
     LateFlush late_flush;
     while (!stopping_.load(std::memory_order_relaxed)) {
@@ -213,7 +209,6 @@ void ThreadPool::work(Worker &worker) {
     worker.signals.reset();
     current_ = nullptr;
     std::lock_guard lock(mutex_);
-    worker.occupation = nullptr;
     --running_;
     ended_.notify_all();
 }
@@ -340,7 +335,6 @@ Runnable *ThreadPool::steal_half(Worker &thief, Worker &victim) {
 // worker that has run the same slice since the last check.
 bool ThreadPool::sleep(Worker &worker) {
     worker.slept_after = worker.slices.load(std::memory_order_relaxed);
-    Occupation::set(0);
     std::unique_lock lock(mutex_);
     uint64_t wakeups_before = wakeups_;
     idle_.fetch_add(1);
@@ -378,17 +372,6 @@ bool ThreadPool::sleep(Worker &worker) {
         run_slice(worker, stuck);
     }
     return !stopping_.load(std::memory_order_relaxed);
-}
-
-std::vector<uint64_t> ThreadPool::occupations() const {
-    const std::lock_guard lock(mutex_);
-    std::vector<uint64_t> occupations;
-    for (const auto &worker : workers_) {
-        if (const uint64_t what = worker->occupation ? worker->occupation->load(std::memory_order_relaxed) : 0) {
-            occupations.push_back(what);
-        }
-    }
-    return occupations;
 }
 
 Dispatcher::Progress ThreadPool::progress() const {

@@ -54,18 +54,16 @@ class ThreadPool final : public Dispatcher {
     void schedule_all(ReadyList &ready, uint32_t count);
 
     Progress progress() const override;
-    std::vector<uint64_t> occupations() const override;
 
   private:
     struct alignas(64) Worker {
         ThreadPool *pool = nullptr;
         std::thread thread;
-        const std::atomic<uint64_t> *occupation = nullptr;  // under mutex_; nullptr without a running thread
-        std::atomic<Runnable *> newest{nullptr};            // only the worker writes it
-        std::atomic<uint64_t> slices{0};                    // only the worker writes it
-        uint64_t slept_after = 0;                           // slices; only for the worker
-        std::optional<ProgramSignals> signals;              // only for the worker
-        std::atomic<bool> robbed{false};                    // another worker takes, or has taken, the content of newest
+        std::atomic<Runnable *> newest{nullptr};  // only the worker writes it
+        std::atomic<uint64_t> slices{0};          // only the worker writes it
+        uint64_t slept_after = 0;                 // slices; only for the worker
+        std::optional<ProgramSignals> signals;    // only for the worker
+        std::atomic<bool> robbed{false};          // another worker takes, or has taken, the content of newest
         alignas(64) SpinLock lock;
         const Runnable *stolen MOTET_GUARDED_BY(lock) = nullptr;  // no longer belongs to the worker
         ReadyList queue MOTET_GUARDED_BY(lock);

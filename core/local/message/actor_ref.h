@@ -15,6 +15,7 @@
 
 namespace motet {
 
+class Call;
 class System;
 
 // Appends "#17" to a path, unless the incarnation is 0.
@@ -55,6 +56,9 @@ class ActorRef : public RefCounted {
 
     // Returns whether it is on a node for which messages are refused now.
     virtual bool is_cut_off() const { return false; }
+
+    // Returns the deadline and the state of an ask; nullptr for other refs, and for one that was made from a path.
+    virtual Call *call() const { return nullptr; }
 
     // Returns the path with the incarnation, "motet.tcp://S@host:1/user/a#17". This is the form of a ref in a payload.
     std::string full_path() const { return with_incarnation(path(), incarnation()); }

@@ -14,7 +14,8 @@
 namespace motet {
 
 // One hop, and the hops before it. If a sender forwards many messages without earlier hops, they share one object.
-class Hop final : public RefCounted, public Pooled {
+// A subclass can follow a message: it is destroyed with the last envelope that has it.
+class Hop : public RefCounted, public Pooled {
   public:
     explicit Hop(std::string who, Ptr<const Hop> before = {}) : who_(std::move(who)), before_(std::move(before)) {}
 

@@ -17,6 +17,9 @@ class InlineEnvelope final : public Envelope {
   public:
     // See Envelope::make().
     static Envelope *make(TypeId type, Bytes payload, const ActorRef *sender, const TraceContext &trace) {
+        if (payload.size() >= kLargePayload) [[unlikely]] {
+            return make_large(type, payload, sender, trace);
+        }
         void *block = allocate_counted_block(sizeof(InlineEnvelope) + payload.size());
         if (!block) [[unlikely]] {
             return nullptr;
@@ -29,6 +32,7 @@ class InlineEnvelope final : public Envelope {
 
   private:
     friend class Message;
+    static Envelope *make_large(TypeId type, Bytes payload, const ActorRef *sender, const TraceContext &trace);
     InlineEnvelope(TypeId type, Bytes payload, const ActorRef *sender, const TraceContext &trace)
         : Envelope(message_, sender, trace), message_(type, payload, true) {}
 

@@ -8,6 +8,7 @@
 #include "core/base/block_pool.h"
 #include "core/base/patience.h"
 #include "core/base/ref_bank.h"
+#include "core/base/segment.h"
 #include "core/local/message/actor_ref.h"
 #include "core/local/message/inline_envelope.h"
 
@@ -34,16 +35,53 @@ bool Envelope::contains_message() const {
     return reinterpret_cast<const char *>(message_) == reinterpret_cast<const char *>(this) + kInEnvelope;
 }
 
+Message *Message::adopt(TypeId type, uint8_t *segment, size_t size) {
+    return new (segment - sizeof(Message)) Message(type, Bytes(static_cast<const uint8_t *>(nullptr), size), false);
+}
+
+Message *Message::containing(Bytes bytes) {
+    uint8_t *segment = find_segment(bytes.data());
+    auto *message = segment ? reinterpret_cast<Message *>(segment - sizeof(Message)) : nullptr;
+    return message && static_cast<size_t>(bytes.data() - segment) + bytes.size() <= message->size() ? message : nullptr;
+}
+
 Message *Message::make(TypeId type, Bytes payload) {
+    if (payload.size() >= kLargePayload) {
+        Message *same = containing(payload);
+        TypeId before = 0;
+        if (same && same->size() == payload.size() && type != 0 &&
+            (std::atomic_ref(same->type_).load() == type ||
+             std::atomic_ref(same->type_).compare_exchange_strong(before, type) || before == type)) {
+            same->retain();
+            return same;
+        }
+        uint8_t *segment = allocate_segment(payload.size());
+        return segment ? new (segment - sizeof(Message)) Message(type, payload, false) : nullptr;
+    }
     void *block = allocate_counted_block(kInBlock + sizeof(Message) + payload.size());
     return block ? new (static_cast<char *>(block) + kInBlock) Message(type, payload, false) : nullptr;
 }
 
 void Message::release() {
-    if (let_go()) {
+    if (!let_go()) {
+        return;
+    }
+    if (size() >= kLargePayload) {
+        free_segment(reinterpret_cast<uint8_t *>(this + 1));
+    } else {
         std::size_t before = in_envelope() ? kInEnvelope : kInBlock;
         free_counted_block(reinterpret_cast<char *>(this) - before, before + sizeof(Message) + size());
     }
+}
+
+Envelope *InlineEnvelope::make_large(TypeId type, Bytes payload, const ActorRef *sender, const TraceContext &trace) {
+    Message *message = Message::make(type, payload);
+    if (!message) {
+        return nullptr;
+    }
+    Envelope *envelope = share(*message, sender, trace);
+    message->release();
+    return envelope;
 }
 
 Envelope *Envelope::make(TypeId type, Bytes payload, const ActorRef *sender, const TraceContext &trace) {
@@ -121,6 +159,14 @@ void Envelope::pass(const Ptr<const Hop> &by) {
     passed_ += passed_ < kMostPassed ? 1 : 0;
 }
 
+void Envelope::pass_own(Ptr<const Hop> own) {
+    own->retain();
+    if (const Hop *before = std::exchange(hops_, own.get())) {
+        before->release();
+    }
+    passed_ += passed_ < kMostPassed ? 1 : 0;
+}
+
 void Envelope::set_hops(Hops hops) {
     for (std::string &who : hops.first) {
         pass(make_counted<Hop>(std::move(who)));
@@ -143,7 +189,7 @@ void Envelope::destroy() {
         RefBank::release(*sender_);
     }
     if (hops_) [[unlikely]] {
-        RefBank::release(*hops_);
+        hops_->references() == 1 ? hops_->release() : RefBank::release(*hops_);  // a bank would delay its end
     }
     Message *message = message_;
     if (!contains_message()) [[unlikely]] {

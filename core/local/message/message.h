@@ -24,6 +24,9 @@ using Bytes = std::span<const uint8_t>;
 
 constexpr size_t kMaxPayloadSize = size_t{1} << 30;
 
+// A payload of this size or more has a segment of its own (core/base/segment.h), and is not copied within a process.
+constexpr size_t kLargePayload = size_t{256} * 1024;
+
 // A few payloads below this size are accepted even if a limit in bytes is reached.
 constexpr size_t kHeavy = 1024;
 
@@ -31,8 +34,15 @@ constexpr size_t kHeavy = 1024;
 // a usual tell needs one allocation. The payload follows the message, at a multiple of 8.
 class Message {
   public:
-    // Creates a message in its own block, with one reference. Returns nullptr if there is no memory.
+    // Returns a reference to a message in its own block; nullptr if there is no memory. If the bytes are the payload of
+    // a large message of this type, it is that message. A message of the type 0 gets its type in this way.
     static Message *make(TypeId type, Bytes payload);
+
+    // Creates the message of a segment that has its payload, with one reference. REQUIRES: size >= kLargePayload.
+    static Message *adopt(TypeId type, uint8_t *segment, size_t size);
+
+    // Returns the large message whose payload contains these bytes, without a reference; nullptr if there is none.
+    static Message *containing(Bytes bytes);
 
     TypeId type() const { return type_; }
     Bytes payload() const { return {reinterpret_cast<const uint8_t *>(this + 1), size()}; }
@@ -74,8 +84,8 @@ struct QueueNode {
 // One delivery of a message.
 class Envelope : public QueueNode {
   public:
-    // Creates an envelope with its message in one block. Keeps a reference to sender. Returns nullptr if there is no
-    // memory.
+    // Creates an envelope with its message in one block, unless that is large. Keeps a reference to sender. Returns
+    // nullptr if there is no memory.
     static Envelope *make(TypeId type, Bytes payload, const ActorRef *sender, const TraceContext &trace);
 
     // Does the same, but the caller writes the payload of this size later, through unfilled().
@@ -117,6 +127,9 @@ class Envelope : public QueueNode {
 
     // Adds a hop.
     void pass(const Ptr<const Hop> &by);
+    // Adds a hop that only this envelope has, also beyond Hops::kKept. REQUIRES: own->before() is last_hop().
+    void pass_own(Ptr<const Hop> own);
+    const Hop *last_hop() const { return hops_; }
     void set_hops(Hops hops);
     bool passed_on() const { return passed_ != 0; }
     Hops hops() const;

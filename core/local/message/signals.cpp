@@ -40,6 +40,24 @@ ByteVector encode_terminated(bool existence_confirmed, bool address_terminated) 
     return encode_body<keys::Terminated>(existence_confirmed, address_terminated);
 }
 
+// The number always has the longest form of MessagePack.
+static constexpr uint8_t kUnsigned64 = 0xcf;
+
+ByteVector encode_stream_end(uint64_t items) {
+    return encode_value([items](BodyPacker &packer) { packer.pack_fix_uint64(items); });
+}
+
+std::optional<uint64_t> decode_stream_end(Bytes body) {
+    if (body.size() != 1 + sizeof(uint64_t) || body[0] != kUnsigned64) {
+        return std::nullopt;
+    }
+    uint64_t items = 0;
+    for (const uint8_t byte : body.subspan(1)) {
+        items = items << 8 | byte;
+    }
+    return items;
+}
+
 ByteVector encode_receive_timeout(int64_t timeout) { return encode_body<keys::ReceiveTimeout>(timeout); }
 
 ByteVector encode_dead_letter(const DeadLetterBody &body) {

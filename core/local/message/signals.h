@@ -2,6 +2,7 @@
 // Knows: the fields in core/local/message/signals.def. Must never know: when a signal is sent.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -33,6 +34,10 @@ Status decode_failure(Bytes body);
 
 // Encodes terminated: {existence_confirmed, address_terminated}.
 ByteVector encode_terminated(bool existence_confirmed, bool address_terminated);
+
+// Encode and decode the end of a stream: the number of its items.
+ByteVector encode_stream_end(uint64_t items);
+std::optional<uint64_t> decode_stream_end(Bytes body);
 
 // Encodes receive-timeout: {timeout}.
 ByteVector encode_receive_timeout(int64_t timeout);

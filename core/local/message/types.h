@@ -78,6 +78,7 @@ constexpr TypeId cluster_packet = 65;                 // motet.cluster.Packet
 constexpr TypeId cluster_tick = 66;                   // motet.cluster.Tick
 constexpr TypeId entry = 67;                          // motet.Entry
 constexpr TypeId set_partition_share = 68;            // motet.SetPartitionShare
+constexpr TypeId stream_end = 69;                     // motet.StreamEnd
 constexpr TypeId contract_mismatch = 90;              // motet.ContractMismatch
 constexpr TypeId contract_summary = 91;               // motet.contract.Summary
 constexpr TypeId contract_request = 92;               // motet.contract.Request
@@ -95,6 +96,8 @@ constexpr TypeId watch_loads = 104;                   // motet.WatchLoads
 constexpr TypeId set_load = 105;                      // motet.SetLoad
 constexpr TypeId loads = 106;                         // motet.Loads
 constexpr TypeId load_gossip = 107;                   // motet.load.Gossip
+constexpr TypeId console_question = 108;              // motet.console.Question
+constexpr TypeId console_answer = 109;                // motet.console.Answer
 constexpr TypeId add_to_counter = 110;                // motet.AddToCounter
 constexpr TypeId add_to_set = 111;                    // motet.AddToSet
 constexpr TypeId remove_from_set = 112;               // motet.RemoveFromSet
@@ -185,6 +188,7 @@ constexpr EngineType kEngineTypes[] = {
     {types::cluster_tick, "motet.cluster.Tick", TypeGroup::protocol, Rights::self, Sender::any},
     {types::entry, "motet.Entry", TypeGroup::signal, Rights::member, Sender::any},
     {types::set_partition_share, "motet.SetPartitionShare", TypeGroup::request, Rights::member, Sender::any},
+    {types::stream_end, "motet.StreamEnd", TypeGroup::signal, Rights::client, Sender::any},
     {types::contract_mismatch, "motet.ContractMismatch", TypeGroup::event, Rights::self, Sender::any},
     {types::contract_summary, "motet.contract.Summary", TypeGroup::protocol, Rights::client, Sender::peer},
     {types::contract_request, "motet.contract.Request", TypeGroup::protocol, Rights::client, Sender::peer},
@@ -202,6 +206,8 @@ constexpr EngineType kEngineTypes[] = {
     {types::set_load, "motet.SetLoad", TypeGroup::request, Rights::member, Sender::any},
     {types::loads, "motet.Loads", TypeGroup::reply, Rights::member, Sender::any},
     {types::load_gossip, "motet.load.Gossip", TypeGroup::protocol, Rights::member, Sender::peer},
+    {types::console_question, "motet.console.Question", TypeGroup::protocol, Rights::member, Sender::peer},
+    {types::console_answer, "motet.console.Answer", TypeGroup::protocol, Rights::member, Sender::peer},
     {types::add_to_counter, "motet.AddToCounter", TypeGroup::request, Rights::member, Sender::any},
     {types::add_to_set, "motet.AddToSet", TypeGroup::request, Rights::member, Sender::any},
     {types::remove_from_set, "motet.RemoveFromSet", TypeGroup::request, Rights::member, Sender::any},

@@ -178,6 +178,42 @@ Problem read_number(Bytes body, uint64_t &number) {
     return reader.failed() || !reader.at_end() ? "number: not of 8 bytes" : nullptr;
 }
 
+void write_offer(ByteBuffer &out, const Offer &offer) {
+    uint8_t *at = start_record(out, RecordKind::offer, 4 + 4 + 8 + 8 * offer.arrays.size());
+    put<uint32_t>(at, offer.number);
+    put<uint32_t>(at, offer.segment.file);
+    put<uint64_t>(at, offer.segment.secret);
+    for (const Extent &array : offer.arrays) {
+        put<uint32_t>(at, array.offset);
+        put<uint32_t>(at, array.size);
+    }
+}
+
+Problem read_offer(Bytes body, Offer &offer) {
+    ByteReader reader(body);
+    offer = {reader.number<uint32_t>(), {reader.number<uint32_t>(), reader.number<uint64_t>()}, {}};
+    while (!reader.at_end() && offer.arrays.size() < Offer::kMaxArrays) {
+        offer.arrays.push_back({reader.number<uint32_t>(), reader.number<uint32_t>()});
+    }
+    return reader.failed() || !reader.at_end() || offer.arrays.empty() ? "offer: cut short, or not with 1 to 256 arrays"
+                                                                       : nullptr;
+}
+
+void write_offer_reply(ByteBuffer &out, const OfferReply &reply) {
+    uint8_t *at = start_record(out, RecordKind::offer_reply, 5);
+    put<uint32_t>(at, reply.number);
+    put<uint8_t>(at, reply.taken ? 1 : 0);
+}
+
+Problem read_offer_reply(Bytes body, OfferReply &reply) {
+    ByteReader reader(body);
+    reply.number = reader.number<uint32_t>();
+    const uint8_t taken = reader.number<uint8_t>();
+    reply.taken = taken == 1;
+    return reader.failed() || !reader.at_end() || taken > 1 ? "offer-reply: of the wrong size, or neither 0 nor 1"
+                                                            : nullptr;
+}
+
 void write_reset_tables(ByteBuffer &out, const ResetTables &request) {
     uint8_t *at = start_record(out, RecordKind::reset_tables, 5);
     put<uint8_t>(at, static_cast<uint8_t>(request.lane));

@@ -8,9 +8,12 @@
 #include <array>
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/base/byte_buffer.h"
+#include "core/base/segment.h"
 #include "core/base/trace/context.h"
 
 namespace motet::wire {
@@ -68,6 +71,11 @@ enum class RecordKind : uint8_t {
     reset_tables = 0x04,
     shutdown_notice = 0x05,
     hold = 0x06,  // milliseconds without messages of 1 KiB and more to an actor, and its path
+    call = 0x07,
+    offer = 0x08,
+    offer_reply = 0x09,
+    place = 0x0a,
+    trail = 0x0b,
     define_type = 0x81,
     define_target = 0x82,
     define_sender = 0x83,
@@ -125,6 +133,46 @@ struct Define {
     std::string_view text;
 };
 
+// What the receiver of an ask needs to know.
+struct CallTerms {
+    uint64_t time_left = 0;  // nanoseconds; 0: the message is not an ask
+    uint64_t items = 0;      // the credit of a stream; 0: it is not one
+    uint64_t bytes = 0;
+};
+
+// A record about an open ask. The asking node sends all actions but the last.
+enum class CallAction : uint8_t {
+    cancel = 1,
+    timeout = 2,
+    credit = 3,
+    held = 4,  // a third node has forwarded the ask to the sender of this record
+};
+
+struct CallUpdate {
+    CallAction action = CallAction::cancel;
+    uint64_t ask = 0;    // its incarnation
+    uint64_t items = 0;  // for credit
+    uint64_t bytes = 0;
+};
+
+// Where the message of an open ask is. The asking node sends it without a text, and the other node answers with one.
+struct AskPlace {
+    static constexpr size_t kMaxText = 2048;
+
+    uint64_t ask = 0;       // its incarnation
+    std::string_view text;  // one printable line
+};
+
+// Actors that each await an ask to the next one. The receiver has the message of the last of these asks.
+struct Trail {
+    static constexpr size_t kMaxNames = 32;
+    static constexpr size_t kMaxName = 255;
+
+    uint64_t ask = 0;                // the incarnation of the last ask
+    uint64_t origin = 0;             // the incarnation of the first actor
+    std::vector<std::string> names;  // at least one; each is one printable line
+};
+
 struct Envelope {
     Name target;  // a path of the receiving node, from "/"
     bool has_sender = false;
@@ -136,6 +184,7 @@ struct Envelope {
     std::string_view hops;     // in the format of Hops::to_text(); empty for none
     std::string_view selection;  // path elements to resolve from the target, separated by "/"; empty for none
     Bytes payload;
+    CallTerms call;
 };
 
 enum class SystemKind : uint8_t {
@@ -176,6 +225,20 @@ struct Piece {
     Bytes bytes;
 };
 
+// The payload of a large message is in a segment of the sending process. The receiver may take it from there.
+struct Offer {
+    static constexpr size_t kMaxArrays = 256;
+
+    uint32_t number = 0;  // of the message
+    SegmentName segment;
+    std::vector<Extent> arrays;  // as find_large_arrays() returns them; at least one
+};
+
+struct OfferReply {
+    uint32_t number = 0;
+    bool taken = false;  // otherwise the receiver waits for pieces
+};
+
 struct ResetTables {
     Lane lane = Lane::ordinary;
     uint32_t epoch = 0;
@@ -193,6 +256,11 @@ void write_envelope(ByteBuffer &out, const Envelope &envelope);
 void write_resend(ByteBuffer &out, Bytes payload);
 void write_large(ByteBuffer &out, const Large &large);
 void write_piece(ByteBuffer &out, const Piece &piece);
+void write_call(ByteBuffer &out, const CallUpdate &update);
+void write_place(ByteBuffer &out, const AskPlace &place);
+void write_trail(ByteBuffer &out, const Trail &trail);
+void write_offer(ByteBuffer &out, const Offer &offer);
+void write_offer_reply(ByteBuffer &out, const OfferReply &reply);
 void write_system(ByteBuffer &out, const System &system);
 void write_number(ByteBuffer &out, RecordKind kind, uint64_t number);  // heartbeat, heartbeat_ack, ack
 void write_reset_tables(ByteBuffer &out, const ResetTables &request);
@@ -203,6 +271,11 @@ Problem read_define(Bytes body, size_t max_text, Define &define);
 Problem read_envelope(Bytes body, Envelope &envelope);
 Problem read_large(Bytes body, Large &large);
 Problem read_piece(Bytes body, Piece &piece);
+Problem read_call(Bytes body, CallUpdate &update);
+Problem read_place(Bytes body, AskPlace &place);
+Problem read_trail(Bytes body, Trail &trail);
+Problem read_offer(Bytes body, Offer &offer);
+Problem read_offer_reply(Bytes body, OfferReply &reply);
 Problem read_system(Bytes body, System &system);
 Problem read_number(Bytes body, uint64_t &number);
 Problem read_reset_tables(Bytes body, ResetTables &request);

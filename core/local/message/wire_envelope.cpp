@@ -1,4 +1,5 @@
-// The records of wire.h that carry a message: envelope, resend, large and piece.
+// The records of wire.h that carry a message: envelope, resend, large and piece; and those that follow an ask.
+#include "core/base/text.h"
 #include "core/base/trace/baggage.h"
 #include "core/local/message/wire.h"
 #include "core/local/message/wire_bytes.h"
@@ -20,6 +21,7 @@ constexpr uint8_t kKnownFlags = 0x3f;
 constexpr uint8_t kTraceSection = 0x01;
 constexpr uint8_t kHopsSection = 0x03;
 constexpr uint8_t kBaggageSection = 0x04;
+constexpr uint8_t kCallSection = 0x05;
 constexpr uint8_t kSelectionSection = 0x82;
 constexpr size_t kSectionHeaderSize = 3;
 
@@ -37,10 +39,22 @@ Name read_name(ByteReader &reader, bool literal) {
     return literal ? Name::of(reader.text()) : Name::numbered(reader.number<uint32_t>());
 }
 
+size_t terms_size(const CallTerms &call) {
+    return sizeof(uint64_t) * (call.time_left == 0 ? 0 : call.items == 0 ? 1 : 3);
+}
+
+Problem read_terms(Bytes content, CallTerms &call) {
+    ByteReader reader(content);
+    call = {reader.number<uint64_t>(), reader.number<uint64_t>(), reader.number<uint64_t>()};
+    const bool is_valid =
+        call.time_left > 0 && content.size() == terms_size(call) && (call.items == 0 || call.bytes > 0);
+    return is_valid ? nullptr : "envelope: a call without time or credit, or of another size than 8 or 24 bytes";
+}
+
 size_t sections_size(const Envelope &envelope) {
     size_t size = 0;
-    for (const size_t content :
-         {envelope.trace.size(), envelope.baggage.size(), envelope.selection.size(), envelope.hops.size()}) {
+    for (const size_t content : {envelope.trace.size(), envelope.baggage.size(), envelope.selection.size(),
+                                 envelope.hops.size(), terms_size(envelope.call)}) {
         size += content > 0 ? kSectionHeaderSize + content : 0;
     }
     return size;
@@ -82,6 +96,10 @@ Problem read_sections(Bytes bytes, Envelope &envelope) {
             if (!good_text(envelope.hops, kMaxHops)) {
                 return "envelope: hops that are empty, too long or not printable";
             }
+        } else if (id == kCallSection) {
+            if (const Problem problem = read_terms(content, envelope.call)) {
+                return problem;
+            }
         } else if (id >= kMustUnderstand) {
             return "envelope: an unknown section that must be understood";
         }
@@ -115,6 +133,8 @@ static void put_envelope(uint8_t *at, const Envelope &envelope) {
         put_section(at, kBaggageSection, envelope.baggage.data(), envelope.baggage.size());
         put_section(at, kSelectionSection, envelope.selection.data(), envelope.selection.size());
         put_section(at, kHopsSection, envelope.hops.data(), envelope.hops.size());
+        const uint64_t terms[] = {envelope.call.time_left, envelope.call.items, envelope.call.bytes};
+        put_section(at, kCallSection, terms, terms_size(envelope.call));
     }
     put_bytes(at, envelope.payload.data(), envelope.payload.size());
 }
@@ -202,6 +222,67 @@ Problem read_large(Bytes body, Large &large) {
         return "large message: a trace context that does not stand there";
     }
     return read.payload.size() <= large.size ? nullptr : "large message: a first piece above its size";
+}
+
+void write_call(ByteBuffer &out, const CallUpdate &update) {
+    uint8_t *at = start_record(out, RecordKind::call, 1 + 3 * sizeof(uint64_t));
+    put<uint8_t>(at, static_cast<uint8_t>(update.action));
+    for (const uint64_t number : {update.ask, update.items, update.bytes}) {
+        put<uint64_t>(at, number);
+    }
+}
+
+Problem read_call(Bytes body, CallUpdate &update) {
+    ByteReader reader(body);
+    update = {static_cast<CallAction>(reader.number<uint8_t>()), reader.number<uint64_t>(), reader.number<uint64_t>(),
+              reader.number<uint64_t>()};
+    if (reader.failed() || !reader.at_end()) {
+        return "call: not 25 bytes";
+    }
+    return update.action >= CallAction::cancel && update.action <= CallAction::held ? nullptr
+                                                                                    : "call: with an unknown action";
+}
+
+void write_place(ByteBuffer &out, const AskPlace &place) {
+    uint8_t *at = start_record(out, RecordKind::place, sizeof(place.ask) + place.text.size());
+    put<uint64_t>(at, place.ask);
+    put_bytes(at, place.text.data(), place.text.size());
+}
+
+Problem read_place(Bytes body, AskPlace &place) {
+    ByteReader reader(body);
+    place.ask = reader.number<uint64_t>();
+    place.text = ByteReader::as_text(reader.rest());
+    return !reader.failed() && place.text.size() <= AskPlace::kMaxText && printable(place.text) == place.text
+               ? nullptr
+               : "place: cut short, or with a text that is too long or not printable";
+}
+
+void write_trail(ByteBuffer &out, const Trail &trail) {
+    size_t size = sizeof(trail.ask) + sizeof(trail.origin);
+    for (const std::string &name : trail.names) {
+        size += 1 + name.size();
+    }
+    uint8_t *at = start_record(out, RecordKind::trail, size);
+    put<uint64_t>(at, trail.ask);
+    put<uint64_t>(at, trail.origin);
+    for (const std::string &name : trail.names) {
+        put<uint8_t>(at, static_cast<uint8_t>(name.size()));
+        put_bytes(at, name.data(), name.size());
+    }
+}
+
+Problem read_trail(Bytes body, Trail &trail) {
+    ByteReader reader(body);
+    trail = {reader.number<uint64_t>(), reader.number<uint64_t>(), {}};
+    do {
+        const std::string_view name = ByteReader::as_text(reader.take(reader.number<uint8_t>()));
+        if (reader.failed() || name.empty() || printable(name) != name) {
+            return "trail: cut short, or with a name that is empty or not printable";
+        }
+        trail.names.emplace_back(name);
+    } while (!reader.at_end() && trail.names.size() < Trail::kMaxNames);
+    return reader.at_end() ? nullptr : "trail: more than 32 names";
 }
 
 void write_piece(ByteBuffer &out, const Piece &piece) {

@@ -42,6 +42,30 @@ std::string name(const Name &name) {
     return name.literal() ? std::string(name.text()) : "#" + std::to_string(name.number());
 }
 
+std::string credit_text(uint64_t items, uint64_t bytes) {
+    return "credit for " + std::to_string(items) + " items and " + std::to_string(bytes) + " bytes";
+}
+
+std::string call_text(const CallUpdate &update) {
+    return "#" + std::to_string(update.ask) + ": " +
+           (update.action == CallAction::credit    ? credit_text(update.items, update.bytes)
+            : update.action == CallAction::cancel  ? "cancel"
+            : update.action == CallAction::timeout ? "timeout"
+                                                   : "held");
+}
+
+std::string place_text(const AskPlace &place) {
+    return "#" + std::to_string(place.ask) + ": " + std::string(place.text.empty() ? "where is it?" : place.text);
+}
+
+std::string trail_text(const Trail &trail) {
+    std::string text = "#" + std::to_string(trail.ask) + ", from #" + std::to_string(trail.origin);
+    for (const std::string &actor : trail.names) {
+        text += (&actor == &trail.names.front() ? ": " : ", ") + actor;
+    }
+    return text;
+}
+
 std::string envelope_text(const Envelope &envelope) {
     std::string text = "to " + name(envelope.target);
     if (!envelope.selection.empty()) {
@@ -56,6 +80,12 @@ std::string envelope_text(const Envelope &envelope) {
     }
     if (!envelope.baggage.empty()) {
         text += ", baggage " + std::string(envelope.baggage);
+    }
+    if (envelope.call.time_left > 0) {
+        text += ", " + std::to_string(envelope.call.time_left) + " ns left";
+    }
+    if (envelope.call.items > 0) {
+        text += ", " + credit_text(envelope.call.items, envelope.call.bytes);
     }
     if (envelope.same_trace) {
         text += ", same trace";
@@ -82,6 +112,18 @@ std::string large_text(const Large &large) {
 }
 
 std::string piece_text(const Piece &piece) { return "of " + std::to_string(piece.number) + ", " + shown(piece.bytes); }
+
+std::string offer_text(const Offer &offer) {
+    std::string text = "of " + std::to_string(offer.number) + " in file " + std::to_string(offer.segment.file);
+    for (const Extent &array : offer.arrays) {
+        text += ", " + std::to_string(array.size) + " bytes at " + std::to_string(array.offset);
+    }
+    return text;
+}
+
+std::string offer_reply_text(const OfferReply &reply) {
+    return "for " + std::to_string(reply.number) + (reply.taken ? ", taken" : ", not taken");
+}
 
 std::string reset_tables_text(const ResetTables &request) {
     return std::string("for lane ") + kLaneNames[static_cast<size_t>(request.lane)] + " after epoch " +
@@ -124,6 +166,12 @@ std::string record_text(const Record &record) {
         return decoded("ack", record.body, read_number, number_text);
     case RecordKind::hold:
         return decoded("hold", record.body, read_any_define, hold_text);
+    case RecordKind::call:
+        return decoded("call", record.body, read_call, call_text);
+    case RecordKind::place:
+        return decoded("place", record.body, read_place, place_text);
+    case RecordKind::trail:
+        return decoded("trail", record.body, read_trail, trail_text);
     case RecordKind::define_type:
         return decoded("define-type", record.body, read_any_define, define_text);
     case RecordKind::define_target:
@@ -140,6 +188,10 @@ std::string record_text(const Record &record) {
         return decoded("large", record.body, read_large, large_text);
     case RecordKind::piece:
         return decoded("piece", record.body, read_piece, piece_text);
+    case RecordKind::offer:
+        return decoded("offer", record.body, read_offer, offer_text);
+    case RecordKind::offer_reply:
+        return decoded("offer-reply", record.body, read_offer_reply, offer_reply_text);
     case RecordKind::reset_tables:
         return decoded("reset-tables", record.body, read_reset_tables, reset_tables_text);
     case RecordKind::shutdown_notice:

@@ -138,7 +138,7 @@ ControlReply ControlService::answer(std::string_view line) const {
 
 bool ControlService::only_reads(std::string_view line) {
     constexpr std::string_view kReading[] = {"status", "members", "leader",  "unreachable", "is-singleton",
-                                             "alive",  "ready",   "metrics", "types"};
+                                             "alive",  "ready",   "metrics", "types",       "snapshot"};
     const std::string_view first = take_word(line);
     return std::count(std::begin(kReading), std::end(kReading), first == "json" ? take_word(line) : first) > 0;
 }
@@ -170,6 +170,9 @@ Result<std::string> ControlService::carry_out(std::string_view command, const st
     if (command == "types" && argument.empty()) {
         return json ? sources_.types().json() : sources_.types().table();
     }
+    if (command == "snapshot") {
+        return sources_.snapshot(argument);
+    }
     Status status;
     if ((command == "alive" || command == "ready") && argument.empty()) {
         status = command == "alive" ? health_.alive() : health_.ready();
@@ -193,7 +196,7 @@ Result<std::string> ControlService::carry_out(std::string_view command, const st
         return Status(Code::INVALID,
                       "command \"" + std::string(command.substr(0, 64)) +
                           "\": expected status, members, leader, unreachable, is-singleton, alive, ready, metrics, "
-                          "types, join, leave, down, dead or prepare-for-full-shutdown");
+                          "types, snapshot, join, leave, down, dead or prepare-for-full-shutdown");
     }
     if (!status.ok()) {
         return status;

@@ -29,13 +29,15 @@ class ControlService {
     struct Sources {
         std::function<Result<std::string>()> metrics;
         std::function<contract::Catalog()> types;
+        std::function<Result<std::string>(std::string_view key)> snapshot = {};
     };
 
     ControlService(Ptr<Cluster> cluster, const Health &health, Sources sources)
         : cluster_(std::move(cluster)), health_(health), sources_(std::move(sources)) {}
 
     // Executes "[json] COMMAND [ADDRESS]". COMMAND is status, members, leader, unreachable, is-singleton, alive, ready,
-    // metrics, types, join, leave, down, dead or prepare-for-full-shutdown. With "json", the text is JSON, and
+    // metrics, types, snapshot, join, leave, down, dead or prepare-for-full-shutdown. With "json", the text is JSON,
+    // and
     // {"error": {code, name, message}} after a failure. Errors: INVALID (no such command; metrics have no JSON), and
     // those of Cluster and Health.
     ControlReply answer(std::string_view line) const;

@@ -16,8 +16,14 @@ bool is_text(const std::string &text, size_t max) {
     return text.size() <= max && std::none_of(text.begin(), text.end(), [](char c) { return c >= 0 && c < ' '; });
 }
 
-// Lists the actors that block a dispatcher.
-std::string name_busy(const std::vector<std::string> &actors) {
+// Lists the handlers that block a dispatcher; any dispatcher if its name is empty.
+std::string name_blocking(System &system, const std::string &dispatcher) {
+    std::vector<std::string> actors;
+    for (const HandlerReport &handler : system.monitor().report().handlers) {
+        if (!handler.waits && (dispatcher.empty() || handler.dispatcher == dispatcher)) {
+            actors.push_back(handler.id.text() + " with " + handler.type);
+        }
+    }
     std::string text;
     for (size_t i = 0; i < std::min(actors.size(), kMostNamed); ++i) {
         text += (i == 0 ? ": " : ", ") + actors[i];
@@ -33,8 +39,12 @@ Status Health::alive() const {
         if (longest > 0 && age >= longest && name != "blocking" && name != "pinned") {
             return {Code::INVALID_STATE, "dispatcher \"" + name + "\" has work and has finished none for " +
                                              std::to_string(age / kSecond) + " s, because its handlers block" +
-                                             name_busy(system_.busy_actors(name))};
+                                             name_blocking(system_, name)};
         }
+    }
+    if (const Nanos age = system_.monitor().hang_time(); longest > 0 && age >= longest) {
+        return {Code::INVALID_STATE, "no handler has ended for " + std::to_string(age / kSecond) +
+                                         " s, and some block" + name_blocking(system_, {})};
     }
     return {};
 }
@@ -51,6 +61,9 @@ Status Health::ready() const {
         return {Code::INVALID_STATE, "no member of the cluster that this node is a client of has answered"};
     }
     if (std::string hindrance = hindrance_(); !hindrance.empty()) {
+        return {Code::INVALID_STATE, std::move(hindrance)};
+    }
+    if (std::string hindrance = system_.extensions().hindrance(); !hindrance.empty()) {
         return {Code::INVALID_STATE, std::move(hindrance)};
     }
     const std::lock_guard lock(mutex_);

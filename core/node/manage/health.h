@@ -24,12 +24,13 @@ class Health {
     Health(System &system, const CoordinatedShutdown &shutdown, Part part, std::function<std::string()> hindrance)
         : system_(system), shutdown_(shutdown), part_(part), hindrance_(std::move(hindrance)) {}
 
-    // Returns INVALID_STATE if only a restart can help: handlers have blocked a dispatcher for health.stalled-after.
-    // "blocking" and "pinned" do not count, because their actors may block.
+    // Returns INVALID_STATE if only a restart can help: for health.stalled-after, handlers have blocked a dispatcher,
+    // or have blocked while none has ended. "blocking" and "pinned" do not count, because their actors may block.
     Status alive() const;
 
     // Returns INVALID_STATE if the node should get no work. It shuts down, is not an up member, may not act, does not
-    // reach half of the members, has divided the partitions in another way than the others, or has a problem.
+    // reach half of the members, has divided the partitions in another way than the others, lacks its worker
+    // processes, or has a problem.
     Status ready() const;
 
     // Stores a problem of a part of the program; empty: removes it. Errors: INVALID, QUEUE_FULL.

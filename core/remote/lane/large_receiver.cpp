@@ -46,6 +46,42 @@ wire::Problem LargeReceiver::add(Now now, const wire::Piece &piece) {
     return partial == partial_.end() ? nullptr : fill(now, partial, piece.bytes);
 }
 
+std::optional<std::pair<TypeId, size_t>> LargeReceiver::awaited(uint32_t number) const {
+    const auto found = partial_.find(number);
+    if (found == partial_.end() || found->second.filled > 0) {
+        return std::nullopt;
+    }
+    return std::pair(found->second.message.envelope->type(), found->second.size);
+}
+
+bool LargeReceiver::complete(Now now, uint32_t number, Message &whole) {
+    const auto found = partial_.find(number);
+    Partial &partial = found->second;
+    Envelope *envelope = Envelope::share(whole, partial.message.envelope->sender(), partial.message.envelope->trace());
+    if (envelope == nullptr) {
+        return false;
+    }
+    replace(partial, envelope);
+    partial.filled = partial.size;
+    buffered_.resize(buffered_.size() + partial.size);
+    finish(now, found);
+    return true;
+}
+
+// Gives a message the envelope that has the memory for its payload.
+void LargeReceiver::replace(Partial &partial, Envelope *whole) {
+    partial.memory.emplace(partial.size);
+    patiently([&] { whole->set_hops(partial.message.envelope->hops()); });
+    std::exchange(partial.message.envelope, whole)->destroy();
+}
+
+void LargeReceiver::finish(Now now, std::map<uint32_t, Partial>::iterator found) {
+    Partial &partial = found->second;
+    whole_.push_back(
+        {std::move(partial.message), partial.after, now.mono + settings_.max_delay, std::move(partial.memory)});
+    partial_.erase(found);
+}
+
 // Returns false if there is no memory. The envelope then has no payload.
 bool LargeReceiver::store(Partial &partial, Bytes bytes) {
     Envelope *&envelope = partial.message.envelope;
@@ -58,13 +94,12 @@ bool LargeReceiver::store(Partial &partial, Bytes bytes) {
         if (whole == nullptr) {
             return false;
         }
-        partial.memory.emplace(partial.size);
-        patiently([&] { whole->set_hops(envelope->hops()); });
-        std::exchange(envelope, whole)->destroy();
-        std::ranges::copy(partial.early, whole->unfilled());
+        replace(partial, whole);
+        std::copy_n(partial.early.data(), partial.early.size(), whole->unfilled());
         partial.early = std::vector<uint8_t>();
     }
-    std::ranges::copy(bytes, envelope->unfilled() + partial.filled);
+    // Not ranges::copy, for which GCC 12 makes a loop over single bytes.
+    std::copy_n(bytes.data(), bytes.size(), envelope->unfilled() + partial.filled);
     return true;
 }
 
@@ -87,9 +122,7 @@ wire::Problem LargeReceiver::fill(Now now, std::map<uint32_t, Partial>::iterator
     partial.filled += bytes.size();
     buffered_.resize(buffered_.size() + bytes.size());
     if (partial.filled == partial.size) {
-        whole_.push_back(
-            {std::move(partial.message), partial.after, now.mono + settings_.max_delay, std::move(partial.memory)});
-        partial_.erase(found);
+        finish(now, found);
     }
     return nullptr;
 }

@@ -10,6 +10,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "core/base/block_pool.h"
@@ -59,6 +60,12 @@ class LargeReceiver {
     // Adds a further piece. Ignores it if its message was lost.
     wire::Problem add(Now now, const wire::Piece &piece);
 
+    // Returns the type and the size of a message of which no byte has arrived; nothing if there is no such message.
+    std::optional<std::pair<TypeId, size_t>> awaited(uint32_t number) const;
+
+    // Completes such a message with a whole payload, which it shares. Returns false if there is no memory.
+    bool complete(Now now, uint32_t number, Message &whole);
+
     // Returns the next complete message, in order, if the messages before it have arrived. ordinary: the last frame of
     // the ordinary lane.
     std::optional<Arrived> next(Now now, uint64_t ordinary);
@@ -93,6 +100,8 @@ class LargeReceiver {
     };
 
     void discount(size_t announced, size_t buffered);
+    static void replace(Partial &partial, Envelope *whole);
+    void finish(Now now, std::map<uint32_t, Partial>::iterator found);
     static bool store(Partial &partial, Bytes bytes);
     wire::Problem fill(Now now, std::map<uint32_t, Partial>::iterator found, Bytes bytes);
 

@@ -1,6 +1,7 @@
 #include "core/remote/lane/large_sender.h"
 
 #include "core/base/trace/wire_context.h"
+#include "core/remote/lane/shared_payload.h"
 
 #include <algorithm>
 
@@ -110,8 +111,12 @@ void LargeSender::release(std::map<std::string, Held, std::less<>>::iterator hel
 }
 
 Nanos LargeSender::release(Nanos now) {
-    const std::lock_guard lock(mutex_);
     Nanos next = INT64_MAX;
+    for (Item &item : open_) {
+        item.reply_by = item.reply_by <= now ? 0 : item.reply_by;
+        next = std::min(next, item.reply_by == 0 ? INT64_MAX : item.reply_by);
+    }
+    const std::lock_guard lock(mutex_);
     for (auto each = held_.begin(); each != held_.end();) {
         const auto held = each++;
         if (held->second.until <= now) {
@@ -183,26 +188,34 @@ wire::Envelope LargeSender::describe(const Item &item, uint8_t *trace, std::stri
     }
     envelope.selection = message.selection;
     envelope.hops = item.hops;
+    envelope.call = message.call;
     envelope.payload = message.payload;
     return envelope;
 }
 
-bool LargeSender::take(uint64_t after, OutboundLane::Frame &frame) {
+bool LargeSender::take(uint64_t after, OutboundLane::Frame &frame, Nanos reply_by) {
+    for (size_t index = open_.size(); index-- > 0;) {
+        if (open_[index].is_taken) {
+            finish(index);
+        }
+    }
     begin_more();
-    if (open_.empty()) {
+    if (std::all_of(open_.begin(), open_.end(), [](const Item &item) { return item.reply_by != 0; })) {
         return false;
     }
-    turn_ = (turn_ + 1) % open_.size();
+    do {
+        turn_ = (turn_ + 1) % open_.size();
+    } while (open_[turn_].reply_by != 0);
     frame.bytes = ByteBuffer::recycled();
     wire::begin_frame(frame.bytes);
     frame.epoch = 1;  // names are in full, without tables
     frame.messages = open_[turn_].number == 0 ? 1 : 0;
-    write(open_[turn_], after, frame.bytes);
+    write(open_[turn_], after, reply_by, frame.bytes);
     return true;
 }
 
 // Writes the next piece of a message. The first piece describes the message.
-void LargeSender::write(Item &item, uint64_t after, ByteBuffer &out) {
+void LargeSender::write(Item &item, uint64_t after, Nanos reply_by, ByteBuffer &out) {
     const Bytes payload = item.message.payload;
     const size_t most = std::min(settings_.max_frame, kPiece);
     if (item.number == 0) {
@@ -211,9 +224,19 @@ void LargeSender::write(Item &item, uint64_t after, ByteBuffer &out) {
         wire::Large large{++last_number_, static_cast<uint32_t>(payload.size()), after, describe(item, trace, sender)};
         const size_t head = wire::envelope_size(large.envelope) - payload.size() + wire::kLargeHeaderSize;
         item.number = large.number;
-        item.sent = std::min(payload.size(), most - std::min(most, head));
+        ByteBuffer offer;
+        if (reply_by != 0 && can_share(item.message.type, item.type)) {
+            if (std::optional<wire::Offer> shared = offer_payload(item.envelope->message())) {
+                shared->number = item.number;
+                wire::write_offer(offer, *shared);
+            }
+        }
+        const bool offers = !offer.empty() && head + offer.size() <= settings_.max_frame;
+        item.reply_by = offers ? reply_by : 0;
+        item.sent = offers ? 0 : std::min(payload.size(), most - std::min(most, head));
         large.envelope.payload = payload.first(item.sent);
         wire::write_large(out, large);
+        out.append(offers ? offer.view() : Bytes());
         return;
     }
     const size_t size = std::min(payload.size() - item.sent, most - wire::kRecordHeaderSize - sizeof(item.number));
@@ -222,18 +245,31 @@ void LargeSender::write(Item &item, uint64_t after, ByteBuffer &out) {
 }
 
 void LargeSender::sent() {
-    Item &item = open_[turn_];
-    const size_t size = item.message.payload.size();
-    if (item.sent < size) {
-        return;
+    if (open_[turn_].sent == open_[turn_].message.payload.size()) {
+        finish(turn_);
     }
+}
+
+// The next take() ends a message that was taken, because a piece of another one may be waiting for sent().
+void LargeSender::on_reply(const wire::OfferReply &reply) {
+    for (Item &item : open_) {
+        if (item.number == reply.number && item.number != 0) {
+            item.reply_by = 0;
+            item.is_taken = reply.taken;
+        }
+    }
+}
+
+void LargeSender::finish(size_t index) {
+    Item &item = open_[index];
+    const size_t size = item.message.payload.size();
     {
         const std::lock_guard lock(mutex_);
         count(item.path, size + item.baggage.size(), false);
     }
     item.envelope->destroy();
     open_bytes_ -= size;
-    open_.erase(open_.begin() + static_cast<ptrdiff_t>(turn_));
+    open_.erase(open_.begin() + static_cast<ptrdiff_t>(index));
 }
 
 void LargeSender::drop(const std::function<void(Envelope *, const ActorRef &)> &each) {

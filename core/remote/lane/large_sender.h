@@ -2,6 +2,9 @@
 // need no memory twice. Up to eight messages are in flight at the same time, and take turns with their pieces. Messages
 // to the same actor are sent one after the other.
 //
+// A message with large arrays is first offered to a peer on this machine (shared_payload.h). Its pieces follow only if
+// the peer does not take it, or does not reply in time.
+//
 // After a large message to an actor, all later messages to it use this lane too, which preserves their order.
 // Knows: the wire grammar, bytes that wait. Must never know: connections, whether the peer can be reached.
 #pragma once
@@ -69,15 +72,18 @@ class LargeSender {
     // One thread.
 
     // Takes the next piece as a frame. Returns false if none waits. after: the frame of the ordinary lane with the last
-    // message that was sent before. No other piece can be taken until sent() or drop().
-    bool take(uint64_t after, OutboundLane::Frame &frame);
+    // message that was sent before. No other piece can be taken until sent() or drop(). reply_by: until when an offer
+    // waits for its reply; 0: there are no offers.
+    bool take(uint64_t after, OutboundLane::Frame &frame, Nanos reply_by = 0);
     void sent();
+
+    void on_reply(const wire::OfferReply &reply);
 
     // The actor with this path, without incarnation, takes no heavy messages until then; 0: it does again. Meanwhile,
     // the messages to others pass those to this actor.
     void hold(std::string_view path, Nanos until);
 
-    // Ends each hold() that has expired. Returns when to call it again.
+    // Ends each hold() and offer that has expired. Returns when to call it again.
     Nanos release(Nanos now);
 
     // Returns how many messages were ever appended, and whether all up to that one were sent, held back or dropped.
@@ -99,6 +105,8 @@ class LargeSender {
         uint64_t count;       // of append()
         uint32_t number = 0;  // on the wire; 0: has not begun
         size_t sent = 0;
+        Nanos reply_by = 0;  // of its offer; 0: it waits for no reply
+        bool is_taken = false;
         std::unique_ptr<ReservedBlock> memory =
             nullptr;  // so that a slow peer does not fill the limit of all mailboxes
     };
@@ -114,7 +122,8 @@ class LargeSender {
     void release(std::map<std::string, Held, std::less<>>::iterator held) MOTET_REQUIRES(mutex_);
     void begin_more();
     bool may_begin(const Item &item) const;
-    void write(Item &item, uint64_t after, ByteBuffer &out);
+    void write(Item &item, uint64_t after, Nanos reply_by, ByteBuffer &out);
+    void finish(size_t index);
     wire::Envelope describe(const Item &item, uint8_t *trace, std::string &sender) const;
 
     static constexpr size_t kMaxLargeTargets = 65'536;    // kept by name; if there are more, every actor is one

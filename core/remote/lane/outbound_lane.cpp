@@ -137,6 +137,7 @@ Code OutboundLane::append(const OutboundMessage &message, bool &first) {
     envelope.selection = message.selection;
     envelope.hops = message.hops;
     envelope.payload = message.payload;
+    envelope.call = message.call;
     const std::optional<Head> head = head_of(envelope, trace);
     if (head && append_again(*head, message.payload)) {
         return Code::OK;

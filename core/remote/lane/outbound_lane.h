@@ -42,6 +42,7 @@ struct OutboundMessage {
     const TraceContext *trace = nullptr;
     std::string_view baggage;  // of the trace
     Bytes payload;
+    wire::CallTerms call;
     bool of_ask = false;  // it is a question or its answer
 };
 

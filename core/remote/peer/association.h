@@ -80,6 +80,7 @@ class Association {
     bool is_confirmed() const { return contact_ == Contact::confirmed; }
     // Whether the instance had answered, and must now answer on new connections.
     bool is_renewing() const { return contact_ == Contact::renewing || contact_ == Contact::outage; }
+    bool is_refused() const { return refused_; }  // if it is gated: because the peer has refused this node
     bool has_quarantined() const { return history_.has_quarantined(); }
     bool has_answered() const { return answered_; }  // the current instance, at its address
     uint64_t secret() const { return secret_; }      // of the last HELLO in the name of this instance; 0: none

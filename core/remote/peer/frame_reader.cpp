@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/local/actor/ask.h"
 #include "core/local/actor/cell.h"
 #include "core/local/actor/selection.h"
 #include "core/remote/peer/hold_requests.h"
@@ -9,7 +10,6 @@
 
 namespace motet {
 
-using wire::Problem;
 using wire::RecordKind;
 
 FrameReader::FrameReader(RemotingNode &node, const Address &address, const std::string &text,
@@ -35,10 +35,10 @@ void FrameReader::restart() {
     }
 }
 
-Problem FrameReader::read(Now now, wire::Lane lane, Bytes records) {
+wire::Problem FrameReader::read(Now now, wire::Lane lane, Bytes records) {
     wire::RecordReader reader(records);
     wire::Record record;
-    Problem problem = nullptr;
+    wire::Problem problem = nullptr;
     while (problem == nullptr && reader.next(record)) {
         problem = read_record(now, lane, record);
     }
@@ -46,7 +46,7 @@ Problem FrameReader::read(Now now, wire::Lane lane, Bytes records) {
     return problem != nullptr ? problem : reader.problem();
 }
 
-Problem FrameReader::read_record(Now now, wire::Lane lane, const wire::Record &record) {
+wire::Problem FrameReader::read_record(Now now, wire::Lane lane, const wire::Record &record) {
     switch (static_cast<RecordKind>(record.kind)) {
     case RecordKind::envelope:
     case RecordKind::resend:
@@ -65,18 +65,24 @@ Problem FrameReader::read_record(Now now, wire::Lane lane, const wire::Record &r
     case RecordKind::reset_tables:
     case RecordKind::shutdown_notice:
     case RecordKind::hold:
+    case RecordKind::call:
+    case RecordKind::place:
+    case RecordKind::trail:
+    case RecordKind::offer:
+    case RecordKind::offer_reply:
     case RecordKind::system:
         return sink_.on_record(now, lane, record);
     }
     return record.kind >= wire::kMustUnderstand ? "record: of an unknown kind that must be understood" : nullptr;
 }
 
-Problem FrameReader::read_definition(wire::Lane which, const wire::Record &record) {
+wire::Problem FrameReader::read_definition(wire::Lane which, const wire::Record &record) {
     using Defined = InboundLane::Defined;
     InboundLane &lane = at(which);
     const bool is_type = record.kind == static_cast<uint8_t>(RecordKind::define_type);
     wire::Define define;
-    if (const Problem problem = wire::read_define(record.body, is_type ? wire::kMaxTypeName : wire::kMaxPath, define)) {
+    if (const wire::Problem problem =
+            wire::read_define(record.body, is_type ? wire::kMaxTypeName : wire::kMaxPath, define)) {
         return problem;
     }
     while (rights_ == Rights::client && lane.runs_short(define.text.size()) &&
@@ -127,13 +133,16 @@ const Ref &FrameReader::find_target(InboundLane::Target &target) const {
     return target.ref;
 }
 
-Ref FrameReader::find_sender(std::string_view path) {
+Ref FrameReader::find_sender(std::string_view path, const wire::CallTerms &terms) {
     Result<ActorPath> parsed = ActorPath::parse(path);
     if (!parsed.ok()) {
         return {};
     }
     if (parsed.value().address && rights_ == Rights::client && !node_.trust.may_name(address_, path)) {
         parsed = ActorPath();  // the node itself, which why_untrusted() refuses
+    }
+    if (Ref caller = terms.time_left > 0 && parsed.value().temporary() ? sink_.caller(parsed.value(), terms) : Ref()) {
+        return caller;
     }
     if (!parsed.value().address) {
         return sink_.actor(parsed.value());
@@ -162,9 +171,9 @@ Result<TypeId> FrameReader::learn_type(std::string_view name, const Ref &target,
     return learned_types_.learn(name);
 }
 
-Problem FrameReader::read_envelope(wire::Lane which, const wire::Record &record) {
+wire::Problem FrameReader::read_envelope(wire::Lane which, const wire::Record &record) {
     InboundLane &lane = at(which);
-    if (const Problem problem = lane.envelopes().read(record)) {
+    if (const wire::Problem problem = lane.envelopes().read(record)) {
         return problem;
     }
     const wire::Envelope &read = lane.envelopes().envelope();
@@ -178,7 +187,7 @@ Problem FrameReader::read_envelope(wire::Lane which, const wire::Record &record)
     Ref resolved;
     const ActorRef *sender = nullptr;
     if (read.has_sender && read.sender.literal()) {
-        resolved = find_sender(read.sender.text());
+        resolved = find_sender(read.sender.text(), read.call);
         sender = resolved.get();
     } else if (read.has_sender) {
         sender = lane.sender(read.sender.number());
@@ -252,6 +261,9 @@ void FrameReader::deliver(Envelope *envelope, const Ref &target, const std::stri
         if (lane != nullptr && lane->has_waiting_baggage() && !envelope->trace().none()) [[unlikely]] {
             envelope->set_trace(lane->store_baggage(node_.system.recorder().baggage()));
         }
+        if (path.starts_with("/temp/") && deliver_to_stream(envelope, *target)) {
+            return;
+        }
         const bool heavy = envelope->heavy();
         target->deliver(envelope);
         if (heavy) [[unlikely]] {
@@ -261,6 +273,21 @@ void FrameReader::deliver(Envelope *envelope, const Ref &target, const std::stri
             }
         }
     }
+}
+
+// Returns false if the target is not a stream. An item that is in flight when its reader leaves is just dropped.
+bool FrameReader::deliver_to_stream(Envelope *envelope, const ActorRef &target) {
+    if (Ask *ask = Ask::from(&target)) {
+        if (ask->is_stream()) {
+            sink_.pass_to_stream(*ask, envelope);
+        }
+        return ask->is_stream();
+    }
+    const bool has_left = node_.system.asks().was_given_up(target.incarnation(), true, node_.system.clock().mono());
+    if (has_left) {
+        envelope->destroy();
+    }
+    return has_left;
 }
 
 // Returns why the peer may not send a message; empty: it may.

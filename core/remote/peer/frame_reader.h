@@ -17,6 +17,7 @@
 
 namespace motet {
 
+class Ask;
 class Cell;
 struct ActorPath;
 struct RemotingNode;
@@ -41,6 +42,12 @@ class FrameReader {
         // Returns a ref to an actor of the peer.
         virtual Ref actor(const ActorPath &path) = 0;
 
+        // Returns the sender of an ask of the peer, or of a third node; none if the ask is one of this node.
+        virtual Ref caller(const ActorPath &path, const wire::CallTerms &terms) = 0;
+
+        // Takes a message of the peer for a stream of this node.
+        virtual void pass_to_stream(Ask &stream, Envelope *envelope) = 0;
+
       protected:
         ~Sink() = default;
     };
@@ -54,6 +61,9 @@ class FrameReader {
     uint64_t last_sequence(wire::Lane lane) const { return lanes_[static_cast<size_t>(lane)].last_sequence(); }
 
     wire::Problem read(Now now, wire::Lane lane, Bytes records);
+
+    // Completes a large message with the payload that a process offers. Returns false if it needs the pieces.
+    bool take_offer(Now now, int process, const wire::Offer &offer);
 
     // Delivers the large messages that are complete, if the messages before them have arrived.
     void deliver_large(Now now);
@@ -85,7 +95,7 @@ class FrameReader {
     Ref find_target(std::string_view path) const;
 
     // Returns the actor that the peer names as a sender. A path from "/" belongs to the peer; a full path, to any node.
-    Ref find_sender(std::string_view path);
+    Ref find_sender(std::string_view path, const wire::CallTerms &terms = {});
 
   private:
     InboundLane &at(wire::Lane lane) { return lanes_[static_cast<size_t>(lane)]; }
@@ -102,6 +112,7 @@ class FrameReader {
     Result<TypeId> learn_type(std::string_view name, const Ref &target, const std::string &path);
     void set_hops(Envelope &envelope, std::string_view hops) const;
     void deliver(Envelope *envelope, const Ref &target, const std::string &path, InboundLane *lane);
+    bool deliver_to_stream(Envelope *envelope, const ActorRef &target);
     std::string_view why_untrusted(const Envelope &envelope, const Ref &target, const std::string &path) const;
     void drop_unknown(wire::Lane lane, const wire::Envelope &envelope);
     void request_tables(wire::Lane lane);

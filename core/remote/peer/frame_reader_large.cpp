@@ -1,14 +1,13 @@
 // The part of FrameReader that reads large messages.
+#include "core/remote/lane/shared_payload.h"
 #include "core/remote/peer/frame_reader.h"
 #include "core/remote/peer/remoting_node.h"
 
 namespace motet {
 
-using wire::Problem;
-
-Problem FrameReader::read_large(Now now, Bytes body) {
+wire::Problem FrameReader::read_large(Now now, Bytes body) {
     wire::Large large;
-    if (const Problem problem = wire::read_large(body, large)) {
+    if (const wire::Problem problem = wire::read_large(body, large)) {
         return problem;
     }
     at(wire::Lane::large).message_read();
@@ -21,7 +20,7 @@ Problem FrameReader::read_large(Now now, Bytes body) {
     const Code size_admitted = large_.admits(large.size);
     const bool untrusted = type.ok() && rights_ == Rights::client && !node_.trust.admits(type.value(), path);
     const Code refused = size_admitted != Code::OK ? size_admitted : untrusted ? Code::UNTRUSTED : type.status().code();
-    const Ref sender = read.has_sender ? find_sender(read.sender.text()) : Ref();
+    const Ref sender = read.has_sender ? find_sender(read.sender.text(), read.call) : Ref();
     const TraceContext trace = TraceContext::from_bytes(read.trace.data(), read.trace.size());
     const size_t size =
         refused == Code::OK && LargeReceiver::earns_memory(read.payload.size(), large.size) ? large.size : 0;
@@ -65,13 +64,31 @@ void FrameReader::refuse_large(const LargeReceiver::Arrived &message, size_t siz
     }
 }
 
-Problem FrameReader::read_piece(Now now, Bytes body) {
+wire::Problem FrameReader::read_piece(Now now, Bytes body) {
     wire::Piece piece;
-    if (const Problem problem = wire::read_piece(body, piece)) {
+    if (const wire::Problem problem = wire::read_piece(body, piece)) {
         return problem;
     }
     make_space(piece.bytes.size());
     return large_.add(now, piece);
+}
+
+bool FrameReader::take_offer(Now now, int process, const wire::Offer &offer) {
+    const auto awaited = large_.awaited(offer.number);
+    if (!awaited) {
+        return false;
+    }
+    const auto [type, size] = *awaited;
+    const char *name = node_.system.types().name(type);
+    const bool shares = name != nullptr && can_share(type, name) && large_.has_space(size);
+    Message *message = shares ? take_payload(process, offer, type, size) : nullptr;
+    if (message == nullptr) {
+        return false;
+    }
+    const bool complete = large_.complete(now, offer.number, *message);
+    message->release();
+    node_.counters.shared_in.fetch_add(complete ? 1 : 0, std::memory_order_relaxed);
+    return complete;
 }
 
 void FrameReader::make_space(size_t size) {

@@ -25,7 +25,9 @@ HoldRequests::~HoldRequests() = default;
 
 bool HoldRequests::is_needed(const Cell &actor) {
     constexpr int kHalf = 2;
-    return MailboxLoad(actor).is_filled(kHalf);
+    // The first proxy gets the messages of a handover. Its backlog cannot shrink before they have arrived.
+    const bool awaits_handover = actor.is_proxy() && !actor.parent()->is_proxy();
+    return !awaits_handover && MailboxLoad(actor).is_filled(kHalf);
 }
 
 void HoldRequests::add(Peer &peer, Cell &actor, std::string_view path, Nanos now) {

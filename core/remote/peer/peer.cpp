@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/local/actor/system.h"
+#include "core/remote/peer/peer_events.h"
 
 namespace motet {
 
@@ -10,31 +11,9 @@ using EffectKind = Association::Effect::Kind;
 using State = Association::State;
 using wire::Lane;
 
-namespace {
-
-void publish(const Peer &peer, const Association::Effect &effect) {
-    const RemotingEvent event{{}, peer.text, peer.association.uid(), effect.inbound, effect.reason};
-    RemotingLog &log = peer.node.log;
-    switch (effect.kind) {
-    case EffectKind::associated:
-        return log.publish(LogLevel::info, types::associated,
-                           "associated with " + peer.text + (effect.inbound ? ", which began" : ""), event);
-    case EffectKind::disassociated:
-        return log.publish(LogLevel::info, types::disassociated,
-                           "no longer associated with " + peer.text + ": " + effect.reason, event);
-    case EffectKind::association_error:
-        return log.publish(LogLevel::warning, types::association_error,
-                           "cannot associate with " + peer.text + ": " + effect.reason, event);
-    case EffectKind::quarantined:
-        return log.publish(LogLevel::warning, types::quarantined, "quarantined " + peer.text + ": " + effect.reason,
-                           event);
-    default:
-        return log.publish(LogLevel::warning, types::this_system_quarantined,
-                           "quarantined by " + peer.text + ": " + effect.reason, event);
-    }
+static ByteBuffer write_quarantine_reject(const RemotingNode &node, const std::string &reason) {
+    return wire::write_reject({node.id(), node.address, wire::RejectCode::quarantined, reason}, Lane::control, 0);
 }
-
-}  // namespace
 
 Peer::Peer(RemotingNode &its_node, const Address &its_address, const PeerSettings &settings,
            uint64_t its_session_generation)
@@ -68,6 +47,7 @@ void Peer::apply(Now now, Association::Effects effects, const Cause &hello) {
 }
 
 void Peer::carry_out(Now now, const Association::Effects &effects, const Cause &hello) {
+    const bool was_needed = is_needed(*this);  // before a reset drops what waits
     bool new_instance = false;
     bool restarted = false;
     std::vector<ByteBuffer> unreceived;  // system messages that the previous instance has not acknowledged
@@ -88,9 +68,7 @@ void Peer::carry_out(Now now, const Association::Effects &effects, const Cause &
                                                       Lane::control, association.uid()));
             break;
         case EffectKind::send_reject:
-            node.transport->reply(hello.connection, wire::write_reject({node.id(), node.address,
-                                                                        wire::RejectCode::quarantined, effect.reason},
-                                                                       Lane::control, 0));
+            node.transport->reply(hello.connection, write_quarantine_reject(node, effect.reason));
             break;
         case EffectKind::renew:
             connection.renew();
@@ -115,7 +93,7 @@ void Peer::carry_out(Now now, const Association::Effects &effects, const Cause &
         case EffectKind::association_error:
         case EffectKind::quarantined:
         case EffectKind::quarantined_by_peer:
-            publish(*this, effect);
+            publish_event(*this, effect, was_needed);
             break;
         }
     }
@@ -143,6 +121,7 @@ void Peer::reset(const std::string &reason) {
     connection.refuse_messages();
     const Code refusal = queue.refusal();
     connection.drop(refusal == Code::OK ? Code::UNREACHABLE : refusal);
+    node.calls.node_lost(*this);
     const uint64_t time = times_lost.fetch_add(1);
     if (!association.is_over()) {
         system->asks().node_lost(*this, time, text + " was lost: " + reason);
@@ -292,6 +271,7 @@ std::optional<Code> Peer::on_reject(Now now, const wire::Reject &reject) {
 
 void Peer::grant(Rights rights) {
     is_client_ = rights == Rights::client;
+    is_member = !is_client_;
     receiver.reader().set_rights(rights);
     queue.set_client(is_client_);
 }

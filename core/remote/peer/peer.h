@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "core/local/actor/ask.h"
 #include "core/local/actor/system.h"
 #include "core/remote/peer/association.h"
 #include "core/remote/peer/peer_activity.h"
@@ -23,7 +24,7 @@
 
 namespace motet {
 
-class Peer final : public RefCounted {
+class Peer final : public AskHolder {
   public:
     Peer(RemotingNode &its_node, const Address &its_address, const PeerSettings &settings,
          uint64_t its_session_generation);
@@ -31,6 +32,10 @@ class Peer final : public RefCounted {
 
     // Any thread. Sends a message that fits in a frame.
     Code send(wire::Lane lane, const OutboundMessage &message);
+    void update_call(const wire::CallUpdate &update) MOTET_OUTWARD override;
+    void send_place(const wire::AskPlace &place) MOTET_OUTWARD override;
+    void send_trail(const wire::Trail &trail) MOTET_OUTWARD override;
+    const std::string &name() const override { return text; }
 
     // Thread of the transport.
 
@@ -92,6 +97,7 @@ class Peer final : public RefCounted {
     const std::string text;               // of the address
     std::atomic<bool> ready{false};       // waits in the work queue
     std::atomic<bool> absent{false};      // connections fail, and no node has answered since this one began to try
+    std::atomic<bool> is_member{false};   // its last HELLO had the rights of a member
     std::atomic<uint64_t> times_lost{0};  // how often all messages in flight to it were given up
 
     const uint64_t secret;        // see wire::Hello

@@ -62,7 +62,11 @@ Association::Effects PeerConnection::send_waiting(Now now) {
             send_control({record.body.data() - wire::kRecordHeaderSize, record.body.size() + wire::kRecordHeaderSize});
         }
         for (const Lane which : {Lane::control, Lane::ordinary}) {
-            if (!send_all(which)) {
+            Sent sent = Sent::yes;
+            while (sent == Sent::yes) {
+                sent = send_frame(which);
+            }
+            if (sent == Sent::not_now) {
                 node_.work.retry(peer_);
             }
         }
@@ -82,15 +86,6 @@ Association::Effects PeerConnection::send_waiting(Now now) {
         send_hellos();
     }
     return {};
-}
-
-// Sends all frames of a lane. Returns false if the transport cannot take more now.
-bool PeerConnection::send_all(Lane which) {
-    Sent sent;
-    do {
-        sent = send_frame(which);
-    } while (sent == Sent::yes);
-    return sent == Sent::nothing;
 }
 
 // Sends a few pieces of large messages, so that small messages do not wait for all of them.
@@ -117,12 +112,29 @@ bool PeerConnection::take_frame(Lane which) {
         return false;  // until the peer has acknowledged some
     }
     OutboundLane::Frame frame;
-    const bool waits = which == Lane::large ? queue_.large().take(last_sequence(Lane::ordinary), frame)
-                                            : queue_.lane(which).take(frame);
+    const bool waits = which == Lane::large ? take_piece(frame) : queue_.lane(which).take(frame);
     if (waits) {
         sender.take(std::move(frame));
     }
     return waits || (which == Lane::ordinary && sender.take_reset(queue_.lane(which).epoch()));
+}
+
+// Only a peer on this machine gets offers. Their replies can be lost, like all records on the control lane.
+bool PeerConnection::take_piece(OutboundLane::Frame &frame) {
+    const bool offers = queue_.large().queued() >= kLargePayload && std::ranges::any_of(lanes_, [this](auto &sender) {
+                            return node_.transport->is_local(sender.connection());
+                        });
+    const Nanos reply_by = offers ? node_.system.clock().mono() + kSecond : 0;
+    node_.work.scan_by(offers ? reply_by : INT64_MAX);
+    return queue_.large().take(last_sequence(Lane::ordinary), frame, reply_by);
+}
+
+void PeerConnection::on_offer_reply(const wire::OfferReply &reply) {
+    queue_.large().on_reply(reply);
+    if (reply.taken) {
+        node_.transport->expect_small_frames(lane(Lane::large).connection());
+    }
+    node_.work.send_soon(peer_);
 }
 
 // Sends the oldest frame of a lane.

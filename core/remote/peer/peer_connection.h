@@ -63,6 +63,8 @@ class PeerConnection {
     // Whether the frames of a lane do not arrive, although the peer may answer on the other lanes.
     bool has_stalled_lane(Nanos now);
 
+    void on_offer_reply(const wire::OfferReply &reply);
+
     // New connections expect this identity. accepted: the HELLO with this identity was accepted, so connections that
     // expect another one are closed.
     void set_identity(const std::string &identity, bool accepted);
@@ -87,9 +89,9 @@ class PeerConnection {
     bool send_hello(wire::Lane which, uint64_t echo = 0);
     void send_hellos();
     Sent send_frame(wire::Lane which);
-    bool send_all(wire::Lane which);
     void send_pieces();
     bool take_frame(wire::Lane which);
+    bool take_piece(OutboundLane::Frame &frame);
 
     Peer &peer_;
     RemotingNode &node_;

@@ -116,16 +116,18 @@ bool PeerExpiry::is_past(Now now, Peer &peer) const {
 }
 
 // The instance may only be quiet. A REJECT on its open connections notifies it that it was forgotten. Otherwise, the
-// next handshake does.
+// next handshake does. An instance that has shut down gets none, or it could connect again just before its end.
 void PeerExpiry::forget_instance(Now now, Peer &peer) const {
     wire::Reject reject;
     reject.from = node_.id();
     reject.code = wire::RejectCode::no_handshake;
     reject.reason = "nothing was received from this node for a long time, so it was forgotten";
-    (void)peer.receiver.connections().any([&](InboundId connection) {
-        node_.transport->reply(connection, wire::write_reject(reject, Lane::control, peer.association.uid()));
-        return false;
-    });
+    if (!peer.association.is_over()) {
+        (void)peer.receiver.connections().any([&](InboundId connection) {
+            node_.transport->reply(connection, wire::write_reject(reject, Lane::control, peer.association.uid()));
+            return false;
+        });
+    }
     peer.receiver.connections().drop_all();
     peer.receiver.reader().drop_large(Code::TRANSPORT);
     (void)peer.end_instance(now);  // which also releases refs to it that came from it

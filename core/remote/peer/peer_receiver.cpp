@@ -10,7 +10,6 @@
 namespace motet {
 
 using wire::Lane;
-using wire::Problem;
 using wire::RecordKind;
 
 PeerReceiver::PeerReceiver(Peer &peer, const PeerSettings &settings)
@@ -55,7 +54,7 @@ void PeerReceiver::on_records(Now now, const wire::FrameHeader &header, Bytes re
 void PeerReceiver::read(Now now, Lane lane, Bytes records) {
     const RefBank bank;
     const ReadyBatch batch;
-    const Problem problem = reader_.read(now, lane, records);
+    const wire::Problem problem = reader_.read(now, lane, records);
     peer_.messenger.deliver_notices(now);
     if (problem != nullptr) {
         node_.report_malformed(peer_.text, problem);
@@ -99,10 +98,11 @@ void PeerReceiver::acknowledge(Lane lane) {
     connections_.acknowledged(lane);
 }
 
-Problem PeerReceiver::on_record(Now now, Lane lane, const wire::Record &record) {
+wire::Problem PeerReceiver::on_record(Now now, Lane lane, const wire::Record &record) {
     uint64_t number = 0;
     wire::ResetTables request;
-    Problem problem = nullptr;
+    wire::CallUpdate update;
+    wire::Problem problem = nullptr;
     switch (static_cast<RecordKind>(record.kind)) {
     case RecordKind::system:
         return lane == Lane::control ? peer_.messenger.receive(now, record.body)
@@ -130,8 +130,21 @@ Problem PeerReceiver::on_record(Now now, Lane lane, const wire::Record &record) 
             peer_.queue.lane(request.lane).reset_tables();
         }
         return problem;
+    case RecordKind::call:
+        if ((problem = wire::read_call(record.body, update)) == nullptr) {
+            node_.calls.on_update(peer_, update);
+        }
+        return problem;
+    case RecordKind::place:
+        return node_.calls.on_place(peer_, record.body);
+    case RecordKind::trail:
+        return node_.calls.on_trail(peer_, record.body);
     case RecordKind::hold:
         return on_hold(now, record.body);
+    case RecordKind::offer:
+        return lane == Lane::large ? on_offer(now, record.body) : "offer: not on the large lane";
+    case RecordKind::offer_reply:
+        return on_offer_reply(record.body);
     case RecordKind::shutdown_notice:
         return on_shutdown_notice(lane, record.body);
     case RecordKind::envelope:
@@ -146,10 +159,34 @@ Problem PeerReceiver::on_record(Now now, Lane lane, const wire::Record &record) 
     return nullptr;
 }
 
+// Only the kernel names the process of the peer, so a peer cannot offer the memory of others.
+wire::Problem PeerReceiver::on_offer(Now now, Bytes body) {
+    wire::Offer offer;
+    if (const wire::Problem problem = wire::read_offer(body, offer)) {
+        return problem;
+    }
+    int process = 0;
+    const bool is_local =
+        connections_.any([&](InboundId connection) { return (process = node_.transport->process_of(connection)) > 0; });
+    ByteBuffer reply;
+    wire::write_offer_reply(reply, {offer.number, is_local && reader_.take_offer(now, process, offer)});
+    peer_.connection.send_control(reply.view());
+    return nullptr;
+}
+
+wire::Problem PeerReceiver::on_offer_reply(Bytes body) {
+    wire::OfferReply reply;
+    if (const wire::Problem problem = wire::read_offer_reply(body, reply)) {
+        return problem;
+    }
+    peer_.connection.on_offer_reply(reply);
+    return nullptr;
+}
+
 // The mailbox of an actor of the peer is filling up.
-Problem PeerReceiver::on_hold(Now now, Bytes body) {
+wire::Problem PeerReceiver::on_hold(Now now, Bytes body) {
     wire::Define hold;
-    if (const Problem problem = wire::read_define(body, wire::kMaxPath, hold)) {
+    if (const wire::Problem problem = wire::read_define(body, wire::kMaxPath, hold)) {
         return problem;
     }
     const Nanos until = hold.number == 0 ? 0 : now.mono + hold.number * kMillisecond;
@@ -159,9 +196,9 @@ Problem PeerReceiver::on_hold(Now now, Bytes body) {
 }
 
 // The peer shuts down. What it has not read by now is lost, and its actors have stopped.
-Problem PeerReceiver::on_shutdown_notice(Lane lane, Bytes body) {
+wire::Problem PeerReceiver::on_shutdown_notice(Lane lane, Bytes body) {
     wire::ShutdownNotice notice;
-    if (const Problem problem = wire::read_shutdown_notice(body, notice)) {
+    if (const wire::Problem problem = wire::read_shutdown_notice(body, notice)) {
         return problem;
     }
     acknowledge(lane);  // the peer waits for it
@@ -200,5 +237,20 @@ void PeerReceiver::hold_back(Cell &receiver, std::string_view path) {
 }
 
 Ref PeerReceiver::actor(const ActorPath &path) { return make_counted<RemoteRef>(Ptr<Peer>(&peer_), path); }
+
+Ref PeerReceiver::caller(const ActorPath &path, const wire::CallTerms &terms) {
+    if (!path.address) {
+        return node_.calls.open(peer_, peer_, path, terms);
+    }
+    if (node_.handshake.is_own(*path.address) || !path.address->has_host()) {
+        return {};
+    }
+    const Result<Ptr<Peer>> origin = node_.peers.at(*path.address);
+    return origin.ok() ? node_.calls.open(*origin.value(), peer_, path, terms) : Ref();
+}
+
+void PeerReceiver::pass_to_stream(Ask &stream, Envelope *envelope) {
+    stream.receive(envelope, peer_, peer_.times_lost, node_.transport->shared_io());
+}
 
 }  // namespace motet

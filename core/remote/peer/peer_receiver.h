@@ -33,12 +33,16 @@ class PeerReceiver final : private FrameReader::Sink {
     void read(Now now, wire::Lane lane, Bytes records);
     void read_shutdown_notice(wire::Lane lane, Bytes records);
     wire::Problem on_record(Now now, wire::Lane lane, const wire::Record &record) override;
+    wire::Problem on_offer(Now now, Bytes body);
+    wire::Problem on_offer_reply(Bytes body);
     wire::Problem on_hold(Now now, Bytes body);
     wire::Problem on_shutdown_notice(wire::Lane lane, Bytes body);
     void request_tables(const wire::ResetTables &request) override;
     void refuse_client() override;
     void hold_back(Cell &receiver, std::string_view path) override;
     Ref actor(const ActorPath &path) override;
+    Ref caller(const ActorPath &path, const wire::CallTerms &terms) override;
+    void pass_to_stream(Ask &stream, Envelope *envelope) override;
 
     Peer &peer_;
     RemotingNode &node_;

@@ -1,5 +1,7 @@
 #include "core/remote/peer/remote_ref.h"
 
+#include <algorithm>
+
 #include "core/local/actor/ask.h"
 #include "core/remote/peer/remoting_node.h"
 
@@ -40,6 +42,13 @@ OutboundMessage RemoteRef::describe(TypeId type, Bytes payload, const ActorRef *
     if (const Ask *ask = message.of_ask ? Ask::from(sender) : nullptr; ask && &ask->system() == &system()) {
         message.ask = with_incarnation(ask->local_path(), ask->incarnation());
     }
+    if (const Call *call = message.of_ask ? Call::of(sender) : nullptr) {
+        const Nanos left = call->time_left();
+        if (left > 0 || call->status() != Call::kReplied) {
+            const Credit credit = call->credit();
+            message.call = {static_cast<uint64_t>(std::max<Nanos>(left, 1)), credit.items, credit.bytes};
+        }
+    }
     return message;
 }
 
@@ -65,6 +74,9 @@ bool RemoteRef::may_answer(const ActorRef *sender, bool counted) const {
     if (!counted) {
         sender->add_holder();
     }
+    if (Call *call = sender->call()) {
+        call->place().note(CallPlace::Stage::sent);
+    }
     Ask *ask = Ask::from(sender);
     if (ask) {
         ask->sent_to(*peer_, peer_->times_lost, peer_->node.transport->shared_io());
@@ -73,6 +85,15 @@ bool RemoteRef::may_answer(const ActorRef *sender, bool counted) const {
 }
 
 Code RemoteRef::deliver(Envelope *envelope) {
+    bool in_pieces = false;
+    const Code code = transmit(envelope, in_pieces);
+    if (code == Code::OK && is_ask()) {
+        answered();
+    }
+    return code;
+}
+
+Code RemoteRef::transmit(Envelope *envelope, bool &in_pieces) {
     if (!may_answer(envelope->sender(), envelope->question)) {
         return give_up(envelope, Code::UNREACHABLE);
     }
@@ -84,15 +105,13 @@ Code RemoteRef::deliver(Envelope *envelope) {
     }
     const std::string baggage = peer_->system->recorder().baggage().get(envelope->trace());
     message.baggage = baggage;
-    const bool large = goes_in_pieces(message.payload.size() + baggage.size());
+    const bool large = in_pieces || goes_in_pieces(message.payload.size() + baggage.size());
     const Code code =
         large ? peer_->queue.append_large(Ref(this), path_, message, envelope) : peer_->send(lane_, message);
     if (code != Code::OK) {
         return give_up(envelope, code);
     }
-    if (is_ask()) {
-        answered();
-    }
+    in_pieces = large;
     if (!large) {
         envelope->destroy();
     }

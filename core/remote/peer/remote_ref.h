@@ -9,7 +9,7 @@
 
 namespace motet {
 
-class RemoteRef final : public ActorRef, public Pooled {
+class RemoteRef : public ActorRef, public Pooled {
   public:
     RemoteRef(Ptr<Peer> peer, const ActorPath &path);
 
@@ -42,6 +42,10 @@ class RemoteRef final : public ActorRef, public Pooled {
     // Returns the lane for small messages. Actors below "/system" belong to the engine: messages of users never delay
     // messages to them.
     wire::Lane lane() const { return lane_; }
+
+  protected:
+    // Does the same as deliver(), but an ask stays open. in_pieces: true makes it use the large lane; set if it has.
+    Code transmit(Envelope *envelope, bool &in_pieces) MOTET_OUTWARD;
 
   private:
     OutboundMessage describe(TypeId type, Bytes payload, const ActorRef *sender, const TraceContext &trace);

@@ -154,7 +154,7 @@ Remoting::Counters Remoting::counters() const {
     const RemotingCounters &counters = node_.counters;
     return {counters.frames_in,    counters.frames_out, counters.envelopes_in,   counters.malformed_frames,
             counters.stale_frames, counters.gaps,       counters.refused_hellos, counters.refused_connections,
-            counters.untrusted,    node_.peers.size()};
+            counters.untrusted,    node_.peers.size(),  counters.shared_in};
 }
 
 }  // namespace motet

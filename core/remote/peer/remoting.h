@@ -110,6 +110,7 @@ class Remoting final : public RemoteProvider {
         uint64_t refused_connections = 0;  // connections without a valid key
         uint64_t untrusted = 0;            // messages that were dropped because the sender may not send them
         uint64_t peers = 0;                // addresses that are known now
+        uint64_t shared_in = 0;            // messages whose arrays have arrived in shared memory
     };
     Counters counters() const;
 

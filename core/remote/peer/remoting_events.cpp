@@ -17,7 +17,9 @@ RemotingLog::RemotingLog(System &system, const std::string &local)
 void RemotingLog::publish(LogLevel level, TypeId type, const std::string &text, RemotingEvent event) {
     constexpr int64_t kLogged = 20;  // of one kind, before there is a pause
     event.local = local_;
-    if (const auto more = system_.log().admit(system_.types().name(type), system_.clock().mono(), kLogged)) {
+    if (level == LogLevel::debug) {  // it must not use up the limit of warnings
+        system_.log().debug(text);
+    } else if (const auto more = system_.log().admit(system_.types().name(type), system_.clock().mono(), kLogged)) {
         system_.log().log(log_events_ || level > LogLevel::info ? level : LogLevel::debug, text + *more);
     }
     system_.events().publish(type, encode_remoting_event(event));

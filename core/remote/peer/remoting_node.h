@@ -12,6 +12,7 @@
 #include "core/remote/peer/hold_requests.h"
 #include "core/remote/peer/hosted_actors.h"
 #include "core/remote/peer/peer_table.h"
+#include "core/remote/peer/remote_calls.h"
 #include "core/remote/peer/remote_deployment.h"
 #include "core/remote/peer/remote_watcher.h"
 #include "core/remote/peer/remoting_events.h"
@@ -26,6 +27,7 @@ struct RemotingCounters {
     std::atomic<uint64_t> frames_in{0};
     std::atomic<uint64_t> frames_out{0};
     std::atomic<uint64_t> envelopes_in{0};
+    std::atomic<uint64_t> shared_in{0};
     std::atomic<uint64_t> malformed_frames{0};
     std::atomic<uint64_t> stale_frames{0};
     std::atomic<uint64_t> gaps{0};
@@ -59,6 +61,7 @@ struct RemotingNode {
     Handshake handshake;  // set before the transport starts
     const Trust trust;
     RemotingLog log;
+    RemoteCalls calls;
     WorkQueue work;
     PeerTable peers;
     RemoteWatcher watcher;  // thread of the transport

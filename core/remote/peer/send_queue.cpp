@@ -1,8 +1,11 @@
 #include "core/remote/peer/send_queue.h"
 
 #include "core/remote/peer/peer.h"
+#include "core/remote/peer/remote_ref.h"
 
 namespace motet {
+
+static bool is_for_worker(std::string_view path) { return path.substr(0, path.find('#')) == kWorkerIntake; }
 
 SendQueue::SendQueue(Peer &peer, const PeerSettings &settings)
     : peer_(peer), lanes_{OutboundLane(settings.lane, peer.node.text), OutboundLane(settings.lane, peer.node.text),
@@ -135,6 +138,9 @@ void SendQueue::drop(wire::Lane which, const OutboundLane::Frame *taken, Code ca
 
 void SendQueue::drop_large(Code cause) {
     large_.drop([&](Envelope *envelope, const ActorRef &target) {
+        if (is_for_worker(static_cast<const RemoteRef &>(target).name())) {
+            return envelope->destroy();
+        }
         peer_.system->dead_letters().take(envelope, cause, target, 0, explain(cause));
     });
 }
@@ -151,6 +157,9 @@ void SendQueue::drop_sent(wire::Lane which, const SentFrames::Frame &frame, Code
 }
 
 void SendQueue::drop_message(const OutboundLane::Dropped &message, Code cause) {
+    if (is_for_worker(message.target)) {
+        return;
+    }
     System &system = *peer_.system;
     const Result<TypeId> type = system.types().learn(message.type);  // a peer may have chosen the name
     const Result<Ref> sender = message.sender.empty() ? Result<Ref>(Ref()) : system.resolve(message.sender);

@@ -4,19 +4,35 @@
 
 namespace motet {
 
+void HostResolver::request(ConnectionId connection, const std::string &name) {
+    drop_finished();
+    const auto running =
+        std::find_if(canceled_.begin(), canceled_.end(), [&name](const Request &each) { return each.name == name; });
+    if (running == canceled_.end()) {
+        requests_.push_back({connection, name});
+    } else {
+        running->connection = connection;
+        requests_.splice(requests_.begin(), canceled_, running);
+    }
+}
+
+void HostResolver::drop_finished() {
+    std::erase_if(canceled_, [](Request &each) { return each.lookup->answer().has_value(); });
+}
+
 void HostResolver::cancel(ConnectionId connection) {
     const auto found = std::find_if(requests_.begin(), requests_.end(),
                                     [connection](const Request &each) { return each.connection == connection; });
     if (found != requests_.end()) {
         if (found->lookup) {
-            canceled_.push_back(std::move(*found->lookup));
+            canceled_.push_back(std::move(*found));
         }
         requests_.erase(found);
     }
 }
 
 std::vector<HostResolver::Answer> HostResolver::poll() {
-    std::erase_if(canceled_, [](NameLookup &lookup) { return lookup.answer().has_value(); });
+    drop_finished();
     std::vector<Answer> answers;
     size_t running = canceled_.size();
     for (auto each = requests_.begin(); each != requests_.end() && running < kMaxLookups;) {

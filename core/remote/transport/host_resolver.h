@@ -19,7 +19,9 @@ class HostResolver {
   public:
     explicit HostResolver(NameLookup::Resolver resolver) : resolver_(resolver) {}
 
-    void request(ConnectionId connection, const std::string &name) { requests_.push_back({connection, name}); }
+    // Continues a canceled lookup of the name, if one still runs. Otherwise a lookup that takes longer than the owner
+    // waits for a connection would never give its result.
+    void request(ConnectionId connection, const std::string &name);
     void cancel(ConnectionId connection);
 
     // While this is true, the owner must call poll() often.
@@ -45,9 +47,11 @@ class HostResolver {
         std::optional<NameLookup> lookup;  // nothing: it has not started
     };
 
+    void drop_finished();
+
     const NameLookup::Resolver resolver_;
-    std::list<Request> requests_;                             // the oldest first, so the started ones are at the front
-    std::vector<NameLookup> canceled_;                        // they keep their threads until the resolver returns
+    std::list<Request> requests_;                             // the started ones are at the front
+    std::list<Request> canceled_;                             // they keep their threads until the resolver returns
     std::unordered_map<std::string, std::string> preferred_;  // by name
 };
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <arpa/inet.h>
 #include <array>
+#include <cerrno>
 #include <filesystem>
 #include <iterator>
 #include <linux/sockios.h>
@@ -13,7 +14,16 @@
 #include <sys/socket.h>
 #include <sys/un.h>
 
+#include "core/base/descriptor.h"
+
 namespace motet {
+
+std::string describe_lack_of_files() {
+    const Descriptor probe(socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
+    return probe.get() < 0 && errno == EMFILE
+               ? ": this process has too many open files; close some, or raise its limit (ulimit -n)"
+               : "";
+}
 
 size_t open_files_high_watermark() {
     constexpr rlim_t kMaxReserve = 64;

@@ -22,6 +22,10 @@ std::optional<uint64_t> bytes_read(int socket);
 // Returns how many files the process has open; SIZE_MAX if no descriptor is left to count them.
 size_t open_files();
 
+// Returns the end of a text about a failure, if the process cannot open a file now: ": " and that cause. Otherwise
+// empty.
+std::string describe_lack_of_files();
+
 // Returns the number of open files from which the process is close to its limit.
 size_t open_files_high_watermark();
 

@@ -152,6 +152,15 @@ class Transport {
     // Returns whether a connection that a peer opened still exists, as far as is known.
     virtual bool is_open(InboundId /*inbound*/) const { return true; }
 
+    // Returns whether a connection leads to a process of the same machine and user.
+    virtual bool is_local(ConnectionId /*connection*/) const { return false; }
+
+    // Most frames of this connection of the large lane will be small, so it may take the way of the other lanes.
+    virtual void expect_small_frames(ConnectionId /*connection*/) {}
+
+    // Returns the id of such a process that has opened a connection; 0: it is not one.
+    virtual int process_of(InboundId /*inbound*/) const { return 0; }
+
     // Returns about how many connections can be open at a time, in both directions.
     virtual size_t max_connections() const { return SIZE_MAX; }
 

@@ -96,6 +96,11 @@ void UnixListener::on_closed(InboundId inbound) {
     }
 }
 
+int UnixListener::process_of(InboundId inbound) const {
+    const auto found = connections_.find(inbound);
+    return found != connections_.end() && found->second.socket ? process_id_of_peer(found->second.socket->get()) : 0;
+}
+
 void UnixListener::drain() {
     constexpr int kMostReads = 4;  // for the megabyte that a socket holds; a peer that runs may send without an end
     std::vector<InboundId> moved;

@@ -38,6 +38,9 @@ class UnixListener {
     // A connection of ZeroMQ has closed. The frames that are already in its socket are still read.
     void on_closed(InboundId inbound);
 
+    // See Transport.
+    int process_of(InboundId inbound) const;
+
     // Reads the frames that are left in all sockets.
     void drain();
 

@@ -78,9 +78,11 @@ std::optional<Descriptor> accept_unix(int listener) {
     return peer_of_same_user(file.get()) ? std::move(file) : Descriptor();
 }
 
+int process_id_of_peer(int socket) { return peer_of_same_user(socket).value_or(0); }
+
 Descriptor process_of_peer(int socket) {
     constexpr long kPidfdOpen = 434;  // on all architectures; glibc 2.28 has no name for it
-    const pid_t process = peer_of_same_user(socket).value_or(0);
+    const pid_t process = process_id_of_peer(socket);
     return process > 0 && process != getpid() ? keep_if_spare(static_cast<int>(syscall(kPidfdOpen, process, 0)))
                                               : Descriptor();
 }

@@ -21,6 +21,9 @@ Descriptor connect_unix(uint64_t uid);
 // Returns nothing if no connection can be accepted now.
 std::optional<Descriptor> accept_unix(int listener);
 
+// Returns the id of the process at the other end; 0 if the kernel does not show it to this one.
+int process_id_of_peer(int socket);
+
 // Returns a descriptor that becomes readable when the process at the other end has ended. It is invalid if that is this
 // process, or one that the kernel does not show to it.
 Descriptor process_of_peer(int socket);

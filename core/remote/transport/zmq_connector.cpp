@@ -1,11 +1,13 @@
 #include "core/remote/transport/zmq_connector.h"
 
 #include <algorithm>
+#include <cerrno>
 #include <utility>
 #include <zmq.hpp>
 
 #include "core/base/host.h"
 #include "core/remote/transport/ipc_place.h"
+#include "core/remote/transport/socket_info.h"
 
 namespace motet {
 
@@ -50,6 +52,19 @@ Transport::Sent ZmqConnector::send(ConnectionId id, const Ptr<SharedBytes> &fram
     return links(connection)->send(*connection.link, frame, losses_);
 }
 
+bool ZmqConnector::is_local(ConnectionId id) const {
+    const auto found = connections_.find(id);
+    const ZmqLinks::Link *link = found == connections_.end() ? nullptr : found->second.link;
+    return link != nullptr && link->local &&
+           (link->local->state() == UnixLink::State::admitted || link->local->state() == UnixLink::State::moved);
+}
+
+void ZmqConnector::expect_small_frames(ConnectionId id) {
+    if (const auto found = connections_.find(id); found != connections_.end() && found->second.link != nullptr) {
+        found->second.link->has_small_frames = true;
+    }
+}
+
 std::optional<CurveKey> ZmqConnector::expected_key(const Connection &connection) const {
     return curve_ != nullptr ? curve_->key_of(connection.peer, connection.identity) : std::nullopt;
 }
@@ -71,7 +86,8 @@ void ZmqConnector::attach(ConnectionId id, Connection &connection) {
                 .emplace(contexts_.for_lane(connection.lane), connection.lane, settings_, curve_, loop_, processes_);
         }
     } catch (const zmq::error_t &error) {
-        return fail(id, std::string("cannot create a socket for connections: ") + error.what());
+        const char *hint = error.num() == EMFILE ? "; raise the limit of the process (ulimit -n)" : "";
+        return fail(id, std::string("cannot create a socket for connections: ") + error.what() + hint);
     }
     const Result<ZmqLinks::Link *> link = links(connection)->attach(id, destination);
     if (!link.ok()) {
@@ -134,7 +150,7 @@ void ZmqConnector::take_answers() {
             connection.hosts = std::move(addresses.value());
             attach(id, connection);
         } else {
-            fail(id, addresses.status().message());
+            fail(id, addresses.status().message() + describe_lack_of_files());
         }
     }
 }

@@ -29,6 +29,8 @@ class ZmqConnector {
     ConnectionId connect(const Address &peer, wire::Lane lane, const std::string &identity);
     void disconnect(ConnectionId id);
     Transport::Sent send(ConnectionId id, const Ptr<SharedBytes> &frame);
+    bool is_local(ConnectionId id) const;
+    void expect_small_frames(ConnectionId id);
 
     // The keys were reloaded. Connections to peers that must now have another key are lost.
     void check_keys();

@@ -2,11 +2,9 @@
 
 #include <cerrno>
 #include <cstdlib>
-#include <sys/resource.h>
 #include <zmq.hpp>
 
 #include "core/base/machine.h"
-#include "core/base/thread.h"
 
 namespace motet {
 
@@ -41,21 +39,6 @@ std::unique_ptr<zmq::context_t> make_context(int threads) {
     return context;
 }
 
-// The threads of a context start with its first socket, and inherit the priority of the caller. A thread cannot raise
-// its priority again, so a temporary thread creates that socket.
-void start_with_lowest_priority(zmq::context_t &context) {
-    Result<std::thread> starter = start_thread("motet-start", [&context] {
-        constexpr int kLowest = 19;
-        (void)setpriority(PRIO_PROCESS, 0, kLowest);  // on Linux, it affects only this thread
-        if (void *first = zmq_socket(context.handle(), ZMQ_PAIR)) {
-            zmq_close(first);
-        }
-    });
-    if (starter.ok()) {
-        starter.value().join();
-    }
-}
-
 // Throws what ZeroMQ throws if no socket is left.
 void require_free(int files, int threads) {
     if (const Status free = check_free(files, threads); !free.ok()) {
@@ -80,19 +63,18 @@ Result<zmq::context_t *> ZmqContexts::open() {
 }
 
 zmq::context_t &ZmqContexts::for_lane(wire::Lane lane) {
-    if (lane == wire::Lane::large && !low_priority_) {
+    if (lane == wire::Lane::large && !large_) {
         require_free(kFilesOfLane + kFilesOfContext, kThreadsOfContext);
-        low_priority_ = make_context(1);
-        start_with_lowest_priority(*low_priority_);
+        large_ = make_context(1);
     } else {
         require_free(kFilesOfLane, 0);
     }
-    return lane == wire::Lane::large ? *low_priority_ : *main_;
+    return lane == wire::Lane::large ? *large_ : *main_;
 }
 
 void ZmqContexts::close() {
     main_.reset();
-    low_priority_.reset();
+    large_.reset();
 }
 
 }  // namespace motet

@@ -1,5 +1,5 @@
-// ZmqContexts owns the contexts of ZeroMQ, and thus its threads. Large messages have a context of their own, which
-// runs at the lowest priority.
+// ZmqContexts owns the contexts of ZeroMQ, and thus its threads. Large messages have a context of their own, so that
+// no other lane waits for their thread. It has the usual priority: a lower one would starve beside a busy program.
 //
 // ZeroMQ ends the process if it cannot create a thread or an event queue. So this class first checks that enough
 // threads and files are free.
@@ -34,7 +34,7 @@ class ZmqContexts {
 
   private:
     std::unique_ptr<zmq::context_t> main_;
-    std::unique_ptr<zmq::context_t> low_priority_;
+    std::unique_ptr<zmq::context_t> large_;
 };
 
 }  // namespace motet

@@ -46,8 +46,8 @@ ZmqLinks::Loss loss_of(ZmqLinks::Link &link, ZmqLinks::Loss::Cause cause, const 
 
 ZmqLinks::ZmqLinks(zmq::context_t &context, wire::Lane lane, const ZmqTransportSettings &settings,
                    const ZmqCurve *curve, IoLoop &loop, ProcessWatch &processes)
-    : uses_unix_(settings.unix_uid != 0 && lane != wire::Lane::large), loop_(loop), processes_(processes),
-      router_(context, settings, "lane-" + std::to_string(static_cast<int>(lane)), kLinkEvents),
+    : uses_unix_(settings.unix_uid != 0), has_small_frames_(lane != wire::Lane::large), loop_(loop),
+      processes_(processes), router_(context, settings, "lane-" + std::to_string(static_cast<int>(lane)), kLinkEvents),
       watch_({settings.hello_timeout, settings.max_frame, wire::kLanes}) {
     if (!activity_.is_valid()) {
         throw zmq::error_t();
@@ -143,7 +143,8 @@ bool ZmqLinks::negotiate(Link &link, Bytes reply) {
     const std::optional<UnixNotice> notice = UnixNotice::read(reply);
     if (notice && notice->kind == UnixNotice::Kind::offer && link.local) {
         link.local->on_offer(link.destination.peer, *notice);
-    } else if (uses_unix_ && !link.local && send_notice(link, UnixNotice::Kind::request)) {
+    } else if (uses_unix_ && (has_small_frames_ || link.has_small_frames) && !link.local &&
+               send_notice(link, UnixNotice::Kind::request)) {
         link.local = std::make_unique<UnixLink>(loop_, processes_);
     }
     return notice.has_value();
@@ -218,7 +219,8 @@ void ZmqLinks::on_event(Now now, const ZmqRouter::Event &event, std::vector<Loss
     } else if (event.kind == ZMQ_EVENT_CONNECT_RETRIED && link.file < 0 && ++link.failures == 2) {
         // The first attempt may only have lost its packets, while other lanes work. The second attempt also puts the
         // pause of ZeroMQ between two rounds over the addresses of a host.
-        losses.push_back(loss_of(link, Loss::Cause::unreachable, "cannot connect to " + event.endpoint));
+        losses.push_back(
+            loss_of(link, Loss::Cause::unreachable, "cannot connect to " + event.endpoint + describe_lack_of_files()));
     }
 }
 

@@ -37,6 +37,7 @@ class ZmqLinks {
         int file = -1;                    // of the TCP connection; -1: not connected
         bool loss_reported = false;       // since it was last connected
         int failures = 0;                 // of attempts since it was last connected
+        bool has_small_frames = false;    // although it is of the large lane
         std::unique_ptr<UnixLink> local;  // of this TCP connection; nullptr: not requested yet
     };
 
@@ -78,8 +79,9 @@ class ZmqLinks {
     void on_event(Now now, const ZmqRouter::Event &event, std::vector<Loss> &losses);
     void check_links(Now now, std::vector<Loss> &losses);
 
-    // Not on the large lane: the thread of the transport would copy its bytes, and other frames would wait for that.
     const bool uses_unix_;
+    // Large frames stay on ZeroMQ: the thread of the transport would copy them, and other frames would wait for that.
+    const bool has_small_frames_;
     IoLoop &loop_;
     ProcessWatch &processes_;
     ZmqRouter router_;

@@ -54,6 +54,8 @@ void wrong(motet::System &system, motet::Context &context, motet::Probe &probe, 
     (void)system.graceful_stop(greeter, 1s, Pay{});             // error: no matching
     (void)system.ask(greeter, Pay{}, 1s);                       // error: no matching
     (void)context.ask(greeter, Pay{}, 1s);                      // error: no matching
+    (void)system.stream(greeter, Pay{}, 1s);                    // error: no matching
+    (void)context.stream<Stop>(greeter, Greet{}, 1s);           // error: no matching
     (void)system.ask<Greeting>(greeter, Stop{}, 1s);            // error: no matching
     (void)system.ask<Stop>(greeter, Greet{}, 1s);               // error: no matching
     (void)system.ask(greeter.untyped(), Stop{}, 1s);            // error: no matching

@@ -57,8 +57,8 @@ TEST(StandardError, LinesThatAreNotReadAreDroppedAndCounted) {
     while (written + reported < kLines) {
         std::istringstream lines(errors.read_until("\n"));
         for (std::string line; std::getline(lines, line);) {
-            const bool is_report = line.starts_with("motet: ");
-            reported += is_report ? std::stoll(line.substr(7)) : 0;
+            const bool is_report = line.find("Z warning motet system: ") != std::string::npos;
+            reported += is_report ? std::stoll(line.substr(line.find(": ") + 2)) : 0;
             written += is_report ? 0 : 1;
         }
     }

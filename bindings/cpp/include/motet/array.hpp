@@ -9,12 +9,14 @@
 //     motet::Array<float, 2> pixels({2, 3}, {1, 2, 3, 4, 5, 6});
 //     float last = pixels(1, 2);
 //
-// An array is immutable. Its copies share the elements, which are in C order: the last index changes fastest.
+// An array is immutable. Its copies share the elements, which are in C order: the last index changes fastest. A
+// large array that has arrived shares them with its message, which stays in memory as long as the array.
 //
 // Threads: any number of threads can read an array.
 #pragma once
 
 #include <motet/error.hpp>
+#include <motet/payload.h>
 
 #include <algorithm>
 #include <array>
@@ -189,6 +191,11 @@ class AnyArray {
     static Data copy(std::span<const std::uint8_t> bytes) {
         if (bytes.empty()) {
             return nullptr;
+        }
+        if (bytes.size() >= MOTET_LARGE_ARRAY && reinterpret_cast<std::uintptr_t>(bytes.data()) % 8 == 0) {
+            if (motet_payload_t *payload = motet_payload_retain(bytes.data(), bytes.size())) {  // it is immutable
+                return {bytes.data(), [payload](const void *) { motet_payload_free(payload); }};
+            }
         }
         std::shared_ptr<void> data = allocate(bytes.size());
         std::memcpy(data.get(), bytes.data(), bytes.size());

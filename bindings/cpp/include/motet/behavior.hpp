@@ -9,12 +9,17 @@
 //     };
 #pragma once
 
+#include <motet/batch.hpp>
 #include <motet/context.hpp>
 #include <motet/exception.hpp>
+#include <motet/generator.hpp>
 #include <motet/signals.hpp>
 
 #include <array>
 #include <concepts>
+#include <coroutine>
+#include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <new>
 #include <string>
@@ -24,13 +29,32 @@
 namespace motet {
 
 // Lists the messages that an actor class handles. The class needs a function receive(motet::Context &, const M &) for
-// each message M. It returns void, or motet::Task<> if it waits with co_await (motet/task.hpp).
+// each message M. It returns void, or motet::Task<> if it waits with co_await (motet/task.hpp), or motet::Generator
+// if it replies with a stream (motet/generator.hpp). An entry motet::Batch<M> takes several M at once
+// (motet/batch.hpp).
 //
 // The last entry may be motet::Message, which stands for all other messages. Its function returns whether it handled
 // the message.
 template <class... M> struct Messages {};
 
 namespace detail {
+
+// The message of an entry of Messages.
+template <class T> struct MessageOf { using type = T; };
+template <class M> struct MessageOf<Batch<M>> { using type = M; };
+
+// Runs a handler, or a part of a coroutine.
+template <class M, class Run> void run_handler(const M &, Run run) { run(); }
+template <class M, class Run> void run_handler(const Batch<M> &batch, Run run) {
+    try {
+        within({}, run);
+    } catch (...) {
+        for (std::size_t i = 1; i < batch.size(); ++i) {  // the engine fails the first one
+            fail_with_current_exception(batch[i].call);
+        }
+        throw;
+    }
+}
 
 // A message that a coroutine handles. Context and message live as long as the coroutine, so it can take them by
 // reference.
@@ -41,16 +65,25 @@ template <class Object, class M> class HandlingOf final : public Handling {
         : keep_(std::move(keep)), context_(context), message_(std::move(message)),
           task_(object.receive(context_, message_)) {}
 
-    void begin(motet_context_t *context) { run(context, task_.begin(*this)); }
+    void begin(motet_context_t *context) { resume(context, task_.begin(*this)); }
 
   private:
-    void enter(motet_context_t *context) override { context_.context_ = context; }
-    void end() override { task_.end(); }
+    [[nodiscard]] motet_context_t *context() const override { return context_.context_; }
+    [[nodiscard]] const Call &call() const override { return context_.call(); }
+
+    void resume(motet_context_t *context, std::coroutine_handle<> point) override {
+        run_handler(message_, [&] {
+            context_.context_ = context;
+            point.resume();
+            context_.context_ = nullptr;
+            task_.end();
+        });
+    }
 
     std::shared_ptr<void> keep_;
     Context context_;
     M message_;
-    Task<> task_;
+    decltype(std::declval<Object &>().receive(context_, message_)) task_;
 };
 
 // Why a message cannot be read as the struct that a handler takes. The message is then unhandled, and the actor does
@@ -68,6 +101,34 @@ template <class T> T read_message(const Message &message) {
         throw Unreadable{error.what()};
     } catch (...) {
         throw Unreadable{current_exception_text()};
+    }
+}
+
+// Returns the current message and those that the engine adds to its batch.
+template <class M> Batch<M> read_batch(motet_context_t *context, const Message &first) {
+    Batch<M> batch;
+    batch.push_back({read_message<M>(first), Call(context)});
+    const auto collect = [](motet_context_t *raw, const motet_message_t *member, void *state) noexcept {
+        try {
+            static_cast<Batch<M> *>(state)->push_back(
+                {read_message<M>(Message(motet_context_system(raw), member)), Call(raw)});
+            return std::int32_t{MOTET_OK};
+        } catch (const Unreadable &unreadable) {
+            return motet_context_fail(raw, MOTET_E_MISFIT, unreadable.reason.c_str());
+        } catch (...) {
+            return fail_with_current_exception(raw);
+        }
+    };
+    motet_context_batch(context, collect, &batch);  // after an error, the members so far are the batch
+    return batch;
+}
+
+// Returns the argument of the handler for an entry of Messages.
+template <class T> T read_entry([[maybe_unused]] motet_context_t *context, const Message &message) {
+    if constexpr (std::is_same_v<T, typename MessageOf<T>::type>) {
+        return read_message<T>(message);
+    } else {
+        return read_batch<typename MessageOf<T>::type>(context, message);
     }
 }
 
@@ -93,7 +154,8 @@ template <class Class, class... M> class Instance<Class, Messages<M...>> {
         if constexpr (std::is_same_v<T, Message> || EventFamily<T>) {
             return any_type;
         } else {
-            return check_number(type_of<T>(system), message_name<T>::value);
+            using Sent = typename MessageOf<T>::type;
+            return check_number(type_of<Sent>(system), message_name<Sent>::value);
         }
     }
 
@@ -116,19 +178,34 @@ template <class Class, class... M> class Instance<Class, Messages<M...>> {
             object_.receive(context, T{message});
             return true;
         } else {
-            if (type != handled && !is_former_type<T>(message.system(), type)) {
-                return false;
-            }
-            using Result = decltype(object_.receive(context, std::declval<T>()));
-            if constexpr (std::same_as<Result, Task<>>) {
-                std::make_shared<HandlingOf<Class, T>>(object_, context.context_, read_message<T>(message), keep)
-                    ->begin(context.context_);
-            } else {
-                static_assert(!is_task<Result>, "a handler that is a coroutine has no value: it returns motet::Task<>");
-                object_.receive(context, read_message<T>(message));
-            }
-            return true;
+            return (type == handled || is_former_type<typename MessageOf<T>::type>(message.system(), type)) &&
+                   handle<T>(context, message, keep);
         }
+    }
+
+    template <class T> bool handle(Context &context, const Message &message, const std::shared_ptr<void> &keep) {
+        using Result = decltype(object_.receive(context, std::declval<T>()));
+        motet_context_t *raw = context.context_;
+        if constexpr (is_generator<Result>) {
+            static_assert(Sendable<T>, "a generator handles one message, not a batch");
+            if (const Call &call = context.call(); !call.is_stream()) {
+                const bool is_ask = call.status() != Code::invalid_state;
+                call.finish();  // the ask fails, and its error says to use a stream
+                return is_ask;
+            }
+        }
+        if constexpr (std::same_as<Result, Task<>> || is_generator<Result>) {
+            std::make_shared<HandlingOf<Class, T>>(object_, raw, read_entry<T>(raw, message), keep)->begin(raw);
+        } else {
+            static_assert(!is_task<Result>, "a handler that is a coroutine has no value: it returns motet::Task<>");
+            T entry = read_entry<T>(raw, message);
+            if constexpr (Sendable<T>) {
+                object_.receive(context, std::move(entry));
+            } else {
+                run_handler(entry, [&] { object_.receive(context, std::as_const(entry)); });
+            }
+        }
+        return true;
     }
 
     std::array<motet_type_t, sizeof...(M)> types_;

@@ -138,10 +138,10 @@ class Cluster {
 
     using CallBack = motet_error_t *(*)(motet_system_t *, motet_cluster_fn, void *, motet_release_fn);
     void call_back(CallBack at, std::function<void()> call) const {
-        using Call = std::function<void()>;
+        using Kept = std::function<void()>;
         detail::check(at(
-            system_, [](void *argument) { (*static_cast<Call *>(argument))(); }, new Call(std::move(call)),
-            [](void *argument) { delete static_cast<Call *>(argument); }));
+            system_, [](void *argument) { (*static_cast<Kept *>(argument))(); }, new Kept(std::move(call)),
+            [](void *argument) { delete static_cast<Kept *>(argument); }));
     }
 
     motet_system_t *system_;

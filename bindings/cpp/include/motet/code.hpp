@@ -42,6 +42,8 @@ enum class Code : std::int32_t {
     untrusted = -33,         // only members may do this; the sender is a client, by its key or remote.untrusted-mode
     incompatible = -34,      // the configuration does not match that of the cluster
     misfit = -35,            // the payload does not fit the type that the receiver has declared
+    canceled = -36,          // the caller has canceled the ask
+    not_begun = -37,         // the worker process ended before it had begun to handle the message
 };
 
 // Whether the same call may succeed later.
@@ -56,6 +58,7 @@ constexpr bool retriable(Code code) {
     case Code::gated:
     case Code::queue_full:
     case Code::unreachable:
+    case Code::not_begun:
         return true;
     default:
         return false;

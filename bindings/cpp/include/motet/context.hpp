@@ -10,10 +10,12 @@
 #pragma once
 
 #include <motet/actor.h>
+#include <motet/call.hpp>
 #include <motet/duration.hpp>
 #include <motet/system.hpp>
 #include <motet/task.hpp>
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -55,6 +57,10 @@ class Context {
         const motet_message_t *message = motet_context_message(context_);
         return message != nullptr ? Ref::retain(motet_message_sender(message)) : Ref();
     }
+
+    // The call of the current message: its deadline, and whether the caller still waits. Copy it to use it after the
+    // handler, or in another thread.
+    [[nodiscard]] const Call &call() const { return call_ ? *call_ : call_.emplace(context_); }
 
     // Sends a message from this actor, in the current trace. Returns Code::ok if the message was accepted; see
     // motet_ref_tell().
@@ -107,6 +113,13 @@ class Context {
     template <class Reply = void, SendableArgument T, Answers<T, Reply> Target = Ref>
     [[nodiscard]] detail::Asked<detail::ReplyTo<Reply, T>, T> ask(const Target &target, T &&message, Duration timeout) {
         return system().template ask<Reply>(target, std::forward<T>(message), timeout, trace());
+    }
+
+    // Does the same as SystemView::stream(), in the current trace. In a coroutine, read it with co_await.
+    template <class Item = void, Sendable T, Answers<T, Item> Target = Ref>
+    Stream<detail::ReplyTo<Item, T>> stream(const Target &target, const T &message, Duration timeout,
+                                            const StreamOptions &options = {}) {
+        return system().template stream<Item>(target, message, timeout, options, trace());
     }
 
     // Returns a reference to the actor that exists at a path on any node: `co_await context.resolve(path, 5s)`. For a
@@ -212,7 +225,7 @@ class Context {
 
   private:
     // Encodes a message, and passes its type and payload to a function of the C interface.
-    template <Sendable T, class Call> Code send(const T &message, Call &&call) {
+    template <Sendable T, class Pass> Code send(const T &message, Pass &&pass) {
         if (context_ == nullptr) {
             return Code::invalid_state;
         }
@@ -220,7 +233,7 @@ class Context {
         if (type < 0) {
             return static_cast<Code>(type);
         }
-        return detail::encode_message(message, [&](Bytes bytes) { return static_cast<Code>(call(type, bytes)); });
+        return detail::encode_message(message, [&](Bytes bytes) { return static_cast<Code>(pass(type, bytes)); });
     }
 
     template <Sendable T, class Start>
@@ -242,6 +255,7 @@ class Context {
     template <class Object, class List> friend class detail::Instance;
 
     motet_context_t *context_;
+    mutable std::optional<Call> call_;
 };
 
 }  // namespace motet

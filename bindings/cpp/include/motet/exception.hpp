@@ -36,20 +36,25 @@ inline std::string current_exception_text() {
     }
 }
 
-// Makes the present exception the failure of the actor. A motet::Error keeps its code.
-inline std::int32_t fail_with_current_exception(motet_context_t *context) noexcept {
-    std::int32_t code = MOTET_E_FAILED;
+// The code of the present exception as a failure. A motet::Error keeps its code.
+inline std::int32_t current_exception_code() noexcept {
     try {
-        try {
-            throw;
-        } catch (const Error &error) {
-            code = error.code() == Code::unhandled || error.code() == Code::misfit
-                       ? MOTET_E_FAILED
-                       : static_cast<std::int32_t>(error.code());
-        } catch (const std::bad_alloc &) {
-            code = MOTET_E_NO_MEMORY;
-        } catch (...) {
-        }
+        throw;
+    } catch (const Error &error) {
+        return error.code() == Code::unhandled || error.code() == Code::misfit
+                   ? MOTET_E_FAILED
+                   : static_cast<std::int32_t>(error.code());
+    } catch (const std::bad_alloc &) {
+        return MOTET_E_NO_MEMORY;
+    } catch (...) {
+        return MOTET_E_FAILED;
+    }
+}
+
+// Makes the present exception the failure of the actor.
+inline std::int32_t fail_with_current_exception(motet_context_t *context) noexcept {
+    const std::int32_t code = current_exception_code();
+    try {
         return motet_context_fail(context, code, current_exception_text().c_str());
     } catch (...) {
         return code;

@@ -48,6 +48,8 @@ template <class Value> class Outcome {
 
 // The reply to a message. Outside of actors, get() waits for it, and then() calls a function. In an actor, use co_await
 // or pipe_to().
+//
+// Destroying a future that is not complete cancels its ask (motet/call.hpp). Its handler may then never run.
 template <class Reply> class Future {
   public:
     // Makes the value of a future from the message that is the reply.
@@ -66,7 +68,7 @@ template <class Reply> class Future {
     // "default" it throws Code::invalid_state; use co_await there.
     Reply get() {
         detail::check(motet_future_wait(future_.get()));
-        return read_(Message(system_, motet_future_reply(future_.get())));
+        return value_of(system_, read_, motet_future_reply(future_.get()));
     }
 
     // Whether the future is complete: it has the reply, or the ask has failed. Does not wait.
@@ -122,13 +124,23 @@ template <class Reply> class Future {
 
     static Reply decode(const Message &reply) { return reply.as<Reply>(); }
 
+    // The end of a stream or of a wait has no reply.
+    static Reply value_of(motet_system_t *system, Read read, const motet_message_t *reply) {
+        if constexpr (std::is_default_constructible_v<Reply>) {
+            if (reply == nullptr) {
+                return Reply();
+            }
+        }
+        return read(Message(system, reply));
+    }
+
     static Outcome<Reply> outcome(motet_system_t *system, Read read, std::int32_t code, const char *message,
                                   const motet_message_t *reply) {
-        if (reply == nullptr) {
+        if (code != MOTET_OK) {
             return Error(static_cast<Code>(code), message != nullptr ? message : motet_code_text(code));
         }
         try {
-            return read(Message(system, reply));
+            return value_of(system, read, reply);
         } catch (const Error &error) {
             return error;
         }

@@ -22,6 +22,7 @@
 //
 //   for                   read
 //   the basics            system.hpp, actor.hpp, context.hpp, message.hpp, ref.hpp, future.hpp, task.hpp, signals.hpp
+//   calls                 call.hpp, stream.hpp, generator.hpp, batch.hpp
 //   values in messages    fields.hpp, array.hpp
 //   settings              config.hpp, props.hpp, log.hpp, keys.hpp
 //   clusters              cluster.hpp, quorum_lease.hpp, discovery.hpp, lease.hpp, replicated_map.hpp
@@ -32,7 +33,9 @@
 
 #include <motet/actor.hpp>
 #include <motet/array.hpp>
+#include <motet/batch.hpp>
 #include <motet/behavior.hpp>
+#include <motet/call.hpp>
 #include <motet/cluster.hpp>
 #include <motet/code.hpp>
 #include <motet/codec.hpp>
@@ -45,6 +48,7 @@
 #include <motet/events.hpp>
 #include <motet/exception.hpp>
 #include <motet/future.hpp>
+#include <motet/generator.hpp>
 #include <motet/keys.hpp>
 #include <motet/lease.hpp>
 #include <motet/log.hpp>
@@ -59,6 +63,7 @@
 #include <motet/router.hpp>
 #include <motet/shutdown.hpp>
 #include <motet/signals.hpp>
+#include <motet/stream.hpp>
 #include <motet/system.hpp>
 #include <motet/task.hpp>
 #include <motet/topic.hpp>

@@ -105,7 +105,8 @@ template <std::derived_from<Props> P>
 struct WorkerProcessOptions {
     // The working directory of the process. Without it, that of this process.
     std::string directory = {};
-    // A variable that the process gets in addition to those of this process.
+    // A variable that the process gets in addition to those of this process. {index} in its value stands for the number
+    // of the routee in its pool, from 0.
     std::map<std::string, std::string> environment = {};
     // The time in which the process must start a system, register the type, and start the actor. 0s: no limit. Default:
     // 60s.
@@ -114,6 +115,29 @@ struct WorkerProcessOptions {
     std::optional<Duration> idle_timeout = {};
     // The time in which the process must exit when it is asked to. After that, it is killed. Default: 5s.
     std::optional<Duration> stop_timeout = {};
+    // How many unfinished messages the process can have; never fewer than the batch size of its actor. More make short
+    // handlers faster, but a crash fails them all. 0: one in a pool or with properties of the mailbox; otherwise as
+    // many as it has lately finished in 2 ms, from 1 to 1,000; and at least two batches. Accepted: 0 to 100000.
+    // Default: 0.
+    std::optional<int> max_in_flight = {};
+    // The process gets no message while it has this number of open streams, also if they are not read. 0: no limit.
+    // Accepted: 0 to 100000. Default: 0.
+    std::optional<int> max_streams = {};
+    // The process is killed and replaced if its engine is silent for this time. 0s: never, as a debugger needs it.
+    // Default: 10s.
+    std::optional<Duration> heartbeat_timeout = {};
+    // The process is killed and replaced if a handler runs for this time, or if its streams could send items, but none
+    // does. 0s: no limit. Default: 0s.
+    std::optional<Duration> handler_timeout = {};
+    // A successor starts after this number of messages, plus up to a tenth by chance. The process works until the
+    // successor is ready. 0: no limit. Accepted: 0 to 1000000000. Default: 0.
+    std::optional<int> max_messages = {};
+    // A successor starts when the process has more resident memory than this size, such as 2GiB. The process works
+    // until the successor is ready. 0B: no limit. Default: 0B.
+    std::string max_memory = {};
+    // The node is not ready while the process starts or has failed, unless another process of its pool runs. Default:
+    // on.
+    std::optional<bool> affects_readiness = {};
 };
 
 // Describes an actor that runs in a new process. The props name a type that this process registers
@@ -128,6 +152,13 @@ template <std::derived_from<Props> P>
     detail::set_if_given(props, "process.start-timeout", options.start_timeout);
     detail::set_if_given(props, "process.idle-timeout", options.idle_timeout);
     detail::set_if_given(props, "process.stop-timeout", options.stop_timeout);
+    detail::set_if_given(props, "process.max-in-flight", options.max_in_flight);
+    detail::set_if_given(props, "process.max-streams", options.max_streams);
+    detail::set_if_given(props, "process.heartbeat-timeout", options.heartbeat_timeout);
+    detail::set_if_given(props, "process.handler-timeout", options.handler_timeout);
+    detail::set_if_given(props, "process.max-messages", options.max_messages);
+    detail::set_if_given(props, "process.max-memory", options.max_memory);
+    detail::set_if_given(props, "process.affects-readiness", options.affects_readiness);
     return props;
 }
 
@@ -193,15 +224,19 @@ struct MailboxOptions {
     std::optional<Overflow> overflow = {};
     // How many messages the actor can stash, instead of actor.stash-capacity. Accepted: 1 to 1000000000.
     std::optional<int> stash_capacity = {};
+    // How many waiting messages of one type a handler can take at once (docs/calls.md). Accepted: 1 to 10000. Default:
+    // 1.
+    std::optional<int> batch_size = {};
 };
 
-// Returns props with another mailbox or stash.
+// Returns props with another mailbox, stash or size of batches.
 template <std::derived_from<Props> P>
 [[nodiscard]] P with_mailbox(P props, const MailboxOptions &options = {}) {
     detail::set_if_given(props, "mailbox", options.name);
     detail::set_if_given(props, "mailbox.capacity", options.capacity);
     detail::set_if_given(props, "mailbox.overflow", options.overflow);
     detail::set_if_given(props, "stash-capacity", options.stash_capacity);
+    detail::set_if_given(props, "batch-size", options.batch_size);
     return props;
 }
 

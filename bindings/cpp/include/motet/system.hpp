@@ -17,6 +17,7 @@
 #include <motet/props.hpp>
 #include <motet/shutdown.hpp>
 #include <motet/signals.hpp>
+#include <motet/stream.hpp>
 #include <motet/system.h>
 #include <motet/version.h>
 
@@ -171,6 +172,21 @@ class SystemView {
                 return motet_ref_ask(ref.get(), type, bytes.data(), bytes.size(), timeout.milliseconds(), trace.data(),
                                      trace.size(), future);
             });
+    }
+
+    // Sends a message and returns the stream of its replies. Name the type of the items as that of a reply. timeout:
+    // for the whole stream. An ordinary reply is the last item.
+    template <class Item = void, Sendable T, Answers<T, Item> Target = Ref>
+    Stream<detail::ReplyTo<Item, T>> stream(const Target &target, const T &message, Duration timeout,
+                                            const StreamOptions &options = {}, const Trace &trace = {}) const {
+        const Ref &ref = target;
+        const motet_type_t type = detail::check_number(detail::type_of<T>(system_), message_name<T>::value);
+        motet_stream_t *opened = nullptr;
+        detail::check(detail::encode_message(message, [&](Bytes bytes) {
+            return motet_ref_stream(ref.get(), type, bytes.data(), bytes.size(), timeout.milliseconds(), options.window,
+                                    options.silence.count(), trace.data(), trace.size(), &opened);
+        }));
+        return {system_, opened};
     }
 
     // Returns the topic with a name, such as "orders" or "orders/eu". Every node has all topics. It drops a message

@@ -19,7 +19,8 @@
 // - After a restart or any other stop of the actor, the coroutine does not continue. Its variables are destroyed, and
 //   its asks are canceled. If its message was an ask, that fails.
 //
-// An exception that leaves the coroutine is a failure of the actor.
+// An exception that leaves the coroutine is a failure of the actor, unless it follows from a caller that has given up
+// (motet/call.hpp).
 //
 // GCC before 13 destroys temporary aggregates twice in an expression with co_await. So the message needs a name there,
 // as `greet` above. An ask with a temporary message does not compile. Other calls in such an expression, also of tasks,
@@ -39,11 +40,13 @@
 
 namespace motet {
 
+class Call;
 template <class Value = void> class Task;
 
 namespace detail {
 
 template <class Object, class M> class HandlingOf;
+template <class Item> struct Yields {};  // the value of a motet::Generator
 
 template <class T> inline constexpr bool is_task = false;
 template <class Value> inline constexpr bool is_task<Task<Value>> = true;
@@ -57,26 +60,13 @@ class Handling : public std::enable_shared_from_this<Handling> {
     virtual ~Handling() = default;
 
     // Continues the coroutine at a point until it waits or ends. Throws the exception that ended it.
-    void run(motet_context_t *context, std::coroutine_handle<> point) {
-        context_ = context;
-        enter(context);
-        point.resume();
-        context_ = nullptr;
-        enter(nullptr);
-        end();
-    }
+    virtual void resume(motet_context_t *context, std::coroutine_handle<> point) = 0;
 
     // The context; NULL while the coroutine waits.
-    [[nodiscard]] motet_context_t *context() const { return context_; }
+    [[nodiscard]] virtual motet_context_t *context() const = 0;
 
-  private:
-    // Sets the context that is valid from now on.
-    virtual void enter(motet_context_t *context) = 0;
-
-    // Throws the exception that ended the coroutine, if there is one.
-    virtual void end() = 0;
-
-    motet_context_t *context_ = nullptr;
+    // The call of the message. It lives as long as this object.
+    [[nodiscard]] virtual const Call &call() const = 0;
 };
 
 // Waits for a future.
@@ -114,7 +104,7 @@ template <class Reply> class Answer {
             Answer &answer = *waiting.answer;
             answer.outcome_.emplace(
                 Future<Reply>::outcome(answer.future_.system_, answer.future_.read_, code, message, reply));
-            waiting.handling->run(context, answer.point_);
+            waiting.handling->resume(context, answer.point_);
             return MOTET_OK;
         } catch (...) {
             return fail_with_current_exception(context);
@@ -150,6 +140,7 @@ class TaskPromise {
     }
     template <Sendable Reply> void await_transform(FutureOfTemporary<Reply> &&) = delete;  // name the message before
     template <class Value> auto await_transform(Task<Value> &&task) { return std::move(task).part_of(*handling_); }
+    template <class Item> void await_transform(Task<Yields<Item>> &&) = delete;  // a generator is only a handler
     template <class Other> void await_transform(Other &&) = delete;
 
     void begin(Handling &handling, std::coroutine_handle<> caller = {}) {

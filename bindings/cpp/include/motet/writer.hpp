@@ -163,12 +163,19 @@ class Writer {
             throw Misfit("JSON has no arrays; remove +json from the name of the message");
         }
         Nested nested(depth_);
-        packer_.pack_map(4);
+        const bool is_large = array.bytes().size() >= MOTET_LARGE_ARRAY;
+        packer_.pack_map(is_large ? 5 : 4);
         for (const std::string_view text :
              std::array<std::string_view, 5>{tag_key, array_tag, "dtype", name_of(array.dtype()), "shape"}) {
             write_name(text);
         }
         write_list(array.shape());
+        if (is_large) {  // aligned elements can be used in place by the receiver
+            static constexpr std::array<std::uint8_t, 64> zeros{};
+            constexpr std::size_t heads = 2 + 5 + 5;  // of the pad, the key "data" and its bytes
+            write_name("pad");
+            write_bytes(std::span(zeros).first((0 - buffer_.size() - heads) % zeros.size()));
+        }
         write_name("data");
         write_bytes(array.bytes());
     }

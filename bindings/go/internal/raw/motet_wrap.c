@@ -444,205 +444,6 @@ void _wrap_config_free_raw(motet_config_t *_swig_go_0) {
 }
 
 
-motet_log_t *_wrap_log_new_raw() {
-  motet_log_t *result = 0 ;
-  motet_log_t *_swig_go_result;
-  
-  
-  result = (motet_log_t *)motet_log_new();
-  *(motet_log_t **)&_swig_go_result = (motet_log_t *)result; 
-  return _swig_go_result;
-}
-
-
-motet_error_t *_wrap_config_set_log_raw(motet_config_t *_swig_go_0, motet_log_t *_swig_go_1) {
-  motet_config_t *arg1 = (motet_config_t *) 0 ;
-  motet_log_t *arg2 = (motet_log_t *) 0 ;
-  motet_error_t *result = 0 ;
-  motet_error_t *_swig_go_result;
-  
-  arg1 = *(motet_config_t **)&_swig_go_0; 
-  arg2 = *(motet_log_t **)&_swig_go_1; 
-  
-  result = (motet_error_t *)motet_config_set_log(arg1,arg2);
-  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  return _swig_go_result;
-}
-
-
-void _wrap_log_add_raw(motet_log_t *_swig_go_0, intgo _swig_go_1, _gostring_ _swig_go_2, _gostring_ _swig_go_3, _gostring_ _swig_go_4, long long _swig_go_5) {
-  motet_log_t *arg1 = (motet_log_t *) 0 ;
-  int32_t arg2 ;
-  char *arg3 = (char *) 0 ;
-  char *arg4 = (char *) 0 ;
-  char *arg5 = (char *) 0 ;
-  int64_t arg6 ;
-  
-  arg1 = *(motet_log_t **)&_swig_go_0; 
-  arg2 = (int32_t)_swig_go_1; 
-  
-  arg3 = (char *)malloc(_swig_go_2.n + 1);
-  memcpy(arg3, _swig_go_2.p, _swig_go_2.n);
-  arg3[_swig_go_2.n] = '\0';
-  
-  
-  arg4 = (char *)malloc(_swig_go_3.n + 1);
-  memcpy(arg4, _swig_go_3.p, _swig_go_3.n);
-  arg4[_swig_go_3.n] = '\0';
-  
-  
-  arg5 = (char *)malloc(_swig_go_4.n + 1);
-  memcpy(arg5, _swig_go_4.p, _swig_go_4.n);
-  arg5[_swig_go_4.n] = '\0';
-  
-  arg6 = (int64_t)_swig_go_5; 
-  
-  motet_log_add(arg1,arg2,(char const *)arg3,(char const *)arg4,(char const *)arg5,arg6);
-  
-  free(arg3); 
-  free(arg4); 
-  free(arg5); 
-}
-
-
-motet_error_t *_wrap_log_take_raw(motet_log_t *_swig_go_0, long long _swig_go_1, motet_log_line_t **_swig_go_2) {
-  motet_log_t *arg1 = (motet_log_t *) 0 ;
-  int64_t arg2 ;
-  motet_log_line_t **arg3 = (motet_log_line_t **) 0 ;
-  motet_error_t *result = 0 ;
-  motet_error_t *_swig_go_result;
-  
-  arg1 = *(motet_log_t **)&_swig_go_0; 
-  arg2 = (int64_t)_swig_go_1; 
-  arg3 = *(motet_log_line_t ***)&_swig_go_2; 
-  
-  result = (motet_error_t *)motet_log_take(arg1,arg2,arg3);
-  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  return _swig_go_result;
-}
-
-
-intgo _wrap_log_line_level_raw(motet_log_line_t *_swig_go_0) {
-  motet_log_line_t *arg1 = (motet_log_line_t *) 0 ;
-  int32_t result;
-  intgo _swig_go_result;
-  
-  arg1 = *(motet_log_line_t **)&_swig_go_0; 
-  
-  result = (int32_t)motet_log_line_level((struct motet_log_line const *)arg1);
-  _swig_go_result = result; 
-  return _swig_go_result;
-}
-
-
-long long _wrap_log_line_time_raw(motet_log_line_t *_swig_go_0) {
-  motet_log_line_t *arg1 = (motet_log_line_t *) 0 ;
-  int64_t result;
-  long long _swig_go_result;
-  
-  arg1 = *(motet_log_line_t **)&_swig_go_0; 
-  
-  result = (int64_t)motet_log_line_time((struct motet_log_line const *)arg1);
-  _swig_go_result = result; 
-  return _swig_go_result;
-}
-
-
-_gostring_ _wrap_log_line_system_raw(motet_log_line_t *_swig_go_0) {
-  motet_log_line_t *arg1 = (motet_log_line_t *) 0 ;
-  char *result = 0 ;
-  _gostring_ _swig_go_result;
-  
-  arg1 = *(motet_log_line_t **)&_swig_go_0; 
-  
-  result = (char *)motet_log_line_system((struct motet_log_line const *)arg1);
-  _swig_go_result = Swig_AllocateString((char*)result, result ? strlen((char*)result) : 0); 
-  return _swig_go_result;
-}
-
-
-_gostring_ _wrap_log_line_text_raw(motet_log_line_t *_swig_go_0) {
-  motet_log_line_t *arg1 = (motet_log_line_t *) 0 ;
-  char *result = 0 ;
-  _gostring_ _swig_go_result;
-  
-  arg1 = *(motet_log_line_t **)&_swig_go_0; 
-  
-  result = (char *)motet_log_line_text((struct motet_log_line const *)arg1);
-  _swig_go_result = Swig_AllocateString((char*)result, result ? strlen((char*)result) : 0); 
-  return _swig_go_result;
-}
-
-
-_gostring_ _wrap_log_line_category_raw(motet_log_line_t *_swig_go_0) {
-  motet_log_line_t *arg1 = (motet_log_line_t *) 0 ;
-  char *result = 0 ;
-  _gostring_ _swig_go_result;
-  
-  arg1 = *(motet_log_line_t **)&_swig_go_0; 
-  
-  result = (char *)motet_log_line_category((struct motet_log_line const *)arg1);
-  _swig_go_result = Swig_AllocateString((char*)result, result ? strlen((char*)result) : 0); 
-  return _swig_go_result;
-}
-
-
-long long _wrap_log_line_tag_raw(motet_log_line_t *_swig_go_0) {
-  motet_log_line_t *arg1 = (motet_log_line_t *) 0 ;
-  int64_t result;
-  long long _swig_go_result;
-  
-  arg1 = *(motet_log_line_t **)&_swig_go_0; 
-  
-  result = (int64_t)motet_log_line_tag((struct motet_log_line const *)arg1);
-  _swig_go_result = result; 
-  return _swig_go_result;
-}
-
-
-void _wrap_log_line_free_raw(motet_log_line_t *_swig_go_0) {
-  motet_log_line_t *arg1 = (motet_log_line_t *) 0 ;
-  
-  arg1 = *(motet_log_line_t **)&_swig_go_0; 
-  
-  motet_log_line_free(arg1);
-  
-}
-
-
-intgo _wrap_log_flush_raw(motet_log_t *_swig_go_0) {
-  motet_log_t *arg1 = (motet_log_t *) 0 ;
-  int32_t result;
-  intgo _swig_go_result;
-  
-  arg1 = *(motet_log_t **)&_swig_go_0; 
-  
-  result = (int32_t)motet_log_flush(arg1);
-  _swig_go_result = result; 
-  return _swig_go_result;
-}
-
-
-void _wrap_log_close_raw(motet_log_t *_swig_go_0) {
-  motet_log_t *arg1 = (motet_log_t *) 0 ;
-  
-  arg1 = *(motet_log_t **)&_swig_go_0; 
-  
-  motet_log_close(arg1);
-  
-}
-
-
-void _wrap_log_free_raw(motet_log_t *_swig_go_0) {
-  motet_log_t *arg1 = (motet_log_t *) 0 ;
-  
-  arg1 = *(motet_log_t **)&_swig_go_0; 
-  
-  motet_log_free(arg1);
-  
-}
-
-
 motet_error_t *_wrap_system_start_raw(motet_config_t *_swig_go_0, motet_system_t **_swig_go_1) {
   motet_config_t *arg1 = (motet_config_t *) 0 ;
   motet_system_t **arg2 = (motet_system_t **) 0 ;
@@ -951,6 +752,225 @@ long long _wrap_system_publish_raw(motet_system_t *_swig_go_0, motet_ref_t *_swi
   result = (int64_t)motet_system_publish(arg1,(struct motet_ref const *)arg2,arg3,(unsigned char const *)arg4,arg5,(unsigned char const *)arg6,arg7);
   _swig_go_result = result; 
   return _swig_go_result;
+}
+
+
+motet_log_t *_wrap_log_new_raw() {
+  motet_log_t *result = 0 ;
+  motet_log_t *_swig_go_result;
+  
+  
+  result = (motet_log_t *)motet_log_new();
+  *(motet_log_t **)&_swig_go_result = (motet_log_t *)result; 
+  return _swig_go_result;
+}
+
+
+motet_error_t *_wrap_config_set_log_raw(motet_config_t *_swig_go_0, motet_log_t *_swig_go_1) {
+  motet_config_t *arg1 = (motet_config_t *) 0 ;
+  motet_log_t *arg2 = (motet_log_t *) 0 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_config_t **)&_swig_go_0; 
+  arg2 = *(motet_log_t **)&_swig_go_1; 
+  
+  result = (motet_error_t *)motet_config_set_log(arg1,arg2);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  return _swig_go_result;
+}
+
+
+void _wrap_log_add_raw(motet_log_t *_swig_go_0, intgo _swig_go_1, _gostring_ _swig_go_2, _gostring_ _swig_go_3, _gostring_ _swig_go_4, long long _swig_go_5) {
+  motet_log_t *arg1 = (motet_log_t *) 0 ;
+  int32_t arg2 ;
+  char *arg3 = (char *) 0 ;
+  char *arg4 = (char *) 0 ;
+  char *arg5 = (char *) 0 ;
+  int64_t arg6 ;
+  
+  arg1 = *(motet_log_t **)&_swig_go_0; 
+  arg2 = (int32_t)_swig_go_1; 
+  
+  arg3 = (char *)malloc(_swig_go_2.n + 1);
+  memcpy(arg3, _swig_go_2.p, _swig_go_2.n);
+  arg3[_swig_go_2.n] = '\0';
+  
+  
+  arg4 = (char *)malloc(_swig_go_3.n + 1);
+  memcpy(arg4, _swig_go_3.p, _swig_go_3.n);
+  arg4[_swig_go_3.n] = '\0';
+  
+  
+  arg5 = (char *)malloc(_swig_go_4.n + 1);
+  memcpy(arg5, _swig_go_4.p, _swig_go_4.n);
+  arg5[_swig_go_4.n] = '\0';
+  
+  arg6 = (int64_t)_swig_go_5; 
+  
+  motet_log_add(arg1,arg2,(char const *)arg3,(char const *)arg4,(char const *)arg5,arg6);
+  
+  free(arg3); 
+  free(arg4); 
+  free(arg5); 
+}
+
+
+intgo _wrap_log_admit_stack_trace_raw(motet_system_t *_swig_go_0, _gostring_ _swig_go_1) {
+  motet_system_t *arg1 = (motet_system_t *) 0 ;
+  char *arg2 = (char *) 0 ;
+  int32_t result;
+  intgo _swig_go_result;
+  
+  arg1 = *(motet_system_t **)&_swig_go_0; 
+  
+  arg2 = (char *)malloc(_swig_go_1.n + 1);
+  memcpy(arg2, _swig_go_1.p, _swig_go_1.n);
+  arg2[_swig_go_1.n] = '\0';
+  
+  
+  result = (int32_t)motet_log_admit_stack_trace((struct motet_system const *)arg1,(char const *)arg2);
+  _swig_go_result = result; 
+  free(arg2); 
+  return _swig_go_result;
+}
+
+
+motet_error_t *_wrap_log_take_raw(motet_log_t *_swig_go_0, long long _swig_go_1, motet_log_line_t **_swig_go_2) {
+  motet_log_t *arg1 = (motet_log_t *) 0 ;
+  int64_t arg2 ;
+  motet_log_line_t **arg3 = (motet_log_line_t **) 0 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_log_t **)&_swig_go_0; 
+  arg2 = (int64_t)_swig_go_1; 
+  arg3 = *(motet_log_line_t ***)&_swig_go_2; 
+  
+  result = (motet_error_t *)motet_log_take(arg1,arg2,arg3);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  return _swig_go_result;
+}
+
+
+intgo _wrap_log_line_level_raw(motet_log_line_t *_swig_go_0) {
+  motet_log_line_t *arg1 = (motet_log_line_t *) 0 ;
+  int32_t result;
+  intgo _swig_go_result;
+  
+  arg1 = *(motet_log_line_t **)&_swig_go_0; 
+  
+  result = (int32_t)motet_log_line_level((struct motet_log_line const *)arg1);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+long long _wrap_log_line_time_raw(motet_log_line_t *_swig_go_0) {
+  motet_log_line_t *arg1 = (motet_log_line_t *) 0 ;
+  int64_t result;
+  long long _swig_go_result;
+  
+  arg1 = *(motet_log_line_t **)&_swig_go_0; 
+  
+  result = (int64_t)motet_log_line_time((struct motet_log_line const *)arg1);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+_gostring_ _wrap_log_line_system_raw(motet_log_line_t *_swig_go_0) {
+  motet_log_line_t *arg1 = (motet_log_line_t *) 0 ;
+  char *result = 0 ;
+  _gostring_ _swig_go_result;
+  
+  arg1 = *(motet_log_line_t **)&_swig_go_0; 
+  
+  result = (char *)motet_log_line_system((struct motet_log_line const *)arg1);
+  _swig_go_result = Swig_AllocateString((char*)result, result ? strlen((char*)result) : 0); 
+  return _swig_go_result;
+}
+
+
+_gostring_ _wrap_log_line_text_raw(motet_log_line_t *_swig_go_0) {
+  motet_log_line_t *arg1 = (motet_log_line_t *) 0 ;
+  char *result = 0 ;
+  _gostring_ _swig_go_result;
+  
+  arg1 = *(motet_log_line_t **)&_swig_go_0; 
+  
+  result = (char *)motet_log_line_text((struct motet_log_line const *)arg1);
+  _swig_go_result = Swig_AllocateString((char*)result, result ? strlen((char*)result) : 0); 
+  return _swig_go_result;
+}
+
+
+_gostring_ _wrap_log_line_category_raw(motet_log_line_t *_swig_go_0) {
+  motet_log_line_t *arg1 = (motet_log_line_t *) 0 ;
+  char *result = 0 ;
+  _gostring_ _swig_go_result;
+  
+  arg1 = *(motet_log_line_t **)&_swig_go_0; 
+  
+  result = (char *)motet_log_line_category((struct motet_log_line const *)arg1);
+  _swig_go_result = Swig_AllocateString((char*)result, result ? strlen((char*)result) : 0); 
+  return _swig_go_result;
+}
+
+
+long long _wrap_log_line_tag_raw(motet_log_line_t *_swig_go_0) {
+  motet_log_line_t *arg1 = (motet_log_line_t *) 0 ;
+  int64_t result;
+  long long _swig_go_result;
+  
+  arg1 = *(motet_log_line_t **)&_swig_go_0; 
+  
+  result = (int64_t)motet_log_line_tag((struct motet_log_line const *)arg1);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+void _wrap_log_line_free_raw(motet_log_line_t *_swig_go_0) {
+  motet_log_line_t *arg1 = (motet_log_line_t *) 0 ;
+  
+  arg1 = *(motet_log_line_t **)&_swig_go_0; 
+  
+  motet_log_line_free(arg1);
+  
+}
+
+
+intgo _wrap_log_flush_raw(motet_log_t *_swig_go_0) {
+  motet_log_t *arg1 = (motet_log_t *) 0 ;
+  int32_t result;
+  intgo _swig_go_result;
+  
+  arg1 = *(motet_log_t **)&_swig_go_0; 
+  
+  result = (int32_t)motet_log_flush(arg1);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+void _wrap_log_close_raw(motet_log_t *_swig_go_0) {
+  motet_log_t *arg1 = (motet_log_t *) 0 ;
+  
+  arg1 = *(motet_log_t **)&_swig_go_0; 
+  
+  motet_log_close(arg1);
+  
+}
+
+
+void _wrap_log_free_raw(motet_log_t *_swig_go_0) {
+  motet_log_t *arg1 = (motet_log_t *) 0 ;
+  
+  arg1 = *(motet_log_t **)&_swig_go_0; 
+  
+  motet_log_free(arg1);
+  
 }
 
 
@@ -1475,6 +1495,87 @@ void _wrap_future_free_raw(motet_future_t *_swig_go_0) {
 }
 
 
+intgo _wrap_call_status_raw(motet_ref_t *_swig_go_0) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  int32_t result;
+  intgo _swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  
+  result = (int32_t)motet_call_status((struct motet_ref const *)arg1);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+long long _wrap_call_time_left_raw(motet_ref_t *_swig_go_0) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  int64_t result;
+  long long _swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  
+  result = (int64_t)motet_call_time_left((struct motet_ref const *)arg1);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+intgo _wrap_call_is_stream_raw(motet_ref_t *_swig_go_0) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  int32_t result;
+  intgo _swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  
+  result = (int32_t)motet_call_is_stream((struct motet_ref const *)arg1);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+intgo _wrap_call_send_raw(motet_ref_t *_swig_go_0, motet_ref_t *_swig_go_1, intgo _swig_go_2, _goslice_ _swig_go_3, _goslice_ _swig_go_4) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  motet_ref_t *arg2 = (motet_ref_t *) 0 ;
+  motet_type_t arg3 ;
+  uint8_t *arg4 = (uint8_t *) 0 ;
+  size_t arg5 ;
+  uint8_t *arg6 = (uint8_t *) 0 ;
+  size_t arg7 ;
+  int32_t result;
+  intgo _swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = *(motet_ref_t **)&_swig_go_1; 
+  arg3 = (motet_type_t)_swig_go_2; 
+  
+  arg4 = (uint8_t *)_swig_go_3.array;
+  arg5 = (size_t)_swig_go_3.len;
+  
+  
+  arg6 = (uint8_t *)_swig_go_4.array;
+  arg7 = (size_t)_swig_go_4.len;
+  
+  
+  result = (int32_t)motet_call_send((struct motet_ref const *)arg1,(struct motet_ref const *)arg2,arg3,(unsigned char const *)arg4,arg5,(unsigned char const *)arg6,arg7);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+intgo _wrap_call_finish_raw(motet_ref_t *_swig_go_0) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  int32_t result;
+  intgo _swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  
+  result = (int32_t)motet_call_finish((struct motet_ref const *)arg1);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
 motet_props_t *_wrap_props_of_type_raw(_gostring_ _swig_go_0, _goslice_ _swig_go_1) {
   char *arg1 = (char *) 0 ;
   uint8_t *arg2 = (uint8_t *) 0 ;
@@ -1781,6 +1882,23 @@ intgo _wrap_ref_interrupted_raw(motet_ref_t *_swig_go_0) {
 }
 
 
+intgo _wrap_call_begin_raw(motet_ref_t *_swig_go_0, motet_ref_t *_swig_go_1, intgo _swig_go_2) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  motet_ref_t *arg2 = (motet_ref_t *) 0 ;
+  motet_type_t arg3 ;
+  int32_t result;
+  intgo _swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = *(motet_ref_t **)&_swig_go_1; 
+  arg3 = (motet_type_t)_swig_go_2; 
+  
+  result = (int32_t)motet_call_begin((struct motet_ref const *)arg1,(struct motet_ref const *)arg2,arg3);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
 intgo _wrap_dispatcher_unhandled_raw(motet_dispatcher_t *_swig_go_0, long long _swig_go_1, intgo _swig_go_2, _gostring_ _swig_go_3) {
   motet_dispatcher_t *arg1 = (motet_dispatcher_t *) 0 ;
   uint64_t arg2 ;
@@ -1996,7 +2114,7 @@ intgo _wrap_dispatcher_answer_raw(motet_dispatcher_t *_swig_go_0, long long _swi
 }
 
 
-intgo _wrap_dispatcher_ask_raw(motet_dispatcher_t *_swig_go_0, motet_ref_t *_swig_go_1, long long _swig_go_2, intgo _swig_go_3, _goslice_ _swig_go_4, long long _swig_go_5, _goslice_ _swig_go_6) {
+intgo _wrap_dispatcher_ask_raw(motet_dispatcher_t *_swig_go_0, motet_ref_t *_swig_go_1, long long _swig_go_2, intgo _swig_go_3, _goslice_ _swig_go_4, long long _swig_go_5, motet_ref_t *_swig_go_6, _goslice_ _swig_go_7) {
   motet_dispatcher_t *arg1 = (motet_dispatcher_t *) 0 ;
   motet_ref_t *arg2 = (motet_ref_t *) 0 ;
   uint64_t arg3 ;
@@ -2004,8 +2122,9 @@ intgo _wrap_dispatcher_ask_raw(motet_dispatcher_t *_swig_go_0, motet_ref_t *_swi
   uint8_t *arg5 = (uint8_t *) 0 ;
   size_t arg6 ;
   int64_t arg7 ;
-  uint8_t *arg8 = (uint8_t *) 0 ;
-  size_t arg9 ;
+  motet_ref_t *arg8 = (motet_ref_t *) 0 ;
+  uint8_t *arg9 = (uint8_t *) 0 ;
+  size_t arg10 ;
   int32_t result;
   intgo _swig_go_result;
   
@@ -2018,14 +2137,99 @@ intgo _wrap_dispatcher_ask_raw(motet_dispatcher_t *_swig_go_0, motet_ref_t *_swi
   arg6 = (size_t)_swig_go_4.len;
   
   arg7 = (int64_t)_swig_go_5; 
+  arg8 = *(motet_ref_t **)&_swig_go_6; 
   
-  arg8 = (uint8_t *)_swig_go_6.array;
-  arg9 = (size_t)_swig_go_6.len;
+  arg9 = (uint8_t *)_swig_go_7.array;
+  arg10 = (size_t)_swig_go_7.len;
   
   
-  result = (int32_t)motet_dispatcher_ask(arg1,(struct motet_ref const *)arg2,arg3,arg4,(unsigned char const *)arg5,arg6,arg7,(unsigned char const *)arg8,arg9);
+  result = (int32_t)motet_dispatcher_ask(arg1,(struct motet_ref const *)arg2,arg3,arg4,(unsigned char const *)arg5,arg6,arg7,(struct motet_ref const *)arg8,(unsigned char const *)arg9,arg10);
   _swig_go_result = result; 
   return _swig_go_result;
+}
+
+
+intgo _wrap_dispatcher_stream_raw(motet_dispatcher_t *_swig_go_0, motet_ref_t *_swig_go_1, long long _swig_go_2, intgo _swig_go_3, _goslice_ _swig_go_4, long long _swig_go_5, long long _swig_go_6, long long _swig_go_7, motet_ref_t *_swig_go_8, _goslice_ _swig_go_9) {
+  motet_dispatcher_t *arg1 = (motet_dispatcher_t *) 0 ;
+  motet_ref_t *arg2 = (motet_ref_t *) 0 ;
+  uint64_t arg3 ;
+  motet_type_t arg4 ;
+  uint8_t *arg5 = (uint8_t *) 0 ;
+  size_t arg6 ;
+  int64_t arg7 ;
+  int64_t arg8 ;
+  int64_t arg9 ;
+  motet_ref_t *arg10 = (motet_ref_t *) 0 ;
+  uint8_t *arg11 = (uint8_t *) 0 ;
+  size_t arg12 ;
+  int32_t result;
+  intgo _swig_go_result;
+  
+  arg1 = *(motet_dispatcher_t **)&_swig_go_0; 
+  arg2 = *(motet_ref_t **)&_swig_go_1; 
+  arg3 = (uint64_t)_swig_go_2; 
+  arg4 = (motet_type_t)_swig_go_3; 
+  
+  arg5 = (uint8_t *)_swig_go_4.array;
+  arg6 = (size_t)_swig_go_4.len;
+  
+  arg7 = (int64_t)_swig_go_5; 
+  arg8 = (int64_t)_swig_go_6; 
+  arg9 = (int64_t)_swig_go_7; 
+  arg10 = *(motet_ref_t **)&_swig_go_8; 
+  
+  arg11 = (uint8_t *)_swig_go_9.array;
+  arg12 = (size_t)_swig_go_9.len;
+  
+  
+  result = (int32_t)motet_dispatcher_stream(arg1,(struct motet_ref const *)arg2,arg3,arg4,(unsigned char const *)arg5,arg6,arg7,arg8,arg9,(struct motet_ref const *)arg10,(unsigned char const *)arg11,arg12);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+void _wrap_dispatcher_read_raw(motet_dispatcher_t *_swig_go_0, long long _swig_go_1, long long _swig_go_2) {
+  motet_dispatcher_t *arg1 = (motet_dispatcher_t *) 0 ;
+  uint64_t arg2 ;
+  int64_t arg3 ;
+  
+  arg1 = *(motet_dispatcher_t **)&_swig_go_0; 
+  arg2 = (uint64_t)_swig_go_1; 
+  arg3 = (int64_t)_swig_go_2; 
+  
+  motet_dispatcher_read(arg1,arg2,arg3);
+  
+}
+
+
+intgo _wrap_dispatcher_wait_raw(motet_dispatcher_t *_swig_go_0, motet_ref_t *_swig_go_1, long long _swig_go_2, intgo _swig_go_3) {
+  motet_dispatcher_t *arg1 = (motet_dispatcher_t *) 0 ;
+  motet_ref_t *arg2 = (motet_ref_t *) 0 ;
+  uint64_t arg3 ;
+  int32_t arg4 ;
+  int32_t result;
+  intgo _swig_go_result;
+  
+  arg1 = *(motet_dispatcher_t **)&_swig_go_0; 
+  arg2 = *(motet_ref_t **)&_swig_go_1; 
+  arg3 = (uint64_t)_swig_go_2; 
+  arg4 = (int32_t)_swig_go_3; 
+  
+  result = (int32_t)motet_dispatcher_wait(arg1,(struct motet_ref const *)arg2,arg3,arg4);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+void _wrap_dispatcher_cancel_raw(motet_dispatcher_t *_swig_go_0, long long _swig_go_1) {
+  motet_dispatcher_t *arg1 = (motet_dispatcher_t *) 0 ;
+  uint64_t arg2 ;
+  
+  arg1 = *(motet_dispatcher_t **)&_swig_go_0; 
+  arg2 = (uint64_t)_swig_go_1; 
+  
+  motet_dispatcher_cancel(arg1,arg2);
+  
 }
 
 
@@ -2436,14 +2640,15 @@ intgo _wrap_direct_stash_raw(motet_ref_t *_swig_go_0, motet_ref_t *_swig_go_1, i
 }
 
 
-motet_error_t *_wrap_direct_ask_raw(motet_dispatcher_t *_swig_go_0, motet_ref_t *_swig_go_1, long long _swig_go_2, intgo _swig_go_3, long long _swig_go_4, long long _swig_go_5, motet_ref_t **_swig_go_6) {
+motet_error_t *_wrap_direct_ask_raw(motet_dispatcher_t *_swig_go_0, motet_ref_t *_swig_go_1, long long _swig_go_2, intgo _swig_go_3, long long _swig_go_4, long long _swig_go_5, motet_ref_t *_swig_go_6, motet_ref_t **_swig_go_7) {
   motet_dispatcher_t *arg1 = (motet_dispatcher_t *) 0 ;
   motet_ref_t *arg2 = (motet_ref_t *) 0 ;
   uint64_t arg3 ;
   motet_type_t arg4 ;
   int64_t arg5 ;
   int64_t arg6 ;
-  motet_ref_t **arg7 = (motet_ref_t **) 0 ;
+  motet_ref_t *arg7 = (motet_ref_t *) 0 ;
+  motet_ref_t **arg8 = (motet_ref_t **) 0 ;
   motet_error_t *result = 0 ;
   motet_error_t *_swig_go_result;
   
@@ -2453,9 +2658,10 @@ motet_error_t *_wrap_direct_ask_raw(motet_dispatcher_t *_swig_go_0, motet_ref_t 
   arg4 = (motet_type_t)_swig_go_3; 
   arg5 = (int64_t)_swig_go_4; 
   arg6 = (int64_t)_swig_go_5; 
-  arg7 = *(motet_ref_t ***)&_swig_go_6; 
+  arg7 = *(motet_ref_t **)&_swig_go_6; 
+  arg8 = *(motet_ref_t ***)&_swig_go_7; 
   
-  result = (motet_error_t *)motet_direct_ask(arg1,(struct motet_ref const *)arg2,arg3,arg4,arg5,arg6,arg7);
+  result = (motet_error_t *)motet_direct_ask(arg1,(struct motet_ref const *)arg2,arg3,arg4,arg5,arg6,(struct motet_ref const *)arg7,arg8);
   *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
   return _swig_go_result;
 }
@@ -2521,6 +2727,124 @@ intgo _wrap_direct_fail_raw(motet_dispatcher_t *_swig_go_0, long long _swig_go_1
   result = (int32_t)motet_direct_fail(arg1,arg2,arg3,arg4,(char const *)arg5,(struct motet_ref const *)arg6,arg7,(unsigned char const *)arg8,arg9,(unsigned char const *)arg10,arg11);
   _swig_go_result = result; 
   free(arg5); 
+  return _swig_go_result;
+}
+
+
+intgo _wrap_METER_WAITING_raw() {
+  int result;
+  intgo _swig_go_result;
+  
+  
+  result = (int)((-1));
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+long long _wrap_meter_open_raw(motet_dispatcher_t *_swig_go_0) {
+  motet_dispatcher_t *arg1 = (motet_dispatcher_t *) 0 ;
+  uint64_t result;
+  long long _swig_go_result;
+  
+  arg1 = *(motet_dispatcher_t **)&_swig_go_0; 
+  
+  result = (uint64_t)motet_meter_open(arg1);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+void _wrap_meter_close_raw(long long _swig_go_0) {
+  uint64_t arg1 ;
+  
+  arg1 = (uint64_t)_swig_go_0; 
+  
+  motet_meter_close(arg1);
+  
+}
+
+
+intgo _wrap_meter_group_raw(motet_ref_t *_swig_go_0) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  int32_t result;
+  intgo _swig_go_result;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  
+  result = (int32_t)motet_meter_group((struct motet_ref const *)arg1);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+void _wrap_meter_record_raw(long long _swig_go_0, motet_ref_t *_swig_go_1, long long _swig_go_2) {
+  uint64_t arg1 ;
+  motet_ref_t *arg2 = (motet_ref_t *) 0 ;
+  int64_t arg3 ;
+  
+  arg1 = (uint64_t)_swig_go_0; 
+  arg2 = *(motet_ref_t **)&_swig_go_1; 
+  arg3 = (int64_t)_swig_go_2; 
+  
+  motet_meter_record(arg1,(struct motet_ref const *)arg2,arg3);
+  
+}
+
+
+void _wrap_meter_describe_raw(long long _swig_go_0, long long _swig_go_1, _gostring_ _swig_go_2) {
+  uint64_t arg1 ;
+  uint64_t arg2 ;
+  char *arg3 = (char *) 0 ;
+  
+  arg1 = (uint64_t)_swig_go_0; 
+  arg2 = (uint64_t)_swig_go_1; 
+  
+  arg3 = (char *)malloc(_swig_go_2.n + 1);
+  memcpy(arg3, _swig_go_2.p, _swig_go_2.n);
+  arg3[_swig_go_2.n] = '\0';
+  
+  
+  motet_meter_describe(arg1,arg2,(char const *)arg3);
+  
+  free(arg3); 
+}
+
+
+void _wrap_meter_backlog_raw(motet_ref_t *_swig_go_0, long long _swig_go_1) {
+  motet_ref_t *arg1 = (motet_ref_t *) 0 ;
+  int64_t arg2 ;
+  
+  arg1 = *(motet_ref_t **)&_swig_go_0; 
+  arg2 = (int64_t)_swig_go_1; 
+  
+  motet_meter_backlog((struct motet_ref const *)arg1,arg2);
+  
+}
+
+
+long long _wrap_console_snapshot_raw(motet_system_t *_swig_go_0, _gostring_ _swig_go_1, _goslice_ _swig_go_2) {
+  motet_system_t *arg1 = (motet_system_t *) 0 ;
+  char *arg2 = (char *) 0 ;
+  char *arg3 = (char *) 0 ;
+  size_t arg4 ;
+  int64_t result;
+  long long _swig_go_result;
+  
+  arg1 = *(motet_system_t **)&_swig_go_0; 
+  
+  arg2 = (char *)malloc(_swig_go_1.n + 1);
+  memcpy(arg2, _swig_go_1.p, _swig_go_1.n);
+  arg2[_swig_go_1.n] = '\0';
+  
+  
+  arg3 = (char *)_swig_go_2.array;
+  arg4 = (size_t)_swig_go_2.len;
+  
+  
+  result = (int64_t)motet_console_snapshot(arg1,(char const *)arg2,arg3,arg4);
+  _swig_go_result = result; 
+  free(arg2); 
   return _swig_go_result;
 }
 

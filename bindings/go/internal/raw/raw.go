@@ -39,232 +39,257 @@ typedef _gostring_ swig_type_9;
 typedef long long swig_type_10;
 typedef _gostring_ swig_type_11;
 typedef _gostring_ swig_type_12;
-typedef _gostring_ swig_type_13;
-typedef _gostring_ swig_type_14;
-typedef _gostring_ swig_type_15;
-typedef long long swig_type_16;
+typedef long long swig_type_13;
+typedef long long swig_type_14;
+typedef long long swig_type_15;
+typedef _goslice_ swig_type_16;
 typedef long long swig_type_17;
-typedef long long swig_type_18;
+typedef _gostring_ swig_type_18;
 typedef _gostring_ swig_type_19;
 typedef _gostring_ swig_type_20;
-typedef _gostring_ swig_type_21;
-typedef long long swig_type_22;
+typedef long long swig_type_21;
+typedef _gostring_ swig_type_22;
 typedef long long swig_type_23;
-typedef long long swig_type_24;
-typedef long long swig_type_25;
-typedef _goslice_ swig_type_26;
-typedef long long swig_type_27;
+typedef _goslice_ swig_type_24;
+typedef _gostring_ swig_type_25;
+typedef _gostring_ swig_type_26;
+typedef _gostring_ swig_type_27;
 typedef _gostring_ swig_type_28;
-typedef _gostring_ swig_type_29;
-typedef _gostring_ swig_type_30;
-typedef long long swig_type_31;
+typedef long long swig_type_29;
+typedef _goslice_ swig_type_30;
+typedef _goslice_ swig_type_31;
 typedef _gostring_ swig_type_32;
-typedef long long swig_type_33;
-typedef _goslice_ swig_type_34;
-typedef _gostring_ swig_type_35;
+typedef _gostring_ swig_type_33;
+typedef _gostring_ swig_type_34;
+typedef long long swig_type_35;
 typedef _gostring_ swig_type_36;
-typedef _gostring_ swig_type_37;
-typedef _gostring_ swig_type_38;
-typedef long long swig_type_39;
-typedef _goslice_ swig_type_40;
-typedef _goslice_ swig_type_41;
+typedef long long swig_type_37;
+typedef long long swig_type_38;
+typedef _gostring_ swig_type_39;
+typedef _gostring_ swig_type_40;
+typedef _gostring_ swig_type_41;
 typedef long long swig_type_42;
-typedef _goslice_ swig_type_43;
-typedef long long swig_type_44;
-typedef _goslice_ swig_type_45;
-typedef long long swig_type_46;
-typedef _goslice_ swig_type_47;
+typedef long long swig_type_43;
+typedef _goslice_ swig_type_44;
+typedef long long swig_type_45;
+typedef _goslice_ swig_type_46;
+typedef long long swig_type_47;
 typedef _goslice_ swig_type_48;
 typedef _goslice_ swig_type_49;
 typedef _goslice_ swig_type_50;
-typedef long long swig_type_51;
+typedef _goslice_ swig_type_51;
 typedef long long swig_type_52;
 typedef long long swig_type_53;
-typedef _goslice_ swig_type_54;
-typedef long long swig_type_55;
-typedef _gostring_ swig_type_56;
+typedef long long swig_type_54;
+typedef _goslice_ swig_type_55;
+typedef long long swig_type_56;
 typedef _gostring_ swig_type_57;
-typedef _goslice_ swig_type_58;
+typedef _gostring_ swig_type_58;
 typedef _goslice_ swig_type_59;
-typedef long long swig_type_60;
-typedef _gostring_ swig_type_61;
+typedef _goslice_ swig_type_60;
+typedef long long swig_type_61;
 typedef _gostring_ swig_type_62;
-typedef _goslice_ swig_type_63;
-typedef _gostring_ swig_type_64;
+typedef _gostring_ swig_type_63;
+typedef _goslice_ swig_type_64;
 typedef _gostring_ swig_type_65;
-typedef _goslice_ swig_type_66;
-typedef long long swig_type_67;
-typedef _goslice_ swig_type_68;
-typedef _gostring_ swig_type_69;
-typedef _goslice_ swig_type_70;
-typedef _gostring_ swig_type_71;
-typedef _gostring_ swig_type_72;
+typedef _gostring_ swig_type_66;
+typedef _goslice_ swig_type_67;
+typedef long long swig_type_68;
+typedef _goslice_ swig_type_69;
+typedef long long swig_type_70;
+typedef _goslice_ swig_type_71;
+typedef _goslice_ swig_type_72;
 typedef _gostring_ swig_type_73;
-typedef _gostring_ swig_type_74;
-typedef _goslice_ swig_type_75;
+typedef _goslice_ swig_type_74;
+typedef _gostring_ swig_type_75;
 typedef _gostring_ swig_type_76;
-typedef long long swig_type_77;
-typedef _goslice_ swig_type_78;
-typedef long long swig_type_79;
-typedef long long swig_type_80;
+typedef _gostring_ swig_type_77;
+typedef _gostring_ swig_type_78;
+typedef _goslice_ swig_type_79;
+typedef _gostring_ swig_type_80;
 typedef long long swig_type_81;
-typedef long long swig_type_82;
+typedef _goslice_ swig_type_82;
 typedef long long swig_type_83;
-typedef _gostring_ swig_type_84;
+typedef long long swig_type_84;
 typedef long long swig_type_85;
-typedef _gostring_ swig_type_86;
-typedef _goslice_ swig_type_87;
-typedef long long swig_type_88;
-typedef _goslice_ swig_type_89;
-typedef _goslice_ swig_type_90;
-typedef long long swig_type_91;
+typedef long long swig_type_86;
+typedef long long swig_type_87;
+typedef _gostring_ swig_type_88;
+typedef long long swig_type_89;
+typedef _gostring_ swig_type_90;
+typedef _goslice_ swig_type_91;
 typedef long long swig_type_92;
-typedef long long swig_type_93;
-typedef long long swig_type_94;
+typedef _goslice_ swig_type_93;
+typedef _goslice_ swig_type_94;
 typedef long long swig_type_95;
 typedef long long swig_type_96;
-typedef _goslice_ swig_type_97;
-typedef _goslice_ swig_type_98;
+typedef long long swig_type_97;
+typedef long long swig_type_98;
 typedef long long swig_type_99;
 typedef long long swig_type_100;
-typedef long long swig_type_101;
-typedef long long swig_type_102;
-typedef _goslice_ swig_type_103;
+typedef _goslice_ swig_type_101;
+typedef _goslice_ swig_type_102;
+typedef long long swig_type_103;
 typedef long long swig_type_104;
 typedef long long swig_type_105;
 typedef long long swig_type_106;
-typedef long long swig_type_107;
+typedef _goslice_ swig_type_107;
 typedef long long swig_type_108;
-typedef _gostring_ swig_type_109;
+typedef long long swig_type_109;
 typedef long long swig_type_110;
-typedef _goslice_ swig_type_111;
+typedef long long swig_type_111;
 typedef long long swig_type_112;
-typedef _goslice_ swig_type_113;
+typedef _gostring_ swig_type_113;
 typedef long long swig_type_114;
-typedef long long swig_type_115;
+typedef _goslice_ swig_type_115;
 typedef long long swig_type_116;
-typedef long long swig_type_117;
-typedef _goslice_ swig_type_118;
-typedef long long swig_type_119;
-typedef _goslice_ swig_type_120;
+typedef _goslice_ swig_type_117;
+typedef long long swig_type_118;
+typedef _goslice_ swig_type_119;
+typedef long long swig_type_120;
 typedef long long swig_type_121;
 typedef long long swig_type_122;
-typedef long long swig_type_123;
+typedef _goslice_ swig_type_123;
 typedef long long swig_type_124;
 typedef long long swig_type_125;
 typedef long long swig_type_126;
 typedef long long swig_type_127;
-typedef _goslice_ swig_type_128;
+typedef long long swig_type_128;
 typedef long long swig_type_129;
-typedef _goslice_ swig_type_130;
+typedef long long swig_type_130;
 typedef long long swig_type_131;
-typedef long long swig_type_132;
+typedef _goslice_ swig_type_132;
 typedef long long swig_type_133;
-typedef _gostring_ swig_type_134;
-typedef _goslice_ swig_type_135;
-typedef _goslice_ swig_type_136;
-typedef _goslice_ swig_type_137;
-typedef _goslice_ swig_type_138;
-typedef _goslice_ swig_type_139;
-typedef _goslice_ swig_type_140;
+typedef _goslice_ swig_type_134;
+typedef long long swig_type_135;
+typedef long long swig_type_136;
+typedef long long swig_type_137;
+typedef long long swig_type_138;
+typedef long long swig_type_139;
+typedef long long swig_type_140;
 typedef long long swig_type_141;
-typedef long long swig_type_142;
+typedef _goslice_ swig_type_142;
 typedef long long swig_type_143;
-typedef long long swig_type_144;
+typedef _goslice_ swig_type_144;
 typedef long long swig_type_145;
-typedef _gostring_ swig_type_146;
-typedef _goslice_ swig_type_147;
-typedef _goslice_ swig_type_148;
-typedef _gostring_ swig_type_149;
-typedef _gostring_ swig_type_150;
-typedef long long swig_type_151;
-typedef _gostring_ swig_type_152;
-typedef long long swig_type_153;
-typedef _gostring_ swig_type_154;
+typedef long long swig_type_146;
+typedef long long swig_type_147;
+typedef _gostring_ swig_type_148;
+typedef _goslice_ swig_type_149;
+typedef _goslice_ swig_type_150;
+typedef _goslice_ swig_type_151;
+typedef _goslice_ swig_type_152;
+typedef _goslice_ swig_type_153;
+typedef _goslice_ swig_type_154;
 typedef long long swig_type_155;
-typedef _gostring_ swig_type_156;
-typedef _gostring_ swig_type_157;
-typedef _gostring_ swig_type_158;
-typedef _gostring_ swig_type_159;
-typedef long long swig_type_160;
-typedef _gostring_ swig_type_161;
+typedef long long swig_type_156;
+typedef long long swig_type_157;
+typedef long long swig_type_158;
+typedef long long swig_type_159;
+typedef _gostring_ swig_type_160;
+typedef _goslice_ swig_type_161;
 typedef _goslice_ swig_type_162;
-typedef _gostring_ swig_type_163;
+typedef long long swig_type_163;
 typedef long long swig_type_164;
-typedef _gostring_ swig_type_165;
+typedef long long swig_type_165;
 typedef long long swig_type_166;
-typedef _gostring_ swig_type_167;
+typedef long long swig_type_167;
 typedef long long swig_type_168;
 typedef _gostring_ swig_type_169;
 typedef long long swig_type_170;
 typedef long long swig_type_171;
-typedef long long swig_type_172;
-typedef long long swig_type_173;
+typedef _gostring_ swig_type_172;
+typedef _goslice_ swig_type_173;
 typedef _gostring_ swig_type_174;
-typedef long long swig_type_175;
+typedef _gostring_ swig_type_175;
 typedef long long swig_type_176;
-typedef long long swig_type_177;
+typedef _gostring_ swig_type_177;
 typedef long long swig_type_178;
 typedef _gostring_ swig_type_179;
 typedef long long swig_type_180;
-typedef long long swig_type_181;
-typedef long long swig_type_182;
+typedef _gostring_ swig_type_181;
+typedef _gostring_ swig_type_182;
 typedef _gostring_ swig_type_183;
 typedef _gostring_ swig_type_184;
 typedef long long swig_type_185;
 typedef _gostring_ swig_type_186;
-typedef long long swig_type_187;
+typedef _goslice_ swig_type_187;
 typedef _gostring_ swig_type_188;
 typedef long long swig_type_189;
 typedef _gostring_ swig_type_190;
 typedef long long swig_type_191;
 typedef _gostring_ swig_type_192;
-typedef _gostring_ swig_type_193;
+typedef long long swig_type_193;
 typedef _gostring_ swig_type_194;
-typedef _gostring_ swig_type_195;
+typedef long long swig_type_195;
 typedef long long swig_type_196;
 typedef long long swig_type_197;
 typedef long long swig_type_198;
-typedef long long swig_type_199;
-typedef _gostring_ swig_type_200;
+typedef _gostring_ swig_type_199;
+typedef long long swig_type_200;
 typedef long long swig_type_201;
-typedef _gostring_ swig_type_202;
+typedef long long swig_type_202;
 typedef long long swig_type_203;
-typedef long long swig_type_204;
+typedef _gostring_ swig_type_204;
 typedef long long swig_type_205;
 typedef long long swig_type_206;
 typedef long long swig_type_207;
-typedef long long swig_type_208;
+typedef _gostring_ swig_type_208;
 typedef _gostring_ swig_type_209;
-typedef _gostring_ swig_type_210;
-typedef _goslice_ swig_type_211;
-typedef _gostring_ swig_type_212;
+typedef long long swig_type_210;
+typedef _gostring_ swig_type_211;
+typedef long long swig_type_212;
 typedef _gostring_ swig_type_213;
-typedef _gostring_ swig_type_214;
+typedef long long swig_type_214;
 typedef _gostring_ swig_type_215;
-typedef _gostring_ swig_type_216;
+typedef long long swig_type_216;
 typedef _gostring_ swig_type_217;
-typedef _goslice_ swig_type_218;
+typedef _gostring_ swig_type_218;
 typedef _gostring_ swig_type_219;
-typedef _goslice_ swig_type_220;
+typedef _gostring_ swig_type_220;
 typedef long long swig_type_221;
-typedef _goslice_ swig_type_222;
-typedef _goslice_ swig_type_223;
+typedef long long swig_type_222;
+typedef long long swig_type_223;
 typedef long long swig_type_224;
 typedef _gostring_ swig_type_225;
-typedef _goslice_ swig_type_226;
+typedef long long swig_type_226;
 typedef _gostring_ swig_type_227;
-typedef _gostring_ swig_type_228;
+typedef long long swig_type_228;
 typedef long long swig_type_229;
 typedef long long swig_type_230;
 typedef long long swig_type_231;
 typedef long long swig_type_232;
 typedef long long swig_type_233;
-typedef _goslice_ swig_type_234;
+typedef _gostring_ swig_type_234;
 typedef _gostring_ swig_type_235;
-typedef _gostring_ swig_type_236;
+typedef _goslice_ swig_type_236;
 typedef _gostring_ swig_type_237;
-typedef _goslice_ swig_type_238;
+typedef _gostring_ swig_type_238;
+typedef _gostring_ swig_type_239;
+typedef _gostring_ swig_type_240;
+typedef _gostring_ swig_type_241;
+typedef _gostring_ swig_type_242;
+typedef _goslice_ swig_type_243;
+typedef _gostring_ swig_type_244;
+typedef _goslice_ swig_type_245;
+typedef long long swig_type_246;
+typedef _goslice_ swig_type_247;
+typedef _goslice_ swig_type_248;
+typedef long long swig_type_249;
+typedef _gostring_ swig_type_250;
+typedef _goslice_ swig_type_251;
+typedef _gostring_ swig_type_252;
+typedef _gostring_ swig_type_253;
+typedef long long swig_type_254;
+typedef long long swig_type_255;
+typedef long long swig_type_256;
+typedef long long swig_type_257;
+typedef long long swig_type_258;
+typedef _goslice_ swig_type_259;
+typedef _gostring_ swig_type_260;
+typedef _gostring_ swig_type_261;
+typedef _gostring_ swig_type_262;
+typedef _goslice_ swig_type_263;
 extern void _wrap_Swig_free_raw(uintptr_t arg1);
 extern uintptr_t _wrap_Swig_malloc_raw(swig_intgo arg1);
 extern swig_intgo _wrap_error_code_raw(uintptr_t arg1);
@@ -283,75 +308,81 @@ extern swig_type_10 _wrap_config_duration_raw(uintptr_t arg1, swig_type_11 arg2)
 extern uintptr_t _wrap_config_load_file_raw(uintptr_t arg1, swig_type_12 arg2);
 extern uintptr_t _wrap_config_load_environment_raw(uintptr_t arg1);
 extern void _wrap_config_free_raw(uintptr_t arg1);
+extern uintptr_t _wrap_system_start_raw(uintptr_t arg1, swig_voidp arg2);
+extern uintptr_t _wrap_system_close_raw(uintptr_t arg1, swig_type_13 arg2);
+extern void _wrap_system_free_raw(uintptr_t arg1);
+extern uintptr_t _wrap_system_wait_raw(uintptr_t arg1, swig_type_14 arg2);
+extern swig_type_15 _wrap_system_address_raw(uintptr_t arg1, swig_type_16 arg2);
+extern swig_type_17 _wrap_system_uid_raw(uintptr_t arg1);
+extern swig_intgo _wrap_system_type_raw(uintptr_t arg1, swig_type_18 arg2);
+extern swig_type_19 _wrap_system_type_name_raw(uintptr_t arg1, swig_intgo arg2);
+extern uintptr_t _wrap_system_ref_raw(uintptr_t arg1, swig_type_20 arg2, swig_voidp arg3);
+extern swig_type_21 _wrap_system_stall_time_raw(uintptr_t arg1, swig_type_22 arg2);
+extern swig_type_23 _wrap_system_metrics_raw(uintptr_t arg1, swig_type_24 arg2);
+extern uintptr_t _wrap_system_check_alive_raw(uintptr_t arg1);
+extern uintptr_t _wrap_system_check_ready_raw(uintptr_t arg1);
+extern uintptr_t _wrap_system_report_health_raw(uintptr_t arg1, swig_type_25 arg2, swig_type_26 arg3);
+extern uintptr_t _wrap_system_subscribe_raw(uintptr_t arg1, uintptr_t arg2, swig_type_27 arg3);
+extern uintptr_t _wrap_system_unsubscribe_raw(uintptr_t arg1, uintptr_t arg2, swig_type_28 arg3);
+extern swig_type_29 _wrap_system_publish_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_30 arg4, swig_type_31 arg5);
 extern uintptr_t _wrap_log_new_raw(void);
 extern uintptr_t _wrap_config_set_log_raw(uintptr_t arg1, uintptr_t arg2);
-extern void _wrap_log_add_raw(uintptr_t arg1, swig_intgo arg2, swig_type_13 arg3, swig_type_14 arg4, swig_type_15 arg5, swig_type_16 arg6);
-extern uintptr_t _wrap_log_take_raw(uintptr_t arg1, swig_type_17 arg2, swig_voidp arg3);
+extern void _wrap_log_add_raw(uintptr_t arg1, swig_intgo arg2, swig_type_32 arg3, swig_type_33 arg4, swig_type_34 arg5, swig_type_35 arg6);
+extern swig_intgo _wrap_log_admit_stack_trace_raw(uintptr_t arg1, swig_type_36 arg2);
+extern uintptr_t _wrap_log_take_raw(uintptr_t arg1, swig_type_37 arg2, swig_voidp arg3);
 extern swig_intgo _wrap_log_line_level_raw(uintptr_t arg1);
-extern swig_type_18 _wrap_log_line_time_raw(uintptr_t arg1);
-extern swig_type_19 _wrap_log_line_system_raw(uintptr_t arg1);
-extern swig_type_20 _wrap_log_line_text_raw(uintptr_t arg1);
-extern swig_type_21 _wrap_log_line_category_raw(uintptr_t arg1);
-extern swig_type_22 _wrap_log_line_tag_raw(uintptr_t arg1);
+extern swig_type_38 _wrap_log_line_time_raw(uintptr_t arg1);
+extern swig_type_39 _wrap_log_line_system_raw(uintptr_t arg1);
+extern swig_type_40 _wrap_log_line_text_raw(uintptr_t arg1);
+extern swig_type_41 _wrap_log_line_category_raw(uintptr_t arg1);
+extern swig_type_42 _wrap_log_line_tag_raw(uintptr_t arg1);
 extern void _wrap_log_line_free_raw(uintptr_t arg1);
 extern swig_intgo _wrap_log_flush_raw(uintptr_t arg1);
 extern void _wrap_log_close_raw(uintptr_t arg1);
 extern void _wrap_log_free_raw(uintptr_t arg1);
-extern uintptr_t _wrap_system_start_raw(uintptr_t arg1, swig_voidp arg2);
-extern uintptr_t _wrap_system_close_raw(uintptr_t arg1, swig_type_23 arg2);
-extern void _wrap_system_free_raw(uintptr_t arg1);
-extern uintptr_t _wrap_system_wait_raw(uintptr_t arg1, swig_type_24 arg2);
-extern swig_type_25 _wrap_system_address_raw(uintptr_t arg1, swig_type_26 arg2);
-extern swig_type_27 _wrap_system_uid_raw(uintptr_t arg1);
-extern swig_intgo _wrap_system_type_raw(uintptr_t arg1, swig_type_28 arg2);
-extern swig_type_29 _wrap_system_type_name_raw(uintptr_t arg1, swig_intgo arg2);
-extern uintptr_t _wrap_system_ref_raw(uintptr_t arg1, swig_type_30 arg2, swig_voidp arg3);
-extern swig_type_31 _wrap_system_stall_time_raw(uintptr_t arg1, swig_type_32 arg2);
-extern swig_type_33 _wrap_system_metrics_raw(uintptr_t arg1, swig_type_34 arg2);
-extern uintptr_t _wrap_system_check_alive_raw(uintptr_t arg1);
-extern uintptr_t _wrap_system_check_ready_raw(uintptr_t arg1);
-extern uintptr_t _wrap_system_report_health_raw(uintptr_t arg1, swig_type_35 arg2, swig_type_36 arg3);
-extern uintptr_t _wrap_system_subscribe_raw(uintptr_t arg1, uintptr_t arg2, swig_type_37 arg3);
-extern uintptr_t _wrap_system_unsubscribe_raw(uintptr_t arg1, uintptr_t arg2, swig_type_38 arg3);
-extern swig_type_39 _wrap_system_publish_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_40 arg4, swig_type_41 arg5);
 extern uintptr_t _wrap_ref_retain_raw(uintptr_t arg1);
 extern void _wrap_ref_free_raw(uintptr_t arg1);
-extern swig_type_42 _wrap_ref_path_raw(uintptr_t arg1, swig_type_43 arg2);
-extern swig_type_44 _wrap_ref_name_raw(uintptr_t arg1, swig_type_45 arg2);
+extern swig_type_43 _wrap_ref_path_raw(uintptr_t arg1, swig_type_44 arg2);
+extern swig_type_45 _wrap_ref_name_raw(uintptr_t arg1, swig_type_46 arg2);
 extern swig_intgo _wrap_ref_equal_raw(uintptr_t arg1, uintptr_t arg2);
-extern swig_type_46 _wrap_ref_hash_raw(uintptr_t arg1);
-extern swig_intgo _wrap_ref_tell_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_47 arg4, swig_type_48 arg5);
-extern swig_intgo _wrap_ref_reply_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_49 arg4, swig_type_50 arg5);
-extern swig_intgo _wrap_ref_wait_writable_raw(uintptr_t arg1, swig_type_51 arg2, swig_type_52 arg3);
-extern swig_intgo _wrap_ref_notify_writable_raw(uintptr_t arg1, swig_type_53 arg2, uintptr_t arg3);
-extern swig_intgo _wrap_ref_stop_in_trace_raw(uintptr_t arg1, swig_type_54 arg2);
+extern swig_type_47 _wrap_ref_hash_raw(uintptr_t arg1);
+extern swig_intgo _wrap_ref_tell_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_48 arg4, swig_type_49 arg5);
+extern swig_intgo _wrap_ref_reply_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_50 arg4, swig_type_51 arg5);
+extern swig_intgo _wrap_ref_wait_writable_raw(uintptr_t arg1, swig_type_52 arg2, swig_type_53 arg3);
+extern swig_intgo _wrap_ref_notify_writable_raw(uintptr_t arg1, swig_type_54 arg2, uintptr_t arg3);
+extern swig_intgo _wrap_ref_stop_in_trace_raw(uintptr_t arg1, swig_type_55 arg2);
 extern swig_intgo _wrap_message_type_raw(uintptr_t arg1);
 extern swig_voidp _wrap_message_data_raw(uintptr_t arg1);
-extern swig_type_55 _wrap_message_size_raw(uintptr_t arg1);
+extern swig_type_56 _wrap_message_size_raw(uintptr_t arg1);
 extern uintptr_t _wrap_message_sender_raw(uintptr_t arg1);
 extern swig_voidp _wrap_message_trace_raw(uintptr_t arg1);
-extern swig_type_56 _wrap_type_codec_raw(swig_type_57 arg1);
-extern uintptr_t _wrap_json_from_msgpack_raw(swig_type_58 arg1, swig_voidp arg2);
-extern uintptr_t _wrap_json_to_msgpack_raw(swig_type_59 arg1, swig_voidp arg2);
+extern swig_type_57 _wrap_type_codec_raw(swig_type_58 arg1);
+extern uintptr_t _wrap_json_from_msgpack_raw(swig_type_59 arg1, swig_voidp arg2);
+extern uintptr_t _wrap_json_to_msgpack_raw(swig_type_60 arg1, swig_voidp arg2);
 extern swig_voidp _wrap_bytes_data_raw(uintptr_t arg1);
-extern swig_type_60 _wrap_bytes_size_raw(uintptr_t arg1);
+extern swig_type_61 _wrap_bytes_size_raw(uintptr_t arg1);
 extern void _wrap_bytes_free_raw(uintptr_t arg1);
-extern uintptr_t _wrap_schema_verify_raw(swig_type_61 arg1);
-extern uintptr_t _wrap_schema_check_raw(swig_type_62 arg1, swig_type_63 arg2);
-extern uintptr_t _wrap_config_declare_raw(uintptr_t arg1, swig_type_64 arg2);
-extern uintptr_t _wrap_system_declare_raw(uintptr_t arg1, swig_type_65 arg2);
+extern uintptr_t _wrap_schema_verify_raw(swig_type_62 arg1);
+extern uintptr_t _wrap_schema_check_raw(swig_type_63 arg1, swig_type_64 arg2);
+extern uintptr_t _wrap_config_declare_raw(uintptr_t arg1, swig_type_65 arg2);
+extern uintptr_t _wrap_system_declare_raw(uintptr_t arg1, swig_type_66 arg2);
 extern uintptr_t _wrap_system_schemas_raw(uintptr_t arg1, swig_voidp arg2);
-extern uintptr_t _wrap_ref_ask_raw(uintptr_t arg1, swig_intgo arg2, swig_type_66 arg3, swig_type_67 arg4, swig_type_68 arg5, swig_voidp arg6);
+extern uintptr_t _wrap_ref_ask_raw(uintptr_t arg1, swig_intgo arg2, swig_type_67 arg3, swig_type_68 arg4, swig_type_69 arg5, swig_voidp arg6);
 extern uintptr_t _wrap_future_wait_raw(uintptr_t arg1);
 extern uintptr_t _wrap_future_reply_raw(uintptr_t arg1);
 extern void _wrap_future_free_raw(uintptr_t arg1);
-extern uintptr_t _wrap_props_of_type_raw(swig_type_69 arg1, swig_type_70 arg2);
-extern uintptr_t _wrap_system_register_actor_raw(uintptr_t arg1, swig_type_71 arg2, uintptr_t arg3);
-extern uintptr_t _wrap_props_set_raw(uintptr_t arg1, swig_type_72 arg2, swig_type_73 arg3);
+extern swig_intgo _wrap_call_status_raw(uintptr_t arg1);
+extern swig_type_70 _wrap_call_time_left_raw(uintptr_t arg1);
+extern swig_intgo _wrap_call_is_stream_raw(uintptr_t arg1);
+extern swig_intgo _wrap_call_send_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_71 arg4, swig_type_72 arg5);
+extern swig_intgo _wrap_call_finish_raw(uintptr_t arg1);
+extern uintptr_t _wrap_props_of_type_raw(swig_type_73 arg1, swig_type_74 arg2);
+extern uintptr_t _wrap_system_register_actor_raw(uintptr_t arg1, swig_type_75 arg2, uintptr_t arg3);
+extern uintptr_t _wrap_props_set_raw(uintptr_t arg1, swig_type_76 arg2, swig_type_77 arg3);
 extern void _wrap_props_free_raw(uintptr_t arg1);
-extern uintptr_t _wrap_system_spawn_in_trace_raw(uintptr_t arg1, uintptr_t arg2, uintptr_t arg3, swig_type_74 arg4, swig_type_75 arg5, swig_voidp arg6);
-extern uintptr_t _wrap_ref_child_raw(uintptr_t arg1, swig_type_76 arg2, swig_voidp arg3);
-extern swig_type_77 _wrap_ref_children_raw(uintptr_t arg1, swig_type_78 arg2);
+extern uintptr_t _wrap_system_spawn_in_trace_raw(uintptr_t arg1, uintptr_t arg2, uintptr_t arg3, swig_type_78 arg4, swig_type_79 arg5, swig_voidp arg6);
+extern uintptr_t _wrap_ref_child_raw(uintptr_t arg1, swig_type_80 arg2, swig_voidp arg3);
+extern swig_type_81 _wrap_ref_children_raw(uintptr_t arg1, swig_type_82 arg2);
 extern swig_intgo _wrap_ref_watch_raw(uintptr_t arg1, uintptr_t arg2);
 extern swig_intgo _wrap_ref_unwatch_raw(uintptr_t arg1, uintptr_t arg2);
 extern uintptr_t _wrap_dispatcher_new_raw(uintptr_t arg1, swig_voidp arg2);
@@ -359,132 +390,145 @@ extern void _wrap_dispatcher_close_raw(uintptr_t arg1);
 extern void _wrap_dispatcher_free_raw(uintptr_t arg1);
 extern swig_intgo _wrap_dispatcher_fd_raw(uintptr_t arg1);
 extern void _wrap_dispatcher_wakeup_raw(uintptr_t arg1);
-extern swig_type_79 _wrap_dispatcher_poll_raw(uintptr_t arg1, uintptr_t arg2, swig_type_80 arg3, swig_type_81 arg4);
-extern swig_intgo _wrap_dispatcher_complete_raw(uintptr_t arg1, swig_type_82 arg2, swig_type_83 arg3, swig_intgo arg4, swig_type_84 arg5);
+extern swig_type_83 _wrap_dispatcher_poll_raw(uintptr_t arg1, uintptr_t arg2, swig_type_84 arg3, swig_type_85 arg4);
+extern swig_intgo _wrap_dispatcher_complete_raw(uintptr_t arg1, swig_type_86 arg2, swig_type_87 arg3, swig_intgo arg4, swig_type_88 arg5);
 extern swig_intgo _wrap_ref_interrupted_raw(uintptr_t arg1);
-extern swig_intgo _wrap_dispatcher_unhandled_raw(uintptr_t arg1, swig_type_85 arg2, swig_intgo arg3, swig_type_86 arg4);
-extern swig_intgo _wrap_dispatcher_late_reply_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_87 arg4);
-extern swig_intgo _wrap_dispatcher_stash_raw(uintptr_t arg1, swig_type_88 arg2, uintptr_t arg3, swig_intgo arg4, swig_type_89 arg5, swig_type_90 arg6);
-extern swig_type_91 _wrap_dispatcher_unstash_all_raw(uintptr_t arg1, swig_type_92 arg2);
-extern uintptr_t _wrap_dispatcher_timer_raw(uintptr_t arg1, swig_type_93 arg2, swig_type_94 arg3, swig_type_95 arg4, swig_type_96 arg5, swig_intgo arg6, swig_type_97 arg7, swig_type_98 arg8);
-extern uintptr_t _wrap_dispatcher_timer_fixed_rate_raw(uintptr_t arg1, swig_type_99 arg2, swig_type_100 arg3, swig_type_101 arg4, swig_type_102 arg5, swig_intgo arg6, swig_type_103 arg7);
-extern uintptr_t _wrap_dispatcher_timer_cancel_raw(uintptr_t arg1, swig_type_104 arg2, swig_type_105 arg3);
-extern uintptr_t _wrap_dispatcher_receive_timeout_raw(uintptr_t arg1, swig_type_106 arg2, swig_type_107 arg3);
-extern swig_intgo _wrap_dispatcher_answer_raw(uintptr_t arg1, swig_type_108 arg2, swig_intgo arg3, swig_type_109 arg4);
-extern swig_intgo _wrap_dispatcher_ask_raw(uintptr_t arg1, uintptr_t arg2, swig_type_110 arg3, swig_intgo arg4, swig_type_111 arg5, swig_type_112 arg6, swig_type_113 arg7);
-extern swig_type_114 _wrap_dispatcher_await_raw(uintptr_t arg1, uintptr_t arg2, swig_type_115 arg3, swig_type_116 arg4);
-extern uintptr_t _wrap_dispatcher_graceful_stop_raw(uintptr_t arg1, uintptr_t arg2, swig_type_117 arg3, swig_intgo arg4, swig_type_118 arg5, swig_type_119 arg6, swig_type_120 arg7);
-extern uintptr_t _wrap_props_new_polled_raw(uintptr_t arg1, swig_type_121 arg2);
+extern swig_intgo _wrap_call_begin_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3);
+extern swig_intgo _wrap_dispatcher_unhandled_raw(uintptr_t arg1, swig_type_89 arg2, swig_intgo arg3, swig_type_90 arg4);
+extern swig_intgo _wrap_dispatcher_late_reply_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_91 arg4);
+extern swig_intgo _wrap_dispatcher_stash_raw(uintptr_t arg1, swig_type_92 arg2, uintptr_t arg3, swig_intgo arg4, swig_type_93 arg5, swig_type_94 arg6);
+extern swig_type_95 _wrap_dispatcher_unstash_all_raw(uintptr_t arg1, swig_type_96 arg2);
+extern uintptr_t _wrap_dispatcher_timer_raw(uintptr_t arg1, swig_type_97 arg2, swig_type_98 arg3, swig_type_99 arg4, swig_type_100 arg5, swig_intgo arg6, swig_type_101 arg7, swig_type_102 arg8);
+extern uintptr_t _wrap_dispatcher_timer_fixed_rate_raw(uintptr_t arg1, swig_type_103 arg2, swig_type_104 arg3, swig_type_105 arg4, swig_type_106 arg5, swig_intgo arg6, swig_type_107 arg7);
+extern uintptr_t _wrap_dispatcher_timer_cancel_raw(uintptr_t arg1, swig_type_108 arg2, swig_type_109 arg3);
+extern uintptr_t _wrap_dispatcher_receive_timeout_raw(uintptr_t arg1, swig_type_110 arg2, swig_type_111 arg3);
+extern swig_intgo _wrap_dispatcher_answer_raw(uintptr_t arg1, swig_type_112 arg2, swig_intgo arg3, swig_type_113 arg4);
+extern swig_intgo _wrap_dispatcher_ask_raw(uintptr_t arg1, uintptr_t arg2, swig_type_114 arg3, swig_intgo arg4, swig_type_115 arg5, swig_type_116 arg6, uintptr_t arg7, swig_type_117 arg8);
+extern swig_intgo _wrap_dispatcher_stream_raw(uintptr_t arg1, uintptr_t arg2, swig_type_118 arg3, swig_intgo arg4, swig_type_119 arg5, swig_type_120 arg6, swig_type_121 arg7, swig_type_122 arg8, uintptr_t arg9, swig_type_123 arg10);
+extern void _wrap_dispatcher_read_raw(uintptr_t arg1, swig_type_124 arg2, swig_type_125 arg3);
+extern swig_intgo _wrap_dispatcher_wait_raw(uintptr_t arg1, uintptr_t arg2, swig_type_126 arg3, swig_intgo arg4);
+extern void _wrap_dispatcher_cancel_raw(uintptr_t arg1, swig_type_127 arg2);
+extern swig_type_128 _wrap_dispatcher_await_raw(uintptr_t arg1, uintptr_t arg2, swig_type_129 arg3, swig_type_130 arg4);
+extern uintptr_t _wrap_dispatcher_graceful_stop_raw(uintptr_t arg1, uintptr_t arg2, swig_type_131 arg3, swig_intgo arg4, swig_type_132 arg5, swig_type_133 arg6, swig_type_134 arg7);
+extern uintptr_t _wrap_props_new_polled_raw(uintptr_t arg1, swig_type_135 arg2);
 extern uintptr_t _wrap_batch_new_raw(void);
 extern void _wrap_batch_free_raw(uintptr_t arg1);
-extern swig_type_122 _wrap_batch_count_raw(uintptr_t arg1);
-extern swig_type_123 _wrap_batch_stride_raw(uintptr_t arg1);
+extern swig_type_136 _wrap_batch_count_raw(uintptr_t arg1);
+extern swig_type_137 _wrap_batch_stride_raw(uintptr_t arg1);
 extern swig_voidp _wrap_batch_records_raw(uintptr_t arg1);
 extern swig_voidp _wrap_batch_arena_raw(uintptr_t arg1);
-extern swig_type_124 _wrap_batch_arena_size_raw(uintptr_t arg1);
-extern swig_type_125 _wrap_batch_complete_raw(uintptr_t arg1);
-extern swig_type_126 _wrap_direct_actor_raw(uintptr_t arg1, uintptr_t arg2);
-extern swig_type_127 _wrap_direct_key_field_raw(uintptr_t arg1, swig_type_128 arg2);
-extern swig_type_129 _wrap_direct_receiver_raw(uintptr_t arg1, uintptr_t arg2, swig_type_130 arg3);
+extern swig_type_138 _wrap_batch_arena_size_raw(uintptr_t arg1);
+extern swig_type_139 _wrap_batch_complete_raw(uintptr_t arg1);
+extern swig_type_140 _wrap_direct_actor_raw(uintptr_t arg1, uintptr_t arg2);
+extern swig_type_141 _wrap_direct_key_field_raw(uintptr_t arg1, swig_type_142 arg2);
+extern swig_type_143 _wrap_direct_receiver_raw(uintptr_t arg1, uintptr_t arg2, swig_type_144 arg3);
 extern swig_intgo _wrap_direct_may_act_raw(uintptr_t arg1);
 extern swig_intgo _wrap_direct_records_spans_raw(uintptr_t arg1);
-extern swig_type_131 _wrap_direct_state_raw(uintptr_t arg1);
-extern swig_type_132 _wrap_direct_open_raw(uintptr_t arg1);
-extern swig_type_133 _wrap_direct_mailbox_size_raw(uintptr_t arg1);
+extern swig_type_145 _wrap_direct_state_raw(uintptr_t arg1);
+extern swig_type_146 _wrap_direct_open_raw(uintptr_t arg1);
+extern swig_type_147 _wrap_direct_mailbox_size_raw(uintptr_t arg1);
 extern swig_intgo _wrap_direct_reserve_raw(uintptr_t arg1);
 extern void _wrap_direct_release_raw(uintptr_t arg1);
-extern swig_intgo _wrap_direct_dead_letter_raw(uintptr_t arg1, swig_intgo arg2, swig_type_134 arg3, uintptr_t arg4, swig_intgo arg5, swig_type_135 arg6, swig_type_136 arg7);
-extern swig_intgo _wrap_direct_return_raw(uintptr_t arg1, swig_intgo arg2, uintptr_t arg3, swig_intgo arg4, swig_type_137 arg5, swig_type_138 arg6);
-extern swig_intgo _wrap_direct_stash_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_139 arg4, swig_type_140 arg5);
-extern uintptr_t _wrap_direct_ask_raw(uintptr_t arg1, uintptr_t arg2, swig_type_141 arg3, swig_intgo arg4, swig_type_142 arg5, swig_type_143 arg6, swig_voidp arg7);
+extern swig_intgo _wrap_direct_dead_letter_raw(uintptr_t arg1, swig_intgo arg2, swig_type_148 arg3, uintptr_t arg4, swig_intgo arg5, swig_type_149 arg6, swig_type_150 arg7);
+extern swig_intgo _wrap_direct_return_raw(uintptr_t arg1, swig_intgo arg2, uintptr_t arg3, swig_intgo arg4, swig_type_151 arg5, swig_type_152 arg6);
+extern swig_intgo _wrap_direct_stash_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_153 arg4, swig_type_154 arg5);
+extern uintptr_t _wrap_direct_ask_raw(uintptr_t arg1, uintptr_t arg2, swig_type_155 arg3, swig_intgo arg4, swig_type_156 arg5, swig_type_157 arg6, uintptr_t arg7, swig_voidp arg8);
 extern void _wrap_direct_unanswered_raw(uintptr_t arg1, uintptr_t arg2);
 extern void _wrap_direct_make_room_raw(uintptr_t arg1);
-extern swig_intgo _wrap_direct_fail_raw(uintptr_t arg1, swig_type_144 arg2, swig_type_145 arg3, swig_intgo arg4, swig_type_146 arg5, uintptr_t arg6, swig_intgo arg7, swig_type_147 arg8, swig_type_148 arg9);
-extern uintptr_t _wrap_shutdown_add_polled_raw(uintptr_t arg1, swig_type_149 arg2, swig_type_150 arg3, swig_voidp arg4);
-extern swig_intgo _wrap_shutdown_cancel_raw(uintptr_t arg1, swig_type_151 arg2);
-extern uintptr_t _wrap_shutdown_run_raw(uintptr_t arg1, swig_intgo arg2, swig_type_152 arg3, swig_type_153 arg4);
-extern uintptr_t _wrap_shutdown_begin_raw(uintptr_t arg1, swig_intgo arg2, swig_type_154 arg3, swig_type_155 arg4);
+extern swig_intgo _wrap_direct_fail_raw(uintptr_t arg1, swig_type_158 arg2, swig_type_159 arg3, swig_intgo arg4, swig_type_160 arg5, uintptr_t arg6, swig_intgo arg7, swig_type_161 arg8, swig_type_162 arg9);
+extern swig_intgo _wrap_METER_WAITING_raw(void);
+extern swig_type_163 _wrap_meter_open_raw(uintptr_t arg1);
+extern void _wrap_meter_close_raw(swig_type_164 arg1);
+extern swig_intgo _wrap_meter_group_raw(uintptr_t arg1);
+extern void _wrap_meter_record_raw(swig_type_165 arg1, uintptr_t arg2, swig_type_166 arg3);
+extern void _wrap_meter_describe_raw(swig_type_167 arg1, swig_type_168 arg2, swig_type_169 arg3);
+extern void _wrap_meter_backlog_raw(uintptr_t arg1, swig_type_170 arg2);
+extern swig_type_171 _wrap_console_snapshot_raw(uintptr_t arg1, swig_type_172 arg2, swig_type_173 arg3);
+extern uintptr_t _wrap_shutdown_add_polled_raw(uintptr_t arg1, swig_type_174 arg2, swig_type_175 arg3, swig_voidp arg4);
+extern swig_intgo _wrap_shutdown_cancel_raw(uintptr_t arg1, swig_type_176 arg2);
+extern uintptr_t _wrap_shutdown_run_raw(uintptr_t arg1, swig_intgo arg2, swig_type_177 arg3, swig_type_178 arg4);
+extern uintptr_t _wrap_shutdown_begin_raw(uintptr_t arg1, swig_intgo arg2, swig_type_179 arg3, swig_type_180 arg4);
 extern swig_intgo _wrap_shutdown_reason_raw(uintptr_t arg1);
-extern uintptr_t _wrap_cluster_join_raw(uintptr_t arg1, swig_type_156 arg2);
-extern uintptr_t _wrap_cluster_join_seeds_raw(uintptr_t arg1, swig_type_157 arg2);
-extern uintptr_t _wrap_cluster_leave_raw(uintptr_t arg1, swig_type_158 arg2);
-extern uintptr_t _wrap_cluster_down_raw(uintptr_t arg1, swig_type_159 arg2);
+extern uintptr_t _wrap_cluster_join_raw(uintptr_t arg1, swig_type_181 arg2);
+extern uintptr_t _wrap_cluster_join_seeds_raw(uintptr_t arg1, swig_type_182 arg2);
+extern uintptr_t _wrap_cluster_leave_raw(uintptr_t arg1, swig_type_183 arg2);
+extern uintptr_t _wrap_cluster_down_raw(uintptr_t arg1, swig_type_184 arg2);
 extern uintptr_t _wrap_cluster_prepare_for_full_shutdown_raw(uintptr_t arg1);
 extern uintptr_t _wrap_cluster_subscribe_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3);
-extern uintptr_t _wrap_cluster_wait_up_raw(uintptr_t arg1, swig_type_160 arg2);
-extern uintptr_t _wrap_cluster_set_data_raw(uintptr_t arg1, swig_type_161 arg2, swig_type_162 arg3);
-extern uintptr_t _wrap_cluster_remove_data_raw(uintptr_t arg1, swig_type_163 arg2);
+extern uintptr_t _wrap_cluster_wait_up_raw(uintptr_t arg1, swig_type_185 arg2);
+extern uintptr_t _wrap_cluster_set_data_raw(uintptr_t arg1, swig_type_186 arg2, swig_type_187 arg3);
+extern uintptr_t _wrap_cluster_remove_data_raw(uintptr_t arg1, swig_type_188 arg2);
 extern uintptr_t _wrap_cluster_state_raw(uintptr_t arg1, swig_voidp arg2);
-extern swig_type_164 _wrap_cluster_state_size_raw(uintptr_t arg1);
-extern swig_type_165 _wrap_cluster_state_address_raw(uintptr_t arg1, swig_type_166 arg2);
-extern swig_type_167 _wrap_cluster_state_status_raw(uintptr_t arg1, swig_type_168 arg2);
-extern swig_type_169 _wrap_cluster_state_roles_raw(uintptr_t arg1, swig_type_170 arg2);
-extern swig_type_171 _wrap_cluster_state_uid_raw(uintptr_t arg1, swig_type_172 arg2);
-extern swig_intgo _wrap_cluster_state_reachable_raw(uintptr_t arg1, swig_type_173 arg2);
-extern swig_type_174 _wrap_cluster_state_version_raw(uintptr_t arg1, swig_type_175 arg2);
-extern swig_type_176 _wrap_cluster_state_up_number_raw(uintptr_t arg1, swig_type_177 arg2);
-extern swig_intgo _wrap_cluster_state_seen_raw(uintptr_t arg1, swig_type_178 arg2);
-extern swig_type_179 _wrap_cluster_state_data_key_raw(uintptr_t arg1, swig_type_180 arg2, swig_type_181 arg3);
-extern uintptr_t _wrap_cluster_state_data_raw(uintptr_t arg1, swig_type_182 arg2, swig_type_183 arg3, swig_voidp arg4);
-extern swig_type_184 _wrap_cluster_state_own_status_raw(uintptr_t arg1);
+extern swig_type_189 _wrap_cluster_state_size_raw(uintptr_t arg1);
+extern swig_type_190 _wrap_cluster_state_address_raw(uintptr_t arg1, swig_type_191 arg2);
+extern swig_type_192 _wrap_cluster_state_status_raw(uintptr_t arg1, swig_type_193 arg2);
+extern swig_type_194 _wrap_cluster_state_roles_raw(uintptr_t arg1, swig_type_195 arg2);
+extern swig_type_196 _wrap_cluster_state_uid_raw(uintptr_t arg1, swig_type_197 arg2);
+extern swig_intgo _wrap_cluster_state_reachable_raw(uintptr_t arg1, swig_type_198 arg2);
+extern swig_type_199 _wrap_cluster_state_version_raw(uintptr_t arg1, swig_type_200 arg2);
+extern swig_type_201 _wrap_cluster_state_up_number_raw(uintptr_t arg1, swig_type_202 arg2);
+extern swig_intgo _wrap_cluster_state_seen_raw(uintptr_t arg1, swig_type_203 arg2);
+extern swig_type_204 _wrap_cluster_state_data_key_raw(uintptr_t arg1, swig_type_205 arg2, swig_type_206 arg3);
+extern uintptr_t _wrap_cluster_state_data_raw(uintptr_t arg1, swig_type_207 arg2, swig_type_208 arg3, swig_voidp arg4);
+extern swig_type_209 _wrap_cluster_state_own_status_raw(uintptr_t arg1);
 extern swig_intgo _wrap_cluster_state_converged_raw(uintptr_t arg1);
-extern swig_type_185 _wrap_cluster_state_suspicions_raw(uintptr_t arg1);
-extern swig_type_186 _wrap_cluster_state_suspicion_monitor_raw(uintptr_t arg1, swig_type_187 arg2);
-extern swig_type_188 _wrap_cluster_state_suspicion_subject_raw(uintptr_t arg1, swig_type_189 arg2);
-extern swig_type_190 _wrap_cluster_state_suspicion_reason_raw(uintptr_t arg1, swig_type_191 arg2);
-extern swig_type_192 _wrap_cluster_state_role_leader_raw(uintptr_t arg1, swig_type_193 arg2);
-extern swig_type_194 _wrap_cluster_state_json_raw(uintptr_t arg1);
-extern swig_type_195 _wrap_cluster_state_leader_raw(uintptr_t arg1);
+extern swig_type_210 _wrap_cluster_state_suspicions_raw(uintptr_t arg1);
+extern swig_type_211 _wrap_cluster_state_suspicion_monitor_raw(uintptr_t arg1, swig_type_212 arg2);
+extern swig_type_213 _wrap_cluster_state_suspicion_subject_raw(uintptr_t arg1, swig_type_214 arg2);
+extern swig_type_215 _wrap_cluster_state_suspicion_reason_raw(uintptr_t arg1, swig_type_216 arg2);
+extern swig_type_217 _wrap_cluster_state_role_leader_raw(uintptr_t arg1, swig_type_218 arg2);
+extern swig_type_219 _wrap_cluster_state_json_raw(uintptr_t arg1);
+extern swig_type_220 _wrap_cluster_state_leader_raw(uintptr_t arg1);
 extern void _wrap_cluster_state_free_raw(uintptr_t arg1);
 extern uintptr_t _wrap_quorum_lease_open_raw(uintptr_t arg1, swig_voidp arg2);
-extern swig_type_196 _wrap_quorum_lease_epoch_raw(uintptr_t arg1);
-extern swig_type_197 _wrap_quorum_lease_takeover_wait_raw(uintptr_t arg1, swig_type_198 arg2);
+extern swig_type_221 _wrap_quorum_lease_epoch_raw(uintptr_t arg1);
+extern swig_type_222 _wrap_quorum_lease_takeover_wait_raw(uintptr_t arg1, swig_type_223 arg2);
 extern void _wrap_quorum_lease_free_raw(uintptr_t arg1);
 extern uintptr_t _wrap_lease_set_polled_raw(uintptr_t arg1);
 extern uintptr_t _wrap_discovery_set_polled_raw(uintptr_t arg1);
 extern uintptr_t _wrap_system_peers_raw(uintptr_t arg1, swig_voidp arg2);
-extern swig_type_199 _wrap_peers_count_raw(uintptr_t arg1);
-extern swig_type_200 _wrap_peers_address_raw(uintptr_t arg1, swig_type_201 arg2);
-extern swig_type_202 _wrap_peers_state_raw(uintptr_t arg1, swig_type_203 arg2);
-extern swig_type_204 _wrap_peers_uid_raw(uintptr_t arg1, swig_type_205 arg2);
-extern double _wrap_peers_phi_raw(uintptr_t arg1, swig_type_206 arg2);
-extern swig_type_207 _wrap_peers_queued_raw(uintptr_t arg1, swig_type_208 arg2);
+extern swig_type_224 _wrap_peers_count_raw(uintptr_t arg1);
+extern swig_type_225 _wrap_peers_address_raw(uintptr_t arg1, swig_type_226 arg2);
+extern swig_type_227 _wrap_peers_state_raw(uintptr_t arg1, swig_type_228 arg2);
+extern swig_type_229 _wrap_peers_uid_raw(uintptr_t arg1, swig_type_230 arg2);
+extern double _wrap_peers_phi_raw(uintptr_t arg1, swig_type_231 arg2);
+extern swig_type_232 _wrap_peers_queued_raw(uintptr_t arg1, swig_type_233 arg2);
 extern void _wrap_peers_free_raw(uintptr_t arg1);
-extern uintptr_t _wrap_keys_create_raw(swig_type_209 arg1);
+extern uintptr_t _wrap_keys_create_raw(swig_type_234 arg1);
 extern uintptr_t _wrap_system_reload_keys_raw(uintptr_t arg1);
-extern uintptr_t _wrap_span_start_raw(uintptr_t arg1, swig_type_210 arg2, swig_type_211 arg3, swig_voidp arg4);
+extern uintptr_t _wrap_span_start_raw(uintptr_t arg1, swig_type_235 arg2, swig_type_236 arg3, swig_voidp arg4);
 extern swig_voidp _wrap_span_trace_raw(uintptr_t arg1);
-extern void _wrap_span_set_raw(uintptr_t arg1, swig_type_212 arg2, swig_type_213 arg3);
-extern void _wrap_span_end_raw(uintptr_t arg1, swig_intgo arg2, swig_type_214 arg3);
-extern uintptr_t _wrap_span_set_baggage_raw(uintptr_t arg1, swig_type_215 arg2, swig_type_216 arg3);
-extern uintptr_t _wrap_span_add_baggage_raw(uintptr_t arg1, swig_type_217 arg2);
-extern uintptr_t _wrap_trace_baggage_raw(uintptr_t arg1, swig_type_218 arg2, swig_type_219 arg3, swig_voidp arg4);
-extern uintptr_t _wrap_trace_baggage_header_raw(uintptr_t arg1, swig_type_220 arg2, swig_voidp arg3);
+extern void _wrap_span_set_raw(uintptr_t arg1, swig_type_237 arg2, swig_type_238 arg3);
+extern void _wrap_span_end_raw(uintptr_t arg1, swig_intgo arg2, swig_type_239 arg3);
+extern uintptr_t _wrap_span_set_baggage_raw(uintptr_t arg1, swig_type_240 arg2, swig_type_241 arg3);
+extern uintptr_t _wrap_span_add_baggage_raw(uintptr_t arg1, swig_type_242 arg2);
+extern uintptr_t _wrap_trace_baggage_raw(uintptr_t arg1, swig_type_243 arg2, swig_type_244 arg3, swig_voidp arg4);
+extern uintptr_t _wrap_trace_baggage_header_raw(uintptr_t arg1, swig_type_245 arg2, swig_voidp arg3);
 extern uintptr_t _wrap_span_hand_off_raw(uintptr_t arg1, swig_voidp arg2);
-extern swig_type_221 _wrap_trace_format_raw(swig_type_222 arg1, swig_type_223 arg2);
-extern swig_type_224 _wrap_trace_parse_raw(swig_type_225 arg1, swig_type_226 arg2);
-extern uintptr_t _wrap_trace_import_raw(uintptr_t arg1, swig_type_227 arg2, swig_type_228 arg3, swig_voidp arg4);
-extern uintptr_t _wrap_testkit_new_raw(swig_type_229 arg1);
+extern swig_type_246 _wrap_trace_format_raw(swig_type_247 arg1, swig_type_248 arg2);
+extern swig_type_249 _wrap_trace_parse_raw(swig_type_250 arg1, swig_type_251 arg2);
+extern uintptr_t _wrap_trace_import_raw(uintptr_t arg1, swig_type_252 arg2, swig_type_253 arg3, swig_voidp arg4);
+extern uintptr_t _wrap_testkit_new_raw(swig_type_254 arg1);
 extern void _wrap_testkit_free_raw(uintptr_t arg1);
 extern uintptr_t _wrap_testkit_start_raw(uintptr_t arg1, swig_intgo arg2, uintptr_t arg3, swig_voidp arg4);
 extern swig_intgo _wrap_testkit_step_raw(uintptr_t arg1);
-extern swig_type_230 _wrap_testkit_skip_raw(uintptr_t arg1, swig_type_231 arg2);
-extern swig_type_232 _wrap_testkit_now_raw(uintptr_t arg1);
+extern swig_type_255 _wrap_testkit_skip_raw(uintptr_t arg1, swig_type_256 arg2);
+extern swig_type_257 _wrap_testkit_now_raw(uintptr_t arg1);
 extern swig_intgo _wrap_testkit_crash_raw(uintptr_t arg1, swig_intgo arg2);
 extern swig_intgo _wrap_testkit_block_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
 extern swig_intgo _wrap_testkit_heal_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
 extern swig_intgo _wrap_testkit_drop_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3, double arg4);
-extern swig_intgo _wrap_testkit_delay_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3, swig_type_233 arg4);
-extern swig_intgo _wrap_testkit_partition_raw(uintptr_t arg1, swig_type_234 arg2);
+extern swig_intgo _wrap_testkit_delay_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3, swig_type_258 arg4);
+extern swig_intgo _wrap_testkit_partition_raw(uintptr_t arg1, swig_type_259 arg2);
 extern void _wrap_testkit_heal_all_raw(uintptr_t arg1);
 extern uintptr_t _wrap_process_kit_new_raw(swig_intgo arg1, swig_voidp arg2);
 extern void _wrap_process_kit_free_raw(uintptr_t arg1);
-extern uintptr_t _wrap_process_kit_start_raw(uintptr_t arg1, swig_intgo arg2, swig_type_235 arg3);
+extern uintptr_t _wrap_process_kit_start_raw(uintptr_t arg1, swig_intgo arg2, swig_type_260 arg3);
 extern swig_intgo _wrap_process_kit_kill_raw(uintptr_t arg1, swig_intgo arg2);
-extern swig_type_236 _wrap_process_kit_address_raw(uintptr_t arg1, swig_intgo arg2);
-extern swig_type_237 _wrap_process_kit_status_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
+extern swig_type_261 _wrap_process_kit_address_raw(uintptr_t arg1, swig_intgo arg2);
+extern swig_type_262 _wrap_process_kit_status_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
 extern swig_intgo _wrap_process_kit_block_raw(uintptr_t arg1, swig_intgo arg2, swig_intgo arg3);
-extern swig_intgo _wrap_process_kit_partition_raw(uintptr_t arg1, swig_type_238 arg2);
+extern swig_intgo _wrap_process_kit_partition_raw(uintptr_t arg1, swig_type_263 arg2);
 extern void _wrap_process_kit_heal_all_raw(uintptr_t arg1);
 #undef intgo
 */
@@ -685,6 +729,179 @@ func Config_free(arg1 uintptr) {
 	C._wrap_config_free_raw(C.uintptr_t(_swig_i_0))
 }
 
+func System_start(arg1 uintptr, arg2 *uintptr) (_swig_ret uintptr) {
+	var swig_r uintptr
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	swig_r = (uintptr)(C._wrap_system_start_raw(C.uintptr_t(_swig_i_0), C.swig_voidp(_swig_i_1)))
+	return swig_r
+}
+
+func System_close(arg1 uintptr, arg2 int64) (_swig_ret uintptr) {
+	var swig_r uintptr
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	swig_r = (uintptr)(C._wrap_system_close_raw(C.uintptr_t(_swig_i_0), C.swig_type_13(_swig_i_1)))
+	return swig_r
+}
+
+func System_free(arg1 uintptr) {
+	_swig_i_0 := arg1
+	C._wrap_system_free_raw(C.uintptr_t(_swig_i_0))
+}
+
+func System_wait(arg1 uintptr, arg2 int64) (_swig_ret uintptr) {
+	var swig_r uintptr
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	swig_r = (uintptr)(C._wrap_system_wait_raw(C.uintptr_t(_swig_i_0), C.swig_type_14(_swig_i_1)))
+	return swig_r
+}
+
+func System_address(arg1 uintptr, arg2 []byte) (_swig_ret int64) {
+	var swig_r int64
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	swig_r = (int64)(C._wrap_system_address_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_16)(unsafe.Pointer(&_swig_i_1))))
+	if Swig_escape_always_false {
+		Swig_escape_val = arg2
+	}
+	return swig_r
+}
+
+func System_uid(arg1 uintptr) (_swig_ret uint64) {
+	var swig_r uint64
+	_swig_i_0 := arg1
+	swig_r = (uint64)(C._wrap_system_uid_raw(C.uintptr_t(_swig_i_0)))
+	return swig_r
+}
+
+func System_type(arg1 uintptr, arg2 string) (_swig_ret int) {
+	var swig_r int
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	swig_r = (int)(C._wrap_system_type_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_18)(unsafe.Pointer(&_swig_i_1))))
+	if Swig_escape_always_false {
+		Swig_escape_val = arg2
+	}
+	return swig_r
+}
+
+func System_type_name(arg1 uintptr, arg2 int) (_swig_ret string) {
+	var swig_r string
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	swig_r_p := C._wrap_system_type_name_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1))
+	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
+	var swig_r_1 string
+ swig_r_1 = swigCopyString(swig_r) 
+	return swig_r_1
+}
+
+func System_ref(arg1 uintptr, arg2 string, arg3 *uintptr) (_swig_ret uintptr) {
+	var swig_r uintptr
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	_swig_i_2 := arg3
+	swig_r = (uintptr)(C._wrap_system_ref_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_20)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
+	if Swig_escape_always_false {
+		Swig_escape_val = arg2
+	}
+	return swig_r
+}
+
+func System_stall_time(arg1 uintptr, arg2 string) (_swig_ret int64) {
+	var swig_r int64
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	swig_r = (int64)(C._wrap_system_stall_time_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_22)(unsafe.Pointer(&_swig_i_1))))
+	if Swig_escape_always_false {
+		Swig_escape_val = arg2
+	}
+	return swig_r
+}
+
+func System_metrics(arg1 uintptr, arg2 []byte) (_swig_ret int64) {
+	var swig_r int64
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	swig_r = (int64)(C._wrap_system_metrics_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_24)(unsafe.Pointer(&_swig_i_1))))
+	if Swig_escape_always_false {
+		Swig_escape_val = arg2
+	}
+	return swig_r
+}
+
+func System_check_alive(arg1 uintptr) (_swig_ret uintptr) {
+	var swig_r uintptr
+	_swig_i_0 := arg1
+	swig_r = (uintptr)(C._wrap_system_check_alive_raw(C.uintptr_t(_swig_i_0)))
+	return swig_r
+}
+
+func System_check_ready(arg1 uintptr) (_swig_ret uintptr) {
+	var swig_r uintptr
+	_swig_i_0 := arg1
+	swig_r = (uintptr)(C._wrap_system_check_ready_raw(C.uintptr_t(_swig_i_0)))
+	return swig_r
+}
+
+func System_report_health(arg1 uintptr, arg2 string, arg3 string) (_swig_ret uintptr) {
+	var swig_r uintptr
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	_swig_i_2 := arg3
+	swig_r = (uintptr)(C._wrap_system_report_health_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_25)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_26)(unsafe.Pointer(&_swig_i_2))))
+	if Swig_escape_always_false {
+		Swig_escape_val = arg2
+	}
+	if Swig_escape_always_false {
+		Swig_escape_val = arg3
+	}
+	return swig_r
+}
+
+func System_subscribe(arg1 uintptr, arg2 uintptr, arg3 string) (_swig_ret uintptr) {
+	var swig_r uintptr
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	_swig_i_2 := arg3
+	swig_r = (uintptr)(C._wrap_system_subscribe_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), *(*C.swig_type_27)(unsafe.Pointer(&_swig_i_2))))
+	if Swig_escape_always_false {
+		Swig_escape_val = arg3
+	}
+	return swig_r
+}
+
+func System_unsubscribe(arg1 uintptr, arg2 uintptr, arg3 string) (_swig_ret uintptr) {
+	var swig_r uintptr
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	_swig_i_2 := arg3
+	swig_r = (uintptr)(C._wrap_system_unsubscribe_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), *(*C.swig_type_28)(unsafe.Pointer(&_swig_i_2))))
+	if Swig_escape_always_false {
+		Swig_escape_val = arg3
+	}
+	return swig_r
+}
+
+func System_publish(arg1 uintptr, arg2 uintptr, arg3 int, arg4 []byte, arg5 []byte) (_swig_ret int64) {
+	var swig_r int64
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	_swig_i_2 := arg3
+	_swig_i_3 := arg4
+	_swig_i_4 := arg5
+	swig_r = (int64)(C._wrap_system_publish_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_30)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_31)(unsafe.Pointer(&_swig_i_4))))
+	if Swig_escape_always_false {
+		Swig_escape_val = arg4
+	}
+	if Swig_escape_always_false {
+		Swig_escape_val = arg5
+	}
+	return swig_r
+}
+
 const LOG_DEBUG int = 0
 const LOG_INFO int = 1
 const LOG_WARNING int = 2
@@ -710,7 +927,7 @@ func Log_add(arg1 uintptr, arg2 int, arg3 string, arg4 string, arg5 string, arg6
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
-	C._wrap_log_add_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_13)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_14)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_15)(unsafe.Pointer(&_swig_i_4)), C.swig_type_16(_swig_i_5))
+	C._wrap_log_add_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_32)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_33)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_34)(unsafe.Pointer(&_swig_i_4)), C.swig_type_35(_swig_i_5))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -722,12 +939,23 @@ func Log_add(arg1 uintptr, arg2 int, arg3 string, arg4 string, arg5 string, arg6
 	}
 }
 
+func Log_admit_stack_trace(arg1 uintptr, arg2 string) (_swig_ret int) {
+	var swig_r int
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	swig_r = (int)(C._wrap_log_admit_stack_trace_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_36)(unsafe.Pointer(&_swig_i_1))))
+	if Swig_escape_always_false {
+		Swig_escape_val = arg2
+	}
+	return swig_r
+}
+
 func Log_take(arg1 uintptr, arg2 int64, arg3 *uintptr) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_log_take_raw(C.uintptr_t(_swig_i_0), C.swig_type_17(_swig_i_1), C.swig_voidp(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_log_take_raw(C.uintptr_t(_swig_i_0), C.swig_type_37(_swig_i_1), C.swig_voidp(_swig_i_2)))
 	return swig_r
 }
 
@@ -804,179 +1032,6 @@ func Log_free(arg1 uintptr) {
 	C._wrap_log_free_raw(C.uintptr_t(_swig_i_0))
 }
 
-func System_start(arg1 uintptr, arg2 *uintptr) (_swig_ret uintptr) {
-	var swig_r uintptr
-	_swig_i_0 := arg1
-	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_system_start_raw(C.uintptr_t(_swig_i_0), C.swig_voidp(_swig_i_1)))
-	return swig_r
-}
-
-func System_close(arg1 uintptr, arg2 int64) (_swig_ret uintptr) {
-	var swig_r uintptr
-	_swig_i_0 := arg1
-	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_system_close_raw(C.uintptr_t(_swig_i_0), C.swig_type_23(_swig_i_1)))
-	return swig_r
-}
-
-func System_free(arg1 uintptr) {
-	_swig_i_0 := arg1
-	C._wrap_system_free_raw(C.uintptr_t(_swig_i_0))
-}
-
-func System_wait(arg1 uintptr, arg2 int64) (_swig_ret uintptr) {
-	var swig_r uintptr
-	_swig_i_0 := arg1
-	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_system_wait_raw(C.uintptr_t(_swig_i_0), C.swig_type_24(_swig_i_1)))
-	return swig_r
-}
-
-func System_address(arg1 uintptr, arg2 []byte) (_swig_ret int64) {
-	var swig_r int64
-	_swig_i_0 := arg1
-	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_system_address_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_26)(unsafe.Pointer(&_swig_i_1))))
-	if Swig_escape_always_false {
-		Swig_escape_val = arg2
-	}
-	return swig_r
-}
-
-func System_uid(arg1 uintptr) (_swig_ret uint64) {
-	var swig_r uint64
-	_swig_i_0 := arg1
-	swig_r = (uint64)(C._wrap_system_uid_raw(C.uintptr_t(_swig_i_0)))
-	return swig_r
-}
-
-func System_type(arg1 uintptr, arg2 string) (_swig_ret int) {
-	var swig_r int
-	_swig_i_0 := arg1
-	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_system_type_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_28)(unsafe.Pointer(&_swig_i_1))))
-	if Swig_escape_always_false {
-		Swig_escape_val = arg2
-	}
-	return swig_r
-}
-
-func System_type_name(arg1 uintptr, arg2 int) (_swig_ret string) {
-	var swig_r string
-	_swig_i_0 := arg1
-	_swig_i_1 := arg2
-	swig_r_p := C._wrap_system_type_name_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1))
-	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
-	var swig_r_1 string
- swig_r_1 = swigCopyString(swig_r) 
-	return swig_r_1
-}
-
-func System_ref(arg1 uintptr, arg2 string, arg3 *uintptr) (_swig_ret uintptr) {
-	var swig_r uintptr
-	_swig_i_0 := arg1
-	_swig_i_1 := arg2
-	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_system_ref_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_30)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
-	if Swig_escape_always_false {
-		Swig_escape_val = arg2
-	}
-	return swig_r
-}
-
-func System_stall_time(arg1 uintptr, arg2 string) (_swig_ret int64) {
-	var swig_r int64
-	_swig_i_0 := arg1
-	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_system_stall_time_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_32)(unsafe.Pointer(&_swig_i_1))))
-	if Swig_escape_always_false {
-		Swig_escape_val = arg2
-	}
-	return swig_r
-}
-
-func System_metrics(arg1 uintptr, arg2 []byte) (_swig_ret int64) {
-	var swig_r int64
-	_swig_i_0 := arg1
-	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_system_metrics_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_34)(unsafe.Pointer(&_swig_i_1))))
-	if Swig_escape_always_false {
-		Swig_escape_val = arg2
-	}
-	return swig_r
-}
-
-func System_check_alive(arg1 uintptr) (_swig_ret uintptr) {
-	var swig_r uintptr
-	_swig_i_0 := arg1
-	swig_r = (uintptr)(C._wrap_system_check_alive_raw(C.uintptr_t(_swig_i_0)))
-	return swig_r
-}
-
-func System_check_ready(arg1 uintptr) (_swig_ret uintptr) {
-	var swig_r uintptr
-	_swig_i_0 := arg1
-	swig_r = (uintptr)(C._wrap_system_check_ready_raw(C.uintptr_t(_swig_i_0)))
-	return swig_r
-}
-
-func System_report_health(arg1 uintptr, arg2 string, arg3 string) (_swig_ret uintptr) {
-	var swig_r uintptr
-	_swig_i_0 := arg1
-	_swig_i_1 := arg2
-	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_system_report_health_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_35)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_36)(unsafe.Pointer(&_swig_i_2))))
-	if Swig_escape_always_false {
-		Swig_escape_val = arg2
-	}
-	if Swig_escape_always_false {
-		Swig_escape_val = arg3
-	}
-	return swig_r
-}
-
-func System_subscribe(arg1 uintptr, arg2 uintptr, arg3 string) (_swig_ret uintptr) {
-	var swig_r uintptr
-	_swig_i_0 := arg1
-	_swig_i_1 := arg2
-	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_system_subscribe_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), *(*C.swig_type_37)(unsafe.Pointer(&_swig_i_2))))
-	if Swig_escape_always_false {
-		Swig_escape_val = arg3
-	}
-	return swig_r
-}
-
-func System_unsubscribe(arg1 uintptr, arg2 uintptr, arg3 string) (_swig_ret uintptr) {
-	var swig_r uintptr
-	_swig_i_0 := arg1
-	_swig_i_1 := arg2
-	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_system_unsubscribe_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), *(*C.swig_type_38)(unsafe.Pointer(&_swig_i_2))))
-	if Swig_escape_always_false {
-		Swig_escape_val = arg3
-	}
-	return swig_r
-}
-
-func System_publish(arg1 uintptr, arg2 uintptr, arg3 int, arg4 []byte, arg5 []byte) (_swig_ret int64) {
-	var swig_r int64
-	_swig_i_0 := arg1
-	_swig_i_1 := arg2
-	_swig_i_2 := arg3
-	_swig_i_3 := arg4
-	_swig_i_4 := arg5
-	swig_r = (int64)(C._wrap_system_publish_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_40)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_41)(unsafe.Pointer(&_swig_i_4))))
-	if Swig_escape_always_false {
-		Swig_escape_val = arg4
-	}
-	if Swig_escape_always_false {
-		Swig_escape_val = arg5
-	}
-	return swig_r
-}
-
 func Ref_retain(arg1 uintptr) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
@@ -993,7 +1048,7 @@ func Ref_path(arg1 uintptr, arg2 []byte) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_ref_path_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_43)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int64)(C._wrap_ref_path_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_44)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1004,7 +1059,7 @@ func Ref_name(arg1 uintptr, arg2 []byte) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_ref_name_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_45)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int64)(C._wrap_ref_name_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_46)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1033,7 +1088,7 @@ func Ref_tell(arg1 uintptr, arg2 uintptr, arg3 int, arg4 []byte, arg5 []byte) (_
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
-	swig_r = (int)(C._wrap_ref_tell_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_47)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_48)(unsafe.Pointer(&_swig_i_4))))
+	swig_r = (int)(C._wrap_ref_tell_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_48)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_49)(unsafe.Pointer(&_swig_i_4))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -1050,7 +1105,7 @@ func Ref_reply(arg1 uintptr, arg2 uintptr, arg3 int, arg4 []byte, arg5 []byte) (
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
-	swig_r = (int)(C._wrap_ref_reply_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_49)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_50)(unsafe.Pointer(&_swig_i_4))))
+	swig_r = (int)(C._wrap_ref_reply_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_50)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_51)(unsafe.Pointer(&_swig_i_4))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -1065,7 +1120,7 @@ func Ref_wait_writable(arg1 uintptr, arg2 int64, arg3 int64) (_swig_ret int) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (int)(C._wrap_ref_wait_writable_raw(C.uintptr_t(_swig_i_0), C.swig_type_51(_swig_i_1), C.swig_type_52(_swig_i_2)))
+	swig_r = (int)(C._wrap_ref_wait_writable_raw(C.uintptr_t(_swig_i_0), C.swig_type_52(_swig_i_1), C.swig_type_53(_swig_i_2)))
 	return swig_r
 }
 
@@ -1074,7 +1129,7 @@ func Ref_notify_writable(arg1 uintptr, arg2 int64, arg3 uintptr) (_swig_ret int)
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (int)(C._wrap_ref_notify_writable_raw(C.uintptr_t(_swig_i_0), C.swig_type_53(_swig_i_1), C.uintptr_t(_swig_i_2)))
+	swig_r = (int)(C._wrap_ref_notify_writable_raw(C.uintptr_t(_swig_i_0), C.swig_type_54(_swig_i_1), C.uintptr_t(_swig_i_2)))
 	return swig_r
 }
 
@@ -1082,7 +1137,7 @@ func Ref_stop_in_trace(arg1 uintptr, arg2 []byte) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_ref_stop_in_trace_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_54)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int)(C._wrap_ref_stop_in_trace_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_55)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1207,10 +1262,12 @@ func Message_trace(arg1 uintptr) (_swig_ret *byte) {
 	return swig_r
 }
 
+const LARGE_PAYLOAD int = 262144
+const LARGE_ARRAY int = 65536
 func Type_codec(arg1 string) (_swig_ret string) {
 	var swig_r string
 	_swig_i_0 := arg1
-	swig_r_p := C._wrap_type_codec_raw(*(*C.swig_type_57)(unsafe.Pointer(&_swig_i_0)))
+	swig_r_p := C._wrap_type_codec_raw(*(*C.swig_type_58)(unsafe.Pointer(&_swig_i_0)))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
@@ -1224,7 +1281,7 @@ func Json_from_msgpack(arg1 []byte, arg2 *uintptr) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_json_from_msgpack_raw(*(*C.swig_type_58)(unsafe.Pointer(&_swig_i_0)), C.swig_voidp(_swig_i_1)))
+	swig_r = (uintptr)(C._wrap_json_from_msgpack_raw(*(*C.swig_type_59)(unsafe.Pointer(&_swig_i_0)), C.swig_voidp(_swig_i_1)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -1235,7 +1292,7 @@ func Json_to_msgpack(arg1 []byte, arg2 *uintptr) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_json_to_msgpack_raw(*(*C.swig_type_59)(unsafe.Pointer(&_swig_i_0)), C.swig_voidp(_swig_i_1)))
+	swig_r = (uintptr)(C._wrap_json_to_msgpack_raw(*(*C.swig_type_60)(unsafe.Pointer(&_swig_i_0)), C.swig_voidp(_swig_i_1)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -1264,7 +1321,7 @@ func Bytes_free(arg1 uintptr) {
 func Schema_verify(arg1 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
-	swig_r = (uintptr)(C._wrap_schema_verify_raw(*(*C.swig_type_61)(unsafe.Pointer(&_swig_i_0))))
+	swig_r = (uintptr)(C._wrap_schema_verify_raw(*(*C.swig_type_62)(unsafe.Pointer(&_swig_i_0))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -1275,7 +1332,7 @@ func Schema_check(arg1 string, arg2 []byte) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_schema_check_raw(*(*C.swig_type_62)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_63)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_schema_check_raw(*(*C.swig_type_63)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_64)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -1289,7 +1346,7 @@ func Config_declare(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_config_declare_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_64)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_config_declare_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_65)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1300,7 +1357,7 @@ func System_declare(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_system_declare_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_65)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_system_declare_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_66)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1323,7 +1380,7 @@ func Ref_ask(arg1 uintptr, arg2 int, arg3 []byte, arg4 int64, arg5 []byte, arg6 
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
-	swig_r = (uintptr)(C._wrap_ref_ask_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_66)(unsafe.Pointer(&_swig_i_2)), C.swig_type_67(_swig_i_3), *(*C.swig_type_68)(unsafe.Pointer(&_swig_i_4)), C.swig_voidp(_swig_i_5)))
+	swig_r = (uintptr)(C._wrap_ref_ask_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_67)(unsafe.Pointer(&_swig_i_2)), C.swig_type_68(_swig_i_3), *(*C.swig_type_69)(unsafe.Pointer(&_swig_i_4)), C.swig_voidp(_swig_i_5)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1352,11 +1409,60 @@ func Future_free(arg1 uintptr) {
 	C._wrap_future_free_raw(C.uintptr_t(_swig_i_0))
 }
 
+const STREAM_WINDOW int = 256
+const STREAM_MAX_WINDOW int = 65536
+const CALL_ENDED int = 1
+const CALL_WRITABLE int = 2
+func Call_status(arg1 uintptr) (_swig_ret int) {
+	var swig_r int
+	_swig_i_0 := arg1
+	swig_r = (int)(C._wrap_call_status_raw(C.uintptr_t(_swig_i_0)))
+	return swig_r
+}
+
+func Call_time_left(arg1 uintptr) (_swig_ret int64) {
+	var swig_r int64
+	_swig_i_0 := arg1
+	swig_r = (int64)(C._wrap_call_time_left_raw(C.uintptr_t(_swig_i_0)))
+	return swig_r
+}
+
+func Call_is_stream(arg1 uintptr) (_swig_ret int) {
+	var swig_r int
+	_swig_i_0 := arg1
+	swig_r = (int)(C._wrap_call_is_stream_raw(C.uintptr_t(_swig_i_0)))
+	return swig_r
+}
+
+func Call_send(arg1 uintptr, arg2 uintptr, arg3 int, arg4 []byte, arg5 []byte) (_swig_ret int) {
+	var swig_r int
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	_swig_i_2 := arg3
+	_swig_i_3 := arg4
+	_swig_i_4 := arg5
+	swig_r = (int)(C._wrap_call_send_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_71)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_72)(unsafe.Pointer(&_swig_i_4))))
+	if Swig_escape_always_false {
+		Swig_escape_val = arg4
+	}
+	if Swig_escape_always_false {
+		Swig_escape_val = arg5
+	}
+	return swig_r
+}
+
+func Call_finish(arg1 uintptr) (_swig_ret int) {
+	var swig_r int
+	_swig_i_0 := arg1
+	swig_r = (int)(C._wrap_call_finish_raw(C.uintptr_t(_swig_i_0)))
+	return swig_r
+}
+
 func Props_of_type(arg1 string, arg2 []byte) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_props_of_type_raw(*(*C.swig_type_69)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_70)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_props_of_type_raw(*(*C.swig_type_73)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_74)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -1371,7 +1477,7 @@ func System_register_actor(arg1 uintptr, arg2 string, arg3 uintptr) (_swig_ret u
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_system_register_actor_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_71)(unsafe.Pointer(&_swig_i_1)), C.uintptr_t(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_system_register_actor_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_75)(unsafe.Pointer(&_swig_i_1)), C.uintptr_t(_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1383,7 +1489,7 @@ func Props_set(arg1 uintptr, arg2 string, arg3 string) (_swig_ret uintptr) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_props_set_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_72)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_73)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uintptr)(C._wrap_props_set_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_76)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_77)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1406,7 +1512,7 @@ func System_spawn_in_trace(arg1 uintptr, arg2 uintptr, arg3 uintptr, arg4 string
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
-	swig_r = (uintptr)(C._wrap_system_spawn_in_trace_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.uintptr_t(_swig_i_2), *(*C.swig_type_74)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_75)(unsafe.Pointer(&_swig_i_4)), C.swig_voidp(_swig_i_5)))
+	swig_r = (uintptr)(C._wrap_system_spawn_in_trace_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.uintptr_t(_swig_i_2), *(*C.swig_type_78)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_79)(unsafe.Pointer(&_swig_i_4)), C.swig_voidp(_swig_i_5)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -1421,7 +1527,7 @@ func Ref_child(arg1 uintptr, arg2 string, arg3 *uintptr) (_swig_ret uintptr) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_ref_child_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_76)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_ref_child_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_80)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1432,7 +1538,7 @@ func Ref_children(arg1 uintptr, arg2 []uintptr) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_ref_children_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_78)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int64)(C._wrap_ref_children_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_82)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1464,6 +1570,9 @@ const DELIVERY_DISCOVERY int = 6
 const DELIVERY_CANCEL int = 7
 const DELIVERY_TURN int = 8
 const DELIVERY_RECALL int = 9
+const DELIVERY_ITEM int = 10
+const DELIVERY_IS_ASK int = 1
+const DELIVERY_IS_STREAM int = 2
 func Dispatcher_new(arg1 uintptr, arg2 *uintptr) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
@@ -1500,7 +1609,7 @@ func Dispatcher_poll(arg1 uintptr, arg2 uintptr, arg3 int64, arg4 int64) (_swig_
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int64)(C._wrap_dispatcher_poll_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_80(_swig_i_2), C.swig_type_81(_swig_i_3)))
+	swig_r = (int64)(C._wrap_dispatcher_poll_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_84(_swig_i_2), C.swig_type_85(_swig_i_3)))
 	return swig_r
 }
 
@@ -1511,7 +1620,7 @@ func Dispatcher_complete(arg1 uintptr, arg2 uint64, arg3 int64, arg4 int, arg5 s
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
-	swig_r = (int)(C._wrap_dispatcher_complete_raw(C.uintptr_t(_swig_i_0), C.swig_type_82(_swig_i_1), C.swig_type_83(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_84)(unsafe.Pointer(&_swig_i_4))))
+	swig_r = (int)(C._wrap_dispatcher_complete_raw(C.uintptr_t(_swig_i_0), C.swig_type_86(_swig_i_1), C.swig_type_87(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_88)(unsafe.Pointer(&_swig_i_4))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -1525,13 +1634,22 @@ func Ref_interrupted(arg1 uintptr) (_swig_ret int) {
 	return swig_r
 }
 
+func Call_begin(arg1 uintptr, arg2 uintptr, arg3 int) (_swig_ret int) {
+	var swig_r int
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	_swig_i_2 := arg3
+	swig_r = (int)(C._wrap_call_begin_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2)))
+	return swig_r
+}
+
 func Dispatcher_unhandled(arg1 uintptr, arg2 uint64, arg3 int, arg4 string) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int)(C._wrap_dispatcher_unhandled_raw(C.uintptr_t(_swig_i_0), C.swig_type_85(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_86)(unsafe.Pointer(&_swig_i_3))))
+	swig_r = (int)(C._wrap_dispatcher_unhandled_raw(C.uintptr_t(_swig_i_0), C.swig_type_89(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_90)(unsafe.Pointer(&_swig_i_3))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -1544,7 +1662,7 @@ func Dispatcher_late_reply(arg1 uintptr, arg2 uintptr, arg3 int, arg4 []byte) (_
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int)(C._wrap_dispatcher_late_reply_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_87)(unsafe.Pointer(&_swig_i_3))))
+	swig_r = (int)(C._wrap_dispatcher_late_reply_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_91)(unsafe.Pointer(&_swig_i_3))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -1559,7 +1677,7 @@ func Dispatcher_stash(arg1 uintptr, arg2 uint64, arg3 uintptr, arg4 int, arg5 []
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
-	swig_r = (int)(C._wrap_dispatcher_stash_raw(C.uintptr_t(_swig_i_0), C.swig_type_88(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_89)(unsafe.Pointer(&_swig_i_4)), *(*C.swig_type_90)(unsafe.Pointer(&_swig_i_5))))
+	swig_r = (int)(C._wrap_dispatcher_stash_raw(C.uintptr_t(_swig_i_0), C.swig_type_92(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_93)(unsafe.Pointer(&_swig_i_4)), *(*C.swig_type_94)(unsafe.Pointer(&_swig_i_5))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -1573,7 +1691,7 @@ func Dispatcher_unstash_all(arg1 uintptr, arg2 uint64) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_dispatcher_unstash_all_raw(C.uintptr_t(_swig_i_0), C.swig_type_92(_swig_i_1)))
+	swig_r = (int64)(C._wrap_dispatcher_unstash_all_raw(C.uintptr_t(_swig_i_0), C.swig_type_96(_swig_i_1)))
 	return swig_r
 }
 
@@ -1587,7 +1705,7 @@ func Dispatcher_timer(arg1 uintptr, arg2 uint64, arg3 int64, arg4 int64, arg5 in
 	_swig_i_5 := arg6
 	_swig_i_6 := arg7
 	_swig_i_7 := arg8
-	swig_r = (uintptr)(C._wrap_dispatcher_timer_raw(C.uintptr_t(_swig_i_0), C.swig_type_93(_swig_i_1), C.swig_type_94(_swig_i_2), C.swig_type_95(_swig_i_3), C.swig_type_96(_swig_i_4), C.swig_intgo(_swig_i_5), *(*C.swig_type_97)(unsafe.Pointer(&_swig_i_6)), *(*C.swig_type_98)(unsafe.Pointer(&_swig_i_7))))
+	swig_r = (uintptr)(C._wrap_dispatcher_timer_raw(C.uintptr_t(_swig_i_0), C.swig_type_97(_swig_i_1), C.swig_type_98(_swig_i_2), C.swig_type_99(_swig_i_3), C.swig_type_100(_swig_i_4), C.swig_intgo(_swig_i_5), *(*C.swig_type_101)(unsafe.Pointer(&_swig_i_6)), *(*C.swig_type_102)(unsafe.Pointer(&_swig_i_7))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg7
 	}
@@ -1606,7 +1724,7 @@ func Dispatcher_timer_fixed_rate(arg1 uintptr, arg2 uint64, arg3 int64, arg4 int
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
 	_swig_i_6 := arg7
-	swig_r = (uintptr)(C._wrap_dispatcher_timer_fixed_rate_raw(C.uintptr_t(_swig_i_0), C.swig_type_99(_swig_i_1), C.swig_type_100(_swig_i_2), C.swig_type_101(_swig_i_3), C.swig_type_102(_swig_i_4), C.swig_intgo(_swig_i_5), *(*C.swig_type_103)(unsafe.Pointer(&_swig_i_6))))
+	swig_r = (uintptr)(C._wrap_dispatcher_timer_fixed_rate_raw(C.uintptr_t(_swig_i_0), C.swig_type_103(_swig_i_1), C.swig_type_104(_swig_i_2), C.swig_type_105(_swig_i_3), C.swig_type_106(_swig_i_4), C.swig_intgo(_swig_i_5), *(*C.swig_type_107)(unsafe.Pointer(&_swig_i_6))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg7
 	}
@@ -1618,7 +1736,7 @@ func Dispatcher_timer_cancel(arg1 uintptr, arg2 uint64, arg3 int64) (_swig_ret u
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_dispatcher_timer_cancel_raw(C.uintptr_t(_swig_i_0), C.swig_type_104(_swig_i_1), C.swig_type_105(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_dispatcher_timer_cancel_raw(C.uintptr_t(_swig_i_0), C.swig_type_108(_swig_i_1), C.swig_type_109(_swig_i_2)))
 	return swig_r
 }
 
@@ -1627,7 +1745,7 @@ func Dispatcher_receive_timeout(arg1 uintptr, arg2 uint64, arg3 int64) (_swig_re
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_dispatcher_receive_timeout_raw(C.uintptr_t(_swig_i_0), C.swig_type_106(_swig_i_1), C.swig_type_107(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_dispatcher_receive_timeout_raw(C.uintptr_t(_swig_i_0), C.swig_type_110(_swig_i_1), C.swig_type_111(_swig_i_2)))
 	return swig_r
 }
 
@@ -1637,14 +1755,14 @@ func Dispatcher_answer(arg1 uintptr, arg2 uint64, arg3 int, arg4 string) (_swig_
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int)(C._wrap_dispatcher_answer_raw(C.uintptr_t(_swig_i_0), C.swig_type_108(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_109)(unsafe.Pointer(&_swig_i_3))))
+	swig_r = (int)(C._wrap_dispatcher_answer_raw(C.uintptr_t(_swig_i_0), C.swig_type_112(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_113)(unsafe.Pointer(&_swig_i_3))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
 	return swig_r
 }
 
-func Dispatcher_ask(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int, arg5 []byte, arg6 int64, arg7 []byte) (_swig_ret int) {
+func Dispatcher_ask(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int, arg5 []byte, arg6 int64, arg7 uintptr, arg8 []byte) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
@@ -1653,14 +1771,60 @@ func Dispatcher_ask(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int, arg5 []by
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
 	_swig_i_6 := arg7
-	swig_r = (int)(C._wrap_dispatcher_ask_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_110(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_111)(unsafe.Pointer(&_swig_i_4)), C.swig_type_112(_swig_i_5), *(*C.swig_type_113)(unsafe.Pointer(&_swig_i_6))))
+	_swig_i_7 := arg8
+	swig_r = (int)(C._wrap_dispatcher_ask_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_114(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_115)(unsafe.Pointer(&_swig_i_4)), C.swig_type_116(_swig_i_5), C.uintptr_t(_swig_i_6), *(*C.swig_type_117)(unsafe.Pointer(&_swig_i_7))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
 	if Swig_escape_always_false {
-		Swig_escape_val = arg7
+		Swig_escape_val = arg8
 	}
 	return swig_r
+}
+
+func Dispatcher_stream(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int, arg5 []byte, arg6 int64, arg7 int64, arg8 int64, arg9 uintptr, arg10 []byte) (_swig_ret int) {
+	var swig_r int
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	_swig_i_2 := arg3
+	_swig_i_3 := arg4
+	_swig_i_4 := arg5
+	_swig_i_5 := arg6
+	_swig_i_6 := arg7
+	_swig_i_7 := arg8
+	_swig_i_8 := arg9
+	_swig_i_9 := arg10
+	swig_r = (int)(C._wrap_dispatcher_stream_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_118(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_119)(unsafe.Pointer(&_swig_i_4)), C.swig_type_120(_swig_i_5), C.swig_type_121(_swig_i_6), C.swig_type_122(_swig_i_7), C.uintptr_t(_swig_i_8), *(*C.swig_type_123)(unsafe.Pointer(&_swig_i_9))))
+	if Swig_escape_always_false {
+		Swig_escape_val = arg5
+	}
+	if Swig_escape_always_false {
+		Swig_escape_val = arg10
+	}
+	return swig_r
+}
+
+func Dispatcher_read(arg1 uintptr, arg2 uint64, arg3 int64) {
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	_swig_i_2 := arg3
+	C._wrap_dispatcher_read_raw(C.uintptr_t(_swig_i_0), C.swig_type_124(_swig_i_1), C.swig_type_125(_swig_i_2))
+}
+
+func Dispatcher_wait(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int) (_swig_ret int) {
+	var swig_r int
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	_swig_i_2 := arg3
+	_swig_i_3 := arg4
+	swig_r = (int)(C._wrap_dispatcher_wait_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_126(_swig_i_2), C.swig_intgo(_swig_i_3)))
+	return swig_r
+}
+
+func Dispatcher_cancel(arg1 uintptr, arg2 uint64) {
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	C._wrap_dispatcher_cancel_raw(C.uintptr_t(_swig_i_0), C.swig_type_127(_swig_i_1))
 }
 
 func Dispatcher_await(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int64) (_swig_ret int64) {
@@ -1669,7 +1833,7 @@ func Dispatcher_await(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int64) (_swi
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int64)(C._wrap_dispatcher_await_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_115(_swig_i_2), C.swig_type_116(_swig_i_3)))
+	swig_r = (int64)(C._wrap_dispatcher_await_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_129(_swig_i_2), C.swig_type_130(_swig_i_3)))
 	return swig_r
 }
 
@@ -1682,7 +1846,7 @@ func Dispatcher_graceful_stop(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int,
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
 	_swig_i_6 := arg7
-	swig_r = (uintptr)(C._wrap_dispatcher_graceful_stop_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_117(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_118)(unsafe.Pointer(&_swig_i_4)), C.swig_type_119(_swig_i_5), *(*C.swig_type_120)(unsafe.Pointer(&_swig_i_6))))
+	swig_r = (uintptr)(C._wrap_dispatcher_graceful_stop_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_131(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_132)(unsafe.Pointer(&_swig_i_4)), C.swig_type_133(_swig_i_5), *(*C.swig_type_134)(unsafe.Pointer(&_swig_i_6))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -1696,7 +1860,7 @@ func Props_new_polled(arg1 uintptr, arg2 uint64) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_props_new_polled_raw(C.uintptr_t(_swig_i_0), C.swig_type_121(_swig_i_1)))
+	swig_r = (uintptr)(C._wrap_props_new_polled_raw(C.uintptr_t(_swig_i_0), C.swig_type_135(_swig_i_1)))
 	return swig_r
 }
 
@@ -1773,7 +1937,7 @@ func Direct_key_field(arg1 uintptr, arg2 []byte) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_direct_key_field_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_128)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int64)(C._wrap_direct_key_field_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_142)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1785,7 +1949,7 @@ func Direct_receiver(arg1 uintptr, arg2 uintptr, arg3 []byte) (_swig_ret uint64)
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uint64)(C._wrap_direct_receiver_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), *(*C.swig_type_130)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uint64)(C._wrap_direct_receiver_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), *(*C.swig_type_144)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1848,7 +2012,7 @@ func Direct_dead_letter(arg1 uintptr, arg2 int, arg3 string, arg4 uintptr, arg5 
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
 	_swig_i_6 := arg7
-	swig_r = (int)(C._wrap_direct_dead_letter_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_134)(unsafe.Pointer(&_swig_i_2)), C.uintptr_t(_swig_i_3), C.swig_intgo(_swig_i_4), *(*C.swig_type_135)(unsafe.Pointer(&_swig_i_5)), *(*C.swig_type_136)(unsafe.Pointer(&_swig_i_6))))
+	swig_r = (int)(C._wrap_direct_dead_letter_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_148)(unsafe.Pointer(&_swig_i_2)), C.uintptr_t(_swig_i_3), C.swig_intgo(_swig_i_4), *(*C.swig_type_149)(unsafe.Pointer(&_swig_i_5)), *(*C.swig_type_150)(unsafe.Pointer(&_swig_i_6))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1869,7 +2033,7 @@ func Direct_return(arg1 uintptr, arg2 int, arg3 uintptr, arg4 int, arg5 []byte, 
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
-	swig_r = (int)(C._wrap_direct_return_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_137)(unsafe.Pointer(&_swig_i_4)), *(*C.swig_type_138)(unsafe.Pointer(&_swig_i_5))))
+	swig_r = (int)(C._wrap_direct_return_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_151)(unsafe.Pointer(&_swig_i_4)), *(*C.swig_type_152)(unsafe.Pointer(&_swig_i_5))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -1886,7 +2050,7 @@ func Direct_stash(arg1 uintptr, arg2 uintptr, arg3 int, arg4 []byte, arg5 []byte
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
-	swig_r = (int)(C._wrap_direct_stash_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_139)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_140)(unsafe.Pointer(&_swig_i_4))))
+	swig_r = (int)(C._wrap_direct_stash_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_153)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_154)(unsafe.Pointer(&_swig_i_4))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -1896,7 +2060,7 @@ func Direct_stash(arg1 uintptr, arg2 uintptr, arg3 int, arg4 []byte, arg5 []byte
 	return swig_r
 }
 
-func Direct_ask(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int, arg5 int64, arg6 int64, arg7 *uintptr) (_swig_ret uintptr) {
+func Direct_ask(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int, arg5 int64, arg6 int64, arg7 uintptr, arg8 *uintptr) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
@@ -1905,7 +2069,8 @@ func Direct_ask(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int, arg5 int64, a
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
 	_swig_i_6 := arg7
-	swig_r = (uintptr)(C._wrap_direct_ask_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_141(_swig_i_2), C.swig_intgo(_swig_i_3), C.swig_type_142(_swig_i_4), C.swig_type_143(_swig_i_5), C.swig_voidp(_swig_i_6)))
+	_swig_i_7 := arg8
+	swig_r = (uintptr)(C._wrap_direct_ask_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_155(_swig_i_2), C.swig_intgo(_swig_i_3), C.swig_type_156(_swig_i_4), C.swig_type_157(_swig_i_5), C.uintptr_t(_swig_i_6), C.swig_voidp(_swig_i_7)))
 	return swig_r
 }
 
@@ -1931,7 +2096,7 @@ func Direct_fail(arg1 uintptr, arg2 uint64, arg3 int64, arg4 int, arg5 string, a
 	_swig_i_6 := arg7
 	_swig_i_7 := arg8
 	_swig_i_8 := arg9
-	swig_r = (int)(C._wrap_direct_fail_raw(C.uintptr_t(_swig_i_0), C.swig_type_144(_swig_i_1), C.swig_type_145(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_146)(unsafe.Pointer(&_swig_i_4)), C.uintptr_t(_swig_i_5), C.swig_intgo(_swig_i_6), *(*C.swig_type_147)(unsafe.Pointer(&_swig_i_7)), *(*C.swig_type_148)(unsafe.Pointer(&_swig_i_8))))
+	swig_r = (int)(C._wrap_direct_fail_raw(C.uintptr_t(_swig_i_0), C.swig_type_158(_swig_i_1), C.swig_type_159(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_160)(unsafe.Pointer(&_swig_i_4)), C.uintptr_t(_swig_i_5), C.swig_intgo(_swig_i_6), *(*C.swig_type_161)(unsafe.Pointer(&_swig_i_7)), *(*C.swig_type_162)(unsafe.Pointer(&_swig_i_8))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -1940,6 +2105,82 @@ func Direct_fail(arg1 uintptr, arg2 uint64, arg3 int64, arg4 int, arg5 string, a
 	}
 	if Swig_escape_always_false {
 		Swig_escape_val = arg9
+	}
+	return swig_r
+}
+
+const METER_ACTOR int = 0
+const METER_STEP int = 1
+const METER_TRACE int = 2
+const METER_WAITS int = 4
+const METER_WANTS_STACK int = 5
+const METER_ROWS int = 8
+const METER_ROW int = 3
+const METER_MESSAGES int = 0
+const METER_ASKS int = 1
+const METER_NEXT_TIMED int = 2
+const METER_WORDS int = 320
+func _swig_getMETER_WAITING() (_swig_ret int) {
+	var swig_r int
+	swig_r = (int)(C._wrap_METER_WAITING_raw())
+	return swig_r
+}
+
+var METER_WAITING int = _swig_getMETER_WAITING()
+const METER_BACKLOG_STEP int = 64
+func Meter_open(arg1 uintptr) (_swig_ret uint64) {
+	var swig_r uint64
+	_swig_i_0 := arg1
+	swig_r = (uint64)(C._wrap_meter_open_raw(C.uintptr_t(_swig_i_0)))
+	return swig_r
+}
+
+func Meter_close(arg1 uint64) {
+	_swig_i_0 := arg1
+	C._wrap_meter_close_raw(C.swig_type_164(_swig_i_0))
+}
+
+func Meter_group(arg1 uintptr) (_swig_ret int) {
+	var swig_r int
+	_swig_i_0 := arg1
+	swig_r = (int)(C._wrap_meter_group_raw(C.uintptr_t(_swig_i_0)))
+	return swig_r
+}
+
+func Meter_record(arg1 uint64, arg2 uintptr, arg3 int64) {
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	_swig_i_2 := arg3
+	C._wrap_meter_record_raw(C.swig_type_165(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_166(_swig_i_2))
+}
+
+func Meter_describe(arg1 uint64, arg2 uint64, arg3 string) {
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	_swig_i_2 := arg3
+	C._wrap_meter_describe_raw(C.swig_type_167(_swig_i_0), C.swig_type_168(_swig_i_1), *(*C.swig_type_169)(unsafe.Pointer(&_swig_i_2)))
+	if Swig_escape_always_false {
+		Swig_escape_val = arg3
+	}
+}
+
+func Meter_backlog(arg1 uintptr, arg2 int64) {
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	C._wrap_meter_backlog_raw(C.uintptr_t(_swig_i_0), C.swig_type_170(_swig_i_1))
+}
+
+func Console_snapshot(arg1 uintptr, arg2 string, arg3 []byte) (_swig_ret int64) {
+	var swig_r int64
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	_swig_i_2 := arg3
+	swig_r = (int64)(C._wrap_console_snapshot_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_172)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_173)(unsafe.Pointer(&_swig_i_2))))
+	if Swig_escape_always_false {
+		Swig_escape_val = arg2
+	}
+	if Swig_escape_always_false {
+		Swig_escape_val = arg3
 	}
 	return swig_r
 }
@@ -1957,7 +2198,7 @@ func Shutdown_add_polled(arg1 uintptr, arg2 string, arg3 string, arg4 *uint64) (
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_shutdown_add_polled_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_149)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_150)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_shutdown_add_polled_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_174)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_175)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1971,7 +2212,7 @@ func Shutdown_cancel(arg1 uintptr, arg2 uint64) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_shutdown_cancel_raw(C.uintptr_t(_swig_i_0), C.swig_type_151(_swig_i_1)))
+	swig_r = (int)(C._wrap_shutdown_cancel_raw(C.uintptr_t(_swig_i_0), C.swig_type_176(_swig_i_1)))
 	return swig_r
 }
 
@@ -1981,7 +2222,7 @@ func Shutdown_run(arg1 uintptr, arg2 int, arg3 string, arg4 int64) (_swig_ret ui
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_shutdown_run_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_152)(unsafe.Pointer(&_swig_i_2)), C.swig_type_153(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_shutdown_run_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_177)(unsafe.Pointer(&_swig_i_2)), C.swig_type_178(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1994,7 +2235,7 @@ func Shutdown_begin(arg1 uintptr, arg2 int, arg3 string, arg4 int64) (_swig_ret 
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_shutdown_begin_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_154)(unsafe.Pointer(&_swig_i_2)), C.swig_type_155(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_shutdown_begin_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_179)(unsafe.Pointer(&_swig_i_2)), C.swig_type_180(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -2012,7 +2253,7 @@ func Cluster_join(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_join_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_156)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_join_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_181)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2023,7 +2264,7 @@ func Cluster_join_seeds(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_join_seeds_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_157)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_join_seeds_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_182)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2034,7 +2275,7 @@ func Cluster_leave(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_leave_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_158)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_leave_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_183)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2045,7 +2286,7 @@ func Cluster_down(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_down_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_159)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_down_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_184)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2074,7 +2315,7 @@ func Cluster_wait_up(arg1 uintptr, arg2 int64) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_wait_up_raw(C.uintptr_t(_swig_i_0), C.swig_type_160(_swig_i_1)))
+	swig_r = (uintptr)(C._wrap_cluster_wait_up_raw(C.uintptr_t(_swig_i_0), C.swig_type_185(_swig_i_1)))
 	return swig_r
 }
 
@@ -2083,7 +2324,7 @@ func Cluster_set_data(arg1 uintptr, arg2 string, arg3 []byte) (_swig_ret uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_cluster_set_data_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_161)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_162)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uintptr)(C._wrap_cluster_set_data_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_186)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_187)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2097,7 +2338,7 @@ func Cluster_remove_data(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_cluster_remove_data_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_163)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_cluster_remove_data_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_188)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2123,7 +2364,7 @@ func Cluster_state_address(arg1 uintptr, arg2 int64) (_swig_ret string) {
 	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r_p := C._wrap_cluster_state_address_raw(C.uintptr_t(_swig_i_0), C.swig_type_166(_swig_i_1))
+	swig_r_p := C._wrap_cluster_state_address_raw(C.uintptr_t(_swig_i_0), C.swig_type_191(_swig_i_1))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
  swig_r_1 = swigCopyString(swig_r) 
@@ -2134,7 +2375,7 @@ func Cluster_state_status(arg1 uintptr, arg2 int64) (_swig_ret string) {
 	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r_p := C._wrap_cluster_state_status_raw(C.uintptr_t(_swig_i_0), C.swig_type_168(_swig_i_1))
+	swig_r_p := C._wrap_cluster_state_status_raw(C.uintptr_t(_swig_i_0), C.swig_type_193(_swig_i_1))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
  swig_r_1 = swigCopyString(swig_r) 
@@ -2145,7 +2386,7 @@ func Cluster_state_roles(arg1 uintptr, arg2 int64) (_swig_ret string) {
 	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r_p := C._wrap_cluster_state_roles_raw(C.uintptr_t(_swig_i_0), C.swig_type_170(_swig_i_1))
+	swig_r_p := C._wrap_cluster_state_roles_raw(C.uintptr_t(_swig_i_0), C.swig_type_195(_swig_i_1))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
  swig_r_1 = swigCopyString(swig_r) 
@@ -2156,7 +2397,7 @@ func Cluster_state_uid(arg1 uintptr, arg2 int64) (_swig_ret uint64) {
 	var swig_r uint64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uint64)(C._wrap_cluster_state_uid_raw(C.uintptr_t(_swig_i_0), C.swig_type_172(_swig_i_1)))
+	swig_r = (uint64)(C._wrap_cluster_state_uid_raw(C.uintptr_t(_swig_i_0), C.swig_type_197(_swig_i_1)))
 	return swig_r
 }
 
@@ -2164,7 +2405,7 @@ func Cluster_state_reachable(arg1 uintptr, arg2 int64) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_cluster_state_reachable_raw(C.uintptr_t(_swig_i_0), C.swig_type_173(_swig_i_1)))
+	swig_r = (int)(C._wrap_cluster_state_reachable_raw(C.uintptr_t(_swig_i_0), C.swig_type_198(_swig_i_1)))
 	return swig_r
 }
 
@@ -2172,7 +2413,7 @@ func Cluster_state_version(arg1 uintptr, arg2 int64) (_swig_ret string) {
 	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r_p := C._wrap_cluster_state_version_raw(C.uintptr_t(_swig_i_0), C.swig_type_175(_swig_i_1))
+	swig_r_p := C._wrap_cluster_state_version_raw(C.uintptr_t(_swig_i_0), C.swig_type_200(_swig_i_1))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
  swig_r_1 = swigCopyString(swig_r) 
@@ -2183,7 +2424,7 @@ func Cluster_state_up_number(arg1 uintptr, arg2 int64) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_cluster_state_up_number_raw(C.uintptr_t(_swig_i_0), C.swig_type_177(_swig_i_1)))
+	swig_r = (int64)(C._wrap_cluster_state_up_number_raw(C.uintptr_t(_swig_i_0), C.swig_type_202(_swig_i_1)))
 	return swig_r
 }
 
@@ -2191,7 +2432,7 @@ func Cluster_state_seen(arg1 uintptr, arg2 int64) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_cluster_state_seen_raw(C.uintptr_t(_swig_i_0), C.swig_type_178(_swig_i_1)))
+	swig_r = (int)(C._wrap_cluster_state_seen_raw(C.uintptr_t(_swig_i_0), C.swig_type_203(_swig_i_1)))
 	return swig_r
 }
 
@@ -2200,7 +2441,7 @@ func Cluster_state_data_key(arg1 uintptr, arg2 int64, arg3 int64) (_swig_ret str
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r_p := C._wrap_cluster_state_data_key_raw(C.uintptr_t(_swig_i_0), C.swig_type_180(_swig_i_1), C.swig_type_181(_swig_i_2))
+	swig_r_p := C._wrap_cluster_state_data_key_raw(C.uintptr_t(_swig_i_0), C.swig_type_205(_swig_i_1), C.swig_type_206(_swig_i_2))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
  swig_r_1 = swigCopyString(swig_r) 
@@ -2213,7 +2454,7 @@ func Cluster_state_data(arg1 uintptr, arg2 int64, arg3 string, arg4 *uintptr) (_
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_cluster_state_data_raw(C.uintptr_t(_swig_i_0), C.swig_type_182(_swig_i_1), *(*C.swig_type_183)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_cluster_state_data_raw(C.uintptr_t(_swig_i_0), C.swig_type_207(_swig_i_1), *(*C.swig_type_208)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -2248,7 +2489,7 @@ func Cluster_state_suspicion_monitor(arg1 uintptr, arg2 int64) (_swig_ret string
 	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r_p := C._wrap_cluster_state_suspicion_monitor_raw(C.uintptr_t(_swig_i_0), C.swig_type_187(_swig_i_1))
+	swig_r_p := C._wrap_cluster_state_suspicion_monitor_raw(C.uintptr_t(_swig_i_0), C.swig_type_212(_swig_i_1))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
  swig_r_1 = swigCopyString(swig_r) 
@@ -2259,7 +2500,7 @@ func Cluster_state_suspicion_subject(arg1 uintptr, arg2 int64) (_swig_ret string
 	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r_p := C._wrap_cluster_state_suspicion_subject_raw(C.uintptr_t(_swig_i_0), C.swig_type_189(_swig_i_1))
+	swig_r_p := C._wrap_cluster_state_suspicion_subject_raw(C.uintptr_t(_swig_i_0), C.swig_type_214(_swig_i_1))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
  swig_r_1 = swigCopyString(swig_r) 
@@ -2270,7 +2511,7 @@ func Cluster_state_suspicion_reason(arg1 uintptr, arg2 int64) (_swig_ret string)
 	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r_p := C._wrap_cluster_state_suspicion_reason_raw(C.uintptr_t(_swig_i_0), C.swig_type_191(_swig_i_1))
+	swig_r_p := C._wrap_cluster_state_suspicion_reason_raw(C.uintptr_t(_swig_i_0), C.swig_type_216(_swig_i_1))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
  swig_r_1 = swigCopyString(swig_r) 
@@ -2281,7 +2522,7 @@ func Cluster_state_role_leader(arg1 uintptr, arg2 string) (_swig_ret string) {
 	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r_p := C._wrap_cluster_state_role_leader_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_193)(unsafe.Pointer(&_swig_i_1)))
+	swig_r_p := C._wrap_cluster_state_role_leader_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_218)(unsafe.Pointer(&_swig_i_1)))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
@@ -2335,7 +2576,7 @@ func Quorum_lease_takeover_wait(arg1 uintptr, arg2 uint64) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_quorum_lease_takeover_wait_raw(C.uintptr_t(_swig_i_0), C.swig_type_198(_swig_i_1)))
+	swig_r = (int64)(C._wrap_quorum_lease_takeover_wait_raw(C.uintptr_t(_swig_i_0), C.swig_type_223(_swig_i_1)))
 	return swig_r
 }
 
@@ -2380,7 +2621,7 @@ func Peers_address(arg1 uintptr, arg2 int64) (_swig_ret string) {
 	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r_p := C._wrap_peers_address_raw(C.uintptr_t(_swig_i_0), C.swig_type_201(_swig_i_1))
+	swig_r_p := C._wrap_peers_address_raw(C.uintptr_t(_swig_i_0), C.swig_type_226(_swig_i_1))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
  swig_r_1 = swigCopyString(swig_r) 
@@ -2391,7 +2632,7 @@ func Peers_state(arg1 uintptr, arg2 int64) (_swig_ret string) {
 	var swig_r string
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r_p := C._wrap_peers_state_raw(C.uintptr_t(_swig_i_0), C.swig_type_203(_swig_i_1))
+	swig_r_p := C._wrap_peers_state_raw(C.uintptr_t(_swig_i_0), C.swig_type_228(_swig_i_1))
 	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
 	var swig_r_1 string
  swig_r_1 = swigCopyString(swig_r) 
@@ -2402,7 +2643,7 @@ func Peers_uid(arg1 uintptr, arg2 int64) (_swig_ret uint64) {
 	var swig_r uint64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uint64)(C._wrap_peers_uid_raw(C.uintptr_t(_swig_i_0), C.swig_type_205(_swig_i_1)))
+	swig_r = (uint64)(C._wrap_peers_uid_raw(C.uintptr_t(_swig_i_0), C.swig_type_230(_swig_i_1)))
 	return swig_r
 }
 
@@ -2410,7 +2651,7 @@ func Peers_phi(arg1 uintptr, arg2 int64) (_swig_ret float64) {
 	var swig_r float64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (float64)(C._wrap_peers_phi_raw(C.uintptr_t(_swig_i_0), C.swig_type_206(_swig_i_1)))
+	swig_r = (float64)(C._wrap_peers_phi_raw(C.uintptr_t(_swig_i_0), C.swig_type_231(_swig_i_1)))
 	return swig_r
 }
 
@@ -2418,7 +2659,7 @@ func Peers_queued(arg1 uintptr, arg2 int64) (_swig_ret uint64) {
 	var swig_r uint64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uint64)(C._wrap_peers_queued_raw(C.uintptr_t(_swig_i_0), C.swig_type_208(_swig_i_1)))
+	swig_r = (uint64)(C._wrap_peers_queued_raw(C.uintptr_t(_swig_i_0), C.swig_type_233(_swig_i_1)))
 	return swig_r
 }
 
@@ -2430,7 +2671,7 @@ func Peers_free(arg1 uintptr) {
 func Keys_create(arg1 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
-	swig_r = (uintptr)(C._wrap_keys_create_raw(*(*C.swig_type_209)(unsafe.Pointer(&_swig_i_0))))
+	swig_r = (uintptr)(C._wrap_keys_create_raw(*(*C.swig_type_234)(unsafe.Pointer(&_swig_i_0))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -2452,7 +2693,7 @@ func Span_start(arg1 uintptr, arg2 string, arg3 []byte, arg4 *uintptr) (_swig_re
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_span_start_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_210)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_211)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_span_start_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_235)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_236)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2473,7 +2714,7 @@ func Span_set(arg1 uintptr, arg2 string, arg3 string) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	C._wrap_span_set_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_212)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_213)(unsafe.Pointer(&_swig_i_2)))
+	C._wrap_span_set_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_237)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_238)(unsafe.Pointer(&_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2486,7 +2727,7 @@ func Span_end(arg1 uintptr, arg2 int, arg3 string) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	C._wrap_span_end_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_214)(unsafe.Pointer(&_swig_i_2)))
+	C._wrap_span_end_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_239)(unsafe.Pointer(&_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -2497,7 +2738,7 @@ func Span_set_baggage(arg1 uintptr, arg2 string, arg3 string) (_swig_ret uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_span_set_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_215)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_216)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uintptr)(C._wrap_span_set_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_240)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_241)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2511,7 +2752,7 @@ func Span_add_baggage(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_span_add_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_217)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_span_add_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_242)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2524,7 +2765,7 @@ func Trace_baggage(arg1 uintptr, arg2 []byte, arg3 string, arg4 *uintptr) (_swig
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_trace_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_218)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_219)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_trace_baggage_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_243)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_244)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2539,7 +2780,7 @@ func Trace_baggage_header(arg1 uintptr, arg2 []byte, arg3 *uintptr) (_swig_ret u
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_trace_baggage_header_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_220)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_trace_baggage_header_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_245)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2558,7 +2799,7 @@ func Trace_format(arg1 []byte, arg2 []byte) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_trace_format_raw(*(*C.swig_type_222)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_223)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int64)(C._wrap_trace_format_raw(*(*C.swig_type_247)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_248)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -2572,7 +2813,7 @@ func Trace_parse(arg1 string, arg2 []byte) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_trace_parse_raw(*(*C.swig_type_225)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_226)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int64)(C._wrap_trace_parse_raw(*(*C.swig_type_250)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_251)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -2588,7 +2829,7 @@ func Trace_import(arg1 uintptr, arg2 string, arg3 string, arg4 *uintptr) (_swig_
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_trace_import_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_227)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_228)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
+	swig_r = (uintptr)(C._wrap_trace_import_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_252)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_253)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2601,7 +2842,7 @@ func Trace_import(arg1 uintptr, arg2 string, arg3 string, arg4 *uintptr) (_swig_
 func Testkit_new(arg1 uint64) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
-	swig_r = (uintptr)(C._wrap_testkit_new_raw(C.swig_type_229(_swig_i_0)))
+	swig_r = (uintptr)(C._wrap_testkit_new_raw(C.swig_type_254(_swig_i_0)))
 	return swig_r
 }
 
@@ -2631,7 +2872,7 @@ func Testkit_skip(arg1 uintptr, arg2 int64) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_testkit_skip_raw(C.uintptr_t(_swig_i_0), C.swig_type_231(_swig_i_1)))
+	swig_r = (int64)(C._wrap_testkit_skip_raw(C.uintptr_t(_swig_i_0), C.swig_type_256(_swig_i_1)))
 	return swig_r
 }
 
@@ -2684,7 +2925,7 @@ func Testkit_delay(arg1 uintptr, arg2 int, arg3 int, arg4 int64) (_swig_ret int)
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int)(C._wrap_testkit_delay_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), C.swig_intgo(_swig_i_2), C.swig_type_233(_swig_i_3)))
+	swig_r = (int)(C._wrap_testkit_delay_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), C.swig_intgo(_swig_i_2), C.swig_type_258(_swig_i_3)))
 	return swig_r
 }
 
@@ -2692,7 +2933,7 @@ func Testkit_partition(arg1 uintptr, arg2 []int32) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_testkit_partition_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_234)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int)(C._wrap_testkit_partition_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_259)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2722,7 +2963,7 @@ func Process_kit_start(arg1 uintptr, arg2 int, arg3 string) (_swig_ret uintptr) 
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_process_kit_start_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_235)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uintptr)(C._wrap_process_kit_start_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_260)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -2773,7 +3014,7 @@ func Process_kit_partition(arg1 uintptr, arg2 []int32) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_process_kit_partition_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_238)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int)(C._wrap_process_kit_partition_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_263)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}

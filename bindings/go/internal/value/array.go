@@ -13,8 +13,13 @@ import (
 
 const (
 	arrayTag = "motet.Array"
-	maxRank  = 32
-	anyRank  = -1
+
+	// Elements of this many bytes are aligned in the payload, so that a receiver can use them in place.
+	largeArray     = 64 << 10
+	arrayAlignment = 64
+
+	maxRank = 32
+	anyRank = -1
 )
 
 // dtype is a type of the elements of arrays.
@@ -120,13 +125,23 @@ func (t *Type) encodeArray(to []byte, value reflect.Value, depth int) ([]byte, e
 	if depth+1 >= MaxDepth {
 		return nil, refuse(errTooDeep)
 	}
-	to = append(appendLength(to, map16, 4), arrayEntry...)
+	entries, isLarge := 4, len(a.data) >= largeArray
+	if isLarge {
+		entries++
+	}
+	to = append(appendLength(to, map16, entries), arrayEntry...)
 	for _, text := range [...]string{"dtype", a.dtype.name, "shape"} {
 		to = appendText(to, text)
 	}
 	to = appendLength(to, array16, len(a.shape))
 	for _, length := range a.shape {
 		to = appendInt(to, int64(length))
+	}
+	if isLarge {
+		const heads = 2 + 5 + 5 // of the pad, the key "data" and its bytes
+		to = appendText(to, "pad")
+		pad := -(len(to) + heads) & (arrayAlignment - 1)
+		to = append(appendLength(to, bin8, pad), make([]byte, pad)...)
 	}
 	return append(appendLength(appendText(to, "data"), bin8, len(a.data)), a.data...), nil
 }
@@ -185,6 +200,8 @@ func (a *array) readField(r *reader, h head, name string) error {
 			length, err := r.next()
 			if err == nil && length.kind != kindPositive {
 				err = refuse("a length is expected, not %s", length)
+			} else if err == nil && length.number > math.MaxInt {
+				err = refuse("a length of at most %d is expected, not %d", math.MaxInt, length.number)
 			}
 			if err != nil {
 				return err

@@ -20,6 +20,7 @@ from motet._kinds import partitions, singleton, worker_process
 from motet._options import AllocationStrategy, Directive, Overflow, SupervisionStrategy
 from motet.actor import UNHANDLED, Actor, Props, group, handles, pool
 from motet.arrays import Array
+from motet.calls import Stream, detached
 from motet.cluster import Cluster, QuorumLease, Suspicion
 from motet.codecs import Codec, register_codec
 from motet.config import settings_of
@@ -77,6 +78,7 @@ __all__ = [
     "ShutdownReason",
     "ShutdownTask",
     "Span",
+    "Stream",
     "SupervisionStrategy",
     "Suspicion",
     "System",
@@ -91,6 +93,7 @@ __all__ = [
     "cluster",
     "create_keys",
     "current_traceparent",
+    "detached",
     "field",
     "group",
     "handles",

@@ -1,4 +1,4 @@
-"""Asks: the open asks of one system. Its base class sends the direct ones; see docs/internals/direct-messages.md.
+"""Asks: the open asks and streams of one system. Its base class sends the direct ones; see docs/internals/direct-messages.md.
 
 Knows the futures that wait for replies, and their event loops. Must never know how an actor handles a message.
 """
@@ -8,13 +8,14 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import contextvars
+from collections import deque
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
 from motet import _native
 from motet._codes import Code
-from motet._scope import HandlerScope, outside_spans
-from motet.errors import describe, make_error
+from motet._scope import HandlerScope, current, outside_spans
+from motet.errors import Error, describe, make_error
 from motet.refs import ActorRef
 
 if TYPE_CHECKING:
@@ -22,12 +23,40 @@ if TYPE_CHECKING:
 
 #: The seconds between two looks at the asks that the engine does not know.
 _TICK = 0.01
+#: A hundred years, in seconds. It stands for any longer time, which the engine would refuse.
+_LONGEST_TIMEOUT = 3.15e9
+
+
+class Inbox:
+    """The items of a stream that were not read yet, and then its end: None or an error. The window limits them."""
+
+    __slots__ = ("entries", "_arrival")
+
+    def __init__(self) -> None:
+        self.entries: deque[tuple[int, Any, bytes] | Error | None] = deque()
+        self._arrival: asyncio.Future[None] | None = None
+
+    def add(self, entry: tuple[int, Any, bytes] | Error | None) -> None:
+        self.entries.append(entry)
+        if (arrival := self._arrival) is not None:
+            _settle(arrival, arrival.set_result, None)
+
+    async def wait(self) -> None:
+        """Waits for an entry, on any loop."""
+        if self._arrival is not None:
+            raise make_error(Code.INVALID_STATE, "another task waits for the next item: read a stream in one task at a time")
+        self._arrival = arrival = asyncio.get_running_loop().create_future()
+        try:
+            if not self.entries:  # another thread can have added one in between
+                await arrival
+        finally:
+            self._arrival = None
 
 
 class Asks(_native.AsksBase):
     """It can be used from any thread. A reply goes to the loop that waits for it."""
 
-    __slots__ = ("_node",)
+    __slots__ = ("_node", "_inboxes")
 
     def __init__(self, node: Node) -> None:
         self.dispatcher = node.dispatcher
@@ -39,11 +68,35 @@ class Asks(_native.AsksBase):
         self.loop_names_thread = hasattr(node.loop, "_thread_id")
         self.replies = []
         self._node = node
+        self._inboxes: dict[int, Inbox] = {}
 
-    def ask_encoded(
-        self, target: Any, message: Any, timeout: float, trace: bytes | None, send: Callable[..., int | None] = _native.dispatcher_ask
-    ) -> asyncio.Future[Any]:
+    def ask_encoded(self, target: Any, message: Any, timeout: float, within: Any, trace: bytes | None) -> asyncio.Future[Any]:
         """Asks through the engine. Returns the future of the reply."""
+        number, data = self._encode(target, message)
+        call = self.call_of(within)
+        return self._open(_native.dispatcher_ask, target, number, data, _milliseconds(timeout), call, trace)
+
+    def graceful_stop(self, target: Any, message: Any, timeout: float) -> asyncio.Future[Any]:
+        """Returns the future of the end of an actor."""
+        number, data = self._encode(target, message)
+        return self._open(_native.dispatcher_graceful_stop, target, number, data, _milliseconds(timeout), self._node.trace())
+
+    def wait(self, call: Any, until: int) -> asyncio.Future[None]:
+        """Returns the future of a change of a call, as motet_call_wait() does."""
+        return self._open(_native.dispatcher_wait, call, until)
+
+    def stream(self, target: Any, message: Any, timeout: float, window: int, silence: float | None) -> tuple[int, Inbox]:
+        """Opens a stream. Returns its correlation number, and the place where its deliveries arrive."""
+        node, scope = self._node, current.get()
+        number, data = self._encode(target, message)
+        call = self.call_of(scope.call if scope is not None and scope.node is node else None)
+        limits = _milliseconds(timeout), window, 0 if silence is None else _milliseconds(silence)
+        correlation = next(self.numbers)
+        inbox = self._inboxes[correlation] = Inbox()
+        self._send(_native.dispatcher_stream, target, correlation, (number, data, *limits, call, node.trace()))
+        return correlation, inbox
+
+    def _encode(self, target: Any, message: Any) -> tuple[int, bytes]:
         node = self._node
         number, data = node.codec.encode(message)
         scope = outside_spans()
@@ -53,36 +106,62 @@ class Asks(_native.AsksBase):
                 f"{ActorRef(node, target)} asks itself with {node.codec.name(number)} while it handles a message: it takes the question "
                 "only after that. Tell it, or call the function that answers",
             )
-        correlation = next(self.numbers)
-        future = self.futures[correlation] = asyncio.get_running_loop().create_future()
+        return number, data
+
+    def _open(self, send: Callable[..., int | None], target: Any, *arguments: Any) -> asyncio.Future[Any]:
+        future: Any = asyncio.get_running_loop().create_future()
+        future.correlation = correlation = next(self.numbers)
+        self.futures[correlation] = future
+        self._send(send, target, correlation, arguments)
+        return future  # type: ignore[no-any-return]
+
+    def _send(self, send: Callable[..., int | None], target: Any, correlation: int, arguments: tuple[Any, ...]) -> None:
         try:
-            code = send(self.dispatcher, target, correlation, number, data, round(timeout * 1000) if timeout > 0.001 else 1, trace)
+            code = send(self.dispatcher, target, correlation, *arguments)
             if code and code != Code.CLOSED:
-                raise make_error(code, f"ask {ActorRef(node, target)}: {_native.code_text(code)}")
+                raise make_error(code, f"ask {ActorRef(self._node, target)}: {_native.code_text(code)}")
         except BaseException:
             self.futures.pop(correlation, None)
+            self._inboxes.pop(correlation, None)
             raise
-        if code or node.closed:  # close() may have come too early to see this ask
+        if code or self._node.closed:  # close() may have come too early to see this ask
             self.fail_closed(correlation)
-        return future
 
-    def answer(self, correlation: int, answered: bool, number: int, sender: Any, data: bytes) -> None:
-        """Ends an ask that the engine knows."""
-        future, codec = self.futures.pop(correlation, None), self._node.codec
+    def cancel(self, future: asyncio.Future[Any]) -> None:
+        """Cancels an ask or a wait. A direct ask has no correlation number: the next look at it finds its future done."""
+        future.cancel()
+        if correlation := getattr(future, "correlation", 0):
+            _native.dispatcher_cancel(self.dispatcher, correlation)
+
+    def answer(self, correlation: int, kind: int, number: int, sender: Any, data: bytes) -> None:
+        """Ends an ask or a wait that the engine knows, or passes a delivery to its stream."""
+        future = self.futures.pop(correlation, None)
         if future is None or future.done():
-            if answered:
+            if kind == _native.DELIVERY_ITEM:
+                if (inbox := self._inboxes.get(correlation)) is not None:
+                    inbox.add((number, sender, data))
+            elif (inbox := self._inboxes.pop(correlation, None)) is not None:
+                inbox.add(make_error(number, data.decode(errors="replace")) if number else None)
+            elif number > 0:
                 _native.dispatcher_late_reply(self.dispatcher, sender, number, data)
-            return
-        if not answered:
+        elif kind == _native.DELIVERY_FAILURE:
             _settle(future, future.set_exception, make_error(number, data.decode(errors="replace")))
-            return
+        else:
+            try:
+                answer = self.decode(number, sender, data) if number else None
+            except Error as error:
+                _settle(future, future.set_exception, error)
+            else:
+                _settle(future, future.set_result, answer)
+
+    def decode(self, number: int, sender: Any, data: bytes) -> Any:
+        """Returns a reply. Raises an error with Code.MISFIT if it does not fit its class."""
+        codec = self._node.codec
         try:
-            answer = codec.decode(number, data, sender)
+            return codec.decode(number, data, sender)
         except Exception as error:
             reason = str(error) if isinstance(error, ValueError) else describe(error)
-            _settle(future, future.set_exception, make_error(Code.MISFIT, f"reply {codec.name(number)}: {reason}"))
-        else:
-            _settle(future, future.set_result, answer)
+        raise make_error(Code.MISFIT, f"reply {codec.name(number)}: {reason}")
 
     def resume_soon(self) -> None:
         self.loop.call_soon(self._resume, context=contextvars.Context())
@@ -109,6 +188,8 @@ class Asks(_native.AsksBase):
     def fail_closed(self, correlation: int) -> None:
         if (future := self.futures.pop(correlation, None)) is not None:
             _settle(future, future.set_exception, self._node.closed_error())
+        elif (inbox := self._inboxes.pop(correlation, None)) is not None:
+            inbox.add(self._node.closed_error())
 
     def number_of(self, cls: type) -> int:
         return self._node.codec.number_of(cls)
@@ -133,8 +214,12 @@ class Asks(_native.AsksBase):
     def close(self) -> None:
         """Fails all open asks. The scheduler is closed before."""
         self.hand_over_old(True)
-        for correlation in list(self.futures):
+        for correlation in [*self.futures, *self._inboxes]:
             self.fail_closed(correlation)
+
+
+def _milliseconds(seconds: float) -> int:
+    return round(min(seconds, _LONGEST_TIMEOUT) * 1000) if seconds > 0.001 else 1
 
 
 def _settle(future: asyncio.Future[Any], end: Callable[[Any], None], outcome: Any) -> None:

@@ -6,17 +6,19 @@ Must never run two messages of its actor at once: it is not idle from the start 
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Sequence
+import asyncio
+import contextvars
+from collections.abc import AsyncIterator, Awaitable, Sequence
 from inspect import isawaitable
 from typing import TYPE_CHECKING, Any
 
-from motet import _native
+from motet import _batches, _calls, _native
 from motet._codes import Code
 from motet._scope import HandlerScope, current
 from motet._timers import Timers
-from motet.actor import UNHANDLED, Actor, FunctionActor, Handler, Props
+from motet.actor import UNHANDLED, Actor, Batch, FunctionActor, Handler, Props
 from motet.context import Context
-from motet.errors import Error, describe, make_error, sayable
+from motet.errors import Error, code_of, describe, make_error, sayable
 from motet.refs import ActorRef
 from motet.signals import Terminated
 
@@ -32,7 +34,7 @@ _WITHOUT_HOOKS = Actor()
 class _Extras:
     """The parts of a cell that most actors never need."""
 
-    __slots__ = ("timers", "earlier_handlers", "unwatched")
+    __slots__ = ("timers", "earlier_handlers", "unwatched", "producers")
 
     def __init__(self, cell: Cell) -> None:
         self.timers = Timers(cell)
@@ -40,6 +42,8 @@ class _Extras:
         self.earlier_handlers: list[Any] = []
         #: The actors whose Terminated can be among the deliveries of this turn, although their watch has ended.
         self.unwatched: set[ActorRef] = set()
+        #: The tasks that send the items of its streams.
+        self.producers: set[asyncio.Task[None]] = set()
 
 
 class _Unreadable(str):
@@ -49,7 +53,7 @@ class _Unreadable(str):
 class Cell(_native.CellBase):
     """An actor. The native functions accept it as the handle of its reference."""
 
-    __slots__ = ("node", "number", "behavior", "_extras")
+    __slots__ = ("node", "behavior", "_extras")
 
     def __init__(self, node: Node, number: int, behavior: type[Actor] | Handler | Props) -> None:
         self.node = node
@@ -79,8 +83,11 @@ class Cell(_native.CellBase):
             direct = outcome is not None
             if not direct and delivery[0]:  # a TURN has no message
                 outcome = self._deliver(delivery)
-            if outcome is not None and not self._conclude(outcome, deliveries, index, direct):
-                return
+            if outcome is not None:
+                if type(outcome[2]) is Batch and not direct:
+                    outcome, index = _batches.run(outcome, deliveries, index)
+                if not self._conclude(outcome, deliveries, index, direct):
+                    return
             index += not direct
             if is_late():
                 break
@@ -122,17 +129,22 @@ class Cell(_native.CellBase):
             self.node.loop.call_soon(waiting[0].cancel, "this node has lost the right to act for the cluster while the message was handled")
 
     def _deliver(self, delivery: Delivery) -> Outcome | None:
-        number, sender, data, trace, _, self_handle = delivery
+        number, sender, data, trace, _, self_handle, is_ask = delivery
         if self_handle is not None:
             self.attach(self_handle)
         context = Context()
         context._cell, context._sender, context._trace = self, sender, trace
         context._message, context._encoded = None, (number, data)
+        if is_ask and _native.call_begin(self, sender, number):
+            return context, None, UNHANDLED, None
+        self.begin_handler(number, trace, None if number in _LIFE else is_ask)
         try:
-            variables = self.variables_for(trace)
+            variables = self.variables_for(trace, sender if is_ask else None)
             result = variables.run(self._handle, context, number, data)
         except BaseException as error:
+            self.end_handler(None)
             return context, None, None, error
+        self.end_handler(result)
         return None if result is None else (context, variables, result, None)
 
     def _handle(self, context: Context, number: int, data: bytes) -> Any:
@@ -154,16 +166,19 @@ class Cell(_native.CellBase):
 
     def _conclude(self, outcome: Outcome, deliveries: Sequence[Delivery], index: int, direct: bool) -> bool:
         """Processes what a handler has returned or raised. Returns whether the turn continues now."""
+        if type(outcome[2]) is Batch:  # of a direct message, which has no others
+            outcome, _ = _batches.run(outcome, (), index)
         context, variables, result, error = outcome
         if error is None and isawaitable(result):
-            scope = HandlerScope(self.node, self, context._trace)
-            task = self.node.start_task(self._finish(scope, context, result, deliveries, index, direct), variables)
+            scope = HandlerScope(self.node, self, context._trace, variables[current].call)  # type: ignore[index, union-attr]
+            finish = self._finish(scope, context, result, deliveries, index, direct, self.scheduler.timed_since)
+            task = self.node.start_task(finish, variables)
             if not task.done():  # a loop can start its tasks eagerly
-                self.scheduler.waiting[self] = task, scope
+                self.scheduler.waiting[self] = task, scope, context
             return False
         if error is None:
-            error = self._note(context, result, index, direct)
-        if error is None:
+            error = self._note(context, result, index, direct, variables)
+        if error is None or _calls.is_excused(context, error):
             return True
         self._fail(context, error, index, direct)
         if not isinstance(error, Exception):
@@ -171,16 +186,18 @@ class Cell(_native.CellBase):
         return False
 
     async def _finish(
-        self, scope: HandlerScope, context: Context, result: Awaitable[Any], deliveries: Sequence[Delivery], index: int, direct: bool
+        self, scope: HandlerScope, context: Context, result: Awaitable[Any], deliveries: Sequence[Delivery], index: int, direct: bool, since: int
     ) -> None:
-        """Handles the rest of a turn, beginning with the handler that waits."""
+        """Handles the rest of a turn, beginning with the handler that waits. since: see `record`."""
         current.set(scope)  # other handlers of the actor share the previous one
         try:
             error: BaseException | None = self._note(context, await result, index, direct)
         except BaseException as raised:
             error = raised
         self.scheduler.waiting.pop(self, None)
-        if error is not None:
+        if since:
+            self.record(since)
+        if error is not None and not _calls.is_excused(context, error):
             self._fail(context, error, index, direct)
             if not isinstance(error, Exception):
                 raise error
@@ -192,8 +209,12 @@ class Cell(_native.CellBase):
             self.scheduler.start_clock()
             self.run(deliveries, index + 1)
 
-    def _note(self, context: Context, result: Any, index: int, direct: bool) -> Error | None:
-        """Reports a message that was not handled. Returns an error if this makes the actor fail."""
+    def _note(self, context: Context, result: Any, index: int, direct: bool, variables: contextvars.Context | None = None) -> Error | None:
+        """Starts a stream, or reports a message that was not handled. Returns an error if this makes the actor fail."""
+        if result is not None and hasattr(result, "__anext__"):
+            result = self._start_stream(context, result, variables)
+        elif type(result) is Batch:
+            return Error(Code.INVALID_STATE, "an async handler has returned the start of a batch: call Actor.receive in a plain method")
         if result is not UNHANDLED and type(result) is not _Unreadable:
             self.release_ask(context._sender)
         elif direct:
@@ -204,14 +225,33 @@ class Cell(_native.CellBase):
             _native.dispatcher_unhandled(self.node.dispatcher, self.number, index, None if result is UNHANDLED else sayable(result))
         return None
 
+    def _start_stream(self, context: Context, items: AsyncIterator[Any], variables: contextvars.Context | None) -> Any:
+        """Returns UNHANDLED if the message is not an ask."""
+        call = context._call
+        if _native.call_is_stream(call):
+            producers = self.extras.producers
+            task = self.node.start_task(_calls.produce(context, items), variables)
+            producers.add(task)
+            task.add_done_callback(producers.discard)
+        elif _native.call_time_left(call) < 0:
+            return UNHANDLED
+        else:
+            _native.call_finish(call)  # it fails the ask, and says why
+        return None
+
+    def _end_streams(self) -> None:
+        for task in self._extras.producers if self._extras is not None else ():
+            task.cancel()
+
     def _fail(self, context: Context, error: BaseException, index: int, direct: bool) -> None:
         """Reports the failure to the supervisor. The traceback goes to the log of this process."""
         node = self.node
         if node.closed:
             return  # cut off
-        code = int(error.code if isinstance(error, Error) and error.code < 0 else Code.FAILED)
+        code = int(code_of(error))
         text = describe(error)
-        node.actor_log.error("%s failed: %s", ActorRef(node, self), text, exc_info=error)
+        if _native.log_admit_stack_trace(node.any_handle, text):
+            node.actor_log.error("%s failed: %s", ActorRef(node, self), text, exc_info=error)
         if direct:
             self._end_turn()
             _native.direct_fail(node.dispatcher, self.number, index, code, text, context._sender, *self.encode(context._message), context._trace)
@@ -273,11 +313,13 @@ class Cell(_native.CellBase):
 
     def _pre_restart(self, context: Context, data: bytes) -> Any:
         reason = self.node.codec.decode(_native.TYPE_PRE_RESTART, data, None)
+        self._end_streams()
         return None if self.instance is None else self.instance.pre_restart(context, reason)
 
     def _post_stop(self, context: Context, data: bytes) -> Any:
         instance = self.instance
         self.scheduler.cells.pop(self.number, None)
+        self._end_streams()
         self.close()
         self.release()
         return None if instance is None else instance.post_stop(context)

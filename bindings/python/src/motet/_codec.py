@@ -7,6 +7,7 @@ Must never know actors, and how bytes are sent.
 from __future__ import annotations
 
 import contextlib
+import functools
 import math
 import threading
 from collections import deque
@@ -15,12 +16,12 @@ from typing import TYPE_CHECKING, Any
 
 import msgpack
 
-from motet import _native
+from motet import _native, _payloads
 from motet._classes import is_record
 from motet._codes import Code
 from motet._types import ANY, Unreadable
 from motet._signals import TOPICS, read_signal, signal_types, write_signal
-from motet.arrays import Array, is_array, is_packed_array, number_of, write_array
+from motet.arrays import borrow, is_array, is_packed_array, number_of, write_array
 from motet.codecs import BUILT_IN, codec_of, registered
 from motet.errors import ClosedError, Error, InvalidError, make_error
 from motet.messages import PLAIN, Message, MessageType, is_registered, record_of, type_named, type_of
@@ -43,6 +44,8 @@ _NESTED_KEY = Unreadable("the keys of a map are simple values, not lists or maps
 
 #: All bytes that do not begin a list or a map.
 _NO_HEADS = bytes(byte for byte in range(256) if not (0x80 <= byte <= 0x9F or 0xDC <= byte <= 0xDF))
+#: In a larger payload, counting the others takes longer than the check of the engine.
+_COUNTED = 1024
 
 
 class Codec:
@@ -130,11 +133,13 @@ class Codec:
             return self._untyped_decoder(type_name)(data)
         return Message(type_name, data)
 
-    def decode(self, number: int, data: bytes, sender: Any) -> Any:
+    def decode(self, number: int, data: Any, sender: Any) -> Any:
         """Returns a message: a value of its registered class, a signal, or a Message. Raises ValueError if it is malformed.
 
-        sender: a handle or None. Some signals have it as a field.
+        data: bytes, or a memoryview of a large payload. sender: a handle or None. Some signals have it as a field.
         """
+        if type(data) is memoryview and codec_of(self.name(number)) != "msgpack":
+            data = bytes(data)
         if number < _FIRST_USER:
             value = self.unpack(data)
             signal = read_signal(number, value, None if sender is None else ActorRef(self._node, sender), self._unwrapped)
@@ -233,17 +238,26 @@ class Codec:
 
         return decode_fields if known.codec == "msgpack" else lambda data: decode_fields(_from_json(data))
 
-    def pack(self, value: Any, most_levels: float = math.inf) -> bytes:
-        """Encodes a value as MessagePack. A ValueError names the place of an invalid part. most_levels: a known limit of its depth."""
+    def pack(self, value: Any, most_levels: float = math.inf) -> Any:
+        """Encodes a value as MessagePack: bytes, or a memoryview if it has large arrays.
+
+        A ValueError names the place of an invalid part. most_levels: a known limit of its depth.
+        """
         try:
-            packer = self._local.packer
+            packer, arrays = self._local.packer
         except AttributeError:
-            packer = self._local.packer = msgpack.Packer(default=_plain)
+            packer, arrays = self._local.packer = _new_packer()
         try:
-            packed: bytes = packer.pack(value)
+            packed = packer.pack(value)
+            if arrays:
+                packed = _payloads.join(packed, arrays)
         except _UNPACKABLE as error:
             raise _located(packer.pack, value, error) from None
-        if len(packed) > _MOST_DEPTH and most_levels > _MOST_DEPTH and len(packed.translate(None, _NO_HEADS)) > _MOST_DEPTH:
+        finally:
+            if arrays:
+                arrays.clear()
+        size = len(packed)
+        if size > _MOST_DEPTH and most_levels > _MOST_DEPTH and (size > _COUNTED or len(packed.translate(None, _NO_HEADS)) > _MOST_DEPTH):
             try:
                 _native.msgpack_check(packed)  # it may be nested too deep
             except Error as error:
@@ -261,21 +275,41 @@ class Codec:
         """Decodes a value without a type from MessagePack; None for no bytes. Raises ValueError if it is malformed."""
         return ANY.read(self._parse(data))
 
-    def _parse(self, data: bytes) -> Any:
+    def _parse(self, data: bytes | memoryview) -> Any:
         """Returns the value that a kind reads."""
         if not data:
             return None
         _native.msgpack_check(data)
+        extension = self._extension
+        if type(data) is memoryview:
+            data, arrays = _payloads.split(data)
+            extension = functools.partial(self._array_or_extension, arrays)
         try:
-            return msgpack.unpackb(data, ext_hook=self._extension, strict_map_key=False)
+            return msgpack.unpackb(data, ext_hook=extension, strict_map_key=False)
         except TypeError:  # a key that Python cannot hash
-            return msgpack.unpackb(data, ext_hook=self._extension, strict_map_key=False, object_pairs_hook=_without_nested_keys)
+            return msgpack.unpackb(data, ext_hook=extension, strict_map_key=False, object_pairs_hook=_without_nested_keys)
+
+    def _array_or_extension(self, arrays: dict[bytes, Any], code: int, data: bytes) -> Any:
+        return arrays.get(data) or self._extension(code, data)
 
     def _extension(self, code: int, data: bytes) -> Any:
         try:
             return self._node.ref(data.decode()) if code == _REF else Unreadable(f"the extension type {code} is not known")
         except ValueError as error:
             return Unreadable(str(error))
+
+
+def _new_packer() -> tuple[Any, list[Any]]:
+    """Returns a packer, and the list in which it collects the elements of large arrays."""
+    arrays = []
+
+    def convert(value: Any) -> Any:
+        if type(value) is not _payloads.Elements:
+            return _plain(value)
+        arrays.append(value.data)
+        return _payloads.MARK
+
+    return msgpack.Packer(default=convert), arrays
 
 
 def _name_of(cls: type) -> str:
@@ -330,7 +364,7 @@ def _plain(value: Any) -> Any:
     if (known := plain(value)) is not NotImplemented or (known := number_of(value)) is not value:
         return known
     if is_array(value):
-        return write_array(Array.of(value))
+        return write_array(borrow(value))
     if is_record(type(value)):
         return record_of(value.__class__).write(value)
     raise TypeError(f"{value!r:.80} of {type(value).__qualname__} cannot be part of a message")

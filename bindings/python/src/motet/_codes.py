@@ -41,7 +41,9 @@ class Code(IntEnum):
     UNTRUSTED = -33  #: only members may do this; the sender is a client, by its key or remote.untrusted-mode
     INCOMPATIBLE = -34  #: the configuration does not match that of the cluster
     MISFIT = -35  #: the payload does not fit the type that the receiver has declared
+    CANCELED = -36  #: the caller has canceled the ask
+    NOT_BEGUN = -37  #: the worker process ended before it had begun to handle the message
 
 
 #: The codes with which the same call may succeed later.
-RETRIABLE = frozenset({Code.TIMEOUT, Code.NO_MEMORY, Code.NO_THREAD, Code.MAILBOX_FULL, Code.ADDRESS_IN_USE, Code.TRANSPORT, Code.GATED, Code.QUEUE_FULL, Code.UNREACHABLE})
+RETRIABLE = frozenset({Code.TIMEOUT, Code.NO_MEMORY, Code.NO_THREAD, Code.MAILBOX_FULL, Code.ADDRESS_IN_USE, Code.TRANSPORT, Code.GATED, Code.QUEUE_FULL, Code.UNREACHABLE, Code.NOT_BEGUN})

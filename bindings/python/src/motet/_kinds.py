@@ -88,6 +88,13 @@ def worker_process(
     start_timeout: float | timedelta | None = None,
     idle_timeout: float | timedelta | None = None,
     stop_timeout: float | timedelta | None = None,
+    max_in_flight: int | None = None,
+    max_streams: int | None = None,
+    heartbeat_timeout: float | timedelta | None = None,
+    handler_timeout: float | timedelta | None = None,
+    max_messages: int | None = None,
+    max_memory: str | None = None,
+    affects_readiness: bool | None = None,
 ) -> Props[P]:
     """Describes an actor that runs in a new process.
 
@@ -96,13 +103,30 @@ def worker_process(
     actor: its class, function or props.
     command: the program and its arguments. No shell reads them.
     directory: the working directory of the process. Without it, that of this process.
-    environment: a variable that the process gets in addition to those of this process.
+    environment: a variable that the process gets in addition to those of this process. {index} in its value stands for
+        the number of the routee in its pool, from 0.
     start_timeout: the time in which the process must start a system, register the type, and start the actor. 0s: no
         limit. Default: 60s. A number means seconds.
     idle_timeout: the process ends after this time without a message. The next message starts it again. 0s: never.
         Default: 0s. A number means seconds.
     stop_timeout: the time in which the process must exit when it is asked to. After that, it is killed. Default: 5s. A
         number means seconds.
+    max_in_flight: how many unfinished messages the process can have; never fewer than the batch size of its actor. More
+        make short handlers faster, but a crash fails them all. 0: one in a pool or with properties of the mailbox;
+        otherwise as many as it has lately finished in 2 ms, from 1 to 1,000; and at least two batches. Accepted: 0 to
+        100000. Default: 0.
+    max_streams: the process gets no message while it has this number of open streams, also if they are not read. 0: no
+        limit. Accepted: 0 to 100000. Default: 0.
+    heartbeat_timeout: the process is killed and replaced if its engine is silent for this time. 0s: never, as a
+        debugger needs it. Default: 10s. A number means seconds.
+    handler_timeout: the process is killed and replaced if a handler runs for this time, or if its streams could send
+        items, but none does. 0s: no limit. Default: 0s. A number means seconds.
+    max_messages: a successor starts after this number of messages, plus up to a tenth by chance. The process works
+        until the successor is ready. 0: no limit. Accepted: 0 to 1000000000. Default: 0.
+    max_memory: a successor starts when the process has more resident memory than this size, such as 2GiB. The process
+        works until the successor is ready. 0B: no limit. Default: 0B.
+    affects_readiness: the node is not ready while the process starts or has failed, unless another process of its pool
+        runs. Default: on.
     """
     properties = {
         "process.command": _properties.command_line(command),
@@ -111,5 +135,12 @@ def worker_process(
         "process.start-timeout": _properties.duration(start_timeout),
         "process.idle-timeout": _properties.duration(idle_timeout),
         "process.stop-timeout": _properties.duration(stop_timeout),
+        "process.max-in-flight": max_in_flight,
+        "process.max-streams": max_streams,
+        "process.heartbeat-timeout": _properties.duration(heartbeat_timeout),
+        "process.handler-timeout": _properties.duration(handler_timeout),
+        "process.max-messages": max_messages,
+        "process.max-memory": max_memory,
+        "process.affects-readiness": affects_readiness,
     }
     return props_of(actor)._with(properties)

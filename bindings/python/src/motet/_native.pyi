@@ -31,12 +31,12 @@ class TestKitHandle: ...
 class ProcessKitHandle: ...
 
 Bytes: TypeAlias = bytes | bytearray | memoryview | None
-# type (0 for a TURN), sender, payload, trace context, arrival, self (with the first signal of an actor only)
-Delivery: TypeAlias = tuple[int, RefHandle | None, bytes, bytes | None, int, RefHandle | None]
+# type (0 for a TURN), sender, payload, trace context, arrival, self (with the first signal of an actor only), flags
+Delivery: TypeAlias = tuple[int, RefHandle | None, bytes, bytes | None, int, RefHandle | None, int]
 # actor, its deliveries in order
 Claim: TypeAlias = tuple[int, list[Delivery]]
-# correlation, whether answered, type or code, sender, payload or error text
-Answer: TypeAlias = tuple[int, bool, int, RefHandle | None, bytes]
+# correlation, kind, type or code, sender, payload or error text
+Answer: TypeAlias = tuple[int, int, int, RefHandle | None, bytes]
 # kind, type, number, payload
 Request: TypeAlias = tuple[int, int, int, bytes]
 # Of a handler that has not returned None: its context, context variables, result and exception.
@@ -56,10 +56,18 @@ def is_plain(value: Any) -> bool:
 def copy_dlpack(capsule: object) -> tuple[int, int, tuple[int, ...], bytes]:
     """Returns the code and the bits of the elements of a tensor, its shape, and its data in C order."""
 
+def join_payload(parts: list[bytes | memoryview]) -> memoryview | None:
+    """Copies the parts into a payload that the engine sends without a copy. None if it has no such payload."""
+
+def large_arrays(payload: bytes | memoryview) -> list[tuple[int, int]]:
+    """Returns the offset and the size of the elements of each large array, except those of booleans."""
+
 class ScopeBase:
     node: Node
     self_handle: RefHandle | None
     trace: bytes | None
+    # The call that asks inherit.
+    call: RefHandle | None
 
 current_scope: contextvars.ContextVar[Scope | None]
 
@@ -89,7 +97,7 @@ class AsksBase:
     dispatcher: DispatcherHandle
     # For correlation numbers.
     numbers: Iterator[int]
-    # Of the asks that the engine knows, by their correlation numbers.
+    # Of the asks that the engine knows, by their correlation numbers. Each has its number as the attribute `correlation`.
     futures: dict[int, asyncio.Future[Any]]
     # The open asks that the engine does not know. The first use of one as a handle hands it over.
     young: set[RefHandle]
@@ -103,8 +111,10 @@ class AsksBase:
     replies: list[tuple[asyncio.Future[Any], Any]]
     # The event loop is going to call hand_over_old().
     ticking: bool
-    # Hands over the young asks that are a second old or near their timeouts, or all.
+    # Hands over the young asks that are a second old, near their deadlines, or within a call that has ended; or all.
     def hand_over_old(self, all: bool) -> None: ...
+    # Returns a sender for the functions of calls: None for a direct ask with its answer. Hands over one without it.
+    def call_of(self, sender: RefHandle | None) -> RefHandle | None: ...
 
 class ContextBase:
     _cell: Cell
@@ -117,6 +127,7 @@ class ContextBase:
 
 # It calls resume(), complete() and refuse() of its subclass.
 class CellBase(RefHandle):
+    number: int
     scheduler: Scheduler
     instance: Any
     # A function of context and message; or a dict with the name of a method of the instance for each class.
@@ -131,7 +142,7 @@ class CellBase(RefHandle):
     needs_resume: bool
     def attach(self, handle: RefHandle) -> None: ...
     # Returns context variables for one handler. They have nothing of the program, or of an earlier handler.
-    def variables_for(self, trace: bytes | None) -> contextvars.Context: ...
+    def variables_for(self, trace: bytes | None, call: RefHandle | None) -> contextvars.Context: ...
     def dispatch(self, context: Context) -> Any: ...
     # Handles the direct messages before a delivery. None: the delivery is next. False: the turn must end.
     def handle_before(self, arrival: int) -> Outcome | Literal[False] | None: ...
@@ -145,6 +156,11 @@ class CellBase(RefHandle):
     def make_room(self) -> None: ...
     # Returns its messages, each with the state in which it was sent.
     def close_mailbox(self) -> list[tuple[int, Context]]: ...
+    # Show a handler in the meter, and count its message. is_ask: None for a lifecycle signal, which is not counted.
+    def begin_handler(self, type: int, trace: bytes | None, is_ask: int | None) -> None: ...
+    def end_handler(self, result: Any) -> None: ...
+    # Records the time of a handler that was timed, and whose result was awaitable.
+    def record(self, since: int) -> None: ...
 
 # It calls fields_of(), key_attribute() and schedule() of its subclass.
 class SchedulerBase:
@@ -157,7 +173,7 @@ class SchedulerBase:
     shapes: dict[type, list[Any] | None]
     # The results of key_attribute(): a key field of partitions and its attribute, for one field after the other.
     keys: dict[type, list[bytes | str | None]]
-    # For some actors, the context variables of which each message without a trace gets a copy.
+    # For some actors, the context variables of which each tell without a trace gets a copy.
     variables: dict[Cell, contextvars.Context]
     context_class: type[Context]
     scope_class: type[Scope]
@@ -178,6 +194,13 @@ class SchedulerBase:
     def start_clock(self) -> None: ...
     # Whether the event loop must run other tasks now.
     def is_late(self) -> bool: ...
+    # The start of the last handler, for CellBase.record(); 0 if it is not timed.
+    timed_since: int
+    # Returns the address of its meter, which it closes at its end. No handler may run before.
+    def open_meter(self) -> int: ...
+    def show_task(self, meter: int, actor: int, type: int, trace: bytes | None) -> None: ...
+    def show_wait(self, meter: int, what: int) -> None: ...
+    def read_meter(self, meter: int, word: int) -> int: ...
 
 def code_name(code: int) -> str: ...
 def code_text(code: int) -> str: ...
@@ -193,6 +216,7 @@ def config_load_environment(config: ConfigHandle) -> None: ...
 def config_set_log(config: ConfigHandle, log: LogHandle | None) -> None: ...
 def log_new() -> LogHandle: ...
 def log_add(log: LogHandle | None, level: int, system: str, category: str, text: str, tag: int) -> None: ...
+def log_admit_stack_trace(system: SystemHandle, error: str) -> int: ...
 def log_take(log: LogHandle, timeout_ms: int) -> LogLineHandle: ...
 def log_line_level(line: LogLineHandle) -> int: ...
 def log_line_time(line: LogLineHandle) -> int: ...
@@ -255,6 +279,9 @@ def direct_dead_letter(
 ) -> int: ...
 def direct_return(actor: RefHandle, state: int, sender: RefHandle | None, type: int, data: Bytes, trace: Bytes) -> int: ...
 def direct_stash(actor: RefHandle, sender: RefHandle | None, type: int, data: Bytes, trace: Bytes) -> int: ...
+def meter_open(dispatcher: DispatcherHandle) -> int: ...
+def meter_close(meter: int) -> None: ...
+def meter_describe(meter: int, step: int, stack: str) -> None: ...
 def direct_records_spans(dispatcher: DispatcherHandle) -> int: ...
 def direct_fail(
     dispatcher: DispatcherHandle,
@@ -286,8 +313,30 @@ def dispatcher_ask(
     type: int,
     data: Bytes,
     timeout_ms: int,
+    within: RefHandle | None,
     trace: Bytes,
 ) -> int: ...
+def dispatcher_stream(
+    dispatcher: DispatcherHandle,
+    target: RefHandle,
+    correlation: int,
+    type: int,
+    data: Bytes,
+    timeout_ms: int,
+    window: int,
+    silence_ms: int,
+    within: RefHandle | None,
+    trace: Bytes,
+) -> int: ...
+def dispatcher_read(dispatcher: DispatcherHandle, correlation: int, count: int) -> None: ...
+def dispatcher_wait(dispatcher: DispatcherHandle, call: RefHandle, correlation: int, until: int) -> int: ...
+def dispatcher_cancel(dispatcher: DispatcherHandle, correlation: int) -> None: ...
+def call_begin(actor: RefHandle | None, call: RefHandle | None, type: int) -> int: ...
+def call_status(call: RefHandle | None) -> int: ...
+def call_time_left(call: RefHandle | None) -> int: ...
+def call_is_stream(call: RefHandle | None) -> int: ...
+def call_send(call: RefHandle, sender: RefHandle | None, type: int, data: Bytes, trace: Bytes) -> int: ...
+def call_finish(call: RefHandle) -> int: ...
 def dispatcher_graceful_stop(
     dispatcher: DispatcherHandle,
     target: RefHandle,
@@ -403,9 +452,29 @@ def trace_parse(traceparent: str) -> bytes | None: ...
 def set_error_factory(factory: Callable[[int, str, bool], Exception]) -> None: ...
 
 ABI_VERSION: int
+CALL_ENDED: int
+CALL_WRITABLE: int
+STREAM_MAX_WINDOW: int
+STREAM_WINDOW: int
+METER_ACTOR: int
+METER_STEP: int
+METER_TRACE: int
+METER_WAITS: int
+METER_WANTS_STACK: int
+METER_ROWS: int
+METER_ROW: int
+METER_MESSAGES: int
+METER_ASKS: int
+METER_NEXT_TIMED: int
+METER_WORDS: int
+METER_WAITING: int
+METER_BACKLOG_STEP: int
 DELIVERY_CANCEL: int
 DELIVERY_DISCOVERY: int
 DELIVERY_FAILURE: int
+DELIVERY_IS_ASK: int
+DELIVERY_IS_STREAM: int
+DELIVERY_ITEM: int
 DELIVERY_LEASE: int
 DELIVERY_MESSAGE: int
 DELIVERY_RECALL: int
@@ -426,6 +495,7 @@ E_BAD_ADDRESS: int
 E_BAD_NAME: int
 E_INVALID_STATE: int
 E_BAD_VALUE: int
+E_CANCELED: int
 E_CLOSED: int
 E_FAILED: int
 E_FORKED: int
@@ -438,6 +508,7 @@ E_JOIN_REFUSED: int
 E_MAILBOX_FULL: int
 E_MALFORMED: int
 E_ALREADY_EXISTS: int
+E_NOT_BEGUN: int
 E_NOT_FOUND: int
 E_NO_MEMORY: int
 E_NO_THREAD: int
@@ -455,6 +526,8 @@ E_UNREACHABLE: int
 E_UNTRUSTED: int
 E_ASSERTION_FAILED: int
 E_VERSION_MISMATCH: int
+LARGE_ARRAY: int
+LARGE_PAYLOAD: int
 LEASE_ACQUIRE: int
 LEASE_CHECK: int
 LEASE_RELEASE: int

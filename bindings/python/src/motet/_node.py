@@ -20,6 +20,7 @@ from motet._asks import Asks
 from motet._codec import Codec
 from motet._codes import Code
 from motet._log import LogReader, SystemLog
+from motet._meters import HandlerWatch
 from motet._requests import Requests
 from motet._runner import ActorRunner
 from motet._scheduler import Scheduler
@@ -51,6 +52,7 @@ class Node:
         #: The loop has ended before the system. The system closes for this reason.
         self.loop_ended = False
         self.forked = False
+        self._slow_after = _native.config_duration(config, "actor.slow-handler-after") / 1e9
         declared = all_types()
         for known in declared:
             _native.config_declare(config, known.schema)
@@ -85,6 +87,7 @@ class Node:
         """Has the loop wake up for work; on the loop's own thread."""
         self._descriptor = _native.dispatcher_fd(self.dispatcher)
         contextvars.Context().run(self.loop.add_reader, self._descriptor, _Reader(self))
+        self._handler_watch = None if self.scheduler.simulated else HandlerWatch(self, self._slow_after)
 
     def close_with_loop(self) -> None:
         """Has the loop of a program close the system when it ends; on the loop's own thread.
@@ -131,7 +134,7 @@ class Node:
     async def graceful_stop(self, target: Any, message: Any, timeout: float) -> None:
         """Stops an actor. Its end is reported like the reply to an ask."""
         message = PoisonPill() if message is None else message
-        await self.asks.ask_encoded(target, message, timeout, self.trace(), _native.dispatcher_graceful_stop)
+        await self.asks.graceful_stop(target, message, timeout)
 
     def submit(self, work: Coroutine[Any, Any, _T]) -> concurrent.futures.Future[_T] | None:
         """Runs a coroutine on the loop of the system, which does not end before; from any thread. None when it has ended."""

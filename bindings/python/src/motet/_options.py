@@ -120,8 +120,9 @@ class PropsOptions(_properties.Properties):
         capacity: int | None = None,
         overflow: Overflow | None = None,
         stash_capacity: int | None = None,
+        batch_size: int | None = None,
     ) -> Self:
-        """Returns props with another mailbox or stash.
+        """Returns props with another mailbox, stash or size of batches.
 
         name: the name of a mailbox from the configuration (actor.mailbox.<name>), which has its limits and priorities.
         capacity: how many messages can wait, instead of the configured number. Accepted: 1 to 1000000000.
@@ -130,12 +131,15 @@ class PropsOptions(_properties.Properties):
             stop: as drop-newest, and the actor stops.
         stash_capacity: how many messages the actor can stash, instead of actor.stash-capacity. Accepted: 1 to
             1000000000.
+        batch_size: how many waiting messages of one type a handler can take at once (docs/calls.md). Accepted: 1 to
+            10000. Default: 1.
         """
         properties = {
             "mailbox": name,
             "mailbox.capacity": capacity,
             "mailbox.overflow": overflow,
             "stash-capacity": stash_capacity,
+            "batch-size": batch_size,
         }
         return self._with(properties)
 

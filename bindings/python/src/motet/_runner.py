@@ -96,7 +96,7 @@ class ActorRunner:
         if taken is None:
             node.finish()
             return False
-        node.scheduler.start_clock()  # not before: the copy of a large payload can take all the time
+        node.scheduler.start_clock()  # not before: the copies of the payloads can take all the time
         claims, answers, requests = taken
         for answer in answers:
             node.asks.answer(*answer)

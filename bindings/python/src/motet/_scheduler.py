@@ -32,7 +32,7 @@ _BLIND_RUN = 100_000
 class Scheduler(_native.SchedulerBase):
     """One call of the event loop runs the ready actors, for at most some milliseconds."""
 
-    __slots__ = ("waiting", "_no_variables", "_run_time")
+    __slots__ = ("waiting", "meter", "_no_variables", "_run_time")
 
     def __init__(self, node: Node) -> None:
         self.node = node
@@ -50,7 +50,8 @@ class Scheduler(_native.SchedulerBase):
         self.simulated = isinstance(node.loop, SimulatedLoop)
         self.records_spans = _native.direct_records_spans(node.dispatcher) == 1
         #: The handlers that wait, by their actors.
-        self.waiting: dict[object, tuple[asyncio.Task[None], HandlerScope]] = {}
+        self.waiting: dict[object, tuple[asyncio.Task[None], HandlerScope, Context]] = {}
+        self.meter = self.open_meter()
         self._no_variables = contextvars.Context()
         self._run_time = _SHARED_RUN
 

@@ -1,4 +1,4 @@
-"""Scope: the actor that runs now, which is the sender of messages, and their trace.
+"""Scope: the actor that runs now, which is the sender of messages, their trace, and the call that asks inherit.
 
 Knows context variables, so that a scope follows the code into the tasks that it starts.
 Must never know its readers: refs take sender and trace from here without any code of the user.
@@ -15,14 +15,15 @@ if TYPE_CHECKING:
 
 
 class Scope(_native.ScopeBase):
-    """Sender and trace context (26 bytes, or None) of messages that are sent now. Only the trace belongs to node."""
+    """Sender, trace context (26 bytes, or None) and call of messages that are sent now. The last two belong to node."""
 
     __slots__ = ()
 
-    def __init__(self, node: Node, self_handle: Any, trace: bytes | None) -> None:
+    def __init__(self, node: Node, self_handle: Any, trace: bytes | None, call: Any = None) -> None:
         self.node = node
         self.self_handle = self_handle
         self.trace = trace
+        self.call = call
 
 
 class HandlerScope(Scope):
@@ -37,12 +38,12 @@ class HandlerScope(Scope):
 
 
 class SpanScope(Scope):
-    """The scope of a span. Tasks that were started in it keep it after its end."""
+    """The scope of a span, or of a `detached` block. Tasks that were started in it keep it after its end."""
 
     __slots__ = ("outer",)
 
-    def __init__(self, node: Node, self_handle: Any, trace: bytes | None) -> None:
-        super().__init__(node, self_handle, trace)
+    def __init__(self, node: Node, self_handle: Any, trace: bytes | None, call: Any = None) -> None:
+        super().__init__(node, self_handle, trace, call)
         self.outer: Scope | None = None
 
     def enter(self) -> None:

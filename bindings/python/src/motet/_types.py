@@ -33,7 +33,7 @@ from typing import Any
 from msgpack import Timestamp
 
 from motet._native import has_entries, have_types, is_plain
-from motet.arrays import DTYPES, Array, is_packed_array, number_of, read_array, untyped, write_array
+from motet.arrays import DTYPES, Array, borrow, is_packed_array, number_of, read_array, untyped, write_array
 from motet.refs import ActorRef
 from motet.values import Misfit, expected, fold, moment, plain_member, plain_moment, plain_span, span, within, within_key
 
@@ -503,7 +503,7 @@ class Arrays(Kind):
         return array.__array__() if self.as_numpy else array
 
     def write(self, value: Any) -> Any:
-        return write_array(self._checked(Array.of(value)))
+        return write_array(self._checked(borrow(value)))
 
     def schema(self, records: Records) -> Any:
         return {"array": self.dtype or "any"} | ({} if self.rank is None else {"rank": self.rank})

@@ -5,7 +5,7 @@ from __future__ import annotations
 import copy
 import enum
 from collections.abc import Awaitable, Callable, Iterable, Mapping
-from typing import TYPE_CHECKING, Any, ClassVar, Generic, TypeAlias, TypeVar
+from typing import TYPE_CHECKING, Any, ClassVar, Generic, NamedTuple, TypeAlias, TypeVar
 
 from motet._options import PropsOptions
 from motet.messages import Message
@@ -17,6 +17,8 @@ if TYPE_CHECKING:
     from motet.signals import PostRestart, PreRestart
 
 _Function = TypeVar("_Function", bound=Callable[..., Any])
+
+_LARGEST_BATCH = 10_000
 
 
 class _Unhandled(enum.Enum):
@@ -30,14 +32,34 @@ UNHANDLED = _Unhandled.UNHANDLED
 Handler: TypeAlias = Callable[["Context[P]", Any], Any]
 
 
-def handles(*types: type | str) -> Callable[[_Function], _Function]:
+class Batch(NamedTuple):
+    """The result for the first message of a batch. The cell then collects the others, and calls the method."""
+
+    method: Callable[[Context, list[Any]], Any]
+    size: int
+    first: Any
+
+
+def _batch_starter(name: str, size: int) -> Callable[[Actor, Context, Any], Batch]:
+    return lambda actor, _, message: Batch(getattr(actor, name), size, message)
+
+
+def handles(*types: type | str, batch: int | None = None) -> Callable[[_Function], _Function]:
     """Marks the method of an Actor that handles messages of these classes.
 
     For messages without a class (motet.Message), give the names of their types.
+
+    batch: the method gets a list of the waiting messages of one type, at most so many: 1 to 10,000. It does not wait
+    for further ones. It returns a list with an entry for each: the reply, an exception that fails only this ask, or None
+    for no reply. It can also return None for all. If it raises an exception, all its asks fail, and the actor fails
+    once. Its context has no sender. The largest number of a class is the property batch-size of its actors.
     """
+    if batch is not None and not 1 <= batch <= _LARGEST_BATCH:
+        raise ValueError(f"batch: {batch} is not allowed; use 1 to {_LARGEST_BATCH}")
 
     def mark(function: _Function) -> _Function:
         function.__motet_handles__ = types  # type: ignore[attr-defined]
+        function.__motet_batch__ = batch  # type: ignore[attr-defined]
         return function
 
     return mark
@@ -58,14 +80,24 @@ class Actor(Generic[P_co]):
     A plain method must not block. While an async method waits, other actors run, but this actor handles no other
     message. If a method raises an exception, the actor fails, and its supervisor decides what happens.
 
+    A method with `yield` replies with a stream (`ActorRef.stream`). It runs beside the later messages of the actor.
+
     `class Counter(motet.Actor[Counting])` has a protocol (motet.Request), and `spawn` returns a typed reference to it.
     """
 
     _handlers: ClassVar[Mapping[type | str, str]] = {}
+    _batch_size: ClassVar[int] = 1
 
     def __init_subclass__(cls, **kwargs: Any) -> None:
         super().__init_subclass__(**kwargs)
-        own = {key: name for name, value in vars(cls).items() for key in getattr(value, "__motet_handles__", ())}
+        own: dict[type | str, str] = {}
+        for name, value in list(vars(cls).items()):
+            handler = name
+            if size := getattr(value, "__motet_batch__", None):
+                handler = f"_start_batch_of_{name}"
+                setattr(cls, handler, _batch_starter(name, size))
+                cls._batch_size = max(cls._batch_size, size)
+            own.update(dict.fromkeys(getattr(value, "__motet_handles__", ()), handler))
         cls._handlers = {**cls._handlers, **own}
 
     def receive(self, context: Context, message: Any) -> Any:
@@ -118,7 +150,8 @@ class Props(PropsOptions, Generic[P_co]):
         self.behavior: type[Actor] | Handler | None = behavior
         self.args = args
         self.kwargs = kwargs
-        self.settings = {}
+        size = getattr(behavior, "_batch_size", 1)
+        self.settings = {} if size == 1 else {"batch-size": str(size)}
         self.type_name = ""
 
     @classmethod

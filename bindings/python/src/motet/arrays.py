@@ -14,6 +14,7 @@ import sys
 from typing import Any, NamedTuple
 
 from motet import _native
+from motet._payloads import Elements
 from motet.values import TAG, Misfit, expected
 
 #: The tag of the map that an array is sent as.
@@ -61,23 +62,31 @@ class Array:
     dtype: str
     #: The length of each of at most 32 dimensions.
     shape: tuple[int, ...]
-    #: The elements, little-endian and in C order: the last index changes fastest.
-    data: bytes
+    #: The elements, little-endian and in C order: the last index changes fastest. In a large array that has arrived,
+    #: it is a read-only view, which keeps the whole message in memory.
+    data: bytes | memoryview
 
     def __post_init__(self) -> None:
+        if isinstance(self.data, (bytearray, memoryview)):
+            object.__setattr__(self, "data", bytes(self.data))
+        self._check()
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return Array, (self.dtype, self.shape, bytes(self.data))
+
+    def _check(self) -> None:
         if type(self.dtype) is not str or self.dtype not in DTYPES:
             raise expected(_ONE_OF, self.dtype, ".dtype")
         if not isinstance(self.shape, (tuple, list)) or any(type(length) is not int for length in self.shape):
             raise expected("a list of integers", self.shape, ".shape")
-        if not isinstance(self.data, (bytes, bytearray, memoryview)):
+        if not isinstance(self.data, (bytes, memoryview)):
             raise expected("bytes", self.data, ".data")
         object.__setattr__(self, "shape", tuple(self.shape))
-        object.__setattr__(self, "data", bytes(self.data))
         if len(self.shape) > HIGHEST_RANK:
             raise Misfit(f"an array of rank {HIGHEST_RANK} or less is expected, not one of rank {len(self.shape)}")
         if min(self.shape, default=0) < 0 or math.prod(self.shape) * DTYPES[self.dtype].size != len(self.data):
             raise Misfit(f"the shape does not fit {len(self.data)} bytes of {self.dtype}")
-        if self.dtype == "bool" and (others := self.data.translate(None, b"\0\1")):
+        if self.dtype == "bool" and (others := bytes(self.data).translate(None, b"\0\1")):
             raise Misfit(f"booleans of 0 or 1 are expected, not {others[0]}")
 
     @staticmethod
@@ -105,7 +114,7 @@ class Array:
 
     def values(self) -> list[Any]:
         """Returns all elements as one list of bool, int or float, in C order."""
-        data: bytes | bytearray = self.data
+        data: bytes | bytearray | memoryview = self.data
         if self.dtype == "bf16":  # the upper half of an f32
             data = bytearray(2 * len(self.data))
             data[2::4], data[3::4] = self.data[0::2], self.data[1::2]
@@ -175,10 +184,32 @@ def is_packed_array(value: Any) -> bool:
 def read_array(value: Any) -> Array:
     if not is_packed_array(value):
         raise expected("an array", value)
-    return Array(value.get("dtype"), value.get("shape"), value.get("data"))
+    return _viewing(value.get("dtype"), value.get("shape"), value.get("data"))
+
+
+def _viewing(dtype: Any, shape: Any, data: Any) -> Array:
+    """An Array that does not copy its data."""
+    array = object.__new__(Array)
+    object.__setattr__(array, "dtype", dtype)
+    object.__setattr__(array, "shape", shape)
+    object.__setattr__(array, "data", data)
+    array._check()
+    return array
+
+
+def borrow(values: Any) -> Array:
+    """As Array.of, for a value that is sent at once: a large array of NumPy in the right layout is not copied."""
+    numpy = sys.modules.get("numpy")
+    if numpy is not None and type(values) is numpy.ndarray and values.nbytes >= _native.LARGE_ARRAY:
+        dtype = dtype_of(values.dtype)
+        if values.flags.c_contiguous and values.dtype.isnative and dtype != "bool":
+            return _viewing(dtype, values.shape, values.reshape(-1).view(numpy.uint8).data)
+    return Array.of(values)
 
 
 def write_array(array: Array) -> dict[str, Any]:
+    if len(array.data) >= _native.LARGE_ARRAY:
+        return {TAG: ARRAY, "dtype": array.dtype, "shape": array.shape, "pad": b"", "data": Elements(array.data)}
     return {TAG: ARRAY, "dtype": array.dtype, "shape": array.shape, "data": array.data}
 
 

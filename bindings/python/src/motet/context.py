@@ -5,9 +5,10 @@ It stays valid after the handler, in tasks that the handler started.
 
 from __future__ import annotations
 
+from contextlib import AbstractContextManager
 from typing import TYPE_CHECKING, Any, Generic
 
-from motet import _native
+from motet import _calls, _native
 from motet._codes import Code
 from motet.actor import Handler, Props
 from motet.errors import Error, make_error
@@ -48,6 +49,37 @@ class Context(_native.ContextBase, Generic[P_co]):
     def system(self) -> System:
         """The system of the actor."""
         return self._cell.node.system
+
+    @property
+    def _call(self) -> Any:
+        return self._cell.node.asks.call_of(self._sender)
+
+    @property
+    def time_left(self) -> float | None:
+        """The seconds until the deadline of the ask; 0 if its caller has given up. Any thread can read it.
+
+        None if the message is not an ask, or has its reply.
+        """
+        nanoseconds = _native.call_time_left(self._call)
+        return None if nanoseconds < 0 else nanoseconds / 1e9
+
+    @property
+    def canceled(self) -> bool:
+        """Whether the caller has given up: it has canceled the ask, the deadline has passed, or its node was lost.
+
+        Any thread can read it, such as a function in `asyncio.to_thread`.
+        """
+        return _native.call_status(self._call) in _calls.GIVEN_UP
+
+    def interruptible(self) -> AbstractContextManager[None]:
+        """Returns a `with` block that ends when the caller gives up. Other code of a handler is never interrupted.
+
+        As in `asyncio.timeout`, the task is canceled at an `await`. The block then raises motet.Error with Code.CANCELED
+        or Code.TIMEOUT, which does not make the actor fail. It has no effect if the message is not an ask.
+
+        Raises motet.Error with Code.INVALID_STATE outside of a task.
+        """
+        return _calls.interruptible(self)
 
     def reply(self, message: Any) -> Code:
         """Sends a message to the sender of the current message.

@@ -58,6 +58,11 @@ def make_error(code: int, message: str | None = None, retriable: bool | None = N
     return _CLASSES.get(known, Error)(known, message or _native.code_text(code), retriable)
 
 
+def code_of(error: BaseException) -> Code:
+    """The code with which an exception of a handler is reported."""
+    return error.code if isinstance(error, Error) and error.code < 0 else Code.FAILED
+
+
 def sayable(text: str) -> str:
     """Converts text for the engine, which accepts no lone surrogates and no NUL characters."""
     return text.encode("utf-8", "backslashreplace").decode().replace("\0", "\\0")

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any, Generic, NoReturn, TypeVar, overload
 
 from motet import _native
 from motet._codes import Code
+from motet.calls import Stream
 from motet.errors import ClosedError, make_error
 from motet.protocols import Command, NoProtocol, P_co, Request
 
@@ -91,11 +92,40 @@ class ActorRef(_native.RefBase, Generic[P_co]):
         Raises motet.TimeoutError if there is no reply in this time; the message names the target and the type. Raises
         motet.Error with the code of the failure if the actor failed, or if the message was not delivered; with
         Code.MISFIT also if the reply does not fit its class, or is not the one that a motet.Request declares.
+
+        Canceling the task cancels the ask, on any node. In a handler, the ask inherits the deadline and the
+        cancellation of the ask that is handled, unless it is `motet.detached`.
         """
-        reply = await self._ask(message, timeout)
+        future = self._ask(message, timeout)
+        try:
+            reply = await future
+        except asyncio.CancelledError:
+            self._node.asks.cancel(future)
+            raise
         if isinstance(message, Request):
             self._node.codec.check_reply(message, reply)
         return reply
+
+    @overload
+    def stream(self, message: Request[P_co, _R], timeout: float = ..., *, window: int = ..., silence: float | None = ...) -> Stream[_R]: ...
+    @overload
+    def stream(
+        self: ActorRef[NoProtocol], message: object, timeout: float = ..., *, window: int = ..., silence: float | None = ...
+    ) -> Stream[Any]: ...
+    def stream(self, message: Any, timeout: float = 60.0, *, window: int = _native.STREAM_WINDOW, silence: float | None = None) -> Stream[Any]:
+        """Sends a message as `ask` does, and returns the stream of its replies.
+
+            async with model.stream(Generate("hi")) as tokens:
+                async for token in tokens: ...
+
+        timeout: the seconds for the whole stream. math.inf: no limit.
+        window: how many items the receiver may send that were not read yet: 1 to 65,536. It also waits while these have
+            1 MiB or more, or 64 KiB before the first one is read.
+        silence: the stream fails with motet.TimeoutError if the reader waits for an item for so many seconds.
+        """
+        if not 1 <= window <= _native.STREAM_MAX_WINDOW:
+            raise make_error(Code.INVALID, f"window: {window} is not allowed; use 1 to {_native.STREAM_MAX_WINDOW}")
+        return Stream(self._node, message, *self._node.asks.stream(self._handle, message, timeout, window, silence))
 
     async def wait_writable(self, message: Any, timeout: float = 5.0) -> Code:
         """Waits until the actor can accept this message, at most timeout seconds.

@@ -54,7 +54,7 @@ class Span:
         if traceparent is not None:
             parent = _native.trace_parse(traceparent)  # a malformed one means: a new trace
         self._handle: Any = _native.span_start(node.handle, name, parent)
-        self._scope = SpanScope(node, outer.self_handle if outer is not None else None, _native.span_trace(self._span))
+        self._scope = SpanScope(node, outer and outer.self_handle, _native.span_trace(self._span), outer and outer.call)
         self._entered = False
         self._shared = ExitStack()
 

@@ -80,6 +80,7 @@ async def right(system: motet.System) -> None:
     assert_type(motet.singleton(motet.Props(Host).with_mailbox(capacity=5)), motet.Props[Greeter])
     assert_type(motet.partitions(till, 8), motet.Props[Till])
     assert_type(await host.ask(Greet("Ada")), Greeting)
+    assert_type([item async for item in host.stream(Greet("Ada"))], list[Greeting])
     host.tell(Wave())
     host.tell(Greet("Ada"))
     count = Count(1)
@@ -103,6 +104,7 @@ async def wrong(system: motet.System, host: motet.ActorRef[Greeter]) -> None:
     host.tell(Pay(host))  # wrong
     await host.ask(Pay(host))  # wrong
     await host.ask(Wave())  # wrong
+    host.stream(Wave())  # wrong
     await host.ask(42)  # wrong
     host.tell(Reset())  # wrong
     host.tell(Greeting("no protocol"))  # wrong

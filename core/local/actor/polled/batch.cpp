@@ -1,7 +1,9 @@
 #include "core/local/actor/polled/batch.h"
 
 #include <algorithm>
+#include <new>
 
+#include "core/local/actor/call.h"
 #include "core/local/actor/polled/polled_claim.h"
 #include "core/local/actor/polled/polled_dispatcher.h"
 #include "core/local/actor/process_span.h"
@@ -17,6 +19,8 @@ void Batch::clear() {
         arena_ = std::vector<uint8_t>();  // a batch is reused, and such large messages are rare
     }
     arena_.clear();
+    large_.clear();
+    large_size_ = 0;
     refs_.clear();
     actors_.clear();
 }
@@ -27,7 +31,15 @@ Delivery &Batch::add(DeliveryKind kind, TypeId type, Bytes payload) {
     delivery.type = type;
     delivery.data_offset = arena_.size();
     delivery.data_size = payload.size();
-    arena_.insert(arena_.end(), payload.begin(), payload.end());
+    if (payload.size() < kLargePayload) [[likely]] {
+        arena_.insert(arena_.end(), payload.begin(), payload.end());
+    } else {
+        auto message = Ptr<Message>::adopt(Message::make(type, payload));
+        delivery.data_offset =
+            message ? reinterpret_cast<uintptr_t>(message->payload().data()) : throw std::bad_alloc();
+        large_.push_back(std::move(message));
+        large_size_ += payload.size();
+    }
     return records_.emplace_back(delivery);
 }
 
@@ -41,10 +53,10 @@ Delivery &Batch::add(DeliveryKind kind, const Envelope &envelope) {
     return delivery;
 }
 
-std::unique_ptr<Span> Batch::add_claim(Cell &cell) {
+std::vector<std::unique_ptr<Span>> Batch::add_claim(Cell &cell) {
     const uint64_t number = cell.polled()->number();
     const PolledClaim *claim = cell.polled()->claim();
-    std::unique_ptr<Span> span;
+    std::vector<std::unique_ptr<Span>> spans;
     for (size_t i = 0; i < std::max<size_t>(claim->messages().size(), 1); ++i) {
         const Envelope *message = claim->at(i);
         Delivery &delivery = message ? add(DeliveryKind::message, *message) : add(DeliveryKind::turn, 0, {});
@@ -52,14 +64,17 @@ std::unique_ptr<Span> Batch::add_claim(Cell &cell) {
         delivery.self = &cell;
         delivery.index = static_cast<int32_t>(i);
         delivery.arrival = message ? message->arrival() : claim->barrier() ? claim->barrier()->arrival() : 0;
-        span = message ? process_span(cell.system(), *message, cell) : nullptr;
-        if (span) {
+        if (const Call *call = message && message->question ? Call::of(message->sender()) : nullptr) {
+            delivery.flags = Delivery::kIsAsk | (call->is_stream() ? Delivery::kIsStream : 0);
+        }
+        if (std::unique_ptr<Span> span = message ? process_span(cell.system(), *message, cell) : nullptr) {
             span->context.to_bytes(delivery.trace);
+            spans.push_back(std::move(span));
         }
     }
     refs_.push_back(hold(&cell));
     actors_.push_back(number);
-    return span;
+    return spans;
 }
 
 void Batch::add(PolledReply &reply) {

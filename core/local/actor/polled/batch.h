@@ -21,10 +21,14 @@ enum class DeliveryKind : int32_t {
     cancel = 7,
     turn = 8,
     recall = 9,
+    item = 10,
 };
 
 // One delivery, with the layout of motet_delivery_t.
 struct Delivery {
+    static constexpr uint8_t kIsAsk = 1;
+    static constexpr uint8_t kIsStream = 2;
+
     DeliveryKind kind;
     TypeId type;
     uint64_t actor;
@@ -36,7 +40,8 @@ struct Delivery {
     int32_t index;
     uint32_t arrival;
     uint8_t trace[TraceContext::kSize];
-    uint8_t padding[6];
+    uint8_t flags;
+    uint8_t padding[5];
 };
 static_assert(sizeof(Delivery) == 96, "the layout of motet_delivery_t is frozen");
 
@@ -71,10 +76,14 @@ class Batch {
     Delivery &add(DeliveryKind kind, TypeId type, Bytes payload);
     Delivery &add(DeliveryKind kind, const Envelope &envelope);
     void add(PolledReply &reply);
-    std::unique_ptr<Span> add_claim(Cell &cell);  // returns the span of its last message, if that is recorded
+
+    // Returns the spans of its messages that are recorded: at most that of the last one, unless they are a batch.
+    std::vector<std::unique_ptr<Span>> add_claim(Cell &cell);
 
     std::vector<Delivery> records_;
     std::vector<uint8_t> arena_;
+    std::vector<Ptr<Message>> large_;  // payloads that are not in the arena
+    size_t large_size_ = 0;
     std::vector<Ref> refs_;
     std::vector<uint64_t> actors_;
     Ptr<PolledDispatcher> dispatcher_;

@@ -21,10 +21,10 @@ size_t PolledClaim::begin(size_t most, Nanos now) {
 }
 
 void PolledClaim::add(Envelope *message) {
-    if (!messages_.empty()) {
+    messages_.push_back(message);
+    if (messages_.size() > 1) {
         owner_.inbox().count_returned(*message);
     }
-    messages_.push_back(message);
 }
 
 void PolledClaim::keep_unstashed(EnvelopeList &messages) {

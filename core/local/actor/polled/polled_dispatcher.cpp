@@ -3,8 +3,10 @@
 #include <algorithm>
 
 #include "core/local/actor/actor_timers.h"
+#include "core/local/actor/call.h"
 #include "core/local/actor/cell.h"
 #include "core/local/actor/lifecycle_driver.h"
+#include "core/local/actor/open_asks.h"
 #include "core/local/actor/polled/polled_claim.h"
 #include "core/local/actor/polled/polled_turn.h"
 #include "core/local/actor/stash.h"
@@ -68,22 +70,10 @@ Nanos PolledDispatcher::stall_time(Nanos now) {
     return age;
 }
 
-std::vector<uint64_t> PolledDispatcher::occupations() const {
-    std::vector<std::pair<Nanos, uint64_t>> claims;
-    {
-        const std::lock_guard lock(mutex_);
-        for (const auto &[number, turn] : turns_) {
-            if (const PolledClaim *claim = open_claim(*turn.cell)) {
-                claims.emplace_back(claim->begun_at(), occupation_of(*turn.cell, *claim->at(0)));
-            }
-        }
-    }
-    std::sort(claims.rbegin(), claims.rend());
-    std::vector<uint64_t> occupations;
-    for (const auto &[since, what] : claims) {
-        occupations.push_back(what);
-    }
-    return occupations;
+Ptr<Cell> PolledDispatcher::find(uint64_t actor) const {
+    const std::lock_guard lock(mutex_);
+    const auto found = cells_.find(actor);
+    return found == cells_.end() ? Ptr<Cell>() : *found;
 }
 
 // Priorities, overflow policies and pools need the queue of the engine.
@@ -156,7 +146,7 @@ int64_t PolledDispatcher::poll(Batch &batch, int64_t max, Nanos timeout) {
         if (queue_.closed()) {
             return static_cast<int64_t>(Code::CLOSED);
         }
-        while (batch.records_.size() < most && batch.arena_.size() < Batch::kMostBytes) {
+        while (batch.records_.size() < most && batch.arena_.size() + batch.large_size_ < Batch::kMostBytes) {
             Runnable *ready = queue_.take(batch.records_.empty());
             if (!ready) {
                 break;
@@ -198,9 +188,9 @@ void PolledDispatcher::add_turn(Batch &batch, Cell &cell, size_t most) {
         return;
     }
     const size_t before = batch.records_.size();
-    std::unique_ptr<Span> span = batch.add_claim(cell);
+    std::vector<std::unique_ptr<Span>> spans = batch.add_claim(cell);
     if (std::lock_guard lock(mutex_); !closed_) {
-        turns_[number] = {std::move(held), std::move(span)};
+        turns_[number] = {std::move(held), std::move(spans)};
         return;
     }
     batch.records_.resize(before);  // close() has missed this turn, and the language may never complete it
@@ -219,8 +209,10 @@ Result<bool> PolledDispatcher::complete(uint64_t actor, int64_t handled, Code co
     }
     OpenTurn &turn = found.mapped();
     const size_t count = handled < 0 ? 0 : static_cast<size_t>(handled);
-    if (turn.span && !turn.cell->polled()->claim()->at(code == Code::OK ? count : count + 1)) {
-        system_->recorder().finish(std::move(turn.span), system_->clock().now(), code, text);
+    if (!turn.spans.empty() && !turn.cell->polled()->claim()->at(code == Code::OK ? count : count + 1)) {
+        for (std::unique_ptr<Span> &span : turn.spans) {
+            system_->recorder().finish(std::move(span), system_->clock().now(), code, text);
+        }
     }
     complete_polled_claim(*turn.cell, count, code, text);
     if (may_lend_turn(*turn.cell)) {
@@ -291,7 +283,10 @@ Code PolledDispatcher::unhandled(uint64_t actor, int32_t index, std::string_view
         letter = envelope->copy();
     }
     const Code cause = why.empty() ? Code::UNHANDLED : Code::MISFIT;
-    if (letter) {  // without the lock: the end of an ask comes back to this dispatcher
+    const Call *call = letter && why.empty() ? Call::of(letter->sender()) : nullptr;
+    if (const Code state = call ? call->status() : Code::OK; is_given_up(state)) {
+        skip_ask(*cell, letter, state);
+    } else if (letter) {  // without the lock: the end of an ask comes back to this dispatcher
         system_->dead_letters().take(letter, cause, *cell, 0, why);
     } else {
         system_->dead_letters().count(cause, 1);

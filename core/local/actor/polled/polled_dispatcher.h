@@ -31,7 +31,6 @@ class PolledDispatcher final : public RefCounted, public Dispatcher {
     void schedule(Runnable *runnable) override;
     bool shut_down(Nanos timeout) override;
     Progress progress() const override { return queue_.progress(); }
-    std::vector<uint64_t> occupations() const override;  // of the open claims, the latest first
 
     // Returns how long work has waited without a poll. REQUIRES: one caller at a time.
     Nanos stall_time(Nanos now);
@@ -51,6 +50,9 @@ class PolledDispatcher final : public RefCounted, public Dispatcher {
     // (the number is in use), CLOSED.
     Status add(Cell &cell);
     void remove(const Cell &cell);
+
+    // Returns the living actor with a number; nullptr if there is none.
+    Ptr<Cell> find(uint64_t actor) const;
 
     // See motet/dispatcher.h.
     int64_t poll(Batch &batch, int64_t max, Nanos timeout);
@@ -89,7 +91,7 @@ class PolledDispatcher final : public RefCounted, public Dispatcher {
     // An actor whose claimed messages are with the language.
     struct OpenTurn {
         Ptr<Cell> cell;
-        std::unique_ptr<Span> span;  // of its last message, when that is recorded
+        std::vector<std::unique_ptr<Span>> spans;  // see Batch::add_claim()
         bool cancelled = false;
     };
 

@@ -44,16 +44,6 @@ std::optional<Nanos> PolledDispatchers::stall_time(Nanos now) {
     return longest;
 }
 
-std::vector<uint64_t> PolledDispatchers::occupations() const {
-    std::vector<uint64_t> occupations;
-    const std::lock_guard lock(mutex_);
-    for (const Ptr<PolledDispatcher> &dispatcher : all_) {
-        const std::vector<uint64_t> more = dispatcher->occupations();
-        occupations.insert(occupations.end(), more.begin(), more.end());
-    }
-    return occupations;
-}
-
 void PolledDispatchers::close() {
     std::vector<Ptr<PolledDispatcher>> all;
     {

@@ -31,8 +31,6 @@ class PolledDispatchers {
     // Returns the longest stall time; nothing if there is no dispatcher.
     std::optional<Nanos> stall_time(Nanos now);
 
-    std::vector<uint64_t> occupations() const;
-
     // Closes and releases all. Idempotent.
     void close();
 

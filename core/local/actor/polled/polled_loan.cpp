@@ -54,6 +54,10 @@ bool PolledDispatcher::end_loan(uint64_t actor) {
 }
 
 Code PolledDispatcher::refuse_direct(Cell &cell, Envelope *message, Code cause, std::string_view why) {
+    if (is_given_up(cause)) {
+        skip_ask(cell, message, cause);
+        return cause;
+    }
     if (cause == Code::MAILBOX_FULL && cell.polled()->direct().set(DirectState::kFull)) {
         // The actor may have become idle meanwhile, and would then never clear the flag.
         patiently([&] { replies_.add({DeliveryKind::recall, cell.polled()->number()}); });

@@ -27,28 +27,44 @@ std::function<void(Status, Envelope *)> PolledReplies::reply_to(uint64_t correla
         open_asks_.try_emplace(correlation);
     }
     return [this, owner = Ptr<RefCounted>(&owner_), correlation](Status status, Envelope *envelope) {
-        add({envelope ? DeliveryKind::reply : DeliveryKind::failure, correlation, std::move(status), envelope});
+        const bool is_reply = envelope || status.ok();
+        add({is_reply ? DeliveryKind::reply : DeliveryKind::failure, correlation, std::move(status), envelope});
     };
 }
 
-Code PolledReplies::ask(ActorRef &target, uint64_t correlation, TypeId type, Bytes payload, Nanos timeout,
+Code PolledReplies::ask(ActorRef &target, uint64_t correlation, TypeId type, Bytes payload, const AskOptions &options,
                         const TraceContext &trace) {
-    Result<Ptr<Ask>> sent = Ask::send(system_, target, type, payload, timeout, trace, reply_to(correlation));
-    if (!sent.ok()) {
-        forget(correlation);
-    } else if (Ptr<SharedIo> input = sent.value()->input()) {
-        note_input(correlation, std::move(input));
-    }
-    return sent.ok() ? Code::OK : sent.status().code();
+    return note_sent(correlation, Ask::send(system_, target, type, payload, options, trace, reply_to(correlation)));
 }
 
-Result<Ref> PolledReplies::adopt(ActorRef &target, uint64_t correlation, TypeId type, Nanos timeout, Nanos elapsed) {
-    Result<Ptr<Ask>> made = Ask::adopt(system_, target, type, timeout, elapsed, reply_to(correlation));
-    if (!made.ok()) {
-        forget(correlation);
-        return std::move(made.status());
+Code PolledReplies::stream(ActorRef &target, uint64_t correlation, TypeId type, Bytes payload, AskOptions options,
+                           const TraceContext &trace) {
+    options.on_item = [this, owner = Ptr<RefCounted>(&owner_), correlation](Envelope *item) {
+        patiently([&] { add({DeliveryKind::item, correlation, {}, item}); });
+    };
+    return ask(target, correlation, type, payload, options, trace);
+}
+
+Code PolledReplies::wait(const ActorRef &call, uint64_t correlation, Call::Until until) {
+    return note_sent(correlation, Ask::wait_for(call, until, reply_to(correlation)));
+}
+
+void PolledReplies::read(uint64_t correlation, uint64_t count) {
+    if (const Ptr<Ask> ask = find(correlation)) {
+        ask->read(count);
     }
-    return Ref(made.value());
+}
+
+void PolledReplies::cancel(uint64_t correlation) {
+    if (const Ptr<Ask> ask = find(correlation)) {
+        ask->cancel();
+    }
+}
+
+Result<Ref> PolledReplies::adopt(ActorRef &target, uint64_t correlation, TypeId type, const AskOptions &options,
+                                 Nanos elapsed) {
+    Result<Ptr<Ask>> made = Ask::adopt(system_, target, type, options, elapsed, reply_to(correlation));
+    return note_sent(correlation, made) == Code::OK ? Result<Ref>(made.value()) : std::move(made.status());
 }
 
 Code PolledReplies::late_reply(const ActorRef *sender, TypeId type, Bytes payload) {
@@ -66,10 +82,7 @@ Code PolledReplies::late_reply(const ActorRef *sender, TypeId type, Bytes payloa
 Status PolledReplies::graceful_stop(ActorRef &target, uint64_t correlation, TypeId type, Bytes payload, Nanos timeout,
                                     const TraceContext &trace) {
     Result<Ptr<Ask>> sent = Ask::stop(system_, target, type, payload, timeout, trace, reply_to(correlation));
-    if (!sent.ok()) {
-        forget(correlation);
-    }
-    return sent.ok() ? Status() : std::move(sent.status());
+    return note_sent(correlation, sent) == Code::OK ? Status() : std::move(sent.status());
 }
 
 void PolledReplies::request(DeliveryKind kind, TypeId type, Bytes payload, uint64_t number, Answered answered) {
@@ -96,16 +109,22 @@ Code PolledReplies::answer(uint64_t number, Code code, std::string text) {
     return Code::OK;
 }
 
-void PolledReplies::note_input(uint64_t ask, Ptr<SharedIo> input) {
+// The ask can have ended already.
+Code PolledReplies::note_sent(uint64_t correlation, const Result<Ptr<Ask>> &sent) {
     const std::lock_guard lock(mutex_);
-    if (const auto open = open_asks_.find(ask); open != open_asks_.end()) {
-        open->second.input = std::move(input);
+    const auto open = open_asks_.find(correlation);
+    if (open != open_asks_.end() && !sent.ok()) {
+        open_asks_.erase(open);
+    } else if (open != open_asks_.end() && !closed_) {
+        open->second.ask = sent.value();
     }
+    return sent.status().code();
 }
 
-void PolledReplies::forget(uint64_t ask) {
+Ptr<Ask> PolledReplies::find(uint64_t correlation) {
     const std::lock_guard lock(mutex_);
-    open_asks_.erase(ask);
+    const auto open = open_asks_.find(correlation);
+    return Ptr<Ask>(open == open_asks_.end() ? nullptr : Ask::from(open->second.ask.get()));
 }
 
 bool PolledReplies::give_to_waiter(PolledReply &reply) {
@@ -157,6 +176,8 @@ std::optional<PolledReply> PolledReplies::take(uint64_t ask) {
 }
 
 std::optional<PolledReply> PolledReplies::await(uint64_t ask, Nanos timeout) {
+    const Ptr<Ask> sent = find(ask);
+    const Ptr<SharedIo> input = sent ? sent->input() : nullptr;
     std::unique_lock lock(mutex_);
     auto open = open_asks_.find(ask);
     if (open == open_asks_.end() || open->second.waiter) {
@@ -164,7 +185,6 @@ std::optional<PolledReply> PolledReplies::await(uint64_t ask, Nanos timeout) {
     }
     Waiter waiter;
     open->second.waiter = &waiter;
-    const Ptr<SharedIo> input = open->second.input;
     const auto ended = [&]() MOTET_REQUIRES(mutex_) { return waiter.reply || closed_; };
     system_.await(lock, waiter.changed, waiter.reader.read_until(lock, input, timeout, ended), ended);
     open = open_asks_.find(ask);
@@ -176,15 +196,22 @@ std::optional<PolledReply> PolledReplies::await(uint64_t ask, Nanos timeout) {
 
 void PolledReplies::close() {
     std::unordered_map<uint64_t, Answered> requests;
+    std::vector<Ref> asks;
     {
         const std::lock_guard lock(mutex_);
         closed_ = true;
         requests.swap(requests_);
-        for (const auto &[ask, open] : open_asks_) {
+        for (auto &[ask, open] : open_asks_) {
+            if (open.ask) {
+                asks.push_back(std::move(open.ask));
+            }
             if (open.waiter) {
                 open.waiter->notify();
             }
         }
+    }
+    for (const Ref &ask : asks) {
+        Ask::from(ask.get())->cancel();
     }
     for (const auto &[number, answered] : requests) {
         answered(Status(Code::CLOSED, kDispatcherClosed));

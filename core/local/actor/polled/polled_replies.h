@@ -12,12 +12,15 @@
 
 #include "core/base/lock_check.h"
 #include "core/base/pool_allocator.h"
+#include "core/local/actor/call.h"
 #include "core/local/actor/polled/batch.h"
 #include "core/local/dispatch/polled_queue.h"
 
 namespace motet {
 
+class Ask;
 class System;
+struct AskOptions;
 
 // It is in the queue while replies wait.
 class PolledReplies final : public Runnable {
@@ -31,10 +34,16 @@ class PolledReplies final : public Runnable {
     bool run(int) override { return false; }
 
     // See motet/dispatcher.h.
-    Code ask(ActorRef &target, uint64_t correlation, TypeId type, Bytes payload, Nanos timeout,
+    Code ask(ActorRef &target, uint64_t correlation, TypeId type, Bytes payload, const AskOptions &options,
              const TraceContext &trace);
+    Code stream(ActorRef &target, uint64_t correlation, TypeId type, Bytes payload, AskOptions options,
+                const TraceContext &trace);
+    Code wait(const ActorRef &call, uint64_t correlation, Call::Until until);
+    void read(uint64_t correlation, uint64_t count);
+    void cancel(uint64_t correlation);
+    Ptr<Ask> find(uint64_t correlation);  // nullptr unless it is open
     // See motet_direct_ask().
-    Result<Ref> adopt(ActorRef &target, uint64_t correlation, TypeId type, Nanos timeout, Nanos elapsed);
+    Result<Ref> adopt(ActorRef &target, uint64_t correlation, TypeId type, const AskOptions &options, Nanos elapsed);
     // Makes an answer a dead letter, because the language no longer waits for it. Errors: NO_MEMORY.
     Code late_reply(const ActorRef *sender, TypeId type, Bytes payload);
     Status graceful_stop(ActorRef &target, uint64_t correlation, TypeId type, Bytes payload, Nanos timeout,
@@ -71,13 +80,12 @@ class PolledReplies final : public Runnable {
     };
     struct OpenAsk {
         Waiter *waiter = nullptr;  // nullptr: no thread waits
-        Ptr<SharedIo> input;       // see Ask::input()
+        Ref ask;                   // none while it is sent
     };
 
     // Notes an ask that is about to be sent, and returns its callback.
     std::function<void(Status, Envelope *)> reply_to(uint64_t correlation);
-    void note_input(uint64_t ask, Ptr<SharedIo> input);
-    void forget(uint64_t ask);
+    Code note_sent(uint64_t correlation, const Result<Ptr<Ask>> &sent);
     bool give_to_waiter(PolledReply &reply) MOTET_REQUIRES(mutex_);
     std::optional<PolledReply> take(uint64_t ask) MOTET_REQUIRES(mutex_);
 

@@ -5,6 +5,7 @@
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/lifecycle_driver.h"
 #include "core/local/actor/next_message.h"
+#include "core/local/actor/open_asks.h"
 #include "core/local/actor/polled/polled_claim.h"
 #include "core/local/actor/system.h"
 #include "core/local/actor/turn.h"
@@ -37,14 +38,28 @@ static void watch_again(Cell &cell, const Envelope &terminated) {
     });
 }
 
-static HandlerObserver *handler_observer_of(const Cell &cell) {
-    const ColdState *cold = cell.state().cold_if_any();
-    return cold ? cold->handler_observer.get() : nullptr;
-}
-
 static bool may_run_direct_messages(const Cell &cell) {
     const ActorLifecycle &lifecycle = cell.state().lifecycle();
     return cell.polled()->has_direct() && lifecycle.is_running() && lifecycle.signal() == ActorLifecycle::Signal::none;
+}
+
+static void add_to_claim(Cell &cell, Envelope *message) {
+    patiently([&] { cell.polled()->claim()->add(message); });
+    if (HandlerObserver *observer = handler_observer_of(cell)) {
+        observer->begins(*message);
+    }
+}
+
+// Adds the further messages of a batch. None follows the message of a timer, or a signal.
+static void fill_batch(Cell &cell, const std::vector<Envelope *> &claimed) {
+    const ColdState &cold = cell.state().cold();
+    while (claimed.size() < static_cast<size_t>(cell.props().batch_size) && !(cold.timers && cold.timers->ticked())) {
+        Envelope *next = take_for_batch(cell, claimed.front()->type());
+        if (!next) {
+            return;
+        }
+        add_to_claim(cell, next);
+    }
 }
 
 bool begin_polled_turn(Cell &cell, size_t most) {
@@ -53,9 +68,10 @@ bool begin_polled_turn(Cell &cell, size_t most) {
     cell.polled()->direct().clear(DirectState::kInterrupted);
     most = claim.begin(most, cell.system().clock().mono());
     for (size_t bytes = 0; Envelope *message = take_next_message(cell);) {
-        claim.add(message);
-        if (HandlerObserver *observer = handler_observer_of(cell)) {
-            observer->begins(*message);
+        add_to_claim(cell, message);
+        if (cell.props().batch_size > 1) {
+            fill_batch(cell, claim.messages());
+            break;
         }
         bytes += message->payload().size();
         if (claim.messages().size() >= most || bytes >= kMostBytes || comes_last(cell, *message) ||
@@ -107,7 +123,7 @@ void complete_polled_claim(Cell &cell, size_t handled, Code code, std::string_vi
         LifecycleDriver(cell).return_signal(signal);
     }
     for (size_t i = 0; i < messages.size(); ++i) {
-        const Code outcome = i < handled ? Code::OK : code;
+        const Code outcome = i < handled ? Code::OK : excuse(messages[i]->sender(), code);
         if (HandlerObserver *observer = handler_observer_of(cell)) {
             observer->ended(*messages[i], outcome);
         }

@@ -64,7 +64,7 @@ class SpanExporterTest : public ::testing::Test {
         Result<std::unique_ptr<SpanFile>> file = SpanFile::open(path);
         return file.ok() ? start(std::move(file.value()), flush_interval) : std::move(file.status());
     }
-    Status start(std::unique_ptr<SpanSink> sink, Nanos flush_interval) {
+    Status start(std::unique_ptr<OtlpSink> sink, Nanos flush_interval) {
         auto exporter = SpanExporter::start(
             recorder_, logger_, {flush_interval, {{"service.name", std::string("motet")}}}, std::move(sink));
         exporter_ = exporter.ok() ? std::move(exporter.value()) : nullptr;
@@ -126,7 +126,7 @@ TEST_F(SpanExporterTest, AFullDiskCostsSpansAndIsCounted) {
 }
 
 // Blocks spans until it is told to hurry.
-class SlowSink final : public SpanSink {
+class SlowSink final : public OtlpSink {
   public:
     explicit SlowSink(std::atomic<int> &sent) : sent_(sent) {}
 

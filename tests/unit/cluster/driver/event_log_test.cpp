@@ -30,6 +30,19 @@ TEST(EventLog, InfoLinesDoNotUseUpTheLimitOfWarnings) {
     EXPECT_TRUE(log.line_for({ClusterEvent::Kind::member_downed, make_member(2)}, state, 0));
 }
 
+TEST(EventLog, OlderMembersHideNoChange) {
+    EventLog log;
+    const State state = state_of(500, {make_member(500)});
+    for (uint64_t number = 1; number < 500; ++number) {
+        (void)log.line_for({ClusterEvent::Kind::member_up, make_member(number)}, state, 0);
+    }
+    EXPECT_TRUE(log.line_for({ClusterEvent::Kind::member_up, make_member(500)}, state, 0));
+    for (uint64_t number = 501; number < 700; ++number) {  // a rolling restart
+        const Nanos now = static_cast<Nanos>(number - 501) * kSecond;
+        EXPECT_TRUE(log.line_for({ClusterEvent::Kind::member_up, make_member(number)}, state, now));
+    }
+}
+
 TEST(AvailableMembers, AreUpAndReachable) {
     AvailableMembers available;
     const Member two = make_member(2);

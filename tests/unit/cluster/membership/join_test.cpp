@@ -89,6 +89,21 @@ TEST(JoinProcess, LongWaitIsLoggedWithItsReason) {
     EXPECT_NE(join.situation().find("has not admitted it"), std::string::npos);
 }
 
+TEST(JoinProcess, FailedConnectionIsNamedWhileItLasts) {
+    JoinProcess join{{}};
+    join.start(kSelf, {kOne}, at(0));
+    EXPECT_TRUE(join.step(at(10)).takes_long);
+    join.unreachable(kOne, "no such host", at(11));
+    EXPECT_TRUE(join.step(at(11)).takes_long);
+    EXPECT_EQ(join.situation(), kOne.text() + " cannot be reached (no such host)");
+    EXPECT_TRUE(join.reaches_none());
+    join.unreachable(kOne, "no such host", at(12));
+    EXPECT_FALSE(join.step(at(12)).takes_long);
+    (void)join.step(at(43));
+    EXPECT_EQ(join.situation(), kOne.text() + " does not answer");
+    EXPECT_FALSE(join.reaches_none());
+}
+
 TEST(JoinProcess, OthersNeverFoundAndAskAgain) {
     JoinProcess join{{}};
     join.start(kSelf, {kOne, kSelf}, at(0));

@@ -5,6 +5,9 @@
 #include "core/features/worker/channel.h"
 #include "core/features/worker/command.h"
 #include "core/features/worker/output_lines.h"
+#include "core/features/worker/pace.h"
+#include "core/features/worker/report_ring.h"
+#include "core/features/worker/worker_health.h"
 
 namespace motet {
 namespace {
@@ -46,6 +49,130 @@ TEST(OutputLines, AboveTheRateAreCounted) {
     EXPECT_EQ(lines.add("late\n", kSecond - 1), Words());
     EXPECT_EQ(lines.add("next\n", kSecond), (Words{"(3 lines were dropped; the limit is 1000 per second)", "next"}));
     EXPECT_EQ(lines.finish(), Words());
+}
+
+TEST(OutputLines, ShowProgressOnceASecond) {
+    OutputLines lines;
+    EXPECT_EQ(lines.add("a\r\n\r1%\r2%", 0), (Words{"a", "2%"}));
+    EXPECT_EQ(lines.report_at(), std::nullopt);
+    EXPECT_EQ(lines.add("\r3%\r4%\r", 1), Words());
+    EXPECT_EQ(lines.report_at(), kSecond);
+    EXPECT_EQ(lines.add("", kSecond), Words{"4%"});
+    EXPECT_EQ(lines.add("\n\r5%\n", kSecond), Words{"5%"});
+}
+
+TEST(WorkerHealth, SilenceFailsButOwnPauseDoesNot) {
+    const WorkerSettings settings;
+    WorkerHealth health(settings, 0);
+    health.advance(0);
+    health.advance(3600 * kSecond);
+    EXPECT_EQ(health.failure(), "");
+    health.on_heartbeat({}, 0);
+    for (int second = 1; second <= 10; ++second) {
+        EXPECT_EQ(health.failure(), "");
+        health.advance((3600 + second) * kSecond);
+    }
+    EXPECT_NE(health.failure().find("process.heartbeat-timeout"), std::string::npos);
+}
+
+TEST(WorkerHealth, OldHandlerFailsDespiteHeartbeats) {
+    WorkerSettings settings;
+    settings.handler_timeout = kSecond;
+    WorkerHealth health(settings, 0);
+    health.on_heartbeat({.handler_age = kSecond - 1}, 0);
+    EXPECT_EQ(health.failure(), "");
+    health.on_heartbeat({.handler_age = kSecond}, 0);
+    EXPECT_NE(health.failure().find("process.handler-timeout"), std::string::npos);
+}
+
+TEST(WorkerHealth, JobThatNeverArrivesFails) {
+    const WorkerSettings settings;
+    WorkerHealth health(settings, 0);
+    for (Nanos now = 0; now <= WorkerHealth::kArrivalTimeout; now += kSecond) {
+        EXPECT_EQ(health.failure(), "");
+        health.advance(now);
+        health.on_heartbeat({.arrived = 4}, 5);
+    }
+    EXPECT_NE(health.failure(), "");
+}
+
+TEST(WorkerHealth, WearsByMessagesWithJitter) {
+    WorkerSettings settings;
+    settings.max_messages = 100;
+    WorkerHealth health(settings, 0.5);
+    for (int job = 0; job < 105; ++job) {
+        EXPECT_EQ(health.wear(), "");
+        health.on_jobs_ended(job + 1);
+    }
+    EXPECT_NE(health.wear(), "");
+}
+
+TEST(WorkerHealth, WearsByMemoryOnlyAfterAJob) {
+    WorkerSettings settings;
+    settings.max_memory = 1000;
+    WorkerHealth health(settings, 0);
+    health.on_heartbeat({.memory = 1001}, 0);
+    EXPECT_EQ(health.wear(), "");
+    health.on_jobs_ended(1);
+    EXPECT_NE(health.wear(), "");
+}
+
+TEST(Pace, FollowsTheJobsThatFinish) {
+    Pace pace;
+    EXPECT_EQ(pace.update(kSecond, 0), 1);
+    EXPECT_EQ(pace.update(kSecond + Pace::kPeriod / 2, 20), 1);
+    EXPECT_EQ(pace.update(kSecond + Pace::kPeriod, 40), 40);
+    EXPECT_EQ(pace.update(kSecond + 2 * Pace::kPeriod, 1'000'000), Pace::kMost);
+    EXPECT_EQ(pace.update(2 * kSecond, 1'000'200), 1);  // each has taken 5 ms
+    EXPECT_EQ(pace.update(3 * kSecond, 0), 1);          // another process
+}
+
+struct ReportRingTest : testing::Test {
+    void SetUp() override {
+        Channel to_worker;
+        Channel to_parent;
+        ASSERT_TRUE(Channel::open(to_worker, to_parent).ok());
+        const Result<Descriptor> created = ReportRing::create_file();
+        ASSERT_TRUE(created.ok() && parent.map(created.value()).ok());
+        ASSERT_TRUE(to_worker.send({"settings"}, created.value().get()));
+        ASSERT_EQ(to_parent.receive(&file), Words{"settings"});
+        ASSERT_TRUE(worker.map(file).ok());
+    }
+
+    Descriptor file;
+    ReportRing parent;
+    ReportRing worker;
+};
+
+TEST_F(ReportRingTest, KeepsTheOrderAndOverwritesNothing) {
+    const auto report = [](int64_t number) { return JobReport{static_cast<JobReport::Kind>(number % 4), number}; };
+    int64_t written = 0;
+    while (worker.write(report(written))) {
+        ++written;
+    }
+    EXPECT_EQ(written, ReportRing::kCapacity);
+    for (int64_t read = 0; read < 10'000; ++read) {
+        ASSERT_EQ(parent.read(), report(read));
+        ASSERT_TRUE(worker.write(report(written++)));
+        ASSERT_FALSE(worker.write(report(0)));
+    }
+}
+
+TEST_F(ReportRingTest, SignalsOnceForEachRequest) {
+    EXPECT_FALSE(worker.take_request());
+    EXPECT_TRUE(parent.request_signal());
+    EXPECT_TRUE(worker.write({JobReport::Kind::ended, 1}));
+    EXPECT_TRUE(worker.take_request());
+    EXPECT_FALSE(worker.take_request());
+    EXPECT_FALSE(parent.request_signal());
+    EXPECT_TRUE(parent.read());
+    EXPECT_FALSE(parent.read());
+    EXPECT_TRUE(parent.request_signal());
+}
+
+TEST_F(ReportRingTest, CannotBeShrunkByTheWorker) {
+    EXPECT_NE(ftruncate(file.get(), 0), 0);
+    EXPECT_EQ(ReportRing().map(Descriptor()).code(), Code::IO);
 }
 
 TEST(Channel, CarriesWordsUntilItsEnd) {

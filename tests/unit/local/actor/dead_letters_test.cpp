@@ -1,5 +1,6 @@
 #include "core/local/actor/dead_letters.h"
 
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
 #include <future>
@@ -59,9 +60,13 @@ TEST_F(DeadLettersTest, LogIsRateLimitedAndCountsOmittedLines) {
     clock.time += 9 * kSecond;
     EXPECT_TRUE(logged([&] { lose("word"); }).empty());
     clock.time += 2 * kSecond;
-    lines = logged([&] { lose("word"); });
-    ASSERT_EQ(lines.size(), 1u);
-    EXPECT_NE(lines[0].find("(4 more were not logged)"), std::string::npos) << lines[0];
+    lose("word");
+    EXPECT_TRUE(soon([&] {
+        return std::ranges::count(system->log().recent(),
+                                  "4 more dead letters with cause STOPPED were not logged, such as: test.Word to "
+                                  "motet://test/user/gone",
+                                  &LogLine::text) == 1;
+    }));
     EXPECT_EQ(logged([&] { lose("word"); }).size(), 1u) << "it may be logged again";
     EXPECT_EQ(system->dead_letters().counts()[Code::STOPPED], 8u) << "what is not logged is counted";
 }

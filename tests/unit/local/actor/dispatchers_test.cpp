@@ -35,29 +35,6 @@ TEST(DispatchersTest, LongestStalledPinnedThreadIsReported) {
     EXPECT_EQ(dispatchers.stall_times(13 * kSecond)["pinned"], kSecond);
 }
 
-using DispatcherThreadsTest = ActorTest;
-
-TEST_F(DispatcherThreadsTest, NameTheActorsThatBlockThem) {
-    std::promise<void> begun;
-    std::promise<void> release;
-    const Ptr<Cell> slow = spawn(
-        [&](Context &, const Envelope &envelope) {
-            if (envelope.type() == word) {
-                begun.set_value();
-                release.get_future().wait();
-            }
-            return Code::OK;
-        },
-        "slow");
-    tell(slow, "wait");
-    begun.get_future().wait();
-    // Another thread can have run its start, and names it until that thread sleeps.
-    const std::vector<std::string> only_slow = {"/user/slow with test.Word"};
-    EXPECT_TRUE(soon([&] { return system->busy_actors("default") == only_slow; }));
-    release.set_value();
-    EXPECT_TRUE(soon([&] { return system->busy_actors("default").empty(); }));
-}
-
 // Two busy actors on one thread.
 class FairnessTest : public ActorTest {
   protected:

@@ -32,6 +32,24 @@ class EventStreamTest : public ActorTest {
     std::atomic<int64_t> heard{0};
 };
 
+TEST_F(EventStreamTest, FullMailboxOfAProxyTakesEventsOfTheEngine) {
+    const Ptr<Props> small = props([this](Context &, const Envelope &) {
+        journal.wait_for_line("go");
+        return Code::OK;
+    });
+    small->mailbox_capacity = 1;
+    const Ptr<Cell> plain = spawn(small->copy());
+    small->is_proxy = true;
+    const Ptr<Cell> proxy = spawn(small);
+    for (const Ptr<Cell> &subscriber : {plain, proxy}) {
+        stream().subscribe({types::check, types::check}, *subscriber);
+        while (subscriber->tell(word, {}, nullptr, {}) == Code::OK) {
+        }
+    }
+    EXPECT_EQ(stream().publish(types::check, {}), 1);
+    journal.add("go");
+}
+
 TEST_F(EventStreamTest, SubscribersGetTheTypesTheySubscribedTo) {
     Ptr<Cell> left = listener("left"), right = listener("right");
     const TypeId other = system->types().intern("test.Other").value();

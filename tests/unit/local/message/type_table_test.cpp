@@ -11,12 +11,12 @@ namespace motet {
 namespace {
 
 // Other nodes cannot send any other engine type.
-const std::set<TypeId> kOpenToClients{types::identify,         types::actor_identity,    types::failure,
-                                      types::client_question,  types::client_answer,     types::get_entry,
-                                      types::get_entries,      types::subscribe_entries, types::get_data,
-                                      types::subscribe_data,   types::ticket_question,   types::ticket_answer,
-                                      types::get_listing,      types::get_loads,         types::contract_summary,
-                                      types::contract_request, types::contract_page};
+const std::set<TypeId> kOpenToClients{types::identify,         types::actor_identity,   types::failure,
+                                      types::stream_end,       types::client_question,  types::client_answer,
+                                      types::get_entry,        types::get_entries,      types::subscribe_entries,
+                                      types::get_data,         types::subscribe_data,   types::ticket_question,
+                                      types::ticket_answer,    types::get_listing,      types::get_loads,
+                                      types::contract_summary, types::contract_request, types::contract_page};
 const std::set<TypeId> kForMembers{types::poison_pill,
                                    types::kill,
                                    types::stopped,
@@ -60,7 +60,9 @@ const std::set<TypeId> kForMembers{types::poison_pill,
                                    types::watch_loads,
                                    types::set_load,
                                    types::loads,
-                                   types::load_gossip};
+                                   types::load_gossip,
+                                   types::console_question,
+                                   types::console_answer};
 
 TEST(TypeTable, EveryEngineTypeHasItsRequiredRights) {
     const TypeTable table;
@@ -83,7 +85,8 @@ TEST(TypeTable, ProtocolTypesAreMarked) {
         const bool expected =
             type == types::map_exchange || type == types::map_quorum || type == types::cluster_packet ||
             type == types::ticket_question || type == types::ticket_answer || type == types::topic_update ||
-            type == types::load_gossip || (type >= types::singleton_question && type <= types::client_answer) ||
+            type == types::load_gossip || type == types::console_question || type == types::console_answer ||
+            (type >= types::singleton_question && type <= types::client_answer) ||
             (type >= types::contract_summary && type <= types::contract_page);
         EXPECT_EQ(is_protocol(type), expected) << type;
     }

@@ -33,6 +33,9 @@ Json describe_envelope(const Envelope &envelope) {
     if (!envelope.hops.empty()) {
         json["hops"] = std::string(envelope.hops);
     }
+    if (envelope.call.time_left > 0) {
+        json["call"] = {envelope.call.time_left, envelope.call.items, envelope.call.bytes};
+    }
     json["payload"] = to_hex(envelope.payload);
     return json;
 }
@@ -44,9 +47,14 @@ Problem describe_record(const Record &record, Json &json) {
     System system;
     Large large;
     Piece piece;
+    Offer offer;
+    OfferReply reply;
     ResetTables request;
     uint64_t number = 0;
     ShutdownNotice notice;
+    CallUpdate update;
+    AskPlace place;
+    Trail trail;
     Problem problem = nullptr;
     switch (static_cast<RecordKind>(record.kind)) {
     case RecordKind::define_type:
@@ -62,6 +70,22 @@ Problem describe_record(const Record &record, Json &json) {
         named("hold");
         json["milliseconds"] = define.number;
         json["actor"] = std::string(define.text);
+        return problem;
+    case RecordKind::call:
+        problem = read_call(record.body, update);
+        json = {{"kind", "call"},
+                {"action", static_cast<int>(update.action)},
+                {"ask", update.ask},
+                {"items", update.items},
+                {"bytes", update.bytes}};
+        return problem;
+    case RecordKind::place:
+        problem = read_place(record.body, place);
+        json = {{"kind", "place"}, {"ask", place.ask}, {"text", std::string(place.text)}};
+        return problem;
+    case RecordKind::trail:
+        problem = read_trail(record.body, trail);
+        json = {{"kind", "trail"}, {"ask", trail.ask}, {"origin", trail.origin}, {"names", trail.names}};
         return problem;
     case RecordKind::envelope:
         problem = read_envelope(record.body, envelope);
@@ -100,6 +124,22 @@ Problem describe_record(const Record &record, Json &json) {
         named("piece");
         json["number"] = piece.number;
         json["bytes"] = to_hex(piece.bytes);
+        return problem;
+    case RecordKind::offer:
+        problem = read_offer(record.body, offer);
+        named("offer");
+        json["number"] = offer.number;
+        json["file"] = offer.segment.file;
+        json["secret"] = offer.segment.secret;
+        for (const Extent &array : offer.arrays) {
+            json["arrays"].push_back({array.offset, array.size});
+        }
+        return problem;
+    case RecordKind::offer_reply:
+        problem = read_offer_reply(record.body, reply);
+        named("offer-reply");
+        json["number"] = reply.number;
+        json["taken"] = reply.taken;
         return problem;
     case RecordKind::heartbeat:
     case RecordKind::heartbeat_ack:
@@ -146,6 +186,9 @@ template <typename Write> void with_envelope(const Json &json, Write write) {
     envelope.same_trace = json.value("same-trace", false);
     envelope.selection = selection;
     envelope.hops = hops;
+    if (json.contains("call")) {
+        envelope.call = {json.at("call").at(0), json.at("call").at(1), json.at("call").at(2)};
+    }
     envelope.payload = bytes_of(payload);
     write(envelope);
 }
@@ -170,6 +213,14 @@ void build_record(ByteBuffer &out, const Json &json) {
     } else if (kind == "piece") {
         const std::vector<uint8_t> bytes = from_hex(json.at("bytes"));
         write_piece(out, {json.at("number"), bytes_of(bytes)});
+    } else if (kind == "offer") {
+        Offer offer{json.at("number"), {json.at("file"), json.at("secret")}, {}};
+        for (const Json &array : json.at("arrays")) {
+            offer.arrays.push_back({array.at(0), array.at(1)});
+        }
+        write_offer(out, offer);
+    } else if (kind == "offer-reply") {
+        write_offer_reply(out, {json.at("number"), json.at("taken")});
     } else if (kind == "system") {
         const std::vector<uint8_t> trace = from_hex(json.at("trace"));
         const std::vector<uint8_t> content = from_hex(json.value("content", ""));
@@ -182,6 +233,13 @@ void build_record(ByteBuffer &out, const Json &json) {
                                   : kind == "heartbeat-ack" ? RecordKind::heartbeat_ack
                                                             : RecordKind::ack;
         write_number(out, record, json.at("number"));
+    } else if (kind == "call") {
+        const int action = json.at("action");
+        write_call(out, {static_cast<CallAction>(action), json.at("ask"), json.at("items"), json.at("bytes")});
+    } else if (kind == "place") {
+        write_place(out, {json.at("ask"), json.at("text").get<std::string>()});
+    } else if (kind == "trail") {
+        write_trail(out, {json.at("ask"), json.at("origin"), json.at("names").get<std::vector<std::string>>()});
     } else if (kind == "reset-tables") {
         const int lane = json.at("lane");
         write_reset_tables(out, {static_cast<Lane>(lane), json.at("epoch")});

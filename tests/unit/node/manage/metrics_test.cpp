@@ -1,9 +1,12 @@
+#include "core/node/manage/metrics.h"
+
 #include <gtest/gtest.h>
 
 #include <fstream>
 #include <regex>
 #include <set>
 
+#include "core/node/manage/prometheus.h"
 #include "core/node/node.h"
 #include "core/node/simulate/simulation.h"
 #include "tests/unit/local/actor/fixture.h"
@@ -47,6 +50,47 @@ TEST(Metrics, MatchTheDocumentation) {
           "\nmotet_remote_queued_bytes{peer=\"motet.tcp://Sim@10.0.0.2:2551\"} 0\n"}) {
         EXPECT_NE(text.find(line), std::string::npos) << line << text;
     }
+}
+
+TEST(Metrics, TextHasCumulativeBuckets) {
+    const Metric metric{Metric::Kind::histogram,
+                        "a.b",
+                        Metric::Unit::seconds,
+                        "Time.",
+                        {{{{"group", "g"}}, 7.5, {1, 0, 2}}},
+                        {0.00001, 3}};
+    EXPECT_EQ(prometheus_text({metric}), R"(# HELP a_b_seconds Time.
+# TYPE a_b_seconds histogram
+a_b_seconds_bucket{group="g",le="1e-05"} 1
+a_b_seconds_bucket{group="g",le="3"} 1
+a_b_seconds_bucket{group="g",le="+Inf"} 3
+a_b_seconds_sum{group="g"} 7.5
+a_b_seconds_count{group="g"} 3
+)");
+}
+
+TEST(Metrics, TextEscapesAnyLabelValue) {
+    Metric metric{Metric::Kind::counter, "a", Metric::Unit::bytes, "Size."};
+    metric.add(uint64_t{123'456'789'012'345}, {{"group", "\"\\\n\xC3\xA4\xFF"}});
+    EXPECT_EQ(prometheus_text({metric}), "# HELP a_bytes_total Size.\n# TYPE a_bytes_total counter\n"
+                                         "a_bytes_total{group=\"\\\"\\\\\\n\xC3\xA4\xEF\xBF\xBD\"} 123456789012345\n");
+}
+
+TEST(Metrics, PeersBeyondTheLimitShareASeries) {
+    const Address self = Simulation::address(1, "Sim");
+    std::vector<Member> members(kMostNamedPeers + 4);
+    std::vector<PeerReport> peers;
+    for (size_t i = 0; i < members.size(); ++i) {
+        members[i].node.address = Simulation::address(static_cast<uint8_t>(i + 1), "Sim");
+        if (i > 0) {
+            peers.push_back({.address = members[i].node.address, .phi = 2, .queued = 10});
+        }
+    }
+    const std::map<std::string, PeerFigures> figures = figures_by_peer(peers, members, self);
+    EXPECT_EQ(figures.size(), kMostNamedPeers + 1);
+    EXPECT_EQ(figures.at(peers[0].address.text()).queued, 10u);
+    EXPECT_EQ(figures.at("other").queued, 30u);
+    EXPECT_EQ(figures.at("other").phi, 2);
 }
 
 }  // namespace

@@ -164,5 +164,49 @@ TEST(LateHello, ReplacedInstanceChangesNothing) {
     }
 }
 
+// An instance of node 2 that stalls after its shutdown notice, with an open connection.
+struct StalledInstance final : TransportSink {
+    StalledInstance(Simulation &simulation, uint64_t peer_uid) : transport(simulation.internet, 2) {
+        const wire::Hello hello{.from = {Simulation::address(2, "Sim"), 7}, .to = Simulation::address(1, "Sim")};
+        EXPECT_TRUE(transport.listen(hello.from.address.host, hello.from.address.port).ok());
+        EXPECT_TRUE(transport.start(*this).ok());
+        const ConnectionId connection = transport.connect(hello.to, wire::Lane::ordinary, "");
+        transport.send(connection, make_counted<SharedBytes>(wire::write_hello(hello, wire::Lane::ordinary)));
+        simulation.scheduler.run_for(kSecond);
+        wire::FrameHeader header;
+        header.kind = wire::FrameKind::records;
+        header.lane = wire::Lane::ordinary;
+        header.from = hello.from.uid;
+        header.to = peer_uid;
+        header.sequence = 1;
+        ByteBuffer frame;
+        wire::begin_frame(frame);
+        wire::write_shutdown_notice(frame, {0, 0, "it closes"});
+        wire::finish_frame(frame, header);
+        transport.send(connection, make_counted<SharedBytes>(std::move(frame)));
+    }
+
+    void received(Bytes frame, InboundId, ConnectionId) override {
+        wire::FrameHeader header;
+        Bytes body;
+        EXPECT_EQ(wire::read_frame(frame, header, body), nullptr);
+        replies.push_back(header.kind);
+    }
+    void link_lost(ConnectionId, const std::string &) override {}
+    Nanos work(Now) override { return INT64_MAX; }
+
+    SimulatedTransport transport;
+    std::vector<wire::FrameKind> replies;
+};
+
+// A REJECT would cause a HELLO, and so an association with an instance that ends.
+TEST(LateHello, InstanceThatHasShutDownGetsNoReject) {
+    Simulation simulation(1);
+    const CountingNode one(simulation, 1);
+    const StalledInstance two(simulation, one.node->system().uid());
+    simulation.scheduler.run_for(60 * kSecond);
+    EXPECT_EQ(two.replies, (std::vector{wire::FrameKind::welcome, wire::FrameKind::ack}));
+}
+
 }  // namespace late_hello_test
 }  // namespace motet

@@ -16,6 +16,8 @@
 #include <vector>
 #include <zmq.hpp>
 
+#include "tests/soon.h"
+
 namespace motet {
 namespace zmq_transport_test {
 
@@ -159,13 +161,13 @@ TEST(ZmqTransport, CarriesFramesAndAnswersOnEveryLane) {
     }
 }
 
-// Returns how many threads of this process have the lowest priority.
+// Returns how many threads of this process have a lower priority than this one.
 size_t yielding_threads() {
     size_t count = 0;
     for (const auto &task : std::filesystem::directory_iterator("/proc/self/task")) {
         errno = 0;
         const auto thread = static_cast<id_t>(std::stoul(task.path().filename()));
-        count += getpriority(PRIO_PROCESS, thread) == 19 && errno == 0 ? 1 : 0;
+        count += getpriority(PRIO_PROCESS, thread) > getpriority(PRIO_PROCESS, 0) && errno == 0 ? 1 : 0;
     }
     return count;
 }
@@ -186,17 +188,13 @@ TEST(ZmqTransport, NumbersConnectionsInTurn) {
     EXPECT_FALSE(b.sees("out of turn", std::chrono::milliseconds(0)));
 }
 
-TEST(ZmqTransport, LargeLaneHasTheLowestPriority) {
+// With a lower one, large messages would starve beside a busy program.
+TEST(ZmqTransport, LargeLaneHasTheUsualPriority) {
     Node near, far;
     near.start();
     far.start();
-    near.connect(far.address(), Lane::ordinary);
-    const size_t before = yielding_threads();
-    if (getpriority(PRIO_PROCESS, 0) < 19) {  // otherwise all threads of this process have it
-        EXPECT_EQ(before, 0u);
-    }
     const ConnectionId large = near.connect(far.address(), Lane::large);
-    EXPECT_GT(yielding_threads(), before);
+    EXPECT_EQ(yielding_threads(), 0u);
     EXPECT_EQ(near.send(large, "ping"), Transport::Sent::yes);
     EXPECT_TRUE(near.sees("answer " + std::to_string(large) + " pong"));
 }
@@ -379,6 +377,26 @@ TEST(ZmqTransport, LooksUpFewNamesAtATime) {
     EXPECT_TRUE(b.sees("got at last"));
     EXPECT_LE(most_lookups, 8);
     EXPECT_GE(most_lookups, 1);
+}
+
+std::atomic<int> slow_lookups{0};
+std::atomic<bool> fail_lookups{false};
+
+TEST(ZmqTransport, SlowLookupReachesTheNextConnection) {
+    Node a(1 << 20, [](const std::string &) -> Result<std::vector<std::string>> {
+        const int number = ++slow_lookups;
+        fail_lookups.wait(false);
+        return Status(Code::BAD_ADDRESS, "lookup " + std::to_string(number) + " has failed");
+    });
+    a.start();
+    const Address slow = Address::tcp("S", "slow", 1);
+    const ConnectionId first = a.connect(slow);
+    EXPECT_TRUE(soon([] { return slow_lookups == 1; }));
+    a.on_thread([&](Transport &transport) { transport.disconnect(first); });
+    const ConnectionId second = a.connect(slow);
+    fail_lookups = true;
+    fail_lookups.notify_all();
+    EXPECT_TRUE(a.sees("lost " + std::to_string(second) + " lookup 1 has failed"));
 }
 
 TEST(ZmqTransport, ListensOnBothFamilies) {

@@ -1,8 +1,10 @@
 /** Motet: actors that form a cluster, in Java. */
 @SuppressWarnings("requires-automatic")
 module dev.motet {
+    requires static java.management;
     requires static io.opentelemetry.api;
     requires static io.opentelemetry.context;
+    requires static java.logging;
 
     exports dev.motet;
     exports dev.motet.cluster;

@@ -5,6 +5,7 @@ import java.lang.ref.Reference;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
 
 /**
  * A reference to an actor on any node. It can be used from any thread, and sent in messages. Two references are equal
@@ -63,6 +64,9 @@ public final class ActorRef {
     /**
      * Sends a message, and returns a future of the reply. The future completes on the executor of the system, or on a
      * thread that waits for it. It fails with a {@link MotetException.Timeout}, or with the failure in the reply.
+     *
+     * <p>{@code cancel} of this future, or of one that is derived from it, reaches the receiver: see {@link Call}. In a handler,
+     * and in a function that is chained to its asks, the ask also ends with the call of that handler.
      */
     public CompletableFuture<Object> ask(Object message, Duration timeout) {
         return system.runner().asks().ask(this, message, timeout);
@@ -74,12 +78,32 @@ public final class ActorRef {
      */
     public <T> CompletableFuture<T> ask(Object message, Duration timeout, Class<T> answer) {
         system.types().expect(answer);
-        return ask(message, timeout).thenApply(value -> {
-            if (!answer.isInstance(value)) {
-                throw MotetException.of(Code.MISFIT, this + " answered with " + value + ", not with " + answer.getName());
-            }
-            return answer.cast(value);
-        });
+        return ask(message, timeout).thenApply(value -> checked(value, answer));
+    }
+
+    /** Returns a stream of replies with the usual options. The timeout is for the whole stream. */
+    public <T> Flow.Publisher<T> stream(Object message, Duration timeout, Class<T> item) {
+        return stream(message, StreamOptions.of(timeout), item);
+    }
+
+    /**
+     * Returns a stream of replies of a known type, which it registers. The message is sent once for each subscriber, when it
+     * subscribes. The receiver answers with {@link Context#replyStream(Flow.Publisher)}; an ordinary reply is the only item.
+     *
+     * <p>The producer is at most a window ahead of the subscriber. {@link Flow.Subscription#cancel} ends it. The stream fails as
+     * an ask does, behind the items that have arrived, and with {@link Code#MISFIT} at an item of another type. The subscriber is
+     * called where futures are completed, and may block.
+     */
+    public <T> Flow.Publisher<T> stream(Object message, StreamOptions options, Class<T> item) {
+        system.types().expect(item);
+        return system.runner().asks().stream(this, message, options, value -> checked(value, item));
+    }
+
+    private <T> T checked(Object value, Class<T> expected) {
+        if (!expected.isInstance(value)) {
+            throw MotetException.of(Code.MISFIT, this + " answered with " + value + ", not with " + expected.getName());
+        }
+        return expected.cast(value);
     }
 
     /**
@@ -241,8 +265,7 @@ public final class ActorRef {
     }
 
     /** Replies to a message; asker is null if it had no sender. */
-    Code answer(ActorRef asker, Object message) {
-        byte[] trace = system.trace();
+    Code answer(ActorRef asker, Object message, byte[] trace) {
         if (asker != null && asker.tellDirectly(message, this, trace) != null) {
             return Code.OK;
         }
@@ -252,6 +275,54 @@ public final class ActorRef {
         Reference.reachabilityFence(this);
         Reference.reachabilityFence(asker);
         return Code.of(code);
+    }
+
+    /** Replies with a failure if a caller still waits. */
+    void failCall(ActorRef asker, Failure failure, byte[] trace) {
+        if (asker != null && asker.callStatus() == Code.OK) {
+            answer(asker, failure, trace);
+        }
+    }
+
+    ActorSystem system() {
+        return system;
+    }
+
+    /** Returns null unless this is the sender of the message of a direct ask. */
+    DirectAsk directAsk() {
+        return handle == 0 ? (DirectAsk) target : null;
+    }
+
+    // The next four are the functions of motet/call.h for the sender of an ask. A direct ask stays so if it can.
+
+    Code callStatus() {
+        DirectAsk ask = directAsk();
+        Code status = ask != null && ask.isAwaited() ? Code.OK
+                : ask != null && ask.hasDirectReply() ? Code.INVALID_STATE : Code.of(Motet.call_status(handle()));
+        Reference.reachabilityFence(this);
+        return status;
+    }
+
+    long callNanosLeft() {
+        DirectAsk ask = directAsk();
+        long left = ask != null && ask.isOpen() ? ask.nanosLeft() : ask != null && ask.hasDirectReply() ? -1 : Motet.call_time_left(handle());
+        Reference.reachabilityFence(this);
+        return left;
+    }
+
+    Code beginCall(ActorRef actor, Incoming message) {
+        DirectAsk ask = directAsk();
+        if (ask != null && ask.isAwaited()) {
+            return Code.OK;
+        }
+        int type = ask != null ? system.types().register(ask.type) : ((Delivery) message).type();
+        int code = Motet.call_begin(actor.handle, handle(), type);
+        Reference.reachabilityFence(this);
+        return code == 0 ? Code.OK : Code.of(code);
+    }
+
+    CompletableFuture<Object> whenCall(int until) {
+        return system.runner().asks().when(this, until);
     }
 
     /** The handler of a direct message from this sender has returned. An ask without a reply now fails when that actor ends. */

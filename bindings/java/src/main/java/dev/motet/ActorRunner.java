@@ -34,6 +34,7 @@ final class ActorRunner {
     private final Map<Long, Cell> cells = new ConcurrentHashMap<>();
     private final Map<String, Function<byte[], ? extends Actor>> types = new ConcurrentHashMap<>();
     private final Asks asks;
+    private final Meters meters;
     private final Set<Runnable> endings = ConcurrentHashMap.newKeySet();
     private volatile boolean ended;
     private final AtomicLong numbers = new AtomicLong();
@@ -53,6 +54,7 @@ final class ActorRunner {
         tickType = system.types().number("java.Tick");
         recordsSpans = Motet.direct_records_spans(dispatcher) != 0;
         batch = new Batch(new RefCache(system));
+        meters = new Meters(this, dispatcher, name);
         Simulation simulation = Simulation.current();
         if (simulation == null) {
             thread = Threads.daemon(this::poll, "motet-poll-" + name);
@@ -136,10 +138,11 @@ final class ActorRunner {
     }
 
     /** Registers a type of actors, which this node and others can create. */
-    void register(String type, Function<byte[], ? extends Actor> factory) {
+    void register(String type, Mailbox mailbox, Function<byte[], ? extends Actor> factory) {
         long description = Motet.props_new_polled(dispatcher, 0);
         boolean first = types.putIfAbsent(type, factory) == null; // Before the engine can make one.
         try {
+            mailbox.settings.forEach((key, value) -> Motet.props_set(description, key, value));
             Motet.system_register_actor(system.handle(), type, description);
         } catch (RuntimeException refused) {
             if (first) {
@@ -201,6 +204,10 @@ final class ActorRunner {
 
     Asks asks() {
         return asks;
+    }
+
+    Meters meters() {
+        return meters;
     }
 
     ActorSystem system() {
@@ -404,6 +411,7 @@ final class ActorRunner {
         ended = true;
         endings.forEach(this::call);
         asks.close();
+        meters.end();
         cells.values().forEach(Cell::close);
     }
 
@@ -417,7 +425,7 @@ final class ActorRunner {
                 case Motet.DELIVERY_MESSAGE, Motet.DELIVERY_TURN -> run(first, end);
                 case Motet.DELIVERY_CANCEL -> withCell(batch.correlation(first), Cell::cancel);
                 case Motet.DELIVERY_RECALL -> withCell(batch.correlation(first), Cell::recall);
-                case Motet.DELIVERY_REPLY, Motet.DELIVERY_FAILURE -> answer(batch.get(first));
+                case Motet.DELIVERY_REPLY, Motet.DELIVERY_FAILURE, Motet.DELIVERY_ITEM -> answer(batch.get(first));
                 default -> requests.take(batch.get(first));
             }
         } catch (Throwable failure) {
@@ -426,6 +434,9 @@ final class ActorRunner {
     }
 
     private void answer(Delivery reply) {
+        if (asks.giveToStream(reply)) {
+            return;
+        }
         Runnable finish = () -> asks.finish(reply);
         if (answers instanceof Pool) {
             replies.add(finish);
@@ -465,7 +476,7 @@ final class ActorRunner {
                 stopped(batch.actor(number));
             }
             complete(batch.actor(number), 0, new Handler.Failed(null, Code.FAILED, Handler.describe(failure)));
-        } else if (kind == Motet.DELIVERY_REPLY || kind == Motet.DELIVERY_FAILURE) {
+        } else if (kind == Motet.DELIVERY_REPLY || kind == Motet.DELIVERY_FAILURE || kind == Motet.DELIVERY_ITEM) {
             asks.fail(batch.correlation(number), failure);
         } else {
             requests.answer(batch.correlation(number), null, failure);

@@ -51,8 +51,8 @@ public final class ActorSystem implements AutoCloseable {
         bridge = config.traceBridge();
         log = new LogReader(config);
         atExit = new Thread(config.closesAtExit() ? this::closeAtExit : log::beforeExit, "motet-exit");
-        actorLog = new BindingLog(log, config, "actor");
-        systemLog = new BindingLog(log, config, "system");
+        actorLog = new BindingLog(log, config, "actor", thrown -> Motet.log_admit_stack_trace(handle(), Handler.describe(thrown)) != 0);
+        systemLog = new BindingLog(log, config, "system", thrown -> true);
         handle = start(config, simulation, log);
         address = Buffers.text(buffer -> Motet.system_address(handle, buffer));
         String name = address.replaceAll("^.*://|@.*$", "");
@@ -149,13 +149,18 @@ public final class ActorSystem implements AutoCloseable {
      * @param factory creates an instance, at the start and at each restart
      */
     public <T> ActorSystem registerActor(String type, Class<T> arguments, Function<T, ? extends Actor> factory) {
+        return registerActor(type, arguments, factory, Mailbox.of());
+    }
+
+    /** Does the same for actors with another mailbox. A worker process sets the batch size of its actor in this way. */
+    public <T> ActorSystem registerActor(String type, Class<T> arguments, Function<T, ? extends Actor> factory, Mailbox mailbox) {
         Objects.requireNonNull(factory, "factory");
         try {
             Forms.of(arguments == null ? Object.class : arguments);
         } catch (Misfit misfit) {
             throw misfit.as(Code.INVALID, "the arguments of \"" + type + "\": ");
         }
-        runner.register(type, payload -> factory.apply(
+        runner.register(type, mailbox, payload -> factory.apply(
                 payload.length == 0 ? null : arguments.cast(Decoder.decode(payload, arguments, this::ref))));
         return this;
     }

@@ -12,8 +12,10 @@ final class Answer<T> extends CompletableFuture<T> {
     private final ActorRef asked;
     private final Asks asks;
     private final long number; // 0 for a direct ask.
+    private final DirectAsk direct; // Null for any other.
 
-    Answer(ActorRef asked, Asks asks, long number) {
+    Answer(ActorRef asked, Asks asks, long number, DirectAsk direct) {
+        this.direct = direct;
         this.asked = asked;
         this.asks = asks;
         this.number = number;
@@ -21,29 +23,77 @@ final class Answer<T> extends CompletableFuture<T> {
 
     @Override
     public <U> CompletableFuture<U> newIncompleteFuture() {
-        return new Answer<>(asked, asks, number);
+        return new Answer<>(asked, asks, number, direct);
+    }
+
+    /** Cancels the ask too, also if this future is derived from that of the ask. */
+    @Override
+    public boolean cancel(boolean mayInterruptIfRunning) {
+        boolean canceled = super.cancel(mayInterruptIfRunning);
+        if (canceled && direct != null) {
+            direct.cancel();
+        } else if (canceled) {
+            asks.cancel(number);
+        }
+        return canceled;
     }
 
     @Override
     public T join() {
-        await();
-        return super.join();
+        Meter meter = beginWait();
+        try {
+            await();
+            return super.join();
+        } finally {
+            endWait(meter);
+        }
     }
 
     @Override
     public T get() throws InterruptedException, ExecutionException {
-        await();
-        return super.get();
+        Meter meter = beginWait();
+        try {
+            await();
+            return super.get();
+        } finally {
+            endWait(meter);
+        }
     }
 
     @Override
     public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
-        refuseOwn();
-        if (unit.toMillis(timeout) > 1) {
-            awaitInEngine();
+        Meter meter = beginWait();
+        try {
+            refuseOwn();
+            if (unit.toMillis(timeout) > 1) {
+                awaitInEngine();
+            }
+            boolean simulated = Simulation.runUntil(this::isDone, Duration.ofNanos(unit.toNanos(timeout)));
+            return super.get(simulated ? 0 : timeout, unit);
+        } finally {
+            endWait(meter);
         }
-        boolean simulated = Simulation.runUntil(this::isDone, Duration.ofNanos(unit.toNanos(timeout)));
-        return super.get(simulated ? 0 : timeout, unit);
+    }
+
+    /** Returns the meter that now shows the wait; null unless a handler must wait. */
+    private Meter beginWait() {
+        Meter meter = isDone() ? null : Meter.current();
+        if (meter != null && direct != null) {
+            direct.beginWait(meter);
+        } else if (meter != null) {
+            meter.setWaits(number);
+        }
+        return meter;
+    }
+
+    private void endWait(Meter meter) {
+        if (meter == null) {
+            return;
+        }
+        if (direct != null) {
+            direct.endWait(meter);
+        }
+        meter.endWait();
     }
 
     private void await() {

@@ -1,5 +1,6 @@
 package dev.motet;
 
+import dev.motet.internal.ffi.Motet;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,6 +11,9 @@ final class ArrayForm extends Form {
     static final String TAG = "motet.Array";
 
     private static final int HEADER = 64; // All but the lengths and the elements.
+
+    /** Stands for the bytes that align the elements of a large array, so that a receiver can use them in place. */
+    static final Object PAD = new Object();
 
     private final DType dtype; // Null: any.
     private final int rank; // -1: any.
@@ -25,6 +29,9 @@ final class ArrayForm extends Form {
         map.put(UnionForm.KEY, TAG);
         map.put("dtype", array.dtype().toString());
         map.put("shape", array.shape());
+        if (array.bytes().length >= Motet.LARGE_ARRAY) {
+            map.put("pad", PAD);
+        }
         map.put("data", array.bytes());
         return map;
     }

@@ -5,15 +5,18 @@ import java.lang.ref.Reference;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 
-/** The open asks of one system, and how their futures are completed. */
+/** The open asks and streams of one system, and how their futures are completed. */
 final class Asks {
     /** How long a thread waits for its reply in the engine, where it notices no interrupt. The poll thread takes later ones. */
     private static final int AWAIT_MILLIS = 1;
@@ -27,11 +30,48 @@ final class Asks {
     private final YoungAsks young;
     private final ActorRef afterClose; // Stands for the direct asks that the engine no longer takes.
     private final Map<Long, Ask> open = new ConcurrentHashMap<>();
+    private final Map<Long, StreamReader<?>> streams = new ConcurrentHashMap<>();
     private final AtomicLong numbers = new AtomicLong();
     private final Queue<Batch> batches = new ConcurrentLinkedQueue<>(); // One for each thread that may wait in the engine.
 
-    /** An open ask, and the trace of its sender. */
-    private record Ask(CompletableFuture<Object> future, byte[] trace) {}
+    private record Ask(CompletableFuture<Object> future, Origin origin) {}
+
+    /**
+     * What an ask or a stream inherits, and passes on to the code that continues it.
+     *
+     * @param within the sender of the call; null: none
+     * @param hasItsDeadline whether the deadline of that call comes before the own one
+     */
+    record Origin(byte[] trace, ActorRef within, boolean hasItsDeadline) {
+        static Origin of(byte[] trace, ActorRef within, long timeoutMillis) {
+            long left = within == null ? -1 : within.callNanosLeft();
+            return new Origin(trace, left < 0 ? null : within, left >= 0 && TimeUnit.NANOSECONDS.toMillis(left) <= timeoutMillis);
+        }
+
+        long withinHandle() {
+            return within == null ? 0 : within.handle();
+        }
+
+        MotetException failure(Delivery delivery) {
+            MotetException failure = MotetException.of(Code.of(delivery.type()), new String(delivery.payload(), StandardCharsets.UTF_8));
+            failure.deadlineOf = hasItsDeadline && failure.code() == Code.TIMEOUT ? within : null;
+            return failure;
+        }
+
+        void run(ActorSystem system, Runnable work) {
+            Scope outer = Scope.continuing(system, trace, within).enter();
+            Runnable unshare = null;
+            try {
+                unshare = system.shareTrace(trace);
+                work.run();
+            } finally {
+                Scope.restore(outer);
+                if (unshare != null) {
+                    unshare.run();
+                }
+            }
+        }
+    }
 
     /** executor: completes futures, and rejects no task. */
     Asks(ActorSystem system, long dispatcher, Executor executor, Executor handlers) {
@@ -47,18 +87,22 @@ final class Asks {
     }
 
     CompletableFuture<Object> ask(ActorRef target, Object message, Duration timeout) {
-        long millis = Math.min(TimeUnit.MILLISECONDS.convert(timeout), LONGEST_MILLIS);
-        byte[] trace = system.trace();
-        CompletableFuture<Object> future = askDirectly(target, message, millis, trace);
+        long millis = millis(timeout);
+        Scope scope = Scope.current();
+        byte[] trace = system.trace(scope);
+        ActorRef within = scope == null ? null : scope.asker();
+        CompletableFuture<Object> future = askDirectly(target, message, millis, trace, within);
         if (future != null) {
             return future;
         }
         Types.Outgoing outgoing = system.types().outgoing(message);
         long number = numbers.incrementAndGet();
-        future = expect(number, new Answer<>(target, this, number), trace);
+        Origin origin = Origin.of(trace, within, millis);
+        future = expect(number, new Answer<>(target, this, number, null), origin);
         int code = Motet.dispatcher_ask(
-                dispatcher, target.handle(), number, outgoing.type(), outgoing.payload(), millis, trace);
+                dispatcher, target.handle(), number, outgoing.type(), outgoing.payload(), millis, origin.withinHandle(), trace);
         Reference.reachabilityFence(target);
+        Reference.reachabilityFence(origin);
         if (code < 0) {
             String why = code == Code.INVALID.number()
                     ? "the timeout must be 1 ms or more, it is " + timeout
@@ -69,10 +113,71 @@ final class Asks {
         return future;
     }
 
+    /** Returns a publisher that sends the message for each subscriber. check: returns an item with its class, or throws. */
+    <T> Flow.Publisher<T> stream(ActorRef target, Object message, StreamOptions options, Function<Object, T> check) {
+        Types.Outgoing outgoing = system.types().outgoing(message);
+        Scope scope = Scope.current();
+        long millis = millis(options.timeout);
+        long silence = options.silence.isZero() || options.silence.isNegative() ? millis(options.silence)
+                : Math.max(millis(options.silence), 1);
+        Origin origin = Origin.of(system.trace(scope), scope == null ? null : scope.asker(), millis);
+        return subscriber -> {
+            long number = numbers.incrementAndGet();
+            StreamReader<T> reader = new StreamReader<>(this, number, origin, check, Objects.requireNonNull(subscriber, "subscriber"));
+            streams.put(number, reader);
+            int code = Motet.dispatcher_stream(dispatcher, target.handle(), number, outgoing.type(), outgoing.payload(), millis,
+                    options.window, silence, origin.withinHandle(), origin.trace());
+            Reference.reachabilityFence(target);
+            if (code < 0) {
+                String why = code != Code.INVALID.number() ? Motet.code_text(code)
+                        : "it needs a timeout of 1 ms or more, a window of 1 to " + Motet.STREAM_MAX_WINDOW
+                                + ", and a silence of 0 or more; they are " + options.timeout + ", " + options.window + " and " + options.silence;
+                fail(number, MotetException.of(Code.of(code), "stream of " + target + " with " + types().name(outgoing.type()) + ": " + why));
+            }
+            reader.start();
+        };
+    }
+
+    /** For the thread that polls, which keeps the order of a stream. Returns false if the delivery is the end of an ask. */
+    boolean giveToStream(Delivery delivery) {
+        boolean isItem = delivery.kind() == Motet.DELIVERY_ITEM;
+        StreamReader<?> reader = isItem ? streams.get(delivery.correlation()) : streams.remove(delivery.correlation());
+        if (reader != null) {
+            reader.take(delivery);
+        }
+        return isItem || reader != null;
+    }
+
+    /** Gives credit for items of a stream. */
+    void read(long number, int count) {
+        Motet.dispatcher_read(dispatcher, number, count);
+    }
+
+    void cancel(long number) {
+        Motet.dispatcher_cancel(dispatcher, number);
+    }
+
+    /** Returns a future that completes as motet_call_wait() describes. until: Motet.CALL_*. */
+    CompletableFuture<Object> when(ActorRef asker, int until) {
+        long number = numbers.incrementAndGet();
+        CompletableFuture<Object> future = expect(number, new CompletableFuture<>(), new Origin(system.trace(), null, false));
+        int code = Motet.dispatcher_wait(dispatcher, asker.handle(), number, until);
+        Reference.reachabilityFence(asker);
+        if (code < 0) {
+            fail(number, MotetException.of(Code.of(code), "waiting for a call: " + Motet.code_text(code)));
+        }
+        return future;
+    }
+
+    private static long millis(Duration timeout) {
+        return Math.min(TimeUnit.MILLISECONDS.convert(timeout), LONGEST_MILLIS);
+    }
+
     /** Returns null if the ask must take the way of the engine. */
-    private CompletableFuture<Object> askDirectly(ActorRef target, Object message, long millis, byte[] trace) {
-        Cell cell = millis > YoungAsks.MARGIN_MILLIS && message != null ? target.receiver(message) : null;
-        DirectAsk ask = cell == null ? null : new DirectAsk(this, target, message.getClass(), trace, millis);
+    private CompletableFuture<Object> askDirectly(ActorRef target, Object message, long millis, byte[] trace, ActorRef within) {
+        boolean may = millis > YoungAsks.MARGIN_MILLIS && message != null && DirectAsk.nesting(within) < DirectAsk.MOST_NESTED;
+        Cell cell = may ? target.receiver(message) : null;
+        DirectAsk ask = cell == null ? null : new DirectAsk(this, target, cell, message.getClass(), trace, within, millis);
         if (ask == null || cell.tell(message, new ActorRef(system, ask), trace) == null) {
             return null;
         }
@@ -89,12 +194,15 @@ final class Asks {
         long number = numbers.incrementAndGet();
         boolean isSimulated = system.runner().isSimulated();
         long elapsed = isSimulated ? 0 : TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - ask.began);
+        Origin origin = Origin.of(ask.trace, isOpen ? ask.within : null, ask.timeoutMillis - elapsed);
+        ask.number = number;
         if (isOpen) {
-            expect(number, ask.future, ask.trace);
+            expect(number, ask.future, origin);
         }
         long[] out = new long[1];
         try {
-            Motet.direct_ask(dispatcher, ask.target.handle(), number, types().register(ask.type), ask.timeoutMillis, elapsed, out);
+            Motet.direct_ask(dispatcher, ask.receiver.self().handle(), number, types().register(ask.type), ask.timeoutMillis, elapsed,
+                    origin.withinHandle(), out);
             Reference.reachabilityFence(ask);
         } catch (MotetException refused) {
             fail(number, refused.code() == Code.CLOSED ? closed() : refused);
@@ -123,6 +231,10 @@ final class Asks {
         executor.execute(completion);
     }
 
+    ActorSystem system() {
+        return system;
+    }
+
     Types types() {
         return system.types();
     }
@@ -131,9 +243,9 @@ final class Asks {
     CompletableFuture<Object> gracefulStop(ActorRef target, Object message, Duration timeout) {
         Types.Outgoing outgoing = system.types().outgoing(message);
         long number = numbers.incrementAndGet();
-        long millis = Math.min(TimeUnit.MILLISECONDS.convert(timeout), LONGEST_MILLIS);
+        long millis = millis(timeout);
         byte[] trace = system.trace();
-        CompletableFuture<Object> future = expect(number, new Answer<>(target, this, number), trace);
+        CompletableFuture<Object> future = expect(number, new Answer<>(target, this, number, null), new Origin(trace, null, false));
         try {
             Motet.dispatcher_graceful_stop(
                     dispatcher, target.handle(), number, outgoing.type(), outgoing.payload(), millis, trace);
@@ -168,12 +280,18 @@ final class Asks {
         if (ask != null) {
             executor.execute(() -> ask.future().completeExceptionally(failure));
         }
+        StreamReader<?> reader = streams.remove(number);
+        if (reader != null) {
+            cancel(number);
+            reader.fail(failure);
+        }
     }
 
     /** Fails the asks that are still open after the replies that were taken before. */
     void close() {
         young.close();
         open.keySet().forEach(number -> fail(number, closed()));
+        streams.keySet().forEach(number -> fail(number, closed()));
     }
 
     private static MotetException closed() {
@@ -181,8 +299,8 @@ final class Asks {
     }
 
     /** Keeps the future for the reply with this number, and returns it. */
-    private CompletableFuture<Object> expect(long number, CompletableFuture<Object> future, byte[] trace) {
-        open.put(number, new Ask(future, trace));
+    private CompletableFuture<Object> expect(long number, CompletableFuture<Object> future, Origin origin) {
+        open.put(number, new Ask(future, origin));
         future.whenComplete((value, error) -> open.remove(number));
         return future;
     }
@@ -193,41 +311,35 @@ final class Asks {
         if (ask == null) {
             late(delivery);
         } else {
-            finish(ask.future(), ask.trace(), delivery);
+            finish(ask.future(), ask.origin(), delivery);
         }
     }
 
     /** Completes a future in the trace of its reply, or else in that of the ask. */
-    void finish(CompletableFuture<Object> future, byte[] askTrace, Incoming reply) {
-        byte[] trace = reply.trace() == null ? askTrace : reply.trace();
-        Scope outer = new Scope(system, null, trace).enter();
-        Runnable unshare = null;
+    void finish(CompletableFuture<Object> future, Origin origin, Incoming reply) {
         try {
-            unshare = system.shareTrace(trace);
-            if (reply instanceof Delivery delivery && delivery.kind() == Motet.DELIVERY_FAILURE) {
-                String text = new String(delivery.payload(), StandardCharsets.UTF_8);
-                future.completeExceptionally(MotetException.of(Code.of(delivery.type()), text));
-            } else if (!future.complete(valueOf(reply))) {
-                late(reply);
-            }
+            new Origin(reply.trace() == null ? origin.trace() : reply.trace(), origin.within(), false).run(system, () -> {
+                if (reply instanceof Delivery delivery && delivery.kind() == Motet.DELIVERY_FAILURE) {
+                    future.completeExceptionally(origin.failure(delivery));
+                } else if (!future.complete(valueOf(reply))) {
+                    late(reply);
+                }
+            });
         } catch (Throwable unreadable) {
             future.completeExceptionally(unreadable);
-        } finally {
-            Scope.restore(outer);
-            if (unshare != null) {
-                unshare.run();
-            }
         }
     }
 
     private Object valueOf(Incoming reply) {
-        return reply instanceof Delivery delivery ? types().incoming(delivery.type(), delivery.payload(), delivery.sender())
-                : ((DirectMessage) reply).message;
+        if (reply instanceof Delivery delivery) {
+            return delivery.type() == 0 ? null : types().incoming(delivery.type(), delivery.payload(), delivery.sender());
+        }
+        return ((DirectMessage) reply).message;
     }
 
     /** The owner of the future has canceled the ask. A later reply is a dead letter. */
     private void late(Incoming reply) {
-        if (!(reply instanceof Delivery delivery) || delivery.kind() == Motet.DELIVERY_REPLY) {
+        if (!(reply instanceof Delivery delivery) || delivery.kind() == Motet.DELIVERY_REPLY && delivery.type() != 0) {
             Types.Outgoing message = reply.encode(types());
             Motet.dispatcher_late_reply(dispatcher, reply.senderHandle(), message.type(), message.payload());
             Reference.reachabilityFence(reply);

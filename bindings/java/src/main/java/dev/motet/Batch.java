@@ -19,9 +19,13 @@ final class Batch {
     private static final int INDEX = 56;
     private static final int ARRIVAL = 60;
     private static final int TRACE = 64;
+    private static final int FLAGS = 90;
 
     /** The largest number of bytes that are copied at once for one actor, unless a single message is larger. */
     private static final long COPIED_MAX = 16 << 20;
+
+    /** A payload of this size is not in the arena. Its offset is its address. */
+    private static final long LARGE = Motet.LARGE_PAYLOAD;
 
     private static final byte[] EMPTY = {};
 
@@ -85,23 +89,23 @@ final class Batch {
 
     /** Returns whether a delivery is in the first 2 GiB, which Java can read. If the first one is not, it never will be. */
     boolean reaches(int number) {
-        return number == 0 || end(number) <= Integer.MAX_VALUE;
+        long size = size(number);
+        return number == 0 || size >= LARGE || records.getLong(number * stride + DATA_OFFSET) + size <= Integer.MAX_VALUE;
     }
 
     /** Copies the first delivery of an actor, and further ones of this range up to the limit. */
     List<Delivery> copy(int first, int end) {
         List<Delivery> copied = new ArrayList<>();
-        long most = records.getLong(first * stride + DATA_OFFSET) + COPIED_MAX;
-        for (int i = first; i < end && (i == first || end(i) <= most && reaches(i)); i++) {
+        long left = COPIED_MAX;
+        for (int i = first; i < end && (i == first || size(i) <= left && reaches(i)); i++) {
             copied.add(get(i));
+            left -= size(i);
         }
         return copied;
     }
 
-    /** Returns the end of the payload of a delivery. */
-    private long end(int number) {
-        int at = number * stride;
-        return records.getLong(at + DATA_OFFSET) + records.getLong(at + DATA_SIZE);
+    private long size(int number) {
+        return records.getLong(number * stride + DATA_SIZE);
     }
 
     /** Copies a delivery. */
@@ -116,12 +120,18 @@ final class Batch {
                 payload(records.getLong(at + DATA_OFFSET), records.getLong(at + DATA_SIZE)),
                 records.getInt(at + INDEX),
                 records.getInt(at + ARRIVAL),
-                trace(at + TRACE));
+                trace(at + TRACE),
+                (records.get(at + FLAGS) & Motet.DELIVERY_IS_ASK) != 0);
     }
 
     private byte[] payload(long offset, long size) {
         if (size == 0) {
             return EMPTY;
+        }
+        if (size >= LARGE) {
+            byte[] large = new byte[(int) size];
+            Motet.view_memory(offset, large.length).get(large);
+            return large;
         }
         if (offset + size > Integer.MAX_VALUE) {
             throw MotetException.of(Code.TOO_LARGE, size + " bytes lie beyond the 2 GiB of a batch that Java can read");

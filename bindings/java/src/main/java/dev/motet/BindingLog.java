@@ -2,6 +2,7 @@ package dev.motet;
 
 import java.lang.System.Logger.Level;
 import java.util.Locale;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Writes the lines of this binding in one category, such as stack traces, if the settings of its system allow them. */
@@ -9,8 +10,11 @@ final class BindingLog {
     private final LogReader log;
     private final String category;
     private final Level lowest;
+    private final Predicate<Throwable> admits;
 
-    BindingLog(LogReader log, Config config, String category) {
+    /** admits: whether the line for an exception is written. */
+    BindingLog(LogReader log, Config config, String category, Predicate<Throwable> admits) {
+        this.admits = admits;
         this.log = log;
         this.category = category;
         lowest = Level.valueOf(config.get("log.category." + category).toUpperCase(Locale.ROOT));
@@ -18,7 +22,7 @@ final class BindingLog {
 
     /** thrown: null for a line without a stack trace. */
     void write(Level level, Supplier<String> text, Throwable thrown) {
-        if (level.getSeverity() >= lowest.getSeverity()) {
+        if (level.getSeverity() >= lowest.getSeverity() && (thrown == null || admits.test(thrown))) {
             log.add(level, category, text.get(), thrown);
         }
     }

@@ -6,6 +6,7 @@ import java.lang.invoke.VarHandle;
 import java.lang.ref.Reference;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * One actor, and the loop that runs it. The loop merges the deliveries of the engine with direct messages, as
@@ -57,9 +58,18 @@ final class Cell implements Runnable {
         return number;
     }
 
+    Executor executor() {
+        return executor;
+    }
+
     /** The props of the actor; for a router, those of its routees. */
     Props props() {
         return props;
+    }
+
+    /** Returns the reference of an actor that has accepted a direct message. */
+    ActorRef self() {
+        return context.self();
     }
 
     /** Returns the reference of the actor. The first call creates it from a borrowed handle. */
@@ -131,6 +141,14 @@ final class Cell implements Runnable {
         }
     }
 
+    /** Tells the engine how many direct messages wait behind a slow handler. */
+    void reportBacklog() {
+        if (mailbox != null) {
+            mailbox.reportBacklog(1);
+        }
+        Reference.reachabilityFence(this);
+    }
+
     /** Ends the actor, because the dispatcher is closed. If it runs, it ends when it has returned the turn. */
     void close() {
         if (ARRIVED.getAndSet(this, CLOSED) == WAITING || mailbox != null && mailbox.wake()) {
@@ -145,6 +163,42 @@ final class Cell implements Runnable {
             slice.cancelled = true;
             slice.thread.interrupt();
         }
+    }
+
+    /** See {@link Context#interruptOnCancel}. The interrupt must not reach a later handler. */
+    void interruptOnCancel(Call call, Slice slice) {
+        AtomicBoolean isOver = new AtomicBoolean();
+        slice.afterHandler(() -> {
+            synchronized (this) {
+                if (isOver.getAndSet(true) && !slice.cancelled) {
+                    Thread.interrupted();
+                }
+            }
+        });
+        call.onCancel(() -> {
+            synchronized (this) {
+                if (!isOver.getAndSet(true)) {
+                    slice.thread.interrupt();
+                }
+            }
+        });
+    }
+
+    /**
+     * Returns the next delivery if it belongs to the batch of the present one, and makes it the present one; else null. An actor
+     * with batches accepts no direct messages.
+     */
+    Delivery takeForBatch() {
+        if (mailbox != null || handled + 1 >= deliveries.size()) {
+            return null;
+        }
+        int type = deliveries.get(handled + 1).type();
+        return type == deliveries.get(handled).type() && !SignalTypes.reserved(type) ? deliveries.get(++handled) : null;
+    }
+
+    /** Returns whether this is the present delivery; in a batch, that is the last one. */
+    boolean isAt(Delivery delivery) {
+        return deliveries.get(handled) == delivery;
     }
 
     /** Ends the turn of a handler that waits in {@code System.exit}: it never returns, and the JVM waits for the system. */
@@ -190,11 +244,12 @@ final class Cell implements Runnable {
                 return;
             }
             Scope outer = Scope.current();
-            slice = new Slice(mailbox);
+            slice = new Slice(mailbox, runner.meters().take(executor));
             enter(slice);
             next = runSlice(slice, rejection);
             leave(slice, next);
             Scope.restore(outer);
+            runner.meters().release(slice.meter);
         } while (!pause(next, slice));
     }
 
@@ -327,6 +382,7 @@ final class Cell implements Runnable {
             return complete();
         }
         boolean idle = next == Next.IDLE ? mailbox.idle() : ended.direct.removeFirstAndIdle();
+        mailbox.updateBacklog();
         // A recall or a close that came just before has found the actor busy.
         return idle && !(((mailbox.state() & (WANTS_TURN | Motet.DIRECT_FULL)) != 0 || arrived == CLOSED) && mailbox.wake());
     }

@@ -3,12 +3,15 @@ package dev.motet;
 import dev.motet.internal.ffi.Motet;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.Flow;
+import java.util.stream.Stream;
 
 /** What an actor can do while it handles a message. Use it only inside the handler that received it, on its thread. */
 public final class Context {
@@ -20,6 +23,7 @@ public final class Context {
     private Set<ActorRef> unwatched; // Their Terminated can be among the deliveries that the actor already has.
     private Deque<Actor> behaviors; // The first handles messages in place of the instance.
     private ActorRef self;
+    private int row; // In a meter.
     private Actor instance;
     private Scope untraced;
     private Slice slice; // Null while no thread runs the actor.
@@ -64,12 +68,76 @@ public final class Context {
      * result is still OK.
      */
     public Code reply(Object message) {
-        return self.answer(sender(), message);
+        return self.answer(sender(), message, system().trace());
     }
 
     /** Replies as {@link #reply(Object)} does. The compiler checks that the reply is that of the request. */
     public <R> Code reply(Request<?, R> request, R reply) {
         return reply(reply);
+    }
+
+    /**
+     * Replies to {@link ActorRef#stream} with the items of a publisher. It subscribes now, and requests the items after the
+     * handler has returned, as fast as the caller reads them. The actor handles other messages meanwhile, so the publisher must
+     * not use its state.
+     *
+     * <p>An error of the publisher fails the stream, but not the actor. The subscription is canceled when the caller gives up,
+     * and when the actor stops or restarts. An ask for one reply fails with {@link Code#INVALID_STATE}. A message that is not an ask
+     * is {@link #unhandled}.
+     */
+    public void replyStream(Flow.Publisher<?> items) {
+        items.subscribe(newWriter());
+    }
+
+    /** Does the same with the elements of a stream, which may block. It takes one at a time, and closes the stream at the end. */
+    public void replyStream(Stream<?> items) {
+        Objects.requireNonNull(items, "items");
+        StreamWriter writer = newWriter();
+        writer.onSubscribe(new PulledStream(items, writer));
+    }
+
+    /** Returns the deadline and the cancellation of the current message. */
+    public Call call() {
+        return new Call(current().asker());
+    }
+
+    /**
+     * Interrupts this handler if its call is canceled before it returns. A handler that ends with the exception of that
+     * interrupt has not failed, so the actor continues with the state that it has left.
+     */
+    public void interruptOnCancel() {
+        cell.interruptOnCancel(call(), slice);
+    }
+
+    /**
+     * Returns the current message, and takes those of its type that wait directly behind it. The actor needs {@link
+     * Mailbox#batchSize}, which limits their number. This does not wait for further ones. It leaves out those that are canceled
+     * or do not fit their type. The other methods of the context still refer to the first one.
+     *
+     * <p>If the handler then throws, all asks of the batch without a reply fail, and the actor fails once. The asks that it
+     * begins from now on inherit no call.
+     *
+     * @throws ClassCastException if the current message does not have this class
+     * @throws IllegalStateException in a lifecycle hook, or if the handler has taken its batch already
+     */
+    public <T> List<BatchMember<T>> batch(Class<T> type) {
+        Incoming first = current();
+        Object message = first instanceof DirectMessage direct ? direct.open(system().types()) : slice.decoded;
+        if (message == null || slice.batch != null) {
+            throw new IllegalStateException("only the handler of a message can take a batch, and only once");
+        }
+        List<BatchMember<T>> members = new ArrayList<>(List.of(new BatchMember<>(type.cast(message), first, self)));
+        slice.batch = members;
+        for (Delivery next = cell.takeForBatch(); next != null; next = cell.takeForBatch()) {
+            Object further = Handler.admit(this, next);
+            if (type.isInstance(further)) {
+                slice.meter.count(row, next.isAsk());
+                members.add(new BatchMember<>(type.cast(further), next, self));
+            } else if (further != null) {
+                cell.runner().unhandled(next, "it is not a " + type.getName() + ", as the others of its batch are");
+            }
+        }
+        return List.copyOf(members);
     }
 
     /**
@@ -81,7 +149,7 @@ public final class Context {
         if (message instanceof DirectMessage direct) {
             return target.tell(direct.message, direct.sender(), direct.trace());
         }
-        return slice.tick != null ? tell(target, slice.tick)
+        return slice.isTick ? tell(target, slice.decoded)
                 : target.send(message.encode(cell.runner().types()), message.sender(), message.trace());
     }
 
@@ -100,7 +168,7 @@ public final class Context {
     public void stash() {
         Incoming message = current();
         Types types = cell.runner().types();
-        cell.runner().stash(cell.number(), self, message, slice.tick == null ? message.encode(types) : types.outgoing(slice.tick));
+        cell.runner().stash(cell.number(), self, message, slice.isTick ? types.outgoing(slice.decoded) : message.encode(types));
     }
 
     /** Puts all stashed messages back in front of the waiting ones, in their order. Returns their number. */
@@ -233,8 +301,20 @@ public final class Context {
         return cell;
     }
 
+    /** Returns the sender of the call that asks of this thread inherit; null: none. */
+    ActorRef inherited() {
+        Slice running = slice;
+        boolean inherits = running != null && running.thread == Thread.currentThread() && running.batch == null;
+        return inherits && running.current != null ? running.current.asker() : null;
+    }
+
     void setSelf(ActorRef ref) {
+        row = Meter.rowOf(ref.handle());
         self = ref;
+    }
+
+    int row() {
+        return row;
     }
 
     void enter(Slice begun) {
@@ -278,8 +358,8 @@ public final class Context {
 
     /** The message of the timer that is due; null if the timer no longer exists. */
     Object takeTick(Delivery due) {
-        slice.tick = timers().take(due.payload());
-        return slice.tick;
+        slice.isTick = true;
+        return timers().take(due.payload());
     }
 
     boolean hasUnwatched(ActorRef target) {
@@ -312,6 +392,14 @@ public final class Context {
         if (timers != null) {
             timers.clear();
         }
+    }
+
+    private StreamWriter newWriter() {
+        ActorRef asker = current().asker();
+        StreamWriter writer = new StreamWriter(self, asker, system().trace(), cell.executor());
+        slice.handled &= asker != null;
+        slice.afterHandler(writer::start);
+        return writer;
     }
 
     private Timers timers() {

@@ -14,10 +14,16 @@ import dev.motet.internal.ffi.Motet;
  * @param index which of the actor's deliveries since it was last completed
  * @param arrival its place among the direct messages of the actor; 0: before all
  * @param trace the trace context of this handling, null for none
+ * @param isAsk whether the sender is a call
  */
 record Delivery(
         int kind, int type, long actor, long correlation, ActorRef sender, byte[] payload, int index, int arrival,
-        byte[] trace) implements Incoming {
+        byte[] trace, boolean isAsk) implements Incoming {
+    @Override
+    public ActorRef asker() {
+        return isAsk ? sender : null;
+    }
+
     @Override
     public Types.Outgoing encode(Types types) {
         return new Types.Outgoing(type, payload);

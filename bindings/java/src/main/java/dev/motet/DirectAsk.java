@@ -1,38 +1,47 @@
 package dev.motet;
 
+import dev.motet.internal.ffi.Motet;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.TimeUnit;
 
 /**
  * An ask whose message is direct. The engine does not know it, and its reference has no handle. It ends here with a direct
  * reply, or is handed over to the engine as soon as anything else needs the handle.
  */
 final class DirectAsk implements Pool.Sequel {
+    /** So many direct asks can be within each other. It limits the recursion, and the memory that one of them keeps. */
+    static final int MOST_NESTED = 8;
+
     private static final Object HANDED_OVER = new Object();
     private static final VarHandle END = Fields.of(MethodHandles.lookup(), DirectAsk.class, "end", Object.class);
 
-    final ActorRef target;
+    final Cell receiver;
     final Class<?> type; // Of the message.
     final byte[] trace;
+    final ActorRef within; // The sender of the call that it inherits; null: none.
     final long timeoutMillis;
     final long began = System.nanoTime();
     final CompletableFuture<Object> future;
+    long number; // In the engine, once it is handed over.
     DirectAsk next; // For YoungAsks.
 
     private final Asks asks;
     private volatile Object end; // The reply, or HANDED_OVER; null while the ask is open.
-    private ActorRef inEngine; // Under this.
+    private ActorRef inEngine; // Under this, as is the next field.
+    private Meter waiter; // That of a handler which waits for the future; null: none.
     private Thread passer; // The thread that passes the reply to the executor at this moment.
 
-    DirectAsk(Asks asks, ActorRef target, Class<?> type, byte[] trace, long timeoutMillis) {
+    DirectAsk(Asks asks, ActorRef target, Cell receiver, Class<?> type, byte[] trace, ActorRef within, long timeoutMillis) {
+        this.within = within;
         this.asks = asks;
-        this.target = target;
+        this.receiver = receiver;
         this.type = type;
         this.trace = trace;
         this.timeoutMillis = timeoutMillis;
-        future = new Answer<>(target, asks, 0);
+        future = new Answer<>(target, asks, 0, this);
     }
 
     /** Returns whether the ask has no reply, and was not handed over. */
@@ -42,6 +51,33 @@ final class DirectAsk implements Pool.Sequel {
 
     boolean hasDirectReply() {
         return end instanceof DirectMessage;
+    }
+
+    /** Returns the number of direct asks within which an ask of this call would be. */
+    static int nesting(ActorRef within) {
+        DirectAsk outer = within == null ? null : within.directAsk();
+        return outer == null ? 0 : 1 + nesting(outer.within);
+    }
+
+    /** Returns whether the caller is sure to wait. Otherwise the engine decides. An ask with a long timeout needs no clock. */
+    boolean isAwaited() {
+        return isOpen() && (timeoutMillis > YoungAsks.SAFE_MILLIS || ownNanosLeft() > 0) && !Call.isGivenUp(within);
+    }
+
+    long nanosLeft() {
+        long inherited = within == null ? -1 : within.callNanosLeft();
+        return inherited < 0 ? ownNanosLeft() : Math.min(inherited, ownNanosLeft());
+    }
+
+    private long ownNanosLeft() {
+        return Math.max(TimeUnit.MILLISECONDS.toNanos(timeoutMillis) - (System.nanoTime() - began), 0);
+    }
+
+    void cancel() {
+        if (!hasDirectReply()) {
+            handOver();
+            asks.cancel(number);
+        }
     }
 
     /** Ends the ask with a direct reply. Returns null if the reply must take the way of the engine. */
@@ -59,8 +95,21 @@ final class DirectAsk implements Pool.Sequel {
     synchronized ActorRef handOver() {
         if (inEngine == null) {
             inEngine = asks.adopt(this, END.compareAndSet(this, null, HANDED_OVER));
+            if (waiter != null) {
+                waiter.setWaits(number);
+            }
         }
         return inEngine;
+    }
+
+    /** Shows that a handler waits for this ask. The meter gets its number as soon as it has one. */
+    synchronized void beginWait(Meter meter) {
+        waiter = meter;
+        meter.setWaits(inEngine == null ? Motet.METER_WAITING : number);
+    }
+
+    synchronized void endWait(Meter meter) {
+        waiter = waiter == meter ? null : waiter;
     }
 
     @Override
@@ -77,7 +126,7 @@ final class DirectAsk implements Pool.Sequel {
             passer = null;
             ForkJoinPool.commonPool().execute(this);
         } else {
-            asks.finish(future, trace, (DirectMessage) end);
+            asks.finish(future, new Asks.Origin(trace, within, false), (DirectMessage) end);
         }
     }
 }

@@ -45,6 +45,7 @@ final class DirectMailbox {
     private int capacity; // 0 until a sender has opened the mailbox.
     private volatile DirectMessage last = BUSY;
     private DirectMessage first;
+    private volatile boolean isReported; // Whether the engine may have a number of waiting messages other than 0.
 
     /** actor: a handle, which the caller keeps. address: that of motet_direct_state(). */
     DirectMailbox(long actor, long address) {
@@ -104,6 +105,9 @@ final class DirectMailbox {
                 } else {
                     NEXT.setRelease(before, message);
                 }
+                if (!empty && (int) message.position % Motet.METER_BACKLOG_STEP == 0) {
+                    reportBacklog(Motet.METER_BACKLOG_STEP);
+                }
                 return before == IDLE ? Pushed.WOKEN : Pushed.QUEUED;
             }
             if (hasStep) {
@@ -126,6 +130,35 @@ final class DirectMailbox {
         return (int) waiting <= capacity && waiting >> Integer.SIZE <= size;
     }
 
+    /** Tells the engine how many messages wait, if these are so many or more. */
+    void reportBacklog(int least) {
+        if (waiting() >= least) {
+            report();
+        }
+    }
+
+    /** Corrects the number that the engine has, if it has one. */
+    void updateBacklog() {
+        if (isReported) {
+            report();
+        }
+    }
+
+    private synchronized void report() {
+        isReported = true; // Before the count: an actor that becomes idle after that reports again.
+        int waiting = waiting();
+        Motet.meter_backlog(actor, waiting);
+        isReported = waiting > 0;
+    }
+
+    /** Returns the number of messages behind the first one. */
+    private int waiting() {
+        DirectMessage oldest = (DirectMessage) FIRST.getAcquire(this);
+        DirectMessage newest = last;
+        boolean isEmpty = oldest == null || newest == IDLE || newest == BUSY || newest == CLOSED;
+        return isEmpty ? 0 : Math.max((int) (newest.position - oldest.position), 0);
+    }
+
     /** Returns whether the actor was idle. The caller must then run or schedule it. */
     boolean wake() {
         return LAST.compareAndSet(this, IDLE, BUSY);
@@ -146,6 +179,7 @@ final class DirectMailbox {
             reader.removeFirst();
             left.accept(message);
         }
+        updateBacklog();
     }
 
     /** Takes the messages of one slice. In a stream, it avoids the fields of the mailbox, which the senders write. */
@@ -197,6 +231,13 @@ final class DirectMailbox {
             boolean idle = removeFirst(IDLE);
             publish();
             return idle;
+        }
+
+        void updateBacklog() {
+            if (mailbox.isReported) {
+                publish();
+                mailbox.report();
+            }
         }
 
         /** Tells the mailbox how far the actor is. */

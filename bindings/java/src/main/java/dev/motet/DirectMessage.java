@@ -25,6 +25,11 @@ sealed class DirectMessage implements Incoming {
     }
 
     @Override
+    public final ActorRef asker() {
+        return sender != null && sender.directAsk() != null ? sender : null;
+    }
+
+    @Override
     public final byte[] trace() {
         return trace;
     }

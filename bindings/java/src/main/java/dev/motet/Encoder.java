@@ -128,6 +128,9 @@ final class Encoder {
             write(contentOf(optional), depth);
         } else if (value instanceof Ref<?> ref) {
             write(ref.untyped(), depth);
+        } else if (value == ArrayForm.PAD) {
+            int heads = 2 + 5 + 5; // Of the pad, the key "data" and its bytes.
+            writeBlock(0xc4, new byte[-(end + heads) & 63]);
         } else if (value instanceof NdArray array) {
             if (isForJson) {
                 throw new Misfit("JSON has no arrays with a shape; use a message type without +json, or a list");

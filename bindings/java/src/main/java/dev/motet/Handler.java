@@ -1,6 +1,7 @@
 package dev.motet;
 
 import dev.motet.internal.ffi.Motet;
+import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 
@@ -42,9 +43,10 @@ final class Handler {
             }
             return null;
         } catch (Throwable thrown) {
-            return failed(context, message, thrown);
+            return failed(context, slice, message, thrown);
         } finally {
-            slice.current = null;
+            slice.meter.end(context, slice);
+            slice.endHandler();
             if (unshare != null) {
                 unshare.run();
             }
@@ -64,26 +66,38 @@ final class Handler {
     /** The scope of the actor stays set afterwards, so that the next message can keep it. */
     private static void begin(Context context, Slice slice, Incoming message) {
         slice.current = message;
-        slice.tick = null;
+        slice.isTick = false;
         slice.handled = true;
+        slice.meter.show(context.cell().number(), message);
         Scope scope = Scope.current();
         if (scope == null || !scope.isHandler(context, message.trace())) {
             Scope.restore(context.scope(message.trace()));
         }
     }
 
-    private static Failed failed(Context context, Incoming message, Throwable thrown) {
+    /** Returns null if the exception is only the end of the call, or of all calls of the batch. */
+    private static Failed failed(Context context, Slice slice, Incoming message, Throwable thrown) {
         String text = describe(thrown);
         try {
+            List<Incoming> all = slice.batch == null ? List.of(message) : slice.batch.stream().map(BatchMember::incoming).toList();
+            boolean isExcused = all.stream().allMatch(each -> Call.isEndOf(each.asker(), thrown));
+            for (Incoming each : all) {
+                if (isExcused || each instanceof Delivery member && !context.cell().isAt(member)) { // The engine fails that one.
+                    context.self().failCall(each.asker(), new Failure(codeOf(thrown), text), each.trace());
+                }
+            }
+            if (isExcused) {
+                return null;
+            }
             context.system().actorLog().write(System.Logger.Level.ERROR, () -> context.self() + " failed: " + text, thrown);
-        } catch (Throwable ofLogger) {
+        } catch (Throwable worse) {
             // The supervisor must still decide.
         }
         return new Failed(message, codeOf(thrown), text);
     }
 
     /** Returns the code for an exception. Exceptions of Motet keep their code, also inside a CompletionException. */
-    private static Code codeOf(Throwable failure) {
+    static Code codeOf(Throwable failure) {
         if (failure instanceof UnhandledTermination) {
             return Code.UNHANDLED;
         }
@@ -96,6 +110,12 @@ final class Handler {
 
     private static void receive(Context context, Slice slice, DirectMessage direct) throws Exception {
         ActorRunner runner = context.cell().runner();
+        Code refusal = refusal(context, direct);
+        if (refusal != Code.OK) {
+            runner.deadLetter(context.self(), direct, refusal);
+            return;
+        }
+        slice.meter.begin(context.row(), direct.asker() != null);
         context.behavior().receive(context, direct.open(runner.types()));
         if (!slice.handled) {
             runner.deadLetter(context.self(), direct, Code.UNHANDLED);
@@ -128,10 +148,12 @@ final class Handler {
     }
 
     private static void receive(Context context, Slice slice, Delivery delivery) throws Exception {
-        Object message = read(context, delivery);
+        Object message = admit(context, delivery);
         if (message == null || message instanceof Terminated terminated && context.hasUnwatched(terminated.ref())) {
             return;
         }
+        slice.decoded = message;
+        slice.meter.begin(context.row(), delivery.isAsk());
         context.behavior().receive(context, message);
         if (slice.handled) {
             return;
@@ -142,9 +164,22 @@ final class Handler {
         context.cell().runner().unhandled(delivery, null); // The engine ignores signals.
     }
 
-    /** Returns the message of a delivery; null if it must not be handled: a forged timer message, or malformed bytes. */
-    private static Object read(Context context, Delivery delivery) {
+    /** Returns OK, or why the handler of an ask must not begin. */
+    private static Code refusal(Context context, Incoming message) {
+        ActorRef asker = message.asker();
+        return asker == null ? Code.OK : asker.beginCall(context.self(), message);
+    }
+
+    /**
+     * Returns the message of a delivery; null if it must not be handled: an ask whose caller has given up, a forged timer
+     * message, or malformed bytes.
+     */
+    static Object admit(Context context, Delivery delivery) {
         ActorRunner runner = context.cell().runner();
+        if (refusal(context, delivery) != Code.OK) {
+            runner.unhandled(delivery, null);
+            return null;
+        }
         if (delivery.type() == runner.tickType()) {
             return context.self().equals(delivery.sender()) ? context.takeTick(delivery) : null;
         }

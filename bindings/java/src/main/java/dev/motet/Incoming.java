@@ -5,6 +5,9 @@ sealed interface Incoming permits Delivery, DirectMessage {
     /** Returns the sender; null if there is none. */
     ActorRef sender();
 
+    /** Returns the sender if the message is an ask or a stream; else null. */
+    ActorRef asker();
+
     /** Returns 0 if there is no sender. The caller must keep this message reachable while it uses the handle. */
     default long senderHandle() {
         return sender() == null ? 0 : sender().handle();

@@ -87,11 +87,19 @@ final class LogReader {
     private void write(long line) {
         Level level = LEVELS.get(Motet.log_line_level(line));
         Own own = waiting.remove(Motet.log_line_tag(line));
-        if (own != null) {
+        if (isDefault && isJavaUtilLogging() && !JavaUtilLogging.isSetUp()) { // Its lines would have no time zone.
+            if (logger.isLoggable(level)) {
+                Motet.log_add(0, Motet.log_line_level(line), system, Motet.log_line_category(line), Motet.log_line_text(line), 0);
+            }
+        } else if (own != null) {
             logger.log(level, own.text(), own.thrown());
         } else {
             logger.log(level, Motet.log_line_system(line) + ": " + Motet.log_line_text(line));
         }
+    }
+
+    private boolean isJavaUtilLogging() {
+        return "java.logging".equals(logger.getClass().getModule().getName());
     }
 
     private boolean take(long[] line) {

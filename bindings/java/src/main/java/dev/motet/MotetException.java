@@ -7,6 +7,7 @@ public class MotetException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private final Code code;
+    transient ActorRef deadlineOf; // The call whose deadline the ask with this failure has inherited; else null.
 
     MotetException(Code code, String message) {
         super(message);

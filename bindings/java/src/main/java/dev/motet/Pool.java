@@ -146,6 +146,7 @@ final class Pool implements Executor {
         private static final VarHandle BEGUN = Fields.of(MethodHandles.lookup(), Worker.class, "begun", int.class);
 
         Scope scope; // Faster than a ThreadLocal.
+        Meter meter; // Null until it has run an actor.
         private final Pool pool;
         private final Queue<Sequel> sequels = new ConcurrentLinkedQueue<>();
         private volatile Runnable next;
@@ -174,6 +175,13 @@ final class Pool implements Executor {
                     pool.queueLast(task);
                 }
             }
+            if (meter != null) {
+                meter.owner.giveBack(meter);
+            }
+        }
+
+        boolean isOf(Executor executor) {
+            return pool == executor;
         }
 
         /** A thread that sleeps at once must be woken for each task of a steady sender, which costs more than the task. */

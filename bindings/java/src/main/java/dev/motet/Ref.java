@@ -2,6 +2,7 @@ package dev.motet;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
 
 /**
  * A reference to an actor of a protocol, from {@link ActorRef#as}. The compiler accepts only the {@link Command}s and
@@ -34,6 +35,17 @@ public final class Ref<P> {
     @SuppressWarnings("unchecked")
     public <R> CompletableFuture<R> ask(Request<? super P, R> request, Duration timeout) {
         return untyped.ask(request, timeout, (Class<R>) Declarations.replyOf(request.getClass()));
+    }
+
+    /** Returns a stream whose items are replies of a request, as {@link ActorRef#stream(Object, Duration, Class)} does. */
+    public <R> Flow.Publisher<R> stream(Request<? super P, R> request, Duration timeout) {
+        return stream(request, StreamOptions.of(timeout));
+    }
+
+    /** Does the same with other options. */
+    @SuppressWarnings("unchecked")
+    public <R> Flow.Publisher<R> stream(Request<? super P, R> request, StreamOptions options) {
+        return untyped.stream(request, options, (Class<R>) Declarations.replyOf(request.getClass()));
     }
 
     /** Returns the reference without a protocol, for all other uses. */

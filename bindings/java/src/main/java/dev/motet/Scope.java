@@ -1,22 +1,34 @@
 package dev.motet;
 
 /**
- * The work of the present thread: the system and the actor that it runs for, if any, and the trace of its messages. The
- * scope of a span replaces only the trace. Any thread can end a scope; all other methods are for its own thread.
+ * The work of the present thread: the system and the actor that it runs for, if any, the trace of its messages, and
+ * the call that its asks inherit. The scope of a span replaces only the trace. Any thread can end a scope; all other methods are
+ * for its own thread.
  */
 final class Scope {
     private static final ThreadLocal<Scope> CURRENT = new ThreadLocal<>();
 
     private final ActorSystem system;
     private final Context context;
+    private final Object call; // The sender of an ask, a Context for that of its current message, or null.
     private byte[] trace;
     private Scope outer; // Only of a span: the scope that is current after its end.
     private volatile boolean ended;
 
     Scope(ActorSystem system, Context context, byte[] trace) {
+        this(system, context, trace, context);
+    }
+
+    private Scope(ActorSystem system, Context context, byte[] trace, Object call) {
+        this.call = call;
         this.system = system;
         this.context = context;
         this.trace = trace;
+    }
+
+    /** Returns the scope of work that continues a handler, which may have returned. asker: null for no call. */
+    static Scope continuing(ActorSystem system, byte[] trace, ActorRef asker) {
+        return new Scope(system, null, trace, asker);
     }
 
     /** Returns the innermost scope of the thread that has not ended; null if there is none. */
@@ -31,7 +43,7 @@ final class Scope {
         for (Scope open = outer; open != null; open = open.outer) {
             open.outer = skipEnded(open.outer);
         }
-        Scope scope = outer == null ? new Scope(null, null, trace) : new Scope(outer.system, outer.context, trace);
+        Scope scope = outer == null ? new Scope(null, null, trace, null) : new Scope(outer.system, outer.context, trace, outer.call);
         scope.outer = outer;
         restore(scope);
         return scope;
@@ -47,6 +59,21 @@ final class Scope {
         return context == null ? null : context.self();
     }
 
+    /** Returns the present slice of the actor; null if there is none. */
+    Slice slice() {
+        return context == null ? null : context.slice();
+    }
+
+    /** Returns the sender of the call that asks inherit; null for none. */
+    ActorRef asker() {
+        return call instanceof Context running ? running.inherited() : (ActorRef) call;
+    }
+
+    /** Returns a copy whose asks inherit no call. */
+    Scope detached() {
+        return new Scope(system, context, trace, null);
+    }
+
     /** Returns the trace context; null for none. */
     byte[] trace() {
         return trace;
@@ -58,7 +85,7 @@ final class Scope {
 
     /** Returns whether this is the scope of a handler with this context and trace, and not of a span in it. */
     boolean isHandler(Context of, byte[] in) {
-        return context == of && trace == in && outer == null;
+        return call == of && trace == in && outer == null;
     }
 
     /** Ends the scope of a span. From now on it is not current on any thread. */

@@ -1,5 +1,7 @@
 package dev.motet;
 
+import java.util.List;
+
 /**
  * The time in which one thread runs an actor without a pause. It has all that changes with each message. The fields of the
  * actor itself would share cache lines with those that its senders use.
@@ -7,17 +9,42 @@ package dev.motet;
 final class Slice {
     final Thread thread = Thread.currentThread();
     final DirectMailbox.Reader direct; // Null if the actor accepts no direct messages.
+    final Meter meter;
 
     Incoming current; // Null between two handlers.
-    Object tick; // The current message, if it is that of a timer.
+    Object decoded; // The current message, if it is a delivery.
+    List<? extends BatchMember<?>> batch; // Null unless the handler has taken one.
+    Runnable afterHandler; // Null: nothing.
+    boolean isTick; // Whether the current message is that of a timer.
     boolean handled;
     boolean unstashed;
     boolean hadDirectMessage;
     boolean cancelled; // Under the lock of the cell, as is the next field.
     boolean runsHook;
 
-    Slice(DirectMailbox mailbox) {
+    Slice(DirectMailbox mailbox, Meter meter) {
+        this.meter = meter;
         direct = mailbox == null ? null : new DirectMailbox.Reader(mailbox);
+    }
+
+    /** Adds an action that runs when the current handler has ended. */
+    void afterHandler(Runnable action) {
+        Runnable earlier = afterHandler;
+        afterHandler = earlier == null ? action : () -> {
+            earlier.run();
+            action.run();
+        };
+    }
+
+    void endHandler() {
+        Runnable actions = afterHandler;
+        current = null;
+        decoded = null;
+        batch = null;
+        afterHandler = null;
+        if (actions != null) {
+            actions.run();
+        }
     }
 
     /** Returns whether the actor accepts direct messages to its own reference. */

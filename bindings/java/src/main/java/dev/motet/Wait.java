@@ -1,6 +1,7 @@
 package dev.motet;
 
 import dev.motet.internal.Simulation;
+import dev.motet.internal.ffi.Motet;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
@@ -22,6 +23,19 @@ final class Wait {
      * a quarter of the time that has passed.
      */
     static boolean until(BooleanSupplier condition, Duration within) {
+        Meter meter = Meter.current();
+        if (meter == null) {
+            return poll(condition, within);
+        }
+        meter.setWaits(Motet.METER_WAITING);
+        try {
+            return poll(condition, within);
+        } finally {
+            meter.endWait();
+        }
+    }
+
+    private static boolean poll(BooleanSupplier condition, Duration within) {
         if (Simulation.runUntil(condition, within)) {
             return condition.getAsBoolean();
         }

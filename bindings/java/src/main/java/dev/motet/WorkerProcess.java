@@ -26,7 +26,10 @@ public final class WorkerProcess {
         return new WorkerProcess(PropertyText.added(settings, "process.directory", directory));
     }
 
-    /** Sets process.environment: a variable that the process gets in addition to those of this process. */
+    /**
+     * Sets process.environment: a variable that the process gets in addition to those of this process. {index} in its
+     * value stands for the number of the routee in its pool, from 0.
+     */
     public WorkerProcess environment(String name, String value) {
         return new WorkerProcess(PropertyText.added(settings, "process.environment." + PropertyText.of(name), value));
     }
@@ -53,5 +56,63 @@ public final class WorkerProcess {
      */
     public WorkerProcess stopTimeout(Duration stopTimeout) {
         return new WorkerProcess(PropertyText.added(settings, "process.stop-timeout", stopTimeout));
+    }
+
+    /**
+     * Sets process.max-in-flight: how many unfinished messages the process can have; never fewer than the batch size of
+     * its actor. More make short handlers faster, but a crash fails them all. 0: one in a pool or with properties of
+     * the mailbox; otherwise as many as it has lately finished in 2 ms, from 1 to 1,000; and at least two batches.
+     * Accepted: 0 to 100000. Default: 0.
+     */
+    public WorkerProcess maxInFlight(int maxInFlight) {
+        return new WorkerProcess(PropertyText.added(settings, "process.max-in-flight", maxInFlight));
+    }
+
+    /**
+     * Sets process.max-streams: the process gets no message while it has this number of open streams, also if they are
+     * not read. 0: no limit. Accepted: 0 to 100000. Default: 0.
+     */
+    public WorkerProcess maxStreams(int maxStreams) {
+        return new WorkerProcess(PropertyText.added(settings, "process.max-streams", maxStreams));
+    }
+
+    /**
+     * Sets process.heartbeat-timeout: the process is killed and replaced if its engine is silent for this time. 0s:
+     * never, as a debugger needs it. Default: 10s.
+     */
+    public WorkerProcess heartbeatTimeout(Duration heartbeatTimeout) {
+        return new WorkerProcess(PropertyText.added(settings, "process.heartbeat-timeout", heartbeatTimeout));
+    }
+
+    /**
+     * Sets process.handler-timeout: the process is killed and replaced if a handler runs for this time, or if its
+     * streams could send items, but none does. 0s: no limit. Default: 0s.
+     */
+    public WorkerProcess handlerTimeout(Duration handlerTimeout) {
+        return new WorkerProcess(PropertyText.added(settings, "process.handler-timeout", handlerTimeout));
+    }
+
+    /**
+     * Sets process.max-messages: a successor starts after this number of messages, plus up to a tenth by chance. The
+     * process works until the successor is ready. 0: no limit. Accepted: 0 to 1000000000. Default: 0.
+     */
+    public WorkerProcess maxMessages(int maxMessages) {
+        return new WorkerProcess(PropertyText.added(settings, "process.max-messages", maxMessages));
+    }
+
+    /**
+     * Sets process.max-memory: a successor starts when the process has more resident memory than this size, such as
+     * 2GiB. The process works until the successor is ready. 0B: no limit. Default: 0B.
+     */
+    public WorkerProcess maxMemory(String maxMemory) {
+        return new WorkerProcess(PropertyText.added(settings, "process.max-memory", maxMemory));
+    }
+
+    /**
+     * Sets process.affects-readiness: the node is not ready while the process starts or has failed, unless another
+     * process of its pool runs. Default: on.
+     */
+    public WorkerProcess affectsReadiness(boolean affectsReadiness) {
+        return new WorkerProcess(PropertyText.added(settings, "process.affects-readiness", affectsReadiness));
     }
 }

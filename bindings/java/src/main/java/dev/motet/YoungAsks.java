@@ -12,6 +12,10 @@ import java.util.concurrent.atomic.AtomicReference;
 final class YoungAsks {
     private static final long TICK_MILLIS = 10;
     private static final long OLD_MILLIS = 1000;
+    private static final long NESTED_OLD_MILLIS = 50; // Only the engine ends an ask together with the call that it inherits.
+
+    /** An ask with a longer timeout is handed over in time, even if the poll thread is seconds late. */
+    static final long SAFE_MILLIS = 4 * OLD_MILLIS;
 
     /** An ask is handed over this long before its deadline. So one with a shorter timeout is never direct. */
     static final long MARGIN_MILLIS = 3 * TICK_MILLIS;
@@ -93,6 +97,7 @@ final class YoungAsks {
     }
 
     private static long due(DirectAsk ask) {
-        return ask.began + TimeUnit.MILLISECONDS.toNanos(Math.min(ask.timeoutMillis - MARGIN_MILLIS, OLD_MILLIS));
+        long old = ask.within == null ? OLD_MILLIS : NESTED_OLD_MILLIS;
+        return ask.began + TimeUnit.MILLISECONDS.toNanos(Math.min(ask.timeoutMillis - MARGIN_MILLIS, old));
     }
 }

@@ -385,12 +385,16 @@ class ActorTest {
         system.events().subscribe(probe.ref(), "dead-letters");
         CountDownLatch cancelled = new CountDownLatch(1);
         ActorRef slow = spawn((context, message) -> {
+            probe.ref().tell(message);
             assertTrue(cancelled.await(60, TimeUnit.SECONDS));
             context.reply(message);
         });
-        slow.ask(new Text("late"), LONG).cancel(false);
+        CompletableFuture<Object> reply = slow.ask(new Text("late"), LONG);
+        probe.expect(new Text("late"));
+        reply.cancel(false);
         cancelled.countDown();
-        assertEquals("test.Text", probe.expect(DeadLetter.class).type());
+        DeadLetter letter = probe.expect(DeadLetter.class);
+        assertEquals(List.of("test.Text", Code.STOPPED), List.of(letter.type(), letter.cause()));
     }
 
     @Test

@@ -172,7 +172,8 @@ class DirectAskTest {
         ActorRef actor = spawn(this::block);
         for (int millis : new int[] {100, 31, 5}) {
             MotetException timeout = failure(actor.ask(new Job(1), Duration.ofMillis(millis)));
-            assertTrue(timeout.getMessage().matches(".*ask of ask.Job to .*/user/.*: no answer within " + millis + " ms"), timeout::getMessage);
+            assertTrue(timeout.getMessage().matches(".*ask of ask.Job to .*/user/.*: no answer within " + millis + " ms(; its message is at .*)?"),
+                    timeout::getMessage);
         }
         assertEquals(Code.STOPPED, ((ActorRef) next()).tell(new Job(1)));
     }
@@ -181,9 +182,10 @@ class DirectAskTest {
     void theTickEndsWithTheLastYoungAsk() {
         YoungAsks young = new YoungAsks(() -> seen.add("woken"));
         ActorRef actor = spawn(ECHO);
+        actor.ask(new Job(1), LONG).join(); // It has started then.
         for (int round = 0; round < 2; round++) {
             assertEquals(-1, young.tick());
-            DirectAsk ask = new DirectAsk(system.runner().asks(), actor, Job.class, null, 50);
+            DirectAsk ask = new DirectAsk(system.runner().asks(), actor, actor.receiver(new Job(1)), Job.class, null, null, 50);
             young.add(ask);
             assertEquals("woken", seen.poll());
             Soon.await(() -> young.tick() < 0, "the last tick");

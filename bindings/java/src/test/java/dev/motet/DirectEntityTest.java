@@ -115,6 +115,15 @@ class DirectEntityTest {
     }
 
     @Test
+    void aTimeoutOfADirectAskNamesTheKey() throws Exception {
+        ActorSystem system = start(new Config());
+        ActorRef accounts = system.spawn(Props.partitions(recorder(), ENTITIES), "accounts");
+        awaitDirect(accounts, new Order("c17", 0, ""));
+        String error = accounts.ask(new Order("c17", -1, ""), Duration.ofMillis(300)).handle((reply, failure) -> "" + failure).get();
+        assertTrue(error.contains(system.address() + "/user/accounts key c17") || error.contains("/c17: not begun"), error);
+    }
+
+    @Test
     void aMessageWithoutAKeyIsADeadLetter() throws Exception {
         ActorSystem system = start(new Config());
         ActorRef keyed = system.spawn(Props.partitions(recorder(), ENTITIES));

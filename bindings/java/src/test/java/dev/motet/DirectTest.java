@@ -155,7 +155,7 @@ class DirectTest {
                 switch (random.nextInt(number / 1000 % 2 == 0 ? 6 : 600)) {
                     case 0 -> actor.tell(new Item(sender, number, LARGE));
                     case 1 -> selection.tell(new Item(sender, number, SMALL));
-                    case 2 -> actor.ask(new Item(sender, number, SMALL), LONG).cancel(false);
+                    case 2 -> actor.ask(new Item(sender, number, SMALL), LONG);
                     default -> actor.tell(new Item(sender, number, SMALL));
                 }
                 if (number % 100 == 0) {

@@ -18,18 +18,23 @@ final class Jvm {
     /** Returns the standard output and error. Checks whether the exit code was 0. */
     static List<String> run(Path directory, boolean well, Class<?> program, String... options)
             throws IOException, InterruptedException {
-        String path = String.join(File.pathSeparator,
-                System.getProperty("jdk.module.path", ""), System.getProperty("java.class.path"),
-                place(Config.class).toString(), place(Config.class).resolveSibling("test-classes").toString());
-        List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
-        command.addAll(Arrays.asList(options));
-        command.addAll(List.of("-Xcheck:jni", "--enable-native-access=ALL-UNNAMED", "-cp", path, program.getName()));
+        List<String> command = command(program, options);
         Path output = directory.resolve("output");
         Process process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile()).start();
         int code = process.waitFor();
         List<String> lines = Files.readAllLines(output, StandardCharsets.UTF_8);
         assertEquals(well, code == 0, lines::toString);
         return lines;
+    }
+
+    static List<String> command(Class<?> program, String... options) {
+        String path = String.join(File.pathSeparator,
+                System.getProperty("jdk.module.path", ""), System.getProperty("java.class.path"),
+                place(Config.class).toString(), place(Config.class).resolveSibling("test-classes").toString());
+        List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
+        command.addAll(Arrays.asList(options));
+        command.addAll(List.of("-Xcheck:jni", "--enable-native-access=ALL-UNNAMED", "-cp", path, program.getName()));
+        return command;
     }
 
     private static Path place(Class<?> type) {

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** The log lines of the engine, written by a logger of the program. */
 class LogTest {
     /** Keeps all records. */
-    private static final class Kept implements System.Logger {
-        private final BlockingQueue<String> lines = new LinkedBlockingQueue<>();
+    static final class Kept implements System.Logger {
+        final BlockingQueue<String> lines = new LinkedBlockingQueue<>();
 
         @Override
         public String getName() {
@@ -90,7 +90,8 @@ class LogTest {
                     released.join();
                 }
             }));
-            Config config = new Config().set("remote.enabled", "off");
+            System.setProperty("java.util.logging.SimpleFormatter.format", "%5$s%6$s%n");
+            Config config = new Config().set("remote.enabled", "off").set("log.failure-count", "100");
             int failed = 0;
             try (ActorSystem system = ActorSystem.start(config)) {
                 Actor clerk = (context, message) -> {
@@ -111,6 +112,29 @@ class LogTest {
         List<String> lines = Jvm.run(directory, true, Blocked.class);
         assertTrue(lines.contains("100 have failed"), lines::toString);
         assertEquals(100, lines.stream().filter("java.lang.IllegalStateException: no stock"::equals).count());
+    }
+
+    /** Lets an actor fail many times, in a program that has not set up logging. */
+    static final class Storm {
+        public static void main(String[] arguments) {
+            try (ActorSystem system = ActorSystem.start(new Config().set("remote.enabled", "off").set("log.format", "json"))) {
+                Actor store = (context, message) -> {
+                    throw new IllegalStateException("the database is down");
+                };
+                ActorRef orders = system.spawn(Props.of(() -> store));
+                for (int i = 0; i < 100; i++) {
+                    orders.ask(new ActorTest.Text("money"), Duration.ofSeconds(60)).exceptionally(failure -> null).join();
+                }
+            }
+        }
+    }
+
+    @Test
+    void equalFailuresAreCountedInJson(@TempDir Path directory) throws Exception {
+        List<String> lines = Jvm.run(directory, true, Storm.class).stream().filter(line -> line.contains("database is down")).toList();
+        assertTrue(lines.stream().allMatch(line -> line.matches("\\{\"time\":\"[^\"]+Z\",\"level\":\"error\".*\\}")), lines::toString);
+        assertEquals(10, lines.stream().filter(line -> line.contains("LogTest$Storm")).count());
+        assertEquals(1, lines.stream().filter(line -> line.contains("90 more stack traces were not logged")).count(), lines::toString);
     }
 
     /** Ends while its system is open. A task of the shutdown fails after java.util.logging may have ended. */

@@ -39,6 +39,13 @@ class NdArrayTest {
     }
 
     @Test
+    void largeElementsAreAligned() {
+        NdArray array = NdArray.of(new float[100_000]);
+        assertEquals(64 + 400_000, Encoder.encode(array).length);
+        assertEquals(64 + 400_000, Encoder.encode(List.of("abc", array)).length);
+    }
+
+    @Test
     void elementsComeBackAndCannotChange() {
         float[] floats = {1.5f, -0f};
         NdArray array = NdArray.of(floats);

@@ -1,0 +1,77 @@
+// Generator: a handler that replies with a stream, as a coroutine.
+//
+//     motet::Generator<Token> receive(motet::Context &, const Generate &generate) {
+//         for (const Token &token : model_.tokens(generate.text)) {
+//             co_yield token;
+//         }
+//     }
+//
+// co_yield sends an item, and waits until the reader can take another one. At each co_yield, the actor handles its
+// other messages. A generator can also use co_await, and the rules of motet/task.hpp apply.
+//
+// - The end of the coroutine is the end of the stream.
+// - If the reader has left, co_yield throws Code::canceled or Code::timeout.
+// - An exception that leaves the coroutine fails the stream. The actor does not fail.
+// - The message must be sent with stream(). An ask fails with Code::invalid_state, and a tell is unhandled.
+//
+// With GCC before 13, an item that is an aggregate with a destructor needs a name, as the message of an ask does.
+#pragma once
+
+#include <motet/call.hpp>
+#include <motet/task.hpp>
+
+#include <coroutine>
+
+namespace motet {
+
+// The result of a handler that yields the items of a stream.
+template <class Item> using Generator = Task<detail::Yields<Item>>;
+
+namespace detail {
+
+template <class T> inline constexpr bool is_generator = false;
+template <class Item> inline constexpr bool is_generator<Generator<Item>> = true;
+
+template <class Item> class TaskPromiseOf<Yields<Item>> : public TaskPromise {
+  public:
+    Generator<Item> get_return_object() {
+        return Generator<Item>(std::coroutine_handle<TaskPromiseOf>::from_promise(*this));
+    }
+    void return_void() const noexcept {}
+
+    auto yield_value(const Item &item) { return await_transform(send(*call_, item)); }
+    void yield_value(Item &&) requires breaks_in_co_await<Item>
+    = delete;  // name the item before
+
+    void begin(Handling &handling) {
+        call_ = &handling.call();
+        TaskPromise::begin(handling);
+    }
+
+    // Ends the stream.
+    void result() const {
+        try {
+            check();
+        } catch (...) {
+            fail_with_current_exception(*call_);
+            return;
+        }
+        if (const Code code = call_->finish(); code != Code::ok) {
+            call_->fail(code, text(code));
+        }
+    }
+
+  private:
+    // Waits also if the reader keeps up. Otherwise a fast reader would keep the actor from its other messages.
+    static Task<> send(const Call &call, const Item &item) {
+        for (bool sent = false; !sent;) {
+            sent = call.try_send(item);
+            co_await call.writable();
+        }
+    }
+
+    const Call *call_ = nullptr;
+};
+
+}  // namespace detail
+}  // namespace motet

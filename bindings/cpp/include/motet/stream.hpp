@@ -1,0 +1,52 @@
+// Stream: reads the replies to a message that was sent with stream().
+//
+//     motet::Stream<Token> tokens = system.stream<Token>(model, Generate{"hello"}, 60s);
+//     while (auto token = tokens.next().get()) { // in a coroutine of an actor: co_await tokens.next()
+//         std::cout << token->text;
+//     }
+//
+// motet/generator.hpp has the other side.
+//
+// Threads: use a stream in one thread at a time.
+#pragma once
+
+#include <motet/call.h>
+#include <motet/future.hpp>
+
+#include <chrono>
+#include <cstdint>
+#include <memory>
+#include <optional>
+
+namespace motet {
+
+struct StreamOptions {
+    // How many items the producer may send that were not read yet: 1 to MOTET_STREAM_MAX_WINDOW. It also waits while
+    // these have 1 MiB or more, or 64 KiB before the first one is read.
+    std::int64_t window = MOTET_STREAM_WINDOW;
+    // The stream fails with Code::timeout if all items were read, and none comes for this time. 0: no such limit.
+    std::chrono::milliseconds silence{0};
+};
+
+// The reader of a stream. Its destructor cancels the stream unless that has ended.
+template <class Item> class [[nodiscard]] Stream {
+  public:
+    Stream(motet_system_t *system, motet_stream_t *owned) : system_(system), stream_(owned, motet_stream_free) {}
+
+    // Returns a future of the next item. Its value is empty after the last item. If the stream has failed, the items
+    // that have arrived come first, and then the future fails as that of an ask does.
+    //
+    // Destroying the future before it is complete cancels the stream. Throws Code::invalid_state if the previous future
+    // is not complete.
+    [[nodiscard]] Future<std::optional<Item>> next() {
+        motet_future_t *future = nullptr;
+        detail::check(motet_stream_next(stream_.get(), &future));
+        return {system_, future, [](const Message &item) { return std::optional<Item>(item.as<Item>()); }};
+    }
+
+  private:
+    motet_system_t *system_;
+    std::unique_ptr<motet_stream_t, decltype(&motet_stream_free)> stream_;
+};
+
+}  // namespace motet

@@ -1,0 +1,58 @@
+package dev.motet;
+
+import java.util.Iterator;
+import java.util.concurrent.Flow;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+
+/** Gives the elements of a {@link Stream} to a {@link StreamWriter}, on the thread that requests them. It closes the stream. */
+final class PulledStream implements Flow.Subscription {
+    private final Stream<?> stream;
+    private final Flow.Subscriber<Object> writer;
+    private final AtomicLong steps = new AtomicLong(); // Above 0 while one thread uses the stream, and after its end.
+    private volatile boolean canceled;
+    private Iterator<?> elements;
+
+    PulledStream(Stream<?> stream, Flow.Subscriber<Object> writer) {
+        this.stream = stream;
+        this.writer = writer;
+    }
+
+    @Override
+    public void request(long count) {
+        if (steps.getAndAdd(count) != 0) {
+            return;
+        }
+        try {
+            if (pull()) {
+                return;
+            }
+        } catch (Throwable thrown) {
+            writer.onError(thrown);
+            stream.close();
+            return;
+        }
+        stream.close();
+        if (!canceled) {
+            writer.onComplete();
+        }
+    }
+
+    @Override
+    public void cancel() {
+        canceled = true;
+        request(1);
+    }
+
+    /** Returns false at the end. */
+    private boolean pull() {
+        do {
+            elements = elements != null || canceled ? elements : stream.iterator();
+            if (canceled || !elements.hasNext()) {
+                return false;
+            }
+            writer.onNext(elements.next());
+        } while (steps.decrementAndGet() != 0);
+        return true;
+    }
+}

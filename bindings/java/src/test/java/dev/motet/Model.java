@@ -1,0 +1,140 @@
+package dev.motet;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.motet.testkit.Probe;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.stream.IntStream;
+
+/** The actor of the tests of calls. It reports its work to a probe, so it can run anywhere. It is also a worker program. */
+final class Model implements Actor {
+    static final Duration LONG = Duration.ofSeconds(60);
+    static final Duration NEVER = Duration.ofDays(1);
+
+    @MessageType("model.Job")
+    record Job(int key, String name, ActorRef probe) {}
+
+    @MessageType("model.Embed")
+    record Embed(int key, String text) {}
+
+    /** count: negative for a stream without an end. */
+    @MessageType("model.Generate")
+    record Generate(int key, int count, ActorRef probe) implements Request<Model, Token> {}
+
+    @MessageType("model.Token")
+    record Token(int number) {}
+
+    @MessageType("model.Note")
+    record Note(String text) {}
+
+    enum Place { DIRECT, ENGINE, NODE, ROUTER, ENTITY, PROCESS }
+
+    /** A model in some place, and a system that calls it. */
+    static final class Site implements AutoCloseable {
+        final ActorSystem system;
+        final ActorSystem other; // Null unless the model is on another node.
+        final ActorRef model;
+        final Probe probe;
+
+        Site(Place place, int batchSize) {
+            system = start(place == Place.NODE || place == Place.ENTITY || place == Place.PROCESS);
+            other = place == Place.NODE ? start(true) : null;
+            probe = new Probe(system);
+            Props props = Props.of(Model::new).withMailbox(Mailbox.of().batchSize(batchSize));
+            if (place == Place.ENTITY) {
+                system.cluster().join(system.address());
+            }
+            model = switch (place) {
+                case DIRECT -> system.spawn(props, "models");
+                case ENGINE -> system.spawn(props.withMailbox(Mailbox.of().capacity(1000)).with("mailbox.overflow", "drop-oldest"), "models");
+                case NODE -> system.ref(other.spawn(props, "models").path());
+                case ROUTER -> system.spawn(Props.pool(props, new Routing.RoundRobin(), 1), "models");
+                case ENTITY -> system.spawn(Props.partitions(props, Partitions.of(2).key("key").entities()), "models");
+                case PROCESS -> system.spawn(Props.workerProcess(Props.ofType("model.Model", null), WorkerProcess.of(
+                        Jvm.command(Model.class, "-XX:TieredStopAtLevel=1", "-Dbatch=" + batchSize).toArray(String[]::new))));
+            };
+            assertEquals(new Note("1"), ask("count", LONG).join());
+        }
+
+        CompletableFuture<Note> ask(String name, Duration timeout) {
+            return model.ask(new Job(1, name, probe.ref()), timeout, Note.class);
+        }
+
+        /** Keeps the model busy until the result is canceled. */
+        CompletableFuture<Note> hold() {
+            CompletableFuture<Note> held = ask("hold", NEVER);
+            expect("holds");
+            return held;
+        }
+
+        void expect(String note) {
+            assertEquals(new Note(note), probe.expect(Note.class, LONG));
+        }
+
+        @Override
+        public void close() {
+            system.close();
+            if (other != null) {
+                other.close();
+            }
+        }
+    }
+
+    private int count;
+
+    static ActorSystem start(boolean remote) {
+        return ActorSystem.start(new Config().set("log.level", "off").set("remote.enabled", remote ? "on" : "off")
+                .register(Job.class, Embed.class, Generate.class, Note.class));
+    }
+
+    public static void main(String[] arguments) {
+        try (ActorSystem system = start(true)) {
+            system.registerActor("model.Model", Object.class, unused -> new Model(), Mailbox.of().batchSize(Integer.getInteger("batch")));
+            system.awaitClosed();
+        }
+    }
+
+    @Override
+    public void receive(Context context, Object message) throws Exception {
+        if (message instanceof Job job) {
+            work(context, job);
+        } else if (message instanceof Generate generate) {
+            int[] made = {0};
+            context.replyStream(IntStream.iterate(0, number -> number != generate.count(), number -> number + 1)
+                    .mapToObj(number -> new Token(made[0]++))
+                    .onClose(() -> generate.probe().tell(new Note(Integer.toString(made[0])))));
+        } else {
+            embed(context.batch(Embed.class));
+        }
+    }
+
+    private void work(Context context, Job job) throws InterruptedException {
+        switch (job.name()) {
+            case "count" -> context.reply(new Note(Integer.toString(++count)));
+            case "time" -> context.reply(new Note(context.call().timeLeft().orElseThrow().toString()));
+            case "hold" -> {
+                context.interruptOnCancel();
+                job.probe().tell(new Note("holds"));
+                try {
+                    new CountDownLatch(1).await();
+                } finally {
+                    job.probe().tell(new Note("canceled: " + context.call().isCanceled()));
+                }
+            }
+            default -> throw new IllegalArgumentException(job.name());
+        }
+    }
+
+    private static void embed(List<BatchMember<Embed>> batch) {
+        for (BatchMember<Embed> member : batch) {
+            String text = member.message().text();
+            if (text.equals("fatal")) {
+                throw new IllegalStateException("out of memory");
+            }
+            member.reply(text.equals("bad") ? new Failure("bad text") : new Note(text + " of " + batch.size()));
+        }
+    }
+}

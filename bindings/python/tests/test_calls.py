@@ -1,0 +1,573 @@
+"""Deadlines, cancellation, streams and batches, on each path of a message."""
+
+import asyncio
+import contextlib
+import contextvars
+import math
+import sys
+
+import model
+import pytest
+from conftest import LOCAL, PATIENCE, run_local, script, until
+from model import Batcher, Embed, Job, Model, Number
+
+import motet
+from motet import Code
+from motet.testkit import Probe, TestKit
+
+QUIET = {"log.level": "off"}
+MEMBER = {**QUIET, "cluster.seed-nodes": "motet.tcp://motet@10.0.0.1:2551"}
+SIMULATED = ("simulated", "remote", "entity")
+PATHS = ("direct", "engine", "router", "worker", *SIMULATED)
+each_path = pytest.mark.parametrize("path", PATHS)
+ENDLESS = 10**9
+
+
+@pytest.fixture(autouse=True)
+def empty_log():
+    model.log.clear()
+
+
+def run_on(path, story, actor=Model):
+    """Runs story(system, ref) with an actor at the end of a path."""
+
+    async def whole():
+        settings = MEMBER if path == "entity" else QUIET if path in ("remote", "worker") else LOCAL
+        async with contextlib.AsyncExitStack() as stack:
+            system = await stack.enter_async_context(motet.System(settings))
+            if path == "remote":
+                other = await stack.enter_async_context(motet.System(settings))
+                ref = system.ref(other.spawn(actor).path)
+            elif path == "entity":
+                await system.cluster.wait_up()
+                ref = system.spawn(motet.partitions(actor, 1, key="key", entities=True), "models")
+            elif path == "worker":
+                props = motet.Props.of_type(f"calls.{actor.__name__}")
+                ref = system.spawn(motet.worker_process(props, [sys.executable, model.__file__]))
+            elif path == "router":
+                ref = system.spawn(motet.pool(actor, motet.routing.RoundRobin(), 1))
+            else:
+                ref = system.spawn(motet.Props(actor).with_setting("mailbox.overflow", "fail-sender") if path == "engine" else actor)
+            await story(system, ref)
+
+    if path in SIMULATED:
+        TestKit().run(whole())
+    else:
+        asyncio.run(asyncio.wait_for(whole(), 2 * PATIENCE))
+
+
+async def log_of(ref):
+    return (await ref.ask(Job("report"), PATIENCE)).entries
+
+
+async def await_log(ref, length):
+    while len(log := await log_of(ref)) < length:
+        await asyncio.sleep(0.005)
+    return log
+
+
+async def start(work):
+    """Returns a task that has taken its first step."""
+    task = asyncio.ensure_future(work)
+    await asyncio.sleep(0)
+    return task
+
+
+async def cancel(*tasks):
+    for task in tasks:
+        task.cancel()
+    await asyncio.wait(tasks)
+
+
+async def occupy(system, ref, method="hold", through=None):
+    """Returns the task of an ask whose handler has begun, and runs until the task is canceled."""
+    probe = Probe(system)
+    ref.tell(Job("announce"), sender=probe.ref)
+    task = await start((through or ref).ask(Job(method), PATIENCE))
+    await probe.expect(Number)
+    return task
+
+
+async def code_of(work):
+    with pytest.raises(motet.Error) as failed:
+        await work
+    return failed.value.code
+
+
+async def values(stream):
+    return [item.value async for item in stream]
+
+
+@pytest.mark.parametrize("path", ["direct", "engine"])
+def test_the_local_paths_are_what_their_names_say(path):
+    class Reporter(Model):
+        def is_direct(self, context, _):
+            context.reply(Number(float(context._is_direct)))
+
+    async def story(system, ref):
+        assert await ref.ask(Job("is_direct"), PATIENCE) == Number(path == "direct")
+
+    run_on(path, story, Reporter)
+
+
+@each_path
+def test_canceled_asks_are_interrupted_or_not_begun(path):
+    async def story(system, ref):
+        assert 0 < (await ref.ask(Job("left"), PATIENCE)).value <= PATIENCE
+        held = await occupy(system, ref)
+        asks = [await start(ref.ask(Job("work", number), PATIENCE)) for number in range(20)]
+        await cancel(*asks[:19])
+        await cancel(held)
+        assert await asks[19] == Number(19)
+        assert await log_of(ref) == ["interrupted CANCELED True 0.0", "work 19"]
+        assert not system._node.asks.futures
+
+    run_on(path, story)
+
+
+@pytest.mark.parametrize("path", [path for path in PATHS if path != "worker"])  # the clock of a worker begins later
+def test_an_expired_ask_is_not_begun(path):
+    async def story(system, ref):
+        held = await occupy(system, ref)
+        assert await code_of(ref.ask(Job("work"), 0.06)) == Code.TIMEOUT
+        await cancel(held)
+        assert await log_of(ref) == ["interrupted CANCELED True 0.0"]
+
+    run_on(path, story)
+
+
+def test_a_direct_ask_that_expires_while_the_loop_is_blocked_is_not_begun():
+    async def story(system, ref):
+        await log_of(ref)
+        loop = asyncio.get_running_loop()
+        future, end = ref._ask(Job("work"), 0.06), loop.time() + 0.07
+        while loop.time() < end:
+            pass
+        assert await code_of(future) == Code.TIMEOUT
+        assert await log_of(ref) == []
+
+    run_on("direct", story)
+
+
+@pytest.mark.parametrize("path", SIMULATED)
+def test_the_deadline_interrupts_a_handler(path):
+    async def story(system, ref):
+        ref.tell(Job("announce"), sender=Probe(system).ref)
+        assert await code_of(ref.ask(Job("hold"), 10)) == Code.TIMEOUT
+        assert await log_of(ref) == ["interrupted TIMEOUT True 0.0"]
+
+    run_on(path, story)
+
+
+@pytest.mark.parametrize("path", ["direct", "engine"])
+def test_a_thread_sees_the_cancel_and_its_handler_goes_on(path):
+    async def story(system, ref):
+        await cancel(await occupy(system, ref, "compute"))
+        assert await log_of(ref) == ["computed"]
+
+    run_on(path, story)
+
+
+def test_a_message_without_an_open_call_has_no_deadline():
+    async def main(system):
+        async def handler(context, message):
+            context.reply(message)
+            with context.interruptible():
+                seen.append((context.time_left, context.canceled, await ref.ask(Job("work"), PATIENCE)))
+
+        seen, ref, actor = [], system.spawn(Model), system.spawn(handler)
+        await actor.ask(Number(1), PATIENCE)
+        await actor.ask(Number(1), PATIENCE)
+        actor.tell(Number(1))
+        await until(lambda: len(seen) == 3, "the last handler")
+        assert seen == 3 * [(None, False, Number(0))]
+
+    run_local(main)
+
+
+def relay_to(target):
+    async def relay(context, job):
+        context.reply(await target.ask(job, 10 * PATIENCE))
+
+    return relay
+
+
+def task_relay_to(target):
+    def relay(context, job):
+        task = asyncio.create_task(relay_to(target)(context, job))
+        task.add_done_callback(asyncio.Task.exception)
+
+    return relay
+
+
+@pytest.mark.parametrize("path", ["direct", "engine", "simulated", "remote"])
+@pytest.mark.parametrize(("relay", "depth"), [(relay_to, 1), (relay_to, 40), (task_relay_to, 1)])
+def test_asks_of_a_handler_inherit_its_call(path, relay, depth):
+    async def story(system, ref):
+        first = ref
+        for _ in range(depth):
+            first = system.spawn(motet.Props(relay(first)).supervised(directive=motet.Directive.STOP))
+        for _ in range(2):
+            assert 0 < (await first.ask(Job("left"), PATIENCE)).value <= PATIENCE
+        await cancel(await occupy(system, ref, through=first))
+        assert await log_of(first) == ["interrupted CANCELED True 0.0"]
+
+    run_on(path, story)
+
+
+@pytest.mark.parametrize("sets_variable", [False, True])
+def test_a_task_keeps_the_call_of_its_own_handler(sets_variable):
+    async def story(system, ref):
+        async def later(context):
+            await gate.wait()
+            context.reply(await ref.ask(Job("left"), 100 * PATIENCE))
+
+        def handler(context, message):
+            if sets_variable:
+                variable.set(1)
+            tasks.append(asyncio.create_task(later(context)))
+
+        gate, tasks, variable = asyncio.Event(), [], contextvars.ContextVar("variable")
+        actor = system.spawn(handler)
+        asks = asyncio.gather(*(actor.ask(Number(0), factor * PATIENCE) for factor in (1, 2, 3)))
+        await until(lambda: len(tasks) == 3, "the handlers")
+        gate.set()
+        assert [math.ceil((left.value - 0.01) / PATIENCE) for left in await asks] == [1, 2, 3]
+
+    run_on("direct", story)
+
+
+def test_a_nested_direct_ask_stays_direct_and_ends_with_its_call():
+    async def main(system):
+        async def keep(context, message):
+            kept.append(context._is_direct)
+            await gate.wait()
+
+        async def middle(context, message):
+            try:
+                await inner.ask(message, 10 * PATIENCE)
+            except motet.Error as error:
+                kept.append(error.code)
+
+        kept, gate, inner = [], asyncio.Event(), system.spawn(keep)
+        outer = await start(system.spawn(middle).ask(Number(1), PATIENCE))
+        await until(lambda: kept, "the inner handler")
+        await cancel(outer)
+        await until(lambda: len(kept) == 2, "the end of the inner ask")
+        assert kept == [True, Code.CANCELED]
+        gate.set()
+
+    run_local(main)
+
+
+@pytest.mark.parametrize("path", ["direct", "simulated"])
+def test_only_detached_asks_leave_the_call(path):
+    async def story(system, ref):
+        async def left():
+            return (await ref.ask(Job("left"), 10 * PATIENCE)).value
+
+        async def handler(context, _):
+            with system.span("inside"):
+                in_span = await left()
+                with motet.detached():
+                    detached = asyncio.create_task(left())
+            context.reply(motet.Message("calls.Times", [in_span, await detached, await left()]))
+
+        in_span, detached, after = (await system.spawn(handler).ask(Number(0), PATIENCE)).value
+        assert after <= in_span <= PATIENCE < detached
+        with motet.detached():
+            assert await left() > PATIENCE
+
+    run_on(path, story)
+
+
+def test_a_timeout_fails_the_actor_only_while_its_caller_waits():
+    class Waiter(Model):
+        async def wait(self, context, share):
+            await asyncio.wait_for(asyncio.Event().wait(), context.time_left * share / 10)
+
+    async def story(system, ref):
+        assert await code_of(ref.ask(Job("wait", 11), 10)) == Code.TIMEOUT
+        assert await log_of(ref) == []
+        assert await code_of(ref.ask(Job("wait", 5), 10)) == Code.FAILED
+        assert await log_of(ref) == ["restart"]
+
+    run_on("simulated", story, Waiter)
+
+
+@pytest.mark.parametrize("path", ["simulated", "remote"])
+def test_an_inherited_ask_that_is_refused_early_does_not_fail_the_actor(path):
+    async def work(context, message):
+        await asyncio.sleep(message.value)
+        context.reply(message)
+
+    async def story(system, ref):
+        async def relay(context, message):
+            try:
+                context.reply(await ref.ask(message, PATIENCE))
+            except motet.TimeoutError as error:
+                errors.append(str(error))
+                raise
+
+        errors, middle = [], system.spawn(motet.Props(relay).supervised(directive=motet.Directive.STOP))
+        for first in ref, middle:  # after the first miss, the actor refuses such a late ask
+            ref.tell(Number(7))
+            assert await code_of(first.ask(Number(4), 10)) == Code.TIMEOUT
+        assert "not begun" in errors[0]
+        assert await middle.ask(Number(0), PATIENCE) == Number(0)
+
+    run_on(path, story, motet.Props(work).with_setting("mailbox.overflow", "fail-sender"))
+
+
+class Sleeper(motet.Actor):
+    """A message says how many milliseconds it takes."""
+
+    async def receive(self, context, message):
+        await asyncio.sleep(message.value / 1000)
+        context.reply(message)
+
+
+class BatchSleeper(motet.Actor):
+    @motet.handles(Number, batch=16)
+    async def work(self, context, messages):
+        await asyncio.sleep(messages[0].value / 1000)
+        return messages
+
+
+async def answered(ref, milliseconds, pause):
+    """Asks with a timeout of 1 s, without waiting for replies. Returns how many come."""
+    asks = []
+    for each in milliseconds:
+        asks.append(asyncio.create_task(ref.ask(Number(each), 1)))
+        await asyncio.sleep(pause)
+    return sum(isinstance(outcome, Number) for outcome in await asyncio.gather(*asks, return_exceptions=True))
+
+
+@pytest.mark.parametrize(
+    ("actor", "milliseconds", "pause"),
+    [
+        (Sleeper, [100] * 400, 0.05),
+        (Sleeper, [600] * 200, 0.3),
+        (Sleeper, [10, 20, 200, 20, 0] * 200, 0.025),
+        (BatchSleeper, [300] * 2400, 0.3 / 32),
+    ],
+    ids=["short", "long", "mixed", "batches"],
+)
+def test_an_actor_with_twice_its_capacity_still_answers_in_time(actor, milliseconds, pause):
+    async def story():
+        async with motet.System(LOCAL) as system:
+            assert await answered(system.spawn(actor), milliseconds, pause) >= 0.8 * len(milliseconds) / 2
+
+    TestKit().run(story())
+
+
+def test_an_actor_that_has_recovered_takes_asks_that_have_waited():
+    async def story():
+        async with motet.System(LOCAL) as system:
+            ref = system.spawn(Sleeper)
+            assert await answered(ref, [1100] * 100, 0.1) == 0
+            await asyncio.sleep(2)
+            assert await answered(ref, [20] * 20, 0) == 20
+
+    TestKit().run(story())
+
+
+def test_a_stream_can_have_no_deadline():
+    async def story(system, ref):
+        assert await values(ref.stream(Job("count", 2), math.inf)) == [0, 1]
+
+    run_on("engine", story)
+
+
+@each_path
+def test_a_stream_is_whole_and_bounded_and_blocks_no_caller(path):
+    async def story(system, ref):
+        assert await values(ref.stream(Job("count", 1000), window=7)) == list(range(1000))
+        assert await values(ref.stream(Job("count", 0))) == []
+        assert await values(ref.stream(Job("work", 5))) == [5]
+        async with ref.stream(Job("count", ENDLESS), window=8) as unread:
+            await until(lambda: len(unread._inbox.entries) == 8, "a full window")
+            assert await log_of(ref) == ["counted to 999", "counted to 0", "work 5"]
+        assert (await await_log(ref, 4))[3:] == ["counted to 8"]
+        assert await code_of(anext(unread)) == Code.CANCELED
+
+        broken = ref.stream(Job("break_down"))
+        assert await anext(broken) == Number(0)
+        with pytest.raises(motet.Error, match="no more") as failed:
+            await anext(broken)
+        assert failed.value.code == Code.NOT_FOUND
+        with pytest.raises(motet.Error, match="use stream instead of ask"):
+            await ref.ask(Job("count", 3), PATIENCE)
+        assert len(await log_of(ref)) == 4
+        assert not system._node.asks._inboxes
+
+    run_on(path, story)
+
+
+@pytest.mark.parametrize("path", ["direct", "remote"])
+def test_a_reader_that_leaves_ends_the_producer(path):
+    async def story(system, ref):
+        async for _ in ref.stream(Job("stall")):
+            break
+        await await_log(ref, 1)
+
+        stream = ref.stream(Job("stall"))
+        await anext(stream)
+        reader = await start(anext(stream))
+        await cancel(reader)
+        assert await await_log(ref, 2) == 2 * ["stall ended"]
+
+    run_on(path, story)
+
+
+@pytest.mark.parametrize("limit", ["timeout", "silence"])
+def test_a_stream_times_out(limit):
+    async def story(system, ref):
+        stream, now = ref.stream(Job("stall"), **{limit: 7}), asyncio.get_running_loop().time
+        begun = now()
+        await anext(stream)
+        assert await code_of(anext(stream)) == Code.TIMEOUT
+        assert 7 <= now() - begun < 9
+        assert await await_log(ref, 1) == ["stall ended"]
+
+    run_on("remote", story)
+
+
+@pytest.mark.parametrize(("end", "code"), [(motet.PoisonPill(), Code.STOPPED), (Job("crash"), Code.FAILED)])
+def test_a_stream_ends_with_the_instance_of_its_actor(end, code):
+    async def story(system, ref):
+        stream = ref.stream(Job("stall"))
+        await anext(stream)
+        ref.tell(end)
+        assert await code_of(anext(stream)) == code
+        await until(lambda: "stall ended" in model.log, "the end of the producer")
+
+    run_on("direct", story)
+
+
+@pytest.mark.parametrize("lost", [1, 2])
+def test_a_lost_node_ends_the_other_side_of_a_stream(lost):
+    async def story():
+        reader, producer = motet.System(QUIET), motet.System(QUIET)
+        stream = reader.ref(producer.spawn(Model).path).stream(Job("stall"), 3000)
+        await anext(stream)
+        kit.crash(lost)
+        await asyncio.sleep(300)
+        assert await code_of(anext(stream)) == (Code.CLOSED if lost == 1 else Code.UNREACHABLE)
+        assert model.log == ["stall ended"]
+
+    kit = TestKit()
+    kit.run(story())
+
+
+def test_a_handler_can_return_a_stream_and_another_loop_can_read_it():
+    async def main(system):
+        ref = system.spawn(Model)
+        relay = system.spawn(lambda context, job: ref.stream(job, window=3))
+        assert await asyncio.to_thread(asyncio.run, values(relay.stream(Job("count", 500), window=2))) == list(range(500))
+
+    run_local(main)
+
+
+def test_misuse_of_a_stream_is_reported():
+    class Protocol: ...
+
+    @motet.message("calls.Typed")
+    class Typed(motet.Request[Protocol, Embed]):
+        pass
+
+    async def main(system):
+        async def numbers(context, message):
+            yield object() if isinstance(message, Number) else Number(1)
+
+        ref, probe = system.spawn(numbers), Probe(system)
+        with pytest.raises(motet.InvalidError, match="1 to 65536"):
+            ref.stream(Typed(), window=0)
+        assert await code_of(values(ref.stream(Typed()))) == Code.MISFIT
+        with pytest.raises(motet.FailedError, match="TypeError"):
+            await values(ref.stream(Number(1)))
+        system.events.subscribe(probe.ref, motet.DeadLetter)
+        ref.tell(Embed(1))
+        assert (await probe.expect(motet.DeadLetter)).cause == Code.UNHANDLED
+
+    run_local(main)
+
+
+def test_the_end_of_the_event_loop_cuts_a_stream_off_quietly():
+    result = script("""
+from model import *
+async def main():
+    global streams
+    ref = motet.System(LOCAL).spawn(Model)
+    streams = [ref.stream(Job("stall")), ref.stream(Job("count", 10**9), window=1)]
+    for stream in streams:
+        await anext(stream)
+async def drain():
+    try:
+        async for _ in streams[1]: pass
+    except motet.Error as error:
+        print("failed")
+asyncio.run(main())
+asyncio.run(drain())
+""")
+    assert (result.stdout, result.stderr) == ("failed\n", "")
+
+
+async def batch_behind_a_handler(system, ref, messages, canceled=()):
+    """Returns the reply, or the class of the error, for each of the asks that have waited together."""
+    held = await occupy(system, ref)
+    asks = [await start(ref.ask(message, PATIENCE)) for message in messages]
+    if system._node.scheduler.simulated:
+        await asyncio.sleep(1)  # a cancel can overtake the asks on their way to another node
+    await cancel(*(asks[index] for index in canceled), held)
+    results = await asyncio.gather(*asks, return_exceptions=True)
+    return [getattr(result, "value", None) or getattr(result, "code", type(result)) for result in results]
+
+
+@pytest.mark.parametrize("path", ["direct", "router", *SIMULATED])
+def test_a_batch_answers_each_member(path):
+    async def story(system, ref):
+        misfit = motet.Message("calls.Embed", {"number": "three", "key": "a"})
+        messages = [Embed(1), Embed(-2), misfit, Embed(4), Embed(5), Embed(6), Embed(7), Job("work", 8), Embed(9)]
+        results = await batch_behind_a_handler(system, ref, messages, canceled=[5])
+        assert results == [2, Code.FAILED, Code.MISFIT, 8, 10, asyncio.CancelledError, 14, 8, 18]
+        assert (await log_of(ref))[1:] == ["batch [1, -2, 4]", "batch [5, 7]", "work 8", "batch [9]"]
+
+    run_on(path, story, Batcher)
+
+
+def test_a_worker_process_takes_batches():
+    async def story(system, ref):
+        while not any("," in entry for entry in await log_of(ref)):
+            assert await batch_behind_a_handler(system, ref, [Embed(number) for number in range(1, 9)]) == list(range(2, 18, 2))
+
+    run_on("worker", story, Batcher)
+
+
+@pytest.mark.parametrize("path", ["direct", "remote"])
+def test_a_failed_batch_fails_its_asks_and_the_actor_once(path):
+    async def story(system, ref):
+        results = await batch_behind_a_handler(system, ref, [Embed(number) for number in (1, 666, 3, 4, 5)])
+        assert results == [*4 * [Code.FAILED], 10]
+        assert (await log_of(ref))[1:] == ["batch [1, 666, 3, 4]", "restart", "batch [5]"]
+
+    run_on(path, story, Batcher)
+
+
+def test_a_plain_batch_handler_also_takes_direct_messages():
+    class Single(motet.Actor):
+        @motet.handles(Embed, batch=1)
+        def embed(self, context, jobs):
+            return {1: [Number(len(jobs))], 2: [object()], 3: []}[jobs[0].number]
+
+    async def main(system):
+        ref = system.spawn(Single)
+        assert await asyncio.gather(*(ref.ask(Embed(1), PATIENCE) for _ in range(3))) == 3 * [Number(1)]
+        with pytest.raises(motet.FailedError, match="TypeError"):
+            await ref.ask(Embed(2), PATIENCE)
+        with pytest.raises(motet.FailedError, match="a batch of 1 has returned 0 entries"):
+            await ref.ask(Embed(3), PATIENCE)
+
+    run_local(main)
+    with pytest.raises(ValueError, match="1 to 10000"):
+        motet.handles(Embed, batch=0)

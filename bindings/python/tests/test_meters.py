@@ -1,0 +1,122 @@
+"""The engine sees the handlers of Python that hang. tests/console has the incidents in a cluster."""
+
+import asyncio
+import logging
+import socket
+import threading
+import urllib.error
+import urllib.request
+
+import pytest
+from conftest import LOCAL, PATIENCE, run_local, until
+
+import motet
+
+QUICK = {"actor.slow-handler-after": "1s", "health.stalled-after": "1s"}
+
+
+@motet.message("meters.Work")
+class Work:
+    customer: int
+
+
+def illness(system):
+    try:
+        system.check_alive()
+    except motet.Error as error:
+        return str(error)
+    return ""
+
+
+def test_handlers_that_await_a_lock_for_ever_end_the_life_of_a_node():
+    async def main(system):
+        released = asyncio.Event()
+
+        async def hang(context, work):
+            await released.wait()
+
+        system.spawn(hang, "customer-1").tell(Work(1))
+        assert "/user/customer-1 with meters.Work" in await until(lambda: illness(system), "the hang")
+        released.set()
+        await until(lambda: not illness(system), "the recovery")
+
+    run_local(main, **QUICK)
+
+
+@pytest.mark.parametrize("is_async", [False, True])
+def test_only_the_handler_that_blocks_the_loop_is_blamed(is_async):
+    async def main(system):
+        released, found = asyncio.Event(), []
+
+        async def wait(context, work):
+            await released.wait()
+
+        def block(context, work):
+            watcher = threading.Thread(target=lambda: found.append(asyncio.run(until(is_blamed_alone, "the blame"))))
+            watcher.start()
+            watcher.join()
+            released.set()
+
+        async def block_later(context, work):
+            await asyncio.sleep(0)
+            block(context, work)
+
+        def is_blamed_alone():
+            return illness(system).endswith(": /user/culprit with meters.Work")
+
+        for number in range(300):
+            system.spawn(wait, f"customer-{number}").tell(Work(number))
+        await until(lambda: illness(system), "the hang")
+        system.spawn(block_later if is_async else block, "culprit").tell(Work(0))
+        await released.wait()
+        assert found == [True]
+
+    run_local(main, **QUICK)
+
+
+def test_code_that_blocks_the_loop_outside_of_handlers_is_logged_with_its_stack():
+    lines, is_logged = [], threading.Event()
+
+    class Lines(logging.Handler):
+        def emit(self, record):
+            lines.append(record.getMessage())
+            if "the event loop has been blocked" in lines[-1]:
+                is_logged.set()
+
+    async def innocent(context, work):
+        await asyncio.sleep(PATIENCE)
+
+    async def blocking_main():
+        logger = logging.Logger("meters")
+        logger.addHandler(Lines())
+        async with motet.System({**LOCAL, **QUICK, "log.level": "warning", "actor.slow-handler-after": "3s"}, log=logger) as system:
+            system.spawn(innocent, "innocent").tell(Work(0))
+            waiting = system._node.scheduler.waiting
+            await until(lambda: waiting, "the handler")
+            assert is_logged.wait(PATIENCE)
+            assert "innocent" not in illness(system)
+            next(iter(waiting.values()))[0].cancel()
+
+    asyncio.run(blocking_main())
+    assert any("blocked for 3 s" in line and "blocking_main" in line for line in lines), lines
+
+
+def test_the_probe_names_actors_only_to_readers_of_the_console():
+    with socket.create_server(("127.0.0.1", 0)) as free:
+        port = free.getsockname()[1]
+
+    def reason(headers):
+        with pytest.raises(urllib.error.HTTPError) as refused:
+            urllib.request.build_opener(urllib.request.ProxyHandler({})).open(urllib.request.Request(f"http://127.0.0.1:{port}/alive", None, headers))
+        with refused.value as answer:
+            return answer.read().decode()
+
+    async def main(system):
+        released = asyncio.Event()
+        system.spawn(lambda context, work: released.wait(), "secret").tell(Work(1))
+        await until(lambda: illness(system), "the hang")
+        assert "/user/secret" in reason({})
+        assert reason({"X-Forwarded-For": "192.0.2.1"}).endswith("some block\n")
+        released.set()
+
+    run_local(main, **QUICK, **{"http.enabled": True, "http.port": port})

@@ -1,0 +1,28 @@
+// A request to the HTTP server, and its answer, as plain values.
+// Knows: the parts of HTTP that a node uses. Must never know: sockets, or the engine.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <string_view>
+
+namespace motet::http {
+
+// A part that the request lacks is empty.
+struct Request {
+    std::string_view path;
+    std::string_view key;  // of the query
+    std::string_view host;
+    std::string_view authorization;
+    bool local = false;  // it comes from a loopback address, and names no proxy
+};
+
+struct Answer {
+    int status = 200;
+    std::string body;
+    const char *type = "text/plain; charset=utf-8";
+    // If set, it returns the real answer, and may wait for that. The server answers other requests meanwhile.
+    std::function<Answer()> slow = nullptr;
+};
+
+}  // namespace motet::http

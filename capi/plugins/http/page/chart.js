@@ -1,0 +1,69 @@
+// A figure of the cluster, with a chart of its last minutes in which the nodes are stacked.
+import { Component, createRef } from "./libraries/preact/preact.mjs";
+import { clock, compact } from "./format.js";
+import { COLORS } from "./model.js";
+import { html } from "./parts.js";
+
+const HEIGHT = 96;
+const SHORTEST_SECONDS = 30;
+
+// uPlot calls these at each drawing, so a chart follows a change between light and dark.
+const color = (name, opacity = "") => () => getComputedStyle(document.documentElement).getPropertyValue(name).trim() + opacity;
+const layers = Array.from({ length: COLORS }, (_, layer) => layer);
+const total = (values) => values.reduce((a, b) => a + b, 0);
+
+function options({ least, tick = compact }, onPoint) {
+  const axis = { stroke: color("--muted"), font: `10px ${color("--sans")()}`, ticks: { show: false } };
+  return {
+    width: 0, height: HEIGHT, padding: [6, 0, 0, 0], legend: { show: false },
+    cursor: { y: false, points: { show: false }, drag: { x: false } },
+    scales: {
+      x: { range: (_, first, last) => [Math.min(first, last - SHORTEST_SECONDS), last] },
+      y: { range: (_, low, high) => [0, Math.max(high * 1.15, least)] },
+    },
+    axes: [
+      { ...axis, size: 18, gap: 4, space: 80, incrs: [15, 30, 60, 120, 300], grid: { show: false }, values: (_, times) => times.map((time) => clock(time * 1000)) },
+      { ...axis, size: 36, gap: 4, space: 26, grid: { stroke: color("--line"), width: 1 }, values: (_, values) => values.map(tick) },
+    ],
+    series: [{}, ...layers.map((layer) => ({ width: 0, fill: color(`--color-${layer}`, "c0"), points: { show: false } }))],
+    bands: layers.slice(1).map((layer) => ({ series: [layer + 1, layer] })),
+    hooks: { setCursor: [(plot) => onPoint(plot.cursor.idx)] },
+  };
+}
+
+// field: of the samples in the history. least: the lowest top of the scale.
+export class Chart extends Component {
+  box = createRef();
+
+  componentDidMount() {
+    const onPoint = (index) => index !== this.state.index && this.setState({ index });
+    this.plot = new uPlot(options(this.props, onPoint), this.data(), this.box.current);
+    this.observer = new ResizeObserver(([box]) => this.plot.setSize({ width: box.contentRect.width, height: HEIGHT }));
+    this.observer.observe(this.box.current);
+  }
+
+  componentDidUpdate(before) {
+    if (before.history !== this.props.history) this.plot.setData(this.data());
+  }
+
+  componentWillUnmount() {
+    this.observer.disconnect();
+    this.plot.destroy();
+  }
+
+  data() {
+    const { history, field } = this.props;
+    const stacked = (layer) => history.map((sample) => (sample[field] ? total(sample[field].slice(0, layer + 1)) : null));
+    return [history.map((sample) => sample.time), ...layers.map(stacked)];
+  }
+
+  render({ title, history, field, format }, { index }) {
+    const pointed = history[index];
+    const values = (pointed ?? history.at(-1))[field];
+    return html`
+      <figure class="card chart">
+        <figcaption><span>${title}</span><time>${pointed && clock(pointed.time * 1000)}</time><b>${values ? format(total(values)) : "–"}</b></figcaption>
+        <div ref=${this.box} aria-hidden="true" />
+      </figure>`;
+  }
+}

@@ -1,0 +1,114 @@
+// Checks a snapshot, adds up its nodes, and keeps the history of the last minutes.
+// Knows: the fields of a snapshot. Must never know: how they are shown.
+
+export const COLORS = 8; // --color-0 to --color-7 in style.css
+export const HISTORY_SECONDS = 300;
+
+const ACTOR = { actor: "", group: "", key: "", waiting: 0 };
+const SNAPSHOT = {
+  system: "", node: "",
+  problems: [{ node: "", kind: "", text: "", actor: "", key: "", age: 0, trace: "", stack: "" }],
+  places: [{ group: "", key: "", partition: 0, node: "" }],
+  nodes: [{
+    address: "", status: "", reachable: false, leader: false, silent: false, roles: [""],
+    language: "", version: "", uptime: 0, cpu: 0, memory: 0, paused: 0, lost_rate: 0,
+    groups: [{ name: "", actors: 0, rate: 0, failure_rate: 0, waiting: 0, oldest_handler: 0, p99: 0 }],
+    actors: [{ ...ACTOR, rate: 0, busy: 0 }],
+    handlers: [{ ...ACTOR, type: "", age: 0, waits: false }],
+    partitions: [{ group: "", count: 0, here: [0] }],
+    lost: [{ cause: "", target: "", type: "", count: 0, first_ms: 0, last_ms: 0 }],
+    events: [{ time_ms: 0, level: "", text: "" }],
+  }],
+};
+
+// Control characters, and those that change the direction of a text: they could disguise a name.
+const INVISIBLE = /[\0-\x08\x0b-\x1f\x7f-\x9f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]/g;
+const escaped = (letter) => `\\u${letter.charCodeAt(0).toString(16).padStart(4, "0")}`;
+
+// Returns a value with exactly the fields and types of a shape. Other nodes have written it, so it can be anything.
+function checked(value, shape) {
+  if (Array.isArray(shape)) return Array.isArray(value) ? value.map((item) => checked(item, shape[0])) : [];
+  if (typeof shape === "object") return Object.fromEntries(Object.keys(shape).map((name) => [name, checked(value?.[name], shape[name])]));
+  if (typeof value !== typeof shape) return shape;
+  if (typeof value === "number") return Math.min(Math.max(value, 0), Number.MAX_SAFE_INTEGER);
+  return typeof value === "string" ? value.replace(INVISIBLE, escaped) : value;
+}
+
+export const sum = (items, field) => items.reduce((total, item) => total + item[field], 0);
+const most = (items, field) => items.reduce((found, item) => Math.max(found, item[field]), 0);
+
+// Returns the items of a list of all nodes, each with its node.
+const gathered = (nodes, list) => nodes.flatMap((node) => node[list].map((item) => ({ ...item, node })));
+
+// Returns lists of the items that have the same name.
+function grouped(items, nameOf) {
+  const groups = new Map();
+  for (const item of items) {
+    const name = nameOf(item);
+    if (!groups.has(name)) groups.set(name, []);
+    groups.get(name).push(item);
+  }
+  return [...groups.values()];
+}
+
+// A node keeps its color while it is a member. A new node gets the color that the fewest have.
+function paint(nodes, earlier) {
+  const uses = Array(COLORS).fill(0);
+  const painted = (node, color) => uses[(node.color = color)]++;
+  nodes.filter((node) => earlier?.has(node.address)).forEach((node) => painted(node, earlier.get(node.address).color));
+  nodes.filter((node) => node.color === undefined).forEach((node) => painted(node, uses.indexOf(Math.min(...uses))));
+}
+
+const groupsOf = (nodes) => grouped(gathered(nodes, "groups"), (group) => group.name).map((parts) => ({
+  name: parts[0].name,
+  nodes: parts.filter((part) => part.actors > 0).map((part) => part.node),
+  ...Object.fromEntries(["actors", "rate", "failure_rate", "waiting"].map((field) => [field, sum(parts, field)])),
+  oldest_handler: most(parts, "oldest_handler"),
+  p99: most(parts, "p99"),
+}));
+
+// An actor can be among the busiest, have a slow handler, or both.
+const actorsOf = (nodes) =>
+  grouped([...gathered(nodes, "handlers"), ...gathered(nodes, "actors")], (actor) => actor.node.address + actor.actor)
+    .map((parts) => Object.assign({ rate: 0, age: 0 }, ...parts, parts[0].age > 0 && { busy: 1 }))
+    .sort((a, b) => b.age - a.age || b.waiting - a.waiting || b.busy - a.busy);
+
+const partitionsOf = (nodes) => grouped(gathered(nodes, "partitions"), (part) => part.group).map((parts) => ({
+  group: parts[0].group,
+  count: Math.floor(most(parts, "count")),
+  shares: parts.filter((part) => part.here.length > 0),
+  owners: new Map(parts.flatMap((part) => part.here.map((index) => [index, part.node]))),
+}));
+
+// Returns what the page shows of a snapshot. earlier: the result for the snapshot before it, if any.
+export function summarize(json, earlier) {
+  const { system, node: self, problems, places, nodes } = checked(json, SNAPSHOT);
+  paint(nodes, earlier?.byAddress);
+  for (const node of nodes) {
+    for (const field of ["actors", "rate", "waiting", "failure_rate"]) node[`total_${field}`] = sum(node.groups, field);
+    node.errors = node.total_failure_rate + node.lost_rate;
+  }
+  const answering = nodes.filter((node) => !node.silent); // the figures of the others are old
+  return {
+    system, self, problems, places, nodes, answering,
+    byAddress: new Map(nodes.map((node) => [node.address, node])),
+    groups: groupsOf(answering).filter((group) => group.actors + group.rate + group.failure_rate > 0).sort((a, b) => a.name.localeCompare(b.name)),
+    actors: actorsOf(answering),
+    partitions: partitionsOf(answering),
+    lost: gathered(nodes, "lost").sort((a, b) => b.last_ms - a.last_ms),
+    events: gathered(nodes, "events").sort((a, b) => b.time_ms - a.time_ms),
+  };
+}
+
+// Returns the history with one more sample. Without a cluster the sample is a gap.
+export function extended(history, cluster, time) {
+  const sample = { time };
+  if (cluster) {
+    for (const field of ["total_rate", "total_waiting", "errors", "cpu"]) {
+      sample[field] = Array(COLORS).fill(0);
+      cluster.answering.forEach((node) => (sample[field][node.color] += node[field]));
+    }
+    sample.groups = new Map(cluster.groups.map((group) => [group.name, group.rate]));
+  }
+  return [...history.filter((old) => old.time > time - HISTORY_SECONDS && old.time < time), sample];
+}

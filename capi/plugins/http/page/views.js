@@ -1,0 +1,172 @@
+// The sections of the page. Each draws a part of what summarize() returns.
+import { Chart } from "./chart.js";
+import { bytes, clock, counted, duration, number, percent } from "./format.js";
+import { sum } from "./model.js";
+import { ActorName, Bar, Dot, html, Limited, NodeName, Section, Sparkline, Table, Unusual } from "./parts.js";
+
+const MOST_CELLS = 500; // more partitions are shown only as shares
+const MINOR = new Set(["hot", "backlog", "lost", "paused", "unready"]);
+export const toneOf = (problem) => (MINOR.has(problem.kind) ? "warning" : "danger");
+
+const Problem = ({ problem, cluster }) => html`
+  <li class="problem ${toneOf(problem)}">
+    <span class="badge">${problem.kind}</span>
+    <p>${problem.text}</p>
+    <${NodeName} node=${cluster.byAddress.get(problem.node)} address=${problem.node} />
+    ${(problem.stack || problem.trace) && html`
+      <details>
+        <summary>${problem.stack ? "Stack" : "Trace"}</summary>
+        <pre>${[problem.actor, problem.trace && `trace ${problem.trace}`, problem.stack].filter(Boolean).join("\n")}</pre>
+      </details>`}
+  </li>`;
+
+export function Problems({ cluster }) {
+  const { problems, answering } = cluster;
+  const seen = new Map(); // a problem keeps its element, and so its open stack, while others come and go
+  const keyOf = ({ node, kind, actor }, name = node + kind + actor) => name + seen.set(name, (seen.get(name) ?? 0) + 1).get(name);
+  return html`
+    <section id="problems" tabindex="-1" aria-labelledby="problems-title">
+      <header class=${problems.length ? toneOf(problems[0]) : "good"}>
+        <h2 id="problems-title" aria-live="polite">${problems.length ? counted(problems.length, "problem") : "No problems"}</h2>
+        <p>${counted(answering.length, "node")} with ${counted(sum(answering, "total_actors"), "actor")}</p>
+      </header>
+      ${problems.length > 0 && html`
+        <${Limited} items=${problems} limit=${6}>
+          ${(shown) => html`<ul>${shown.map((problem) => html`<${Problem} key=${keyOf(problem)} problem=${problem} cluster=${cluster} />`)}</ul>`}
+        <//>`}
+    </section>`;
+}
+
+export const Charts = ({ history }) => html`
+  <div class="charts">
+    <${Chart} history=${history} title="Messages a second" field="total_rate" format=${number} least=${10} />
+    <${Chart} history=${history} title="Waiting messages" field="total_waiting" format=${number} least=${10} />
+    <${Chart} history=${history} title="Failed or lost a second" field="errors" format=${number} least=${1} />
+    <${Chart} history=${history} title="CPU, of one core" field="cpu" format=${percent} tick=${percent} least=${0.1} />
+  </div>`;
+
+function Status({ node }) {
+  const trouble = !node.reachable ? "unreachable" : node.silent ? "silent" : "";
+  const tone = trouble ? "danger" : ["up", "alone"].includes(node.status) ? "good" : "warning";
+  return html`<span class="status ${tone}" title=${node.status}>${trouble || node.status}</span>${node.leader && html`<span class="tag">leader</span>`}`;
+}
+
+export function Nodes({ cluster }) {
+  const busiest = Math.max(1, ...cluster.nodes.map((node) => node.total_rate));
+  const columns = [
+    { title: "Node", cell: (node) => html`<${NodeName} node=${node} />` },
+    { title: "Status", cell: (node) => html`<${Status} node=${node} />` },
+    { title: "Roles", extra: true, cell: (node) => node.roles.join(", ") },
+    { title: "Version", extra: true, cell: (node) => node.version },
+    { title: "Uptime", extra: true, field: "uptime", cell: (node) => duration(node.uptime) },
+    { title: "Actors", extra: true, field: "total_actors" },
+    { title: "Messages/s", field: "total_rate", cell: (node) => html`${number(node.total_rate)}<${Bar} share=${node.total_rate / busiest} />` },
+    { title: "CPU", field: "cpu", cell: (node) => percent(node.cpu) },
+    { title: "Memory", extra: true, field: "memory", cell: (node) => bytes(node.memory) },
+    { title: "Paused", extra: true, field: "paused", cell: (node) => html`<${Unusual} value=${node.paused} format=${duration} />` },
+  ];
+  const isWell = (node) => node.reachable && !node.silent;
+  return html`
+    <${Section} id="nodes" title="Nodes">
+      <${Table} label="Nodes" columns=${columns} rows=${[...cluster.nodes].sort((a, b) => isWell(a) - isWell(b))} limit=${12}
+        rowClass=${(node) => `color-${node.color} ${node.silent ? "old" : ""}`} empty="This node is not a member yet." />
+    <//>`;
+}
+
+export function Groups({ cluster, history }) {
+  const rates = (group) => history.map((sample) => sample.groups?.get(group.name) ?? 0);
+  const columns = [
+    { title: "Group", cell: (group) => html`<code>${group.name}</code>` },
+    { title: "Nodes", extra: true, cell: ({ nodes }) => html`<span class="dots">${nodes.length > 8 ? nodes.length : nodes.map((node) => html`<${Dot} node=${node} />`)}</span>` },
+    { title: "Actors", extra: true, field: "actors" },
+    { title: "Messages/s", field: "rate" },
+    { title: "Last minutes", extra: true, cell: (group) => html`<${Sparkline} values=${rates(group)} />` },
+    { title: "Waiting", field: "waiting", cell: (group) => html`<${Unusual} value=${group.waiting} />` },
+    { title: "Handler p99", extra: true, field: "p99", cell: (group) => (group.p99 > 0 ? duration(group.p99) : html`<${Unusual} />`) },
+    { title: "Oldest handler", extra: true, field: "oldest_handler", cell: (group) => html`<${Unusual} value=${group.oldest_handler} format=${duration} />` },
+    { title: "Failures/s", field: "failure_rate", cell: (group) => html`<${Unusual} value=${group.failure_rate} tone="danger" />` },
+  ];
+  const urgent = (group) => group.waiting + group.oldest_handler + group.failure_rate > 0;
+  return html`
+    <${Section} id="actors" title="Actors" note="by group, on all nodes">
+      <${Table} label="Groups of actors" columns=${columns} rows=${[...cluster.groups].sort((a, b) => urgent(b) - urgent(a))} empty="No program has spawned an actor." />
+    <//>`;
+}
+
+export function Busiest({ cluster }) {
+  const handler = (actor) => html`<small>${actor.waits ? "waits in" : "handles"} ${actor.type} for ${duration(actor.age)}</small>`;
+  const columns = [
+    { title: "Actor", cell: (actor) => html`<${ActorName} actor=${actor} />${actor.age > 0 && handler(actor)}` },
+    { title: "Node", extra: true, cell: (actor) => html`<${NodeName} node=${actor.node} />` },
+    { title: "Messages/s", extra: true, field: "rate" },
+    { title: "Busy", field: "busy", cell: (actor) => percent(actor.busy) },
+    { title: "Waiting", field: "waiting", cell: (actor) => html`<${Unusual} value=${actor.waiting} />` },
+  ];
+  return html`
+    <${Section} id="busiest" title="Busiest actors">
+      <${Table} label="Busiest actors" columns=${columns} rows=${cluster.actors} limit=${5} empty="No actor is busy or has a backlog." />
+    <//>`;
+}
+
+function Partitions({ partitions: { group, count, shares, owners }, found }) {
+  const cell = (_, index) => html`<i class="color-${owners.get(index)?.color} ${index === found ? "found" : ""}" title="partition ${index}" />`;
+  return html`
+    <div class="partitions">
+      <p><code>${group}</code> <span>${counted(count, "partition")}</span></p>
+      ${count <= MOST_CELLS && html`<div class="cells" aria-hidden="true">${Array.from({ length: count }, cell)}</div>`}
+      <ul>
+        ${shares.map((share) => html`<li><${NodeName} node=${share.node} /> (${number(share.here.length)})</li>`)}
+        ${owners.size < count && html`<li class="warning">${number(count - owners.size)} on no node that answers</li>`}
+      </ul>
+    </div>`;
+}
+
+// onKey: gets the key that the user has entered. The next snapshot has its places.
+export function Keys({ cluster, onKey }) {
+  const { places } = cluster;
+  const submit = (event) => {
+    event.preventDefault();
+    onKey(event.target.elements.key.value.trim());
+  };
+  const place = ({ group, key, partition, node }) => html`
+    <li>
+      <code>${group} <mark>${key}</mark></code> is in partition ${partition}${node ? ", on " : ", which has no node now"}
+      ${node && html`<${NodeName} node=${cluster.byAddress.get(node)} address=${node} />`}
+    </li>`;
+  return html`
+    <${Section} id="keys" title="Keys">
+      <form role="search" onSubmit=${submit}>
+        <input id="key" name="key" aria-label="Key" aria-keyshortcuts="/" placeholder="Where is this key?" maxlength="256" autocomplete="off" spellcheck=${false} />
+        <button>Find</button>
+      </form>
+      <ul class="places" aria-live="polite">${places.map(place)}</ul>
+      <${Limited} items=${cluster.partitions} limit=${3} empty="No program has spawned partitions.">
+        ${(shown) => shown.map((each) => html`<${Partitions} partitions=${each} found=${places.find(({ group }) => group === each.group)?.partition} />`)}
+      <//>
+    <//>`;
+}
+
+export function Lost({ cluster }) {
+  const columns = [
+    { title: "Target", cell: (lost) => html`<code>${lost.target}</code>` },
+    { title: "Type", extra: true, cell: (lost) => html`<code>${lost.type}</code>` },
+    { title: "Cause", cell: (lost) => html`<code>${lost.cause}</code>` },
+    { title: "Node", extra: true, cell: (lost) => html`<${NodeName} node=${lost.node} />` },
+    { title: "Count", field: "count" },
+    { title: "First", extra: true, field: "first_ms", cell: (lost) => clock(lost.first_ms) },
+    { title: "Last", extra: true, field: "last_ms", cell: (lost) => clock(lost.last_ms) },
+  ];
+  return html`
+    <${Section} id="lost" title="Lost messages">
+      <${Table} label="Lost messages" columns=${columns} rows=${cluster.lost} limit=${5} empty="No message was lost." />
+    <//>`;
+}
+
+export function Events({ cluster }) {
+  const line = ({ time_ms, level, text, node }) => html`
+    <li><time>${clock(time_ms)}</time><${NodeName} node=${node} /><p class=${level === "error" ? "danger" : level === "warning" ? level : ""}>${text}</p></li>`;
+  return html`
+    <${Section} id="events" title="Events" note="the latest first">
+      <${Limited} items=${cluster.events} limit=${8} empty="Nothing has happened yet.">${(shown) => html`<ol>${shown.map(line)}</ol>`}<//>
+    <//>`;
+}

@@ -1,0 +1,32 @@
+// motet_future is the handle of a future.
+// Knows: the future, and the view of its reply. Must never know: what it waits for.
+#pragma once
+
+#include <motet/ask.h>
+
+#include <mutex>
+#include <optional>
+
+#include "capi/src/objects.h"
+#include "core/local/actor/future.h"
+
+struct motet_future : motet::capi::OfProcess {
+    const motet::Ptr<motet::Future> future;
+    mutable std::once_flag viewed;
+    mutable std::optional<motet_message> reply = {};  // created when it is read
+
+    explicit motet_future(motet::Ptr<motet::Future> of) : future(std::move(of)) {}
+};
+
+namespace motet::capi {
+
+// Passes a future to the caller.
+inline Status give(Result<Ptr<Future>> future, motet_future_t **out) {
+    if (!future.ok()) {
+        return std::move(future.status());
+    }
+    *out = new motet_future(std::move(future.value()));
+    return {};
+}
+
+}  // namespace motet::capi

@@ -1,0 +1,16 @@
+// The figures of all topics and services on one node. They have no names, because a program can have any number.
+// Knows: numbers. Must never know: how they are shown.
+#pragma once
+
+#include <cstdint>
+
+namespace motet {
+
+struct TopicsReport {
+    uint64_t topics = 0;   // with a subscriber on any node
+    uint64_t sent = 0;     // messages to a topic with subscribers, or to the member that publishes for a client
+    uint64_t unheard = 0;  // messages to a topic without subscribers
+    uint64_t waiting = 0;  // messages and requests for the directory actor
+};
+
+}  // namespace motet

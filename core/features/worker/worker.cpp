@@ -1,0 +1,309 @@
+#include "core/features/worker/worker.h"
+
+#include <algorithm>
+
+#include "core/base/random.h"
+#include "core/features/worker/worker_processes.h"
+#include "core/local/actor/system.h"
+#include "core/remote/peer/remote_ref.h"
+
+namespace motet {
+
+void Worker::on_accepting(std::function<void()> listener) {
+    auto shared = listener ? std::make_shared<const std::function<void()>>(std::move(listener)) : nullptr;
+    const std::lock_guard lock(mutex_);
+    listener_.swap(shared);
+}
+
+void Worker::catch_up() {
+    {
+        const std::lock_guard lock(mutex_);
+        catching_up_at_ = catching_up_at_ > 0 ? catching_up_at_ : clock_.mono();
+    }
+    update();
+}
+
+std::string Worker::problem() const {
+    const std::lock_guard lock(mutex_);
+    return is_available() ? "" : failure_.empty() ? "it is starting" : failure_;
+}
+
+void Worker::attach(Cell &proxy) {
+    {
+        const std::lock_guard lock(mutex_);
+        proxy_ = Ptr<Cell>(&proxy);
+        phase_ = Phase::active;
+    }
+    update();
+}
+
+void Worker::detach() {
+    Ptr<Cell> released;  // after the lock
+    const std::lock_guard lock(mutex_);
+    released = std::exchange(proxy_, nullptr);
+    phase_ = Phase::detached;
+    patiently([&]() MOTET_REQUIRES(mutex_) {
+        Effects none;
+        stop_all();
+        publish(none, clock_.mono());
+    });
+}
+
+void Worker::poison(bool is_patient) {
+    {
+        const std::lock_guard lock(mutex_);
+        phase_ = Phase::poisoned;
+        awaits_streams_ = is_patient;
+    }
+    update();
+}
+
+bool Worker::give(Context &context) {
+    const Envelope &message = *context.envelope();
+    Ptr<WorkerProcess> process;
+    Ref intake;
+    {
+        const std::lock_guard lock(mutex_);
+        process = phase_ == Phase::active && accepts() ? current_ : nullptr;
+        intake = process ? process->state().intake : nullptr;
+        phase_ = phase_ == Phase::dormant ? Phase::active : phase_;
+        holds_message_ = true;  // so that the process does not end meanwhile
+    }
+    if (intake && intake->is_cut_off()) {
+        process->disconnect();
+        intake = nullptr;
+    }
+    const bool is_taken = intake && !wait_if_full(*intake, message.payload().size()) && process->jobs().add(message);
+    if (is_taken && context.forward(*intake) != Code::OK) {
+        process->jobs().withdraw();  // it is a dead letter
+    }
+    if (process) {
+        process->jobs().read_reports();
+    }
+    {
+        const std::lock_guard lock(mutex_);
+        holds_message_ = !is_taken;
+        busy_at_ = clock_.mono();
+    }
+    update();
+    return is_taken;
+}
+
+// Returns true if the queue to the process cannot take a payload of this size yet.
+bool Worker::wait_if_full(ActorRef &intake, size_t bytes) {
+    auto *remote = dynamic_cast<RemoteRef *>(&intake);
+    if (!remote || !remote->is_full(bytes)) {
+        return false;
+    }
+    is_queue_full_.store(true);
+    patiently([&] {
+        remote->notify_writable(bytes, [self = shared_from_this()](Code) {
+            self->is_queue_full_.store(false);
+            self->update();
+        });
+    });
+    return true;
+}
+
+void Worker::update() {
+    for (bool again = true; std::exchange(again, false);) {
+        std::unique_lock lock(mutex_);
+        const Effects effects = patiently([&]() MOTET_REQUIRES(mutex_) { return decide(); });
+        const Ptr<Cell> proxy = proxy_;
+        const std::shared_ptr<const std::function<void()>> listener = listener_;
+        lock.unlock();
+        if (!proxy) {
+            return;
+        }
+        System &system = proxy->system();
+        for (const auto &[level, line] : effects.log) {
+            system.log().write(level, [&, &text = line] { return proxy->path() + ": " + text; });
+        }
+        if (effects.stop || !effects.fail.empty()) {
+            proxy->deliver_system(patiently([&] {
+                return new SystemMessage{.kind = effects.stop ? SystemKind::stop : SystemKind::fail,
+                                         .subject = {},
+                                         .code = effects.stop ? Code::OK : Code::FAILED,
+                                         .text = effects.fail};
+            }));
+        }
+        if (effects.resume) {
+            if (listener) {
+                (*listener)();
+            }
+            if (effects.has_held_message || proxy->backlog()->waiting() > 0) {
+                proxy->nudge();
+            }
+        }
+        if (effects.start) {
+            patiently([&] {
+                const Status started = system.extensions().find<WorkerProcesses>()->run(
+                    effects.start, *proxy, [self = shared_from_this()] { self->update(); });
+                again = !started.ok();
+                if (again) {
+                    effects.start->abandon("no worker process was started: " + std::string(code_text(started.code())));
+                }
+            });
+        }
+    }
+}
+
+Worker::Effects Worker::decide() {
+    Effects effects;
+    const Nanos now = clock_.mono();
+    remove_ended(effects, now);
+    if (phase_ == Phase::active && current_) {
+        recycle(effects, current_->state(), now);
+    }
+    publish(effects, now);
+    end_if_unneeded(effects, now);
+    if (phase_ == Phase::active && !current_ && former_.empty()) {
+        current_ = create(effects, now);
+    }
+    publish(effects, now);
+    return effects;
+}
+
+void Worker::remove_ended(Effects &effects, Nanos now) {
+    std::erase_if(former_, [&](const Ptr<WorkerProcess> &process) {
+        const WorkerProcess::State state = process->state();
+        if (state.ended && !state.failure.empty()) {
+            effects.log.emplace_back(LogLevel::warning, state.failure);
+        }
+        return state.ended;
+    });
+    if (successor_ && successor_->state().ended) {
+        effects.log.emplace_back(LogLevel::warning,
+                                 "the worker process is not recycled yet, because its successor has ended: " +
+                                     successor_->state().failure);
+        successor_ = nullptr;
+        recycle_at_ = now + kSuccessorPause;
+    }
+    if (!current_ || !current_->state().ended) {
+        return;
+    }
+    failure_ = std::exchange(current_, nullptr)->state().failure;
+    stop_all();
+    if (phase_ == Phase::active && !failure_.empty() && catching_up_at_ == 0) {
+        effects.fail = failure_;
+        phase_ = Phase::dormant;  // the proxy takes no message until its supervisor lets it continue
+        return;
+    }
+    if (!failure_.empty()) {
+        effects.log.emplace_back(LogLevel::warning, failure_);
+    }
+    phase_ = Phase::poisoned;
+}
+
+// The successor gets its first job when the worn process has finished its last one, so that jobs stay in order.
+void Worker::recycle(Effects &effects, const WorkerProcess::State &current, Nanos now) {
+    if (successor_ && successor_->state().intake && !holds_message_ && current_->jobs().unfinished() == 0) {
+        former_.push_back(current_);
+        current_ = std::exchange(successor_, nullptr);
+        retired_at_ = now;
+    } else if (!successor_ && former_.empty() && current.intake && !current.wear.empty() && now >= recycle_at_ &&
+               catching_up_at_ == 0) {
+        effects.log.emplace_back(LogLevel::info, "the worker process is recycled: " + current.wear);
+        successor_ = create(effects, now);
+    }
+    if (retired_at_ > 0 && !former_.empty() &&
+        (!former_[0]->jobs().has_open_asks() || now - retired_at_ > kLongestRetirement)) {
+        former_[0]->stop();
+        retired_at_ = 0;
+    }
+}
+
+void Worker::end_if_unneeded(Effects &effects, Nanos now) {
+    const bool runs = state() == State::running;
+    if (!runs || unfinished() > 0 || !former_.empty() ||
+        (settings_->idle_timeout > 0 && current_->jobs().has_open_asks())) {
+        busy_at_ = now;
+    }
+    if (phase_ == Phase::active && settings_->idle_timeout > 0 && now - busy_at_ >= settings_->idle_timeout) {
+        stop_all();
+        phase_ = Phase::dormant;
+    }
+    const bool is_too_late = catching_up_at_ > 0 && !is_available() &&
+                             (state() == State::failed || now - catching_up_at_ > settings_->stop_timeout);
+    if (phase_ == Phase::poisoned && (!current_ || current_->jobs().unfinished() == 0) &&
+        !(awaits_streams_ && open_streams() > 0)) {
+        stop_all();
+    }
+    if (proxy_ && (is_too_late || (phase_ == Phase::poisoned && !current_ && former_.empty()))) {
+        effects.stop = true;
+        phase_ = Phase::detached;
+    }
+}
+
+void Worker::publish(Effects &effects, Nanos now) {
+    const WorkerProcess::State current = current_ ? current_->state() : WorkerProcess::State();
+    const bool runs = current.intake && current.failing.empty();
+    if (runs || !current.failing.empty()) {
+        failure_ = current.failing;
+    }
+    const int64_t jobs = current_ ? current_->jobs().unfinished() : 0;
+    const int64_t streams = open_streams();
+    const int64_t most_streams =
+        settings_->max_streams > 0 && catching_up_at_ == 0 ? settings_->max_streams : INT64_MAX;
+    const bool has_space = current_ && jobs < capacity(current, now) && current_->jobs().streams().all < most_streams;
+    const bool accepting =
+        phase_ == Phase::dormant || (phase_ == Phase::active && runs && has_space && !is_queue_full_.load());
+    if (current_ && jobs + streams > 0 &&
+        !(accepting && settings_->is_plain)) {  // a pool compares the work of its routees
+        current_->watch_jobs();
+    }
+    const State next = runs                       ? State::running
+                       : !failure_.empty()        ? State::failed
+                       : phase_ == Phase::dormant ? State::dormant
+                                                  : State::starting;
+    const bool has_changed = state_.exchange(next) != next;
+    if (const bool accepted = accepts_.exchange(accepting); accepting && (!accepted || has_changed)) {
+        effects.resume = true;
+        effects.has_held_message |= std::exchange(holds_message_, false);  // it is taken again, or has expired
+    }
+    unfinished_.store(jobs + streams + (holds_message_ ? 1 : 0));
+}
+
+// Returns how many unfinished jobs the current process may have.
+int64_t Worker::capacity(const WorkerProcess::State &current, Nanos now) {
+    if (catching_up_at_ > 0 || (successor_ && successor_->state().intake)) {
+        return 1;
+    }
+    if (settings_->max_in_flight > 0) {
+        return std::max(settings_->max_in_flight, current.batch_size);
+    }
+    // With room for only one batch, the part that runs and the part that waits would each be half a batch.
+    const int64_t least = current.batch_size > 1 ? 2 * std::min<int64_t>(current.batch_size, INT32_MAX) : 1;
+    return std::max(least, settings_->is_plain ? pace_.update(now, current_->jobs().finished()) : 1);
+}
+
+// Returns the streams of all processes whose handlers have returned. An actor that is about to stop cuts its streams,
+// so they do not count then.
+int64_t Worker::open_streams() {
+    int64_t count = current_ ? current_->jobs().streams().producing : 0;
+    for (const Ptr<WorkerProcess> &process : former_) {
+        count += process->jobs().streams().producing;
+    }
+    return catching_up_at_ > 0 ? 0 : count;
+}
+
+Ptr<WorkerProcess> Worker::create(Effects &effects, Nanos now) {
+    const double chance = Random::keyed(proxy_->incarnation(), static_cast<uint64_t>(now)).unit();
+    effects.start = make_counted<WorkerProcess>(settings_, chance);
+    return effects.start;
+}
+
+void Worker::stop_all() {
+    former_.reserve(former_.size() + 2);
+    for (Ptr<WorkerProcess> *process : {&current_, &successor_}) {
+        if (*process) {
+            former_.push_back(std::exchange(*process, nullptr));
+        }
+    }
+    for (const Ptr<WorkerProcess> &process : former_) {
+        process->stop();
+    }
+    retired_at_ = 0;
+}
+
+}  // namespace motet

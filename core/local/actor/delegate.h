@@ -1,0 +1,40 @@
+// A Delegate runs the handlers of an actor outside of this system. The actor only passes its messages on, and they wait
+// in its mailbox until the delegate accepts them. Routers and the close of a system see the work through this
+// interface. Knows: how much work is unfinished. Must never know: where the work is done.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+
+namespace motet {
+
+// Any thread can call these functions. The const ones take no lock.
+class Delegate {
+  public:
+    enum class State : uint8_t {
+        running,
+        dormant,   // the next message starts it
+        starting,  // for the first time, or after it was dormant
+        failed,    // it has failed, and does not run again yet
+    };
+
+    virtual ~Delegate() = default;
+
+    virtual State state() const = 0;
+    bool is_available() const { return state() <= State::dormant; }
+
+    // Returns the number of messages that have left the mailbox, and whose handlers or streams have not ended.
+    virtual int64_t unfinished() const = 0;
+
+    // Returns whether the actor can pass on a message now.
+    virtual bool accepts() const = 0;
+
+    // Sets the function that is called, on any thread, after the delegate has begun to accept messages. Empty: none.
+    virtual void on_accepting(std::function<void()> listener) = 0;
+
+    // The actor will stop when it has caught up with its messages; see CatchUp. From now on, the delegate accepts a
+    // message only if none is unfinished. It stops the actor if it cannot run soon.
+    virtual void catch_up() = 0;
+};
+
+}  // namespace motet

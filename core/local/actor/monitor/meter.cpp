@@ -1,0 +1,173 @@
+#include "core/local/actor/monitor/meter.h"
+
+#include <endian.h>
+#include <unistd.h>
+
+#include <algorithm>
+
+#include "core/base/patience.h"
+#include "core/local/actor/cell.h"
+#include "core/local/actor/polled/polled_dispatcher.h"
+
+namespace motet {
+
+constinit thread_local Meters *Meters::current_owner_ __attribute__((tls_model("initial-exec"))) = nullptr;
+constinit thread_local Meter *Meters::current_ __attribute__((tls_model("initial-exec"))) = nullptr;
+
+static uint64_t messages_of(const Meter &meter, size_t groups) {
+    uint64_t sum = 0;
+    for (size_t i = 0; i < groups; ++i) {
+        sum += meter.rows[i].messages.load(std::memory_order_relaxed);
+    }
+    return sum;
+}
+
+void Meter::Waiting::set(uint64_t what) {
+    if (Meters::current_) {
+        Meters::current_->waits.store(what, std::memory_order_relaxed);
+    }
+}
+
+// Timing takes about 0.2 µs, so it happens once in 50 µs of handlers. The gap is random, because a program can repeat
+// a pattern of messages.
+uint64_t Meter::plan_next(Group group, Nanos duration) {
+    constexpr Nanos kBetween = 50 * kMicrosecond;
+    constexpr Nanos kLongestGap = 256;
+    const auto mean = static_cast<uint32_t>(std::clamp<Nanos>(kBetween / std::max<Nanos>(duration, 1), 1, kLongestGap));
+    random_ = random_ * 1664525 + 1013904223;
+    const auto gap = static_cast<uint16_t>(1 + (random_ >> 16) % (2 * mean - 1));
+    Row &row = rows[group];
+    row.next_timed.store(row.messages.load(std::memory_order_relaxed) + gap, std::memory_order_relaxed);
+    return std::max<uint64_t>(std::exchange(gaps_[group], gap), 1);
+}
+
+void Meter::describe(uint64_t of_step, std::string_view stack) {
+    constexpr size_t kLongestStack = 4096;
+    const std::lock_guard lock(owner_->mutex_);
+    if (of_step == seen_step_ && of_step == step.load(std::memory_order_relaxed)) {
+        stack_ = stack.substr(0, kLongestStack);
+        wants_stack.store(0, std::memory_order_relaxed);
+    }
+}
+
+void Meter::close() {
+    const Ptr<Meters> owner = std::move(owner_);
+    std::list<Meter> removed;  // freed after the lock is released
+    const std::lock_guard lock(owner->mutex_);
+    for (size_t i = 0; i < owner->of_closed_.size(); ++i) {
+        owner->of_closed_[i].messages += rows[i].messages.load(std::memory_order_relaxed);
+        owner->of_closed_[i].asks += rows[i].asks.load(std::memory_order_relaxed);
+    }
+    owner->has_closed_progress_ |= seen_step_ != 0 || messages_of(*this, rows.size()) != seen_messages_;
+    removed.splice(removed.end(), owner->meters_, position_);
+}
+
+Meters::Meters(bool is_simulated) : is_simulated_(is_simulated) { shared_ = &meters_.emplace_back(); }
+
+Meters::~Meters() = default;
+
+Meter &Meters::open(Ptr<PolledDispatcher> dispatcher) {
+    const std::lock_guard lock(mutex_);
+    Meter &meter = meters_.emplace_back();
+    meter.owner_ = Ptr<Meters>(this);
+    meter.position_ = std::prev(meters_.end());
+    meter.thread_id_ = dispatcher ? 0 : gettid();
+    if (!is_closed_) {
+        meter.dispatcher_ = dispatcher;
+    }
+    return meter;
+}
+
+Meter &Meters::open_for_this_thread() {
+    struct OwnMeter {
+        ~OwnMeter() { replace(nullptr, nullptr); }
+        void replace(Meters *owner, Meter *meter) {
+            current_owner_ = owner;
+            if (Meter *former = std::exchange(current_, meter)) {
+                former->close();
+            }
+        }
+    };
+    Meter *meter = shared_;
+    if (!is_simulated_ && if_memory_allows([&] { meter = &open({}); })) {
+        static thread_local OwnMeter own;
+        own.replace(this, meter);
+    }
+    return *meter;
+}
+
+void Meters::add_counts(std::vector<GroupReport> &groups) const {
+    const std::lock_guard lock(mutex_);
+    for (size_t i = 0; i < groups.size(); ++i) {
+        groups[i].messages += of_closed_[i].messages;
+        groups[i].asks += of_closed_[i].asks;
+    }
+    for (const Meter &meter : meters_) {
+        for (size_t i = 0; i < groups.size(); ++i) {
+            groups[i].messages += meter.rows[i].messages.load(std::memory_order_relaxed);
+            groups[i].asks += meter.rows[i].asks.load(std::memory_order_relaxed);
+        }
+    }
+}
+
+Meters::Running Meters::read(Meter &meter, uint64_t actor, Nanos age, Nanos stack_after) {
+    Running running{{}, meter.dispatcher_, actor, meter.seen_step_, meter.waits.load(), age, {}, meter.stack_};
+    TraceContext trace;
+    trace.trace_high = be64toh(meter.trace[0].load());
+    trace.trace_low = be64toh(meter.trace[1].load());
+    running.trace = trace.trace_high == 0 && trace.trace_low == 0 ? "" : trace_id_hex(trace);
+    if (meter.thread_id_ != 0) {
+        running.actor = Ptr<Cell>(reinterpret_cast<Cell *>(actor));  // see await_look()
+        running.stack = "thread " + std::to_string(meter.thread_id_) + "; `eu-stack -p " + std::to_string(getpid()) +
+                        "` prints its stack";
+    } else if (age >= stack_after && meter.stack_.empty()) {
+        meter.wants_stack.store(meter.seen_step_);
+    }
+    return running;
+}
+
+Meters::Look Meters::look(Nanos now, Nanos stack_after, size_t groups) {
+    Look found;
+    {
+        const std::lock_guard lock(mutex_);
+        found.has_progress = std::exchange(has_closed_progress_, false);
+        is_looking_.store(true);
+        (void)if_memory_allows([&]() MOTET_REQUIRES(mutex_) {
+            for (Meter &meter : meters_) {
+                const uint64_t actor = meter.actor.load();
+                const uint64_t step = actor == 0 ? 0 : meter.step.load();
+                const uint64_t messages = messages_of(meter, groups);
+                const uint64_t begun = messages - std::exchange(meter.seen_messages_, messages);
+                if (step != 0 && step == meter.seen_step_) {
+                    found.running.push_back(read(meter, actor, now - meter.seen_since_, stack_after));
+                    continue;
+                }
+                found.has_progress |= meter.seen_step_ != 0 || begun > (step == 0 ? 0 : 1);
+                meter.seen_step_ = step;
+                meter.seen_since_ = now;
+                meter.stack_.clear();
+                meter.wants_stack.store(0, std::memory_order_relaxed);
+            }
+        });
+        is_looking_.store(false);
+    }
+    for (Running &running : found.running) {
+        if (running.dispatcher) {
+            running.actor = running.dispatcher->find(running.number);
+        }
+    }
+    std::erase_if(found.running, [](const Running &running) { return !running.actor; });
+    std::stable_sort(found.running.begin(), found.running.end(),
+                     [](const Running &a, const Running &b) { return a.age > b.age; });
+    return found;
+}
+
+void Meters::close() {
+    const std::lock_guard lock(mutex_);  // the system still holds itself, so no dispatcher ends it here
+    is_closed_ = true;
+    for (Meter &meter : meters_) {
+        meter.dispatcher_ = nullptr;
+    }
+}
+
+}  // namespace motet

@@ -1,0 +1,338 @@
+#include "core/local/actor/monitor/monitor.h"
+
+#include <algorithm>
+#include <numeric>
+
+#include "core/base/segment.h"
+#include "core/local/actor/cell.h"
+#include "core/local/actor/monitor/diagnosis.h"
+#include "core/local/actor/path.h"
+#include "core/local/actor/polled/polled_dispatcher.h"
+#include "core/local/actor/system.h"
+
+namespace motet {
+
+namespace {
+
+constexpr Nanos kMonitorTick = kSecond;
+constexpr Nanos kTimeForStack = 2 * kMonitorTick;  // that a language gets
+
+Nanos p99_between(const GroupReport &before, const GroupReport &now) {
+    const auto sum = [](const auto &counts) { return std::accumulate(counts.begin(), counts.end(), uint64_t{0}); };
+    const uint64_t all = sum(now.durations) - sum(before.durations);
+    uint64_t below = 0;
+    for (size_t i = 0; all > 0 && i < kDurationBounds.size(); ++i) {
+        below += now.durations[i] - before.durations[i];
+        if (below >= all - all / 100) {
+            return kDurationBounds[i];
+        }
+    }
+    return all > 0 ? kDurationBounds.back() : 0;
+}
+
+template <typename Item> void keep_first(std::vector<Item> &items, size_t most) {
+    items.resize(std::min(items.size(), most));
+}
+
+}  // namespace
+
+ActorMonitor::ActorMonitor(System &system, bool is_simulated)
+    : system_(system), slow_after_(system.config().duration("actor.slow-handler-after")),
+      meters_(make_counted<Meters>(is_simulated)) {}
+
+ActorMonitor::~ActorMonitor() = default;
+
+void ActorMonitor::start() {
+    ticked_at_ = system_.clock().mono();
+    history_.emplace_back();
+    if (!system_.driver()) {
+        schedule();
+    }
+}
+
+void ActorMonitor::schedule() {
+    const auto run = [](RefCounted &system, int64_t, uint64_t) {
+        ActorMonitor &monitor = static_cast<System &>(system).monitor();
+        (void)if_memory_allows([&] { monitor.tick(); });
+        monitor.system_.log().summarize(monitor.system_.clock().mono());
+        monitor.schedule();
+    };
+    system_.timers().schedule(timer_, kMonitorTick, {run, Ptr<RefCounted>(&system_)});
+}
+
+void ActorMonitor::close() {
+    meters_->close();
+    top_actors_.close();
+    std::vector<Awaiting> awaiting;  // these are freed after the lock is released
+    std::vector<Source> sources;
+    const std::lock_guard lock(mutex_);
+    awaiting.swap(findings_.awaiting);
+    sources.swap(sources_);
+}
+
+// All actors below one of the engine, such as a router, belong to the group of that one.
+Place ActorMonitor::place_of_child(const Cell &parent, const ActorName &name, const Props &props) {
+    const Place above = parent.state().place();
+    Place place{above.group, props.is_metered || props.run_elsewhere(), false, props.has_entities};
+    const bool is_user_guardian = parent.parent() && !parent.parent()->parent() && parent.tree().name().is("user");
+    if (above.is_metered || is_user_guardian) {
+        place.group = groups_.below(above.group, name);
+    } else if (above.group == 0 && place.is_metered) {
+        place.group = groups_.named("/remote");
+    } else {
+        place.is_entity = above.is_entity || above.has_entities;
+    }
+    return place;
+}
+
+void ActorMonitor::note_start(const Cell &actor) {
+    if (const Place place = actor.state().place(); place.is_metered) {
+        groups_.count_start(place.group);
+    }
+}
+
+void ActorMonitor::note_stop(const Cell &actor) {
+    if (const Place place = actor.state().place(); place.is_metered) {
+        groups_.count_stop(place.group);
+        meters_->await_look();
+    }
+}
+
+void ActorMonitor::note_failure(const Cell &actor, std::string_view text) {
+    if (const Group group = actor.state().place().group; group != 0) {
+        groups_.count_failure(group);
+        (void)if_memory_allows([&] { faults_.add_failure(id_of(actor), text, system_.clock().now()); });
+    }
+}
+
+void ActorMonitor::note_lost(Code cause, const std::string &target, const std::string &type) {
+    const std::string own = system_.address().text() + "/";
+    const size_t begin = target.starts_with(own) ? own.size() - 1 : 0;
+    faults_.add_lost(cause, std::string_view(target).substr(begin), type, system_.clock().now());
+}
+
+void ActorMonitor::record(Meter &meter, Cell &actor, Nanos duration) {
+    const Group group = actor.state().place().group;
+    const uint64_t messages = meter.plan_next(group, duration);
+    groups_.record(group, duration, messages);
+    if (!system_.driver()) {
+        top_actors_.record(actor, duration, messages);
+    }
+}
+
+void ActorMonitor::add_source(Source source) {
+    const std::lock_guard lock(mutex_);
+    sources_.push_back(std::move(source));
+}
+
+ActorId ActorMonitor::id_of(const Cell &actor) {
+    const Place place = actor.state().place();
+    const Cell *entity = &actor;  // it can be a router, whose routees have its key
+    while (entity->parent() && entity->parent()->state().place().is_entity) {
+        entity = entity->parent();
+    }
+    return {actor.tree().local_path(), place.group == 0 ? "" : actor.system().monitor().groups_.name(place.group),
+            place.is_entity ? unescape_name(entity->name()) : ""};
+}
+
+std::vector<GroupReport> ActorMonitor::count_groups() const {
+    std::vector<GroupReport> groups = groups_.report();
+    meters_->add_counts(groups);
+    return groups;
+}
+
+void ActorMonitor::add_rates(MonitorReport &report) {
+    constexpr size_t kTicksOfRate = 3;
+    report.groups = count_groups();
+    history_.push_back({time_, report.groups, faults_.lost()});
+    if (history_.size() > kTicksOfRate + 1) {
+        history_.pop_front();
+    }
+    Totals &before = history_.front();
+    before.groups.resize(report.groups.size());
+    const auto rate = [&](uint64_t count) {
+        return static_cast<double>(count) * kSecond / static_cast<double>(time_ - before.time);
+    };
+    for (size_t i = 0; i < report.groups.size(); ++i) {
+        GroupReport &group = report.groups[i];
+        group.message_rate = rate(group.messages - before.groups[i].messages);
+        group.failure_rate = rate(group.failures - before.groups[i].failures);
+        group.p99 = p99_between(before.groups[i], group);
+    }
+    report.lost_rate = rate(history_.back().lost - before.lost);
+}
+
+void ActorMonitor::add_handlers(const Meters::Look &look, Findings &findings) {
+    constexpr size_t kMostOfKind = 50;  // that block, and that await
+    constexpr size_t kMostAwaiting = 1000;
+    std::array<size_t, 2> listed = {};
+    for (const Meters::Running &running : look.running) {
+        const bool waits = running.waits != 0;
+        const std::string dispatcher =
+            running.dispatcher ? "polled" : system_.dispatchers().name_of(running.actor->dispatcher());
+        if (!waits && dispatcher != "blocking" && dispatcher != "pinned") {
+            findings.hang_time = std::max(findings.hang_time, std::min(running.age, time_ - progress_at_));
+        }
+        if (waits && running.waits != Meter::kWaiting && findings.awaiting.size() < kMostAwaiting) {
+            findings.awaiting.push_back({running.actor, running.dispatcher, running.waits, running.age});
+        }
+        GroupReport &group = findings.report.groups[running.actor->state().place().group];
+        group.oldest_handler = std::max(group.oldest_handler, running.age);
+        if (++listed[waits] <= kMostOfKind) {
+            const char *type = system_.types().name(static_cast<TypeId>(running.step));
+            findings.report.handlers.push_back({id_of(*running.actor), type ? type : "a message", running.trace,
+                                                dispatcher, running.age, top_actors_.waiting(*running.actor), waits,
+                                                running.stack});
+        }
+    }
+}
+
+void ActorMonitor::add_actors(const Meters::Look &look, Nanos elapsed, MonitorReport &report) {
+    constexpr size_t kMostActors = 20;
+    std::vector<TopActors::Entry> entries = top_actors_.take(elapsed);
+    const auto count_waiting = [&report](const Cell &actor, int64_t waiting) {
+        if (const Group number = actor.state().place().group; number < report.groups.size()) {
+            report.groups[number].waiting += waiting;
+            report.groups[number].longest = std::max(report.groups[number].longest, waiting);
+        }
+    };
+    for (const TopActors::Entry &entry : entries) {
+        count_waiting(*entry.actor, entry.waiting);
+    }
+    for (const Meters::Running &running : look.running) {
+        const auto is_counted = [&running](const TopActors::Entry &entry) {
+            return entry.actor.get() == running.actor.get() && entry.waiting > 0;
+        };
+        if (std::none_of(entries.begin(), entries.end(), is_counted)) {
+            count_waiting(*running.actor, top_actors_.waiting(*running.actor));
+        }
+    }
+    // The first half has the longest backlogs, and the second the busiest of the others.
+    std::sort(entries.begin(), entries.end(),
+              [](const auto &a, const auto &b) { return std::pair(a.waiting, a.busy) > std::pair(b.waiting, b.busy); });
+    std::sort(entries.begin() + static_cast<ptrdiff_t>(std::min(entries.size(), kMostActors / 2)), entries.end(),
+              [](const auto &a, const auto &b) { return a.busy > b.busy; });
+    keep_first(entries, kMostActors);
+    for (const TopActors::Entry &entry : entries) {
+        report.actors.push_back(
+            {id_of(*entry.actor), entry.waiting, entry.message_rate, std::min(entry.busy, 1.0), entry.backlog_age});
+    }
+}
+
+void ActorMonitor::log_slow_handlers(const std::vector<HandlerReport> &handlers) {
+    constexpr int64_t kLinesOfGroup = 5;  // in a minute
+    std::map<std::string, HandlerReport> slow;
+    for (const HandlerReport &handler : handlers) {
+        const auto before = logged_.find(handler.id.path);
+        if (before != logged_.end() && before->second.age < handler.age) {
+            slow[handler.id.path] = handler;
+            logged_.erase(before);
+        } else if (handler.age >= slow_after_ &&
+                   (!handler.stack.empty() || handler.age >= slow_after_ + kTimeForStack)) {
+            const std::string kind = (handler.waits ? "waiting handlers of " : "slow handlers of ") + handler.id.group;
+            if (const auto more = system_.log().admit(kind, system_.clock().mono(), kLinesOfGroup)) {
+                system_.log().warning("slow handler: " + handler.id.text() + " " + describe_handler(handler) +
+                                      (handler.trace.empty() ? "" : ", in trace " + handler.trace) + *more +
+                                      (handler.stack.empty() ? "" : "\n" + handler.stack));
+                slow[handler.id.path] = handler;
+            }
+        }
+    }
+    for (const auto &[path, handler] : logged_) {
+        system_.log().info("the slow handler of " + handler.id.text() + " for " + handler.type + " has ended after " +
+                           std::to_string(handler.age / kSecond) + " s or more");
+    }
+    logged_ = std::move(slow);
+}
+
+void ActorMonitor::tick() {
+    constexpr Nanos kLeastPause = 2 * kSecond;
+    constexpr Nanos kPauseIsShown = 30 * kSecond;
+    constexpr Nanos kSegmentsStayFree = 10 * kSecond;
+    const Nanos now = system_.clock().mono();
+    const Nanos elapsed = std::max<Nanos>(now - std::exchange(ticked_at_, now), 1);
+    const Nanos pause = elapsed - kMonitorTick >= kLeastPause ? elapsed - kMonitorTick : 0;
+    time_ += elapsed - pause;
+    if (pause > 0) {
+        paused_ += last_pause_ = pause;
+        last_pause_at_ = now;
+    }
+
+    release_free_segments(kSegmentsStayFree);
+
+    const Meters::Look look =
+        meters_->look(time_, slow_after_ > 0 ? slow_after_ - kTimeForStack : INT64_MAX, groups_.size());
+    progress_at_ = look.has_progress ? time_ : progress_at_;
+    Findings findings;
+    MonitorReport &report = findings.report;
+    report.paused = paused_;
+    add_rates(report);
+    add_handlers(look, findings);
+    add_actors(look, elapsed, report);
+    diagnose(report, slow_after_);
+    faults_.report(now, report);
+    if (last_pause_ > 0 && now - last_pause_at_ < kPauseIsShown) {
+        report.problems.push_back({"paused",
+                                   "the process has not run for " + std::to_string(last_pause_ / kSecond) + " s",
+                                   {},
+                                   now - last_pause_at_});
+    }
+    std::vector<Source> sources;
+    {
+        const std::lock_guard lock(mutex_);
+        sources = sources_;
+        findings_.awaiting.swap(findings.awaiting);
+    }
+    for (const Source &source : sources) {
+        source(report.problems);
+    }
+    if (slow_after_ > 0) {
+        log_slow_handlers(report.handlers);
+    }
+    const std::lock_guard lock(mutex_);
+    findings_.report = std::move(report);
+    findings_.hang_time = findings.hang_time;
+}
+
+MonitorReport ActorMonitor::report() const {
+    std::vector<GroupReport> groups = count_groups();
+    const std::lock_guard lock(mutex_);
+    MonitorReport report = findings_.report;
+    for (size_t i = 0; i < std::min(groups.size(), report.groups.size()); ++i) {
+        const GroupReport &seen = report.groups[i];
+        groups[i].waiting = seen.waiting;
+        groups[i].longest = seen.longest;
+        groups[i].oldest_handler = seen.oldest_handler;
+        groups[i].message_rate = seen.message_rate;
+        groups[i].failure_rate = seen.failure_rate;
+        groups[i].p99 = seen.p99;
+    }
+    report.groups.assign(groups.begin() + 1, groups.end());  // the first stands for no group
+    return report;
+}
+
+std::vector<ActorMonitor::Awaiting> ActorMonitor::awaiting() const {
+    const std::lock_guard lock(mutex_);
+    return findings_.awaiting;
+}
+
+Nanos ActorMonitor::hang_time() const {
+    const std::lock_guard lock(mutex_);
+    return findings_.hang_time;
+}
+
+std::string ActorMonitor::describe(const Cell &actor) const {
+    const std::string path = actor.tree().local_path();
+    const int64_t waiting = top_actors_.waiting(actor);
+    const std::lock_guard lock(mutex_);
+    for (const HandlerReport &seen : findings_.report.handlers) {
+        if (seen.id.path == path) {
+            HandlerReport handler = seen;
+            handler.waiting = waiting;
+            return describe_handler(handler);
+        }
+    }
+    return waiting > 1 ? "has " + std::to_string(waiting) + " messages that wait" : "";
+}
+
+}  // namespace motet

@@ -1,0 +1,102 @@
+// What the ActorMonitor of a system has seen, as plain values.
+// Knows: numbers and texts. Must never know: actors, or how the values are shown.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "core/base/clock.h"
+#include "core/base/status.h"
+
+namespace motet {
+
+// The upper bounds of the buckets for the time of handlers: 10 µs to 100 s. They must never change, because a query
+// adds the buckets of all versions.
+constexpr std::array<Nanos, 15> kDurationBounds = {
+    10'000,      30'000,      100'000,       300'000,       1'000'000,      3'000'000,      10'000'000,     30'000'000,
+    100'000'000, 300'000'000, 1'000'000'000, 3'000'000'000, 10'000'000'000, 30'000'000'000, 100'000'000'000};
+
+// The actors of a program that have the same place in the tree, such as all entities of "/user/accounts".
+struct GroupReport {
+    std::string name;
+    int64_t actors = 0;
+    uint64_t started = 0;  // this and the following counters: since the start of the system
+    uint64_t messages = 0;
+    uint64_t asks = 0;  // the messages among them that wait for a reply
+    uint64_t failures = 0;
+    std::array<uint64_t, kDurationBounds.size() + 1> durations = {};  // estimated from samples; not cumulative
+    Nanos busy = 0;                                                   // their sum
+    int64_t waiting = 0;       // messages for its actors that are slow or have a backlog
+    int64_t longest = 0;       // the most for one of them
+    Nanos oldest_handler = 0;  // the age of its oldest handler that runs, in whole seconds
+    double message_rate = 0;   // this and the next: a second, over the last seconds
+    double failure_rate = 0;
+    Nanos p99 = 0;  // the bound of the bucket with that quantile, over the last seconds
+};
+
+// Names an actor.
+struct ActorId {
+    std::string path;   // without the address
+    std::string group;  // the name of its group
+    std::string key;    // of an entity; else empty
+
+    // Returns "/user/accounts key c17" for an entity, and the path for others.
+    std::string text() const { return key.empty() ? path : group + " key " + key; }
+};
+
+// An actor that is among the busiest, or has a backlog.
+struct ActorReport {
+    ActorId id;
+    int64_t waiting = 0;
+    double message_rate = 0;  // a second
+    double busy = 0;          // the share of the time in which it has handled messages: 0 to 1
+    Nanos backlog_age = 0;
+};
+
+// A handler that has run for a second or more.
+struct HandlerReport {
+    ActorId id;
+    std::string type;   // of its message
+    std::string trace;  // the id in hexadecimal; empty: none
+    std::string dispatcher;
+    Nanos age = 0;
+    int64_t waiting = 0;  // messages behind it
+    bool waits = false;   // in a call of Motet, so it blocks no thread of the node
+    std::string stack;    // empty until it is slow, or if its runtime gives none
+};
+
+// Dead letters with the same cause, target and type.
+struct LostReport {
+    Code cause = Code::OK;
+    std::string target;
+    std::string type;
+    uint64_t count = 0;
+    int64_t first_ms = 0;  // since 1970
+    int64_t last_ms = 0;
+};
+
+// Something that an operator should look at.
+struct Problem {
+    std::string kind;  // one word, such as "stuck"; docs/console.md lists them
+    std::string text;  // one sentence, without the node
+    ActorId actor = {};
+    Nanos age = 0;
+    std::string type = {};
+    std::string trace = {};
+    std::string stack = {};
+};
+
+// Each list is bounded.
+struct MonitorReport {
+    std::vector<GroupReport> groups;
+    std::vector<ActorReport> actors;
+    std::vector<HandlerReport> handlers;  // the oldest first
+    std::vector<LostReport> lost;         // the latest first
+    std::vector<Problem> problems;
+    Nanos paused = 0;      // the time in which the process has not run, since the start of the system
+    double lost_rate = 0;  // dead letters a second
+};
+
+}  // namespace motet

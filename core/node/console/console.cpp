@@ -1,0 +1,235 @@
+#include "core/node/console/console.h"
+
+#include <algorithm>
+
+#include "core/base/process_usage.h"
+#include "core/local/actor/context.h"
+#include "core/local/actor/path.h"
+
+namespace motet {
+
+namespace {
+
+constexpr Nanos kPartIsFresh = 900 * kMillisecond;  // a little less than the interval of a reader
+constexpr Nanos kAnswerTime = kSecond;
+constexpr Nanos kReadersPause = 3 * kSecond;
+
+// A program can also block its dispatcher outside of all handlers, for example the event loop of Python.
+void find_stalled_dispatchers(System &system, MonitorReport &report) {
+    const Nanos longest = system.config().duration("actor.slow-handler-after");
+    for (const auto &[name, age] : system.dispatchers().stall_times(system.clock().mono())) {
+        const auto blocks_it = [&dispatcher = name](const HandlerReport &handler) {
+            return handler.dispatcher == dispatcher && !handler.waits;
+        };
+        if (longest > 0 && age >= longest && name != "blocking" && name != "pinned" &&
+            std::none_of(report.handlers.begin(), report.handlers.end(), blocks_it)) {
+            report.problems.push_back({"stuck",
+                                       "dispatcher \"" + name + "\" has work and has finished none for " +
+                                           std::to_string(age / kSecond) + " s, though no handler blocks it",
+                                       {},
+                                       age});
+        }
+    }
+}
+
+}  // namespace
+
+class Console::Actor final : public Behavior {
+  public:
+    explicit Actor(Ptr<Console> console) : console_(std::move(console)) {}
+    Code receive(Context &context, const Envelope &envelope) override { return console_->receive(context, envelope); }
+
+  private:
+    const Ptr<Console> console_;
+};
+
+Console::Console(System &system, Ptr<Cluster> cluster, const Health &health)
+    : system_(system), started_at_(system.clock().mono()), health_(&health), own_at_(started_at_),
+      processor_time_(process_usage().cpu), cluster_(std::move(cluster)) {}
+
+// A simulated node shows only itself.
+Result<Ptr<Console>> Console::open(System &system, Ptr<Cluster> cluster, const Health &health) {
+    const auto console = Ptr<Console>::adopt(new Console(system, system.driver() ? nullptr : cluster, health));
+    system.extensions().add(console);
+    if (!cluster || system.driver()) {
+        return console;
+    }
+    auto props = make_counted<Props>();
+    props->dispatcher = "internal";
+    props->mailbox_capacity = 10'000;  // whatever the program has configured for its actors
+    props->supervision.directive = Directive::resume;
+    props->make_behavior = [console](Context &) -> Result<std::unique_ptr<Behavior>> {
+        return std::unique_ptr<Behavior>(new Actor(console));
+    };
+    Result<Ptr<Cell>> actor = system.spawn(*system.guardians().system(), Ptr<const Props>(props), "console");
+    if (!actor.ok()) {
+        return std::move(actor.status());
+    }
+    const std::lock_guard lock(console->mutex_);
+    console->actor_ = std::move(actor.value());
+    return console;
+}
+
+void Console::close(Nanos) {
+    {
+        const std::lock_guard lock(own_mutex_);
+        health_ = nullptr;
+    }
+    Ptr<Cluster> cluster;  // both are released after the lock
+    Ref actor;
+    const std::lock_guard lock(mutex_);
+    std::swap(cluster, cluster_);
+    std::swap(actor, actor_);
+}
+
+Code Console::receive(Context &context, const Envelope &envelope) {
+    if (envelope.type() == types::console_question && envelope.sender()) {
+        const std::string part = own_part();
+        (void)context.reply(types::console_answer, {reinterpret_cast<const uint8_t *>(part.data()), part.size()});
+        return Code::OK;
+    }
+    if (envelope.type() != types::console_answer || !envelope.sender()) {
+        return Code::UNHANDLED;
+    }
+    const std::optional<Address> node = node_in(envelope.sender()->path());
+    const Bytes payload = envelope.payload();
+    std::optional<std::string> part =
+        console::check_part({reinterpret_cast<const char *>(payload.data()), payload.size()});
+    const std::lock_guard lock(mutex_);
+    if (const auto asked = node && part ? answers_.find(*node) : answers_.end(); asked != answers_.end()) {
+        asked->second = {std::move(*part)};
+        answered_.notify_all();
+    }
+    return Code::OK;
+}
+
+console::NodeReport Console::report_own_node() {
+    const Now now = system_.clock().now();
+    const ProcessUsage usage = process_usage();
+    console::NodeReport report{.language = system_.config().text("system.language"),
+                               .time_ms = now.wall / kMillisecond,
+                               .uptime = now.mono - started_at_,
+                               .cpu =
+                                   static_cast<double>(usage.cpu - std::exchange(processor_time_, usage.cpu)) /
+                                   static_cast<double>(std::max<Nanos>(now.mono - std::exchange(own_at_, now.mono), 1)),
+                               .memory = static_cast<int64_t>(usage.memory),
+                               .actors = system_.monitor().report(),
+                               .partitions = partition_reports(system_),
+                               .events = system_.log().recent()};
+    std::vector<Problem> &problems = report.actors.problems;
+    find_stalled_dispatchers(system_, report.actors);
+    for (const PartitionsReport &partitions : report.partitions) {
+        if (!partitions.problem.empty()) {
+            problems.push_back(
+                {"partition", partitions.problem, {partitions.group, partitions.group, {}}, partitions.longest_wait});
+        }
+    }
+    if (const Status ready = health_->ready(); !ready.ok()) {
+        problems.push_back({"unready", "it gets no work: " + ready.message()});
+    }
+    return report;
+}
+
+// Returns an empty text after close().
+std::string Console::own_part() {
+    constexpr size_t kEnvelope = 1024;  // bytes beside the payload
+    const std::lock_guard lock(own_mutex_);
+    if (!health_) {
+        return {};
+    }
+    if (own_part_.empty() || system_.clock().mono() - own_at_ >= kPartIsFresh) {
+        const auto largest = static_cast<size_t>(system_.config().size("remote.max-message-size"));
+        own_part_ = console::encode_part(report_own_node(),
+                                         std::min(console::kLargestPart, std::max(largest, 2 * kEnvelope) - kEnvelope));
+    }
+    return own_part_;
+}
+
+// A reader that comes often gets the answers to its previous questions, and never waits.
+void Console::ask_members(const ClusterSnapshot &state, const Ref &sender) {
+    const Nanos now = system_.clock().mono();
+    std::vector<Address> asked;
+    std::unique_lock lock(mutex_);
+    if (asked_at_ == 0 || now - asked_at_ >= kPartIsFresh) {
+        const bool is_after_pause = asked_at_ == 0 || now - asked_at_ >= kReadersPause;
+        first_answers_by_ = is_after_pause ? now + kAnswerTime : first_answers_by_;
+        asked_at_ = now;
+        std::erase_if(answers_, [&state](const auto &each) { return !state.find(each.first); });
+        for (const Member &member : state.members) {
+            if (member.node != state.self && member.status < MemberStatus::exiting) {
+                Answer &answer = answers_[member.node.address];
+                answer.asked_at = answer.asked_at == 0 || is_after_pause ? now : answer.asked_at;
+                if (!state.unreachable.contains(member.uid())) {
+                    asked.push_back(member.node.address);
+                }
+            }
+        }
+    }
+    lock.unlock();
+    for (const Address &address : asked) {
+        if (const Result<Ref> there = system_.resolve(address.text() + "/system/console"); there.ok()) {
+            (void)there.value()->tell(types::console_question, {}, sender.get(), {});
+        }
+    }
+    lock.lock();
+    const auto has_answered = [this](const Address &address) MOTET_REQUIRES(mutex_) {
+        const auto found = answers_.find(address);
+        return found == answers_.end() || found->second.asked_at == 0;
+    };
+    const Nanos patience = first_answers_by_ - system_.clock().mono();
+    if (patience > 0 && answered_.wait_for(lock, std::chrono::nanoseconds(patience), [&]() MOTET_REQUIRES(mutex_) {
+            return std::all_of(state.members.begin(), state.members.end(),
+                               [&](const Member &member) MOTET_REQUIRES(mutex_) {
+                                   return state.unreachable.contains(member.uid()) || has_answered(member.node.address);
+                               });
+        })) {
+        first_answers_by_ = 0;
+    }
+}
+
+std::vector<console::MemberPart> Console::member_parts(const ClusterSnapshot &state) {
+    const Nanos now = system_.clock().mono();
+    std::vector<console::MemberPart> parts;
+    const std::lock_guard lock(mutex_);
+    for (const Member &member : state.members) {
+        const Address &address = member.node.address;
+        console::MemberPart &part = parts.emplace_back(
+            console::MemberPart{address.text(), status_name(member.status), member.version, member.roles,
+                                !state.unreachable.contains(member.uid()), state.leader == address});
+        if (const auto answer = answers_.find(address); answer != answers_.end()) {
+            const Nanos silence = answer->second.asked_at == 0 ? 0 : now - answer->second.asked_at;
+            part.silence = silence >= kAnswerTime && member.status < MemberStatus::exiting ? silence : 0;
+            part.part = answer->second.part;
+        }
+    }
+    return parts;
+}
+
+Result<std::string> Console::snapshot(std::string_view key) {
+    Ptr<Cluster> cluster;
+    Ref actor;
+    {
+        const std::lock_guard lock(mutex_);
+        cluster = cluster_;
+        actor = actor_;
+    }
+    std::vector<console::MemberPart> parts;
+    if (cluster) {
+        const ClusterSnapshot state = cluster->snapshot();
+        ask_members(state, actor);
+        parts = member_parts(state);
+    }
+    const std::string address = system_.address().text();
+    auto own =
+        std::find_if(parts.begin(), parts.end(), [&address](const auto &each) { return each.address == address; });
+    if (own == parts.end()) {
+        own = parts.insert(own, {address, "alone"});
+    }
+    own->part = own_part();
+    if (own->part.empty()) {
+        return Status(Code::CLOSED, "system \"" + system_.name() + "\" is closed");
+    }
+    return console::encode_snapshot(system_.name(), address, system_.clock().now().wall / kMillisecond, parts, key);
+}
+
+}  // namespace motet

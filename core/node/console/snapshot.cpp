@@ -1,0 +1,242 @@
+#include "core/node/console/snapshot.h"
+
+#include <algorithm>
+#include <cmath>
+#include <map>
+#include <nlohmann/json.hpp>
+
+#include "core/base/hash.h"
+
+namespace motet::console {
+
+namespace {
+
+using Json = nlohmann::json;
+
+constexpr size_t kLongestList = 101;
+constexpr size_t kLongestText = 4096;
+
+// The fields of a part, each with a value of its type.
+const Json &part_shape() {
+    static const Json *const kShape = new Json(Json::parse(R"({
+        "language": "", "time_ms": 0, "uptime": 0, "cpu": 0, "memory": 0, "paused": 0, "lost_rate": 0,
+        "problems": [{"kind": "", "text": "", "actor": "", "group": "", "key": "", "age": 0, "type": "", "trace": "",
+                      "stack": ""}],
+        "groups": [{"name": "", "actors": 0, "messages": 0, "rate": 0, "failures": 0, "failure_rate": 0, "waiting": 0,
+                    "oldest_handler": 0, "p99": 0}],
+        "actors": [{"actor": "", "group": "", "key": "", "waiting": 0, "rate": 0, "busy": 0}],
+        "handlers": [{"actor": "", "group": "", "key": "", "type": "", "trace": "", "age": 0, "waiting": 0,
+                      "waits": false}],
+        "partitions": [{"group": "", "count": 0, "here": [0]}],
+        "lost": [{"cause": "", "target": "", "type": "", "count": 0, "first_ms": 0, "last_ms": 0}],
+        "events": [{"time_ms": 0, "level": "", "text": ""}]})"));  // never freed: threads can outlive main()
+    return *kShape;
+}
+
+// Returns a value with exactly the fields and types of a shape. It follows the shape, so its depth is bounded.
+Json conform(const Json &value, const Json &shape, size_t longest_list) {
+    if (shape.is_object()) {
+        Json object;
+        for (const auto &[name, field] : shape.items()) {
+            const auto found = value.find(name);
+            object[name] =
+                found == value.end() ? conform({}, field, longest_list) : conform(*found, field, longest_list);
+        }
+        return object;
+    }
+    if (shape.is_array()) {
+        const size_t most = shape[0].is_object() || longest_list == 0 ? longest_list : SIZE_MAX;
+        Json array = Json::array();
+        for (size_t i = 0; value.is_array() && i < std::min(value.size(), most); ++i) {
+            array.push_back(conform(value[i], shape[0], longest_list));
+        }
+        return array;
+    }
+    if (shape.is_string()) {
+        return value.is_string() ? Json(value.get_ref<const std::string &>().substr(0, kLongestText)) : shape;
+    }
+    return (shape.is_number() ? value.is_number() : value.is_boolean()) ? value : shape;
+}
+
+std::string text_of(const Json &value) { return value.dump(-1, ' ', false, Json::error_handler_t::replace); }
+
+std::string fit(const Json &part, size_t largest) {
+    for (size_t longest_list = kLongestList;; longest_list = longest_list * 2 / 3) {
+        if (std::string text = text_of(conform(part, part_shape(), longest_list));
+            text.size() <= largest || longest_list == 0) {
+            return text;
+        }
+    }
+}
+
+// Orders problems, the most serious kind first, and keeps so many.
+void keep_most_serious(std::vector<Json> &problems, size_t most) {
+    constexpr std::array<std::string_view, 12> kKinds = {"unreachable", "silent", "cycle",    "stuck",
+                                                         "partition",   "full",   "failures", "hot",
+                                                         "backlog",     "lost",   "paused",   "unready"};
+    const auto rank = [&kKinds](const Json &problem) {
+        return std::find(kKinds.begin(), kKinds.end(), problem["kind"].get_ref<const std::string &>());
+    };
+    std::stable_sort(problems.begin(), problems.end(),
+                     [&rank](const Json &a, const Json &b) { return rank(a) < rank(b); });
+    problems.resize(std::min(problems.size(), most));
+}
+
+double rounded(double number) { return std::round(number * 1000) / 1000; }
+double in_seconds(Nanos time) { return static_cast<double>(time / kMicrosecond) / 1e6; }
+
+Json about(const ActorId &id, Json fields) {
+    fields.update({{"actor", id.path}, {"group", id.group}, {"key", id.key}});
+    return fields;
+}
+
+Json to_json(const Problem &problem) {
+    return about(problem.actor, {{"kind", problem.kind},
+                                 {"text", problem.text},
+                                 {"age", problem.age / kSecond},
+                                 {"type", problem.type},
+                                 {"trace", problem.trace},
+                                 {"stack", problem.stack}});
+}
+
+void add_actors(const MonitorReport &report, Json &part) {
+    constexpr size_t kMostOfNode = 20;
+    std::vector<Json> problems;
+    for (const Problem &problem : report.problems) {
+        problems.push_back(to_json(problem));
+    }
+    keep_most_serious(problems, kMostOfNode);
+    part["problems"] = std::move(problems);
+    for (const GroupReport &group : report.groups) {
+        part["groups"].push_back({{"name", group.name},
+                                  {"actors", group.actors},
+                                  {"messages", group.messages},
+                                  {"rate", rounded(group.message_rate)},
+                                  {"failures", group.failures},
+                                  {"failure_rate", rounded(group.failure_rate)},
+                                  {"waiting", group.waiting},
+                                  {"oldest_handler", group.oldest_handler / kSecond},
+                                  {"p99", in_seconds(group.p99)}});
+    }
+    for (const ActorReport &actor : report.actors) {
+        part["actors"].push_back(
+            about(actor.id,
+                  {{"waiting", actor.waiting}, {"rate", rounded(actor.message_rate)}, {"busy", rounded(actor.busy)}}));
+    }
+    for (const HandlerReport &handler : report.handlers) {
+        part["handlers"].push_back(about(handler.id, {{"type", handler.type},
+                                                      {"trace", handler.trace},
+                                                      {"age", handler.age / kSecond},
+                                                      {"waiting", handler.waiting},
+                                                      {"waits", handler.waits}}));
+    }
+    for (const LostReport &lost : report.lost) {
+        part["lost"].push_back({{"cause", code_name(lost.cause)},
+                                {"target", lost.target},
+                                {"type", lost.type},
+                                {"count", lost.count},
+                                {"first_ms", lost.first_ms},
+                                {"last_ms", lost.last_ms}});
+    }
+}
+
+// The problems in the last part of a member that does not answer may have ended.
+std::vector<Json> problems_of(const MemberPart &member, const Json &part) {
+    if (!member.is_reachable) {
+        return {to_json({"unreachable",
+                         "the member is unreachable: it has crashed, is paused, or is cut off",
+                         {},
+                         member.silence})};
+    }
+    if (member.silence > 0) {
+        return {to_json({"silent", "the member is reachable, but does not answer the console", {}, member.silence})};
+    }
+    return part.value("problems", std::vector<Json>());
+}
+
+void add_places(const Json &part, const MemberPart &member, std::string_view key, std::map<std::string, Json> &places) {
+    for (const Json &each : part.value("partitions", Json::array())) {
+        if (!each["count"].is_number_unsigned() || each["count"] == 0) {
+            continue;
+        }
+        const uint64_t number = stable_hash(key) % each["count"].get<uint64_t>();
+        const bool is_here = std::count(each["here"].begin(), each["here"].end(), Json(number)) > 0;
+        if (Json &place = places[each["group"]]; place.is_null() || (is_here && member.silence == 0)) {
+            place = {
+                {"group", each["group"]}, {"key", key}, {"partition", number}, {"node", is_here ? member.address : ""}};
+        }
+    }
+}
+
+}  // namespace
+
+std::string encode_part(const NodeReport &report, size_t largest) {
+    constexpr std::array kLevels = {"debug", "info", "warning", "error"};
+    Json part = {{"language", report.language},
+                 {"time_ms", report.time_ms},
+                 {"uptime", report.uptime / kSecond},
+                 {"cpu", rounded(report.cpu)},
+                 {"memory", report.memory},
+                 {"paused", in_seconds(report.actors.paused)},
+                 {"lost_rate", rounded(report.actors.lost_rate)}};
+    add_actors(report.actors, part);
+    for (const PartitionsReport &each : report.partitions) {
+        part["partitions"].push_back({{"group", each.group}, {"count", each.count}, {"here", each.here}});
+    }
+    for (auto line = report.events.rbegin(); line != report.events.rend(); ++line) {
+        part["events"].push_back({{"time_ms", line->time / kMillisecond},
+                                  {"level", kLevels.at(static_cast<size_t>(line->level))},
+                                  {"text", line->text}});
+    }
+    return fit(part, largest);
+}
+
+std::optional<std::string> check_part(std::string_view received) {
+    const Json part = received.size() <= kLargestPart ? Json::parse(received, nullptr, false) : Json();
+    return part.is_object() ? std::optional(fit(part, kLargestPart)) : std::nullopt;
+}
+
+std::string encode_snapshot(const std::string &system, const std::string &own_address, int64_t time_ms,
+                            const std::vector<MemberPart> &members, std::string_view key) {
+    constexpr size_t kMostProblems = 100;
+    constexpr size_t kMostDetails = size_t{4} * 1024 * 1024;  // bytes; further members have only their numbers
+    std::string nodes;                                        // as text, which takes far less memory
+    std::vector<Json> problems;
+    std::map<std::string, Json> places;
+    for (const MemberPart &member : members) {
+        Json node = member.part.empty() ? Json::object() : Json::parse(member.part);
+        for (Json &problem : problems_of(member, node)) {
+            problem["node"] = member.address;
+            problems.push_back(std::move(problem));
+        }
+        keep_most_serious(problems, kMostProblems);
+        if (!key.empty()) {
+            add_places(node, member, key, places);
+        }
+        if (nodes.size() > kMostDetails && !member.part.empty()) {
+            node = conform(node, part_shape(), 0);
+        }
+        node.erase("problems");
+        node.update({{"address", member.address},
+                     {"status", member.status},
+                     {"version", member.version},
+                     {"roles", member.roles},
+                     {"reachable", member.is_reachable},
+                     {"leader", member.is_leader},
+                     {"silent", member.silence > 0 || !member.is_reachable}});
+        nodes += (nodes.empty() ? "" : ",") + text_of(node);
+    }
+    Json head = {{"system", system},
+                 {"node", own_address},
+                 {"time_ms", time_ms},
+                 {"problems", problems},
+                 {"places", Json::array()}};
+    for (auto &[group, place] : places) {
+        head["places"].push_back(std::move(place));
+    }
+    std::string text = text_of(head);
+    text.pop_back();
+    return text + ",\"nodes\":[" + nodes + "]}";
+}
+
+}  // namespace motet::console

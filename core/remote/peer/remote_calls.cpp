@@ -1,0 +1,221 @@
+#include "core/remote/peer/remote_calls.h"
+
+#include <algorithm>
+#include <memory>
+#include <vector>
+
+#include "core/local/actor/ask.h"
+#include "core/local/actor/wait_graph.h"
+#include "core/remote/peer/remote_ref.h"
+
+namespace motet {
+
+static uintptr_t key_of_peer(const Peer &peer) { return reinterpret_cast<uintptr_t>(&peer); }
+
+// The sender of an ask of another node.
+class RemoteCalls::RemoteCall final : public RemoteRef, public Call {
+  public:
+    RemoteCall(RemoteCalls &calls, Peer &caller, const ActorPath &path, const wire::CallTerms &terms, Nanos now)
+        : RemoteRef(Ptr<Peer>(&caller), path),
+          Call(*this, caller.system->clock(), now,
+               now + static_cast<Nanos>(std::min<uint64_t>(terms.time_left, kMaxDelay)), {terms.items, terms.bytes},
+               nullptr),
+          calls_(calls) {
+        const std::lock_guard lock(calls.mutex_);
+        entry_ = calls.calls_.emplace(Key{key_of_peer(caller), path.incarnation, ++calls.arrivals_}, this).first;
+    }
+
+    ~RemoteCall() override {
+        const std::lock_guard lock(calls_.mutex_);
+        calls_.calls_.erase(entry_);
+    }
+
+    Call *call() const override { return const_cast<RemoteCall *>(this); }
+
+    Due give_up(Code state) {
+        answered();
+        return end(state);
+    }
+
+    Code tell(TypeId type, Bytes payload, const ActorRef *sender, const TraceContext &trace) override {
+        if (is_stream()) {
+            return ActorRef::tell(type, payload, sender, trace);
+        }
+        end(kReplied).notify();
+        return RemoteRef::tell(type, payload, sender, trace);
+    }
+
+    // The caller takes each message for an item, so an ordinary reply needs an end behind it.
+    Code deliver(Envelope *envelope) override {
+        const Due due = end(kReplied);
+        if (!is_stream()) {
+            due.notify();
+            return RemoteRef::deliver(envelope);
+        }
+        const auto last = patiently([] { return std::make_shared<ReturnedMessages>(); });
+        patiently([&] { last->list.reserve(2); });
+        last->list.push_back(envelope);
+        const bool is_item = envelope->type() != types::failure && envelope->type() != types::stream_end;
+        if (Envelope *end = is_item ? make_end(1) : nullptr) {
+            last->list.push_back(end);
+        }
+        const auto send = [this, last](Code) {
+            for (Envelope *message : std::exchange(last->list, {})) {
+                (void)deliver_item(message);
+            }
+            answered();
+        };
+        if (const size_t size = size_in_queue(envelope->payload().size()); is_full(size)) {
+            patiently([&] { notify_writable(size, send); });
+        } else {
+            send(Code::OK);
+        }
+        due.notify();  // only now, because a waiter can close the system
+        return Code::OK;
+    }
+
+  private:
+    // After a large item, all messages use its lane, which keeps their order.
+    Code deliver_item(Envelope *item) override {
+        bool in_pieces = in_pieces_.load();
+        const Code code = transmit(item, in_pieces);
+        if (in_pieces) {
+            in_pieces_.store(true);
+        }
+        return code;
+    }
+
+    size_t size_in_queue(size_t size) const {
+        return in_pieces_.load() ? std::max(size, peer().queue.large().settings().large + 1) : size;
+    }
+
+    bool is_congested(size_t size) override {
+        if (!is_full(size_in_queue(size))) {
+            return false;
+        }
+        patiently([&] { notify_writable(size_in_queue(size), [this](Code) { clear_congestion(); }); });
+        return true;
+    }
+
+    RemoteCalls &calls_;
+    Table::iterator entry_;
+    std::atomic<bool> in_pieces_{false};
+};
+
+Ref RemoteCalls::open(Peer &caller, const Peer &from, const ActorPath &path, const wire::CallTerms &terms) {
+    const Nanos now = caller.system->clock().mono();
+    const auto call = make_counted<RemoteCall>(*this, caller, path, terms, now);
+    if (early_[caller.is_client()].contains({key_of_peer(caller), path.incarnation}, now)) {
+        call->give_up(Code::CANCELED).notify();
+    } else if (&caller != &from) {
+        caller.update_call({wire::CallAction::held, path.incarnation});
+    }
+    return call;
+}
+
+// Changes the calls of a peer with these incarnations. Returns false if there is none. One may be about to be
+// destroyed, but it waits for the lock, and has no waiters.
+template <typename Change>
+bool RemoteCalls::change(const Peer &peer, uint64_t first, uint64_t last, const Change &change) {
+    std::vector<Call::Due> due;
+    {
+        const std::lock_guard lock(mutex_);
+        const auto end = calls_.upper_bound(Key{key_of_peer(peer), last, UINT64_MAX});
+        for (auto each = calls_.lower_bound(Key{key_of_peer(peer), first, 0}); each != end; ++each) {
+            patiently([&] { due.emplace_back(); });
+            due.back() = change(*each->second);
+        }
+    }
+    for (const Call::Due &each : due) {
+        each.notify();
+    }
+    return !due.empty();
+}
+
+void RemoteCalls::on_update(Peer &peer, const wire::CallUpdate &update) {
+    const Nanos now = peer.system->clock().mono();
+    if (update.action == wire::CallAction::credit) {
+        change(peer, update.ask, update.ask, [&](Call &call) { return call.grant({update.items, update.bytes}); });
+    } else if (update.action == wire::CallAction::held) {
+        const Ref ask = peer.system->asks().find(update.ask);
+        if (!(ask && Ask::from(ask.get())->held_by(peer, peer.times_lost)) &&
+            peer.system->asks().was_given_up(update.ask, false, now)) {
+            peer.update_call({wire::CallAction::cancel, update.ask});
+        }
+    } else {
+        const Code state = update.action == wire::CallAction::timeout ? Code::TIMEOUT : Code::CANCELED;
+        if (!change(peer, update.ask, update.ask, [state](RemoteCall &call) { return call.give_up(state); })) {
+            early_[peer.is_client()].add({key_of_peer(peer), update.ask}, now);
+        }
+    }
+}
+
+CallPlace::Seen RemoteCalls::find_place(const Peer &peer, uint64_t ask, Budget &budget) {
+    if (const Nanos now = peer.system->clock().mono(); now >= budget.until) {
+        budget = {now + kSecond, 0};
+    }
+    const std::lock_guard lock(mutex_);
+    auto last = calls_.upper_bound(Key{key_of_peer(peer), ask, UINT64_MAX});
+    if (budget.used == Budget::kInSecond || last == calls_.lower_bound(Key{key_of_peer(peer), ask, 0})) {
+        return {};
+    }
+    ++budget.used;
+    Call &call = *(--last)->second;
+    return call.status() == Code::OK ? call.place().seen() : CallPlace::Seen();
+}
+
+wire::Problem RemoteCalls::on_place(Peer &peer, Bytes body) {
+    wire::AskPlace place;
+    if (const wire::Problem problem = wire::read_place(body, place)) {
+        return problem;
+    }
+    if (place.text.empty()) {
+        const CallPlace::Seen seen = find_place(peer, place.ask, places_[peer.is_client()]);
+        if (const std::string text = WaitGraph::of(*peer.system).report(seen, peer.is_member); !text.empty()) {
+            peer.send_place({place.ask, text});
+        }
+    } else if (const Ref ask = peer.system->asks().find(place.ask)) {
+        Ask::from(ask.get())->report_place(peer, place.text);
+    }
+    return nullptr;
+}
+
+wire::Problem RemoteCalls::on_trail(Peer &peer, Bytes body) {
+    wire::Trail trail;
+    if (const wire::Problem problem = wire::read_trail(body, trail)) {
+        return problem;
+    }
+    if (peer.is_member) {  // a client does not know that it is one, so its trail is not an error
+        WaitGraph::of(*peer.system).follow(find_place(peer, trail.ask, trails_), trail.origin, std::move(trail.names));
+    }
+    return nullptr;
+}
+
+void RemoteCalls::node_lost(const Peer &peer) {
+    change(peer, 0, UINT64_MAX, [](RemoteCall &call) { return call.give_up(Code::CANCELED); });
+}
+
+template <typename Record>
+static void append_to_control(Peer &peer, void (*write)(ByteBuffer &, const Record &), const Record &record) {
+    if (peer.queue.refusal() == Code::OK) {
+        ByteBuffer bytes;
+        write(bytes, record);
+        (void)peer.queue.append_record(wire::Lane::control, bytes.view());
+    }
+}
+
+void Peer::update_call(const wire::CallUpdate &update) { append_to_control(*this, wire::write_call, update); }
+
+void Peer::send_place(const wire::AskPlace &place) { append_to_control(*this, wire::write_place, place); }
+
+// A trail names the asks of others, so only a member gets it. A peer that has never sent anything has no rights yet. It
+// sends its HELLO to answer a question.
+void Peer::send_trail(const wire::Trail &trail) {
+    if (is_member) {
+        append_to_control(*this, wire::write_trail, trail);
+    } else {
+        send_place({trail.ask, {}});
+    }
+}
+
+}  // namespace motet

@@ -1,0 +1,71 @@
+// RemoteCalls has the asks of other nodes that this node holds, so that a cancel, credit or question finds them.
+//
+// Such records pass only between the asking node and a node that holds its ask, also after forwards. So no node can
+// affect the asks of another one.
+//
+// Knows: the node and the incarnation of each ask. Must never know: what the actors do that hold them.
+#pragma once
+
+#include <array>
+#include <map>
+#include <mutex>
+#include <tuple>
+
+#include "core/base/lock_check.h"
+#include "core/base/pool_allocator.h"
+#include "core/base/recent_set.h"
+#include "core/local/actor/call_place.h"
+#include "core/local/message/actor_ref.h"
+#include "core/local/message/wire.h"
+
+namespace motet {
+
+class Peer;
+struct ActorPath;
+
+class RemoteCalls {
+  public:
+    // Thread of the transport.
+
+    // Returns the sender of an ask that has arrived. caller: the node of the ask. from: the node that has sent it.
+    Ref open(Peer &caller, const Peer &from, const ActorPath &path, const wire::CallTerms &terms) MOTET_OUTWARD;
+
+    void on_update(Peer &peer, const wire::CallUpdate &update) MOTET_OUTWARD;
+
+    // Take the bodies of these records.
+    wire::Problem on_place(Peer &peer, Bytes body) MOTET_OUTWARD;
+    wire::Problem on_trail(Peer &peer, Bytes body) MOTET_OUTWARD;
+
+    // Cancels the asks of a node.
+    void node_lost(const Peer &peer) MOTET_OUTWARD;
+
+  private:
+    class RemoteCall;
+
+    // The node, the incarnation, and the order of arrival: an ask can come more than once.
+    using Key = std::tuple<uintptr_t, uint64_t, uint64_t>;
+    using Table = std::map<Key, RemoteCall *, std::less<>, PoolAllocator<std::pair<const Key, RemoteCall *>>>;
+
+    template <typename Change> bool change(const Peer &peer, uint64_t first, uint64_t last, const Change &change);
+
+    // Limits the work for one kind of record, and the answers on the control lane.
+    struct Budget {
+        static constexpr int kInSecond = 2000;
+        Nanos until = 0;
+        int used = 0;
+    };
+
+    // Returns no actor if the peer has no such open ask here, or if the budget is used up.
+    CallPlace::Seen find_place(const Peer &peer, uint64_t ask, Budget &budget);
+
+    std::mutex mutex_;
+    Table calls_ MOTET_GUARDED_BY(mutex_);  // each removes itself at its end
+    uint64_t arrivals_ = 0;
+
+    // Cancels that may have overtaken their asks. Clients have their own set, so that they cannot crowd out members.
+    std::array<RecentSet<std::pair<uintptr_t, uint64_t>>, 2> early_;
+    std::array<Budget, 2> places_;  // for members, and for clients
+    Budget trails_;
+};
+
+}  // namespace motet

@@ -1,0 +1,481 @@
+// Deadlines, cancellation, streams and batches: for each place of an actor, and at their edges.
+#include "support.h"
+
+#include <motet/testkit.hpp>
+
+#include <atomic>
+#include <cstdlib>
+#include <functional>
+#include <optional>
+#include <stdexcept>
+#include <stop_token>
+#include <thread>
+
+namespace calls {
+
+// Each request has a key, so that it can go to an entity.
+struct Work {
+    int key = 0;
+    MOTET_FIELDS(key)
+};
+struct Count {
+    using Reply = Text;
+    int to = 0;
+    bool fails = false;
+    int key = 0;
+    MOTET_FIELDS(to, fails, key)
+};
+struct Square {
+    using Reply = Number;
+    int of = 0;
+    int key = 0;
+    MOTET_FIELDS(of, key)
+};
+struct Done {
+    int begun = 0, stops = 0, ended = 0, produced = 0;
+    std::int64_t nanoseconds_left = 0;
+    std::vector<std::size_t> batches;
+    MOTET_FIELDS(begun, stops, ended, produced, nanoseconds_left, batches)
+};
+struct GetDone {
+    using Reply = Done;
+    int key = 0;
+    MOTET_FIELDS(key)
+};
+
+}  // namespace calls
+
+MOTET_MESSAGE(calls::Work, "calls.Work");
+MOTET_MESSAGE(calls::Count, "calls.Count");
+MOTET_MESSAGE(calls::Square, "calls.Square");
+MOTET_MESSAGE(calls::Done, "calls.Done");
+MOTET_MESSAGE(calls::GetDone, "calls.GetDone");
+
+namespace calls {
+
+using motet::Code;
+
+motet::Props silent() {
+    return motet::actor([](motet::Context &, const Ping &) {});
+}
+
+// Counts its work. A restart would reset the counts.
+class Model {
+  public:
+    using Messages = motet::Messages<Work, Count, motet::Batch<Square>, GetDone>;
+
+    explicit Model(motet::Context &context) : silent_(context.spawn(silent())) {}
+
+    motet::Task<> receive(motet::Context &context, const Work &) {
+        const Running running(done_);
+        done_.nanoseconds_left = context.call().time_left().value().count();
+        stops_.emplace(context.call().stop_token(), [this] { ++stop_count_; });
+        (void)co_await context.ask<Ping>(silent_, Ping{}, 24h);
+    }
+
+    motet::Generator<Text> receive(motet::Context &, const Count &count) {
+        const Running running(done_);
+        for (int i = 0; i < count.to; ++i) {
+            ++done_.produced;
+            const Text item{std::to_string(i)};  // GCC before 13 needs a name
+            co_yield item;
+        }
+        if (count.fails) {
+            throw std::out_of_range("no more");
+        }
+    }
+
+    void receive(motet::Context &, const motet::Batch<Square> &batch) {
+        done_.batches.push_back(batch.size());
+        for (const auto &[square, call] : batch) {
+            if (square.of < 0) {
+                call.fail(Code::invalid, "negative");
+            } else {
+                call.reply(Number{square.of * square.of});
+            }
+        }
+    }
+
+    void receive(motet::Context &context, const GetDone &) {
+        done_.stops = stop_count_;
+        context.reply(done_);
+    }
+
+  private:
+    struct Running {
+        explicit Running(Done &of) : done(of) { ++done.begun; }
+        ~Running() { ++done.ended; }
+        Done &done;
+    };
+
+    motet::Ref silent_;
+    Done done_;
+    std::atomic<int> stop_count_ = 0;
+    std::optional<std::stop_callback<std::function<void()>>> stops_;
+};
+
+motet::Props batched(motet::Props props) { return motet::with_mailbox(std::move(props), {.batch_size = 4}); }
+
+motet::Props new_model() { return batched(motet::actor<Model>()); }
+
+template <class Value> Code code_of(motet::Future<Value> future) {
+    try {
+        future.get();
+    } catch (const motet::Error &error) {
+        return error.code();
+    }
+    return Code::ok;
+}
+
+// Reads the items of Count. Returns their number, and the error behind them.
+std::string read_all(motet::Stream<Text> stream) {
+    int count = 0;
+    const std::string error = error_of([&] {
+        while (const auto item = stream.next().get()) {
+            EXPECT_EQ(item->text, std::to_string(count++));
+        }
+    });
+    return std::to_string(count) + ", " + error;
+}
+
+// A Model, and the system that calls it.
+struct Caller {
+    motet::SystemView system;
+    motet::Ref model;
+
+    [[nodiscard]] Done done() const { return system.ask(model, GetDone{}, patience).get(); }
+
+    // Each ask lets a test kit run, so this needs no kit.
+    template <class Condition> void until(Condition condition) const {
+        motet::await_until([&] { return condition(done()); }, patience);
+    }
+
+    void cancels() const {
+        {
+            const auto future = system.ask<Ping>(model, Work{}, 1h);
+            until([](const Done &now) { return now.begun == 1; });
+            const Done running = done();
+            EXPECT_EQ(running.stops + running.ended, 0);
+            EXPECT_GT(std::chrono::nanoseconds(running.nanoseconds_left), 30min);
+            EXPECT_LE(std::chrono::nanoseconds(running.nanoseconds_left), 1h);
+        }
+        until([](const Done &now) { return now.stops == 1 && now.ended == 1; });
+    }
+
+    void streams() const {
+        EXPECT_EQ(read_all(system.stream(model, Count{0}, patience)), "0, no error");
+        EXPECT_EQ(read_all(system.stream(model, Count{50}, patience, {.window = 4})), "50, no error");
+        EXPECT_EQ(read_all(system.stream(model, Count{3, true}, patience)), "3, FAILED: std::out_of_range: no more");
+        const Done before = done();
+        EXPECT_EQ(before.produced, 53);
+        {
+            const auto unread = system.stream(model, Count{1'000'000}, 1h, {.window = 8});
+            until([](const Done &now) { return now.produced >= 53 + 8; });
+            EXPECT_EQ(done().ended, before.ended);
+        }
+        until([&](const Done &now) { return now.ended == before.ended + 1; });
+        EXPECT_EQ(done().produced, 53 + 8);
+    }
+
+    void batches() const {
+        std::vector<motet::Future<Number>> squares;
+        for (int i = 0; i < 10; ++i) {
+            squares.push_back(system.ask(model, Square{i == 5 ? -1 : i}, patience));
+        }
+        for (int i = 0; motet::Future<Number> & square : squares) {
+            if (i == 5) {
+                EXPECT_EQ(error_of([&] { return square.get(); }), "INVALID: negative");
+            } else {
+                EXPECT_EQ(square.get().number, i * i);
+            }
+            ++i;
+        }
+    }
+
+    void uses_all() const {
+        cancels();
+        streams();
+        batches();
+    }
+};
+
+class CppCall : public testing::Test {
+  protected:
+    motet::System start(int node) {
+        return kit.start(motet::Config().set("log.level", "off").set("system.name", "Kit"), node);
+    }
+    Caller local() { return {system, system.spawn(new_model())}; }
+
+    motet::TestKit kit;
+    motet::System system = start(1);
+};
+
+TEST_F(CppCall, LocalActor) {
+    const Caller caller = local();
+    caller.uses_all();
+    EXPECT_EQ(caller.done().batches, (std::vector<std::size_t>{4, 4, 2}));
+}
+
+TEST_F(CppCall, ActorOfAnotherNode) {
+    const motet::System other = start(2);
+    Caller{system, system.ref(other.spawn(new_model()).path())}.uses_all();
+}
+
+TEST_F(CppCall, Routee) {
+    Caller{system, system.spawn(motet::pool(new_model(), motet::routing::RoundRobin{}, 1))}.uses_all();
+}
+
+TEST_F(CppCall, Entity) {
+    system.cluster().join(system.address());
+    Caller{system, system.spawn(motet::partitions(new_model(), 2, {.key = "key", .entities = true}), "models")}
+        .uses_all();
+}
+
+// The worker is this test in another process.
+TEST(CppCallWithThreads, WorkerProcess) {
+    const motet::System system(motet::Config().set("log.level", "error"));
+    if (std::getenv("IS_CALL_WORKER") != nullptr) {
+        system.register_actor("calls.Model", new_model());
+        system.wait();
+        return;
+    }
+    const motet::Props props = motet::worker_process(
+        motet::Props::of_type("calls.Model"), {"/proc/self/exe", "--gtest_filter=CppCallWithThreads.WorkerProcess"},
+        {.environment = {{"IS_CALL_WORKER", "1"}}});
+    Caller{system, system.spawn(props)}.uses_all();
+    system.close(patience);
+}
+
+TEST_F(CppCall, DeadlineEndsHandlerWithoutFailure) {
+    const Caller caller = local();
+    EXPECT_EQ(code_of(system.ask<Ping>(caller.model, Work{}, 5s)), Code::timeout);
+    kit.run();
+    const Done done = caller.done();
+    EXPECT_EQ(done.stops, 1);
+    EXPECT_EQ(done.ended, 1);
+}
+
+TEST_F(CppCall, CanceledAskIsNotBegun) {
+    const Caller caller = local();
+    (void)system.ask<Ping>(caller.model, Work{}, patience);
+    (void)system.stream(caller.model, Count{1}, patience);
+    EXPECT_EQ(caller.done().begun, 0);
+}
+
+TEST_F(CppCall, CallKeepsItsStateAfterTheHandler) {
+    std::vector<motet::Call> kept;
+    std::vector<std::stop_token> tokens;
+    const motet::Ref keeper = system.spawn(motet::actor([&](motet::Context &context, const Ping &) {
+        tokens.push_back(context.call().stop_token());
+        EXPECT_EQ(context.call().stop_token(), tokens.back());
+        kept.push_back(context.call());
+    }));
+    system.tell(keeper, Ping{});
+    auto answered = system.ask<Number>(keeper, Ping{}, patience);
+    auto late = system.ask<Number>(keeper, Ping{}, 1s);
+    auto open = system.ask<Number>(keeper, Ping{}, 1h);
+    system.tell(keeper, Ping{}, keeper);
+    kit.advance(2s);
+    ASSERT_EQ(kept.size(), 5u);
+
+    EXPECT_EQ(kept[0].time_left(), std::nullopt);
+    EXPECT_FALSE(tokens[0].stop_possible() || tokens[4].stop_possible());
+    EXPECT_NO_THROW(kept[0].check());
+    EXPECT_EQ(kept[0].reply(Number{1}), Code::invalid_state);
+
+    EXPECT_EQ(kept[1].time_left(), 58s);
+    EXPECT_FALSE(tokens[1].stop_requested());
+    EXPECT_EQ(kept[1].reply(Number{7}), Code::ok);
+    EXPECT_EQ(answered.get().number, 7);
+    EXPECT_FALSE(kept[1].given_up());
+    EXPECT_TRUE(tokens[1].stop_requested());
+
+    EXPECT_EQ(kept[2].time_left(), 0s);
+    EXPECT_TRUE(tokens[2].stop_requested());
+    EXPECT_TRUE(error_of([&] { kept[2].check(); }).starts_with("TIMEOUT"));
+
+    EXPECT_FALSE(tokens[3].stop_requested());
+    system.close(patience);
+    EXPECT_TRUE(tokens[3].stop_requested());
+}
+
+TEST_F(CppCall, WithinChangesTheInheritedCall) {
+    std::vector<std::chrono::nanoseconds> left;
+    const motet::Ref inner = system.spawn(motet::actor([&](motet::Context &context, const Ping &) {
+        left.push_back(context.call().time_left().value());
+        context.reply(Ping{});
+    }));
+    const motet::Ref outer = system.spawn(motet::actor(
+        [&](motet::Context &context, const Ping &) -> motet::Task<> {
+            const auto ask = [&] { return context.ask<Ping>(inner, Ping{}, 1h); };
+            auto alone = motet::within({}, ask);
+            auto inheriting = ask();
+            co_await std::move(alone);
+            co_await std::move(inheriting);
+            context.reply(Ping{});
+        },
+        [&](motet::Context &context, const motet::Batch<Square> &batch) -> motet::Task<> {
+            const auto ask = [&] { return context.ask<Ping>(inner, Ping{}, 1h); };
+            co_await ask();
+            co_await ask();
+            co_await motet::within(batch[0].call, ask);
+            batch[0].call.reply(Number{});
+        }));
+    system.ask<Ping>(outer, Ping{}, 5s).get();
+    system.ask(outer, Square{}, 7s).get();
+    EXPECT_EQ(left, (std::vector<std::chrono::nanoseconds>{1h, 5s, 1h, 1h, 7s}));
+}
+
+TEST(CppCallWithThreads, BusyHandlerSeesTheCancel) {
+    const motet::System system(quiet());
+    Box<int> begun;
+    const motet::Ref busy = system.spawn(motet::actor<int>(
+        [&](int &count, motet::Context &context, const Work &) {
+            begun.put(++count);
+            motet::await_until([&] { return context.call().stop_token().stop_requested(); }, patience);
+            context.call().check();
+            ADD_FAILURE() << "check() must throw";
+        },
+        [](int &count, motet::Context &context, const Ping &) { context.reply(Number{count}); }));
+    {
+        const auto future = system.ask<Ping>(busy, Work{}, 1h);
+        begun.take(1);
+    }
+    EXPECT_EQ(system.ask<Number>(busy, Ping{}, patience).get().number, 1);
+}
+
+TEST(CppCallWithThreads, ThreadSendsAStream) {
+    const motet::System system(quiet());
+    Box<motet::Call> kept;
+    const motet::Ref keeper =
+        system.spawn(motet::actor([&](motet::Context &context, const Count &) { kept.put(context.call()); }));
+    const auto produce = [&](std::size_t index, int count) {
+        const motet::Call call = kept.take(index + 1).at(index);
+        for (int i = 0; i < count; ++i) {
+            call.send(Text{std::to_string(i)});
+        }
+        EXPECT_EQ(call.finish(), Code::ok);
+    };
+    std::thread whole(produce, 0, 1000);
+    EXPECT_EQ(read_all(system.stream(keeper, Count{}, patience, {.window = 2})), "1000, no error");
+    whole.join();
+
+    std::thread cut([&] { EXPECT_TRUE(error_of([&] { produce(1, 1000); }).starts_with("CANCELED")); });
+    EXPECT_EQ(system.stream(keeper, Count{}, patience, {.window = 2}).next().get(), Text{"0"});
+    cut.join();
+}
+
+TEST_F(CppCall, CoroutineReadsAStreamAndPassesItOn) {
+    const Caller caller = local();
+    const motet::Ref relay =
+        system.spawn(motet::actor([&](motet::Context &context, const Count &count) -> motet::Generator<Text> {
+            auto items = context.stream(caller.model, count, 24h, {.window = 4});
+            while (const auto item = co_await items.next()) {
+                co_yield *item;
+            }
+        }));
+    EXPECT_EQ(read_all(system.stream(relay, Count{20'000}, patience)), "20000, no error");
+    EXPECT_TRUE(read_all(system.stream(relay, Count{2, true}, patience)).starts_with("2, FAILED"));
+    {
+        const auto unread = system.stream(relay, Count{1000}, patience, {.window = 2});
+        kit.run();
+        EXPECT_EQ(caller.done().ended, 2);
+    }
+    kit.run();
+    EXPECT_EQ(caller.done().ended, 3);
+    EXPECT_LE(caller.done().produced, 20'002 + 2 + 4);
+}
+
+TEST_F(CppCall, GeneratorLetsOtherMessagesPass) {
+    const Caller caller = local();
+    const auto stream = system.stream(caller.model, Count{100}, patience);
+    EXPECT_EQ(caller.done().produced, 1);
+}
+
+TEST_F(CppCall, GeneratorNeedsAStream) {
+    const Caller caller = local();
+    motet::DeadLetterWatch letters(system);
+    EXPECT_TRUE(contains(error_of([&] { return system.ask(caller.model, Count{1}, patience).get(); }), "use stream"));
+    system.tell(caller.model, Count{1});
+    letters.expect<Count>(Code::unhandled, 1);
+    EXPECT_EQ(caller.done().begun, 0);
+}
+
+TEST_F(CppCall, OrdinaryReplyIsTheOnlyItem) {
+    auto stream = system.stream(local().model, Square{3}, patience);
+    EXPECT_EQ(stream.next().get().value().number, 9);
+    EXPECT_FALSE(stream.next().get());
+    EXPECT_FALSE(stream.next().get());
+}
+
+TEST_F(CppCall, StreamChecksItsUse) {
+    const motet::Ref mute = system.spawn(silent());
+    EXPECT_TRUE(contains(error_of([&] { return system.stream<Text>(mute, Ping{}, 1s, {.window = 0}); }), "window"));
+    auto stream = system.stream<Text>(mute, Ping{}, 1h, {.silence = 3s});
+    auto first = stream.next();
+    EXPECT_TRUE(error_of([&] { return stream.next(); }).starts_with("INVALID_STATE"));
+    EXPECT_TRUE(contains(error_of([&] { return first.get(); }), "no item of the stream for 3000 ms"));
+    EXPECT_EQ(code_of(system.stream<Number>(local().model, Count{1}, patience).next()), Code::misfit);
+}
+
+TEST_F(CppCall, StopOfTheProducerFailsTheStream) {
+    const Caller caller = local();
+    auto stream = system.stream(caller.model, Count{100}, 1h, {.window = 2});
+    kit.run();
+    caller.model.stop();
+    kit.run();
+    EXPECT_TRUE(read_all(std::move(stream)).starts_with("2, STOPPED"));
+}
+
+TEST_F(CppCall, CloseEndsAStreamThatIsNotRead) {
+    auto stream = system.stream(local().model, Count{100}, 1h, {.window = 2});
+    kit.run();
+    system.close(patience);
+    EXPECT_TRUE(read_all(std::move(stream)).starts_with("2, CLOSED"));
+}
+
+TEST_F(CppCall, BatchLeavesOutBadAndCanceledMembers) {
+    const Caller caller = local();
+    motet::DeadLetterWatch letters(system);
+    const std::uint8_t number = 7;
+    const auto tell_misfit = [&] {
+        motet_ref_tell(caller.model.get(), nullptr, motet_system_type(system.get(), "calls.Square"), &number, 1,
+                       nullptr, 0);
+    };
+    tell_misfit();
+    auto first = system.ask(caller.model, Square{2}, patience);
+    tell_misfit();
+    (void)system.ask(caller.model, Square{3}, patience);
+    auto last = system.ask(caller.model, Square{4}, patience);
+    EXPECT_EQ(first.get().number, 4);
+    EXPECT_EQ(last.get().number, 16);
+    EXPECT_EQ(caller.done().batches, std::vector<std::size_t>{2});
+    letters.expect<Square>(Code::misfit, 2);
+}
+
+TEST_F(CppCall, FailedBatchFailsItsAsksAndTheActorOnce) {
+    int restarts = 0;
+    const auto count = [&](motet::Context &, const motet::PostRestart &) { ++restarts; };
+    const auto at_once = [](motet::Context &, const motet::Batch<Square> &batch) {
+        batch.at(1).call.reply(Number{1});
+        throw std::runtime_error("no device");
+    };
+    const auto later = [&](motet::Context &context, const motet::Batch<Square> &batch) -> motet::Task<> {
+        (void)co_await context.resolve(context.self().path(), patience);
+        at_once(context, batch);
+    };
+    for (const motet::Props &props : {batched(motet::actor(at_once, count)), batched(motet::actor(later, count))}) {
+        const motet::Ref failing = system.spawn(props);
+        std::vector<motet::Future<Number>> squares;
+        for (int i = 0; i < 3; ++i) {
+            squares.push_back(system.ask(failing, Square{i}, patience));
+        }
+        kit.run();
+        EXPECT_EQ(error_of([&] { return squares[0].get(); }), "FAILED: std::runtime_error: no device");
+        EXPECT_EQ(squares[1].get().number, 1);
+        EXPECT_EQ(error_of([&] { return squares[2].get(); }), "FAILED: std::runtime_error: no device");
+        EXPECT_EQ(std::exchange(restarts, 0), 1);
+    }
+}
+
+}  // namespace calls

@@ -1,0 +1,89 @@
+"""The actor of worker_pools_test.py. As a program, it is a worker process. Files in its folder control it."""
+
+import asyncio
+import os
+import pathlib
+import signal
+import sys
+import time
+import uuid
+from collections.abc import AsyncIterator
+
+import motet
+
+
+@motet.message("test.Job")
+class Job:
+    #: "hold" waits for the file "release". "crash" kills the process after that. "keep" replies at the next "answer".
+    #: Streams: "stream" has an item before the file "release", and one after it. "block" then blocks the event loop.
+    action: str = ""
+    number: int = 0
+
+
+@motet.message("test.Done")
+class Done:
+    instance: str
+    pid: int
+    number: int
+    device: str
+
+
+async def until_exists(path: pathlib.Path, exists: bool = True) -> None:
+    while path.exists() != exists:
+        await asyncio.sleep(0.005)
+
+
+class Model(motet.Actor):
+    def __init__(self, folder: str) -> None:
+        self.folder, self.instance = pathlib.Path(folder), uuid.uuid4().hex
+        self.kept: list[motet.Ref] = []
+        self.ballast = b""
+
+    async def pre_start(self, context: motet.Context) -> None:
+        if (self.folder / "missing").exists():
+            raise FileNotFoundError("model.onnx")
+        (self.folder / f"loads.{os.getpid()}").touch()
+        await until_exists(self.folder / "slow", False)
+
+    async def receive(self, context: motet.Context, job: Job) -> AsyncIterator[Done] | None:
+        with open(self.folder / "begun", "a") as begun:
+            print(job.number, file=begun)
+        done = Done(self.instance, os.getpid(), job.number, os.environ.get("DEVICE", ""))
+        if job.action in ("stream", "block"):
+            return self.produce(job, done)
+        if job.action == "forward":
+            context.forward(context.system.ref((self.folder / "next").read_text()), Job("stream"))
+            return None
+        if job.action in ("hold", "crash"):
+            await until_exists(self.folder / "release")
+        if job.action == "crash":
+            os.kill(os.getpid(), signal.SIGKILL)
+        elif job.action == "grow":
+            self.ballast = b"x" * (200 << 20)
+        elif job.action == "progress":
+            print("\rloading: 10%\rloading: 20%", end="", file=sys.stderr, flush=True)
+        elif job.action == "answer":
+            self.kept.pop().tell(done)
+        if job.action == "keep":
+            self.kept.append(context.sender)
+        elif job.action != "note":
+            context.reply(done)
+        return None
+
+    async def produce(self, job: Job, done: Done) -> AsyncIterator[Done]:
+        yield done
+        if job.action == "block":
+            (self.folder / "blocks").touch()
+            time.sleep(3600)
+        await until_exists(self.folder / "release")
+        yield done
+
+
+async def main() -> None:
+    async with motet.System() as system:
+        system.register_actor("test.Model", motet.Props(Model).with_setting("batch-size", os.environ.get("BATCH", "1")))
+        await system.run_until_terminated()
+
+
+if __name__ == "__main__":
+    asyncio.run(main())

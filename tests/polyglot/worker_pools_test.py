@@ -1,0 +1,422 @@
+"""Pools of local actors and of worker processes behave alike. Worker processes are kept healthy, and lose nothing silently.
+
+  worker_pools_test.py BUILD_FOLDER
+"""
+import asyncio
+import collections
+import os
+import shlex
+import signal
+import unittest
+
+from workers_test import HERE, PATIENCE, Fixture, exists, in_process, until
+
+import motet
+from model import Job, Model
+from motet import Code, routing
+
+COMMAND = shlex.join(["/usr/bin/python3", f"{HERE}/python/model.py"])
+
+
+async def ask(target, action="", number=0):
+    return await target.ask(Job(action, number), timeout=PATIENCE)
+
+
+async def send(target, action="", numbers=(0,)):
+    """Returns the tasks of asks that have been sent."""
+    tasks = [asyncio.create_task(ask(target, action, number)) for number in numbers]
+    await asyncio.sleep(0)
+    return tasks
+
+
+async def codes(tasks):
+    return [getattr(outcome, "code", Code.OK) for outcome in await asyncio.gather(*tasks, return_exceptions=True)]
+
+
+async def open_stream(target, action="stream", **options):
+    """Returns a stream, and its first item."""
+    stream = target.stream(Job(action), PATIENCE, **options)
+    return stream, await anext(stream)
+
+
+async def count(stream):
+    return len([item async for item in stream])
+
+
+async def routees(pool):
+    return (await pool.ask(motet.router.GetRoutees(), timeout=PATIENCE)).routees
+
+
+def problem(system):
+    try:
+        system.check_ready()
+        return ""
+    except motet.Error as error:
+        return str(error)
+
+
+class Models(Fixture):
+    async def asyncSetUp(self):
+        asyncio.get_running_loop().set_debug(False)  # it records a stack for each task
+
+    def props(self, settings={}):
+        return in_process(COMMAND, settings, motet.Props.of_type("test.Model", str(self.folder)))
+
+    def start(self, settings={}):
+        system = super().start({"cluster.enabled": "off", **settings})
+        self.addCleanup(self.release)
+        return system
+
+    def release(self):
+        (self.folder / "slow").unlink(missing_ok=True)
+        (self.folder / "release").touch()
+
+    def begun(self):
+        path = self.folder / "begun"
+        return [int(line) for line in path.read_text().split()] if path.exists() else []
+
+    def loads(self):
+        return len(list(self.folder.glob("loads.*")))
+
+    async def hold(self, target, action="hold", number=-1):
+        (task,) = await send(target, action, [number])
+        await until(lambda: number in self.begun())
+        return task
+
+    async def pool(self, logic, size=2, settings={}, system=None):
+        """Returns a pool whose routees run, and the reply of each."""
+        pool = (system or self.start()).spawn(motet.pool(self.props(settings), logic, size))
+        return pool, [await ask(routee) for routee in await routees(pool)]
+
+
+class Alike:
+    async def test_logics_that_use_all_routees(self):
+        system = self.start()
+        for logic in routing.RoundRobin(), routing.Random(), routing.ConsistentHashing("number"):
+            with self.subTest(logic):
+                pool, first = await self.pool(logic, system=system)
+                replies = await asyncio.gather(*await send(pool, numbers=range(200)))
+                counts = collections.Counter(reply.instance for reply in replies)
+                self.assertEqual(set(counts), {reply.instance for reply in first})
+                if isinstance(logic, routing.RoundRobin):
+                    self.assertEqual(list(counts.values()), [100, 100])
+                if isinstance(logic, routing.ConsistentHashing):
+                    self.assertEqual(await asyncio.gather(*await send(pool, numbers=range(200))), replies)
+
+    async def test_logics_that_reach_each_routee(self):
+        system = self.start()
+        for number, logic in enumerate((routing.Broadcast(), routing.ScatterGather(PATIENCE), routing.TailChopping(PATIENCE)), 1):
+            with self.subTest(logic):
+                (self.folder / "release").unlink(missing_ok=True)
+                pool, _ = await self.pool(logic, system=system)
+                tasks = await send(pool, "hold", [number])
+                await until(lambda: self.begun().count(number) == 2)
+                self.release()
+                self.assertEqual(await codes(tasks), [Code.OK])
+                with self.assertRaisesRegex(motet.Error, "a stream has one producer"):
+                    await open_stream(pool)
+
+    async def test_balancing_avoids_a_busy_routee(self):
+        pool, _ = await self.pool(routing.Balancing())
+        long = await self.hold(pool)
+        others = [await ask(pool) for _ in range(5)] + await asyncio.gather(*await send(pool, numbers=range(20)))
+        self.release()
+        self.assertNotIn((await long).instance, {reply.instance for reply in others})
+
+    async def test_balancing_spreads_streams(self):
+        pool, _ = await self.pool(routing.Balancing())
+        opened = []
+        for _ in range(6):
+            await asyncio.sleep(0.05)  # a routee that is still busy would hide the choice
+            opened.append(await open_stream(pool))
+        self.assertEqual(len({first.instance for _, first in opened}), 2)
+
+    async def test_routee_that_leaves_its_pool_finishes_its_streams(self):
+        system = self.start()
+        pool, _ = await self.pool(routing.RoundRobin(), system=system)
+        staying, leaving = await routees(pool)
+        streams = [(await open_stream(leaving))[0] for _ in range(2)]
+        stopped = asyncio.Event()
+
+        class Watcher(motet.Actor):
+            def pre_start(self, context):
+                context.watch(leaving)
+
+            def receive(self, context, terminated):
+                stopped.set()
+
+        system.spawn(Watcher)
+        pool.tell(motet.router.AdjustPoolSize(-1))
+        self.assertEqual(await routees(pool), (staying,))
+        await codes([asyncio.wait_for(stopped.wait(), 0.3)])
+        self.release()
+        self.assertEqual([await count(stream) for stream in streams], [1, 1])
+        await until(stopped.is_set)
+
+    async def test_close_does_not_wait_for_streams(self):
+        system = self.start()
+        pool, _ = await self.pool(routing.RoundRobin(), system=system)
+        opened = [await open_stream(routee) for routee in await routees(pool)]
+        pool.tell(motet.router.AdjustPoolSize(-1))
+        await routees(pool)
+        await system.close()
+        self.assertLessEqual(set(await codes([count(stream) for stream, _ in opened])), {Code.STOPPED, Code.CLOSED})
+        self.assertEqual(self.log.problems(), [])
+
+    async def test_smallest_mailbox_avoids_a_long_queue(self):
+        pool, first = await self.pool(routing.SmallestMailbox())
+        waiting = await send((await routees(pool))[0], "hold", range(5))
+        self.assertEqual({(await ask(pool)).instance for _ in range(10)}, {first[1].instance})
+        self.release()
+        await asyncio.gather(*waiting)
+
+    async def test_mailbox_limit_counts_all_that_wait(self):
+        system = self.start()
+        props = self.props({"mailbox.capacity": 4})
+        for number, target in (-1, system.spawn(props)), (-2, system.spawn(motet.pool(props, routing.Balancing(), 1))):
+            (self.folder / "release").unlink(missing_ok=True)
+            long = await self.hold(target, number=number)
+            tasks = await send(target, numbers=range(10))
+            self.assertEqual(await codes(tasks[5:]), [Code.MAILBOX_FULL] * 5)  # direct messages can exceed it by one
+            self.release()
+            self.assertEqual((await codes([long, *tasks]))[:5], [Code.OK] * 5)
+
+    async def test_expired_asks_do_not_begin(self):
+        pool, _ = await self.pool(routing.Balancing(), 1)
+        long = await self.hold(pool)
+        self.assertEqual(await codes([pool.ask(Job("", 1), timeout=0.05) for _ in range(5)]), [Code.TIMEOUT] * 5)
+        self.release()
+        await asyncio.gather(long, ask(pool))
+        self.assertNotIn(1, self.begun())
+
+    async def test_resizer_follows_the_pressure(self):
+        resizer = routing.Pressure(lower_bound=1, upper_bound=2, messages_per_resize=1)
+        pool, _ = await self.pool(routing.Balancing(), resizer)
+        tasks = [await self.hold(pool)]
+        async with asyncio.timeout(PATIENCE):
+            while len(await routees(pool)) < 2:
+                tasks += await send(pool)
+            await asyncio.gather(*tasks[1:])
+            self.release()
+            await tasks[0]
+            while len(await routees(pool)) > 1:
+                pool.tell(Job("note"))
+                await asyncio.sleep(0.01)
+
+    async def test_close_answers_all_accepted_asks(self):
+        system = self.start()
+        pool, _ = await self.pool(routing.Balancing(), system=system)
+        single = system.spawn(self.props())
+        tasks = [await self.hold(single), *await send(single, numbers=range(50)), *await send(pool, "hold", range(100))]
+        system.shutdown.add("before-actor-system-terminate", "release", self.release)
+        await system.close()
+        self.assertEqual(set(await codes(tasks)), {Code.OK})
+
+
+class Local(Alike, Models):
+    def props(self, settings={}):
+        return in_process("", settings, motet.Props(Model, str(self.folder)))
+
+
+class Processes(Alike, Models):
+    async def test_routee_that_loads_gets_no_jobs(self):
+        system = self.start()
+        pools = [await self.pool(logic, system=system) for logic in (routing.RoundRobin(), routing.SmallestMailbox(), routing.Balancing())]
+        (self.folder / "slow").touch()
+        for _, first in pools:
+            os.kill(first[0].pid, signal.SIGKILL)
+        await until(lambda: self.loads() == 9)
+        for pool, first in pools:
+            self.assertEqual({reply.pid for reply in await asyncio.gather(*await send(pool, numbers=range(10)))}, {first[1].pid})
+        self.assertEqual(problem(system), "")
+
+    async def test_each_routee_knows_its_index(self):
+        pool, first = await self.pool(routing.RoundRobin(), settings={"process.environment.DEVICE": "cuda:{index}"})
+        self.assertEqual([reply.device for reply in first], ["cuda:0", "cuda:1"])
+        os.kill(first[1].pid, signal.SIGKILL)
+        await until(lambda: self.loads() == 3)
+        self.assertEqual((await ask((await routees(pool))[1])).device, "cuda:1")
+
+    async def test_close_waits_for_all_jobs_in_flight(self):
+        system = self.start()
+        worker = system.spawn(self.props({"process.max-in-flight": 20}))
+        tasks = [await self.hold(worker), *await send(worker, numbers=range(50))]
+        system.shutdown.add("before-actor-system-terminate", "release", self.release)
+        await system.close()
+        self.assertEqual(set(await codes(tasks)), {Code.OK})
+
+    async def test_messages_wait_while_the_process_has_its_most_streams(self):
+        worker = self.start().spawn(self.props({"process.max-streams": 2, "process.max-in-flight": 10}))
+        streams = [worker.stream(Job("stream", number), PATIENCE) for number in range(3)]
+        await asyncio.gather(*map(anext, streams[:2]))
+        self.assertEqual(await codes([worker.ask(Job(), timeout=0.2)]), [Code.TIMEOUT])
+        self.assertEqual(self.begun(), [0, 1])
+        await streams[0].aclose()
+        await anext(streams[2])
+
+    async def test_stream_that_the_process_forwards_does_not_count(self):
+        system = self.start()
+        (self.folder / "next").write_text(system.spawn(motet.Props(Model, str(self.folder))).path)
+        worker = system.spawn(self.props({"process.max-streams": 1}))
+        stream, _ = await open_stream(worker, "forward")
+        await ask(worker)
+        self.release()
+        self.assertEqual(await count(stream), 1)
+
+    async def test_more_reports_than_the_ring_holds(self):
+        worker = self.start().spawn(self.props({"process.max-in-flight": 10_000, "process.idle-timeout": "200ms"}))
+        tasks = [await self.hold(worker, "keep", number) for number in (1, 2)]
+        for _ in range(6000):
+            worker.tell(Job("note"))
+        await asyncio.gather(*tasks, *await send(worker, "answer", range(2)))
+        pid = tasks[0].result().pid
+        await until(lambda: not exists(pid))  # it has no unfinished job
+
+    async def test_dropped_message_frees_its_place(self):
+        worker = self.start().spawn(self.props())
+        worker.tell(motet.partition.ChildEnvelope(1, "missing", Job()))
+        await ask(worker)
+
+    async def test_ask_can_expire_in_the_process(self):
+        worker = self.start().spawn(self.props({"process.max-in-flight": 2, "process.idle-timeout": "200ms"}))
+        long = await self.hold(worker)
+        self.assertEqual(await codes([worker.ask(Job(), timeout=0.05)]), [Code.TIMEOUT])
+        self.release()
+        pid = (await long).pid
+        await until(lambda: not exists(pid))  # it has no unfinished job
+
+
+class Crashes(Models):
+    async def test_only_the_fatal_job_fails(self):
+        worker = self.start().spawn(self.props())
+        fatal = await self.hold(worker, "crash")
+        others = await send(worker, numbers=range(50))
+        self.release()
+        with self.assertRaisesRegex(motet.Error, "was ended by signal 9") as failure:
+            await fatal
+        self.assertEqual(failure.exception.code, Code.FAILED)
+        self.assertEqual([reply.number for reply in await asyncio.gather(*others)], list(range(50)))
+
+    async def test_long_job_after_short_ones_is_alone_in_its_process(self):
+        worker = self.start().spawn(self.props())
+        await asyncio.gather(*await send(worker, numbers=range(2000)))
+        fatal = await self.hold(worker, "crash")
+        self.assertEqual(await codes([worker.ask(Job(), timeout=0.2)]), [Code.TIMEOUT])  # the short ones are now long ago
+        others = await send(worker, numbers=range(50))
+        self.release()
+        self.assertEqual(await codes([fatal, *others]), [Code.FAILED] + [Code.OK] * 50)
+
+    async def test_jobs_behind_the_fatal_one_have_not_begun(self):
+        await self.crash_with_jobs(3, {"process.max-in-flight": 3})
+
+    async def test_process_gets_a_whole_batch(self):
+        await self.crash_with_jobs(3, {"process.environment.BATCH": 3, "process.max-in-flight": 1})
+
+    async def test_process_gets_two_batches_by_default(self):
+        await self.crash_with_jobs(4, {"process.environment.BATCH": 2})
+
+    async def crash_with_jobs(self, jobs, settings):
+        worker = self.start().spawn(self.props({**settings, "mailbox.capacity": 3}))
+        fatal = await self.hold(worker, "crash")
+        others = []
+        async with asyncio.timeout(PATIENCE):
+            while len(others) < jobs + 2:  # the last ones fit only when the process has the first ones
+                (task,) = await send(worker)
+                await asyncio.wait([task], timeout=0.05)
+                others += [] if task.done() and task.exception() else [task]
+        self.release()
+        self.assertEqual(await codes([fatal, *others]), [Code.FAILED] + [Code.NOT_BEGUN] * (jobs - 1) + [Code.OK] * 3)
+
+    async def test_open_asks_fail_also_on_another_node(self):
+        worker = self.start().spawn(self.props(), "model")
+        remote = self.start().ref(worker.path)
+        pid = (await ask(remote)).pid
+        tasks = [await self.hold(worker, "keep", 1), await self.hold(remote, "keep", 2), await self.hold(remote, "hold", 3)]
+        os.kill(pid, signal.SIGKILL)
+        self.assertEqual(await codes(tasks), [Code.FAILED] * 3)
+
+
+class Health(Models):
+    async def test_frozen_process_is_replaced(self):
+        worker = self.start().spawn(self.props({"process.heartbeat-timeout": "1s"}))
+        pid = (await ask(worker)).pid
+        os.kill(pid, signal.SIGSTOP)
+        await self.logged(f"worker process {pid} .*no heartbeat within process.heartbeat-timeout")
+        self.assertFalse(exists(pid))
+        await ask(worker)
+
+    async def test_process_whose_handler_hangs_is_replaced(self):
+        worker = self.start().spawn(self.props({"process.handler-timeout": "500ms"}))
+        hung, (other,) = await self.hold(worker), await send(worker)
+        with self.assertRaisesRegex(motet.Error, "has not returned within process.handler-timeout"):
+            await hung
+        await other
+
+    async def test_process_whose_producer_hangs_is_replaced(self):
+        worker = self.start().spawn(self.props({"process.handler-timeout": "500ms"}))
+        stream, _ = await open_stream(worker)
+        with self.assertRaisesRegex(motet.Error, "has not returned within process.handler-timeout"):
+            await anext(stream)
+
+    async def test_process_that_a_producer_blocks_after_its_reader_has_left_is_replaced(self):
+        worker = self.start().spawn(self.props({"process.handler-timeout": "500ms"}))
+        stream, first = await open_stream(worker, "block")
+        await until((self.folder / "blocks").exists)
+        await stream.aclose()
+        worker.tell(Job("note"))
+        await until(lambda: not exists(first.pid))
+        await ask(worker)
+
+    async def test_producer_that_waits_for_its_reader_does_not_hang(self):
+        worker = self.start().spawn(self.props({"process.handler-timeout": "500ms"}))
+        self.release()
+        await ask(worker)
+        stream = worker.stream(Job("stream"), PATIENCE, window=1)
+        await asyncio.sleep(1)  # twice the limit
+        self.assertEqual(await count(stream), 2)
+
+    async def test_worn_process_works_until_its_successor_runs(self):
+        worker = self.start().spawn(self.props({"process.max-messages": 3}))
+        pid = (await ask(worker)).pid
+        (self.folder / "slow").touch()
+        await asyncio.gather(*await send(worker, numbers=range(2)))
+        await until(lambda: self.loads() == 2)
+        self.assertEqual((await ask(worker)).pid, pid)
+        self.release()
+        await until(lambda: not exists(pid))
+        self.assertNotEqual((await ask(worker)).pid, pid)
+        self.assertEqual(self.log.problems(), [])
+
+    async def test_large_process_is_recycled(self):
+        worker = self.start().spawn(self.props({"process.max-memory": "150MiB"}))
+        pid = (await ask(worker, "grow")).pid
+        await until(lambda: not exists(pid))
+        await self.logged("is recycled: it has .* process.max-memory")
+        self.assertNotEqual((await ask(worker)).pid, pid)
+
+    async def test_process_with_an_open_ask_is_not_idle(self):
+        system = self.start()
+        worker = system.spawn(self.props({"process.idle-timeout": "100ms"}))
+        kept = await self.hold(worker, "keep")
+        other = (await ask(system.spawn(self.props({"process.idle-timeout": "200ms"})))).pid
+        await until(lambda: not exists(other))
+        self.assertEqual((await ask(worker, "answer")).pid, (await kept).pid)
+
+    async def test_node_is_not_ready_until_a_worker_runs(self):
+        system = self.start()
+        system.spawn(in_process("sleep 3600", {"process.affects-readiness": "off"}))
+        self.assertEqual(problem(system), "")
+        (self.folder / "missing").touch()
+        system.spawn(motet.pool(self.props(), routing.Balancing(), 1), "models")
+        self.assertIn("/user/models has no worker process that runs", problem(system))
+        await until(lambda: "model.onnx" in problem(system))
+        (self.folder / "missing").unlink()
+        await until(lambda: not problem(system))
+
+    async def test_progress_is_logged_before_its_line_ends(self):
+        await ask(self.start().spawn(self.props()), "progress")
+        await self.logged(r"\]: loading: 20%$")
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,31 @@
+#include "core/local/actor/guardians.h"
+
+#include <future>
+
+#include "tests/unit/local/actor/fixture.h"
+
+namespace motet {
+namespace {
+
+using GuardiansTest = ActorTest;
+
+TEST_F(GuardiansTest, LateCloseBlamesNoPolledDispatcher) {
+    std::promise<void> running;
+    std::promise<void> released;
+    const Ptr<Cell> actor = spawn([&](Context &, const Envelope &envelope) {
+        if (envelope.type() == word) {
+            running.set_value();
+            released.get_future().wait();
+        }
+        return Code::OK;
+    });
+    tell(actor, "work");
+    running.get_future().wait();
+    const Status stopped = system->guardians().stop_users(0);
+    released.set_value();
+    wait_stopped(actor);
+    EXPECT_TRUE(stopped.message().ends_with("its actors had not stopped after 0 ms")) << stopped.message();
+}
+
+}  // namespace
+}  // namespace motet
