@@ -3,7 +3,7 @@ file(GLOB sources CONFIGURE_DEPENDS *.cpp)
 add_executable(motet-command ${sources})
 motet_unity(motet-command)
 target_include_directories(motet-command SYSTEM PRIVATE ${CLI11_INCLUDE_DIR})
-target_link_libraries(motet-command PRIVATE motet_cpp motet_warnings)
+target_link_libraries(motet-command PRIVATE motet_cpp motet_warnings nlohmann_json::nlohmann_json)
 if(NOT MOTET_BUNDLED)
     target_compile_options(motet-command PRIVATE -O0)  # it only reads arguments, and optimizing CLI11 doubles the time of its build
 endif()

@@ -28,7 +28,7 @@ struct NodeOptions {
 ExitCode run_node(const NodeOptions &options);
 
 struct ControlOptions {
-    std::string address;  // the argument of the command, if any
+    std::string argument;  // of the command, if any
     std::string socket;
     std::string node;  // with the next two, instead of the socket
     std::string key;
@@ -38,6 +38,18 @@ struct ControlOptions {
 };
 // Sends a command to a running node, and prints the reply.
 ExitCode control_node(const std::string &command, const ControlOptions &options);
+
+struct Reply {
+    bool done = false;  // else the node has refused the command
+    std::string text;
+};
+// The two steps of control_node(). The second frees the error of the first.
+motet_error_t *call_node(const std::string &command, const ControlOptions &options, Reply &out);
+ExitCode print_reply(motet_error_t *error, const Reply &reply, bool json);
+
+enum class View { live, once, problems };
+// Shows the snapshot of the cluster of a running node.
+ExitCode show_console(View view, const ControlOptions &options);
 
 struct CheckOptions {
     std::vector<std::string> files;  // the older releases, and the new one last

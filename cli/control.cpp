@@ -7,15 +7,15 @@
 
 namespace motet::cli {
 
-ExitCode control_node(const std::string &command, const ControlOptions &options) {
+motet_error_t *call_node(const std::string &command, const ControlOptions &options, Reply &out) {
     constexpr size_t kLongestCommand = 4095;
     if (options.node.empty() && options.socket.empty()) {
         throw UsageError("the socket of the node is missing: --socket PATH, or MOTET_CONTROL__SOCKET");
     }
     const std::string line =
-        (options.json ? "json " : "") + command + (options.address.empty() ? "" : " ") + options.address;
+        (options.json ? "json " : "") + command + (options.argument.empty() ? "" : " ") + options.argument;
     if (line.size() > kLongestCommand) {
-        throw UsageError("the address is too long");
+        throw UsageError("the argument is too long");
     }
     motet_control_reply_t *reply = nullptr;
     const int64_t timeout_ms = int64_t{options.timeout} * 1000;
@@ -23,18 +23,29 @@ ExitCode control_node(const std::string &command, const ControlOptions &options)
                                ? motet_control_call(options.socket.c_str(), line.c_str(), timeout_ms, &reply)
                                : motet_control_call_remote(options.node.c_str(), options.key.c_str(),
                                                            options.node_key.c_str(), line.c_str(), timeout_ms, &reply);
+    if (error == nullptr) {
+        out = {motet_control_reply_code(reply) == MOTET_OK, motet_control_reply_text(reply)};
+        motet_control_reply_free(reply);
+    }
+    return error;
+}
+
+ExitCode print_reply(motet_error_t *error, const Reply &reply, bool json) {
     if (error != nullptr) {
-        return report(error, options.json, motet_error_code(error) == MOTET_E_TIMEOUT ? kTooLate : kNoNode);
+        return report(error, json, motet_error_code(error) == MOTET_E_TIMEOUT ? kTooLate : kNoNode);
     }
-    const bool done = motet_control_reply_code(reply) == MOTET_OK;
-    const std::string text = motet_control_reply_text(reply);
-    motet_control_reply_free(reply);
-    if (done || options.json) {
-        std::cout << text << (text.empty() || text.ends_with('\n') ? "" : "\n");
+    if (reply.done || json) {
+        std::cout << reply.text << (reply.text.empty() || reply.text.ends_with('\n') ? "" : "\n");
     } else {
-        std::cerr << "motet: " << text << '\n';
+        std::cerr << "motet: " << reply.text << '\n';
     }
-    return done ? kDone : kRefused;
+    return reply.done ? kDone : kRefused;
+}
+
+ExitCode control_node(const std::string &command, const ControlOptions &options) {
+    Reply reply;
+    motet_error_t *error = call_node(command, options, reply);
+    return print_reply(error, reply, options.json);
 }
 
 }  // namespace motet::cli

@@ -20,6 +20,8 @@ struct ControlCommand {
 };
 
 constexpr ControlCommand kControlCommands[] = {
+    {"top", Address::none, "show the problems, nodes and actors of the whole cluster, until q is pressed"},
+    {"stuck", Address::none, "the problems of the whole cluster, with stacks; fails if there are any"},
     {"status", Address::none, "what a node is, and knows about its cluster"},
     {"members", Address::none, "all members: address, status, reachable or not, roles, version, age"},
     {"leader", Address::none, "the leader"},
@@ -65,7 +67,7 @@ void add_node(CLI::App &program, NodeOptions &options) {
 void add_control(CLI::App &program, const ControlCommand &row, ControlOptions &options) {
     CLI::App *command = program.add_subcommand(row.name, row.meaning);
     if (row.address != Address::none) {
-        add_option(command, "ADDRESS", "", options.address, "motet.tcp://SYSTEM@HOST:PORT")
+        add_option(command, "ADDRESS", "", options.argument, "motet.tcp://SYSTEM@HOST:PORT")
             ->required(row.address == Address::required);
     }
     add_option(command, "--socket", "PATH", options.socket, "the control socket of the node")
@@ -78,6 +80,11 @@ void add_control(CLI::App &program, const ControlCommand &row, ControlOptions &o
         ->type_name("SECONDS")
         ->check(CLI::Range(1, 3600));
     command->add_flag("--json", options.json, kJson);
+}
+
+void add_top(CLI::App &command, ControlOptions &options, bool &once) {
+    add_option(&command, "KEY", "", options.argument, "also show the partition and the node of this key");
+    command.add_flag("--once", once, "print the screen once; so does --json, and output that is not a terminal");
 }
 
 void add_check(CLI::App &command, CheckOptions &options) {
@@ -136,6 +143,7 @@ ExitCode run(CLI::App &program, int argc, char **argv) {
     CheckOptions check;
     KeygenOptions keygen;
     WireOptions wire;
+    bool once = false;
     program.get_formatter()->label("Usage", "usage");
     program.get_formatter()->label("SUBCOMMAND", "COMMAND");
     program.require_subcommand(0, 1)->footer(kExitCodes)->group("Commands");
@@ -144,6 +152,7 @@ ExitCode run(CLI::App &program, int argc, char **argv) {
     for (const ControlCommand &row : kControlCommands) {
         add_control(program, row, control);
     }
+    add_top(*program.get_subcommand("top"), control, once);
     add_check(*program.get_subcommand("types"), check);
     add_keygen(program, keygen);
     add_wire(program, wire);
@@ -157,6 +166,8 @@ ExitCode run(CLI::App &program, int argc, char **argv) {
     const ExitCode code = command == "node"      ? run_node(node)
                           : command == "keygen"  ? make_keys(keygen)
                           : command == "wire"    ? print_frames(wire)
+                          : command == "top"     ? show_console(once ? View::once : View::live, control)
+                          : command == "stuck"   ? show_console(View::problems, control)
                           : !check.files.empty() ? check_types(check, control.json)
                                                  : control_node(command, control);
     if (!std::cout.flush()) {

@@ -271,7 +271,7 @@ class Nodes(Scratch):
     def test_the_document_names_every_command_and_code(self):
         text = DOCUMENT.read_text()
         usage = "".join(self.run_motet(*command, "--help").stdout for command in ([], ["node"], ["status"]))
-        for word in ("status", "members", "leader", "unreachable", "metrics", "join", "leave", "down", "dead", "is-singleton", "types",
+        for word in ("top", "stuck", "status", "members", "leader", "unreachable", "metrics", "join", "leave", "down", "dead", "is-singleton", "types",
                      "prepare-for-full-shutdown", "--json", "--socket", "--config", "--set", "--events", "--timeout"):
             self.assertIn(f"`{word}", text)
             self.assertIn(word, usage)

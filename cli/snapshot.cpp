@@ -1,0 +1,341 @@
+#include "snapshot.h"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <cstdio>
+#include <ctime>
+#include <map>
+#include <sstream>
+#include <tuple>
+
+namespace motet::cli {
+namespace {
+
+using nlohmann::json;
+
+// A value of the snapshot.
+class Item {
+  public:
+    explicit Item(const json &value) : value_(&value) {}
+
+    std::string raw(const char *name) const { return field(name).is_string() ? field(name).get<std::string>() : ""; }
+    std::string text(const char *name) const { return harmless(raw(name)); }
+    bool is(const char *name) const { return field(name) == true; }
+    double number(const char *name) const {
+        return field(name).is_number() ? std::clamp(field(name).get<double>(), 0.0, 1e15) : 0;
+    }
+    std::vector<Item> list(const char *name) const {
+        const json &items = field(name);
+        return items.is_array() ? std::vector<Item>(items.begin(), items.end()) : std::vector<Item>();
+    }
+    double sum(const char *items, const char *name) const {
+        double total = 0;
+        for (const Item &item : list(items)) {
+            total += item.number(name);
+        }
+        return total;
+    }
+
+  private:
+    const json &field(const char *name) const {
+        static const json none;
+        return value_->contains(name) ? value_->at(name) : none;
+    }
+
+    const json *value_;
+};
+
+size_t letters(std::string_view text) {
+    return static_cast<size_t>(
+        std::count_if(text.begin(), text.end(), [](char byte) { return (byte & 0xc0) != 0x80; }));
+}
+
+// Its rows are sorted by their rank, the highest first.
+class Table {
+  public:
+    using Rank = std::tuple<double, double, double>;
+
+    // A title that begins with ">" is that of a column of numbers.
+    explicit Table(std::vector<std::string> titles) : titles_(std::move(titles)) {}
+
+    void add(Rank rank, std::vector<std::string> cells, Tone tone = Tone::plain) {
+        rows_.insert({rank, {std::move(cells), tone}});
+    }
+
+    void print(std::vector<Line> &lines, size_t most) const {
+        if (rows_.empty()) {
+            return;
+        }
+        std::vector<Row> shown{{{}, Tone::heading}};
+        for (const std::string &title : titles_) {
+            shown[0].cells.push_back(title.substr(title.starts_with('>')));
+        }
+        for (auto row = rows_.begin(); row != rows_.end() && shown.size() <= most; ++row) {
+            shown.push_back(row->second);
+        }
+        std::vector<size_t> widths(titles_.size());
+        for (const Row &row : shown) {
+            for (size_t column = 0; column < row.cells.size(); ++column) {
+                widths[column] = std::max(widths[column], std::min(letters(row.cells[column]), kWidest));
+            }
+        }
+        lines.emplace_back();
+        for (const Row &row : shown) {
+            lines.push_back({joined(row.cells, widths), row.tone});
+        }
+        if (rows_.size() > most) {
+            lines.push_back({"and " + std::to_string(rows_.size() - most) + " more"});
+        }
+    }
+
+  private:
+    static constexpr size_t kWidest = 48;  // a longer cell moves only the rest of its own row
+
+    struct Row {
+        std::vector<std::string> cells;
+        Tone tone;
+    };
+
+    std::string joined(const std::vector<std::string> &cells, const std::vector<size_t> &widths) const {
+        std::string text;
+        for (size_t column = 0; column < cells.size(); ++column) {
+            const std::string gap(widths[column] - std::min(widths[column], letters(cells[column])), ' ');
+            text += (titles_[column].starts_with('>') ? gap + cells[column] : cells[column] + gap) + "  ";
+        }
+        return text.substr(0, text.find_last_not_of(' ') + 1);
+    }
+
+    const std::vector<std::string> titles_;
+    std::multimap<Rank, Row, std::greater<>> rows_;
+};
+
+std::string whole(double value) { return std::to_string(static_cast<long long>(value + 0.5)); }
+std::string percent(double share) { return whole(share * 100) + "%"; }
+std::string counted(size_t count, const char *noun) {
+    return std::to_string(count) + " " + noun + (count == 1 ? "" : "s");
+}
+
+std::string rate(double value) {
+    char text[32];
+    std::snprintf(text, sizeof text, value > 0 && value < 10 ? "%.1f" : "%.0f", value);
+    return text;
+}
+
+std::string duration(double seconds) {
+    constexpr std::tuple<double, double, const char *> kUnits[] = {{172800, 86400, " d"}, {7200, 3600, " h"},
+                                                                   {120, 60, " min"},     {1, 1, " s"},
+                                                                   {1e-3, 1e-3, " ms"},   {1e-6, 1e-6, " us"}};
+    for (const auto &[from, size, unit] : kUnits) {
+        if (seconds >= from) {
+            return std::to_string(static_cast<long long>(seconds / size + 1e-6)) + unit;
+        }
+    }
+    return "-";
+}
+
+std::string time_of_day(double ms) {
+    const auto seconds = static_cast<time_t>(ms / 1000);
+    tm local{};
+    char text[sizeof "00:00:00"] = "";
+    if (localtime_r(&seconds, &local) != nullptr) {
+        std::strftime(text, sizeof text, "%H:%M:%S", &local);
+    }
+    return text;
+}
+
+// Returns "10.0.0.1:2552" for "motet.tcp://shop@10.0.0.1:2552".
+std::string host(const std::string &address) { return address.substr(address.find('@') + 1); }
+
+Tone tone_of(const Item &problem) {
+    const std::string kind = problem.raw("kind");
+    const bool minor = kind == "hot" || kind == "backlog" || kind == "lost" || kind == "paused" || kind == "unready";
+    return minor ? Tone::warning : Tone::danger;
+}
+
+Table problems_of(const Item &snapshot) {
+    Table table({"PROBLEM", "NODE", ""});
+    for (const Item &problem : snapshot.list("problems")) {
+        table.add({}, {problem.text("kind"), host(problem.text("node")), problem.text("text")}, tone_of(problem));
+    }
+    return table;
+}
+
+Table places_of(const Item &snapshot) {
+    Table table({"KEY", "GROUP", ">PARTITION", "NODE"});
+    for (const Item &place : snapshot.list("places")) {
+        const std::string node = host(place.text("node"));
+        table.add({}, {place.text("key"), place.text("group"), whole(place.number("partition")),
+                       node.empty() ? "none" : node});
+    }
+    return table;
+}
+
+Table nodes_of(const Item &snapshot) {
+    Table table(
+        {"NODE", "LANGUAGE", "STATUS", ">UPTIME", ">ACTORS", ">MSG/S", ">CPU", ">MEMORY", ">PAUSED", ">PARTITIONS"});
+    for (const Item &node : snapshot.list("nodes")) {
+        const std::string address = host(node.text("address"));
+        if (!node.is("reachable") || node.is("silent")) {
+            table.add({1, 0, 0}, {address, node.text("language"), node.is("reachable") ? "silent" : "unreachable"},
+                      Tone::danger);
+            continue;
+        }
+        size_t partitions = 0;
+        for (const Item &group : node.list("partitions")) {
+            partitions += group.list("here").size();
+        }
+        table.add({}, {address, node.text("language"), node.text("status") + (node.is("leader") ? ", leader" : ""),
+                       duration(node.number("uptime")), whole(node.sum("groups", "actors")),
+                       rate(node.sum("groups", "rate")), percent(node.number("cpu")),
+                       whole(node.number("memory") / 1e6) + " MB", duration(node.number("paused")),
+                       std::to_string(partitions)});
+    }
+    return table;
+}
+
+Table groups_of(const std::vector<Item> &nodes) {
+    struct Group {
+        double actors = 0, rate = 0, waiting = 0, failure_rate = 0, p99 = 0, oldest = 0;
+    };
+    std::map<std::string, Group> groups;
+    for (const Item &node : nodes) {
+        for (const Item &part : node.list("groups")) {
+            Group &group = groups[part.text("name")];
+            group.actors += part.number("actors");
+            group.rate += part.number("rate");
+            group.waiting += part.number("waiting");
+            group.failure_rate += part.number("failure_rate");
+            group.p99 = std::max(group.p99, part.number("p99"));
+            group.oldest = std::max(group.oldest, part.number("oldest_handler"));
+        }
+    }
+    Table table({"GROUP", ">ACTORS", ">MSG/S", ">WAITING", ">HANDLER P99", ">OLDEST", ">FAILURES/S"});
+    for (const auto &[name, group] : groups) {
+        table.add({group.oldest, group.waiting + group.failure_rate, group.rate},
+                  {name, whole(group.actors), rate(group.rate), whole(group.waiting), duration(group.p99),
+                   duration(group.oldest), rate(group.failure_rate)});
+    }
+    return table;
+}
+
+// An actor can be among the busiest, have a slow handler, or both.
+Table actors_of(const std::vector<Item> &nodes) {
+    Table table({"ACTOR", "NODE", ">MSG/S", ">BUSY", ">WAITING", "HANDLER"});
+    for (const Item &node : nodes) {
+        std::map<std::string, std::vector<Item>> actors;
+        for (const char *list : {"actors", "handlers"}) {
+            for (const Item &item : node.list(list)) {
+                actors[item.text("actor")].push_back(item);
+            }
+        }
+        for (const auto &[path, items] : actors) {
+            const Item &actor = items.front(), &handler = items.back();
+            const double age = handler.number("age");
+            table.add({age, actor.number("waiting"), actor.number("busy")},
+                      {actor.raw("key").empty() ? path : actor.text("group") + " key " + actor.text("key"),
+                       host(node.text("address")), rate(actor.number("rate")),
+                       percent(age > 0 ? 1 : actor.number("busy")), whole(actor.number("waiting")),
+                       age > 0 ? handler.text("type") + " for " + duration(age) : ""});
+        }
+    }
+    return table;
+}
+
+Table lost_of(const Item &snapshot) {
+    Table table({"LOST FOR", "NODE", "TYPE", "CAUSE", ">COUNT", "LAST"});
+    for (const Item &node : snapshot.list("nodes")) {
+        for (const Item &lost : node.list("lost")) {
+            table.add({lost.number("last_ms"), 0, 0},
+                      {lost.text("target"), host(node.text("address")), lost.text("type"), lost.text("cause"),
+                       whole(lost.number("count")), time_of_day(lost.number("last_ms"))});
+        }
+    }
+    return table;
+}
+
+Table events_of(const Item &snapshot) {
+    Table table({"EVENT", "NODE", ""});
+    for (const Item &node : snapshot.list("nodes")) {
+        for (const Item &event : node.list("events")) {
+            const std::string level = event.raw("level");
+            table.add({event.number("time_ms"), 0, 0},
+                      {time_of_day(event.number("time_ms")), host(node.text("address")), event.text("text")},
+                      level == "error"     ? Tone::danger
+                      : level == "warning" ? Tone::warning
+                                           : Tone::plain);
+        }
+    }
+    return table;
+}
+
+}  // namespace
+
+std::vector<Line> overview_lines(const json &value, size_t rows) {
+    const Item snapshot(value);
+    std::vector<Item> answering = snapshot.list("nodes");
+    const size_t members = answering.size();
+    std::erase_if(answering, [](const Item &node) { return node.is("silent"); });  // their figures are old
+    double messages = 0, failures = 0, lost = 0;
+    for (const Item &node : answering) {
+        messages += node.sum("groups", "rate");
+        failures += node.sum("groups", "failure_rate");
+        lost += node.number("lost_rate");
+    }
+    const std::vector<Item> problems = snapshot.list("problems");
+    std::vector<Line> lines{{snapshot.text("system") + "   " +
+                                 (problems.empty() ? "no problems" : counted(problems.size(), "problem")) + "   " +
+                                 counted(members, "node") + "   " + rate(messages) + " msg/s   " + rate(failures) +
+                                 " failures/s   " + rate(lost) + " lost/s   " + time_of_day(snapshot.number("time_ms")),
+                             problems.empty() ? Tone::good : tone_of(problems.front())}};
+    for (const Table &table : {problems_of(snapshot), places_of(snapshot), nodes_of(snapshot), groups_of(answering),
+                               actors_of(answering), lost_of(snapshot), events_of(snapshot)}) {
+        table.print(lines, rows);
+    }
+    return lines;
+}
+
+std::vector<Line> problem_lines(const json &value) {
+    std::vector<Line> lines;
+    for (const Item &problem : Item(value).list("problems")) {
+        if (!lines.empty()) {
+            lines.emplace_back();
+        }
+        lines.push_back({problem.text("kind") + ": " + problem.text("text"), tone_of(problem)});
+        for (const std::string name : {"node", "actor", "trace"}) {
+            if (const std::string text = problem.text(name.c_str()); !text.empty()) {
+                lines.push_back({"  " + name + std::string(7 - name.size(), ' ') + text});
+            }
+        }
+        std::istringstream stack(problem.raw("stack"));
+        for (std::string frame; std::getline(stack, frame);) {
+            std::replace(frame.begin(), frame.end(), '\t', ' ');
+            lines.push_back({"    " + harmless(frame)});
+        }
+    }
+    return lines.empty() ? std::vector<Line>{{"no problems", Tone::good}} : lines;
+}
+
+std::string harmless(std::string_view text) {
+    std::string out;
+    for (size_t at = 0; at < text.size();) {
+        const auto first = static_cast<unsigned char>(text[at]);
+        const std::string_view letter = text.substr(at, first < 0xc0 ? 1 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4);
+        unsigned code = letter.size() == 1 ? first : first & (0x7fU >> letter.size());
+        for (const char byte : letter.substr(1)) {
+            code = code << 6 | (byte & 0x3f);
+        }
+        if (code < 0x20 || (code >= 0x7f && code < 0xa0) || code == 0x61c || code == 0x200e || code == 0x200f ||
+            (code >= 0x2028 && code <= 0x202e) || (code >= 0x2066 && code <= 0x2069)) {
+            char escaped[16];
+            std::snprintf(escaped, sizeof escaped, "\\u%04x", code);
+            out += escaped;
+        } else {
+            out += letter;
+        }
+        at += letter.size();
+    }
+    return out;
+}
+
+}  // namespace motet::cli

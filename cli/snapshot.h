@@ -1,0 +1,30 @@
+// Reads the snapshot of a cluster, and makes lines for a terminal from it. Other nodes have written its values: a
+// value of a wrong type counts as empty, and no text can control the terminal.
+// Knows: the fields of a snapshot. Must never know: where it comes from.
+#pragma once
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace motet::cli {
+
+enum class Tone { plain, heading, good, warning, danger };
+
+struct Line {
+    std::string text;
+    Tone tone = Tone::plain;
+};
+
+// The screen of `motet top`. rows: the most of each table.
+std::vector<Line> overview_lines(const nlohmann::json &snapshot, size_t rows);
+
+// The output of `motet stuck`.
+std::vector<Line> problem_lines(const nlohmann::json &snapshot);
+
+// Escapes control characters, and those that change the direction of a text. The text must be valid UTF-8.
+std::string harmless(std::string_view text);
+
+}  // namespace motet::cli

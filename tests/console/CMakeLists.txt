@@ -1,0 +1,11 @@
+# Faults of actors, staged in each language.
+add_executable(incidents_cpp cpp/incidents.cpp)
+target_compile_options(incidents_cpp PRIVATE -O0)
+target_link_libraries(incidents_cpp PRIVATE motet_cpp motet_warnings)
+if(MOTET_BINDINGS)
+    foreach(language cpp python java go)
+        add_test(NAME console/incidents/${language}
+            COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/incidents_test.py ${PROJECT_BINARY_DIR} ${language})
+        set_tests_properties(console/incidents/${language} PROPERTIES TIMEOUT 600)
+    endforeach()
+endif()

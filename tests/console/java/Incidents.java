@@ -1,0 +1,66 @@
+import dev.motet.ActorRef;
+import dev.motet.ActorSystem;
+import dev.motet.Config;
+import dev.motet.Context;
+import dev.motet.Mailbox;
+import dev.motet.MessageType;
+import dev.motet.Partitions;
+import dev.motet.Props;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+
+/** The Java program of incidents_test.py; see ../README.md. */
+public final class Incidents {
+    @MessageType("incident.Do")
+    record Do(String key, String action, String other, long count) {}
+
+    private static final Map<String, ActorRef> ACTORS = new ConcurrentHashMap<>();
+
+    private Incidents() {}
+
+    private static void blockForever() throws InterruptedException {
+        new CountDownLatch(1).await();
+    }
+
+    private static void handle(Context context, Object message) throws InterruptedException {
+        Do order = (Do) message;
+        switch (order.action()) {
+            case "reply" -> context.reply(order);
+            case "work" -> {
+                Thread.sleep(5);
+                if (order.other().equals("reply")) {
+                    context.reply(order);
+                }
+            }
+            case "block" -> blockForever();
+            case "fail" -> throw new IllegalStateException("no money");
+            case "relay" -> {
+                for (long i = 0; i < order.count(); i++) {
+                    ACTORS.get(order.key()).tell(new Do(order.key(), order.other(), "", 0));
+                }
+            }
+            case "ask" -> {
+                Do question = new Do(order.other(), order.count() > 0 ? "ask" : "none", order.key(), order.count() - 1);
+                ACTORS.get("accounts").ask(question, Duration.ofMinutes(10)).join();
+            }
+            default -> { }
+        }
+    }
+
+    public static void main(String[] arguments) {
+        try (ActorSystem system = ActorSystem.start(new Config().loadEnvironment().register(Do.class))) {
+            system.cluster().awaitUp(Duration.ofMinutes(1));
+            Props plain = Props.of(() -> Incidents::handle);
+            Map.of("accounts", Props.partitions(plain, Partitions.of(10).key("key").entities()),
+                    "orphans", Props.partitions(plain, Partitions.of(2).key("key").role("nobody")),
+                    "front", plain,
+                    "back", plain,
+                    "small", plain.withMailbox(Mailbox.of().capacity(10)))
+                    .forEach((name, props) -> ACTORS.put(name, system.spawn(props, name)));
+            System.out.println(system.address());
+            system.awaitClosed();
+        }
+    }
+}
