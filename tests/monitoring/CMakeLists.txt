@@ -1,0 +1,6 @@
+# The metrics of real nodes, and the files of examples/monitoring in a real Prometheus, which `scripts/lib/setup services` unpacks.
+add_test(NAME metrics COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/metrics_test.py)
+add_test(NAME services/prometheus COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/prometheus_test.py)
+set_tests_properties(metrics services/prometheus PROPERTIES TIMEOUT 600 ENVIRONMENT PYTHONPATH=${PROJECT_BINARY_DIR}/python)
+set_tests_properties(services/prometheus PROPERTIES
+    LABELS services ENVIRONMENT_MODIFICATION PATH=path_list_prepend:${PROJECT_SOURCE_DIR}/build/tools/usr/bin)

@@ -1,0 +1,129 @@
+"""The files of examples/monitoring in a real Prometheus, which scrapes a cluster that uses each feature."""
+import asyncio
+import json
+import math
+import pathlib
+import re
+import subprocess
+import tempfile
+import time
+import unittest
+import urllib.error
+import urllib.parse
+import urllib.request
+
+import motet
+from metrics_test import PATIENCE, SETTINGS, Order, account
+from nodes import reserve_port
+
+HERE = pathlib.Path(__file__).resolve().parent
+EXAMPLE = HERE.parents[1] / "examples/monitoring"
+DASHBOARD = json.loads((EXAMPLE / "dashboard.json").read_text())
+RULES = (EXAMPLE / "alerts.yml").read_text()
+VARIABLES = {"$job": "motet", "$instance": ".*", "$group": ".*", "$__rate_interval": "1m"}
+
+
+def expand(query):
+    """Replaces the variables of Grafana."""
+    return re.sub(r"\$\w+", lambda name: VARIABLES[name[0]], query)
+
+
+class WithPromtool(unittest.TestCase):
+    def promtool(self, *arguments, text=None):
+        done = subprocess.run(["promtool", *arguments], input=text, capture_output=True, text=True)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+
+
+class Files(WithPromtool):
+    def test_the_settings_and_rules_are_valid(self):
+        self.promtool("check", "config", EXAMPLE / "prometheus.yml")
+
+    def test_each_alert_fires_when_it_should(self):
+        self.promtool("test", "rules", HERE / "alerts_test.yml")
+
+    def test_each_alert_is_tested_and_described(self):
+        alerts = set(re.findall(r"- alert: (\w+)", RULES))
+        self.assertEqual(set(re.findall(r'alertname="(\w+)"', (HERE / "alerts_test.yml").read_text())), alerts)
+        self.assertEqual(set(re.findall(r"^\| `(Motet\w+)` \|", (HERE.parents[1] / "docs/metrics.md").read_text(), re.MULTILINE)), alerts)
+
+
+class Cluster(WithPromtool, unittest.IsolatedAsyncioTestCase):
+    async def start_node(self, port, seed=None):
+        system = await self.enterAsyncContext(motet.System({**SETTINGS, "http.enabled": True, "http.port": port}))
+        system.cluster.join(seed or system.address)
+        await system.cluster.wait_up()
+        accounts = system.spawn(motet.partitions(account, 8, key="customer", entities=True), "accounts")
+        packers = system.spawn(motet.pool(account, motet.routing.RoundRobin(), 2), "packers")
+        await system.topic("orders").subscribe(system.spawn(account, "auditor"))
+        await system.replicated_map("prices").put(str(port), Order("a"))
+
+        async def work():
+            while True:
+                orders = [Order(f"c{number}") for number in range(50)]
+                await asyncio.gather(*(target.ask(order, PATIENCE) for target in (accounts, packers) for order in orders))
+                system.topic("orders").publish(orders[0])
+                await asyncio.sleep(0.1)
+
+        self.addCleanup(asyncio.create_task(work()).cancel)
+        return system
+
+    def start_prometheus(self, ports):
+        """It has the settings of the example, with other targets and shorter intervals."""
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="motet-")))
+        settings = (EXAMPLE / "prometheus.yml").read_text().replace("15s", "1s")
+        settings = re.sub(r"targets: .*", "targets: " + json.dumps([f"127.0.0.1:{port}" for port in ports]), settings)
+        (folder / "prometheus.yml").write_text(settings)
+        (folder / "alerts.yml").write_text(RULES)
+        self.address = f"127.0.0.1:{reserve_port(self)}"
+        options = ["--config.file=prometheus.yml", "--storage.tsdb.path=data", f"--web.listen-address={self.address}", "--log.level=warn"]
+        self.addCleanup(self.enterContext(subprocess.Popen(["prometheus", *options], cwd=folder)).kill)
+
+    def get(self, path, parameters):
+        """Returns the data of an answer; None while Prometheus starts."""
+        try:
+            with urllib.request.urlopen(f"http://{self.address}/api/v1/{path}?{urllib.parse.urlencode(parameters)}", timeout=PATIENCE) as answer:
+                return json.load(answer)["data"]
+        except urllib.error.HTTPError as error:
+            self.assertEqual(error.code, 503, f"{parameters}: {error.read()}")
+        except urllib.error.URLError:
+            pass
+        return None
+
+    async def wait_for_data(self, query):
+        deadline = time.monotonic() + PATIENCE
+        while True:
+            data = await asyncio.to_thread(self.get, "query", {"query": query})
+            if data and any(math.isfinite(float(series["value"][1])) for series in data["result"]):
+                return
+            self.assertLess(time.monotonic(), deadline, f"no data for {query}")
+            await asyncio.sleep(0.2)
+
+    async def test_the_dashboard_and_the_alerts_have_data(self):
+        ports = [reserve_port(self) for _ in range(3)]
+        self.start_prometheus(ports)
+        first = await self.start_node(ports[0])
+        for port in ports[1:]:
+            await self.start_node(port, first.address)
+        await self.wait_for_data('count(motet_cluster_members{status="up"} == 3) == 3')
+        self.promtool("check", "metrics", text=first.metrics())
+
+        await self.wait_for_data('absent(ALERTS{alertstate="firing"})')
+        for _ in range(500):
+            first.ref("/user/missing").tell(Order("a"))
+        await self.wait_for_data(f'ALERTS{{alertname="MotetMessagesLost", alertstate="firing", instance="127.0.0.1:{ports[0]}"}}')
+
+        queries = [target["expr"] for panel in DASHBOARD["panels"] if panel["type"] != "row" for target in panel["targets"]]
+        selectors = re.findall(r"motet_\w+(?:\{.*?\})?", RULES)
+        self.assertTrue(queries and selectors)
+        for query in queries + selectors:
+            await self.wait_for_data(expand(query))
+        for variable in DASHBOARD["templating"]["list"]:
+            if variable["type"] == "query":
+                selector, label = re.fullmatch(r"label_values\((.*), (\w+)\)", expand(variable["query"])).groups()
+                self.assertTrue(self.get(f"label/{label}/values", {"match[]": selector}), variable)
+        (group,) = self.get("rules", {})["groups"]
+        self.assertEqual([rule for rule in group["rules"] if rule["health"] != "ok"], [])
+
+
+if __name__ == "__main__":
+    unittest.main()
