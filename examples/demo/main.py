@@ -1,7 +1,7 @@
 """Runs the demo: one cluster of programs in C, C++, Python, Java and Go, which continues after the loss of a member.
 
   main.py [--build FOLDER | --installed [FOLDER]] [--text FILE] [--rate JOBS_A_SECOND] [--window JOBS] [--kill BACKEND] [--logs FOLDER]
-          [--picture FILE]
+          [--picture FILE | --stay]
 """
 import argparse
 import pathlib
@@ -13,6 +13,7 @@ from installation import install_build, install_packages
 from process import Failed
 from programs import ROOT, BuildFailed, check_tools, prepare
 from scenario import Scenario, read_lines
+from stay import Stay
 from verdict import failures, report
 
 
@@ -46,7 +47,9 @@ def arguments():
     parser.add_argument("--kill", choices=("cpp", "python", "java", "go"), default="go",
                         help="which backend is killed half-way (default: %(default)s)")
     parser.add_argument("--logs", type=pathlib.Path, help="where logs, events, results and traces are written (default: demo/run in the build folder)")
-    parser.add_argument("--picture", type=pathlib.Path, help="also draw the run, as SVG")
+    ending = parser.add_mutually_exclusive_group()
+    ending.add_argument("--picture", type=pathlib.Path, help="also draw the run, as SVG")
+    ending.add_argument("--stay", action="store_true", help="keep the cluster working until Ctrl-C, and print the address of its console")
     return parser.parse_args()
 
 
@@ -73,6 +76,8 @@ def main():
     folder.mkdir(parents=True)
     try:
         programs = build_programs(chosen, made)
+        if chosen.stay:
+            return Stay(programs, folder).run(chosen.text, chosen.rate, chosen.window, made / "prefix/bin/motet")
         backends = [name for key, name in picture.NAMES.items() if key in programs]
         print(f"A seed and a frontend in C, backends in {', '.join(backends)}; the {chosen.kill} backend is killed half-way.")
         print(f"Everything they write is in {folder}.\n", flush=True)

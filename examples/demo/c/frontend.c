@@ -3,7 +3,7 @@
  * more job passes through a backend of every language.
  *
  *   frontend --input FILE --output FILE --events FILE [--expect-backends N] [--window W] [--rate R]
- *            [--await-removal 1] [--key=value ...]
+ *            [--await-removal 1] [--repeat 1] [--key=value ...]
  *
  *   --input            the text; each line is a job
  *   --output           results as JSON lines {id, language, backend, text}
@@ -12,6 +12,7 @@
  *   --window           the largest number of unfinished jobs per backend (default 16)
  *   --rate             the largest number of jobs per second; 0: no limit (default 0)
  *   --await-removal    1: ends only after a stopped backend was removed from the cluster
+ *   --repeat           1: with a rate, begins the text again after its last line, until SIGTERM
  *
  * Settings of the node as in docs/configuration.md; also from MOTET_* in the environment.
  */
@@ -43,8 +44,8 @@ static int64_t number_of(const program_option_t *option, int64_t least) {
 }
 
 int main(int argc, char **argv) {
-    program_option_t options[] = {{"input", NULL},  {"output", NULL}, {"events", NULL},      {"expect-backends", "1"},
-                                  {"window", "16"}, {"rate", "0"},    {"await-removal", "0"}};
+    program_option_t options[] = {{"input", NULL},  {"output", NULL}, {"events", NULL},       {"expect-backends", "1"},
+                                  {"window", "16"}, {"rate", "0"},    {"await-removal", "0"}, {"repeat", "0"}};
     motet_config_t *config = program_config(argc, argv, options, sizeof options / sizeof *options);
     for (int i = 0; i < 3; i++) {
         if (options[i].value == NULL) {
@@ -56,6 +57,7 @@ int main(int argc, char **argv) {
     frontend.pool.window = number_of(&options[4], 1);
     frontend.rate = number_of(&options[5], 0);
     frontend.await_removal = number_of(&options[6], 0) == 1;
+    frontend.repeat = number_of(&options[7], 0) == 1;
     if (!pool_load(&frontend.pool, options[0].value)) {
         program_fail(strerror(errno), options[0].value);
     }
@@ -76,5 +78,5 @@ int main(int argc, char **argv) {
     motet_span_end(frontend.relay, MOTET_E_CLOSED, "the program ended first");
     fclose(frontend.output);
     fclose(frontend.events);
-    return frontend.relayed ? 0 : 1;
+    return frontend.relayed || frontend.repeat ? 0 : 1;
 }

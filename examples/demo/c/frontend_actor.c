@@ -113,7 +113,7 @@ static void begin(motet_context_t *context, frontend_t *frontend) {
 static void on_pace(motet_context_t *context, frontend_t *frontend) {
     double seconds = (double)(now_ns() - frontend->started_ns) / 1e9;
     double due = seconds * (double)frontend->rate;
-    if (due >= (double)frontend->pool.job_count) {
+    if (!frontend->repeat && due >= (double)frontend->pool.job_count) {
         frontend->pool.allowed = frontend->pool.job_count;
         motet_context_timer_cancel(context, PACE_TIMER);
     } else {
@@ -149,7 +149,8 @@ static bool removal_awaited(const frontend_t *frontend) {
 
 /* Sends the job with a route through all languages, when all others are done. Its number follows the last one. */
 static void send_relay(motet_context_t *context, frontend_t *frontend) {
-    if (frontend->relay_sent || frontend->pool.done < frontend->pool.job_count || removal_awaited(frontend)) {
+    if (frontend->repeat || frontend->relay_sent || frontend->pool.done < frontend->pool.job_count ||
+        removal_awaited(frontend)) {
         return;
     }
     if (frontend->relay == NULL) {

@@ -96,7 +96,14 @@ static int64_t next_job(pool_t *pool) {
             return job;
         }
     }
-    return pool->next < pool->allowed ? pool->next++ : -1;
+    while (pool->next < pool->allowed) {
+        int64_t job = pool->next++ % pool->job_count;
+        if (pool->jobs[job].backend == POOL_NONE || pool->jobs[job].done) { /* else its last round has not ended */
+            pool->jobs[job].done = false;
+            return job;
+        }
+    }
+    return -1;
 }
 
 int64_t pool_hand_out(pool_t *pool, int32_t index) {
@@ -121,7 +128,7 @@ void pool_take_back(pool_t *pool, int64_t job) {
 
 int64_t pool_lose(pool_t *pool, int32_t index) {
     int64_t lost = 0;
-    for (int64_t job = 0; job < pool->next; job++) {
+    for (int64_t job = 0; job < pool->job_count; job++) {
         if (!pool->jobs[job].done && pool->jobs[job].backend == index) {
             pool_take_back(pool, job);
             pool->jobs[job].lost_by = index;
@@ -135,7 +142,7 @@ int64_t pool_lose(pool_t *pool, int32_t index) {
 
 int64_t pool_resent(pool_t *pool, int32_t index, int64_t *jobs) {
     int64_t count = 0;
-    for (int64_t number = 0; number < pool->next; number++) {
+    for (int64_t number = 0; number < pool->job_count; number++) {
         job_t *job = &pool->jobs[number];
         if (job->lost_by == index && job->backend != POOL_NONE) {
             jobs[count++] = number;

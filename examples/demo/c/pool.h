@@ -34,8 +34,8 @@ typedef struct backend {
 typedef struct pool {
     job_t *jobs;
     int64_t job_count;
-    int64_t next;     /* the first job that was never handed out */
-    int64_t allowed;  /* how many jobs may be handed out by now, those not done yet included */
+    int64_t next;     /* how many jobs were handed out, without those of stopped backends */
+    int64_t allowed;  /* how many may be handed out by now; after the last job, the first one follows again */
     int64_t *waiting; /* jobs to hand out again */
     int64_t *scratch; /* space for the numbers of all jobs */
     int64_t waiting_count;
