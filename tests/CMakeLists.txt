@@ -90,6 +90,7 @@ if(MOTET_BINDINGS)
     set_tests_properties(readme PROPERTIES LABELS install)
     add_subdirectory(services)
     add_subdirectory(monitoring)
+    add_subdirectory(browser)
     # Clusters whose nodes join and leave. The last arguments are the first seed and the number of seeds.
     set(ledger /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/ledger/ledger_test.py ${PROJECT_BINARY_DIR})
     add_test(NAME ledger/simulated COMMAND ${ledger} simulated 1 12)

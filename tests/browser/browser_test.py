@@ -1,0 +1,232 @@
+"""The page of the console in Chromium: with the cluster of `scripts/demo --stay`, and with snapshots that a test makes up.
+
+  browser_test.py BUILD_FOLDER
+
+It leaves the picture of README.md in BUILD_FOLDER/console.png.
+"""
+import json
+import os
+import pathlib
+import re
+import shutil
+import signal
+import subprocess
+import sys
+import time
+import unittest
+
+from selenium import webdriver
+from selenium.webdriver import ActionChains, Keys
+from selenium.webdriver.chrome.service import Service
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+sys.path.insert(0, str(ROOT / "tests/cli"))
+
+from nodes import PATIENCE, Scratch, reserve_port  # noqa: E402
+from snapshots import HOSTILE, SNAPSHOT, with_each_value  # noqa: E402
+
+MARKUP = "<img src=x onerror=alert(1)><script>alert(2)</script>"
+
+
+class Browser(Scratch):
+    @classmethod
+    def setUpClass(cls):
+        options = webdriver.ChromeOptions()
+        for argument in "headless=new", "no-sandbox", "disable-gpu", "disable-dev-shm-usage", "hide-scrollbars", "no-proxy-server":
+            options.add_argument(f"--{argument}")
+        options.add_argument("--host-resolver-rules=MAP evil.example 127.0.0.1")
+        options.set_capability("goog:loggingPrefs", {"browser": "ALL"})
+        cls.browser = webdriver.Chrome(service=Service(shutil.which("chromedriver")), options=options)
+        cls.addClassCleanup(cls.browser.quit)
+
+    def setUp(self):
+        super().setUp()
+        self.screen(1280, 900)
+
+    def tearDown(self):
+        """No script has failed, and the page has tried nothing that its policy forbids."""
+        self.browser.get("about:blank")
+        self.assertEqual([entry for entry in self.browser.get_log("browser") if entry["source"] != "network" and entry["level"] != "DEBUG"], [])
+
+    def screen(self, width, height, scheme="light", scale=1):
+        self.browser.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", {"width": width, "height": height, "deviceScaleFactor": scale, "mobile": False})
+        self.browser.execute_cdp_cmd("Emulation.setEmulatedMedia", {"features": [{"name": "prefers-color-scheme", "value": scheme}]})
+
+    def value(self, expression, *arguments):
+        return self.browser.execute_script(f"return {expression}", *arguments)
+
+    def texts(self, selector):
+        """Returns the text of each element, in one line."""
+        return [" ".join(text.split()) for text in self.value("[...document.querySelectorAll(arguments[0])].map(each => each.innerText ?? '')", selector)]
+
+    def wait(self, condition):
+        deadline = time.monotonic() + PATIENCE
+        while not (found := condition()):
+            if time.monotonic() > deadline:
+                self.fail(f"the page shows: {self.value('document.body.innerText')}")
+            time.sleep(0.2)
+        return found
+
+    def see(self, selector, pattern):
+        """Waits for an element whose text has this pattern. Returns the match."""
+        return self.wait(lambda: next(filter(None, (re.search(pattern, text) for text in self.texts(selector))), None))
+
+    def press(self, *keys):
+        ActionChains(self.browser).send_keys(*keys).perform()
+
+    def tab_to(self, text):
+        for _ in range(60):
+            self.press(Keys.TAB)
+            if self.value("document.activeElement.innerText") == text:
+                return
+        self.fail(f"the tab key does not reach {text}")
+
+
+class Page(Browser):
+    def open(self, host="127.0.0.1", **settings):
+        port = reserve_port(self)
+        self.node, _ = self.start_node("node", **{"http.enabled": "on", "http.port": port, **settings})
+        self.browser.get(f"http://{host}:{port}/")
+
+    def show(self, snapshot):
+        """Replaces the answers of the node, and waits until the page has drawn the first."""
+        self.browser.execute_script("window.calls = 0; window.fetch = async () => (calls++, new Response(arguments[0]))", json.dumps(snapshot))
+        self.wait(lambda: self.value("calls") > 0 and self.texts(".top .status") != ["offline"])
+
+    def test_it_tells_when_its_node_is_gone(self):
+        self.open()
+        self.see(".top .status", "live")
+        self.end(self.node)
+        self.see("[role=alert]", r"The node does not answer. This is the cluster at \d\d:\d\d:\d\d")
+        self.assertEqual((self.texts(".top .status"), self.browser.title), (["offline"], "(offline) motet · Motet"))
+
+    def test_it_asks_for_the_token(self):
+        (self.folder / "token").touch(0o600)
+        (self.folder / "token").write_text("the-right-token-of-the-node\n")
+        self.open(**{"http.token-file": "token"})
+        self.see("h2", "needs a token")
+        self.browser.find_element("name", "token").send_keys("wrong", Keys.ENTER)
+        self.see("[role=alert]", "refused")
+        self.press(Keys.BACKSPACE * 5, "the-right-token-of-the-node", Keys.ENTER)
+        self.see(".top .status", "live")
+        self.assertNotIn("right-token", self.browser.current_url)
+        self.browser.refresh()
+        self.see(".top .status", "live")
+
+    def test_a_site_that_rebinds_its_name_reads_nothing(self):
+        self.open("evil.example")
+        self.see("[role=alert]", "http.token-file")
+        self.assertEqual(self.texts("section"), [])
+
+    def test_texts_of_other_nodes_stay_texts(self):
+        self.open()
+        self.show(with_each_value(SNAPSHOT, str, MARKUP + HOSTILE))
+        for section in "problems", "nodes", "actors", "busiest", "keys", "lost", "events":
+            self.see(f"#{section}", re.escape(MARKUP) + r"\\u001b.*\\u202e")
+        self.assertEqual(self.texts("main img, main script"), [])
+        with self.assertRaisesRegex(Exception, "TrustedHTML"):
+            self.value("document.body.innerHTML = arguments[0]", MARKUP)
+        self.browser.get_log("browser")
+
+    def test_values_of_wrong_types_do_not_stop_it(self):
+        self.open()
+        for number, (kind, value) in enumerate([(str, {"type": "img"}), (str, "constructor"), (float, "text"), (float, 1e308), (float, -1), (list, 7)]):
+            self.show({**with_each_value(SNAPSHOT, kind, value), "system": f"round {number}"})
+            self.see("h1", f"round {number}")
+            self.assertNotRegex(self.texts("main")[0], "NaN|undefined|object|∞")
+
+    def test_the_keyboard_reaches_all(self):
+        self.open()
+        self.show(SNAPSHOT)
+        self.see("#problems h2", "2 problems")
+        self.tab_to("Stack")
+        self.press(Keys.ENTER)
+        self.see("#problems", "bank.go:41")
+        self.tab_to("CPU")
+        self.press(Keys.ENTER)
+        self.wait(lambda: self.texts("#nodes td:first-child") == ["Java 10.0.0.2:2552", "Go 10.0.0.1:2552", "10.0.0.3:2552"])
+        self.show({**SNAPSHOT, "problems": SNAPSHOT["problems"][1:]})
+        self.see("#problems", "1 problem.*bank.go:41")  # the stack stays open, and the focus where it is
+        self.assertEqual(self.value("document.activeElement.innerText"), "CPU")
+        self.tab_to("Pause")
+        self.press(Keys.SPACE)
+        self.show({**SNAPSHOT, "problems": []})
+        self.wait(lambda: self.browser.title == "bank · Motet")
+        self.assertEqual(self.texts("#problems h2"), ["1 problem"])
+        self.press(Keys.SPACE)
+        self.see("#problems h2", "No problems")
+
+    def test_a_large_cluster_fits_a_narrow_dark_screen(self):
+        self.screen(360, 700, "dark")
+        self.open()
+        nodes = [{**SNAPSHOT["nodes"][0], "address": f"motet.tcp://bank@node-{number}.{'long.' * 12}example:2552"} for number in range(300)]
+        self.show({**SNAPSHOT, "nodes": nodes, "problems": [{**SNAPSHOT["problems"][1], "node": nodes[0]["address"], "text": "x" * 300}]})
+        self.see("#nodes button", "Show all 300")
+        self.assertEqual(self.value("document.documentElement.scrollWidth"), 360)
+        self.assertLess(max(map(int, re.findall(r"\d+", self.value("getComputedStyle(document.body).backgroundColor")))), 50)
+
+
+class Cluster(Browser):
+    def start(self, *command, **environment):
+        child = subprocess.Popen([sys.executable, "-B", *command], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, bufsize=1,
+                                 env={**os.environ, **environment})
+        self.enterContext(child)
+        self.addCleanup(child.terminate)
+        return child
+
+    def start_bank(self, seed):
+        bank = self.start(ROOT / "tests/browser/bank.py", "--system.name=Demo", "--cluster.roles=bank", f"--cluster.seed-nodes={seed}",
+                          "--log.level=error", "--shutdown.on-sigterm=off", PYTHONPATH=f"{sys.build}/python")
+        return bank, bank.stdout.readline().strip().partition("@")[2]
+
+    def test_a_kill_and_a_hot_key_are_seen(self):
+        demo = self.start(ROOT / "examples/demo/main.py", "--build", sys.build, "--logs", self.folder / "logs", "--stay")
+        output = ""
+        while "Ctrl-C" not in output:
+            output += (line := demo.stdout.readline())
+            self.assertTrue(line, output)
+        members = {name: (int(pid), address) for name, pid, address in re.findall(r"(\w+) +process (\d+) +(\S+)", output)}
+        self.browser.get(re.search(r"http://\S+", output)[0])
+        (bank, one), (_, other) = [self.start_bank(members["seed"][1]) for _ in range(2)]
+        self.see("#problems", "No problems 8 nodes")
+        self.see("#actors tbody tr", r"/user/accounts [1-9],\d\d\d [1-9]")
+        self.see("#actors tbody tr", r"/user/backend 4 [1-9]\d\d")
+        self.assertEqual({text.split()[0] for text in self.texts("#nodes tbody tr")}, {"C", "C++", "Go", "Java", "Python"})
+
+        pid, address = members["go"]
+        go = re.escape(address.partition("@")[2])
+        os.kill(pid, signal.SIGSTOP)
+        self.see(".problem", f"(?i)^unreachable .*{go}")
+        self.see("#nodes tbody tr:first-child", f"Go {go} unreachable")
+        os.kill(pid, signal.SIGKILL)
+        self.see("#nodes tbody tr", rf"Go (?!{go})\S+ up")  # the demo has started another
+        self.see("#events li", f"{go}.*removed|removed.*{go}")
+        self.see("#problems", "No problems 8 nodes")
+
+        bank.stdin.write("hot c42\nstuck c17\nlose\n")
+        node = self.see(".problem", rf"(?i)^hot /user/accounts key c42 .* Python ({one}|{other})")[1]
+        self.see(".problem", r"(?i)^stuck /user/accounts key c17 .*bank.Audit")
+        self.see("#busiest tbody tr", "/user/accounts c42")
+        self.see("#lost tbody tr", "/user/receipts bank.Pay .* Python .* 12 ")
+        self.press("/", "c42", Keys.ENTER)
+        self.see(".places li", rf"/user/accounts c42 is in partition \d+, on Python {node}")
+        self.assertEqual(len(self.texts(".cells .found")), 1)
+        self.take_picture()
+
+        demo.send_signal(signal.SIGINT)
+        self.assertEqual(demo.wait(PATIENCE), 0)
+        for pid, _ in members.values():
+            self.assertRaises(ProcessLookupError, os.kill, pid, 0)
+
+    def take_picture(self):
+        self.value("(document.activeElement.blur(), scrollTo(0, 0))")
+        self.screen(1200, 900, scale=1.5)
+        self.screen(1200, self.value("Math.floor(document.querySelector('#lost').offsetTop)"), scale=1.5)
+        self.browser.execute_async_script("requestAnimationFrame(() => requestAnimationFrame(arguments[0]))")
+        self.browser.save_screenshot(f"{sys.build}/console.png")
+
+
+if __name__ == "__main__":
+    sys.build = pathlib.Path(sys.argv.pop(1)).resolve()
+    sys.motet = f"{sys.build}/cli/motet"
+    unittest.main()
