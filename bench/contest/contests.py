@@ -18,16 +18,18 @@ from . import programs
 # The seconds for which a program runs its scenario before it is measured. The compiler of the JVM needs more, above all
 # for the long path through Pekko's remoting.
 WARM_UP = 0.6
-WARM_UP_OF_JVM = {"local.ask": 3, "entities": 3, "entities.new": 3, "entities.remote": 20, "spawn": 3, None: 1.5}
+WARM_UP_OF_JVM = {"local.ask": 3, "entities": 12, "entities.new": 12, "entities.remote": 20, "spawn": 3, None: 1.5}
 
 # Without these options, the resident memory of a JVM shows how far its heap once grew, and not what is in it.
 SMALL_HEAP = "-Xms8m -XX:+UseG1GC -XX:MinHeapFreeRatio=0 -XX:MaxHeapFreeRatio=1"
 
 ORDERS = ("local.ask", "entities", "entities.new", "entities.remote")
 PATHS = ("direct", "span", "map", "routee", "singleton", "entity", "large")
+ARRAYS = ("array.600k", "array.25m", "array.25m.tcp")
 BETWEEN_PROCESSES = ("ask", "ask.64", "entities.remote")
 GROWING = ("memory", "entities.new")  # They leave their actors behind, so each figure needs new processes.
-UNITS = {"memory": "bytes", "ask": "us", "spawn": "actors/s"} | dict.fromkeys(("ask.64", *ORDERS), "asks/s")
+UNITS = {"memory": "bytes", "ask": "us", "spawn": "actors/s"} | dict.fromkeys(("ask.64", "overload", *ORDERS), "asks/s")
+UNITS |= dict.fromkeys(ARRAYS, "us")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -85,7 +87,10 @@ def peer_contests():
 
 PEERS = peer_contests()
 EVERYDAY = everyday_contests()
-CONTESTS = PEERS | EVERYDAY
+CALLS = {f"calls.{name}": Contest(name, "motet_python", programs.motet_arrays, "pyzmq", programs.pyzmq_arrays) for name in ARRAYS}
+CALLS["calls.overload"] = Contest("overload", "motet_python", programs.motet_overload, "capacity", programs.motet_overload, "capacity")
+CALLS["calls.stream"] = Contest("stream", "motet_python", programs.motet_stream, "grpcio", programs.grpc_stream)
+CONTESTS = PEERS | EVERYDAY | CALLS
 
 
 @functools.cache
@@ -96,9 +101,9 @@ def command_of(program, build):
 class Process:
     """A running program. It is killed at the end, since closing 100,000 actors in order would only take time."""
 
-    def __init__(self, command):
+    def __init__(self, command, variables=None):
         self.name = " ".join(map(str, command))
-        self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+        self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, env=os.environ | (variables or {}))
 
     def __enter__(self):
         return self
@@ -119,9 +124,9 @@ class Process:
 
 
 class Side:
-    """The processes of one program that run a scenario, warmed up."""
+    """The processes of one program that run a scenario, warmed up. variables: for the environment of the one that measures."""
 
-    def __init__(self, command, scenario):
+    def __init__(self, command, scenario, variables=None):
         self.scenario = scenario
         on_jvm = command[0] == "java"
         with contextlib.ExitStack() as processes:
@@ -129,7 +134,7 @@ class Side:
                 command = [*command, processes.enter_context(Process([*command, "serve"])).read()]
             if scenario == "memory" and on_jvm:
                 command = ["java", *SMALL_HEAP.split(), *command[1:]]
-            self.process = processes.enter_context(Process(command))
+            self.process = processes.enter_context(Process(command, variables))
             if scenario != "memory":
                 seconds = WARM_UP_OF_JVM.get(scenario, WARM_UP_OF_JVM[None]) if on_jvm else WARM_UP
                 for _ in range(4):  # The compiler must also see how a round ends.

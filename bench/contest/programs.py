@@ -20,6 +20,9 @@ PYTHON = "/usr/bin/python3"
 # The versions of Pekko and ractor are in java/pom.xml and rust/Cargo.toml.
 PROTO_ACTOR = "github.com/asynkron/protoactor-go v0.0.0-20240822202345-3c0e61ca19c9"
 PYZMQ = "pyzmq==27.1.0"
+NUMPY = "numpy==2.4.6"
+GRPCIO = "grpcio==1.86.1"
+GRPC_GO = "google.golang.org/grpc v1.76.0"
 
 
 class Failure(Exception):
@@ -132,11 +135,37 @@ def queues(build):
     return python(SOURCES / "python/with_queues.py", build.folder / "python")
 
 
-def pyzmq(_):
-    folder = YARDSTICKS / PYZMQ.replace("==", "-")
+def installed(package):
+    """Returns the folder of a package from PyPI."""
+    folder = YARDSTICKS / package.replace("==", "-")
     if not folder.exists():
-        execute(PYTHON, "-m", "pip", "install", "--quiet", "--target", folder, PYZMQ)
-    return python(SOURCES / "python/with_pyzmq.py", folder)
+        execute(PYTHON, "-m", "pip", "install", "--quiet", "--target", folder, package)
+    return folder
+
+
+def pyzmq(_):
+    return python(SOURCES / "python/with_pyzmq.py", installed(PYZMQ))
+
+
+def motet_arrays(build):
+    return [*python(build.source("python/arrays.py"), f"{build.folder / 'python'}:{installed(NUMPY)}"), "motet"]
+
+
+def pyzmq_arrays(_):
+    return [*python(SOURCES / "python/arrays.py", f"{installed(PYZMQ)}:{installed(NUMPY)}"), "pyzmq"]
+
+
+def motet_overload(build):
+    return motet_python(build, "python/overload.py")
+
+
+def motet_stream(build):
+    return [*motet_go(build, "go/stream_with_motet.go"), *motet_python(build, "python/streams.py"), "motet"]
+
+
+def grpc_stream(_):
+    reader = build_go(created(YARDSTICKS / "grpc"), SOURCES / "go/stream_with_grpc.go", f"require {GRPC_GO}")
+    return [*reader, *python(SOURCES / "python/streams.py", installed(GRPCIO)), "grpcio"]
 
 
 def ractor(_):

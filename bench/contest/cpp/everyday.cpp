@@ -152,6 +152,7 @@ motet::Props account() {
 int main(int count, char **arguments) {
     const std::string server = count > 1 ? arguments[1] : "";
     motet::System system(motet::Config()
+                             .load_environment()
                              .set("log.level", "error")
                              .set("remote.unix-socket", "off")
                              .set("cluster.min-members", server.empty() ? "1" : "2"));

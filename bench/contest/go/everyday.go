@@ -139,7 +139,7 @@ func orders(target *motet.Ref, keys int64) scenario {
 func main() {
 	ctx := context.Background()
 	settings := map[string]string{"log.level": "error", "remote.unix-socket": "off", "cluster.min-members": strconv.Itoa(len(os.Args))}
-	system := must(motet.Start(ctx, motet.Config{Settings: settings}))
+	system := must(motet.Start(ctx, motet.Config{Environment: true, Settings: settings}))
 	accounts := must(system.Spawn(motet.Partitions(account, 100, motet.PartitionOptions{Key: "customer", Entities: true}), "accounts"))
 	seed := system.Address()
 	if len(os.Args) > 1 && os.Args[1] != "serve" {

@@ -147,7 +147,7 @@ public final class Everyday {
     }
 
     public static void main(String[] arguments) throws Exception {
-        Config config = new Config().set("log.level", "error").set("remote.unix-socket", "off");
+        Config config = new Config().loadEnvironment().set("log.level", "error").set("remote.unix-socket", "off");
         try (ActorSystem system = ActorSystem.start(config.set("cluster.min-members", arguments.length > 0 ? "2" : "1"))) {
             Everyday program = new Everyday(system);
             boolean serves = arguments.length > 0 && arguments[0].equals("serve");

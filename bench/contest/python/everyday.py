@@ -116,7 +116,8 @@ def orders(target, customers):
 
 
 async def main(server=None):
-    async with motet.System({"log.level": "error", "remote.unix-socket": False, "cluster.min-members": 2 if server else 1}) as system:
+    settings = {"log.level": "error", "remote.unix-socket": False, "cluster.min-members": 2 if server else 1}
+    async with motet.System(settings, environment=True) as system:
         accounts = system.spawn(motet.partitions(account, 100, key="customer", entities=True), "accounts")
         system.cluster.join(system.address if server in (None, "serve") else server)
         if server == "serve":
