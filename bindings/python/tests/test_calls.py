@@ -110,6 +110,36 @@ def test_the_local_paths_are_what_their_names_say(path):
     run_on(path, story, Reporter)
 
 
+@pytest.mark.parametrize("path", ["simulated", "remote"])
+@pytest.mark.parametrize("end", ["reply", "cancel", "timeout"])
+def test_a_watch_of_the_caller_ends_with_its_ask(path, end):
+    callers, ended = [], []
+
+    def watcher(context, message):
+        if isinstance(message, motet.Terminated):
+            ended.append(message)
+        else:
+            callers.append(context.sender)
+            context.watch(context.sender)
+            if message.value:
+                context.unwatch(context.sender)
+
+    async def story(system, ref):
+        asks = [await start(ref.ask(Number(unwatches), 2 if end == "timeout" else PATIENCE)) for unwatches in (0, 1)]
+        await asyncio.sleep(1)  # simulated
+        assert (len(callers), ended) == (2, [])
+        if end == "reply":
+            for caller in callers:
+                caller.tell(Number(0))
+        elif end == "cancel":
+            await cancel(*asks)
+        await asyncio.gather(*asks, return_exceptions=True)
+        await asyncio.sleep(1)
+        assert [each.ref for each in ended] == callers[:1]
+
+    run_on(path, story, watcher)
+
+
 @each_path
 def test_canceled_asks_are_interrupted_or_not_begun(path):
     async def story(system, ref):

@@ -336,6 +336,8 @@ Code Ask::deliver(Envelope *envelope) {
     return Code::OK;
 }
 
+static uint64_t key_of_watcher(const ActorRef &watcher) { return std::hash<std::string>()(watcher.full_path()); }
+
 void Ask::deliver_system(SystemMessage *message) {
     if (message->kind == SystemKind::stop) {  // the system closes
         close(Code::CANCELED, patiently(closed), nullptr);
@@ -347,7 +349,12 @@ void Ask::deliver_system(SystemMessage *message) {
         });
         close(kReplied, Status(), stopped);
     } else if (message->kind == SystemKind::watch) {
-        message->subject->deliver_system(SystemMessage::certain({SystemKind::terminated, hold(this)}));
+        const auto notify = [self = hold(this), watcher = message->subject](Code) {
+            watcher->deliver_system(SystemMessage::certain({SystemKind::terminated, self}));
+        };
+        patiently([&] { wait(key_of_watcher(*message->subject), Until::ended, notify); });
+    } else if (message->kind == SystemKind::unwatch) {
+        patiently([&] { forget(key_of_watcher(*message->subject)); });
     }
     delete message;
 }
