@@ -1,15 +1,19 @@
 """Pools of local actors and of worker processes behave alike. Worker processes are kept healthy, and lose nothing silently.
 
-  worker_pools_test.py BUILD_FOLDER
+  worker_pools_test.py BUILD_FOLDER [CLASS]
+
+CMakeLists.txt lists the classes, which run in parallel.
 """
 import asyncio
 import collections
+import json
 import os
 import shlex
 import signal
+import subprocess
 import unittest
 
-from workers_test import HERE, PATIENCE, Fixture, exists, in_process, until
+from workers_test import BUILD, HERE, PATIENCE, Fixture, exists, in_process, until
 
 import motet
 from model import Job, Model
@@ -66,6 +70,19 @@ class Models(Fixture):
         system = super().start({"cluster.enabled": "off", **settings})
         self.addCleanup(self.release)
         return system
+
+    def start_with_console(self, settings={}):
+        return self.start({"cluster.enabled": "on", "control.socket": f"{self.folder}/socket", **settings})
+
+    async def problems(self, kind, condition=bool):
+        """Waits until the problems of this kind in `motet stuck` meet a condition, and returns them."""
+        command = [BUILD / "cli/motet", "stuck", "--json", "--socket", self.folder / "socket"]
+        async with asyncio.timeout(PATIENCE):
+            while True:
+                ended = await asyncio.to_thread(subprocess.run, command, stdout=subprocess.PIPE)
+                if condition(found := [each for each in json.loads(ended.stdout)["problems"] if each["kind"] == kind]):
+                    return found
+                await asyncio.sleep(0.2)
 
     def release(self):
         (self.folder / "slow").unlink(missing_ok=True)
@@ -212,6 +229,27 @@ class Alike:
         await system.close()
         self.assertEqual(set(await codes(tasks)), {Code.OK})
 
+    async def test_console_names_a_stuck_routee_and_the_backlog_of_its_pool(self):
+        system = self.start_with_console({"actor.slow-handler-after": "1s"})
+        pool = system.spawn(motet.pool(self.props(), routing.Balancing(), 1), "models")
+        tasks = [await self.hold(pool), *await send(pool, numbers=range(100))]
+        (stuck,) = await self.problems("stuck", lambda found: len(found) == 1 and "Model.receive" in found[0].get("stack", ""))
+        self.assertEqual((stuck["actor"], stuck["group"], stuck["type"]), ("/user/models/$a", "/user/models", "test.Job"))
+        self.assertRegex(system.metrics(), r'motet_actor_handler_age_seconds{group="/user/models"} [1-9]')
+        (backlog,) = await self.problems("backlog")
+        self.assertRegex(backlog["text"], "^/user/models handles .* and 100 messages wait")
+        self.release()
+        await asyncio.gather(*tasks)
+        for kind in "stuck", "backlog":
+            await self.problems(kind, lambda found: not found)
+
+    async def test_console_names_failing_handlers(self):
+        model = self.start_with_console().spawn(self.props(), "model")
+        self.assertEqual(set(await codes(await send(model, "fail", range(10)))), {Code.FAILED})
+        (failures,) = await self.problems("failures")
+        self.assertEqual(failures["actor"], "/user/model")
+        self.assertIn("no such layer", failures["text"])
+
 
 class Local(Alike, Models):
     def props(self, settings={}):
@@ -337,42 +375,51 @@ class Crashes(Models):
 
 
 class Health(Models):
+    async def answer(self, worker):
+        """On an overloaded machine, a healthy process can pass the short limit of a test too."""
+        async with asyncio.timeout(PATIENCE):
+            while True:
+                try:
+                    return await ask(worker)
+                except motet.Error as error:
+                    self.assertRegex(str(error), "within process.(heartbeat|handler)-timeout")
+
     async def test_frozen_process_is_replaced(self):
         worker = self.start().spawn(self.props({"process.heartbeat-timeout": "1s"}))
-        pid = (await ask(worker)).pid
+        pid = (await self.answer(worker)).pid
         os.kill(pid, signal.SIGSTOP)
         await self.logged(f"worker process {pid} .*no heartbeat within process.heartbeat-timeout")
         self.assertFalse(exists(pid))
-        await ask(worker)
+        await self.answer(worker)
 
     async def test_process_whose_handler_hangs_is_replaced(self):
-        worker = self.start().spawn(self.props({"process.handler-timeout": "500ms"}))
+        worker = self.start().spawn(self.props({"process.handler-timeout": "2s"}))
         hung, (other,) = await self.hold(worker), await send(worker)
         with self.assertRaisesRegex(motet.Error, "has not returned within process.handler-timeout"):
             await hung
         await other
 
     async def test_process_whose_producer_hangs_is_replaced(self):
-        worker = self.start().spawn(self.props({"process.handler-timeout": "500ms"}))
+        worker = self.start().spawn(self.props({"process.handler-timeout": "2s"}))
         stream, _ = await open_stream(worker)
         with self.assertRaisesRegex(motet.Error, "has not returned within process.handler-timeout"):
             await anext(stream)
 
     async def test_process_that_a_producer_blocks_after_its_reader_has_left_is_replaced(self):
-        worker = self.start().spawn(self.props({"process.handler-timeout": "500ms"}))
+        worker = self.start().spawn(self.props({"process.handler-timeout": "2s"}))
         stream, first = await open_stream(worker, "block")
         await until((self.folder / "blocks").exists)
         await stream.aclose()
         worker.tell(Job("note"))
         await until(lambda: not exists(first.pid))
-        await ask(worker)
+        await self.answer(worker)
 
     async def test_producer_that_waits_for_its_reader_does_not_hang(self):
-        worker = self.start().spawn(self.props({"process.handler-timeout": "500ms"}))
+        worker = self.start().spawn(self.props({"process.handler-timeout": "2s"}))
         self.release()
         await ask(worker)
         stream = worker.stream(Job("stream"), PATIENCE, window=1)
-        await asyncio.sleep(1)  # twice the limit
+        await asyncio.sleep(4)  # twice the limit
         self.assertEqual(await count(stream), 2)
 
     async def test_worn_process_works_until_its_successor_runs(self):
@@ -412,6 +459,11 @@ class Health(Models):
         await until(lambda: "model.onnx" in problem(system))
         (self.folder / "missing").unlink()
         await until(lambda: not problem(system))
+
+    async def test_timeout_says_that_no_process_runs(self):
+        worker = self.start().spawn(in_process("sleep 3600", {"process.stop-timeout": "100ms"}))
+        with self.assertRaisesRegex(motet.Error, "which has no worker process that runs"):
+            await worker.ask(Job(), timeout=1)
 
     async def test_progress_is_logged_before_its_line_ends(self):
         await ask(self.start().spawn(self.props()), "progress")

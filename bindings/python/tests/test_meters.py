@@ -120,3 +120,25 @@ def test_the_probe_names_actors_only_to_readers_of_the_console():
         released.set()
 
     run_local(main, **QUICK, **{"http.enabled": True, "http.port": port})
+
+
+def test_a_backlog_of_direct_messages_is_load():
+    async def main():
+        released, seen = asyncio.Event(), []
+
+        async def hang(context, work):
+            seen.append(context._is_direct)
+            await released.wait()
+
+        async with motet.System({"log.level": "off", "cluster.load.interval": "100ms"}) as system:
+            system.cluster.join(system.address)
+            await system.cluster.wait_up(PATIENCE)
+            slow = system.spawn(hang)
+            for number in range(1000):
+                slow.tell(Work(number))
+            while sum((await system.ref("/system/load").ask(motet.load.GetLoads("waiting"), PATIENCE)).values.values()) < 500:
+                await asyncio.sleep(0.02)
+            assert seen == [True]
+            released.set()
+
+    asyncio.run(asyncio.wait_for(main(), PATIENCE))

@@ -6,7 +6,7 @@
 #include <fstream>
 
 #include "core/base/machine.h"
-#include "core/local/actor/mailbox_load.h"
+#include "core/local/actor/cell.h"
 
 namespace motet {
 
@@ -20,7 +20,7 @@ static int64_t count_waiting(System &system) {
         const Ptr<Cell> actor = std::move(left.back());
         left.pop_back();
         if (actor) {
-            waiting += MailboxLoad(*actor).waiting() + (actor->routing() ? actor->routing()->waiting() : 0);
+            waiting += system.monitor().top_actors().waiting(*actor);
             for (Ptr<Cell> &child : actor->children().all()) {
                 left.push_back(std::move(child));
             }

@@ -99,6 +99,7 @@ Code SharedMailbox::put(Envelope *envelope, Cell &router) {
     std::shared_ptr<RouteeSlot> slot;
     Ptr<Cell> routee;
     Backlog::Pushed pushed;
+    int64_t waiting = 0;
     DeadLetters &dead_letters = router.system().dead_letters();
     if (router.system().mailboxes().crowded(*envelope, queue_) && !router.tree().is_system_actor()) {
         return dead_letters.take(envelope, Code::MAILBOX_FULL, router);
@@ -111,10 +112,14 @@ Code SharedMailbox::put(Envelope *envelope, Cell &router) {
             routee = Ptr<Cell>(slot->cell);  // it exists, because its instance has not left
         } else {
             pushed = queue_.push(envelope);
+            waiting = queue_.waiting();
         }
     }
     if (slot) {
         return give(envelope, slot, std::move(routee));
+    }
+    if (waiting % TopActors::kBacklog == 0) {
+        router.system().monitor().top_actors().note_backlog(router);
     }
     while (Envelope *dropped = pushed.dropped.pop_front()) {
         dead_letters.take(dropped, Code::MAILBOX_FULL, router);

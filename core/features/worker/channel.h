@@ -9,6 +9,7 @@
 //   to the parent  failing    why an instance of the actor could not start; empty: one has started
 //   to the parent  reports    nothing: the ReportRing is full, or the parent has requested a signal
 //   to the parent  alive      the fields of a WorkerHeartbeat
+//   to the parent  problems   those that its handlers have now; see pack_problems()
 //   to the parent  stopped    the failure that has stopped the actor; empty: none
 //   to the parent  closing    the program closes its system
 //

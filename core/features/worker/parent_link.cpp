@@ -11,6 +11,7 @@
 #include "core/base/config/value.h"
 #include "core/base/fork.h"
 #include "core/features/worker/child_process.h"
+#include "core/features/worker/worker_problems.h"
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/system.h"
@@ -161,7 +162,7 @@ Status ParentLink::start(System &system) {
     }
     (void)reports_->channel().send({"listening", system.address().text()});
     return system.run_elsewhere("motet-parent", [link, agent = agent.value()] {
-        link->beat_until_end();
+        link->beat_until_end(agent->system());
         agent->deliver_unbounded(patiently([] { return Envelope::certain(types::check, {}, nullptr, {}); }));
         // A living parent kills the process first, and logs that.
         std::this_thread::sleep_for(std::chrono::nanoseconds(link->stop_timeout_));
@@ -170,10 +171,17 @@ Status ParentLink::start(System &system) {
     });
 }
 
-void ParentLink::beat_until_end() const {
+void ParentLink::beat_until_end(System &system) const {
+    Channel::Packet sent = pack_problems({});
     pollfd end = {reports_->channel().descriptor(), POLLRDHUP, 0};
     while (::poll(&end, 1, static_cast<int>(heartbeat_interval_ / kMillisecond)) <= 0) {
-        (void)if_memory_allows([&] { reports_->send_heartbeat(); });
+        (void)if_memory_allows([&] {
+            reports_->send_heartbeat();
+            Channel::Packet problems = pack_problems(system.monitor().report().problems);
+            if (problems != sent && reports_->channel().send(problems)) {
+                sent = std::move(problems);
+            }
+        });
     }
     reports_->close();
 }

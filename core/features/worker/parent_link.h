@@ -1,5 +1,5 @@
 // ParentLink is the side of a worker process. It configures the system for its parent node, creates the actor when its
-// type is registered, and reports the start and the end of the actor. It also sends the heartbeats.
+// type is registered, and reports the start and the end of the actor. It also sends heartbeats and problems.
 //
 // When the parent ends the channel or dies, the system closes. If the process does not exit then, it kills itself.
 //
@@ -26,7 +26,7 @@ class ParentLink final : public RefCounted {
     Status start(System &system);
 
   private:
-    void beat_until_end() const;
+    void beat_until_end(System &system) const;
 
     Ptr<JobReports> reports_;
     Address parent_;

@@ -8,6 +8,7 @@
 #include <csignal>
 
 #include "core/base/config/value.h"
+#include "core/features/worker/worker_problems.h"
 #include "core/local/actor/system.h"
 #include "core/remote/peer/remoting.h"
 
@@ -19,6 +20,11 @@ WorkerProcess::WorkerProcess(std::shared_ptr<const WorkerSettings> settings, dou
 WorkerProcess::State WorkerProcess::state() const {
     const std::lock_guard lock(mutex_);
     return state_;
+}
+
+std::vector<Problem> WorkerProcess::problems() const {
+    const std::lock_guard lock(mutex_);
+    return problems_;
 }
 
 void WorkerProcess::stop(Nanos most) {
@@ -204,6 +210,10 @@ void WorkerProcess::on_report(const Channel::Packet &packet) {
         });
     } else if (is_packet(packet, "failing", 1)) {
         publish([&](State &state) { state.failing = packet[1]; });
+    } else if (packet[0] == "problems") {
+        std::vector<Problem> problems = unpack_problems(packet, ActorMonitor::id_of(*proxy_));
+        const std::lock_guard lock(mutex_);
+        problems_ = std::move(problems);
     } else if (is_packet(packet, "stopped", 1)) {
         end_with(packet[1]);
     } else if (is_packet(packet, "closing", 0)) {

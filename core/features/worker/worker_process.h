@@ -11,6 +11,7 @@
 #include <mutex>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "core/base/lock_check.h"
 #include "core/features/worker/channel.h"
@@ -20,6 +21,7 @@
 #include "core/features/worker/worker_health.h"
 #include "core/features/worker/worker_settings.h"
 #include "core/local/actor/cell.h"
+#include "core/local/actor/monitor/report.h"
 #include "core/local/message/address.h"
 
 namespace motet {
@@ -47,6 +49,7 @@ class WorkerProcess final : public RefCounted {
 
     // Any thread may call the other functions.
     State state() const;
+    std::vector<Problem> problems() const;  // that the process has reported last
     GivenJobs &jobs() { return jobs_; }
 
     // Makes run() notice the end of the next job at once. Otherwise that can take kReportDelay.
@@ -81,6 +84,7 @@ class WorkerProcess final : public RefCounted {
 
     mutable std::mutex mutex_;
     State state_ MOTET_GUARDED_BY(mutex_);
+    std::vector<Problem> problems_ MOTET_GUARDED_BY(mutex_);
     Nanos kill_at_ MOTET_GUARDED_BY(mutex_) = kNever;
     Nanos lost_at_ MOTET_GUARDED_BY(mutex_) = kNever;  // after disconnect()
     GivenJobs jobs_;

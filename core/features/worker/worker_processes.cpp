@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "core/features/worker/worker_problems.h"
 #include "core/local/actor/system.h"
 
 namespace motet {
@@ -19,7 +20,27 @@ Result<Ptr<Extension>> WorkerProcesses::extend(Config &config) {
 
 Status WorkerProcesses::start(System &system) {
     system_ = &system;
+    system.monitor().add_source(
+        [all = Ptr<WorkerProcesses>(this)](std::vector<Problem> &problems) { all->add_problems(problems); });
     return parent_ ? parent_->start(system) : Status();
+}
+
+void WorkerProcesses::add_problems(std::vector<Problem> &problems) const {
+    std::vector<Problem> all;
+    {
+        const std::lock_guard lock(mutex_);
+        for (const auto &[process, hold] : running_) {
+            const std::vector<Problem> its = process->problems();
+            all.insert(all.end(), its.begin(), its.end());
+        }
+    }
+    std::ranges::sort(all, std::greater(), &Problem::age);
+    std::map<std::pair<std::string, std::string>, size_t> named;
+    for (Problem &problem : all) {
+        if (++named[{problem.kind, problem.actor.group}] <= kMostWorkerProblems) {
+            problems.push_back(std::move(problem));
+        }
+    }
 }
 
 // The asks of a node fail soon after its actors have stopped. A process has sent all its replies when it has exited.

@@ -37,6 +37,7 @@ class WorkerProcesses final : public Extension {
     void add_proxy(Cell &proxy, std::function<std::string()> problem);
 
   private:
+    void add_problems(std::vector<Problem> &problems) const;
     void remove(WorkerProcess &process);
 
     System *system_ = nullptr;

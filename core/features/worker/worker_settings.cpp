@@ -34,6 +34,9 @@ std::vector<std::string> configuration_for_worker(const Config &parent) {
             values.emplace(setting.key, setting.standard);
         }
     }
+    if (parent.duration("actor.slow-handler-after") != Config().duration("actor.slow-handler-after")) {
+        values.emplace("actor.slow-handler-after", parent.get("actor.slow-handler-after").value());
+    }
     for (const char *key : {"remote.curve.key-file", "remote.curve.authorized-keys-file", "remote.curve.authority-file",
                             "remote.ipc.directory"}) {
         if (std::string &path = values[key]; !path.empty()) {

@@ -55,7 +55,7 @@ const Cell *receiver_at(const CallPlace::Seen &place) {
 const char *stage_text(const Cell &actor, CallPlace::Stage stage) {
     switch (stage) {
     case CallPlace::Stage::queued:
-        break;
+        return MailboxLoad(actor).is_available() ? "" : "has no worker process that runs";
     case CallPlace::Stage::stashed:
         return actor.is_proxy() ? "holds it back until its receiver runs" : "has stashed it";
     case CallPlace::Stage::unanswered:

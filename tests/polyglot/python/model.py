@@ -58,6 +58,8 @@ class Model(motet.Actor):
             await until_exists(self.folder / "release")
         if job.action == "crash":
             os.kill(os.getpid(), signal.SIGKILL)
+        elif job.action == "fail":
+            raise ValueError("no such layer")
         elif job.action == "grow":
             self.ballast = b"x" * (200 << 20)
         elif job.action == "progress":

@@ -34,6 +34,16 @@ template <typename Item> void keep_first(std::vector<Item> &items, size_t most) 
     items.resize(std::min(items.size(), most));
 }
 
+// A source can name stuck handlers that run elsewhere, and so have no meter.
+void add_ages_of_stuck(MonitorReport &report) {
+    for (const Problem &problem : report.problems) {
+        const auto group = std::ranges::find(report.groups, problem.actor.group, &GroupReport::name);
+        if (problem.kind == "stuck" && group != report.groups.end()) {
+            group->oldest_handler = std::max(group->oldest_handler, problem.age);
+        }
+    }
+}
+
 }  // namespace
 
 ActorMonitor::ActorMonitor(System &system, bool is_simulated)
@@ -214,8 +224,11 @@ void ActorMonitor::add_actors(const Meters::Look &look, Nanos elapsed, MonitorRe
               [](const auto &a, const auto &b) { return a.busy > b.busy; });
     keep_first(entries, kMostActors);
     for (const TopActors::Entry &entry : entries) {
+        const Group group = entry.actor->state().place().group;
+        const bool is_pool = entry.actor->routing() && group < report.groups.size();  // its routees do the work
+        const double rate = is_pool ? report.groups[group].message_rate : entry.message_rate;
         report.actors.push_back(
-            {id_of(*entry.actor), entry.waiting, entry.message_rate, std::min(entry.busy, 1.0), entry.backlog_age});
+            {id_of(*entry.actor), entry.waiting, rate, std::min(entry.busy, 1.0), entry.backlog_age});
     }
 }
 
@@ -286,6 +299,7 @@ void ActorMonitor::tick() {
     for (const Source &source : sources) {
         source(report.problems);
     }
+    add_ages_of_stuck(report);
     if (slow_after_ > 0) {
         log_slow_handlers(report.handlers);
     }

@@ -7,6 +7,11 @@
 
 namespace motet {
 
+// The messages of a balancing pool wait in its router.
+static int64_t waiting_in_engine(const Cell &actor) {
+    return MailboxLoad(actor).waiting() + (actor.routing() ? actor.routing()->waiting() : 0);
+}
+
 TopActors::TopActors() = default;
 TopActors::~TopActors() = default;
 
@@ -37,7 +42,7 @@ TopActors::Backlog *TopActors::backlog_of(Cell &actor) {
 }
 
 void TopActors::note_backlog(Cell &actor) {
-    if (MailboxLoad(actor).waiting() + 1 >= kBacklog) {
+    if (waiting_in_engine(actor) + 1 >= kBacklog) {
         const std::lock_guard lock(mutex_);
         (void)backlog_of(actor);
     }
@@ -51,7 +56,7 @@ void TopActors::note_direct(Cell &actor, int64_t waiting) {
 }
 
 int64_t TopActors::waiting(const Cell &actor) const {
-    const int64_t in_engine = MailboxLoad(actor).waiting();
+    const int64_t in_engine = waiting_in_engine(actor);
     const std::lock_guard lock(mutex_);
     const auto found = backlogs_.find(&actor);
     return in_engine + (found == backlogs_.end() ? 0 : found->second.direct);
@@ -80,7 +85,7 @@ std::vector<TopActors::Entry> TopActors::take(Nanos elapsed) {
         }
         for (auto each = backlogs_.begin(); each != backlogs_.end();) {
             Backlog &backlog = each->second;
-            const int64_t waiting = MailboxLoad(*backlog.actor).waiting() + backlog.direct;
+            const int64_t waiting = waiting_in_engine(*backlog.actor) + backlog.direct;
             if (waiting < kBacklog / 2 || backlog.actor->stopped()) {
                 forgotten.push_back(backlog.actor);
                 each = backlogs_.erase(each);

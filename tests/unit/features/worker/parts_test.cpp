@@ -8,6 +8,7 @@
 #include "core/features/worker/pace.h"
 #include "core/features/worker/report_ring.h"
 #include "core/features/worker/worker_health.h"
+#include "core/features/worker/worker_problems.h"
 
 namespace motet {
 namespace {
@@ -186,6 +187,21 @@ TEST(Channel, CarriesWordsUntilItsEnd) {
     parent.end_stream();
     EXPECT_EQ(worker.receive(), packet);
     EXPECT_EQ(worker.receive(), std::nullopt);
+}
+
+TEST(WorkerProblems, ManyLargeOnesFitIntoTheChannel) {
+    const std::string large(100'000, 'x');
+    Channel parent;
+    Channel worker;
+    ASSERT_TRUE(Channel::open(parent, worker).ok());
+    ASSERT_TRUE(
+        worker.send(pack_problems(std::vector<Problem>(10, {"stuck", large, {}, kSecond, large, large, large}))));
+    EXPECT_EQ(unpack_problems(parent.receive().value(), {}).size(), kMostWorkerProblems);
+}
+
+TEST(WorkerProblems, OtherKindsAndIncompleteOnesAreLeftOut) {
+    EXPECT_EQ(pack_problems({{"paused", "text"}}), pack_problems({}));
+    EXPECT_TRUE(unpack_problems({"problems", "unreachable", "text", "1", "", "", "", "stuck", "text"}, {}).empty());
 }
 
 TEST(Channel, IgnoresMalformedPackets) {
