@@ -62,6 +62,11 @@ void check_text_at(const char *file, int line, const char *what, const char *exp
         }                                                                                                              \
     } while (0)
 
+/* Waits until a growing count has a value. Fails if it stands still for PATIENCE_MS. */
+#define CHECK_REACHES(expected, count)                                                                                 \
+    for (int64_t seen_; (seen_ = (count)) != (expected);)                                                              \
+    CHECK_SOON((count) != seen_)
+
 int64_t now_ms(void);
 void pause_ms(int64_t ms);
 

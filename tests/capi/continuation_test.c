@@ -358,7 +358,7 @@ static void becomes_another(const world_t *world) {
 typedef struct hoarder {
     const motet_ref_t *nobody;
     motet_type_t word;
-    int accepted;
+    atomic_int accepted;
     int32_t refusal;
     atomic_int continued;
 } hoarder_t;
@@ -382,7 +382,7 @@ static int32_t hoard(motet_context_t *context, const motet_message_t *message, v
     while (hoarder->refusal == MOTET_OK && hoarder->accepted < 200000) {
         motet_future_t *future = ask_for(hoarder->nobody, hoarder->word, NULL);
         hoarder->refusal = motet_context_then(context, future, take_one, hoarder, NULL);
-        hoarder->accepted += hoarder->refusal == MOTET_OK;
+        atomic_fetch_add(&hoarder->accepted, hoarder->refusal == MOTET_OK);
     }
     return MOTET_OK;
 }
@@ -395,7 +395,8 @@ static void there_is_a_bound(void) {
     hoarder.nobody = nobody;
     motet_ref_t *ref = spawn(system, NULL, hoard, &hoarder);
     CHECK_CODE(MOTET_OK, tell(ref, hoarder.word, NULL));
-    CHECK_SOON(atomic_load(&hoarder.continued) == 100000);
+    CHECK_REACHES(100000, atomic_load(&hoarder.accepted));
+    CHECK_REACHES(100000, atomic_load(&hoarder.continued));
     CHECK_CODE(MOTET_E_QUEUE_FULL, hoarder.refusal);
     CHECK_CODE(100000, hoarder.accepted);
     motet_ref_free(ref);

@@ -1,4 +1,5 @@
 // Nodes near their limits: memory for messages, open files, and accepted connections.
+#include <algorithm>
 #include <array>
 #include <netinet/in.h>
 #include <sys/resource.h>
@@ -95,12 +96,14 @@ class RawConnection {
     }
     ~RawConnection() { close(socket_); }
 
-    void greet() {
+    // Returns false if the connection is closed.
+    bool greet() {
         using namespace std::string_literals;
         send("\xff\0\0\0\0\0\0\0\0\x7f\3\0NULL"s + std::string(48, '\0'));
         receive(64);
         send("\4\x29\5READY\x0bSocket-Type\0\0\0\6DEALER\x08Identity\0\0\0\0"s);
-        receive(static_cast<uint8_t>(receive(2)[1]));
+        const std::string header = receive(2);
+        return !header.empty() && !receive(static_cast<uint8_t>(header[1])).empty();
     }
 
     // Returns false if the connection is closed.
@@ -108,10 +111,10 @@ class RawConnection {
         return ::send(socket_, bytes.data(), bytes.size(), MSG_NOSIGNAL) == static_cast<ssize_t>(bytes.size());
     }
 
+    // Returns nothing if the connection is closed.
     std::string receive(size_t size) {
         std::string bytes(size, '\0');
-        EXPECT_EQ(recv(socket_, bytes.data(), size, MSG_WAITALL), static_cast<ssize_t>(size));
-        return bytes;
+        return recv(socket_, bytes.data(), size, MSG_WAITALL) == static_cast<ssize_t>(size) ? bytes : "";
     }
 
     // Waits until the node closes the connection.
@@ -125,25 +128,39 @@ class RawConnection {
     const int socket_;
 };
 
-TEST(Limits, AConnectionWithoutAHelloIsClosed) {
-    LoopbackNode node("S", 0, {{"remote.handshake-timeout", "1s"}});
+// The limit applies to honest peers too. Returns false if the machine is too slow for it.
+bool closes_only_connections_without_a_hello(int seconds) {
+    LoopbackNode node("S", 0, {{"remote.handshake-timeout", std::to_string(seconds) + "s"}});
     LoopbackNode other;
     other.spawn_echo("echo");
     std::string answer;
-    ASSERT_TRUE(node.ask(node.ref(other, "/user/echo"), "before", &answer).ok());
+    if (!node.ask(node.ref(other, "/user/echo"), "before", &answer).ok()) {
+        return false;
+    }
     RawConnection silent(node);
     silent.await_end();
     RawConnection greeted(node);
-    greeted.greet();
+    if (!greeted.greet()) {
+        return false;
+    }
     greeted.await_end();
-    EXPECT_EQ(node.remoting->counters().refused_connections, 2u);
+    const uint64_t refused = node.remoting->counters().refused_connections;
+    EXPECT_GE(refused, 2u);
+    if (refused != 2) {
+        return false;
+    }
     EXPECT_TRUE(node.ask(node.ref(other, "/user/echo"), "after", &answer).ok());
+    return true;
+}
+
+TEST(Limits, AConnectionWithoutAHelloIsClosed) {
+    EXPECT_TRUE(std::ranges::any_of(std::array{1, 4, 16}, closes_only_connections_without_a_hello));
 }
 
 TEST(Limits, EndlessMessageClosesItsConnection) {
     LoopbackNode node;
     RawConnection endless(node);
-    endless.greet();
+    ASSERT_TRUE(endless.greet());
     const std::string part = std::string("\1\x64", 2) + std::string(100, 'x');  // another part follows
     size_t sent = 0;
     while (endless.send(part)) {

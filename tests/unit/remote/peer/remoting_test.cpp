@@ -273,7 +273,7 @@ TEST(Remoting, BrokenConnectionLosesNoMessage) {
 }
 
 TEST(Remoting, EndedAssociationCountsEveryLostMessage) {
-    Divided nodes(Settings{{"remote.handshake-timeout", "3s"}});
+    Divided nodes(Settings{{"remote.handshake-timeout", "10s"}});  // the first handshake must fit too
     auto &[between, a, b] = nodes;
     const std::string much(100'000, 'x');
     b.spawn_noting("little");
