@@ -1,6 +1,8 @@
 find_package(GTest REQUIRED)
 
 # A test without a label belongs to the gate. A label names its suite of scripts/test: network, etcd, long or install.
+#
+# A test that takes long has a COST, so that it starts early and short ones fill the end of a run. Only the order of the numbers matters.
 
 add_compile_options(-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)  # so that other clones can use the compiler's cache
 
@@ -24,9 +26,11 @@ add_library(test_allocations OBJECT allocations.cpp)
 target_include_directories(test_allocations PUBLIC ${PROJECT_SOURCE_DIR})
 target_link_libraries(test_allocations PRIVATE motet_warnings)
 
-# The thread sanitizer checks only modules with threads. Simulations and decoders are not built with it.
+# The thread sanitizer checks only tests with threads. Simulations, decoders and pure state machines are not built with it.
 set(single_threaded ON)
-set(modules_without_threads base/config remote/detect local/message)
+set(without_threads base/config/ remote/detect/ local/message/ cluster/membership/ cluster/state/ features/partition/
+    "cluster/downing/(downing|resolver)_" "features/contract/(exchange|soundness|verdict)_"
+    "features/map/(counters|crdts|entries|last_changes|quorums|replica)_")
 if(MOTET_SANITIZE STREQUAL "thread")
     set(single_threaded OFF)
 endif()
@@ -42,8 +46,8 @@ endfunction()
 foreach(module base local remote cluster features node capi)
     file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/unit/${module}/*.cpp)
     if(NOT single_threaded)
-        list(JOIN modules_without_threads "|" left_out)
-        list(FILTER sources EXCLUDE REGEX "/unit/(${left_out})/")
+        list(JOIN without_threads "|" left_out)
+        list(FILTER sources EXCLUDE REGEX "/unit/(${left_out})")
     endif()
     list(FILTER sources EXCLUDE REGEX "/unit/capi/etcd/")
     add_unit_tests(test_${module} ${sources})
@@ -59,6 +63,7 @@ add_google_tests(test_etcd LABELS etcd ${with_etcd})
 if(MOTET_SANITIZE STREQUAL "thread")
     foreach(check calls locks)
         add_test(NAME source/${check} COMMAND ${PROJECT_SOURCE_DIR}/scripts/check/${check})
+        set_tests_properties(source/${check} PROPERTIES COST 200)
     endforeach()
 endif()
 
@@ -85,8 +90,9 @@ endif()
 if(MOTET_BINDINGS)
     foreach(test readme polyglot demo)
         add_test(NAME ${test} COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/${test}/${test}_test.py ${PROJECT_BINARY_DIR})
-        set_tests_properties(${test} PROPERTIES TIMEOUT 600 RUN_SERIAL ON)
+        set_tests_properties(${test} PROPERTIES TIMEOUT 600 COST 60)
     endforeach()
+    set_tests_properties(readme demo PROPERTIES RUN_SERIAL ON)
     set_tests_properties(readme PROPERTIES LABELS install)
     add_subdirectory(services)
     add_subdirectory(monitoring)
@@ -97,6 +103,7 @@ if(MOTET_BINDINGS)
     add_test(NAME ledger/processes COMMAND ${ledger} processes 1 8)
     add_test(NAME ledger/workers
         COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/ledger/workers_test.py ${PROJECT_BINARY_DIR} 1 4)
+    set_tests_properties(ledger/simulated ledger/workers PROPERTIES COST 30)
     set_tests_properties(ledger/processes PROPERTIES LABELS network)
 endif()
 
@@ -119,6 +126,7 @@ if(single_threaded)
         add_test(NAME sim/swarm COMMAND motet_sim --plans 300 --time 120 --faults 16 --jobs 1)
         add_test(NAME sim/swarm/series COMMAND motet_sim --plans 100 --series --jobs 1)
         add_test(NAME sim/model COMMAND motet_sim --model 3 --events 4)
+        set_tests_properties(sim/program sim/swarm sim/swarm/series sim/model PROPERTIES COST 60)
         foreach(strategy keep-majority static-quorum keep-oldest)
             add_test(NAME sim/model/${strategy} COMMAND motet_sim --model 5 --events 3 --strategy ${strategy})
             set_tests_properties(sim/model/${strategy} PROPERTIES LABELS long)
@@ -132,7 +140,7 @@ if(single_threaded)
         target_compile_options(test_sim PRIVATE -O0)  # optimizing would take longer than these few seeds
     endif()
     target_compile_definitions(test_sim PRIVATE MOTET_SIM_SEEDS=${seeds})
-    add_google_tests(test_sim)
+    add_google_tests(test_sim COST 10)
 endif()
 
 # One scenario of actors that do everything at once: on threads, and on the deterministic dispatcher from seeds.
@@ -154,7 +162,7 @@ if(MOTET_SANITIZE)
     target_compile_options(test_stress PRIVATE -O0)
 endif()
 target_compile_definitions(test_stress PRIVATE MOTET_STRESS_SEEDS=${seeds} MOTET_STRESS_ROUNDS=${rounds} MOTET_EXHAUSTION_STEP=${step})
-add_google_tests(test_stress RUN_SERIAL ON)
+add_google_tests(test_stress COST 10)
 
 # The library from outside: in C, in C++, and as a peer of other languages.
 add_subdirectory(capi)

@@ -6,11 +6,15 @@ feature selects its tests in all programs. They run in the root of the repositor
 """
 import json
 import pathlib
+import re
 import subprocess
 import sys
 import tempfile
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
+# These look for races, so their threads need the processors for themselves.
+SERIAL = re.compile(r"stress/(load/|stress/Stress\.Threads)")
+
 program, output, *properties = sys.argv[1:]
 properties += ["WORKING_DIRECTORY", ROOT, "SKIP_REGULAR_EXPRESSION", r"\[  SKIPPED \]"]
 properties += ["ENVIRONMENT", f"TSAN_OPTIONS=suppressions={ROOT}/tests/tsan.suppressions"]
@@ -24,5 +28,6 @@ with open(output, "w") as file:
         for test in suite["testsuite"]:
             case = f"{suite['name']}.{test['name']}"
             name = test["file"].rpartition("tests/")[2].removesuffix("_test.cpp") + "/" + case
+            own = properties + (["RUN_SERIAL", "ON"] if SERIAL.match(name) else [])
             print(f"add_test([=[{name}]=] [=[{program}]=] [=[--gtest_filter={case}]=])", file=file)
-            print(f"set_tests_properties([=[{name}]=] PROPERTIES", *(f"[=[{word}]=]" for word in properties), ")", file=file)
+            print(f"set_tests_properties([=[{name}]=] PROPERTIES", *(f"[=[{word}]=]" for word in own), ")", file=file)

@@ -69,6 +69,6 @@ if(MOTET_TESTS)
     add_test(NAME java/kotlin COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/kotlin/run ${jar})
     set_tests_properties(java/kotlin PROPERTIES LABELS jdk TIMEOUT 600 RESOURCE_LOCK maven)
     # -Xcheck:jni only prints what it finds. The JVM takes the encoding of file names from the locale.
-    set_tests_properties(java/unit java/jdk21 java/jdk25 PROPERTIES TIMEOUT 600 FAIL_REGULAR_EXPRESSION "in native method"
+    set_tests_properties(java/unit java/jdk21 java/jdk25 PROPERTIES TIMEOUT 600 COST 200 FAIL_REGULAR_EXPRESSION "in native method"
         ENVIRONMENT "LC_ALL=C.UTF-8" RESOURCE_LOCK maven)
 endif()

@@ -82,7 +82,7 @@ if(MOTET_TESTS)
         get_filename_component(name ${file} NAME_WE)
         string(REGEX REPLACE "^test_" "" name ${name})
         add_test(NAME python/${name} COMMAND ${Python3_EXECUTABLE} -m pytest -q -p no:cacheprovider ${file})
-        set_tests_properties(python/${name} PROPERTIES TIMEOUT 600
+        set_tests_properties(python/${name} PROPERTIES TIMEOUT 600 COST 10
             ENVIRONMENT "PYTHONPATH=${path};PYTHONDONTWRITEBYTECODE=1;MOTET_TEST_BUILD=${CMAKE_BINARY_DIR}")
     endforeach()
 endif()

@@ -5,7 +5,7 @@ foreach(test ${tests})
     set_target_properties(capi_${test}_test PROPERTIES C_STANDARD 11)
     target_link_libraries(capi_${test}_test PRIVATE motet motet_warnings motet_msgpack_c Threads::Threads)
     add_test(NAME capi/${test} COMMAND capi_${test}_test WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
-    set_tests_properties(capi/${test} PROPERTIES TIMEOUT 600 ENVIRONMENT
+    set_tests_properties(capi/${test} PROPERTIES TIMEOUT 600 COST 10 ENVIRONMENT
         "TSAN_OPTIONS=suppressions=${PROJECT_SOURCE_DIR}/tests/tsan.suppressions")
 endforeach()
 

@@ -506,7 +506,9 @@ static void what_is_never_quiet_does_not_hang_a_test(void) {
     motet_ref_t *actor = spawn(world.system, NULL, never_quiet, NULL);
     tell(actor, world.word, NULL);
     CHECK_CODE(500, motet_testkit_run(world.kit, 500));
+#ifndef __SANITIZE_THREAD__ /* there, these ten million steps on one thread take minutes */
     CHECK_CODE(MOTET_E_INVALID_STATE, motet_testkit_advance(world.kit, SECOND));
+#endif
     motet_ref_free(actor);
     end(world);
 }

@@ -6,6 +6,6 @@ if(MOTET_BINDINGS)
     foreach(language cpp python java go)
         add_test(NAME console/incidents/${language}
             COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/incidents_test.py ${PROJECT_BINARY_DIR} ${language})
-        set_tests_properties(console/incidents/${language} PROPERTIES TIMEOUT 600)
+        set_tests_properties(console/incidents/${language} PROPERTIES TIMEOUT 600 COST 60)
     endforeach()
 endif()

@@ -15,14 +15,18 @@ add_executable(parent_cpp cpp/parent.cpp)
 target_link_libraries(parent_cpp PRIVATE motet_cpp motet_warnings)
 if(MOTET_BINDINGS)
     add_test(NAME polyglot/workers COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/workers_test.py ${PROJECT_BINARY_DIR})
-    add_test(NAME polyglot/worker-pools COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/worker_pools_test.py ${PROJECT_BINARY_DIR})
-    set_tests_properties(polyglot/workers polyglot/worker-pools PROPERTIES TIMEOUT 600)
+    set_tests_properties(polyglot/workers PROPERTIES TIMEOUT 600 COST 100)
+    foreach(class Local Processes Crashes Health)
+        add_test(NAME polyglot/worker-pools/${class}
+            COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/worker_pools_test.py ${PROJECT_BINARY_DIR} ${class})
+        set_tests_properties(polyglot/worker-pools/${class} PROPERTIES TIMEOUT 600 COST 60)
+    endforeach()
 endif()
 
 # A rolling update over three releases.
 if(MOTET_BINDINGS)
     add_test(NAME polyglot/rolling COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/rolling_test.py ${PROJECT_BINARY_DIR})
-    set_tests_properties(polyglot/rolling PROPERTIES TIMEOUT 600)
+    set_tests_properties(polyglot/rolling PROPERTIES TIMEOUT 600 COST 60)
 endif()
 
 # Large messages on all paths.
@@ -36,6 +40,6 @@ if(MOTET_BINDINGS)
         add_test(NAME polyglot/sizes/${language}
             COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/sizes_test.py ${PROJECT_BINARY_DIR} ${language})
         # Each takes up to 2 GB of memory.
-        set_tests_properties(polyglot/sizes/${language} PROPERTIES TIMEOUT 600 RESOURCE_LOCK large_messages)
+        set_tests_properties(polyglot/sizes/${language} PROPERTIES TIMEOUT 600 COST 100 RESOURCE_LOCK large_messages)
     endforeach()
 endif()
