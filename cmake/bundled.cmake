@@ -24,10 +24,14 @@ declare_debian_source(sodium libs/libsodium/libsodium_1.0.18.orig.tar.gz d59323c
 declare_debian_source(microhttpd libm/libmicrohttpd/libmicrohttpd_1.0.1.orig.tar.gz a89e09fc9b4de34dde19f4fcb4faaa1ce10299b9908db1132bbfa1de47882b94)
 declare_debian_source(mbedtls m/mbedtls/mbedtls_3.6.6.orig.tar.bz2 8fb65fae8dcae5840f793c0a334860a411f884cc537ea290ce1c52bb64ca007a)
 declare_debian_source(curl c/curl/curl_8.14.1.orig.tar.gz 6766ada7101d292b42b8b15681120acd68effa4a9660935853cf6d61f0d984d4)
+declare_debian_source(cctz c/cctz/cctz_2.4+dfsg1.orig.tar.xz 4710ba46a723a421802c1672b122a5e68ce0e444b35a15cc0667b8942d98154b)
 declare_source(zmq d9a1c884770df9c1b3eb0a0ad01d7516234879e0ce144c505348550f2492923e
     https://static.crates.io/crates/zeromq-src/zeromq-src-0.3.6+4.3.5.crate  # the source of libzmq 4.3.5
     DOWNLOAD_NAME zeromq-src.tar.gz)
-foreach(name sodium microhttpd mbedtls curl zmq)
+declare_source(sqlite 7afda52a0fe64b054cb7027592478e1121f85e3a81cb767e9920eeb4578572aa
+    https://static.crates.io/crates/libsqlite3-sys/libsqlite3-sys-0.41.0.crate  # has SQLite as one C file
+    DOWNLOAD_NAME libsqlite3-sys.tar.gz)
+foreach(name sodium microhttpd mbedtls curl cctz zmq sqlite)
     FetchContent_GetProperties(${name})
     if(NOT ${name}_POPULATED)
         FetchContent_Populate(${name})
@@ -36,12 +40,13 @@ endforeach()
 
 set(headers ${CMAKE_BINARY_DIR}/headers)
 file(MAKE_DIRECTORY ${headers})
-foreach(header zmq.hpp msgpack.hpp msgpack toml++ spdlog nlohmann CLI)
+foreach(header zmq.hpp msgpack.hpp msgpack toml++ spdlog nlohmann CLI postgresql)
     find_path(found_${header} ${header} PATHS /usr/include /usr/local/include NO_DEFAULT_PATH REQUIRED)
     file(CREATE_LINK ${found_${header}}/${header} ${headers}/${header} SYMBOLIC)
 endforeach()
 set(CPPZMQ_INCLUDE_DIR ${headers})
 set(CLI11_INCLUDE_DIR ${headers})
+set(LIBPQ_INCLUDE_DIR ${headers}/postgresql)
 set(MSGPACK_INCLUDE_DIR ${headers})
 set(TOMLPLUSPLUS_INCLUDE_DIR ${headers})
 
@@ -113,6 +118,22 @@ target_compile_definitions(microhttpd PRIVATE _GNU_SOURCE _XOPEN_SOURCE=700 NDEB
 target_link_libraries(microhttpd PUBLIC Threads::Threads)
 add_library(PkgConfig::libmicrohttpd ALIAS microhttpd)
 
+# SQLite, without extensions. Each connection has one thread at a time.
+add_library(sqlite STATIC ${sqlite_SOURCE_DIR}/sqlite3/sqlite3.c)
+target_include_directories(sqlite SYSTEM PUBLIC ${sqlite_SOURCE_DIR}/sqlite3)
+target_compile_definitions(sqlite PRIVATE SQLITE_THREADSAFE=2 SQLITE_DEFAULT_MEMSTATUS=0 SQLITE_DQS=0 SQLITE_OMIT_LOAD_EXTENSION
+    SQLITE_OMIT_DEPRECATED SQLITE_OMIT_SHARED_CACHE SQLITE_OMIT_JSON HAVE_FDATASYNC=1)
+target_link_libraries(sqlite PUBLIC Threads::Threads)
+add_library(PkgConfig::sqlite3 ALIAS sqlite)
+
+# cctz, which reads the time zones of the system.
+file(GLOB sources ${cctz_SOURCE_DIR}/src/*.cc)
+list(FILTER sources EXCLUDE REGEX "_(test|benchmark|tool)\\.cc$")
+add_library(cctz STATIC ${sources})
+target_include_directories(cctz SYSTEM PUBLIC ${cctz_SOURCE_DIR}/include)
+set_target_properties(cctz PROPERTIES CXX_STANDARD 17)
+add_library(cctz::cctz ALIAS cctz)
+
 # libcurl for HTTP, with the TLS of mbedtls. The certificates of the system are in this folder on Debian, Fedora and SUSE.
 set(CMAKE_POLICY_DEFAULT_CMP0077 NEW)  # their options take these variables
 set(ENABLE_PROGRAMS OFF)
@@ -171,8 +192,11 @@ function(list_content name version license details)  # and files with the licens
 endfunction()
 
 function(list_source name vendor product license)  # vendor and product: its name in the databases of vulnerabilities (CPE)
-    string(REGEX MATCH "[_+]([0-9.]+)\\.(orig|crate)" version ${${name}_url})
+    string(REGEX MATCH "[_+]([0-9.]+)(\\.orig|\\.crate|\\+dfsg)" version ${${name}_url})
     set(version ${CMAKE_MATCH_1})
+    if(DEFINED ${name}_version)
+        set(version ${${name}_version})
+    endif()
     string(REPLACE ${debian} ${debian_snapshot} url ${${name}_url})
     list_content(${product} ${version} ${license} "\"cpe\": \"cpe:2.3:a:${vendor}:${product}:${version}:*:*:*:*:*:*:*\",
       \"purl\": \"pkg:generic/${product}@${version}\",
@@ -184,6 +208,15 @@ list_source(zmq zeromq libzmq MPL-2.0 ${zmq_SOURCE_DIR}/vendor/LICENSE)
 list_source(sodium libsodium libsodium ISC ${sodium_SOURCE_DIR}/LICENSE)
 list_source(curl haxx curl curl ${curl_SOURCE_DIR}/COPYING)
 list_source(mbedtls arm mbed_tls Apache-2.0 ${mbedtls_SOURCE_DIR}/LICENSE)
+list_source(cctz google cctz Apache-2.0 ${cctz_SOURCE_DIR}/LICENSE.txt)
+# The header of SQLite has its version, and its first comment has what replaces a license.
+file(READ ${sqlite_SOURCE_DIR}/sqlite3/sqlite3.h header)
+string(REGEX MATCH "define SQLITE_VERSION +\"([0-9.]+)" sqlite_version "${header}")
+set(sqlite_version ${CMAKE_MATCH_1})
+string(FIND "${header}" "****" end)
+string(SUBSTRING "${header}" 0 ${end} blessing)
+file(WRITE ${sqlite_BINARY_DIR}/LICENSE "${blessing}*/\n")
+list_source(sqlite sqlite sqlite blessing ${sqlite_BINARY_DIR}/LICENSE)
 # Its authors let builds without HTTPS, such as this one, choose the eCos license, which allows static linking.
 list_source(microhttpd gnu libmicrohttpd "GPL-2.0-or-later WITH eCos-exception-2.0" ${microhttpd_SOURCE_DIR}/doc/ecos.texi
     ${microhttpd_SOURCE_DIR}/COPYING)

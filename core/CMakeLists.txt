@@ -3,7 +3,8 @@
 file(GLOB_RECURSE core_sources RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *.cpp)
 add_library(motet_core STATIC ${core_sources})
 target_include_directories(motet_core PUBLIC ${PROJECT_SOURCE_DIR})
-target_link_libraries(motet_core PUBLIC Threads::Threads PRIVATE motet_warnings motet_msgpack PkgConfig::libzmq PkgConfig::libsodium spdlog::spdlog nlohmann_json::nlohmann_json motet_toml resolv)
+target_link_libraries(motet_core PUBLIC Threads::Threads PRIVATE motet_warnings motet_msgpack PkgConfig::libzmq PkgConfig::libsodium spdlog::spdlog nlohmann_json::nlohmann_json motet_toml resolv
+    PkgConfig::sqlite3 cctz::cctz motet_libpq)
 
 # One unit for each of the six folders.
 set_target_properties(motet_core PROPERTIES UNITY_BUILD ${MOTET_UNITY} UNITY_BUILD_MODE GROUP)

@@ -1,0 +1,66 @@
+// MemoryDatabase is the store of a simulation. It outlives its nodes, and has faults that follow from a seed.
+// Knows: its tables, and how requests fail. Must never know: the time, nodes.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <vector>
+
+#include "core/base/random.h"
+#include "core/features/durable/store/store.h"
+
+namespace motet::store {
+
+class MemoryTables;
+
+// Any thread can call it.
+class MemoryDatabase {
+  public:
+    using Snapshot = std::shared_ptr<const MemoryTables>;
+
+    explicit MemoryDatabase(uint64_t seed);
+    ~MemoryDatabase();
+
+    // Sets the share of requests that have a fault, from 0 to 1. Such a request takes up to 500 ms, or fails. A claim
+    // or commit that fails has no effect, has it at once, or has it after up to three later requests.
+    void set_faults(double share);
+
+    // While the database is away, each request fails without an effect.
+    void set_away(bool is_away);
+
+    // Without the fence, commits and reads ignore the claims. That shows whether a test can find two writers.
+    void set_fenced(bool is_fenced);
+
+    // restore() takes all rows back to a snapshot, as a failover to an outdated standby does.
+    Snapshot snapshot();
+    void restore(const Snapshot &snapshot);
+
+    // Sets the owner of a claim to 0.
+    void revoke(const std::string &path, int32_t partition);
+
+  private:
+    friend class MemoryStore;
+
+    struct LateWrite {
+        int64_t waits = 0;  // for this number of requests
+        std::function<void(MemoryDatabase &)> apply;
+    };
+
+    std::mutex mutex_;
+    Random random_;
+    const std::string id_;
+    std::string system_;
+    std::unique_ptr<MemoryTables> tables_;
+    std::vector<LateWrite> late_;
+    double faults_ = 0;
+    bool is_away_ = false;
+    bool is_fenced_ = true;
+};
+
+// Returns a new connection, which is not open yet.
+std::unique_ptr<Store> connect(std::shared_ptr<MemoryDatabase> database);
+
+}  // namespace motet::store

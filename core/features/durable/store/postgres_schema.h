@@ -1,0 +1,12 @@
+// The tables and procedures of a store in PostgreSQL. Existing stores keep theirs, so a change needs a new format.
+// Knows: SQL. Must never know: connections.
+#pragma once
+
+#include <string>
+
+namespace motet::store {
+
+// Returns statements that create the store unless it exists. Several nodes can run them at once.
+std::string postgres_schema(const std::string &id, const std::string &system);
+
+}  // namespace motet::store

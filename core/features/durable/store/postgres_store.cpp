@@ -1,0 +1,294 @@
+#include "core/features/durable/store/postgres_store.h"
+
+#include <algorithm>
+#include <map>
+#include <string_view>
+#include <utility>
+
+#include "core/base/hash.h"
+#include "core/base/random.h"
+#include "core/features/durable/store/postgres_connection.h"
+#include "core/features/durable/store/postgres_schema.h"
+#include "core/features/durable/store/rules.h"
+
+namespace motet::store {
+
+namespace {
+
+// The server plans these statements with their parameters, and so drops the conditions that do not apply. The largest
+// integer is kParked.
+constexpr const char *kPgListStates = R"(
+    SELECT path, coalesce(long_key, key), type, version, data FROM (
+        SELECT *, sum(length(data)) OVER (ORDER BY path, key ROWS UNBOUNDED PRECEDING) - length(data) AS bytes
+        FROM motet.states WHERE ($1 = '' OR path = $1) AND (path, key) > ($2, motet.short($3))
+        ORDER BY path, key LIMIT $4) page
+    WHERE bytes < $5 ORDER BY path, key)";
+constexpr const char *kPgListMessages = R"(
+    SELECT * FROM (
+        SELECT *, sum(length(data)) OVER (ORDER BY path, part, due, id ROWS UNBOUNDED PRECEDING) - length(data) AS bytes
+        FROM motet.messages WHERE ($1 = '' OR path = $1) AND ($2::bytea IS NULL OR key = $2)
+            AND ($3::bigint = 0 OR due = 9223372036854775807) AND (path, part, due, id) > ($4, $5::bigint, $6, $7)
+        ORDER BY path, part, due, id LIMIT $8) page
+    WHERE bytes < $9 ORDER BY path, part, due, id)";
+
+class PostgresStore final : public Store {
+  public:
+    PostgresStore(std::string name, const std::string &url, Nanos timeout)
+        : name_(std::move(name)), connection_(url, timeout) {}
+
+    std::string name() const override { return name_; }
+
+    Result<std::string> open(const std::string &system) override {
+        if (Status status = connection_.open(); !status.ok()) {
+            return status;
+        }
+        Status created = create(system);
+        Result<std::string> id = created.ok() ? identify(system) : Result<std::string>(std::move(created));
+        if (id.ok()) {
+            has_existed_ = true;
+        } else {
+            connection_.close();
+        }
+        return id;
+    }
+
+    Status claim(std::span<Claim> claims) override {
+        Result<std::vector<Claim>> stored = call_with_claims("CALL motet.claim($1, NULL)", claims);
+        for (size_t at = 0; stored.ok() && at < claims.size(); ++at) {
+            claims[at].version = stored.value()[at].version;
+        }
+        return std::move(stored.status());
+    }
+
+    Result<std::vector<Claim>> check(std::span<const Claim> claims) override {
+        return call_with_claims("CALL motet.check($1, NULL)", claims);
+    }
+
+    Result<std::vector<std::shared_ptr<const State>>> load(std::span<const ActorId> actors) override {
+        PgArray wanted;
+        for (const ActorId &actor : actors) {
+            wanted.add_row(PgText{actor.path}, actor.key);
+        }
+        std::vector<std::shared_ptr<const State>> states;
+        Status status = connection_.run("SELECT * FROM motet.load($1)", {wanted}, [&](const PgRow &row) {
+            states.push_back(row.view(0).empty() ? nullptr : std::make_shared<const State>(state_of(row)));
+        });
+        return result_of(std::move(status), states, actors.size());
+    }
+
+    Result<std::vector<Due>> read(const Read &read) override {
+        std::vector<Due> all(read.partitions.size(), Due{true, {}});
+        std::map<std::pair<int32_t, std::string_view>, Due *> results;
+        PgArray readers;
+        for (size_t at = 0; at < all.size(); ++at) {
+            const auto &[claim, keys, most] = read.partitions[at];
+            PgArray busy(PgType::bytea);
+            for (const std::string &key : keys) {
+                busy.add(key);
+            }
+            readers.add_row(PgText{claim.path}, claim.partition, claim.owner, claim.version, std::max(most, 0), busy);
+            results[{claim.partition, claim.path}] = &all[at];
+        }
+        const auto on_row = [&](const PgRow &row) {
+            Due *due = results[{row.small(1), row.view(0)}];
+            if (due != nullptr && row.number(3) == 0) {
+                due->is_claimed = false;
+            } else if (due != nullptr) {
+                due->messages.push_back(message_of(row));
+            }
+        };
+        return result_of(connection_.run("SELECT * FROM motet.read($1, $2, $3)",
+                                         {readers, pg_bigint(last_due(read)), pg_bigint(read.most_bytes)}, on_row),
+                         all);
+    }
+
+    Result<bool> commit(const Batch &batch) override {
+        PgArray saves, deletions, handled, failures, reminders, posts, paths(PgType::text);
+        for (const auto &[actor, state] : batch.saves) {
+            if (state) {
+                saves.add_row(PgText{actor.path}, actor.key, state->type, state->version, state->data);
+            } else {
+                deletions.add_row(PgText{actor.path}, actor.key);
+            }
+        }
+        for (const MessageId &row : batch.handled) {
+            handled.add_row(PgText{row.path}, row.partition, row.due, row.id);
+        }
+        for (const auto &[row, error, parks] : batch.failures) {
+            failures.add_row(PgText{row.path}, row.partition, row.due, row.id, error, parks ? kParked : row.due);
+        }
+        for (const auto &[change, message] : batch.reminders) {
+            using Change = Reminder::Change;
+            const PgText verb{change == Change::cancel ? "cancel" : change == Change::renew ? "renew" : "replace"};
+            add_message(reminders, message, message.name, message.schedule, verb);
+        }
+        std::map<std::string_view, int32_t> numbers;  // so that the server looks up the count of each path once
+        for (const auto &[message, once, expires] : batch.posts) {
+            const auto [path, is_new] =
+                numbers.try_emplace(message.actor.path, static_cast<int32_t>(numbers.size() + 1));
+            if (is_new) {
+                paths.add(path->first);
+            }
+            add_message(posts, message, once, expires, path->second);
+        }
+        Status status = connection_.run("CALL motet.commit($1, $2, $3, $4, $5, $6, $7, $8, $9, $10)",
+                                        {array_of(batch.claims), saves, deletions, handled, failures, reminders, posts,
+                                         paths, pg_bigint(batch.now), pg_bigint(purge_limit(batch))});
+        if (status.ok() || status.code() == Code::REFUSED) {
+            return status.ok();
+        }
+        return status;
+    }
+
+    Result<std::vector<StoredState>> list_states(const StateQuery &query) override {
+        std::vector<StoredState> page;
+        const auto on_row = [&](const PgRow &row) { page.push_back({{row.bytes(0), row.bytes(1)}, state_of(row)}); };
+        Status status = connection_.run(
+            kPgListStates,
+            {query.path, query.after.path, query.after.key, pg_bigint(query.most), pg_bigint(query.most_bytes)},
+            on_row);
+        return result_of(std::move(status), page);
+    }
+
+    Result<bool> delete_state(const ActorId &actor) override {
+        Result<int64_t> changed =
+            number("CALL motet.delete_state($1, $2, $3, NULL)", {actor.path, actor.key, pg_bigint(hash_of(actor))});
+        return changed.ok() ? Result<bool>(changed.value() > 0) : Result<bool>(std::move(changed.status()));
+    }
+
+    Result<std::vector<StoredMessage>> list_messages(const MessageQuery &query) override {
+        std::vector<StoredMessage> page;
+        const auto on_row = [&](const PgRow &row) {
+            page.push_back({{row.bytes(0), row.small(1), row.number(2), row.number(3)}, message_of(row)});
+        };
+        const MessageId &after = query.after;
+        Status status = connection_.run(kPgListMessages,
+                                        {query.path, query.key ? *query.key : kNull, pg_bigint(query.only_parked),
+                                         after.path, pg_bigint(after.partition), pg_bigint(after.due),
+                                         pg_bigint(after.id), pg_bigint(query.most), pg_bigint(query.most_bytes)},
+                                        on_row);
+        return result_of(std::move(status), page);
+    }
+
+    Result<int64_t> retry_parked(std::optional<int64_t> id) override {
+        return number("CALL motet.unpark($1, true, NULL)", {id ? pg_bigint(*id) : kNull});
+    }
+
+    Result<int64_t> discard_parked(std::optional<int64_t> id) override {
+        return number("CALL motet.unpark($1, false, NULL)", {id ? pg_bigint(*id) : kNull});
+    }
+
+    Result<int64_t> count_parked() override {
+        return number("SELECT count(*) FROM motet.messages WHERE due = $1", {pg_bigint(kParked)});
+    }
+
+    Status backup(const std::string &) override {
+        return {Code::INVALID, "only a SQLite store can write a backup; for PostgreSQL, use pg_dump --schema=motet"};
+    }
+
+    void interrupt() override { connection_.interrupt(); }
+
+  private:
+    static constexpr std::string_view kNull{};
+
+    static int64_t hash_of(const ActorId &actor) { return static_cast<int64_t>(stable_hash(actor.key)); }
+
+    static State state_of(const PgRow &row) { return {row.bytes(2), row.small(3), row.bytes(4)}; }
+
+    static Message message_of(const PgRow &row) {
+        return {.actor = {row.bytes(0), row.bytes(4)},
+                .count = row.small(5),
+                .id = row.number(3),
+                .due = row.number(2),
+                .name = row.bytes(6),
+                .schedule = row.bytes(7),
+                .attempts = row.small(8),
+                .error = row.bytes(9),
+                .type = row.bytes(10),
+                .data = row.bytes(11),
+                .trace = row.bytes(12)};
+    }
+
+    template <typename... More> static void add_message(PgArray &array, const Message &message, const More &...more) {
+        array.add_row(PgText{message.actor.path}, message.actor.key, hash_of(message.actor), message.count, message.due,
+                      message.type, message.data, message.trace, more...);
+    }
+
+    static PgArray array_of(std::span<const Claim> claims) {
+        PgArray array;
+        for (const Claim &claim : claims) {
+            array.add_row(PgText{claim.path}, claim.partition, claim.count, claim.owner, claim.version,
+                          PgText{claim.node});
+        }
+        return array;
+    }
+
+    template <typename T> static Result<T> result_of(Status status, T &value) {
+        return status.ok() ? Result<T>(std::move(value)) : Result<T>(std::move(status));
+    }
+
+    template <typename T> static Result<T> result_of(Status status, T &rows, size_t expected) {
+        if (status.ok() && rows.size() != expected) {
+            status = {Code::IO, "the server has returned " + std::to_string(rows.size()) + " rows instead of " +
+                                    std::to_string(expected)};
+        }
+        return result_of(std::move(status), rows);
+    }
+
+    Result<int64_t> number(const char *sql, std::initializer_list<std::string_view> parameters = {}) {
+        int64_t value = 0;
+        return result_of(connection_.run(sql, parameters, [&](const PgRow &row) { value = row.number(0); }), value);
+    }
+
+    Result<std::vector<Claim>> call_with_claims(const char *sql, std::span<const Claim> claims) {
+        std::vector<Claim> stored;
+        Status status = connection_.run(sql, {array_of(claims)}, [&](const PgRow &result) {
+            for (const PgRow &row : pg_rows_of(result.view(0))) {
+                stored.push_back(
+                    {row.bytes(0), row.small(1), row.small(2), row.number(3), row.number(4), row.bytes(5)});
+            }
+        });
+        return result_of(std::move(status), stored, claims.size());
+    }
+
+    Status create(const std::string &system) {
+        Result<int64_t> tables =
+            number("SELECT count(*) FROM pg_tables WHERE schemaname = 'motet' AND tablename = 'store'");
+        if (!tables.ok() || tables.value() > 0) {
+            return std::move(tables.status());
+        }
+        if (has_existed_ || system.empty()) {
+            return has_existed_ ? store_is_erased() : store_is_empty();
+        }
+        return connection_.run_script(postgres_schema(store_id_of(random_number()), system));
+    }
+
+    Result<std::string> identify(const std::string &system) {
+        std::string id;
+        Status fit = store_is_erased();
+        Status status = connection_.run("SELECT id, format, system FROM motet.store", {}, [&](const PgRow &row) {
+            id = row.bytes(0);
+            fit = check_store_format(row.number(1));
+            if (fit.ok()) {
+                fit = check_store_system(row.bytes(2), system);
+            }
+        });
+        return result_of(std::move(status.ok() ? fit : status), id);
+    }
+
+    const std::string name_;
+    PostgresConnection connection_;
+    bool has_existed_ = false;
+};
+
+}  // namespace
+
+Result<std::unique_ptr<Store>> make_postgres_store(const std::string &url, Nanos timeout) {
+    Result<std::string> name = postgres_name_of(url);
+    if (!name.ok()) {
+        return std::move(name.status());
+    }
+    return std::unique_ptr<Store>(std::make_unique<PostgresStore>(std::move(name.value()), url, timeout));
+}
+
+}  // namespace motet::store

@@ -1,0 +1,46 @@
+#include "core/features/durable/store/rules.h"
+
+#include <algorithm>
+#include <cinttypes>
+#include <cstdio>
+
+#include "core/base/text.h"
+
+namespace motet::store {
+
+int64_t purge_limit(const Batch &batch) {
+    const int64_t added = std::ranges::count_if(batch.posts, [](const Post &post) { return !post.once.empty(); });
+    return added == 0 ? 0 : 2 * added + 100;
+}
+
+std::string store_id_of(uint64_t random) {
+    char digits[17];
+    std::snprintf(digits, sizeof digits, "%016" PRIx64, random);
+    return digits;
+}
+
+Status check_store_format(int64_t format) {
+    if (format <= kStoreFormat) {
+        return {};
+    }
+    return {Code::INCOMPATIBLE, "the store has format " + std::to_string(format) + ", and this version reads format " +
+                                    std::to_string(kStoreFormat) + "; use a newer version of Motet"};
+}
+
+Status check_store_system(const std::string &stored, const std::string &own) {
+    if (own.empty() || own == stored) {
+        return {};
+    }
+    return {Code::INCOMPATIBLE, "the store belongs to the system " + excerpt(stored) + ", and this one is " +
+                                    excerpt(own) + "; give each system its own store.url"};
+}
+
+Status store_is_empty() { return {Code::NOT_FOUND, "no node has created a store there; check store.url"}; }
+
+Status store_is_erased() { return {Code::IO, "the contents of the store were erased; restore a backup"}; }
+
+Status store_is_not_open() { return {Code::INVALID_STATE, "the store is not open"}; }
+
+Status store_is_interrupted() { return {Code::CLOSED, "the request to the store was interrupted"}; }
+
+}  // namespace motet::store

@@ -1,0 +1,351 @@
+#include "core/features/durable/store/sqlite_store.h"
+
+#include <filesystem>
+#include <iterator>
+#include <map>
+#include <string_view>
+#include <unordered_set>
+#include <utility>
+
+#include "core/base/random.h"
+#include "core/base/text.h"
+#include "core/features/durable/store/rules.h"
+#include "core/features/durable/store/sqlite_file.h"
+
+namespace motet::store {
+
+namespace {
+
+// The largest integer is kParked. A statement uses a partial index only if it repeats its condition.
+constexpr const char *kSqliteSchema = R"(
+    PRAGMA application_id = 0x4d6f7465;
+    CREATE TABLE store (id TEXT, format INTEGER, system TEXT, last_message INTEGER);
+    CREATE TABLE claims (path TEXT, part INTEGER, count INTEGER, owner INTEGER, version INTEGER, node TEXT,
+        PRIMARY KEY (path, part)) WITHOUT ROWID;
+    CREATE TABLE states (path TEXT, key BLOB, type TEXT, version INTEGER, data BLOB, PRIMARY KEY (path, key));
+    CREATE TABLE messages (path TEXT, key BLOB, count INTEGER, id INTEGER PRIMARY KEY, due INTEGER, part INTEGER,
+        name TEXT, schedule TEXT, attempts INTEGER, error TEXT, type TEXT, trace BLOB, data BLOB);
+    CREATE INDEX due ON messages (path, part, due);
+    CREATE INDEX parked ON messages (path, part, due) WHERE due = 9223372036854775807;
+    CREATE UNIQUE INDEX named ON messages (path, key, name) WHERE name <> '';
+    CREATE TABLE once (path TEXT, value BLOB, expires INTEGER, PRIMARY KEY (path, value)) WITHOUT ROWID;
+    CREATE INDEX expiring ON once (expires);
+)";
+constexpr int64_t kSqliteApplication = 0x4d6f7465;
+
+class SqliteStore final : public Store {
+  public:
+    explicit SqliteStore(std::string path) : file_(std::move(path)) {}
+
+    std::string name() const override { return "sqlite:" + file_.path(); }
+
+    Result<std::string> open(const std::string &system) override {
+        file_.open(!system.empty());
+        if (file_.number("PRAGMA application_id") != kSqliteApplication) {
+            create(system);
+        }
+        file_.fail(check_store_format(file_.number("SELECT format FROM store")));
+        std::string id;
+        if (Rows row = file_.query("SELECT id, system, last_message FROM store"); row.next()) {
+            id = row.bytes(0);
+            file_.fail(check_store_system(row.bytes(1), system));
+            last_id_ = row.number(2);
+            has_existed_ = true;
+        } else {
+            file_.fail(store_is_erased());
+        }
+        file_.use_log();
+        return finish(std::move(id));
+    }
+
+    Status claim(std::span<Claim> claims) override {
+        file_.run("BEGIN");
+        for (Claim &claim : claims) {
+            if (count_of(claim.path) != claim.count) {
+                file_.run("UPDATE claims SET owner = 0, count = ? WHERE path = ?", claim.count, claim.path);
+                file_.run(
+                    "UPDATE messages SET count = ?1, part = partition_of(key, ?1) WHERE path = ?2 AND count <> ?1",
+                    claim.count, claim.path);
+            }
+            claim.version = stored_claim(claim).version;
+            file_.run("REPLACE INTO claims VALUES (?, ?, ?, ?, ?, ?)", claim.path, claim.partition, claim.count,
+                      claim.owner, claim.version, claim.node);
+            file_.run("UPDATE messages SET due = ? WHERE path = ? AND part = ? AND due = ?", kOverdue, claim.path,
+                      claim.partition, kAtClaim);
+        }
+        return file_.finish();
+    }
+
+    Result<std::vector<Claim>> check(std::span<const Claim> claims) override {
+        file_.run("BEGIN");
+        file_.run("UPDATE store SET last_message = ?", ++last_id_);  // only a change syncs the log
+        std::vector<Claim> stored;
+        for (const Claim &claim : claims) {
+            stored.push_back(stored_claim(claim));
+        }
+        return finish(std::move(stored));
+    }
+
+    Result<std::vector<std::shared_ptr<const State>>> load(std::span<const ActorId> actors) override {
+        file_.run("BEGIN");
+        std::vector<std::shared_ptr<const State>> states;
+        for (const ActorId &actor : actors) {
+            Rows row = file_.query("SELECT * FROM states WHERE path = ? AND key = ?", actor.path, Blob{actor.key});
+            states.push_back(row.next() ? std::make_shared<const State>(state_of(row)) : nullptr);
+        }
+        return finish(std::move(states));
+    }
+
+    Result<std::vector<Due>> read(const Read &read) override {
+        file_.run("BEGIN");
+        std::vector<Due> all;
+        int64_t bytes = 0;
+        for (const Read::Partition &partition : read.partitions) {
+            const Claim &claim = partition.claim;
+            const Claim stored = stored_claim(claim);
+            const std::unordered_set<std::string_view> busy(partition.busy.begin(), partition.busy.end());
+            Due &due = all.emplace_back();
+            const auto fill = [&](Millis first, Millis last) {
+                Rows rows = file_.query(
+                    "SELECT * FROM messages WHERE path = ? AND part = ? AND due BETWEEN ? AND ? ORDER BY due, id",
+                    claim.path, claim.partition, first, last);
+                for (int32_t left = partition.most; left > 0 && bytes < read.most_bytes && rows.next();) {
+                    if (busy.empty() || !busy.contains(rows.bytes(1))) {
+                        bytes += std::ssize(due.messages.emplace_back(message_of(rows)).data);
+                        --left;
+                    }
+                }
+            };
+            due.is_claimed = stored.owner == claim.owner && stored.version == claim.version;
+            if (due.is_claimed) {
+                fill(kOverdue, last_due(read));
+                fill(kPost, kPost);
+            }
+        }
+        return finish(std::move(all));
+    }
+
+    Result<bool> commit(const Batch &batch) override {
+        file_.run("BEGIN");
+        for (const Claim &claim : batch.claims) {
+            if (file_.run(
+                    "UPDATE claims SET version = version + 1 WHERE path = ? AND part = ? AND owner = ? AND version = ?",
+                    claim.path, claim.partition, claim.owner, claim.version) == 0) {
+                file_.run("ROLLBACK");
+                return finish(false);
+            }
+        }
+        for (const auto &[actor, state] : batch.saves) {
+            if (state) {
+                file_.run("INSERT INTO states VALUES (?1, ?2, ?3, ?4, ?5) ON CONFLICT DO UPDATE SET type = ?3, version "
+                          "= ?4, data = ?5",
+                          actor.path, Blob{actor.key}, state->type, state->version, Blob{state->data});
+            } else {
+                erase_state(actor);
+            }
+        }
+        for (const MessageId &row : batch.handled) {
+            file_.run("DELETE FROM messages WHERE id = ? AND due = ?", row.id, row.due);
+        }
+        for (const auto &[row, error, parks] : batch.failures) {
+            file_.run("UPDATE messages SET attempts = attempts + 1, error = ?, due = ? WHERE id = ? AND due = ?", error,
+                      parks ? kParked : row.due, row.id, row.due);
+        }
+        if (!batch.reminders.empty() || !batch.posts.empty()) {
+            write_messages(batch);
+        }
+        return finish(true);
+    }
+
+    Result<std::vector<StoredState>> list_states(const StateQuery &query) override {
+        std::vector<StoredState> page;
+        const ActorId first = std::max(query.after, ActorId{query.path, ""});
+        int64_t bytes = 0;
+        for (Rows rows = file_.query("SELECT * FROM states WHERE (path, key) >= (?, ?) ORDER BY path, key", first.path,
+                                     Blob{first.key});
+             std::ssize(page) < query.most && bytes < query.most_bytes && next_of_path(rows, query.path);) {
+            if (ActorId actor{rows.bytes(0), rows.bytes(1)}; actor != query.after) {
+                page.push_back({std::move(actor), state_of(rows)});
+                bytes += std::ssize(page.back().state.data);
+            }
+        }
+        return finish(std::move(page));
+    }
+
+    Result<bool> delete_state(const ActorId &actor) override {
+        file_.run("BEGIN");
+        const bool has_existed = erase_state(actor);
+        if (has_existed) {
+            file_.run("UPDATE claims SET owner = 0 WHERE path = ? AND part = partition_of(?, count)", actor.path,
+                      Blob{actor.key});
+        }
+        return finish(has_existed);
+    }
+
+    Result<std::vector<StoredMessage>> list_messages(const MessageQuery &query) override {
+        std::vector<StoredMessage> page;
+        const MessageId after = query.after.path < query.path ? MessageId{query.path} : query.after;
+        const char *sql =
+            query.only_parked
+                ? "SELECT * FROM messages INDEXED BY parked WHERE (path, part, due, id) > (?, ?, ?, ?) AND due = "
+                  "9223372036854775807 ORDER BY path, part, due, id"
+                : "SELECT * FROM messages WHERE (path, part, due, id) > (?, ?, ?, ?) ORDER BY path, part, due, id";
+        int64_t bytes = 0;
+        for (Rows rows = file_.query(sql, after.path, after.partition, after.due, after.id);
+             std::ssize(page) < query.most && bytes < query.most_bytes && next_of_path(rows, query.path);) {
+            if (!query.key || rows.bytes(1) == *query.key) {
+                page.push_back({{rows.bytes(0), rows.small(5), rows.number(4), rows.number(3)}, message_of(rows)});
+                bytes += std::ssize(page.back().message.data);
+            }
+        }
+        return finish(std::move(page));
+    }
+
+    Result<int64_t> retry_parked(std::optional<int64_t> id) override {
+        return finish(
+            file_.run("UPDATE messages INDEXED BY parked SET due = iif(name = '', ?, ?), attempts = 0, error = '' "
+                      "WHERE due = 9223372036854775807 AND (? OR id = ?)",
+                      kPost, kOverdue, !id, id.value_or(0)));
+    }
+
+    Result<int64_t> discard_parked(std::optional<int64_t> id) override {
+        return finish(
+            file_.run("DELETE FROM messages INDEXED BY parked WHERE due = 9223372036854775807 AND (? OR id = ?)", !id,
+                      id.value_or(0)));
+    }
+
+    Result<int64_t> count_parked() override {
+        return finish(file_.number("SELECT count(*) FROM messages INDEXED BY parked WHERE due = 9223372036854775807"));
+    }
+
+    Status backup(const std::string &file) override { return file_.copy_to(file); }
+
+    void interrupt() override { file_.interrupt(); }
+
+  private:
+    using Blob = SqliteFile::Blob;
+    using Rows = SqliteFile::Rows;
+
+    static State state_of(const Rows &row) { return {row.bytes(2), row.small(3), row.bytes(4)}; }
+
+    static Message message_of(const Rows &row) {
+        return {.actor = {row.bytes(0), row.bytes(1)},
+                .count = row.small(2),
+                .id = row.number(3),
+                .due = row.number(4),
+                .name = row.bytes(6),
+                .schedule = row.bytes(7),
+                .attempts = row.small(8),
+                .error = row.bytes(9),
+                .type = row.bytes(10),
+                .data = row.bytes(12),
+                .trace = row.bytes(11)};
+    }
+
+    static bool next_of_path(Rows &rows, const std::string &path) {
+        return rows.next() && (path.empty() || rows.bytes(0) == path);
+    }
+
+    // REQUIRES: no Rows exist.
+    template <typename T> Result<T> finish(T value) {
+        Status status = file_.finish();
+        return status.ok() ? Result<T>(std::move(value)) : Result<T>(std::move(status));
+    }
+
+    void create(const std::string &system) {
+        if (file_.number("SELECT count(*) FROM sqlite_master") > 0) {
+            file_.fail({Code::INCOMPATIBLE,
+                        printable(file_.path()) + " is the database of another program; give the store its own file"});
+        } else if (has_existed_ || system.empty()) {
+            file_.fail(has_existed_ ? store_is_erased() : store_is_empty());
+        }
+        file_.run("BEGIN");
+        file_.run_script(kSqliteSchema);
+        file_.run("INSERT INTO store VALUES (?, ?, ?, 0)", store_id_of(random_number()), kStoreFormat, system);
+        file_.run("COMMIT");
+    }
+
+    // Returns 0 if the path has no claims.
+    int32_t count_of(const std::string &path) {
+        return static_cast<int32_t>(file_.number("SELECT count FROM claims WHERE path = ? LIMIT 1", path));
+    }
+
+    Claim stored_claim(const Claim &claim) {
+        Rows row = file_.query("SELECT * FROM claims WHERE path = ? AND part = ?", claim.path, claim.partition);
+        if (!row.next()) {
+            return {claim.path, claim.partition, claim.count};
+        }
+        return {claim.path, claim.partition, row.small(2), row.number(3), row.number(4), row.bytes(5)};
+    }
+
+    bool erase_state(const ActorId &actor) {
+        return file_.run("DELETE FROM states WHERE path = ? AND key = ?", actor.path, Blob{actor.key}) > 0;
+    }
+
+    bool renew(const Message &message) {
+        return file_.run("UPDATE messages SET type = ?, data = ?, trace = ? "
+                         "WHERE path = ? AND key = ? AND name = ? AND name <> '' AND schedule = ? AND due <> ?",
+                         message.type, Blob{message.data}, Blob{message.trace}, message.actor.path,
+                         Blob{message.actor.key}, message.name, message.schedule, kParked) > 0;
+    }
+
+    void write_messages(const Batch &batch) {
+        std::map<std::string_view, int32_t> counts;
+        const auto add = [&](const Message &message) {
+            const ActorId &actor = message.actor;
+            const auto [known, is_new] = counts.try_emplace(actor.path);
+            if (is_new) {
+                known->second = count_of(actor.path);
+            }
+            const int32_t count = known->second > 0 ? known->second : message.count;
+            file_.run("INSERT INTO messages VALUES (?, ?, ?, ?, ?, ?, ?, ?, 0, '', ?, ?, ?)", actor.path,
+                      Blob{actor.key}, count, ++last_id_, message.due, partition_of_key(actor.key, count), message.name,
+                      message.schedule, message.type, Blob{message.trace}, Blob{message.data});
+        };
+        for (const auto &[change, message] : batch.reminders) {
+            if (change == Reminder::Change::renew && renew(message)) {
+                continue;
+            }
+            file_.run("DELETE FROM messages WHERE path = ? AND key = ? AND name = ? AND name <> ''", message.actor.path,
+                      Blob{message.actor.key}, message.name);
+            if (change != Reminder::Change::cancel) {
+                add(message);
+            }
+        }
+        for (const auto &[message, once, expires] : batch.posts) {
+            if (once.empty() ||
+                file_.run("INSERT OR IGNORE INTO once VALUES (?, ?, ?)", message.actor.path, Blob{once}, expires) > 0) {
+                add(message);
+            }
+        }
+        file_.run("UPDATE store SET last_message = ?", last_id_);
+        if (const int64_t most = purge_limit(batch); most > 0) {
+            file_.run("DELETE FROM once WHERE (path, value) IN (SELECT path, value FROM once WHERE expires < ? ORDER "
+                      "BY expires LIMIT ?)",
+                      batch.now, most);
+        }
+    }
+
+    SqliteFile file_;
+    int64_t last_id_ = 0;  // of a message
+    bool has_existed_ = false;
+};
+
+}  // namespace
+
+Result<std::unique_ptr<Store>> make_sqlite_store(const std::string &file) {
+    const bool has_host = file.starts_with("//") && !file.starts_with("///");
+    if (file.empty() || file == ":memory:" || has_host) {
+        return Status(Code::BAD_VALUE,
+                      "store.url: a file must follow \"sqlite:\", as in sqlite:motet.db or sqlite:/srv/motet.db");
+    }
+    std::error_code error;
+    const std::filesystem::path path = std::filesystem::absolute(file.substr(file.starts_with("///") ? 2 : 0), error);
+    if (error) {
+        return Status(Code::BAD_VALUE,
+                      "store.url: the working directory is unknown (" + error.message() + "); use an absolute path");
+    }
+    return std::unique_ptr<Store>(std::make_unique<SqliteStore>(path.string()));
+}
+
+}  // namespace motet::store

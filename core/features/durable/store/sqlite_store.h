@@ -1,0 +1,17 @@
+// The Store in a SQLite file, for one node.
+// Knows: its tables and statements. Must never know: how the file is protected.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "core/base/status.h"
+#include "core/features/durable/store/store.h"
+
+namespace motet::store {
+
+// A relative name starts at the present working directory. Errors: BAD_VALUE. Store::open() fails with ADDRESS_IN_USE
+// while another node or program has the file.
+Result<std::unique_ptr<Store>> make_sqlite_store(const std::string &file);
+
+}  // namespace motet::store

@@ -1,0 +1,218 @@
+// Store is a database with the states and the stored messages of durable actors. docs/internals/store.md has the
+// protocol.
+// Knows: rows, and the claims that protect them. Must never know: actors, nodes, the meaning of a payload.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "core/base/clock.h"
+#include "core/base/status.h"
+
+namespace motet::store {
+
+using Millis = int64_t;  // since 1970
+
+// Values of Message::due that are not times.
+constexpr Millis kPost = 0;
+constexpr Millis kOverdue = 1;              // what a claim makes of kAtClaim
+constexpr Millis kAtClaim = INT64_MAX - 1;  // a reminder that is due after the next claim of its partition
+constexpr Millis kParked = INT64_MAX;
+
+// The right to write for the actors of one partition. A singleton or plain actor is partition 0 of 1.
+struct Claim {
+    std::string path;  // of the spawn, such as "/user/accounts"
+    int32_t partition = 0;
+    int32_t count = 1;    // of the partitions of the path
+    int64_t owner = 0;    // random, and above 0. 0: an operator has revoked the claim, or there is none
+    int64_t version = 0;  // each commit adds 1
+    std::string node;     // the instance that has claimed it
+};
+
+struct ActorId {
+    std::string path;
+    std::string key;  // any bytes; empty for a singleton or plain actor
+
+    auto operator<=>(const ActorId &) const = default;
+};
+
+struct State {
+    std::string type;
+    int32_t version = 0;  // the property durable.version of its writer
+    std::string data;
+};
+
+// A post or a reminder. Its partition is stable_hash(actor.key) % count.
+struct Message {
+    ActorId actor;
+    int32_t count = 1;  // as its sender knows it. If the path has claims, their count applies instead
+    int64_t id = 0;     // from the store. Later commits get higher ones, and none is used again
+    Millis due = kPost;
+    std::string name;      // of a reminder, unique for its actor; empty for a post
+    std::string schedule;  // of a reminder that repeats
+    int32_t attempts = 0;  // that have failed
+    std::string error;     // of the last one
+    std::string type;
+    std::string data;
+    std::string trace;  // any bytes
+};
+
+// Names a row that read() has returned.
+struct MessageId {
+    std::string path;
+    int32_t partition = 0;
+    Millis due = 0;
+    int64_t id = 0;
+};
+
+struct Save {
+    ActorId actor;
+    std::shared_ptr<const State> state;  // nullptr deletes it
+};
+
+struct Failure {
+    MessageId message;
+    std::string error;
+    bool parks = false;
+};
+
+struct Post {
+    Message message;
+    std::string once;    // any bytes. Unless empty, the post is left out if its path has had one with this value
+    Millis expires = 0;  // the store remembers `once` at least until then
+};
+
+struct Reminder {
+    enum class Change : uint8_t {
+        cancel,
+        replace,  // the row gets a new id and no attempts
+        renew,    // as replace; but a row with the same schedule that is not parked only gets type, data and trace
+    };
+    Change change = Change::replace;
+    Message message;
+};
+
+// One transaction, in the order of these fields. A row that is missing is not an error.
+struct Batch {
+    std::vector<Claim> claims;  // sorted by path and partition, with their present versions
+    std::vector<Save> saves;    // each actor at most once
+    std::vector<MessageId> handled;
+    std::vector<Failure> failures;    // each adds an attempt
+    std::vector<Reminder> reminders;  // each name of an actor at most once
+    std::vector<Post> posts;          // ids rise in this order. Several can have the same `once`
+    Millis now = 0;                   // the store may forget what has expired before
+};
+
+struct Read {
+    struct Partition {
+        Claim claim;
+        std::vector<std::string> busy;  // keys whose messages are left out
+        int32_t most = 0;               // posts, and as many reminders
+    };
+    std::vector<Partition> partitions;
+    Millis now = 0;
+    int64_t most_bytes = 0;  // no further message is added when the data of all has reached this size
+};
+
+// The result for one partition of a Read.
+struct Due {
+    bool is_claimed = false;        // the claim still has this owner and version. Otherwise there are no messages
+    std::vector<Message> messages;  // the first due reminders by due and id, then the first posts by id
+};
+
+// Selects one page of a list for operators. The list has ended when a page is empty.
+struct StateQuery {
+    std::string path;  // empty: all
+    ActorId after;     // the last one of the previous page
+    int32_t most = 1000;
+    int64_t most_bytes = 1 << 20;  // as in Read
+};
+
+struct StoredState {
+    ActorId actor;
+    State state;
+};
+
+struct MessageQuery {
+    std::string path;                // empty: all
+    std::optional<std::string> key;  // none: all
+    bool only_parked = false;
+    MessageId after;  // StoredMessage::row of the last one of the previous page
+    int32_t most = 1000;
+    int64_t most_bytes = 1 << 20;  // as in Read
+};
+
+struct StoredMessage {
+    MessageId row;
+    Message message;
+};
+
+// Each call is one request, and blocks. One thread makes all calls, except interrupt(). After an error, the next call
+// is open(). An error leaves open whether a write has happened, or still will. Its text says why, and has no password.
+class Store {
+  public:
+    virtual ~Store() = default;
+
+    // Returns a name for people, such as "sqlite:/srv/motet.db", without a password. Any thread can call it.
+    virtual std::string name() const = 0;
+
+    // Connects, and creates the schema if there is none. Returns the id of the store, which is random and constant.
+    // Fails if it belongs to a system with another name, or has a newer format. An empty name fits each store, and
+    // creates nothing.
+    virtual Result<std::string> open(const std::string &system) = 0;
+
+    // Writes owner and node of each claim, which are sorted, and sets its version to the stored one. Messages that are
+    // due kAtClaim become kOverdue. Another count ends all earlier claims of the path, and moves its messages.
+    virtual Status claim(std::span<Claim> claims) = 0;
+
+    // Returns these claims as they are stored, after each commit that had locked them has ended and is durable.
+    virtual Result<std::vector<Claim>> check(std::span<const Claim> claims) = 0;
+
+    // Returns the state of each actor; nullptr if it has none.
+    virtual Result<std::vector<std::shared_ptr<const State>>> load(std::span<const ActorId> actors) = 0;
+
+    // Returns the due messages of each partition. It fills them in their order.
+    virtual Result<std::vector<Due>> read(const Read &read) = 0;
+
+    // Returns true when the batch is durable. Returns false, and changes nothing, if a claim has another owner or
+    // version.
+    virtual Result<bool> commit(const Batch &batch) = 0;
+
+    // Returns states by path and key.
+    virtual Result<std::vector<StoredState>> list_states(const StateQuery &query) = 0;
+
+    // Deletes a state, and revokes the claim of its partition in the same transaction, so that the owner loads again.
+    // Returns false, and changes nothing, if there is no such state. The messages of the actor stay.
+    virtual Result<bool> delete_state(const ActorId &actor) = 0;
+
+    // Returns messages by path, partition, due and id.
+    virtual Result<std::vector<StoredMessage>> list_messages(const MessageQuery &query) = 0;
+
+    // Makes the parked message with this id due, or all of them. Each keeps its id, and loses its attempts and its
+    // error. A reminder becomes kOverdue. Returns their number.
+    virtual Result<int64_t> retry_parked(std::optional<int64_t> id) = 0;
+
+    // Deletes the parked message with this id, or all of them. Returns their number.
+    virtual Result<int64_t> discard_parked(std::optional<int64_t> id) = 0;
+
+    // Returns the number of parked messages. Other messages do not add to its cost.
+    virtual Result<int64_t> count_parked() = 0;
+
+    // Writes a durable copy of a SQLite store to a new file. Errors: ALREADY_EXISTS, IO; INVALID for other stores.
+    virtual Status backup(const std::string &file) = 0;
+
+    // Makes the running call and all later ones fail soon. Any thread can call it.
+    virtual void interrupt() {}
+
+    // Returns how long the next request takes in a simulation, where no call may block.
+    virtual Nanos delay() { return 0; }
+};
+
+// Returns the store of a value of store.url, without opening it. timeout: of each request. Errors: BAD_VALUE.
+Result<std::unique_ptr<Store>> make_store(const std::string &url, Nanos timeout);
+
+}  // namespace motet::store
