@@ -40,6 +40,8 @@ enum motet_constants {
     MOTET_E_MISFIT = (-35),
     MOTET_E_CANCELED = (-36),
     MOTET_E_NOT_BEGUN = (-37),
+    MOTET_E_NOT_STORED = (-38),
+    MOTET_E_OUTCOME_UNKNOWN = (-39),
     MOTET_TYPE_PRE_START = 1,
     MOTET_TYPE_POST_STOP = 2,
     MOTET_TYPE_PRE_RESTART = 3,
@@ -118,6 +120,8 @@ enum motet_constants {
     MOTET_TYPE_FINISH_SPAN = 121,
     MOTET_TYPE_SPAN_FINISHED = 122,
     MOTET_TYPE_CONTRACT_MISMATCH = 90,
+    MOTET_TYPE_POST = 70,
+    MOTET_TYPE_POSTED = 71,
     MOTET_TYPE_SET_PARTITION_SHARE = 68,
     MOTET_TYPE_PARTITION_SHARE = 126,
     MOTET_TYPE_CHILD_ENVELOPE = 125,
@@ -143,6 +147,7 @@ enum motet_constants {
     MOTET_DELIVERY_ITEM = 10,
     MOTET_DELIVERY_IS_ASK = 1,
     MOTET_DELIVERY_IS_STREAM = 2,
+    MOTET_DELIVERY_IS_DURABLE = 4,
     MOTET_DIRECT_OPEN = 1,
     MOTET_DIRECT_MAIL = 2,
     MOTET_DIRECT_INTERRUPTED = 4,
@@ -355,6 +360,7 @@ motet_error_t *motet_schemas_compare(const char *older, const char *newer, motet
 typedef struct motet_control_reply motet_control_reply_t;
 motet_error_t *motet_control_call(const char *socket, const char *command, int64_t timeout_ms, motet_control_reply_t **out);
 motet_error_t *motet_control_call_remote(const char *address, const char *key_file, const char *node_key_file, const char *command, int64_t timeout_ms, motet_control_reply_t **out);
+motet_error_t *motet_control_call_store(const char *url, const char *command, int64_t timeout_ms, motet_control_reply_t **out);
 int32_t motet_control_reply_code(const motet_control_reply_t *reply);
 const char *motet_control_reply_text(const motet_control_reply_t *reply);
 void motet_control_reply_free(motet_control_reply_t *reply);
@@ -443,6 +449,20 @@ typedef void (*motet_discovery_fn)(motet_discovery_request_t *request, void *arg
 motet_error_t *motet_discovery_set(motet_system_t *system, motet_discovery_fn discovery, void *argument, motet_release_fn release);
 motet_error_t *motet_discovery_set_polled(motet_dispatcher_t *dispatcher);
 void motet_discovery_request_complete(motet_discovery_request_t *request, int32_t code, const char *text);
+motet_type_t motet_step_state_type(const motet_ref_t *actor);
+motet_error_t *motet_step_state(const motet_ref_t *actor, motet_bytes_t **out);
+motet_error_t *motet_step_reject_state(const motet_ref_t *actor, const char *reason);
+motet_error_t *motet_step_save(const motet_ref_t *actor, motet_type_t type, const uint8_t *data, size_t size);
+motet_error_t *motet_step_delete_state(const motet_ref_t *actor);
+motet_error_t *motet_step_post(const motet_ref_t *actor, const motet_ref_t *target, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
+motet_error_t *motet_step_remind(const motet_ref_t *actor, const char *name, const char *schedule, motet_type_t type, const uint8_t *data, size_t size);
+motet_error_t *motet_step_cancel_reminder(const motet_ref_t *actor, const char *name);
+int64_t motet_step_message_id(const motet_ref_t *actor);
+int32_t motet_step_attempt(const motet_ref_t *actor);
+void motet_step_abort(const motet_ref_t *actor, const char *reason);
+int32_t motet_step_tell(const motet_ref_t *actor, const motet_ref_t *target, const motet_ref_t *sender, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
+int32_t motet_step_publish(const motet_ref_t *actor, const motet_ref_t *sender, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
+motet_error_t *motet_step_ask_target(const motet_ref_t *actor, const motet_ref_t *target, motet_ref_t **out);
 motet_error_t *motet_keys_create(const char *secret_file);
 motet_error_t *motet_system_reload_keys(motet_system_t *system);
 typedef struct motet_lease_request motet_lease_request_t;
@@ -539,6 +559,8 @@ int64_t motet_testkit_now(const motet_testkit_t *kit);
 typedef int32_t (*motet_condition_fn)(void *state);
 motet_error_t *motet_await_until(motet_testkit_t *kit, motet_condition_fn condition, void *state, int64_t within_ms);
 int32_t motet_testkit_crash(motet_testkit_t *kit, int32_t node);
+int32_t motet_testkit_store_faults(motet_testkit_t *kit, double share);
+int32_t motet_testkit_store_away(motet_testkit_t *kit, int32_t away);
 int32_t motet_testkit_block(motet_testkit_t *kit, int32_t node, int32_t other);
 int32_t motet_testkit_heal(motet_testkit_t *kit, int32_t node, int32_t other);
 int32_t motet_testkit_drop(motet_testkit_t *kit, int32_t node, int32_t other, double share);

@@ -85,6 +85,7 @@
 %include <motet/ask.h>
 %include <motet/call.h>
 %include <motet/actor.h>
+%include <motet/durable.h>
 %include <motet/router.h>
 %include <motet/map.h>
 %include <motet/topic.h>

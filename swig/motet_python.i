@@ -316,6 +316,19 @@ static void TYPE##_destroy(PyObject *capsule) {
 %nothread motet_dispatcher_timer_cancel;
 %nothread motet_dispatcher_receive_timeout;
 %nothread motet_shutdown_reason;
+%nothread motet_step_state_type;
+%nothread motet_step_state;
+%nothread motet_step_reject_state;
+%nothread motet_step_save;
+%nothread motet_step_delete_state;
+%nothread motet_step_post;
+%nothread motet_step_cancel_reminder;
+%nothread motet_step_message_id;
+%nothread motet_step_attempt;
+%nothread motet_step_abort;
+%nothread motet_step_tell;
+%nothread motet_step_publish;
+%nothread motet_step_ask_target;
 
 %include "motet.i"
 

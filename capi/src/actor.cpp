@@ -5,6 +5,7 @@
 #include <new>
 
 #include "capi/src/behavior.h"
+#include "capi/src/gate.h"
 #include "capi/src/objects.h"
 #include "core/local/actor/actor_timers.h"
 #include "core/node/modules.h"
@@ -45,7 +46,7 @@ motet::Props &change(motet_props_t &description) {
 void handle_with(motet_props_t &description, Ptr<Handler> handler) {
     motet::Props &props = change(description);
     description.handler = handler;
-    props.is_metered = true;
+    props.metering.is_metered = true;
     props.make_behavior = nullptr;
     if (handler->receive != nullptr) {
         props.make_behavior = [handler](motet::Context &context) { return make_behavior(handler, context); };
@@ -323,9 +324,10 @@ int32_t motet_context_tell(motet_context_t *context, const motet_ref_t *target, 
         if (target == nullptr || !motet::is_sendable(type) || (data == nullptr && size > 0)) {
             return MOTET_E_INVALID;
         }
-        return size > motet::kMaxPayloadSize
-                   ? MOTET_E_TOO_LARGE
-                   : to_number(context->context.tell(*to_ref(target), type, to_bytes(data, size)));
+        const motet::Context &own = context->context;
+        return size > motet::kMaxPayloadSize ? MOTET_E_TOO_LARGE
+                                             : to_number(tell_through_gate(*to_ref(target), type, to_bytes(data, size),
+                                                                           &own.self(), own.trace()));
     });
 }
 
@@ -334,8 +336,11 @@ int32_t motet_context_reply(motet_context_t *context, motet_type_t type, const u
         if (!motet::is_sendable(type) || (data == nullptr && size > 0)) {
             return MOTET_E_INVALID;
         }
-        return size > motet::kMaxPayloadSize ? MOTET_E_TOO_LARGE
-                                             : to_number(context->context.reply(type, to_bytes(data, size)));
+        const motet::Context &own = context->context;
+        const ActorRef *asker = own.envelope() ? own.envelope()->sender() : nullptr;
+        return size > motet::kMaxPayloadSize
+                   ? MOTET_E_TOO_LARGE
+                   : to_number(reply_through_gate(own.self(), asker, type, to_bytes(data, size), own.trace()));
     });
 }
 

@@ -4,6 +4,7 @@
 
 #include "capi/src/behavior.h"
 #include "capi/src/future.h"
+#include "capi/src/gate.h"
 #include "core/base/thread.h"
 #include "core/local/actor/continuations.h"
 
@@ -106,10 +107,11 @@ motet_error_t *motet_ref_ask(const motet_ref_t *target, motet_type_t type, const
         if (!valid.ok() || !is_trace(trace, trace_size)) {
             return valid.ok() ? bad_trace(trace_size) : std::move(valid);
         }
-        return give(Future::ask(*to_ref(target), type, to_bytes(data, size),
-                                {from_milliseconds(timeout_ms), motet::CurrentCall::get()},
-                                to_trace(trace, trace_size)),
-                    out);
+        const auto ask = [&](motet::ActorRef &to) {
+            return Future::ask(to, type, to_bytes(data, size),
+                               {from_milliseconds(timeout_ms), motet::CurrentCall::get()}, to_trace(trace, trace_size));
+        };
+        return give(ask_through_gate(*to_ref(target), ask), out);
     });
 }
 
@@ -117,10 +119,11 @@ motet_error_t *motet_ref_graceful_stop(const motet_ref_t *target, motet_type_t t
                                        int64_t timeout_ms, motet_future_t **out) {
     return guard([&]() -> Status {
         Status valid = prepare(target, type, data, size, timeout_ms, out);
-        return !valid.ok() ? std::move(valid)
-                           : give(Future::stop(*to_ref(target), type, to_bytes(data, size),
-                                               from_milliseconds(timeout_ms), motet::CurrentTrace::get()),
-                                  out);
+        const auto stop = [&](motet::ActorRef &to) {
+            return Future::stop(to, type, to_bytes(data, size), from_milliseconds(timeout_ms),
+                                motet::CurrentTrace::get());
+        };
+        return valid.ok() ? give(ask_through_gate(*to_ref(target), stop), out) : std::move(valid);
     });
 }
 
@@ -224,6 +227,7 @@ void motet_future_then(motet_future_t *future, motet_reply_fn reply, void *argum
             with_outcome(done, [&](int32_t code, const char *message, const motet_message_t *answer) {
                 const motet::ProgramSignals signals;
                 const motet::CurrentCall none(nullptr);  // this can be the thread of the handler that replies
+                const motet::CurrentGate no_gate(nullptr);
                 reply(code, message, answer, argument);
             });
         });

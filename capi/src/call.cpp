@@ -2,6 +2,7 @@
 
 #include "capi/src/behavior.h"
 #include "capi/src/future.h"
+#include "capi/src/gate.h"
 #include "core/local/actor/stream.h"
 #include "core/local/actor/turn.h"
 
@@ -96,9 +97,11 @@ motet_error_t *motet_ref_stream(const motet_ref_t *target, motet_type_t type, co
         if (!valid.ok() || !is_trace(trace, trace_size)) {
             return valid.ok() ? bad_trace(trace_size) : std::move(valid);
         }
-        auto opened = motet::Stream::open(*to_ref(target), type, to_bytes(data, size),
-                                          stream_options(timeout_ms, window, silence_ms, motet::CurrentCall::get()),
-                                          to_trace(trace, trace_size));
+        auto opened = ask_through_gate(*to_ref(target), [&](motet::ActorRef &to) {
+            return motet::Stream::open(to, type, to_bytes(data, size),
+                                       stream_options(timeout_ms, window, silence_ms, motet::CurrentCall::get()),
+                                       to_trace(trace, trace_size));
+        });
         if (!opened.ok()) {
             return std::move(opened.status());
         }

@@ -47,6 +47,18 @@ motet_error_t *motet_control_call_remote(const char *address, const char *key_fi
     });
 }
 
+motet_error_t *motet_control_call_store(const char *url, const char *command, int64_t timeout_ms,
+                                        motet_control_reply_t **out) {
+    return guard([&]() -> Status {
+        if (url == nullptr || command == nullptr || out == nullptr) {
+            return null_argument(url == nullptr ? "url" : command == nullptr ? "command" : "out");
+        }
+        *out = nullptr;
+        const motet::Nanos timeout = std::max(from_milliseconds(timeout_ms), motet::kMillisecond);
+        return hand_out_reply(motet::ControlService::answer_at_store(command, url, timeout), out);
+    });
+}
+
 int32_t motet_control_reply_code(const motet_control_reply_t *reply) {
     return reply == nullptr ? MOTET_E_INVALID : to_number(reply->reply.code);
 }

@@ -21,7 +21,8 @@ static_assert(sizeof(motet_delivery_t) == sizeof(Delivery) &&
               offsetof(motet_delivery_t, arrival) == offsetof(Delivery, arrival) &&
               offsetof(motet_delivery_t, trace) == offsetof(Delivery, trace) &&
               offsetof(motet_delivery_t, flags) == offsetof(Delivery, flags) &&
-              MOTET_DELIVERY_IS_ASK == Delivery::kIsAsk && MOTET_DELIVERY_IS_STREAM == Delivery::kIsStream);
+              MOTET_DELIVERY_IS_ASK == Delivery::kIsAsk && MOTET_DELIVERY_IS_STREAM == Delivery::kIsStream &&
+              MOTET_DELIVERY_IS_DURABLE == Delivery::kHasGate);
 
 struct motet_batch {
     motet::Batch batch;

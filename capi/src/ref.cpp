@@ -3,6 +3,7 @@
 #include <future>
 #include <memory>
 
+#include "capi/src/gate.h"
 #include "capi/src/objects.h"
 #include "core/local/actor/local_writable.h"
 #include "core/local/actor/monitor/meter.h"
@@ -77,14 +78,14 @@ static int32_t send_checked(const motet_ref_t *ref, motet_type_t type, const uin
 int32_t motet_ref_tell(const motet_ref_t *target, const motet_ref_t *sender, motet_type_t type, const uint8_t *data,
                        size_t size, const uint8_t *trace, size_t trace_size) {
     return send_checked(target, type, data, size, trace, trace_size, [&](motet::Bytes payload, const auto &context) {
-        return to_ref(target)->tell(type, payload, to_ref(sender), context);
+        return tell_through_gate(*to_ref(target), type, payload, to_ref(sender), context);
     });
 }
 
 int32_t motet_ref_reply(const motet_ref_t *self, const motet_ref_t *asker, motet_type_t type, const uint8_t *data,
                         size_t size, const uint8_t *trace, size_t trace_size) {
     return send_checked(self, type, data, size, trace, trace_size, [&](motet::Bytes payload, const auto &context) {
-        return motet::Context::answer(*to_ref(self), to_ref(asker), type, payload, context);
+        return reply_through_gate(*to_ref(self), to_ref(asker), type, payload, context);
     });
 }
 

@@ -7,6 +7,7 @@
 
 #include "capi/src/config.h"
 #include "capi/src/objects.h"
+#include "core/features/durable/store/memory_store.h"
 #include "core/node/simulate/simulation.h"
 #include "core/node/testkit/dead_letter_watch.h"
 #include "core/node/testkit/probe.h"
@@ -192,6 +193,22 @@ int32_t motet_testkit_crash(motet_testkit_t *kit, int32_t node) {
         return kit != nullptr && is_node(node) && kit->simulation.crash(static_cast<uint8_t>(node)) ? MOTET_OK
                                                                                                     : MOTET_E_NOT_FOUND;
     });
+}
+
+int32_t motet_testkit_store_faults(motet_testkit_t *kit, double share) {
+    if (kit == nullptr || !(share >= 0 && share <= 1)) {
+        return MOTET_E_INVALID;
+    }
+    kit->simulation.database->set_faults(share);
+    return MOTET_OK;
+}
+
+int32_t motet_testkit_store_away(motet_testkit_t *kit, int32_t away) {
+    if (kit == nullptr) {
+        return MOTET_E_INVALID;
+    }
+    kit->simulation.database->set_away(away != 0);
+    return MOTET_OK;
 }
 
 int32_t motet_testkit_block(motet_testkit_t *kit, int32_t node, int32_t other) {

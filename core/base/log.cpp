@@ -54,7 +54,8 @@ size_t Logger::category_of(std::string_view file) {
     auto found = kLogCategories.end() - 1;
     for (int up = 0; up < 2 && found == kLogCategories.end() - 1; ++up) {
         file = file.substr(0, file.rfind('/'));
-        found = std::find(kLogCategories.begin(), found, file.substr(file.rfind('/') + 1));
+        const std::string_view folder = file.substr(file.rfind('/') + 1);
+        found = std::find(kLogCategories.begin(), found, folder == "durable" ? "store" : folder);
     }
     return static_cast<size_t>(found - kLogCategories.begin());
 }

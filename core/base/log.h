@@ -23,9 +23,9 @@ class LogQueue;
 enum class LogLevel { debug, info, warning, error, off };
 
 // The category of a line is the folder of the source file that logs it, or the folder above that one. The last category
-// stands for all other folders.
-constexpr std::array<std::string_view, 9> kLogCategories = {"actor",  "client", "cluster", "map",   "partition",
-                                                            "remote", "router", "worker",  "system"};
+// stands for all other folders. The folder durable has the category store.
+constexpr std::array<std::string_view, 10> kLogCategories = {"actor",  "client", "cluster", "map",    "partition",
+                                                             "remote", "router", "store",   "worker", "system"};
 
 // The lowest level that is written, for each of kLogCategories.
 struct LogLevels : std::array<LogLevel, kLogCategories.size()> {

@@ -54,6 +54,10 @@ bool has_secrets(std::string_view begin) {
 
 // Returns the URL at the start of a text without its secrets. rest: the text after the URL.
 std::string show_url(std::string_view scheme, std::string_view &rest) {
+    if (scheme.ends_with("postgresql://") || scheme.ends_with("postgres://")) {
+        rest = {};  // its password can have any character, so the end of the URL is not known
+        return std::string(scheme) + "...";
+    }
     const size_t end = std::min(rest.find_first_of(" \t\r\n\"'<>"), rest.size());
     std::string_view url = rest.substr(0, end);
     rest.remove_prefix(end);

@@ -1,5 +1,6 @@
 #include "core/node/modules.h"
 
+#include "core/features/durable/properties.h"
 #include "core/features/load/load_actor.h"
 #include "core/features/map/properties.h"
 #include "core/features/partition/properties.h"
@@ -14,15 +15,16 @@ namespace motet {
 
 Modules all_modules() {
     static constexpr const Module *kAll[] = {
-        &kActorModule,      //
-        &kRemoteModule,     //
-        &kTicketModule,     //
-        &kSingletonModule,  //
-        &kMapModule,        //
-        &kRouterModule,     //
-        &kProcessModule,    //
-        &kTopicModule,      //
-        &kLoadModule,       //
+        &kActorModule,             //
+        &kRemoteModule,            //
+        &kTicketModule,            //
+        &kSingletonModule,         //
+        &durable::kDurableModule,  //
+        &kMapModule,               //
+        &kRouterModule,            //
+        &kProcessModule,           //
+        &kTopicModule,             //
+        &kLoadModule,              //
     };
     return kAll;
 }

@@ -11,9 +11,11 @@
 #include "core/features/client/cluster_client.h"
 #include "core/features/client/receptionist.h"
 #include "core/features/contract/contracts.h"
+#include "core/features/durable/durables.h"
 #include "core/features/map/maps.h"
 #include "core/node/cluster_hooks.h"
 #include "core/node/manage/metrics.h"
+#include "core/node/manage/node_store.h"
 #include "core/node/manage/prometheus.h"
 #include "core/node/modules.h"
 
@@ -112,7 +114,8 @@ Status Node::begin(std::unique_ptr<Transport> transport) {
     console_ = std::move(console.value());
     return control_.open(config, system_->log(), cluster_, *health_,
                          {[this] { return metrics(); }, [this] { return Contracts::of(*system_).catalog(); },
-                          [this](std::string_view key) { return console_->snapshot(key); }});
+                          [this](std::string_view key) { return console_->snapshot(key); },
+                          [this](const StateCommand &command) { return run_on_node(command, *system_); }});
 }
 
 // Without remoting, all processes of a service have the same address.
@@ -314,7 +317,7 @@ Status Node::wait_and_end() {
         lock.unlock();
         const Status ended = patiently([&] { return end(deadline); });
         lock.lock();
-        if (outcome_ == Code::OK) {
+        if (outcome_ == Code::OK || ended.code() == Code::OUTCOME_UNKNOWN) {
             outcome_ = ended.code();
             patiently([&]() MOTET_REQUIRES(mutex_) { outcome_text_ = ended.message(); });
         }
@@ -341,6 +344,9 @@ Status Node::end(Nanos deadline) {
         call();
     }
     Status stopped = system_->guardians().stop_users(left() / 2);
+    if (const auto *durables = stopped.ok() ? nullptr : system_->extensions().find<durable::Durables>()) {
+        stopped = durables->explain(std::move(stopped));
+    }
     if (cluster_) {
         cluster_->confirm_exit();  // a shutdown with too little time can have skipped the leave
         cluster_->stop();

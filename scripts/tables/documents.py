@@ -15,6 +15,7 @@ MODULES = {
     "load": ("Load of members", 'Programs exchange these messages with "/system/load".'),
     "ticket": ("Tickets", "Programs finish spans with these messages."),
     "contract": ("Contracts", "The engine reports message types that do not match with this event ([contracts.md](contracts.md))."),
+    "durable": ("Durable actors", "Programs and durable actors exchange these messages."),
     "partition": ("Partitions", "Programs and partitions exchange these messages."),
 }
 

@@ -34,8 +34,9 @@ def field(option):
 
 
 def feature(of):
-    parts, parameters = [], ["P props"]
+    parts, parameters = [], ["P props"] * of.has_handler
     lines = [f'props.set("{of.switch}", "on");'] if of.switch else []
+    lines += [] if of.has_handler else ["Props props = Props::none();"]
     for option in of.required:
         kind = TYPES[option.type]
         parameters.append(f"const {kind} &{option.name}" if kind.startswith("std::") else f"{kind} {option.name}")
@@ -47,7 +48,8 @@ def feature(of):
         lines += [f'detail::set_if_given(props, "{option.key}", options.{option.name});' for option in of.options]
     comment = wrap(of.meaning, "// ") + "".join(f"\n//\n{table([(option.name, option.description)], '//   ')}" for option in of.required)
     body = "".join(f"    {line}\n" for line in lines)
-    parts.append(f"{comment}\ntemplate <std::derived_from<Props> P>\n[[nodiscard]] P {of.function}({', '.join(parameters)}) {{\n{body}    return props;\n}}\n")
+    heading = "template <std::derived_from<Props> P>\n[[nodiscard]] P" if of.has_handler else "[[nodiscard]] inline Props"
+    parts.append(f"{comment}\n{heading} {of.function}({', '.join(parameters)}) {{\n{body}    return props;\n}}\n")
     return "\n".join(parts)
 
 

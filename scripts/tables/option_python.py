@@ -30,20 +30,21 @@ def entry(option):
 
 def function(of):
     """A function for a kind of actor, else a method."""
-    parameters = ["actor: type[Actor[P]] | Handler[P] | Props[P] | None" if of.is_kind else "self"]
+    parameters = ["actor: type[Actor[P]] | Handler[P] | Props[P] | None" if of.is_kind else "self"] * of.has_handler
     parameters += [f"{option.name}: {HINTS[option.type]}" for option in of.required]
     parameters += ["*"] * bool(of.options) + [f"{option.name}: {HINTS.get(option.type, option.type)} | None = None" for option in of.options]
     width = 120 if of.is_kind else 116
     first, _, rest = of.meaning.partition(". ")
     text = [wrap(f'"""{first.rstrip(".")}.', "    ", width=width), *([wrap(rest, "    ", width=width)] if rest else [])]
     described = [(option.name, option.description + (". A number means seconds" if option.type == "duration" else "")) for option in of.required + of.options]
-    if of.is_kind:
+    if of.is_kind and of.has_handler:
         described.insert(0, ("actor", "its class, function or props" + ("" if of.name == "WorkerProcess" else ". None: this node only sends messages")))
     text.append("\n".join(wrap(f"{name}: {meaning}.", "    ", "        ", width) for name, meaning in described))
     entries = [f'"{of.switch}": True'] * bool(of.switch) + list(map(entry, of.required + of.options))
-    lines = [f"def {of.function}(", *(f"    {parameter}," for parameter in parameters), f") -> {'Props[P]' if of.is_kind else 'Self'}:"]
+    result, start = ("Self", "self") if not of.is_kind else ("Props[P]", "props_of(actor)") if of.has_handler else ("Props[Any]", "props_of(None)")
+    lines = [f"def {of.function}(", *(f"    {parameter}," for parameter in parameters), f") -> {result}:"]
     lines += ["\n\n".join(text), '    """', "    properties = {", *(f"        {line}," for line in entries), "    }"]
-    lines.append(f"    return {'props_of(actor)' if of.is_kind else 'self'}._with(properties)")
+    lines.append(f"    return {start}._with(properties)")
     indent = "" if of.is_kind else "    "
     return "".join(f"{indent}{line}\n" if line else "\n" for line in "\n".join(lines).split("\n"))
 
@@ -80,7 +81,7 @@ class PropsOptions(_properties.Properties):
     __slots__ = ()
 
 {chr(10).join(function(of) for of in features if not of.is_kind)}''',
-        "bindings/python/src/motet/_kinds.py": f'''"""Partitions, singletons and worker processes.
+        "bindings/python/src/motet/_kinds.py": f'''"""Partitions, singletons, durable actors, work queues and worker processes.
 
 {options.MARK}.
 """
@@ -90,6 +91,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from datetime import timedelta
 from os import PathLike
+from typing import Any
 
 from motet import _properties
 from motet._options import AllocationStrategy

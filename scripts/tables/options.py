@@ -59,6 +59,8 @@ class Feature:
     options: list
     #: Whether it turns an actor into another kind of actor, as a pool does. Otherwise it changes details.
     is_kind: bool
+    #: False for a kind whose behavior is that of the engine. Its function takes no props.
+    has_handler: bool = True
 
 
 @dataclass
@@ -107,6 +109,16 @@ def features():
             "Describes partitions: the cluster has a fixed number of such actors, distributed over its members. Each node spawns them under"
             " the same name, and forwards each message to the actor that is responsible for its key (docs/partitions.md).",
             None, required("partitions", "count", "the number of partitions, which must be equal on all nodes"), below("partitions"), True),
+        Feature(
+            "durable", "Durable",
+            "Describes a durable actor: its state, posts and reminders are in the store, and outlive its process. It can be an entity, a"
+            " singleton, or a plain actor with a name (docs/durable-actors.md).",
+            option("durable").key, [], below("durable"), True),
+        Feature(
+            "work_queue", "WorkQueue",
+            "Describes a work queue: it stores its posts as jobs, and asks one worker with each, until that has replied. In a cluster,"
+            " make it a singleton (docs/work-queues.md).",
+            None, required("work-queue", "service", "the name of the service to which the workers are added"), below("work-queue"), True, False),
         Feature(
             "singleton", "Singleton",
             "Describes a singleton: the cluster has one such actor, on its oldest member. Each node spawns it under the same name, and"

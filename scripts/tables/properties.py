@@ -10,6 +10,7 @@ GROUPS = {
     "Execution:": ("dispatcher", "mailbox", "stash-capacity", "batch-size"),
     "Supervision determines what happens when the actor fails:": ("supervision",),
     "Placement:": ("remote", "singleton", "partitions"),
+    "State:": ("durable", "work-queue"),
     "A worker process:": ("process",),
     "Kinds:": ("router", "replicated-map"),
 }

@@ -9,9 +9,9 @@ OUTSIDE = ("sender", "optional_sender", "any")
 #: A message within the payload.
 INNER = ("message", "optional_message")
 
-MODULES = "message cluster remote router map topic load ticket partition client contract console".split()
+MODULES = "message cluster remote router map topic load ticket partition durable client contract console".split()
 #: The namespaces in C++, Python and Java that do not have the name of their module. Empty: that of Motet itself.
-NAMESPACES = {"message": "", "remote": "remoting", "contract": ""}
+NAMESPACES = {"message": "", "remote": "remoting", "contract": "", "durable": "store"}
 
 CONSISTENCY = "How many copies of a replicated map take part in a request before it has a reply."
 #: The words of a field of the type consistency. The first one is the default.

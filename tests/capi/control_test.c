@@ -45,6 +45,19 @@ static void a_node_answers_at_its_socket(void) {
     free(text);
     free(call(socket, "status x", MOTET_E_INVALID));
     motet_control_reply_t *reply = NULL;
+    const char *wrong[] = {"status",
+                           "state",
+                           "state show",
+                           "state discard",
+                           "state list path=%4",
+                           "state list id=1",
+                           "state backup file=a%00b"};
+    for (size_t i = 0; i < sizeof wrong / sizeof *wrong; ++i) {
+        CHECK_OK(motet_control_call_store("sqlite:missing.db", wrong[i], PATIENCE_MS, &reply));
+        CHECK(motet_control_reply_code(reply) == MOTET_E_INVALID);
+        motet_control_reply_free(reply);
+    }
+    CHECK_ERROR(MOTET_E_INVALID, "url", motet_control_call_store(NULL, "state list", PATIENCE_MS, &reply));
     CHECK_ERROR(MOTET_E_BAD_VALUE, "one line", motet_control_call(socket, "two\nlines", PATIENCE_MS, &reply));
     CHECK_ERROR(MOTET_E_INVALID, "out", motet_control_call(socket, "status", PATIENCE_MS, NULL));
     CHECK_ERROR(MOTET_E_INVALID, "command", motet_control_call(socket, NULL, PATIENCE_MS, &reply));

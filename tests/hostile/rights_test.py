@@ -15,27 +15,27 @@ SOURCE = pathlib.Path(__file__).resolve().parents[2] / "core/local/message"
 
 TYPES = {
     CLIENT: """Identify ActorIdentity Failure StreamEnd client.Question client.Answer GetEntry GetEntries SubscribeEntries GetData SubscribeData
-        GetListing GetLoads ticket.Question ticket.Answer contract.Summary contract.Request contract.Page""",
+        GetListing GetLoads ticket.Question ticket.Answer contract.Summary contract.Request contract.Page Post Posted""",
     MEMBER: """PoisonPill Kill Stopped GetRoutees Routees AddRoutee RemoveRoutee AdjustPoolSize Broadcast ConsistentHashableEnvelope
         SetPartitionShare singleton.Question singleton.Answer handover.Question handover.Answer Entry Entries map.Exchange PutEntry
         AddToCounter AddToSet RemoveFromSet SetFlag SetRegister RemoveData DataUpdated MergedData map.Quorum
         cluster.Packet Subscribe Unsubscribe Subscribed Unsubscribed WatchListing Listing topic.Update WatchLoads SetLoad Loads load.Gossip
-        FinishSpan SpanFinished PartitionShare ChildEnvelope console.Question console.Answer""",
+        FinishSpan SpanFinished PartitionShare ChildEnvelope console.Question console.Answer durable.Wake""",
     SELF: """PreStart PostStop PreRestart PostRestart Terminated DeadLetter MailboxHighWatermark TimerTick ReceiveTimeout RemoteChild Writable
         Continuation Check ContractMismatch cluster.Tick cluster.State cluster.MemberJoined cluster.MemberWeaklyUp cluster.MemberUp cluster.MemberLeft
         cluster.MemberExited cluster.MemberDowned cluster.MemberRemoved cluster.MemberUnreachable cluster.MemberReachable
         cluster.LeaderChanged cluster.JoinRefused cluster.MemberPreparingForShutdown cluster.MemberReadyForShutdown
         cluster.RoleLeaderChanged cluster.ConvergenceBlocked cluster.MemberDataChanged cluster.ShuttingDown
         remote.Error remote.Associated remote.Disassociated
-        remote.AssociationError remote.Listening remote.Quarantined remote.ThisSystemQuarantined remote.ShutDown""",
+        remote.AssociationError remote.Listening remote.Quarantined remote.ThisSystemQuarantined remote.ShutDown durable.Start""",
 }
 NEEDED = {f"motet.{name}": rights for rights, names in TYPES.items() for name in names.split()} | {"hostile.Question": CLIENT}
 # In these protocols, a node may send only in its own name.
 PROTOCOLS = {f"motet.{name}" for name in """singleton.Question singleton.Answer handover.Question handover.Answer client.Question client.Answer
     map.Exchange map.Quorum cluster.Packet topic.Update load.Gossip ticket.Question ticket.Answer
-    contract.Summary contract.Request contract.Page console.Question console.Answer""".split()}
+    contract.Summary contract.Request contract.Page console.Question console.Answer durable.Wake""".split()}
 # The engine drops these without counting them. A lost notice about a dead letter must not cause another dead letter.
-UNCOUNTED = {"motet.DeadLetter", "motet.Check"}
+UNCOUNTED = {"motet.DeadLetter", "motet.Check", "motet.durable.Start"}
 
 
 def enumerators(name):

@@ -44,12 +44,12 @@ class CheckLayers(unittest.TestCase):
     def test_reports_every_forbidden_include(self):
         planted = [
             ("core/base/bad.h", '#include "core/local/actor/cell.h"\n', "bad.h:1: core/local/actor/cell.h: layer 0 may not include layer 4"),
-            ("core/local/actor/bad.cpp", "\n#include <motet/actor.h>\n", "bad.cpp:2: motet/actor.h: layer 4 may not include layer 20"),
+            ("core/local/actor/bad.cpp", "\n#include <motet/actor.h>\n", "bad.cpp:2: motet/actor.h: layer 4 may not include layer 21"),
             ("core/base/trace/bad.cpp", '#  include "core/base/config/settings.h"\n', "another module of the same layer, 1"),
             ("core/features/topic/bad.cpp", '#include "core/features/map/entries.h"\n', "another module of the same layer, 13"),
             ("core/remote/keys/bad.h", '#include "core/remote/transport/io_loop.h"\n', "layer 5 may not include layer 6"),
             ("core/cluster/driver/bad.h", '#include "core/features/map/entries.h"\n', "layer 12 may not include layer 13"),
-            ("capi/src/bad.cpp", "#include <motet/motet.hpp>\n", "layer 20 may not include layer 21"),
+            ("capi/src/bad.cpp", "#include <motet/motet.hpp>\n", "layer 21 may not include layer 22"),
             ("bindings/cpp/include/motet/bad.hpp", '#include "core/base/clock.h"\n', "may include only <motet/...>"),
             ("bindings/cpp/include/motet/bad.hpp", '#include "capi/src/handles.h"\n', "may include only <motet/...>"),
             ("examples/demo/c/bad.c", '#include "../../../core/base/clock.h"\n', "may include only <motet/...>"),

@@ -176,6 +176,26 @@ motet_system_register_actor(motet_system_t *system, const char *type, const mote
  *   partitions.preferred             this node gets these partitions, in addition to those by its weight. Needs
  *                                    partitions. Accepted: at most 250 numbers or ranges with commas, such as 0-9, 17
  *
+ * State:
+ *
+ *   durable (off)                   on: the state, posts and reminders of the actor are in the store, and outlive its
+ *                                   process (docs/durable-actors.md). Accepted: on or off
+ *   durable.version (0)             the version of its state. It refuses a state that was saved with a higher one.
+ *                                   Raise it with each new field that an older program must not erase. Needs durable.
+ *                                   Accepted: 0 to 1000000
+ *   durable.attempts (20)           how often the handler of a post or reminder may fail, before that message is
+ *                                   parked. Needs durable or work-queue. Accepted: 1 to 1000000
+ *   durable.remember-ids (168h)     the least time for which the idempotency key of a post is remembered. Needs durable
+ *                                   or work-queue. Accepted: a duration
+ *   work-queue                      the name of a service. The actor has no handler: it stores its posts as jobs, and
+ *                                   asks one actor of that service with each (docs/work-queues.md). Accepted: any text
+ *   work-queue.results              the path of a durable actor, to which the reply to each job is posted. Without it,
+ *                                   replies are dropped. Needs work-queue. Accepted: paths of actors with commas
+ *   work-queue.jobs-per-worker (1)  how many jobs a worker has at a time. Raise it for a pool, or for batches. Needs
+ *                                   work-queue. Accepted: 1 to 1000
+ *   work-queue.timeout (1h)         the time after which a job without a reply has failed. The loss of a worker is
+ *                                   noticed without it. Needs work-queue. Accepted: a duration
+ *
  * A worker process:
  *
  *   process.command                  the actor runs in a new process of this command, which must register its type. The

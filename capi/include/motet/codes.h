@@ -43,5 +43,7 @@
 #define MOTET_E_MISFIT (-35)           /* the payload does not fit the type that the receiver has declared */
 #define MOTET_E_CANCELED (-36)         /* the caller has canceled the ask */
 #define MOTET_E_NOT_BEGUN (-37)        /* the worker process ended before it had begun to handle the message */
+#define MOTET_E_NOT_STORED (-38)       /* the step of a durable actor was not stored, and has no effect */
+#define MOTET_E_OUTCOME_UNKNOWN (-39)  /* the step of a durable actor may or may not be stored */
 
 #endif

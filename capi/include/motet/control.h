@@ -40,6 +40,7 @@ typedef struct motet_control_reply motet_control_reply_t;
  *   dead ADDRESS[#UID]                    the process of a member has certainly ended: removes it at once
  *   is-singleton                          returns whether the node is the only member of its cluster
  *   prepare-for-full-shutdown             prepares the end of the whole cluster
+ *   state VERB [NAME=VALUE...]            reads or changes its store: see motet_control_call_store()
  *
  * Put "json " in front of a command, except for metrics, to get the reply as JSON.
  *
@@ -67,6 +68,27 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_control_call_remote(co
                                                                               const char *node_key_file,
                                                                               const char *command, int64_t timeout_ms,
                                                                               MOTET_OWNED motet_control_reply_t **out);
+
+/* Runs a command on the store of durable actors, without a node. url: a value of the setting store.url. timeout_ms:
+ * of each request to PostgreSQL. docs/command-line.md describes the effect and the output of the commands:
+ *
+ *   state list|export [path=PATH]
+ *   state show|delete path=PATH [key=KEY]
+ *   state messages|parked [path=PATH] [key=KEY] [values=on]
+ *   state retry|discard id=ID|all
+ *   state backup file=FILE
+ *   state create system=NAME
+ *
+ * In a value, % and two hexadecimal digits stand for a byte, such as a space. list, export, messages and parked return
+ * one page. Append its first line to the command to get the next page, until the reply is empty.
+ *
+ * The reply has the errors of the command and of the store. Free it with motet_control_reply_free().
+ *
+ * Errors: INVALID (an argument is NULL). Since 0.1.
+ */
+MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_control_call_store(const char *url, const char *command,
+                                                                             int64_t timeout_ms,
+                                                                             MOTET_OWNED motet_control_reply_t **out);
 
 /* Returns MOTET_OK, or the code with which the node refused the command. Since 0.1. */
 MOTET_API int32_t motet_control_reply_code(const motet_control_reply_t *reply);

@@ -79,11 +79,13 @@ typedef struct motet_batch motet_batch_t;
 
 /* The flags of a MESSAGE.
  *
- *   ASK     its sender is a call (motet/call.h). Call motet_call_begin() before you handle it
- *   STREAM  the caller reads a stream
+ *   ASK      its sender is a call (motet/call.h). Call motet_call_begin() before you handle it
+ *   STREAM   the caller reads a stream
+ *   DURABLE  its actor is durable, so its handler sends through motet/durable.h
  */
 #define MOTET_DELIVERY_IS_ASK 1
 #define MOTET_DELIVERY_IS_STREAM 2
+#define MOTET_DELIVERY_IS_DURABLE 4
 
 /* A delivery: 96 bytes, little-endian. The records of a batch are motet_batch_stride() bytes apart. Later versions can
  * add fields at the end, which makes this distance larger. The references belong to the batch; to keep one longer, use

@@ -31,6 +31,7 @@
  *   the basics                   system.h, actor.h, message.h, types.h, ref.h, ask.h, config.h, error.h, contract.h
  *   clusters                     cluster.h, quorum_lease.h, discovery.h, lease.h, map.h, topic.h, load.h
  *   distribution of work         router.h, call.h
+ *   state in a store             durable.h
  *   operation                    shutdown.h, log.h, trace.h, dead_letters.h, remoting.h, control.h, keys.h
  *   bindings of other languages  dispatcher.h, codec.h, wire.h, version.h
  *   tests                        testkit.h
@@ -51,6 +52,7 @@
 #include <motet/direct.h>
 #include <motet/discovery.h>
 #include <motet/dispatcher.h>
+#include <motet/durable.h>
 #include <motet/error.h>
 #include <motet/export.h>
 #include <motet/keys.h>

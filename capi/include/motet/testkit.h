@@ -105,6 +105,14 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_await_until(MOTET_NULL
  * it. The handle is closed, and must still be freed. Returns MOTET_OK, or NOT_FOUND. Since 0.1. */
 MOTET_API int32_t motet_testkit_crash(motet_testkit_t *kit, int32_t node);
 
+/* Makes this share of the requests to the store go wrong, from 0 to 1. All nodes of a kit have one store in memory,
+ * which outlives their crashes. The seed chooses each fault: a request is slow, fails, is stored but loses its answer,
+ * or is stored after its retry. Returns MOTET_OK or INVALID. Since 0.1. */
+MOTET_API int32_t motet_testkit_store_faults(motet_testkit_t *kit, double share);
+
+/* Makes each request to the store fail, until it is called with away = 0. Returns MOTET_OK or INVALID. Since 0.1. */
+MOTET_API int32_t motet_testkit_store_away(motet_testkit_t *kit, int32_t away);
+
 /* Blocks the network between two nodes, in both directions. Data that they send waits until motet_testkit_heal().
  * Returns MOTET_OK or INVALID. Since 0.1. */
 MOTET_API int32_t motet_testkit_block(motet_testkit_t *kit, int32_t node, int32_t other);

@@ -523,6 +523,20 @@
  */
 #define MOTET_TYPE_CONTRACT_MISMATCH 90
 
+/* Durable actors. Programs and durable actors exchange these messages. */
+
+/* Stores a message for a durable actor or a work queue. An ask gets a Posted as its reply. The key of an entity is that
+ * of the message inside.
+ *
+ *   id             text: the idempotency key, of at most 256 bytes: the receiver stores only the first post with this
+ *                  id. Empty: each post counts
+ *   type, payload  text, bytes: the message
+ */
+#define MOTET_TYPE_POST 70
+
+/* The message of a Post is in the store, or was there before. Its receiver handles it later. */
+#define MOTET_TYPE_POSTED 71
+
 /* Partitions. Programs and partitions exchange these messages. */
 
 /* Changes which partitions a node gets. The receiver is the actor that was spawned with the property partitions on that

@@ -1,5 +1,6 @@
 #include "core/features/contract/contracts.h"
 
+#include "core/features/contract/payload_check.h"
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/path.h"
@@ -122,6 +123,12 @@ Ptr<Cluster> Contracts::cluster() const {
 contract::Catalog Contracts::catalog() const {
     const std::lock_guard lock(mutex_);
     return exchange_.own();
+}
+
+Status Contracts::check(std::string_view type, Bytes payload) const {
+    const std::lock_guard lock(mutex_);
+    const contract::Schema *schema = type.find('+') == std::string_view::npos ? exchange_.own().find(type) : nullptr;
+    return schema ? contract::check_payload(*schema, payload) : Status();
 }
 
 Status Contracts::declare(std::string_view schema) {

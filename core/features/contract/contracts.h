@@ -36,6 +36,9 @@ class Contracts final : public Extension {
     // Returns the declared types.
     contract::Catalog catalog() const;
 
+    // Checks a payload, if its type is declared and is MessagePack. Errors: MISFIT.
+    Status check(std::string_view type, Bytes payload) const;
+
     // See ClusterHooks::vet.
     void vet(const Member &joiner, std::function<void(Status)> answer);
 

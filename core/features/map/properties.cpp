@@ -19,7 +19,7 @@ class MapStrategy final : public SpawnStrategy {
         const Ptr<Props> map = props.for_maker();
         map->stash_capacity = kMostWaitingForMap;
         map->stops_last = true;
-        map->is_metered = true;
+        map->metering.is_metered = true;
         map->make_behavior = [](Context &context) -> Result<std::unique_ptr<Behavior>> {
             return make_replicated_map(context.self());
         };

@@ -16,11 +16,13 @@ void Allocation::follow(const State &state) {
     const Member *oldest = participation_.oldest_participant(state);
     const bool fits = !oldest || participation_.layout_at(*oldest) == participation_.layout;
     overruled_by_ = fits ? std::nullopt : std::optional(*oldest);
+    own_ = {participation_, ChosenStore::in(state, participation_.path, role_)};
     family_layouts_.clear();
     for (const uint32_t path : family_) {
         const Participation other{path};
         const Member *first = other.oldest_participant(state);
-        family_layouts_.push_back({path, first ? *other.layout_at(*first) : Participation::kEnded});
+        family_layouts_.push_back(
+            {{path, first ? *other.layout_at(*first) : Participation::kEnded}, ChosenStore::in(state, path, role_)});
     }
     std::vector<Candidate> candidates;
     for (const Member *member : state.by_address()) {
@@ -32,7 +34,9 @@ void Allocation::follow(const State &state) {
                 {member->node, Share::of(*member, family_.empty() ? participation_.path : family_[0])});
         }
     }
-    if (const Member *one = of_singleton_ && fits ? participation_.oldest_candidate(state, role_) : nullptr) {
+    const auto has_store = [this](const Member &member) { return is_candidate(member); };
+    if (const Member *one =
+            of_singleton_ && fits ? participation_.oldest_candidate(state, role_, has_store) : nullptr) {
         candidates.push_back({one->node, Share()});
     }
     if (candidates != candidates_) {
@@ -55,9 +59,11 @@ Owners Allocation::owners() const {
 }
 
 bool Allocation::is_candidate(const Member &member) const {
-    return participation_.is_candidate(member, role_) &&
-           std::all_of(family_layouts_.begin(), family_layouts_.end(),
-                       [&](const Participation &other) { return other.is_candidate(member, role_); });
+    const auto meets = [&](const Terms &terms) {
+        return terms.participation.is_candidate(member, role_) &&
+               (!terms.store || terms.store->admits(StoreRecord::of(member, terms.participation.path)));
+    };
+    return meets(own_) && std::all_of(family_layouts_.begin(), family_layouts_.end(), meets);
 }
 
 // A partition that candidates prefer goes to the one with the highest score. If all weights are 0, they count as equal,

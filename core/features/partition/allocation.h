@@ -1,7 +1,7 @@
 // Allocation assigns the partitions with one path to the members that are Up, have a role, and participate in them.
 // Every member computes it by itself from the member data. The results are equal as soon as all know the same state.
 //
-// The layout of the oldest participant counts. A member with another layout gets no partitions.
+// The layout of the oldest participant counts. A member with another layout or store gets no partitions.
 //
 // A member gets the partitions that it prefers. A strategy distributes the others by the weights. A singleton is one
 // partition, which the oldest member has. The paths of a family have the same candidates and shares, and so the same
@@ -21,6 +21,7 @@
 #include "core/features/partition/moves.h"
 #include "core/features/partition/participation.h"
 #include "core/features/partition/share.h"
+#include "core/features/partition/store_agreement.h"
 
 namespace motet {
 
@@ -69,6 +70,8 @@ class Allocation {
     // Returns the older member with another layout, which counts; nullptr: the layout of this node counts.
     const Member *overruled_by() const { return overruled_by_ ? &*overruled_by_ : nullptr; }
 
+    const std::optional<ChosenStore> &chosen_store() const { return own_.store; }
+
     // Returns all other members that may run a partition, even if it is no longer theirs.
     const std::vector<UniqueAddress> &others() const { return others_; }
 
@@ -78,6 +81,12 @@ class Allocation {
         Share share;
 
         bool operator==(const Candidate &) const = default;
+    };
+
+    // What a candidate needs for one path.
+    struct Terms {
+        Participation participation;
+        std::optional<ChosenStore> store;
     };
 
     bool is_candidate(const Member &member) const;
@@ -91,7 +100,8 @@ class Allocation {
     const size_t partitions_;
     const AllocationStrategy &strategy_;
     const std::vector<uint32_t> family_;
-    std::vector<Participation> family_layouts_;  // each path of the family, as its oldest participant has it
+    Terms own_;
+    std::vector<Terms> family_layouts_;  // each path of the family, as its oldest participant has it
     StateVersion version_;
     std::vector<Candidate> candidates_;  // by address
     std::vector<size_t> owners_;         // of each partition, in candidates_

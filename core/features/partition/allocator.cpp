@@ -1,6 +1,7 @@
 #include "core/features/partition/allocator.h"
 
 #include "core/base/hash.h"
+#include "core/base/patience.h"
 #include "core/features/partition/families.h"
 #include "core/local/actor/system.h"
 
@@ -29,32 +30,78 @@ static std::vector<uint32_t> hashes_of_paths(const std::vector<std::string> &pat
     return hashes;
 }
 
-Allocator::Allocator(std::string path, Ptr<Cluster> cluster, Ptr<Handover> handover, const PartitionSettings &of)
+Allocator::Allocator(std::string path, Ptr<Cluster> cluster, Ptr<Handover> handover, const PartitionSettings &of,
+                     Ptr<durable::Durables> durables)
     : path_(std::move(path)), cluster_(std::move(cluster)), handover_(std::move(handover)),
-      of_singleton_(of.count == 0), sends_only_(of.sends_only), role_(of.role), family_(of.family),
-      text_(describe_layout(of)), participation_(Participation::in(path_, layout_for(of.count, text_))),
-      allocation_(participation_, of.role, static_cast<size_t>(of.count), *of.strategy, hashes_of_paths(of.family)) {}
+      of_singleton_(of.count == 0), sends_only_(of.sends_only), can_run_(of.can_run), durables_(std::move(durables)),
+      role_(of.role), family_(of.family), text_(describe_layout(of)),
+      participation_(Participation::in(path_, layout_for(of.count, text_))),
+      allocation_(participation_, of.role, static_cast<size_t>(of.count), *of.strategy, hashes_of_paths(of.family)),
+      agreement_(static_cast<bool>(durables_)) {}
 
-// A node that only sends has no record, so it is never a candidate.
-Status Allocator::participate(uint32_t layout) {
-    const Participation own{participation_.path, layout};
-    return cluster_->update_reserved_data(kPathsKey, [this, own](std::string &value) {
-        if (!sends_only_) {
-            return own.write_to(value);
+// Returns whether they have changed. A node that only sends or is refused has no layout, so it is never a candidate.
+bool Allocator::update_records() {
+    const Records now{sends_only_ || agreement_.refused_by() ? std::nullopt : layout_, agreement_.record()};
+    return layout_ && exchange_records(now) != now;
+}
+
+Allocator::Records Allocator::exchange_records(const Records &records) {
+    const std::lock_guard lock(records_mutex_);
+    return std::exchange(records_, records);
+}
+
+// It reads the records with the lock of the cluster, so the last of several threads writes the newest.
+Status Allocator::publish() {
+    return cluster_->update_reserved_data(kPathsKey, [this](std::string &value) {
+        const std::lock_guard lock(records_mutex_);
+        std::string changed = value;
+        Status status = records_.store.write_to(changed, participation_.path);
+        if (!records_.layout) {
+            participation_.erase_from(changed);
+        } else if (status.ok()) {
+            status = Participation{participation_.path, *records_.layout}.write_to(changed);
         }
-        own.erase_from(value);
-        return Status();
+        if (status.ok()) {
+            value = std::move(changed);
+        }
+        return status;
     });
 }
 
 void Allocator::begin(Logger &log) {
-    if (const Status status = participate(participation_.layout); status.code() == Code::TOO_LARGE) {
+    const std::string store = durables_ ? durables_->report().id : "";
+    {
+        const std::lock_guard lock(mutex_);
+        if (!store.empty()) {
+            agreement_.on_store(store);
+        }
+        (void)assignment(0);  // an earlier spawn on this node can have left the record of its refusal
+        layout_ = participation_.layout;
+        update_records();
+    }
+    if (const Status status = publish(); status.code() == Code::TOO_LARGE) {
         log.error("this node takes no part in " + path_ + ": " + status.message());
+    }
+    if (durables_ && store.empty()) {
+        durables_->on_open([self = Ptr<Allocator>(this)](const std::string &id) { self->on_store(id); });
     }
 }
 
+void Allocator::on_store(const std::string &id) {
+    {
+        const std::lock_guard lock(mutex_);
+        agreement_.on_store(id);
+    }
+    (void)look(0);
+}
+
 void Allocator::end() {
-    (void)participate(Participation::kEnded);  // fails only if begin() has failed, or the system is closed
+    {
+        const std::lock_guard lock(mutex_);
+        layout_ = Participation::kEnded;
+        update_records();
+    }
+    (void)publish();  // fails only if begin() has failed, or the system is closed
     handover_->end(path_);
 }
 
@@ -67,22 +114,46 @@ Status Allocator::set_share(const Share &share) {
 }
 
 Assignment Allocator::assignment(size_t number) {
-    return cluster_->inspect([allocation = &allocation_, number](const Membership &machine, Now now) {
+    Assignment result = cluster_->inspect([allocation = &allocation_, number](const Membership &machine, Now now) {
         return allocation->assignment(machine, now, number);
     });
+    const std::optional<ChosenStore> &chosen = allocation_.chosen_store();
+    if (chosen && !chosen->record.is_pending() && (!last_store_ || last_store_->record != chosen->record)) {
+        last_store_ = chosen;
+        takes_posts_ = false;
+    }
+    if (can_run_) {
+        agreement_.follow(chosen);
+    }
+    if (agreement_.refused_by()) {
+        result.owner.reset();
+        result.fits = result.keeps = result.reachable = result.over = result.awaits_start = false;
+        result.wait = 0;
+    }
+    return result;
 }
 
 Assignment Allocator::look(size_t number) {
-    const std::lock_guard lock(mutex_);
+    std::unique_lock lock(mutex_);
     const Assignment now = assignment(number);
+    if (layout_ == Participation::kEnded) {
+        return now;  // the records can belong to a later spawn
+    }
     if (now.owner) {
         unowned_since_.reset();
         has_warned_ = false;
     }
-    std::string mismatch = now.fits ? "" : describe_mismatch(*allocation_.overruled_by());
+    std::string mismatch = now.fits                  ? ""
+                           : agreement_.refused_by() ? describe_refusal(*agreement_.refused_by())
+                                                     : describe_mismatch(*allocation_.overruled_by());
     if (mismatch != mismatch_) {
         mismatch_ = std::move(mismatch);
         handover_->set_mismatch(path_, mismatch_);
+    }
+    const bool has_changed = update_records();
+    lock.unlock();
+    if (has_changed) {
+        (void)patiently([this] { return publish(); });
     }
     return now;
 }
@@ -98,6 +169,30 @@ void Allocator::log_moves(Logger &log) {
     }
 }
 
+Status Allocator::check_post(const durable::WriterQueue &own) {
+    if (takes_posts_) {
+        return {};
+    }
+    const durable::StoreReport store = own.report();
+    const std::lock_guard lock(mutex_);
+    (void)assignment(0);
+    if (!last_store_ || !last_store_->excludes(StoreRecord::opened(store.id))) {
+        takes_posts_ = true;
+        return {};
+    }
+    return {Code::INCOMPATIBLE,
+            "no member would read a post to " + path_ + " from the store " + store.name + ", as " +
+                last_store_->node.address.text() + " reports: " +
+                (last_store_->record.is_durable()
+                     ? "it has another store; members need the same database of PostgreSQL in store.url"
+                     : "it is not durable; set the property durable on the members that run it")};
+}
+
+std::string Allocator::mismatch() {
+    const std::lock_guard lock(mutex_);
+    return mismatch_;
+}
+
 std::string Allocator::describe_mismatch(const Member &older) const {
     const uint32_t count = *participation_.layout_at(older) >> kCountAt;
     const bool same_count = count == participation_.layout >> kCountAt;
@@ -106,6 +201,35 @@ std::string Allocator::describe_mismatch(const Member &older) const {
             : count == 0 ? "a singleton"
                          : std::to_string(count)) +
            " on " + older.node.address.text() + ", which is older: this node has none until they are the same";
+}
+
+std::string Allocator::describe_refusal(const ChosenStore &chosen) const {
+    const bool are_both_durable = durables_ && chosen.record.is_durable();
+    return path_ +
+           (are_both_durable ? " has the store " + durables_->report().name + " here, but another store"
+            : durables_      ? " is durable here, but not durable"
+                             : " is not durable here, but durable") +
+           " in the cluster, as " + chosen.node.address.text() + " reports: this node never runs it. " +
+           (are_both_durable ? "Members need the same database of PostgreSQL in store.url"
+                             : "Members need the same value of the property durable") +
+           "; restart this node with that of the cluster, or stop all members that run it before you change theirs";
+}
+
+std::string Allocator::describe_missing_store() {
+    std::unique_lock lock(mutex_);
+    const std::optional<ChosenStore> chosen = assignment(0).owner ? std::nullopt : allocation_.chosen_store();
+    lock.unlock();
+    if (!chosen || !chosen->record.is_durable()) {
+        return {};
+    }
+    if (std::string own = durables_ ? durables_->hindrance() : ""; !own.empty()) {
+        return own;
+    }
+    const std::string node = chosen->node.address.text();
+    return chosen->record.stage == StoreRecord::Stage::opening ? node + " still opens its store"
+           : chosen->record.is_pending()
+               ? node + " cannot open its store; its log has the reason"
+               : "no member that is up can run " + path_ + " from the store that has its states";
 }
 
 // While a cluster starts, partitions have no owner for some seconds.
@@ -127,9 +251,12 @@ Nanos Allocator::warn_if_unowned(System &system) {
     return 0;
 }
 
-std::string Allocator::describe_missing_owner() const {
+std::string Allocator::describe_missing_owner() {
     if (!cluster_->inspect([](const Membership &machine, Now) { return machine.state().own() && !machine.ended(); })) {
         return "this node is not a member of a cluster";
+    }
+    if (std::string store = describe_missing_store(); !store.empty()) {
+        return store;
     }
     std::string paths = family_.empty() ? path_ : "";
     for (const std::string &path : family_) {
@@ -154,6 +281,14 @@ std::optional<Handover::Names> Allocator::ask_for(size_t number) {
     std::optional<Handover::Released> released = handover_->ask_all(path_, number, state, others);
     if (!released || !cluster_->raise_token_above(released->token)) {
         return std::nullopt;
+    }
+    if (durables_) {
+        std::unique_lock lock(mutex_);
+        agreement_.on_start();
+        lock.unlock();
+        if (!look(number).fits) {
+            return std::nullopt;
+        }
     }
     return std::move(released->elsewhere);
 }

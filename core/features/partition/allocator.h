@@ -7,6 +7,7 @@
 #include <atomic>
 
 #include "core/base/lock_check.h"
+#include "core/features/durable/durables.h"
 #include "core/features/partition/allocation.h"
 #include "core/features/partition/handover.h"
 #include "core/features/partition/properties.h"
@@ -15,8 +16,9 @@ namespace motet {
 
 class Allocator final : public RefCounted {
   public:
-    // of: the partitions; a count of 0 means a singleton.
-    Allocator(std::string path, Ptr<Cluster> cluster, Ptr<Handover> handover, const PartitionSettings &of);
+    // of: the partitions; a count of 0 means a singleton. durables: nullptr unless they are durable and can run here.
+    Allocator(std::string path, Ptr<Cluster> cluster, Ptr<Handover> handover, const PartitionSettings &of,
+              Ptr<durable::Durables> durables);
 
     const std::string &path() const { return path_; }
     bool of_singleton() const { return of_singleton_; }
@@ -41,13 +43,34 @@ class Allocator final : public RefCounted {
     // other nodes. All others may start, and this node has a higher fencing token than their previous owners had.
     std::optional<Handover::Names> ask_for(size_t number);
 
+    // See durable::Layout. It takes no lock while the answer stays yes.
+    Status check_post(const durable::WriterQueue &own);
+
+    // Returns why the last look() has found that this node does not fit.
+    std::string mismatch();
+
     // Returns why no member can run them.
-    std::string describe_missing_owner() const;
+    std::string describe_missing_owner();
+
+    // Returns that reason if it is a store; otherwise an empty text.
+    std::string describe_missing_store();
 
     std::atomic<uint64_t> starts{0};  // on this node, for the report
 
   private:
-    Status participate(uint32_t layout);
+    // What this node has in its member data for the path.
+    struct Records {
+        std::optional<uint32_t> layout;
+        StoreRecord store;
+
+        bool operator==(const Records &) const = default;
+    };
+
+    bool update_records() MOTET_REQUIRES(mutex_);
+    Records exchange_records(const Records &records);
+    Status publish();
+    void on_store(const std::string &id);
+    std::string describe_refusal(const ChosenStore &chosen) const;
     Assignment assignment(size_t number) MOTET_REQUIRES(mutex_);
     std::string describe_mismatch(const Member &older) const;
 
@@ -56,6 +79,8 @@ class Allocator final : public RefCounted {
     const Ptr<Handover> handover_;
     const bool of_singleton_;
     const bool sends_only_;
+    const bool can_run_;
+    const Ptr<durable::Durables> durables_;
     const std::string role_;
     const std::vector<std::string> family_;
     const std::string text_;  // the properties that must be equal on all nodes
@@ -65,6 +90,13 @@ class Allocator final : public RefCounted {
     std::string mismatch_ MOTET_GUARDED_BY(mutex_);                // the last value that handover_ got
     std::optional<Nanos> unowned_since_ MOTET_GUARDED_BY(mutex_);  // with waiting messages
     bool has_warned_ MOTET_GUARDED_BY(mutex_) = false;
+    std::optional<uint32_t> layout_ MOTET_GUARDED_BY(mutex_);  // from begin() on
+    StoreAgreement agreement_ MOTET_GUARDED_BY(mutex_);
+    std::optional<ChosenStore> last_store_ MOTET_GUARDED_BY(mutex_);  // that was not pending
+    std::atomic<bool> takes_posts_{false};
+
+    std::mutex records_mutex_;  // is taken with the lock of the cluster, which comes after mutex_
+    Records records_ MOTET_GUARDED_BY(records_mutex_);
 };
 
 // One partition, or the singleton, as seen by this node. If a partition moves and some of its actors do not end, only

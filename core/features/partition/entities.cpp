@@ -20,7 +20,7 @@ namespace {
 bool is_wrapper(TypeId type) { return type == types::consistent_hashable_envelope || type == types::broadcast; }
 
 std::optional<std::string> key_of_message(const Envelope &message, std::string_view field) {
-    return text_of_key(find_folded_field(message.payload(), key_field(message.type(), field)));
+    return text_of_key(find_key_field(message.type(), message.payload(), field));
 }
 
 // An entity gets messages without their wrappers. Those that it returns need its key again, to reach its successor.
@@ -69,6 +69,7 @@ class Entities final : public Behavior {
     void begin(Context &context);
     void look(Context &context);
     static void look_again(Context &context);
+    void start(Context &context, const std::string &key);
     void route(Context &context, const Envelope &envelope);
     void route_by_key(Context &context, const Envelope &envelope, const Envelope &content);
     bool must_wait(const std::string &name, FlatMap<Entity>::Iterator found);
@@ -103,6 +104,9 @@ Code Entities::receive(Context &context, const Envelope &envelope) {
         return Code::OK;
     case types::terminated:
         ended(context, *envelope.sender());
+        return Code::OK;
+    case types::durable_start:
+        start(context, {envelope.payload().begin(), envelope.payload().end()});
         return Code::OK;
     case types::poison_pill:
         end_all(context);
@@ -150,6 +154,17 @@ void Entities::look(Context &context) {
     }
     if (ends_since_ || !elsewhere_.empty()) {
         look_again(context);
+    }
+}
+
+// The store has messages for this key. It asks again if no entity starts.
+void Entities::start(Context &context, const std::string &key) {
+    const std::string name = name_of_key(key);
+    if (ends_since_ || entities_.find(name) != entities_.end() || elsewhere_.contains(name)) {
+        return;
+    }
+    if (Ptr<Cell> made = make(context, key, name)) {
+        note_use(context.system(), entities_.add(name, Entity{std::move(made)})->second);
     }
 }
 
@@ -363,28 +378,13 @@ Ptr<const Props> entities_props(const PartitionSettings &settings, Ptr<LocalPart
     props->on_returned = [field = settings.key](const Cell &child, std::vector<Envelope *> &messages) {
         address_returned(child, messages, field);
     };
-    props->has_entities = true;
+    props->metering.has_entities = true;
     props->stash_capacity = most_waiting;
     props->make_behavior = [settings, local = std::move(local),
                             entity = std::move(entity)](Context &) -> Result<std::unique_ptr<Behavior>> {
         return std::unique_ptr<Behavior>(std::make_unique<Entities>(settings, local, entity));
     };
     return props;
-}
-
-std::string name_of_key(std::string_view key) {
-    static constexpr char kDigits[] = "0123456789ABCDEF";
-    std::string name;
-    for (const char c : key) {
-        const auto byte = static_cast<uint8_t>(c);
-        const bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
-        if (plain || c == '-' || c == '_' || c == '@' || (c == '.' && !name.empty())) {
-            name += c;
-        } else {
-            name += {'%', kDigits[byte >> 4], kDigits[byte & 15]};
-        }
-    }
-    return name;
 }
 
 }  // namespace motet

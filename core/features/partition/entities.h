@@ -14,8 +14,4 @@ namespace motet {
 Ptr<const Props> entities_props(const PartitionSettings &settings, Ptr<LocalPartition> local, Ptr<const Props> entity,
                                 int64_t most_waiting);
 
-// Returns the name of the entity of a key: its text, or the digits of its number. Bytes that a name cannot have become
-// %XX. The result is not a valid name if the key is empty or too long.
-std::string name_of_key(std::string_view key);
-
 }  // namespace motet

@@ -54,7 +54,7 @@ Status Participation::write_to(std::string &value) const {
     const size_t offset = find_record(value, path).value_or(value.size());
     if (offset >= kMaxPaths * kSize) {
         return Status(Code::TOO_LARGE, "it has spawned singletons and partitions under " + std::to_string(kMaxPaths) +
-                                           " other paths, the limit");
+                                           " other paths, the limit; a durable one counts twice");
     }
     std::string record;
     for (int shift = 56; shift >= 0; shift -= 8) {
@@ -84,8 +84,10 @@ bool Participation::is_candidate(const Member &member, std::string_view role) co
     return theirs == layout || theirs == kEnded;
 }
 
-const Member *Participation::oldest_candidate(const State &state, std::string_view role) const {
-    return oldest_of(state, [&](const Member &member) { return is_candidate(member, role); });
+const Member *Participation::oldest_candidate(const State &state, std::string_view role,
+                                              const std::function<bool(const Member &)> &condition) const {
+    return oldest_of(
+        state, [&](const Member &member) { return is_candidate(member, role) && (!condition || condition(member)); });
 }
 
 const Member *Participation::oldest_participant(const State &state) const {

@@ -3,6 +3,7 @@
 // Knows: the form of that value, and which members are candidates. Must never know: clocks, actors.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -36,7 +37,8 @@ struct Participation {
 
     // Returns the member that has the singleton, or will have it. All members agree on their ages, so there is no
     // election. nullptr: there is no candidate.
-    const Member *oldest_candidate(const State &state, std::string_view role) const;
+    const Member *oldest_candidate(const State &state, std::string_view role,
+                                   const std::function<bool(const Member &)> &condition = nullptr) const;
 
     // Returns the member whose layout counts: the oldest one with an actor there, in any role. nullptr: there is none.
     const Member *oldest_participant(const State &state) const;

@@ -4,7 +4,6 @@
 #include <msgpack.hpp>
 
 #include "core/base/hash.h"
-#include "core/features/partition/entities.h"
 #include "core/features/partition/singleton_actor.h"
 #include "core/features/router/protocol.h"
 #include "core/features/router/router.h"
@@ -95,9 +94,10 @@ class PartitionsActor final : public Behavior {
 }  // namespace
 
 Result<Ptr<Cell>> spawn_partitions(Ptr<Singletons> all, Ptr<Cluster> cluster, const Ptr<Allocator> &allocator,
-                                   const PartitionSettings &settings, Cell &parent, const Props &of,
-                                   const Ptr<const Props> &actor, ActorName name) {
+                                   Cell &parent, const Props &of, const std::shared_ptr<const Starter> &starter,
+                                   ActorName name) {
     System &system = parent.system();
+    const PartitionSettings &settings = starter->settings;
     const std::string path = parent.path() + "/" + name.text();
     Ptr<Props> props = of.for_maker();
     props->dispatcher = "internal";
@@ -112,15 +112,12 @@ Result<Ptr<Cell>> spawn_partitions(Ptr<Singletons> all, Ptr<Cluster> cluster, co
     if (!router.ok()) {
         return router;
     }
-    const int64_t most_waiting = std::max<int64_t>(kMostWaiting / settings.count, 1000);
     std::vector<Routee> parts;
     for (size_t number = 0; number < static_cast<size_t>(settings.count); ++number) {
         const auto local = make_counted<LocalPartition>(allocator, number);
-        const Ptr<const Props> partition =
-            settings.entities ? entities_props(settings, local, actor, most_waiting) : actor;
-        Result<Ptr<Cell>> made = system.spawner().create(
-            *router.value(), singleton_props(all, cluster, local, *partition, partition, most_waiting),
-            ActorName::of(std::to_string(number)));
+        Result<Ptr<Cell>> made =
+            system.spawner().create(*router.value(), singleton_props(all, cluster, local, *starter->actor, starter),
+                                    ActorName::of(std::to_string(number)));
         if (!made.ok()) {
             router.value()->deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
             return made;

@@ -7,13 +7,13 @@
 #pragma once
 
 #include "core/features/partition/singletons.h"
+#include "core/features/partition/starter.h"
 
 namespace motet {
 
-// Creates the parts of this node in the partitions of some props, below parent. actor: the props of each partition, or
-// of each entity. Errors: those of Spawner::create().
+// Creates the parts of this node in the partitions of some props, below parent. Errors: those of Spawner::create().
 Result<Ptr<Cell>> spawn_partitions(Ptr<Singletons> all, Ptr<Cluster> cluster, const Ptr<Allocator> &allocator,
-                                   const PartitionSettings &settings, Cell &parent, const Props &of,
-                                   const Ptr<const Props> &actor, ActorName name);
+                                   Cell &parent, const Props &of, const std::shared_ptr<const Starter> &starter,
+                                   ActorName name);
 
 }  // namespace motet

@@ -4,6 +4,7 @@
 
 #include "core/base/config/cluster_use.h"
 #include "core/base/config/keys.h"
+#include "core/features/durable/properties.h"
 #include "core/features/partition/singletons.h"
 #include "core/local/actor/cell.h"
 #include "core/local/actor/system.h"
@@ -14,7 +15,9 @@ namespace motet {
 namespace {
 
 bool has_behavior(const Props &props) {
-    return props.make_behavior || props.polled || props.strategies[SpawnStage::composition];
+    const durable::Durability *durability = durable::find_durability(props);
+    return props.make_behavior || props.polled || props.strategies[SpawnStage::composition] ||
+           (durability && durability->is_work_queue());
 }
 
 class SingletonStrategy final : public SpawnStrategy {
@@ -32,6 +35,7 @@ class SingletonStrategy final : public SpawnStrategy {
 
   private:
     Status check(const System &system, const Props &props, const std::string &actor) const;
+    bool has_role(const System &system) const;
     std::string describe() const { return singleton ? "singleton is on" : "partitions is set"; }
 };
 
@@ -65,7 +69,19 @@ Result<Ptr<Cell>> SingletonStrategy::spawn(Cell &parent, const Props &props, Act
     }
     PartitionSettings settings = singleton ? PartitionSettings{.role = singleton_role} : partitions;
     settings.sends_only = !has_behavior(props);
+    settings.can_run = !settings.sends_only && has_role(parent.system());
+    if (durable::find_durability(props)) {
+        if (Status prepared = durable::prepare_spawn(parent, props, name, settings.can_run); !prepared.ok()) {
+            return prepared;
+        }
+    }
     return singletons->spawn(settings, parent, props, std::move(name));
+}
+
+bool SingletonStrategy::has_role(const System &system) const {
+    const std::vector<std::string> roles = system.config().list("cluster.roles");
+    const std::string &role = singleton ? singleton_role : partitions.role;
+    return role.empty() || std::find(roles.begin(), roles.end(), role) != roles.end();
 }
 
 Status SingletonStrategy::check(const System &system, const Props &props, const std::string &actor) const {
@@ -90,10 +106,16 @@ Status SingletonStrategy::check(const System &system, const Props &props, const 
     if (const Status wrong = partitions.count > 0 ? partitions.share.check(partitions.count) : Status(); !wrong.ok()) {
         return Status(wrong.code(), actor + wrong.message());
     }
-    const std::vector<std::string> roles = system.config().list("cluster.roles");
-    const std::string &role = singleton ? singleton_role : partitions.role;
-    const bool may_run_here = role.empty() || std::find(roles.begin(), roles.end(), role) != roles.end();
-    if (may_run_here && !has_behavior(props) && !props.type.empty()) {
+    if (const durable::Durability *durability = partitions.count > 0 ? durable::find_durability(props) : nullptr) {
+        if (durability->is_work_queue() || !partitions.entities) {
+            return Status(Code::BAD_VALUE,
+                          actor +
+                              (durability->is_work_queue()
+                                   ? "a work queue has no partitions; make it a singleton"
+                                   : "durable partitions need partitions.entities, because a state belongs to a key"));
+        }
+    }
+    if (has_role(system) && !has_behavior(props) && !props.type.empty()) {
         return Status(Code::INVALID, actor + "no actor type \"" + props.type +
                                          "\" is registered here; register it, or leave it out to only send messages");
     }

@@ -65,6 +65,19 @@ std::vector<PartitionsReport> Singletons::reports(Nanos now) {
     return list;
 }
 
+std::string Singletons::explain_wait(const std::string &path) {
+    Ptr<Allocator> allocator;
+    {
+        const std::lock_guard lock(mutex_);
+        for (const Spawned &each : spawned_) {
+            if (each.allocator->path() == (each.count == 0 ? path : path.substr(0, path.rfind('/')))) {
+                allocator = each.allocator;
+            }
+        }
+    }
+    return allocator ? allocator->describe_missing_store() : "";
+}
+
 std::vector<PartitionsReport> partition_reports(System &system) {
     Singletons *singletons = system.extensions().find<Singletons>();
     return singletons ? singletons->reports(system.clock().mono()) : std::vector<PartitionsReport>();

@@ -17,8 +17,9 @@ constexpr const char *kName = "singleton";
 // Drives a SingletonMachine, which makes all decisions.
 class SingletonActor final : public Behavior {
   public:
-    SingletonActor(Ptr<Singletons> all, const UniqueAddress &self, Ptr<LocalPartition> local, Ptr<const Props> props)
-        : all_(std::move(all)), partition_(std::move(local)), props_(std::move(props)),
+    SingletonActor(Ptr<Singletons> all, const UniqueAddress &self, Ptr<LocalPartition> local,
+                   std::shared_ptr<const Starter> starter)
+        : all_(std::move(all)), partition_(std::move(local)), starter_(std::move(starter)),
           machine_(self, partition_->allocator->of_singleton()) {}
 
     Code receive(Context &context, const Envelope &envelope) override;
@@ -50,7 +51,7 @@ class SingletonActor final : public Behavior {
 
     const Ptr<Singletons> all_;
     const Ptr<LocalPartition> partition_;
-    const Ptr<const Props> props_;
+    const std::shared_ptr<const Starter> starter_;
     Machine machine_;
 
     Ptr<Cell> actor_;
@@ -152,7 +153,7 @@ void SingletonActor::route(Context &context, const Envelope &envelope) {
         }
         return (void)context.forward(*remote_);
     case Machine::Route::incompatible:  // its key can belong elsewhere in the layout of the cluster
-        return context.drop(Code::INCOMPATIBLE, all_->mismatch());
+        return context.drop(Code::INCOMPATIBLE, partition_->allocator->mismatch());
     case Machine::Route::ended:
         return context.drop(Code::STOPPED, context.self().path() + ": the singleton has ended on " +
                                                machine_.owner().address.text() +
@@ -285,8 +286,7 @@ bool SingletonActor::claim(Context &context) {
     if (!actor_hold_ || !partition_->is_free()) {
         return false;
     }
-    Result<Ptr<Cell>> made =
-        system.spawner().spawn_from(SpawnStage::composition, context.self(), props_, ActorName::of(kName));
+    Result<Ptr<Cell>> made = starter_->start(context.self(), partition_, ActorName::of(kName));
     if (!made.ok()) {
         system.log().error(context.self().full_path() + ": the singleton cannot begin: " + made.status().message());
         return false;
@@ -348,13 +348,13 @@ void SingletonActor::check_in(Context &context, Nanos delay) {
 }  // namespace
 
 Ptr<const Props> singleton_props(Ptr<Singletons> all, Ptr<Cluster> cluster, Ptr<LocalPartition> local,
-                                 const Props &maker, Ptr<const Props> actor, int64_t most_waiting) {
+                                 const Props &maker, std::shared_ptr<const Starter> starter) {
     Ptr<Props> props = maker.for_maker();
     props->is_proxy = true;
-    props->stash_capacity = most_waiting;
+    props->stash_capacity = starter->most_waiting();
     props->make_behavior = [all = std::move(all), self = cluster->self(), local = std::move(local),
-                            actor = std::move(actor)](Context &) -> Result<std::unique_ptr<Behavior>> {
-        return std::unique_ptr<Behavior>(std::make_unique<SingletonActor>(all, self, local, actor));
+                            starter = std::move(starter)](Context &) -> Result<std::unique_ptr<Behavior>> {
+        return std::unique_ptr<Behavior>(std::make_unique<SingletonActor>(all, self, local, starter));
     };
     return props;
 }

@@ -6,14 +6,13 @@
 #pragma once
 
 #include "core/features/partition/singletons.h"
+#include "core/features/partition/starter.h"
 #include "core/local/actor/props.h"
 
 namespace motet {
 
-constexpr int64_t kMostWaiting = 100'000;  // messages, while no node runs the actor
-
-// maker: its Props::for_maker() are the props of this part. actor: the props of the actor itself.
+// maker: its Props::for_maker() are the props of this part.
 Ptr<const Props> singleton_props(Ptr<Singletons> all, Ptr<Cluster> cluster, Ptr<LocalPartition> local,
-                                 const Props &maker, Ptr<const Props> actor, int64_t most_waiting = kMostWaiting);
+                                 const Props &maker, std::shared_ptr<const Starter> starter);
 
 }  // namespace motet

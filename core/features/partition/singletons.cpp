@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/features/durable/durables.h"
+#include "core/features/durable/properties.h"
 #include "core/features/partition/partitions.h"
 #include "core/features/partition/singleton_actor.h"
 #include "core/local/actor/path.h"
@@ -40,22 +42,26 @@ Result<Ptr<Cell>> Singletons::spawn(const PartitionSettings &layout, Cell &paren
     one->strategies[SpawnStage::distribution] = nullptr;
     one->may_act = [cluster] { return cluster->fence() != 0; };
     const std::string path = ActorPath::parse(parent.path() + "/" + name.text()).value().local_text();
-    const auto allocator = make_counted<Allocator>(path, cluster, handover, layout);
-    if (layout.count == 0) {
-        Result<Ptr<Cell>> made = system.spawner().create(
-            parent, singleton_props(all, cluster, make_counted<LocalPartition>(allocator), props, one),
-            std::move(name));
-        if (made.ok()) {
-            remember({made.value(), allocator});
-        }
-        return made;
-    }
-    if (const Status wrong = families_.check(path, layout); !wrong.ok()) {
+    const Ptr<durable::Durables> durables(
+        layout.can_run && durable::find_durability(props) ? &durable::Durables::of(system) : nullptr);
+    const auto allocator = make_counted<Allocator>(path, cluster, handover, layout, durables);
+    if (const Status wrong = layout.count > 0 ? families_.check(path, layout) : Status(); !wrong.ok()) {
         return Status(wrong.code(), "actor \"" + name.text() + "\": " + wrong.message());
     }
-    Result<Ptr<Cell>> made = spawn_partitions(all, cluster, allocator, layout, parent, props, one, std::move(name));
+    const std::shared_ptr<const Starter> starter = make_starter(layout, one, cluster, allocator);
+    if (starter->layout && !parent.children().find(name.text())) {  // first, because an entity can post at once
+        durable::Durables::of(system).queue().add_layout(starter->layout);
+    }
+    Result<Ptr<Cell>> made =
+        layout.count > 0
+            ? spawn_partitions(all, cluster, allocator, parent, props, starter, std::move(name))
+            : system.spawner().create(
+                  parent, singleton_props(all, cluster, make_counted<LocalPartition>(allocator), props, starter),
+                  std::move(name));
     if (made.ok()) {
-        families_.add(path, layout, made.value());
+        if (layout.count > 0) {
+            families_.add(path, layout, made.value());
+        }
         remember({made.value(), allocator, layout.count});
     }
     return made;

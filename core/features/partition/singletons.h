@@ -71,6 +71,8 @@ class Singletons final : public Extension {
     // See partition_reports().
     std::vector<PartitionsReport> reports(Nanos now);
 
+    std::string explain_wait(const std::string &path) override;
+
     // Releases the system, which owns this object, and the cluster.
     void close(Nanos) override;
 

@@ -32,4 +32,15 @@ std::optional<std::string> text_of_key(const Field &key) {
     }
 }
 
+Field find_key_field(TypeId type, Bytes payload, std::string_view configured) {
+    bool is_envelope = type == types::child_envelope || type == types::consistent_hashable_envelope;
+    if (type == types::post) [[unlikely]] {
+        is_envelope = find_folded_field(payload, "type").bytes == "motet.ConsistentHashableEnvelope";
+        const std::string_view inner = find_folded_field(payload, "payload").bytes;
+        payload = {reinterpret_cast<const uint8_t *>(inner.data()), inner.size()};
+    }
+    const std::string_view name = is_envelope ? "key" : configured;
+    return name.empty() ? Field() : find_folded_field(payload, name);
+}
+
 }  // namespace motet

@@ -17,9 +17,8 @@ std::optional<uint64_t> hash_of_key(const Field &key);
 // Returns these bytes or digits.
 std::optional<std::string> text_of_key(const Field &key);
 
-// Returns the name of the field with the key of a message. configured: that for the messages of programs.
-inline std::string_view key_field(TypeId type, std::string_view configured) {
-    return type == types::child_envelope || type == types::consistent_hashable_envelope ? "key" : configured;
-}
+// Returns the key of a message; for a Post, that of the message inside. configured: its name in the messages of
+// programs, which can be empty.
+Field find_key_field(TypeId type, Bytes payload, std::string_view configured);
 
 }  // namespace motet

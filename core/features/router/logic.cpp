@@ -159,8 +159,7 @@ class Always final : public RoutingLogic {
 
 // Returns the key in a message.
 std::optional<uint64_t> find_key(const Message &message, const std::string &configured) {
-    const std::string_view field = key_field(message.type(), configured);
-    return field.empty() ? std::nullopt : hash_of_key(find_folded_field(message.payload(), field));
+    return hash_of_key(find_key_field(message.type(), message.payload(), configured));
 }
 
 // Chooses by the key of a message: one of its fields, or the key in its envelope.

@@ -36,7 +36,7 @@ Router::Router(const RouterSettings &settings, std::unique_ptr<RoutingLogic> log
 
 bool Router::routes(TypeId type) const {
     return type >= types::first_user || type == types::broadcast || type == types::consistent_hashable_envelope ||
-           type == types::child_envelope;
+           type == types::child_envelope || type == types::post;
 }
 
 void Router::close(Cell &router) {
@@ -137,7 +137,7 @@ Code Router::route(Envelope *envelope, Cell &router) {
     if (depth.too_deep()) {
         return router.system().dead_letters().take(envelope, Code::INVALID, router);
     }
-    if (envelope->type() >= types::first_user || envelope->type() == types::child_envelope) [[likely]] {
+    if (envelope->type() != types::broadcast && envelope->type() != types::consistent_hashable_envelope) [[likely]] {
         return choose_and_send(envelope, std::nullopt, false, router);
     }
     const bool to_all = envelope->type() == types::broadcast;

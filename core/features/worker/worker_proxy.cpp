@@ -63,7 +63,7 @@ Ptr<const Props> worker_proxy_props(const Props &actor, const std::shared_ptr<Wo
     props->make_behavior = [worker](Context &context) -> Result<std::unique_ptr<Behavior>> {
         return std::unique_ptr<Behavior>(std::make_unique<WorkerProxy>(context.self(), worker));
     };
-    props->is_metered = true;
+    props->metering.is_metered = true;
     props->delegate = worker;
     props->may_act = [worker] { return worker->accepts(); };
     props->make_handler_observer = actor.make_handler_observer;

@@ -10,6 +10,7 @@
 
 #include "core/local/actor/actor_lifecycle.h"
 #include "core/local/actor/backlog.h"
+#include "core/local/actor/gate.h"
 #include "core/local/actor/monitor/place.h"
 #include "core/local/actor/props.h"
 #include "core/local/actor/supervisor.h"
@@ -34,6 +35,7 @@ struct ColdState : Pooled {
     Ptr<System> system;                // of the root, which keeps it alive for all actors
     std::unique_ptr<Routing> routing;  // of a router
     std::unique_ptr<Backlog> backlog;  // of an actor whose mailbox is not plain
+    std::unique_ptr<Gate> gate;        // see Props. Such an actor has a backlog
     bool is_proxy = false;             // see Props
 
     std::atomic<bool> is_borrowed{false};  // a sender has the turn of this proxy, or tries to take it

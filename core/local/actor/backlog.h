@@ -28,12 +28,13 @@ struct MailboxSettings {
     std::map<TypeId, int64_t> priorities;  // the smallest number comes first; other types have 0
     std::function<bool()> may_act;         // see Props
     bool takes_batches = false;            // see take_for_batch()
+    bool has_gate = false;                 // see Props
     std::shared_ptr<Delegate> delegate;    // see Props
 
     // size_of_all: the size of mailboxes that have no setting of their own.
     bool plain(int64_t size_of_all) const {
         return size == size_of_all && overflow == Overflow::drop_newest && high_watermark == 0 && priorities.empty() &&
-               !may_act && !takes_batches;
+               !may_act && !takes_batches && !has_gate;
     }
 };
 

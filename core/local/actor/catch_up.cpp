@@ -36,8 +36,9 @@ static void add_busy(const Ptr<Cell> &cell, CatchUp::Blocked blocked, std::vecto
     const bool was_open = cell->polled() && cell->polled()->direct().clear(DirectState::kOpen) &&
                           (blocked == CatchUp::Blocked::awaited || cell->may_act());
     const MailboxLoad load(*cell);
-    const bool is_awaited =
-        (blocked == CatchUp::Blocked::awaited && load.waiting() > 0) || (load.delegate() && shared_waiting(*cell) > 0);
+    const bool opens_soon = cell->gate() && cell->may_act() && !cell->gate()->is_stuck();
+    const bool is_awaited = ((blocked == CatchUp::Blocked::awaited || opens_soon) && load.waiting() > 0) ||
+                            (load.delegate() && shared_waiting(*cell) > 0);
     if ((was_open || !load.is_idle() || is_awaited) && !cell->stopped()) {
         busy.push_back(cell);
     }

@@ -147,6 +147,7 @@ Cell::Cell(System &system, Cell *parent, ActorName name, const Props &props, Dis
         auto cold = std::make_unique<ColdState>();
         cold->system = Ptr<System>(parent ? nullptr : &system);
         cold->routing = props.make_routing ? props.make_routing() : nullptr;
+        cold->gate = props.make_gate ? props.make_gate(*this) : nullptr;
         cold->is_proxy = props.is_proxy;
         cold->backlog = mailbox.plain(system.mailboxes().size()) ? nullptr : std::make_unique<Backlog>(mailbox);
         state_.set_cold(std::move(cold));
@@ -177,6 +178,9 @@ Code Cell::deliver(Envelope *envelope) { return accept(*this, envelope); }
 
 void Cell::deliver_unbounded(Envelope *envelope) {
     if (Backlog *backlog = this->backlog()) [[unlikely]] {
+        if (envelope->type() == types::continuation && gate()) {
+            return gate()->resume(envelope);
+        }
         backlog->append(polled() ? polled()->numbered(envelope) : envelope);
         announce_backlog(*this);
         return;

@@ -86,6 +86,7 @@ class Cell final : public ActorRef, public Runnable, public Pooled {
     Routing *routing() const { return inbox_.is_diverted() ? state_.cold_if_any()->routing.get() : nullptr; }
     Backlog *backlog() const { return inbox_.is_diverted() ? state_.cold_if_any()->backlog.get() : nullptr; }
 
+    Gate *gate() const { return inbox_.is_diverted() ? state_.cold_if_any()->gate.get() : nullptr; }
     bool is_proxy() const { return inbox_.is_diverted() && state_.cold_if_any()->is_proxy; }
 
     // Returns whether its handlers may run now; see Props::may_act.

@@ -41,7 +41,8 @@ static bool answer_identify(const Envelope &question) {
 
 // The protocols of the engine expect that packets are lost. An ask that has ended needs no failure or end either.
 static bool is_expendable(TypeId type, const char *name) {
-    return type == types::check || type == types::failure || type == types::stream_end || is_protocol(type) ||
+    return type == types::check || type == types::durable_start || type == types::failure ||
+           type == types::stream_end || is_protocol(type) ||
            ((type == 0 || type >= types::first_user) && name && is_engines(name));
 }
 

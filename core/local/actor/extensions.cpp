@@ -28,6 +28,15 @@ std::string Extensions::hindrance() const {
     return {};
 }
 
+std::string Extensions::explain_wait(const std::string &path) const {
+    for (const Ptr<Extension> &extension : all()) {
+        if (std::string text = extension->explain_wait(path); !text.empty()) {
+            return text;
+        }
+    }
+    return {};
+}
+
 void Extensions::drain(std::function<void()> done) const {
     const std::shared_ptr<void> hold(nullptr, [done = std::move(done)](void *) { done(); });
     for (const Ptr<Extension> &extension : all()) {

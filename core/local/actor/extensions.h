@@ -29,6 +29,9 @@ class Extension : public RefCounted {
     // Returns why the node should get no work now; empty: no reason. Any thread can call it.
     virtual std::string hindrance() const { return {}; }
 
+    // Returns why the proxy with a local path holds messages back; empty: it does not know. Any thread can call it.
+    virtual std::string explain_wait(const std::string & /*path*/) { return {}; }
+
     // Called before the membership ends, and before and after the actors of users stop. The shutdown continues
     // when the extension releases the hold. It keeps it while it has accepted messages that it has not passed on.
     virtual void drain(std::shared_ptr<void> /*hold*/) {}
@@ -57,6 +60,9 @@ class Extensions {
 
     // Returns the first hindrance of an extension; empty: none has one.
     std::string hindrance() const;
+
+    // Returns the first result of Extension::explain_wait() that is not empty.
+    std::string explain_wait(const std::string &path) const;
 
     // Calls done when all are drained.
     void drain(std::function<void()> done) const;

@@ -185,7 +185,12 @@ void LifecycleDriver::drop_instance() {
 
 void LifecycleDriver::create_instance() {
     const Props &props = cell_.props();
+    Gate *const gate = cell_.gate();
+    if (gate) {
+        gate->begin(nullptr);
+    }
     if (props.make_behavior) {
+        const CurrentGate current_gate(gate);
         const TraceContext trace = cause();
         Context context(cell_, nullptr, trace);
         CurrentTrace current(trace);
@@ -194,6 +199,9 @@ void LifecycleDriver::create_instance() {
         (void)state_.take_explanation();  // the status has it too
         if (!made.ok()) {
             const Failure failure{made.status().code(), made.status().message()};
+            if (gate) {
+                gate->end(failure.code, failure.text);
+            }
             apply(lifecycle_.creation_failed(), &failure);
             return;
         }

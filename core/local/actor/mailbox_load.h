@@ -32,7 +32,7 @@ class MailboxLoad {
     bool is_available() const { return !delegate() || delegate()->is_available(); }
 
     // Returns how many messages the actor has ever taken, with the ticks of its timers; 0 for a plain mailbox.
-    int64_t taken() const { return backlog_ ? backlog_->taken() : 0; }
+    int64_t taken() const { return backlog_ ? backlog_->taken() + (cell_.gate() ? cell_.gate()->taken() : 0) : 0; }
 
     // Returns whether the mailbox would accept a payload of this size now.
     bool is_writable(size_t size) const;

@@ -51,6 +51,7 @@ Result<MailboxSettings> Mailboxes::of(const Props &props) const {
     settings.size = size_;
     settings.may_act = props.may_act;
     settings.takes_batches = props.batch_size > 1;
+    settings.has_gate = props.make_gate != nullptr;
     settings.delegate = props.delegate;
     if (!props.mailbox_overflow.empty()) {
         settings.overflow = overflow_named(props.mailbox_overflow);

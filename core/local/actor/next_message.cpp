@@ -43,6 +43,9 @@ void process_system_message(Cell &cell, SystemMessage &message) {
     LifecycleDriver driver(cell);
     switch (message.kind) {
     case SystemKind::start:
+        if (cell.gate()) {  // it starts when its gate opens
+            return cell.state().set_cause(message.trace);
+        }
         return is_followed_by_stop(message) ? void() : driver.start(message.trace);
     case SystemKind::stop:
         if (message.code != Code::OK) {
@@ -133,6 +136,16 @@ void take_poison(Cell &cell, const Envelope &pill) {
                    patiently([&] { return std::function<void()>(caught_up); }));
 }
 
+// Takes a Post that has reached an actor of a program, or one with a gate.
+void receive_post(Cell &cell, Envelope *post) {
+    const Status refusal = cell.gate() ? cell.gate()->accept_post(*post) : Status(Code::UNHANDLED);
+    if (refusal.ok()) {
+        return release_handled(cell, post);
+    }
+    const std::string_view why = cell.gate() ? refusal.message().c_str() : "only a durable actor accepts posts";
+    cell.system().dead_letters().take(post, refusal.code(), cell, 0, why);
+}
+
 // Handles a signal that every actor understands by itself, and takes it. Returns what is left for the behavior, if
 // anything: a tick becomes the message of its timer.
 Envelope *receive_signal(Cell &cell, Envelope *signal) {
@@ -168,6 +181,12 @@ Envelope *receive_signal(Cell &cell, Envelope *signal) {
         }
         pass_to_child(cell, signal);
         return nullptr;
+    case types::post:
+        if (!cell.gate() && !cell.state().place().is_metered) {
+            return signal;
+        }
+        receive_post(cell, signal);
+        return nullptr;
     case types::identify:
         if (signal->sender()) {
             send_identity(cell, *signal);
@@ -199,7 +218,26 @@ bool wait_for_direct_messages(Cell &cell, Envelope *signal) {
 
 bool has_waiting_message(Cell &cell) {
     return cell.state().lifecycle().is_active() &&
-           (!cell.inbox().set_aside().empty() || (cell.backlog() && cell.backlog()->waiting() > 0));
+           (!cell.inbox().set_aside().empty() || (cell.backlog() && cell.backlog()->waiting() > 0) ||
+            (cell.gate() && cell.gate()->has_message()));
+}
+
+// Takes the next message of an actor whose gate is open.
+Inbox::Popped pop_gated(Cell &cell, Gate &gate) {
+    Inbox &inbox = cell.inbox();
+    if (inbox.set_aside_all()) {
+        return {.nudged = true};
+    }
+    if (Envelope *own = gate.take(!inbox.set_aside().empty() || cell.backlog()->waiting() > 0)) {
+        return {own};
+    }
+    Envelope *message = inbox.set_aside().empty() ? cell.backlog()->pop() : inbox.pop().envelope;
+    if (!message || gate.admits(*message)) {
+        return {message};
+    }
+    inbox.count_returned(*message);
+    inbox.set_aside().push_front(message);
+    return {.nudged = true};
 }
 
 }  // namespace
@@ -265,13 +303,18 @@ Envelope *take_next_message(Cell &cell) {
         if (inbox.has_system_messages()) {
             process_system_messages(cell);
         }
-        if (lifecycle.state() == ActorLifecycle::State::fresh) {
-            LifecycleDriver(cell).start({});
+        Gate *const gate = cell.gate();
+        const bool is_open = !gate || gate->is_open();
+        if (is_open && lifecycle.state() == ActorLifecycle::State::fresh) {
+            LifecycleDriver(cell).start(gate ? cell.state().cause() : TraceContext());
             continue;
         }
-        const bool takes_messages = lifecycle.is_active() && cell.may_act();
+        const bool takes_messages = is_open && lifecycle.is_active() && cell.may_act();
         if (!takes_messages && inbox.set_aside_all()) {  // only an actor with an empty mailbox can become idle
             continue;
+        }
+        if (!is_open) {
+            return nullptr;
         }
         if (lifecycle.signal() != ActorLifecycle::Signal::none) {
             return LifecycleDriver(cell).take_signal();
@@ -282,11 +325,11 @@ Envelope *take_next_message(Cell &cell) {
             }
             return nullptr;
         }
-        const Inbox::Popped popped = inbox.pop();
+        const Inbox::Popped popped = gate ? pop_gated(cell, *gate) : inbox.pop();
         if (popped.nudged) {
             continue;
         }
-        Envelope *message = popped.envelope || !cell.backlog() ? popped.envelope : cell.backlog()->pop();
+        Envelope *message = popped.envelope || gate || !cell.backlog() ? popped.envelope : cell.backlog()->pop();
         if (!message) {
             return nullptr;
         }
@@ -309,10 +352,11 @@ Envelope *take_next_message(Cell &cell) {
 }
 
 bool has_ready_message(Cell &cell) {
-    if (!has_waiting_message(cell)) {
+    const bool has_signal = cell.state().lifecycle().signal() != ActorLifecycle::Signal::none;
+    if ((!has_signal && !has_waiting_message(cell)) || (cell.gate() && !cell.gate()->is_open())) {
         return false;
     }
-    const bool may_act = cell.may_act();
+    const bool may_act = has_signal || cell.may_act();
     if (!may_act) {
         nudge_later(cell);
     }

@@ -26,11 +26,11 @@ bool admit(Cell &cell, Envelope *message);
 
 // Returns whether take_next_message() must look at a message of this type before a behavior gets it.
 constexpr bool is_intercepted(TypeId type) {
-    return type < types::first_user && (is_signal(type) || type == types::child_envelope);
+    return type < types::first_user && (is_signal(type) || type == types::child_envelope || type == types::post);
 }
 
-// Returns whether the actor can handle a message that waits outside of its mailbox. If only Props::may_act prevents
-// that, the actor gets a nudge later.
+// Returns whether the actor can handle a signal or message that waits outside of its mailbox. If only Props::may_act
+// prevents that, the actor gets a nudge later.
 bool has_ready_message(Cell &cell);
 
 // An actor is not notified when it may act again. This makes it check after some time.

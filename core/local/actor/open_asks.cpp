@@ -63,9 +63,15 @@ bool was_too_late(const Status &failure) {
     return failure.code() == Code::TIMEOUT && std::string_view(failure.message()).ends_with(kTooLate);
 }
 
-Code excuse(const ActorRef *sender, Code code) {
+Code excuse(const Cell &cell, const ActorRef *sender, Code code) {
     const Call *call = is_given_up(code) ? Call::of(sender) : nullptr;
-    return call && is_given_up(call->status()) ? Code::OK : code;
+    if (!call || !is_given_up(call->status())) {
+        return code;
+    }
+    if (Gate *gate = cell.gate()) {
+        gate->abort(code, {});
+    }
+    return Code::OK;
 }
 
 void release_ask(Cell &cell, const ActorRef &ask) {

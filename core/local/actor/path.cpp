@@ -139,6 +139,21 @@ std::optional<Address> node_in(std::string_view path) {
     return parsed.ok() ? parsed.value().address : std::nullopt;
 }
 
+std::string name_of_key(std::string_view key) {
+    static constexpr char kHexDigits[] = "0123456789ABCDEF";
+    std::string name;
+    for (const char c : key) {
+        const auto byte = static_cast<uint8_t>(c);
+        const bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
+        if (plain || c == '-' || c == '_' || c == '@' || (c == '.' && !name.empty())) {
+            name += c;
+        } else {
+            name += {'%', kHexDigits[byte >> 4], kHexDigits[byte & 15]};
+        }
+    }
+    return name;
+}
+
 std::string unescape_name(std::string_view name) {
     std::string readable;
     for (size_t i = 0; i < name.size(); ++i) {

@@ -24,6 +24,10 @@ Status check_actor_name(std::string_view name);
 // Returns a name in which each %XX is replaced by its byte.
 std::string unescape_name(std::string_view name);
 
+// Returns the name of the entity of a key: its text, or the digits of its number. Bytes that a name cannot have become
+// %XX. The result is not a valid name if the key is empty or too long.
+std::string name_of_key(std::string_view key);
+
 // Returns the last name of a path. Each %XX becomes its byte, if the result is valid text.
 std::string readable_name(std::string_view path);
 

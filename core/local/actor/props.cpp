@@ -12,7 +12,7 @@ namespace motet {
 static bool has_only_values(const Props &props) {
     const auto has_strategy = [&props](SpawnStage stage) { return props.strategies[stage] != nullptr; };
     return !props.make_behavior && !props.make_handler_observer && !props.make_routing && !props.may_act &&
-           !props.on_returned && !props.on_failure && !props.supervision.elsewhere &&
+           !props.make_gate && !props.on_returned && !props.on_failure && !props.supervision.elsewhere &&
            std::none_of(std::begin(kSpawnStages), std::end(kSpawnStages), has_strategy);
 }
 
@@ -35,6 +35,7 @@ Ptr<Props> Props::copy() const {
     result->make_behavior = make_behavior;
     result->make_handler_observer = make_handler_observer;
     result->make_routing = make_routing;
+    result->make_gate = make_gate;
     result->strategies = strategies;
     result->dispatcher = dispatcher;
     result->mailbox = mailbox;
@@ -49,8 +50,7 @@ Ptr<Props> Props::copy() const {
     result->on_returned = on_returned;
     result->stops_last = stops_last;
     result->is_proxy = is_proxy;
-    result->is_metered = is_metered;
-    result->has_entities = has_entities;
+    result->metering = metering;
     result->changed = changed;
     result->type = type;
     result->arguments = arguments;

@@ -22,6 +22,7 @@ namespace motet {
 class Cell;
 class Context;
 class Delegate;
+class Gate;
 class PolledDispatcher;
 struct Props;
 
@@ -84,6 +85,12 @@ class Routing {
     virtual void close(Cell &router) = 0;
 };
 
+// How the monitor counts an actor; see Place.
+struct Metering {
+    bool is_metered = false;  // actors of another language always are
+    bool has_entities = false;
+};
+
 struct Props final : RefCounted {
     Props();
     ~Props() override;
@@ -103,6 +110,7 @@ struct Props final : RefCounted {
     alignas(64) BehaviorFactory make_behavior;  // none for an actor of a polled dispatcher
     std::function<std::unique_ptr<HandlerObserver>(Cell &)> make_handler_observer;  // optional
     std::function<std::unique_ptr<Routing>()> make_routing;  // none: it handles its messages itself
+    std::function<std::unique_ptr<Gate>(Cell &)> make_gate;  // optional
     SpawnStrategies strategies;
     std::string dispatcher = "default";
     std::string mailbox;           // a configured name; empty: the default
@@ -119,9 +127,8 @@ struct Props final : RefCounted {
     std::function<void(const Cell &child, std::vector<Envelope *> &messages)> on_returned;
     // A parent stops it after its other children. While the system closes, it first handles their last messages.
     bool stops_last = false;
-    bool is_proxy = false;                 // see proxy.h
-    bool is_metered = false;               // see Place. Actors of another language always are
-    bool has_entities = false;             // see Place
+    bool is_proxy = false;  // see proxy.h
+    Metering metering;
     std::vector<ChangedProperty> changed;  // by set_property(), for check_effects()
 
     std::string type;                                       // the name of a registered type, or empty

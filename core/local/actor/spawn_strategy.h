@@ -19,13 +19,14 @@ struct Props;
 // children with the strategies of later stages. Without a strategy, the actor is one cell on this node.
 enum class SpawnStage {
     distribution,  // many nodes spawn the actor, and agree where it runs
+    storage,       // its state outlives it
     placement,     // one other node runs it
     composition,   // the engine provides its behavior, as for a router
     execution,     // something outside of this system runs its behavior
 };
 
-constexpr SpawnStage kSpawnStages[] = {SpawnStage::distribution, SpawnStage::placement, SpawnStage::composition,
-                                       SpawnStage::execution};
+constexpr SpawnStage kSpawnStages[] = {SpawnStage::distribution, SpawnStage::storage, SpawnStage::placement,
+                                       SpawnStage::composition, SpawnStage::execution};
 
 // A strategy is immutable, because props share it. To change a property, its module replaces the strategy.
 class SpawnStrategy {

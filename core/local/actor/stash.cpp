@@ -28,6 +28,10 @@ Code Stash::push(Envelope *message) {
     if (!message) {
         return Code::NO_MEMORY;
     }
+    if (owner_.gate() && owner_.gate()->owns_message()) {
+        message->destroy();
+        return Code::INVALID_STATE;
+    }
     const int64_t own_capacity = owner_.props().stash_capacity;
     if (size_ >= (own_capacity > 0 ? own_capacity : owner_.system().mailboxes().stash_capacity()) ||
         !owner_.inbox().weigh(*message, stash_limit(owner_, *message, size_))) {

@@ -106,6 +106,9 @@ void terminate_actor(Cell &cell) {
     }
     cell.tree().accept_children(false);
     close_mailbox(cell);
+    if (Gate *gate = cell.gate()) {
+        gate->close();
+    }
     if (cell.inbox().returns_messages() && !cell.inbox().set_aside().empty()) {
         return_messages(cell);
     }

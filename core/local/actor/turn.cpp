@@ -28,7 +28,7 @@ inline Code run_in_trace(Cell &cell, const Envelope &message, const TraceContext
     Code code = Code::NO_MEMORY;
     (void)if_memory_allows([&] { code = handler(context); });
     if (code != Code::OK) [[unlikely]] {
-        code = excuse(message.sender(), code);
+        code = excuse(cell, message.sender(), code);
     }
     if (ColdState *cold = cell.state().cold_if_any()) [[unlikely]] {
         if (cold->timers) {
@@ -83,11 +83,27 @@ inline Code run_behavior(Cell &cell, const Envelope &message) {
 void fail_with_message(Cell &cell, Envelope *message, Code code, std::string_view text) {
     cell.state().set_cause(message->trace());
     text = text.empty() ? code_text(code) : text;
-    (void)if_memory_allows([&] { Ask::fail(*message, code, text, &cell); });  // else the ask ends by its timeout
+    if (!cell.gate()) {
+        (void)if_memory_allows([&] { Ask::fail(*message, code, text, &cell); });  // else it ends by its timeout
+    }
     ColdState &cold = cell.state().cold();
     cold.drop_failed_message();
     cold.failed_message = message;
     LifecycleDriver(cell).fail(code, text, FailedAt::work);
+}
+
+// Ends the step of a handler, unless it waits for a future. Returns the outcome for the actor.
+Code end_step(Cell &cell, Gate &gate, Code code, std::string_view text) {
+    Continuations *waiting = cell.state().cold().continuations.get();
+    if (code == Code::OK && waiting && !waiting->empty()) {
+        return code;
+    }
+    const bool is_repeated = is_declined(code) && gate.owns_message();
+    gate.end(code, text);
+    if (waiting) {
+        waiting->cancel_all();  // they must not run in another step
+    }
+    return is_repeated ? Code::OK : code;
 }
 
 // Continues a handler that has waited for a future.
@@ -104,6 +120,9 @@ void run_continuation(Cell &cell, Envelope *tick) {
     const std::string text = cell.state().take_explanation();
     Envelope *message = std::exchange(entry->message, nullptr);
     entry.reset();
+    if (cell.gate() && can_run_handler(cell)) {
+        code = end_step(cell, *cell.gate(), code, text);
+    }
     if (is_declined(code) && !is_signal(message->type())) {
         cell.system().dead_letters().take(message, code, cell, 0, text);
     } else if (code != Code::OK && !is_declined(code)) {
@@ -143,9 +162,14 @@ inline bool handle_usual_message(Cell &cell, Envelope &message) {
 }  // namespace
 
 [[gnu::noinline]] void handle_message(Cell &cell, Envelope *message) {
+    Gate *const gate = cell.gate();
+    const CurrentGate current(gate);
     if (message->type() == types::continuation) {
         run_continuation(cell, message);
     } else if (can_run_handler(cell)) {
+        if (gate) {
+            gate->begin(message);
+        }
         const Code code = run_behavior(cell, *message);
         apply_outcome(cell, message, code, cell.state().take_explanation());
     } else if (is_signal(message->type())) {
@@ -191,6 +215,10 @@ bool run_turn(Cell &cell, int throughput) {
 }
 
 void apply_outcome(Cell &cell, Envelope *message, Code code, std::string_view text) {
+    if (Gate *gate = cell.gate()) [[unlikely]] {
+        code = end_step(cell, *gate, code == Code::UNHANDLED && is_lifecycle_signal(message->type()) ? Code::OK : code,
+                        text);
+    }
     const TypeId type = message->type();
     if (is_lifecycle_signal(type)) {
         LifecycleDriver(cell).signal_handled(*message, code, text);
@@ -213,8 +241,7 @@ void end_turn(Cell &cell) {
     Mailbox &mailbox = cell.inbox().mailbox();
     if (lifecycle.state() == ActorLifecycle::State::stopped) {
         terminate_actor(cell);
-    } else if (has_ready_message(cell) || lifecycle.signal() != ActorLifecycle::Signal::none || mailbox.front() ||
-               !mailbox.idle()) {
+    } else if (has_ready_message(cell) || mailbox.front() || !mailbox.idle()) {
         cell.dispatcher().schedule(&cell);
     }
 }

@@ -121,6 +121,12 @@ std::string WaitGraph::describe(const CallPlace::Seen &place, int depth) const {
     if (const std::string load = system_.monitor().describe(actor); !load.empty()) {
         work += (work.empty() ? "" : ", and ") + printable(load);
     }
+    if (const std::string wait = actor.gate() ? actor.gate()->describe_wait() : ""; !wait.empty()) {
+        work += (work.empty() ? "" : ", and ") + printable(wait);
+    } else if (actor.is_proxy() && place.stage == CallPlace::Stage::stashed) {
+        const std::string cause = system_.extensions().explain_wait(actor.tree().local_path());
+        work += cause.empty() ? "" : ": " + printable(cause);
+    }
     const std::string text = name_with_node(actor) + (work.empty() ? "" : ", which " + work);
     const Ptr<Ask> awaited = blocker_at(place) ? awaited_by(actor) : Ptr<Ask>();
     if (const std::string cycle = blocker_at(place) ? cycle_of(actor) : ""; !cycle.empty()) {

@@ -79,6 +79,10 @@ constexpr TypeId cluster_tick = 66;                   // motet.cluster.Tick
 constexpr TypeId entry = 67;                          // motet.Entry
 constexpr TypeId set_partition_share = 68;            // motet.SetPartitionShare
 constexpr TypeId stream_end = 69;                     // motet.StreamEnd
+constexpr TypeId post = 70;                           // motet.Post
+constexpr TypeId posted = 71;                         // motet.Posted
+constexpr TypeId durable_wake = 72;                   // motet.durable.Wake
+constexpr TypeId durable_start = 73;                  // motet.durable.Start
 constexpr TypeId contract_mismatch = 90;              // motet.ContractMismatch
 constexpr TypeId contract_summary = 91;               // motet.contract.Summary
 constexpr TypeId contract_request = 92;               // motet.contract.Request
@@ -189,6 +193,10 @@ constexpr EngineType kEngineTypes[] = {
     {types::entry, "motet.Entry", TypeGroup::signal, Rights::member, Sender::any},
     {types::set_partition_share, "motet.SetPartitionShare", TypeGroup::request, Rights::member, Sender::any},
     {types::stream_end, "motet.StreamEnd", TypeGroup::signal, Rights::client, Sender::any},
+    {types::post, "motet.Post", TypeGroup::request, Rights::client, Sender::any},
+    {types::posted, "motet.Posted", TypeGroup::reply, Rights::client, Sender::any},
+    {types::durable_wake, "motet.durable.Wake", TypeGroup::protocol, Rights::member, Sender::peer},
+    {types::durable_start, "motet.durable.Start", TypeGroup::protocol, Rights::self, Sender::any},
     {types::contract_mismatch, "motet.ContractMismatch", TypeGroup::event, Rights::self, Sender::any},
     {types::contract_summary, "motet.contract.Summary", TypeGroup::protocol, Rights::client, Sender::peer},
     {types::contract_request, "motet.contract.Request", TypeGroup::protocol, Rights::client, Sender::peer},

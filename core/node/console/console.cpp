@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/process_usage.h"
+#include "core/features/durable/durables.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/path.h"
 
@@ -116,6 +117,10 @@ console::NodeReport Console::report_own_node() {
                                .actors = system_.monitor().report(),
                                .partitions = partition_reports(system_),
                                .events = system_.log().recent()};
+    if (const auto *durables = system_.extensions().find<durable::Durables>()) {
+        report.store = durables->report();
+        report.store_wait = report.store.wait(now.mono);
+    }
     std::vector<Problem> &problems = report.actors.problems;
     find_stalled_dispatchers(system_, report.actors);
     for (const PartitionsReport &partitions : report.partitions) {

@@ -28,6 +28,7 @@ const Json &part_shape() {
         "handlers": [{"actor": "", "group": "", "key": "", "type": "", "trace": "", "age": 0, "waiting": 0,
                       "waits": false}],
         "partitions": [{"group": "", "count": 0, "here": [0]}],
+        "stores": [{"name": "", "status": "", "steps": 0, "commit_time": 0, "wait": 0, "lag": 0, "parked": 0}],
         "lost": [{"cause": "", "target": "", "type": "", "count": 0, "first_ms": 0, "last_ms": 0}],
         "events": [{"time_ms": 0, "level": "", "text": ""}]})"));  // never freed: threads can outlive main()
     return *kShape;
@@ -71,8 +72,8 @@ std::string fit(const Json &part, size_t largest) {
 
 // Orders problems, the most serious kind first, and keeps so many.
 void keep_most_serious(std::vector<Json> &problems, size_t most) {
-    constexpr std::array<std::string_view, 12> kKinds = {"unreachable", "silent", "cycle",    "stuck",
-                                                         "partition",   "full",   "failures", "hot",
+    constexpr std::array<std::string_view, 14> kKinds = {"unreachable", "silent", "store",    "cycle",  "stuck",
+                                                         "partition",   "full",   "failures", "parked", "hot",
                                                          "backlog",     "lost",   "paused",   "unready"};
     const auto rank = [&kKinds](const Json &problem) {
         return std::find(kKinds.begin(), kKinds.end(), problem["kind"].get_ref<const std::string &>());
@@ -183,6 +184,18 @@ std::string encode_part(const NodeReport &report, size_t largest) {
     for (const PartitionsReport &each : report.partitions) {
         part["partitions"].push_back({{"group", each.group}, {"count", each.count}, {"here", each.here}});
     }
+    if (const durable::StoreReport &store = report.store; !store.name.empty()) {
+        part["stores"].push_back(
+            {{"name", store.name},
+             {"status", !store.error.empty() ? "failing"
+                        : store.id.empty()   ? "opening"
+                                             : "open"},
+             {"steps", store.steps},
+             {"commit_time", in_seconds(store.commit_time / std::max<Nanos>(static_cast<Nanos>(store.commits), 1))},
+             {"wait", report.store_wait / kSecond},
+             {"lag", store.lag / kSecond},
+             {"parked", store.parked}});
+    }
     for (auto line = report.events.rbegin(); line != report.events.rend(); ++line) {
         part["events"].push_back({{"time_ms", line->time / kMillisecond},
                                   {"level", kLevels.at(static_cast<size_t>(line->level))},
@@ -207,7 +220,10 @@ std::string encode_snapshot(const std::string &system, const std::string &own_ad
         Json node = member.part.empty() ? Json::object() : Json::parse(member.part);
         for (Json &problem : problems_of(member, node)) {
             problem["node"] = member.address;
-            problems.push_back(std::move(problem));
+            const auto is_same = [&problem](const Json &other) { return other["text"] == problem["text"]; };
+            if (problem["kind"] != "parked" || std::none_of(problems.begin(), problems.end(), is_same)) {
+                problems.push_back(std::move(problem));  // all members count the same parked messages
+            }
         }
         keep_most_serious(problems, kMostProblems);
         if (!key.empty()) {

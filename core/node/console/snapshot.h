@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/base/log.h"
+#include "core/features/durable/store_report.h"
 #include "core/features/partition/report.h"
 #include "core/local/actor/monitor/report.h"
 
@@ -26,6 +27,8 @@ struct NodeReport {
     MonitorReport actors;
     std::vector<PartitionsReport> partitions;
     std::vector<LogLine> events;  // the oldest first
+    durable::StoreReport store = {};
+    Nanos store_wait = 0;
 };
 
 // Returns the part of a node. Its lists are shortened until it has at most so many bytes, or they are empty.

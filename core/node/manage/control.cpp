@@ -6,12 +6,6 @@ Status Control::open(const Config &config, Logger &log, Ptr<Cluster> cluster, co
                      ControlService::Sources sources) {
     const std::string path = config.text("control.socket");
     const bool has_operators = !config.text("control.operators-file").empty();
-    if (!cluster && (!path.empty() || has_operators)) {
-        return {Code::BAD_VALUE,
-                std::string(path.empty() ? "control.operators-file" : "control.socket") +
-                    ": it is about membership, and this node can be no member, as cluster.enabled or "
-                    "remote.enabled is off or cluster.client.initial-contacts is set; expected nothing"};
-    }
     const ControlService service(std::move(cluster), health, std::move(sources));
     if (!path.empty()) {
         Result<std::unique_ptr<ControlSocket>> socket = ControlSocket::open(

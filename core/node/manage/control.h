@@ -11,7 +11,7 @@ namespace motet {
 
 class Control {
   public:
-    // cluster: nullptr if the node cannot be a member. Errors: BAD_VALUE, and those of the socket and the port.
+    // cluster: nullptr if the node cannot be a member. Errors: those of the socket and the port.
     Status open(const Config &config, Logger &log, Ptr<Cluster> cluster, const Health &health,
                 ControlService::Sources sources);
 

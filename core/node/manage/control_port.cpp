@@ -55,10 +55,16 @@ ControlReply ControlPort::answer(std::string_view command, const std::string &ke
         return "\"" + printable(text) + "\" from the operator with the key " + key;
     };
     if (!rights || (rights != Rights::member && !only_reads)) {
-        const std::string reason = rights ? "it may only read, because control.operators-file lists it as a client"
-                                          : "control.operators-file does not list it with the address *";
+        const std::string reason =
+            rights ? "it may only read, and not the store, because control.operators-file lists it as a client"
+                   : "control.operators-file does not list it with the address *";
         warn("refused " + describe(command.substr(0, 256)) + ": " + reason);
         return ControlService::refusal(command, {Code::UNTRUSTED, "the key " + key + " was refused: " + reason});
+    }
+    if (ControlService::needs_local_user(command)) {
+        const std::string reason = "the port for operators shows no payloads, deletes no data and writes no files";
+        warn("refused " + describe(command.substr(0, 256)) + ": " + reason);
+        return ControlService::refusal(command, {Code::UNTRUSTED, reason + "; use --socket or --store"});
     }
     if (!only_reads) {
         log_.warning("control port: " + describe(command));  // all of it, or padding could hide it

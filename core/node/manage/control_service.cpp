@@ -8,6 +8,7 @@
 #include "core/base/json.h"
 #include "core/base/text.h"
 #include "core/cluster/state/snapshot_json.h"
+#include "core/node/manage/state_command.h"
 
 namespace motet {
 
@@ -113,6 +114,21 @@ std::string error_json(const Status &status) {
     return out + "}}";
 }
 
+Result<StateCommand> state_command_of(std::string_view line) {
+    const std::string_view first = take_word(line);
+    if ((first == "json" ? take_word(line) : first) != "state") {
+        return Status(Code::INVALID, "only the command state works without a node");
+    }
+    return StateCommand::parse(line, first == "json");
+}
+
+Result<std::string> confirmation(Status status, bool json) {
+    if (!status.ok()) {
+        return status;
+    }
+    return json ? std::string("{\"ok\":true}") : std::string();
+}
+
 }  // namespace
 
 Status check_control_command(std::string_view command) {
@@ -136,6 +152,17 @@ ControlReply ControlService::answer(std::string_view line) const {
     return refusal(line, done.status());
 }
 
+ControlReply ControlService::answer_at_store(std::string_view line, const std::string &url, Nanos timeout) {
+    Result<StateCommand> command = state_command_of(line);
+    Result<std::string> done = command.ok() ? command.value().run_at(url, timeout) : std::move(command.status());
+    return done.ok() ? ControlReply{Code::OK, std::move(done.value())} : refusal(line, done.status());
+}
+
+bool ControlService::needs_local_user(std::string_view line) {
+    const Result<StateCommand> command = state_command_of(line);
+    return command.ok() && command.value().needs_local_user();
+}
+
 bool ControlService::only_reads(std::string_view line) {
     constexpr std::string_view kReading[] = {"status", "members", "leader",  "unreachable", "is-singleton",
                                              "alive",  "ready",   "metrics", "types",       "snapshot"};
@@ -148,6 +175,34 @@ ControlReply ControlService::refusal(std::string_view line, const Status &reason
 }
 
 Result<std::string> ControlService::carry_out(std::string_view command, const std::string &argument, bool json) const {
+    if (command == "metrics" && argument.empty()) {
+        return json ? Status(Code::INVALID, "metrics have only the text format of Prometheus; leave out json")
+                    : sources_.metrics();
+    }
+    if (command == "types" && argument.empty()) {
+        return json ? sources_.types().json() : sources_.types().table();
+    }
+    if (command == "snapshot") {
+        return sources_.snapshot(argument);
+    }
+    if (command == "state") {
+        Result<StateCommand> state = StateCommand::parse(argument, json);
+        return state.ok() ? sources_.state(state.value()) : std::move(state.status());
+    }
+    if ((command == "alive" || command == "ready") && argument.empty()) {
+        return confirmation(command == "alive" ? health_.alive() : health_.ready(), json);
+    }
+    if (!cluster_) {
+        return Status(Code::INVALID_STATE,
+                      "command " + excerpt(command) +
+                          ": this node cannot be a member, because cluster.enabled or remote.enabled is off or it is a "
+                          "client; expected alive, ready, metrics, types, snapshot or state");
+    }
+    return carry_out_in_cluster(command, argument, json);
+}
+
+Result<std::string> ControlService::carry_out_in_cluster(std::string_view command, const std::string &argument,
+                                                         bool json) const {
     const bool asks = command == "status" || command == "members" || command == "leader" || command == "unreachable";
     if ((asks || command == "is-singleton") && !argument.empty()) {
         return Status(Code::INVALID, std::string(command) + " takes no address");
@@ -163,20 +218,8 @@ Result<std::string> ControlService::carry_out(std::string_view command, const st
         const std::string alone = snapshot.own() && snapshot.members.size() == 1 ? "true" : "false";
         return json ? "{\"singleton\":" + alone + "}" : alone + "\n";
     }
-    if (command == "metrics" && argument.empty()) {
-        return json ? Status(Code::INVALID, "metrics have only the text format of Prometheus; leave out json")
-                    : sources_.metrics();
-    }
-    if (command == "types" && argument.empty()) {
-        return json ? sources_.types().json() : sources_.types().table();
-    }
-    if (command == "snapshot") {
-        return sources_.snapshot(argument);
-    }
     Status status;
-    if ((command == "alive" || command == "ready") && argument.empty()) {
-        status = command == "alive" ? health_.alive() : health_.ready();
-    } else if (command == "prepare-for-full-shutdown" && argument.empty()) {
+    if (command == "prepare-for-full-shutdown" && argument.empty()) {
         status = cluster_->prepare_for_shutdown();
     } else if (command == "leave" && argument.empty()) {
         status = cluster_->leave(cluster_->self().address);
@@ -196,12 +239,9 @@ Result<std::string> ControlService::carry_out(std::string_view command, const st
         return Status(Code::INVALID,
                       "command \"" + std::string(command.substr(0, 64)) +
                           "\": expected status, members, leader, unreachable, is-singleton, alive, ready, metrics, "
-                          "types, snapshot, join, leave, down, dead or prepare-for-full-shutdown");
+                          "types, snapshot, state, join, leave, down, dead or prepare-for-full-shutdown");
     }
-    if (!status.ok()) {
-        return status;
-    }
-    return json ? std::string("{\"ok\":true}") : std::string();
+    return confirmation(std::move(status), json);
 }
 
 }  // namespace motet

@@ -13,6 +13,8 @@
 
 namespace motet {
 
+struct StateCommand;
+
 // The longest command, with its line feed.
 constexpr size_t kMaxControlCommand = 4096;
 
@@ -30,19 +32,25 @@ class ControlService {
         std::function<Result<std::string>()> metrics;
         std::function<contract::Catalog()> types;
         std::function<Result<std::string>(std::string_view key)> snapshot = {};
+        std::function<Result<std::string>(const StateCommand &)> state = {};
     };
 
+    // cluster: nullptr if the node cannot be a member.
     ControlService(Ptr<Cluster> cluster, const Health &health, Sources sources)
         : cluster_(std::move(cluster)), health_(health), sources_(std::move(sources)) {}
 
-    // Executes "[json] COMMAND [ADDRESS]". COMMAND is status, members, leader, unreachable, is-singleton, alive, ready,
-    // metrics, types, snapshot, join, leave, down, dead or prepare-for-full-shutdown. With "json", the text is JSON,
-    // and
-    // {"error": {code, name, message}} after a failure. Errors: INVALID (no such command; metrics have no JSON), and
-    // those of Cluster and Health.
+    // Executes "[json] COMMAND [ARGUMENT]"; motet/control.h lists the commands. With "json", the text is JSON, and
+    // {"error": {code, name, message}} after a failure. Errors: INVALID (no such command; metrics have no JSON),
+    // INVALID_STATE (it needs a cluster), and those of Cluster, Health and StateCommand.
     ControlReply answer(std::string_view line) const;
 
-    // Returns whether a line is a command that changes nothing.
+    // Executes "[json] state ..." without a node.
+    static ControlReply answer_at_store(std::string_view line, const std::string &url, Nanos timeout);
+
+    // Returns whether no operator on another machine may run a line.
+    static bool needs_local_user(std::string_view line);
+
+    // Returns whether a line is a command that changes nothing, and does not use the store.
     static bool only_reads(std::string_view line);
 
     // Returns the reply to a line that has failed, in the format that the line asks for.
@@ -50,6 +58,7 @@ class ControlService {
 
   private:
     Result<std::string> carry_out(std::string_view command, const std::string &argument, bool json) const;
+    Result<std::string> carry_out_in_cluster(std::string_view command, const std::string &argument, bool json) const;
 
     Ptr<Cluster> cluster_;
     const Health &health_;

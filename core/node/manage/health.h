@@ -30,7 +30,7 @@ class Health {
 
     // Returns INVALID_STATE if the node should get no work. It shuts down, is not an up member, may not act, does not
     // reach half of the members, has divided the partitions in another way than the others, lacks its worker
-    // processes, or has a problem.
+    // processes or its store, or has a problem.
     Status ready() const;
 
     // Stores a problem of a part of the program; empty: removes it. Errors: INVALID, QUEUE_FULL.

@@ -12,6 +12,7 @@
 #include "core/base/process_usage.h"
 #include "core/base/version.h"
 #include "core/cluster/membership/ignored.h"
+#include "core/features/durable/durables.h"
 #include "core/features/map/maps.h"
 #include "core/features/partition/report.h"
 #include "core/features/router/pools.h"
@@ -174,6 +175,27 @@ void measure_maps(MetricList &list, System &system) {
                &MapReport::unconfirmed);
 }
 
+void measure_store(MetricList &list, System &system) {
+    using enum Metric::Unit;
+    const durable::Durables *const durables = system.extensions().find<durable::Durables>();
+    const durable::StoreReport store = durables ? durables->report() : durable::StoreReport();
+    list.counter("motet.store.steps", "Steps of durable actors that were stored.").add(store.steps);
+    list.counter("motet.store.commits", "Transactions that have stored them.").add(store.commits);
+    list.counter("motet.store.commit", "Time of these transactions.", seconds).add(in_seconds(store.commit_time));
+    list.counter("motet.store.errors", "Requests to the store that have failed.").add(store.errors);
+    list.counter("motet.store.claims.lost", "Times that the store has refused this node for a partition.")
+        .add(store.lost_claims);
+    list.counter("motet.store.messages.failed", "Failed attempts to handle a post or reminder.")
+        .add(store.failed_messages);
+    list.gauge("motet.store.messages.parked", "Parked messages in the whole store.").add(store.parked);
+    list.gauge("motet.store.unconfirmed", "Size of the steps that wait for the store.", bytes)
+        .add(store.unconfirmed_bytes);
+    list.gauge("motet.store.wait", "How long the store has failed, or has not answered.", seconds)
+        .add(in_seconds(store.wait(system.clock().mono())));
+    list.gauge("motet.store.lag", "How late reminders were read recently, at most.", seconds)
+        .add(in_seconds(store.lag));
+}
+
 void measure_node(MetricList &list, const MetricSources &sources, const std::vector<Problem> &problems) {
     System &system = sources.system;
     list.gauge("motet.build.info", "Always 1. Its labels describe the program.")
@@ -183,7 +205,7 @@ void measure_node(MetricList &list, const MetricSources &sources, const std::vec
     list.gauge("motet.ready", "Whether the node can receive work: 1 or 0.").add(sources.health.ready().ok());
     std::map<std::string, int> counts;
     for (const char *const kind :
-         {"cycle", "stuck", "partition", "full", "failures", "hot", "backlog", "lost", "paused"}) {
+         {"store", "parked", "cycle", "stuck", "partition", "full", "failures", "hot", "backlog", "lost", "paused"}) {
         counts.try_emplace(kind);
     }
     for (const Problem &problem : problems) {
@@ -309,6 +331,7 @@ std::vector<Metric> collect_metrics(const MetricSources &sources) {
     measure_pools(list, system);
     measure_topics(list, system);
     measure_maps(list, system);
+    measure_store(list, system);
     if (sources.remoting) {
         measure_remoting(list, sources.remoting->counters());
         measure_peers(list, sources.peers, figures_by_peer(sources.peers, snapshot.members, system.address()));

@@ -1,5 +1,8 @@
 #include "core/node/simulate/simulation.h"
 
+#include "core/features/durable/durables.h"
+#include "core/features/durable/store/memory_store.h"
+
 namespace motet {
 
 namespace {
@@ -115,7 +118,8 @@ class Simulation::NodeInstance final : public Driver, public std::enable_shared_
 
 Simulation::Simulation(uint64_t seed, NetworkSettings network_settings)
     : world_(std::make_shared<World>(seed, in_order(network_settings))), scheduler(world_->scheduler),
-      network(world_->network), internet(world_->internet), random_(Random::keyed(seed, 2)) {}
+      network(world_->network), internet(world_->internet), database(std::make_shared<store::MemoryDatabase>(seed)),
+      random_(Random::keyed(seed, 2)) {}
 
 Simulation::~Simulation() {
     while (!instances_.empty()) {
@@ -155,6 +159,7 @@ Result<Ptr<Node>> Simulation::start(uint8_t number, Config config, std::shared_p
     if (Status begun = instance->begin(number, random_.next(), config, std::move(log)); !begun.ok()) {
         return begun;
     }
+    durable::Durables::of(instance->node()->system()).use(store::connect(database));
     crash(number);
     instances_[number] = instance;
     return instance->node();

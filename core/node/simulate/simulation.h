@@ -15,6 +15,10 @@
 
 namespace motet {
 
+namespace store {
+class MemoryDatabase;
+}
+
 class Simulation {
     struct World;        // shared by the nodes; exists as long as the last of them
     class NodeInstance;  // an instance of a node
@@ -46,7 +50,8 @@ class Simulation {
 
     Scheduler &scheduler;
     SimulatedNetwork &network;
-    SimulatedInternet &internet;  // for a test that plays a node with a transport of its own
+    SimulatedInternet &internet;                            // for a test that plays a node with a transport of its own
+    const std::shared_ptr<store::MemoryDatabase> database;  // the store of all nodes
 
   private:
     bool is_running(int number) const;

@@ -22,6 +22,7 @@ TEST(Text, LeavesOutTheSecretsOfUrls) {
     EXPECT_EQ(without_secrets("\"https://token@[::1]:2/p\", http://a:b@c"), "\"https://[::1]:2/p\", http://c");
     EXPECT_EQ(without_secrets("endpoint=htp://a:b@c"), "endpoint=htp://c") << "a slip";
     EXPECT_EQ(without_secrets("https://host/p?key=sesame#x"), "https://host/p?...");
+    EXPECT_EQ(without_secrets("url postgresql://a:se/sa me@c/d"), "url postgresql://...");
     EXPECT_EQ(without_secrets("http://host/a@b"), "http://host/a@b") << "a path";
     for (const char *text : {"", "no URL", "motet.tcp://System@host:1/user/a", "http://", "http://host"}) {
         EXPECT_EQ(without_secrets(text), text);

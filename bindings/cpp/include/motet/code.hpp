@@ -44,6 +44,8 @@ enum class Code : std::int32_t {
     misfit = -35,            // the payload does not fit the type that the receiver has declared
     canceled = -36,          // the caller has canceled the ask
     not_begun = -37,         // the worker process ended before it had begun to handle the message
+    not_stored = -38,        // the step of a durable actor was not stored, and has no effect
+    outcome_unknown = -39,   // the step of a durable actor may or may not be stored
 };
 
 // Whether the same call may succeed later.
@@ -59,6 +61,7 @@ constexpr bool retriable(Code code) {
     case Code::queue_full:
     case Code::unreachable:
     case Code::not_begun:
+    case Code::not_stored:
         return true;
     default:
         return false;

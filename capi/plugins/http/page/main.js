@@ -3,7 +3,7 @@ import { render } from "./libraries/preact/preact.mjs";
 import { clock, host } from "./format.js";
 import { extended, summarize } from "./model.js";
 import { html } from "./parts.js";
-import { Busiest, Charts, Events, Groups, Keys, Lost, Nodes, Problems } from "./views.js";
+import { Busiest, Charts, Events, Groups, Keys, Lost, Nodes, Problems, Stores } from "./views.js";
 
 const INTERVAL_MS = 1000;
 const TIMEOUT_MS = 5000;
@@ -80,6 +80,7 @@ const Cluster = ({ cluster, history }) => html`
     <${Problems} cluster=${cluster} />
     <${Charts} history=${history} />
     <${Nodes} cluster=${cluster} />
+    <${Stores} cluster=${cluster} />
     <${Groups} cluster=${cluster} history=${history} />
     <div class="pair"><${Busiest} cluster=${cluster} /><${Keys} cluster=${cluster} onKey=${findKey} /></div>
     <${Lost} cluster=${cluster} />

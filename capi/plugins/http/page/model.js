@@ -16,6 +16,7 @@ const SNAPSHOT = {
     actors: [{ ...ACTOR, rate: 0, busy: 0 }],
     handlers: [{ ...ACTOR, type: "", age: 0, waits: false }],
     partitions: [{ group: "", count: 0, here: [0] }],
+    stores: [{ name: "", status: "", steps: 0, commit_time: 0, wait: 0, lag: 0, parked: 0 }],
     lost: [{ cause: "", target: "", type: "", count: 0, first_ms: 0, last_ms: 0 }],
     events: [{ time_ms: 0, level: "", text: "" }],
   }],
@@ -95,6 +96,7 @@ export function summarize(json, earlier) {
     groups: groupsOf(answering).filter((group) => group.actors + group.rate + group.failure_rate > 0).sort((a, b) => a.name.localeCompare(b.name)),
     actors: actorsOf(answering),
     partitions: partitionsOf(answering),
+    stores: gathered(answering, "stores").sort((a, b) => b.wait - a.wait),
     lost: gathered(nodes, "lost").sort((a, b) => b.last_ms - a.last_ms),
     events: gathered(nodes, "events").sort((a, b) => b.time_ms - a.time_ms),
   };

@@ -5,7 +5,7 @@ import { sum } from "./model.js";
 import { ActorName, Bar, Dot, html, Limited, NodeName, Section, Sparkline, Table, Unusual } from "./parts.js";
 
 const MOST_CELLS = 500; // more partitions are shown only as shares
-const MINOR = new Set(["hot", "backlog", "lost", "paused", "unready"]);
+const MINOR = new Set(["parked", "hot", "backlog", "lost", "paused", "unready"]);
 export const toneOf = (problem) => (MINOR.has(problem.kind) ? "warning" : "danger");
 
 const Problem = ({ problem, cluster }) => html`
@@ -70,6 +70,24 @@ export function Nodes({ cluster }) {
     <${Section} id="nodes" title="Nodes">
       <${Table} label="Nodes" columns=${columns} rows=${[...cluster.nodes].sort((a, b) => isWell(a) - isWell(b))} limit=${12}
         rowClass=${(node) => `color-${node.color} ${node.silent ? "old" : ""}`} empty="This node is not a member yet." />
+    <//>`;
+}
+
+export function Stores({ cluster }) {
+  const tone = ({ status }) => (status === "open" ? "good" : status === "failing" ? "danger" : "warning");
+  const columns = [
+    { title: "Node", cell: (store) => html`<${NodeName} node=${store.node} />` },
+    { title: "Store", extra: true, cell: (store) => html`<code>${store.name}</code>` },
+    { title: "Status", cell: (store) => html`<span class="status ${tone(store)}">${store.status}</span>` },
+    { title: "Steps", extra: true, field: "steps" },
+    { title: "Mean commit", extra: true, field: "commit_time", cell: (store) => duration(store.commit_time) },
+    { title: "Wait", field: "wait", cell: (store) => html`<${Unusual} value=${store.wait} format=${duration} />` },
+    { title: "Lag", extra: true, field: "lag", cell: (store) => html`<${Unusual} value=${store.lag} format=${duration} />` },
+    { title: "Parked", field: "parked", cell: (store) => html`<${Unusual} value=${store.parked} />` },
+  ];
+  return cluster.stores.length > 0 && html`
+    <${Section} id="store" title="Store" note="of durable actors">
+      <${Table} label="Store of each node" columns=${columns} rows=${cluster.stores} limit=${5} />
     <//>`;
 }
 

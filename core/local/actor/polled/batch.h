@@ -28,6 +28,7 @@ enum class DeliveryKind : int32_t {
 struct Delivery {
     static constexpr uint8_t kIsAsk = 1;
     static constexpr uint8_t kIsStream = 2;
+    static constexpr uint8_t kHasGate = 4;
 
     DeliveryKind kind;
     TypeId type;

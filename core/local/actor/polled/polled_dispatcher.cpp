@@ -44,6 +44,9 @@ void PolledDispatcher::close() {
     }
     queue_.shut_down();
     for (auto &[number, turn] : turns) {
+        if (Gate *gate = turn.cell->gate()) {
+            gate->cut_off();
+        }
         complete_polled_claim(*turn.cell, INT64_MAX, Code::OK, {});
         end_turn(*turn.cell);
     }
@@ -214,6 +217,9 @@ Result<bool> PolledDispatcher::complete(uint64_t actor, int64_t handled, Code co
             system_->recorder().finish(std::move(span), system_->clock().now(), code, text);
         }
     }
+    if (turn.cancelled && turn.cell->gate()) {
+        turn.cell->gate()->abort(Code::NOT_STORED, "its node lost the quorum lease while the handler ran");
+    }
     complete_polled_claim(*turn.cell, count, code, text);
     if (may_lend_turn(*turn.cell)) {
         return lend(*turn.cell);
@@ -283,6 +289,13 @@ Code PolledDispatcher::unhandled(uint64_t actor, int32_t index, std::string_view
         letter = envelope->copy();
     }
     const Code cause = why.empty() ? Code::UNHANDLED : Code::MISFIT;
+    if (Gate *gate = cell->gate()) {
+        gate->abort(cause, why);
+        if (letter && gate->owns_message()) {
+            letter->destroy();
+            return Code::OK;
+        }
+    }
     const Call *call = letter && why.empty() ? Call::of(letter->sender()) : nullptr;
     if (const Code state = call ? call->status() : Code::OK; is_given_up(state)) {
         skip_ask(*cell, letter, state);

@@ -48,6 +48,9 @@ static void add_to_claim(Cell &cell, Envelope *message) {
     if (HandlerObserver *observer = handler_observer_of(cell)) {
         observer->begins(*message);
     }
+    if (Gate *gate = cell.gate()) {
+        gate->begin(message);
+    }
 }
 
 // Adds the further messages of a batch. None follows the message of a timer, or a signal.
@@ -106,6 +109,11 @@ void complete_polled_claim(Cell &cell, size_t handled, Code code, std::string_vi
         }
         return;
     }
+    if (Gate *gate = cell.gate();
+        gate && handled == 0 && code == Code::OK && !is_lifecycle_signal(claimed[0]->type())) {
+        handled = gate->owns_message() ? 1 : 0;  // that one goes back to the gate, and not to the mailbox
+        gate->withdraw();
+    }
     const size_t ended = std::min(handled + (code == Code::OK ? 0 : 1), claimed.size());
     if (const ColdState *cold = cell.state().cold_if_any(); cold && cold->timers) {
         cold->timers->handled();
@@ -123,7 +131,7 @@ void complete_polled_claim(Cell &cell, size_t handled, Code code, std::string_vi
         LifecycleDriver(cell).return_signal(signal);
     }
     for (size_t i = 0; i < messages.size(); ++i) {
-        const Code outcome = i < handled ? Code::OK : excuse(messages[i]->sender(), code);
+        const Code outcome = i < handled ? Code::OK : excuse(cell, messages[i]->sender(), code);
         if (HandlerObserver *observer = handler_observer_of(cell)) {
             observer->ended(*messages[i], outcome);
         }

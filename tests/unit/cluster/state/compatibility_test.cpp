@@ -84,6 +84,7 @@ TEST(Compatibility, EitherSideCanAcceptTheValueOfTheOther) {
 TEST(Compatibility, IncomparableKeyIsRefused) {
     const std::vector<std::pair<std::vector<std::pair<std::string, std::string>>, std::string>> table = {
         {{{"cluster.compatibility.keys", "remote.cookie"}}, "secret"},
+        {{{"cluster.compatibility.keys", "store.url"}}, "secret"},
         {{{"cluster.compatibility.keys", "remote.curve.key-file"}}, "secret"},
         {{{"cluster.compatibility.keys", "cluster.nonsense"}}, "cluster.nonsense"},
         {{{"cluster.compatibility.log-only", "cluster.monitors-per-member"}}, "not compared"},

@@ -11,12 +11,12 @@ namespace motet {
 namespace {
 
 // Other nodes cannot send any other engine type.
-const std::set<TypeId> kOpenToClients{types::identify,         types::actor_identity,   types::failure,
-                                      types::stream_end,       types::client_question,  types::client_answer,
-                                      types::get_entry,        types::get_entries,      types::subscribe_entries,
-                                      types::get_data,         types::subscribe_data,   types::ticket_question,
-                                      types::ticket_answer,    types::get_listing,      types::get_loads,
-                                      types::contract_summary, types::contract_request, types::contract_page};
+const std::set<TypeId> kOpenToClients{
+    types::identify,          types::actor_identity, types::failure,        types::stream_end,
+    types::client_question,   types::client_answer,  types::get_entry,      types::get_entries,
+    types::subscribe_entries, types::get_data,       types::subscribe_data, types::ticket_question,
+    types::ticket_answer,     types::get_listing,    types::get_loads,      types::contract_summary,
+    types::contract_request,  types::contract_page,  types::post,           types::posted};
 const std::set<TypeId> kForMembers{types::poison_pill,
                                    types::kill,
                                    types::stopped,
@@ -62,7 +62,8 @@ const std::set<TypeId> kForMembers{types::poison_pill,
                                    types::loads,
                                    types::load_gossip,
                                    types::console_question,
-                                   types::console_answer};
+                                   types::console_answer,
+                                   types::durable_wake};
 
 TEST(TypeTable, EveryEngineTypeHasItsRequiredRights) {
     const TypeTable table;
@@ -86,7 +87,7 @@ TEST(TypeTable, ProtocolTypesAreMarked) {
             type == types::map_exchange || type == types::map_quorum || type == types::cluster_packet ||
             type == types::ticket_question || type == types::ticket_answer || type == types::topic_update ||
             type == types::load_gossip || type == types::console_question || type == types::console_answer ||
-            (type >= types::singleton_question && type <= types::client_answer) ||
+            type == types::durable_wake || (type >= types::singleton_question && type <= types::client_answer) ||
             (type >= types::contract_summary && type <= types::contract_page);
         EXPECT_EQ(is_protocol(type), expected) << type;
     }

@@ -1,0 +1,120 @@
+// DurableActor is the gate of one durable actor. It holds its state, its open step, and its next stored messages.
+//
+// Invariants:
+//  1. A lifecycle signal waits until all steps are stored. So the next actor of a key never loads an old state.
+//  2. After lose(), each step is void until a new instance has started with a newly loaded state.
+//  3. A stored message leaves the store only with the step that has handled it.
+//
+// Knows: steps. Must never know: the store, claims, other actors.
+#pragma once
+
+#include "core/features/durable/output.h"
+
+namespace motet::durable {
+
+class DurableActor final : public Gate {
+  public:
+    DurableActor(Cell &cell, WriterQueue &queue, std::shared_ptr<Partition> partition, std::string key);
+    ~DurableActor() override;
+
+    // Returns nullptr unless the cell is a durable actor.
+    static DurableActor *of(const Cell *cell) { return cell ? static_cast<DurableActor *>(cell->gate()) : nullptr; }
+
+    const std::shared_ptr<Partition> partition;
+    const store::ActorId id;
+
+    // Gate
+    bool is_open() override;
+    bool has_message() const override;
+    Envelope *take(bool mailbox_has_one) override;
+    bool admits(const Envelope &message) override;
+    Status accept_post(const Envelope &post) override;
+    void begin(const Envelope *message) override;
+    void end(Code code, std::string_view text) override;
+    void withdraw() override;
+    void cut_off() override;
+    void close() override;
+    void abort(Code code, std::string_view text) override;
+    bool owns_message() const override { return stored_message().id != 0; }
+    void resume(Envelope *tick) override;
+    Code send(const ActorRef *target, Envelope *message) MOTET_OUTWARD override;
+    Ref ask_target(ActorRef &target) override;
+    int64_t taken() const override { return taken_.load(std::memory_order_relaxed); }
+    bool is_stuck() const override;
+    std::string describe_wait() const override;
+
+    // ---- For handlers. motet/durable.h describes them, and durable_step.cpp has them
+
+    Result<std::shared_ptr<const store::State>> state();  // nullptr: it has none
+    Status reject_state(std::string_view reason);
+    Status save(std::optional<TypeId> type, Bytes payload);  // without a type, it deletes the state
+    Status post(ActorRef &target, TypeId type, Bytes payload, const TraceContext &trace);
+    Status remind(std::string_view name, std::string_view schedule, TypeId type, Bytes payload);
+    Status cancel_reminder(std::string_view name);
+
+    struct StoredMessage {
+        int64_t id = 0;
+        int32_t attempt = 0;
+    };
+    StoredMessage stored_message() const;
+
+    // ---- For the writer
+
+    void loaded(std::shared_ptr<const store::State> state) MOTET_OUTWARD;
+    Output &output() { return output_; }
+
+    // Drops the state and the unconfirmed steps, and restarts the actor. Their asks fail with the code.
+    void lose(Code code, const std::string &why) MOTET_OUTWARD;
+    bool is_void(const Step &step) const { return step.load != load_.load(); }
+
+    // Takes stored messages, as the store has them after all confirmed steps. REQUIRES: !has_stored().
+    void offer(std::list<store::Message> messages) MOTET_OUTWARD;
+
+    // Returns whether the store still has a message that was offered and not given up.
+    bool has_stored() const;
+
+  private:
+    class AskTarget;
+
+    // Sends a message after the ended steps. Errors: QUEUE_FULL, with which the caller keeps it.
+    Code send_outside(const ActorRef *target, OwnedEnvelope &message) MOTET_OUTWARD;
+    void conclude(Held &held) MOTET_REQUIRES(mutex_);
+    HeldList drop_open_step();
+
+    // Return whether the instance knows steps that are lost, and whether all that it knows is stored.
+    bool is_stale() const MOTET_REQUIRES(mutex_) {
+        return is_cut_off_ || (phase_ != Phase::started && load_.load() > 0);
+    }
+    bool is_settled() const;
+
+    Result<Step *> writable_step(size_t more) MOTET_REQUIRES(mutex_);
+    Status check_readable() const MOTET_REQUIRES(mutex_);
+    Status change_reminder(std::string_view name, store::Reminder change);
+
+    Cell &cell_;
+    WriterQueue &queue_;
+    Output output_;
+    std::atomic<uint32_t> load_{0};  // changed under the lock
+    std::atomic<int64_t> taken_{0};
+
+    // Only turns use these.
+    bool has_asked_for_load_ = false;
+    bool was_stored_last_ = false;  // stored messages and others take turns
+    bool has_stream_ = false;       // which waits until all steps are stored
+
+    mutable std::mutex mutex_;
+    enum class Phase : uint8_t { loading, loaded, started };
+    Phase phase_ MOTET_GUARDED_BY(mutex_) = Phase::loading;
+    std::shared_ptr<const store::State> state_ MOTET_GUARDED_BY(mutex_);  // after the last step that has ended
+    bool is_cut_off_ MOTET_GUARDED_BY(mutex_) = false;
+    bool was_read_ MOTET_GUARDED_BY(mutex_) = false;
+    bool is_checked_ MOTET_GUARDED_BY(mutex_) = false;  // a save may replace the state
+    Status rejection_ MOTET_GUARDED_BY(mutex_);
+    std::list<store::Message> stored_ MOTET_GUARDED_BY(mutex_);
+    std::unique_ptr<store::Message> next_ MOTET_GUARDED_BY(mutex_);  // from take() until begin()
+    EnvelopeList ticks_ MOTET_GUARDED_BY(mutex_);
+    HeldList open_ MOTET_GUARDED_BY(mutex_);   // at most one; it moves to the output without an allocation
+    Status failure_ MOTET_GUARDED_BY(mutex_);  // of the open step
+};
+
+}  // namespace motet::durable

@@ -1,0 +1,70 @@
+// Layout describes the durable actors that were spawned under one path. A Partition is those of them that share a
+// claim, for as long as they run on this node. Knows: how a message finds its key and partition. Must never know: how
+// nodes agree where a partition runs.
+#pragma once
+
+#include <atomic>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "core/base/clock.h"
+#include "core/base/hash.h"
+#include "core/base/status.h"
+#include "core/local/message/address.h"
+
+namespace motet::durable {
+
+class WriterQueue;
+
+// See properties.def.
+struct Durability {
+    bool is_on = false;
+    int32_t version = 0;
+    int32_t attempts = 20;
+    Nanos remember_ids = 168 * 3600 * kSecond;
+
+    std::string workers;  // empty unless it is a work queue
+    std::string results;
+    int32_t jobs_per_worker = 1;
+    Nanos job_timeout = 3600 * kSecond;
+
+    bool is_work_queue() const { return !workers.empty(); }
+};
+
+struct Layout {
+    std::string path;
+    Durability settings;
+    int32_t count = 1;
+    std::string key_field = {};  // of entities
+
+    // For a cluster. Return the node that runs a partition, and whether this node may claim it now.
+    std::function<std::optional<Address>(int32_t number)> owner_of = {};
+    std::function<bool(int32_t number)> may_claim = {};
+    // Returns INCOMPATIBLE if the members that run the actors do not read the store of this node.
+    std::function<Status(const WriterQueue &own)> check_post = {};
+
+    bool has_entities() const { return !key_field.empty(); }
+    bool is_plain() const { return !may_claim; }
+};
+
+inline int32_t partition_of(std::string_view key, int32_t count) {
+    return static_cast<int32_t>(stable_hash(key) % static_cast<uint64_t>(count));
+}
+
+using PartitionId = std::pair<std::string, int32_t>;  // path and number
+
+struct Partition {
+    static constexpr int32_t kMostBusy = 1000;
+
+    Partition(std::shared_ptr<const Layout> of, int32_t number)
+        : layout(std::move(of)), id(layout->path, number), most_busy(layout->settings.is_work_queue() ? 0 : kMostBusy) {
+    }
+
+    const std::shared_ptr<const Layout> layout;
+    const PartitionId id;
+    std::atomic<int32_t> most_busy;  // actors that have stored messages in memory
+};
+
+}  // namespace motet::durable

@@ -1,0 +1,48 @@
+// A Step is what one handler of a durable actor changes in the store. BatchBuilder joins steps into one transaction.
+// Knows: which change replaces which. Must never know: actors, the store.
+#pragma once
+
+#include <map>
+
+#include "core/base/pool_allocator.h"
+#include "core/features/durable/layout.h"
+#include "core/features/durable/store/store.h"
+
+namespace motet::durable {
+
+struct Step {
+    static constexpr size_t kMostBytes = size_t{16} << 20;
+
+    uint32_t load = 0;                                        // how often its actor had lost its state before
+    std::optional<std::shared_ptr<const store::State>> save;  // nullptr deletes the state
+    std::vector<store::Post> posts;
+    std::vector<store::Reminder> reminders;   // in their order
+    std::unique_ptr<store::Message> handled;  // the stored message that caused it
+    std::optional<std::string> error;         // with which that message has failed
+    bool parks = false;
+    bool starts_instance = false;
+    size_t bytes = 0;
+
+    bool changes_store() const { return save || handled || !posts.empty() || !reminders.empty(); }
+};
+
+// Gives a reminder the content of a change that keeps its time. Returns false if the change ends it instead.
+bool renew(store::Message &reminder, const store::Reminder &change);
+
+class BatchBuilder {
+  public:
+    // REQUIRES: each actor has one ActorId, which outlives the builder.
+    void add(const store::ActorId &actor, int32_t partition, const Step &step);
+
+    // Returns the batch without its claims and its time.
+    store::Batch finish() { return std::move(batch_); }
+
+  private:
+    void add_reminder(const store::ActorId &actor, const store::Reminder &change);
+
+    store::Batch batch_;
+    PooledMap<size_t> saves_;  // their positions in the batch, by the address of the ActorId
+    std::map<std::pair<const store::ActorId *, std::string>, size_t> reminders_;
+};
+
+}  // namespace motet::durable

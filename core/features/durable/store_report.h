@@ -1,0 +1,43 @@
+// What a node knows about its store, for health, the metrics and the console.
+// Knows: plain values, and when they are a problem. Must never know: how they are shown.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/base/clock.h"
+#include "core/local/actor/monitor/report.h"
+
+namespace motet::durable {
+
+struct StoreReport {
+    std::string name;   // empty: this node uses no store
+    std::string id;     // empty until it was open once
+    std::string error;  // of the last request; empty: it has succeeded
+    Nanos failing_since = 0;
+    std::optional<Nanos> busy_since;  // of the requests that run now
+    int64_t unconfirmed_bytes = 0;
+    int64_t parked = 0;  // messages in the whole store
+    Nanos lag = 0;       // how late it has read reminders recently, at most
+
+    // Since the start of the node.
+    uint64_t commits = 0;
+    uint64_t steps = 0;
+    Nanos commit_time = 0;
+    uint64_t errors = 0;
+    uint64_t lost_claims = 0;
+    uint64_t failed_messages = 0;
+
+    // Returns for how long the store has failed, or has not answered.
+    Nanos wait(Nanos now) const;
+
+    // Returns a sentence if the store fails or has not answered for some seconds; otherwise an empty text.
+    std::string trouble(Nanos now) const;
+
+    // Adds the problems "store" and "parked".
+    void add_problems(Nanos now, std::vector<Problem> &problems) const;
+};
+
+}  // namespace motet::durable

@@ -1,0 +1,296 @@
+#include "core/features/durable/writer.h"
+
+#include <algorithm>
+
+#include "core/base/patience.h"
+#include "core/features/durable/stored_message.h"
+
+namespace motet::durable {
+
+Writer::Writer(System &system, WriterQueue &queue, store::Store &store)
+    : system_(system), queue_(queue), store_(store),
+      node_(system.address().text() + "#" + std::to_string(system.uid())) {
+    report_.name = store.name();
+    queue_.set_report(report_);
+}
+
+Nanos Writer::run() {
+    now_ = system_.clock().mono();
+    patiently([&] { take_requests(); });
+    if (now_ >= tick_at_) {
+        patiently([&] { tick(); });
+    }
+    if (now_ < retry_at_) {
+        return std::min(retry_at_, tick_at_);
+    }
+    Status status(Code::NO_MEMORY);
+    if (!if_memory_allows([&] { status = make_requests(); })) {  // it may have stopped anywhere, so all begins again
+        batch_.reset();
+        for (auto &entry : hosted_) {
+            patiently([&] { entry.second.lose(Code::OUTCOME_UNKNOWN, code_text(Code::NO_MEMORY), false); });
+        }
+    }
+    patiently([&] { note_result(status); });
+    return next_time();
+}
+
+void Writer::lend(const std::function<Status(store::Store *)> &work) {
+    report_.busy_since = system_.clock().mono();
+    queue_.set_report(report_);
+    if (!work(is_open_ ? &store_ : nullptr).ok()) {
+        is_open_ = false;
+    }
+    count_at_ = std::min(count_at_, tick_at_);
+    report_.busy_since.reset();
+    queue_.set_report(report_);
+}
+
+void Writer::take_requests() {
+    std::set<PartitionId> woken;
+    if (requests_.empty()) {
+        queue_.take(requests_, woken);
+    }
+    for (; !requests_.empty(); requests_.pop_front()) {
+        take(requests_.front());
+    }
+    for (const PartitionId &id : woken) {
+        if (const auto found = hosted_.find(id); found != hosted_.end()) {
+            found->second.read_at(0);
+        }
+    }
+}
+
+void Writer::take(Request &request) {
+    switch (request.kind) {
+    case Request::Kind::host:
+        host(request.partition).parent = request.cell;
+        break;
+    case Request::Kind::open:
+        host(DurableActor::of(request.cell.get())->partition).open(request.cell);
+        break;
+    case Request::Kind::step:
+        steps_.push_back(std::move(request));
+        break;
+    case Request::Kind::close:
+        if (Hosted *hosted = find(*request.cell)) {
+            hosted->close(*request.cell, now_);
+        }
+        break;
+    }
+}
+
+// A partition that comes back to this node needs a new claim. All its earlier actors have ended by then.
+Hosted &Writer::host(const std::shared_ptr<Partition> &partition) {
+    if (const auto old = hosted_.find(partition->id); old != hosted_.end() && old->second.partition != partition) {
+        hosted_.erase(old);
+    }
+    return hosted_.try_emplace(partition->id, partition).first->second;
+}
+
+Hosted *Writer::find(const Cell &actor) {
+    const std::shared_ptr<Partition> &partition = DurableActor::of(&actor)->partition;
+    const auto found = hosted_.find(partition->id);
+    return found == hosted_.end() || found->second.partition != partition ? nullptr : &found->second;
+}
+
+// The read of each second finds reminders, posts whose wake-up was lost, and claims that are lost.
+void Writer::tick() {
+    std::erase_if(hosted_, [](const auto &entry) { return entry.second.is_over(); });
+    for (auto &[id, hosted] : hosted_) {
+        hosted.read_at(0);
+        if (failures_ > 0) {
+            hosted.release_unloaded();
+        }
+    }
+    report_.lag = now_ < lag_until_ ? report_.lag : 0;
+    tick_at_ = now_ + kSecond;
+}
+
+Nanos Writer::next_time() const {
+    Nanos next = steps_.empty() && is_open_ ? tick_at_ : now_;
+    for (const auto &[id, hosted] : hosted_) {
+        next = std::min(next, !hosted.claim ? hosted.claim_at : hosted.unloaded.empty() ? hosted.next_read() : now_);
+    }
+    return std::max(next, std::min(retry_at_, tick_at_));
+}
+
+// No request follows a commit that is in doubt. So all others know the versions of the claims.
+Status Writer::make_requests() {
+    report_.busy_since = now_;
+    queue_.set_report(report_);
+    for (const auto request :
+         {&Writer::open, &Writer::commit, &Writer::claim, &Writer::load, &Writer::read, &Writer::count_parked}) {
+        if (Status status = (this->*request)(); !status.ok()) {
+            return status;
+        }
+    }
+    return {};
+}
+
+void Writer::note_result(const Status &status) {
+    const Nanos now = system_.clock().mono();
+    if (status.ok() && failures_ > 0) {
+        system_.log().info("the store " + report_.name + " works again");
+    }
+    if (status.ok()) {
+        failures_ = 0;
+        report_.error.clear();
+    } else {
+        const bool is_new = std::exchange(report_.error, status.message()) != status.message();
+        if (const std::optional<std::string> more = is_new ? system_.log().admit("store", now) : std::nullopt) {
+            system_.log().error("durable actors wait for the store " + report_.name + ": " + report_.error + *more);
+        }
+        report_.failing_since = failures_ == 0 ? now_ : report_.failing_since;
+        retry_at_ = now + (10 * kMillisecond << failures_);
+        failures_ = std::min(failures_ + 1, 7);
+        is_open_ = false;
+        ++report_.errors;
+    }
+    report_.busy_since.reset();
+    queue_.set_report(report_);
+}
+
+Status Writer::open() {
+    if (is_open_) {
+        return {};
+    }
+    Result<std::string> id = store_.open(system_.name());
+    if (!id.ok()) {
+        return std::move(id.status());
+    }
+    if (!report_.id.empty() && id.value() != report_.id) {
+        return {Code::INCOMPATIBLE, "it has the id " + id.value() + ", but had " + report_.id +
+                                        " before; bring that store back, or restart the node to use this one"};
+    }
+    if (report_.id.empty()) {
+        system_.log().info("durable actors use the store " + report_.name);
+    }
+    report_.id = std::move(id.value());
+    queue_.set_report(report_);  // before any actor runs
+    is_open_ = true;
+    return {};
+}
+
+// Each attempt has a new owner, because an earlier one without an answer can still arrive.
+Status Writer::claim() {
+    constexpr Nanos kAgain = 250 * kMillisecond;
+    std::vector<store::Claim> claims;
+    for (auto &[id, hosted] : hosted_) {
+        const Layout &layout = *hosted.partition->layout;
+        if (hosted.claim || now_ < hosted.claim_at) {
+            continue;
+        }
+        if (!hosted.is_over() && (layout.is_plain() || layout.may_claim(id.second))) {
+            const auto owner = static_cast<int64_t>(system_.secret_number() >> 1 | 1);
+            claims.push_back({id.first, id.second, layout.count, owner, 0, node_});
+        } else {
+            hosted.claim_at = now_ + kAgain;
+            hosted.release_unloaded();
+        }
+    }
+    Status claimed = claims.empty() ? Status() : store_.claim(claims);
+    for (size_t i = 0; claimed.ok() && i < claims.size(); ++i) {
+        Hosted &hosted = hosted_.at({claims[i].path, claims[i].partition});
+        hosted.claim = std::move(claims[i]);
+        hosted.claim_at = now_ + kAgain;
+        hosted.read_at(0);
+    }
+    return claimed;
+}
+
+Status Writer::load() {
+    constexpr size_t kMostStates = 1000;
+    const auto waits = [](const auto &entry) { return entry.second.claim && !entry.second.unloaded.empty(); };
+    const auto partitions = static_cast<size_t>(std::ranges::count_if(hosted_, waits));
+    if (partitions == 0) {
+        return {};
+    }
+    std::vector<store::ActorId> ids;
+    std::vector<Hosted *> owners;
+    for (auto &[id, hosted] : hosted_) {
+        for (size_t i = 0; hosted.claim && i < std::min(hosted.unloaded.size(), kMostStates / partitions + 1); ++i) {
+            ids.push_back(DurableActor::of(hosted.unloaded[i].get())->id);
+            owners.push_back(&hosted);
+        }
+    }
+    auto states = store_.load(ids);
+    for (size_t i = 0; states.ok() && i < owners.size(); ++i) {
+        DurableActor::of(owners[i]->unloaded.front().get())->loaded(std::move(states.value()[i]));
+        owners[i]->unloaded.pop_front();
+    }
+    return std::move(states.status());
+}
+
+Status Writer::read() {
+    constexpr int64_t kMostInMemory = int64_t{64} << 20;
+    constexpr int64_t kMostBytes = int64_t{4} << 20;
+    constexpr size_t kMostMessages = 4096;
+    std::vector<Hosted *> due;
+    int64_t in_memory = 0;
+    for (auto &[id, hosted] : hosted_) {
+        in_memory += static_cast<int64_t>(hosted.bytes());
+        if (hosted.next_read() <= now_) {
+            due.push_back(&hosted);
+        }
+    }
+    if (due.empty()) {
+        return {};
+    }
+    // The store fills the first ones first.
+    std::rotate(due.begin(), due.begin() + static_cast<ptrdiff_t>(system_.secret_number() % due.size()), due.end());
+    const bool only_checks = in_memory >= kMostInMemory || system_.guardians().closing();
+    const auto most = static_cast<int32_t>(only_checks ? 0 : kMostMessages / due.size() + 1);
+    store::Read request{{}, wall_time(system_), kMostBytes};
+    for (Hosted *hosted : due) {
+        request.partitions.push_back(hosted->begin_read(most, now_));
+    }
+    Result<std::vector<store::Due>> results = store_.read(request);
+    if (!results.ok()) {
+        return std::move(results.status());
+    }
+    int64_t bytes = 0;
+    for (size_t i = 0; i < due.size(); ++i) {
+        store::Due &result = results.value()[i];
+        const store::Read::Partition &asked = request.partitions[i];
+        for (const store::Message &message : result.messages) {
+            bytes += std::ssize(message.data);
+            note_lag(message, request.now);
+        }
+        const bool has_more = bytes >= kMostBytes || (asked.most > 0 && std::ssize(result.messages) >= asked.most);
+        due[i]->deliver(std::move(result.messages), now_);
+        if (has_more) {
+            due[i]->read_at(0);
+        }
+        if (!result.is_claimed && !due[i]->is_over()) {
+            Result<std::vector<store::Claim>> found = store_.check({&asked.claim, 1});
+            if (!found.ok()) {
+                return std::move(found.status());
+            }
+            lose(asked.claim, found.value()[0], Code::NOT_STORED);
+        }
+    }
+    return {};
+}
+
+// The highest value stays for the interval of a scrape. A message that has failed is late on purpose.
+void Writer::note_lag(const store::Message &message, store::Millis now) {
+    if (message.due > store::kOverdue && message.attempts == 0 && (now - message.due) * kMillisecond > report_.lag) {
+        report_.lag = (now - message.due) * kMillisecond;
+        lag_until_ = now_ + 30 * kSecond;
+    }
+}
+
+// By this request, a node without partitions also detects that its store is away.
+Status Writer::count_parked() {
+    if (now_ < count_at_) {
+        return {};
+    }
+    Result<int64_t> count = store_.count_parked();
+    if (count.ok()) {
+        report_.parked = count.value();
+        count_at_ = now_ + 10 * kSecond;
+    }
+    return std::move(count.status());
+}
+
+}  // namespace motet::durable

@@ -1,0 +1,74 @@
+// Writer makes all requests of a node to its store: it commits the steps in groups, claims partitions, loads states and
+// reads stored messages. It has no thread or timer. docs/internals/store.md explains why its protocol is safe.
+// Knows: claims, and which batch is in doubt. Must never know: the kind of store, handlers.
+#pragma once
+
+#include "core/features/durable/hosted.h"
+
+namespace motet::durable {
+
+class Writer {
+  public:
+    Writer(System &system, WriterQueue &queue, store::Store &store);
+
+    // Makes at most one request of each kind, and blocks meanwhile. Returns when to call it again, unless the queue
+    // gets work before.
+    Nanos run();
+
+    // Runs work with the store, or with nullptr if that is not open. It returns the error of the store, if any.
+    void lend(const std::function<Status(store::Store *)> &work);
+
+    // Returns the partitions of other nodes that have got posts since the last call.
+    std::set<PartitionId> take_posted() { return std::exchange(posted_, {}); }
+
+    const StoreReport &report() const { return report_; }
+
+  private:
+    void take_requests();
+    void take(Request &request);
+    Hosted &host(const std::shared_ptr<Partition> &partition);
+    Hosted *find(const Cell &actor);
+    void tick();
+    Nanos next_time() const;
+
+    Status make_requests();
+    void note_result(const Status &status);
+    Status open();
+    Status claim();
+    Status load();
+    Status read();
+    void note_lag(const store::Message &message, store::Millis now);
+    Status count_parked();
+
+    // In writer_commit.cpp.
+    Status commit();
+    void build_batch();
+    Status settle();
+    void confirm();
+    void lose(const store::Claim &own, const store::Claim &found, Code code);
+
+    System &system_;
+    WriterQueue &queue_;
+    store::Store &store_;
+    const std::string node_;
+    StoreReport report_;
+    Nanos now_ = 0;
+    Nanos tick_at_ = 0;
+    Nanos count_at_ = 0;
+    Nanos lag_until_ = 0;
+
+    bool is_open_ = false;
+    int failures_ = 0;  // in a row
+    Nanos retry_at_ = 0;
+
+    std::deque<Request> requests_;
+    std::map<PartitionId, Hosted> hosted_;
+    std::set<PartitionId> posted_;
+
+    std::deque<Request> steps_;          // that are not confirmed
+    std::optional<store::Batch> batch_;  // of the first ones
+    size_t batch_size_ = 0;
+    bool is_in_doubt_ = false;  // an attempt to commit it has had no answer
+};
+
+}  // namespace motet::durable

@@ -1,0 +1,50 @@
+#include "core/features/partition/starter.h"
+
+#include "core/features/durable/durables.h"
+#include "core/features/durable/properties.h"
+#include "core/features/partition/entities.h"
+
+namespace motet {
+
+int64_t Starter::most_waiting() const {
+    constexpr int64_t kOfAll = 100'000;
+    return std::max<int64_t>(kOfAll / std::max(settings.count, 1), 1000);
+}
+
+Result<Ptr<Cell>> Starter::start(Cell &parent, const Ptr<LocalPartition> &local, ActorName name) const {
+    System &system = parent.system();
+    Ptr<const Props> props = actor;
+    std::shared_ptr<durable::Partition> partition;
+    if (layout) {
+        partition = std::make_shared<durable::Partition>(layout, static_cast<int32_t>(local->number));
+        props = durable::props_for(system, *actor, partition);
+    }
+    if (settings.entities) {
+        props = entities_props(settings, local, props, most_waiting());
+    }
+    Result<Ptr<Cell>> made = system.spawner().spawn_from(SpawnStage::composition, parent, props, std::move(name));
+    if (made.ok() && partition && settings.entities) {
+        durable::Durables::of(system).queue().push({durable::Request::Kind::host, made.value(), nullptr, partition});
+    }
+    return made;
+}
+
+std::shared_ptr<const Starter> make_starter(const PartitionSettings &settings, Ptr<const Props> actor,
+                                            const Ptr<Cluster> &cluster, const Ptr<Allocator> &allocator) {
+    std::shared_ptr<durable::Layout> layout;
+    if (const durable::Durability *durability = durable::find_durability(*actor)) {
+        layout = std::make_shared<durable::Layout>(
+            durable::Layout{allocator->path(), *durability, std::max(settings.count, 1), settings.key});
+        layout->owner_of = [allocator](int32_t number) {
+            const Assignment now = allocator->look(static_cast<size_t>(number));
+            return now.owner && now.reachable ? std::optional(now.owner->address) : std::nullopt;
+        };
+        layout->check_post = [allocator](const durable::WriterQueue &own) { return allocator->check_post(own); };
+        layout->may_claim = [allocator, cluster](int32_t number) {
+            return cluster->fence() != 0 && allocator->look(static_cast<size_t>(number)).is_owned_by(cluster->self());
+        };
+    }
+    return std::make_shared<const Starter>(Starter{settings, std::move(actor), std::move(layout)});
+}
+
+}  // namespace motet

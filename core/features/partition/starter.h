@@ -1,0 +1,26 @@
+// Starter creates the actor of a singleton or partition, each time that it comes to this node.
+// Knows: whether it has entities, and whether it is durable. Must never know: when it may start.
+#pragma once
+
+#include "core/features/durable/layout.h"
+#include "core/features/partition/allocator.h"
+#include "core/features/partition/properties.h"
+
+namespace motet {
+
+struct Starter {
+    PartitionSettings settings;
+    Ptr<const Props> actor;                         // the singleton, each partition, or each entity
+    std::shared_ptr<const durable::Layout> layout;  // nullptr unless that is durable
+
+    // Returns how many messages can wait for one partition while no node runs it.
+    int64_t most_waiting() const;
+
+    // Errors: those of Spawner::spawn_from().
+    Result<Ptr<Cell>> start(Cell &parent, const Ptr<LocalPartition> &local, ActorName name) const;
+};
+
+std::shared_ptr<const Starter> make_starter(const PartitionSettings &settings, Ptr<const Props> actor,
+                                            const Ptr<Cluster> &cluster, const Ptr<Allocator> &allocator);
+
+}  // namespace motet

@@ -1,0 +1,15 @@
+// Runs a StateCommand on the store of a running node, between two requests of its writer.
+// Knows: how long to wait for the writer. Must never know: the source of the command.
+#pragma once
+
+#include "core/node/manage/state_command.h"
+
+namespace motet {
+
+class System;
+
+// Blocks until the command has ended, or the system closes. Errors: INVALID_STATE (the node uses no store), TIMEOUT
+// (the writer is busy, and the command will not run), IO (the store is not open), CLOSED, and those of the command.
+Result<std::string> run_on_node(const StateCommand &command, System &system);
+
+}  // namespace motet

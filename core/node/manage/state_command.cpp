@@ -1,0 +1,278 @@
+#include "core/node/manage/state_command.h"
+
+#include <sodium.h>
+
+#include <algorithm>
+#include <charconv>
+#include <map>
+
+#include "core/base/config/config.h"
+#include "core/base/config/value.h"
+#include "core/base/json.h"
+#include "core/base/text.h"
+#include "core/local/message/codec.h"
+#include "core/local/message/timestamp.h"
+
+namespace motet {
+
+namespace {
+
+constexpr std::string_view kStateVerbs = "list|export|show|delete|messages|parked|retry|discard|backup|create";
+
+// For each verb: the argument that it needs, and all that it accepts.
+constexpr std::pair<std::string_view, std::string_view> kStateArguments[] = {
+    {"", "path|after-path|after-key"},
+    {"", "path|after-path|after-key"},
+    {"path", "path|key"},
+    {"path", "path|key"},
+    {"", "path|key|values|after-path|after-partition|after-due|after-id"},
+    {"", "path|key|values|after-path|after-partition|after-due|after-id"},
+    {"id", "id"},
+    {"id", "id"},
+    {"file", "file"},
+    {"system", "system"}};
+
+std::string hex_of_key(std::string_view bytes) {
+    std::string text(2 * bytes.size(), '\0');
+    sodium_bin2hex(text.data(), text.size() + 1, reinterpret_cast<const uint8_t *>(bytes.data()), bytes.size());
+    return text;
+}
+
+std::string escape_argument(std::string_view bytes) {
+    std::string text;
+    for (const char byte : bytes) {
+        text += byte > ' ' && byte < 0x7f && byte != '%' ? std::string(1, byte) : "%" + hex_of_key({&byte, 1});
+    }
+    return text;
+}
+
+std::optional<std::string> unescape_argument(std::string_view text) {
+    std::string bytes;
+    for (; !text.empty(); text.remove_prefix(text[0] == '%' ? 3 : 1)) {
+        auto byte = static_cast<uint8_t>(text[0]);
+        if (byte == '%' && (text.size() < 3 || std::from_chars(&text[1], &text[1] + 2, byte, 16).ptr != &text[1] + 2)) {
+            return std::nullopt;
+        }
+        bytes += static_cast<char>(byte);
+    }
+    return bytes;
+}
+
+std::string_view take_state_word(std::string_view &words) {
+    const std::string_view word = words.substr(0, words.find(' '));
+    words = trim(words.substr(word.size()));
+    return word;
+}
+
+std::string text_member(const std::string &name, std::string_view text) {
+    std::string out = '"' + name + "\":";
+    put_json_text(out, text);
+    return out;
+}
+
+std::string actor_members(const store::ActorId &actor) {
+    return text_member("path", actor.path) + "," +
+           (is_utf8(actor.key) ? text_member("key", actor.key) : text_member("key_hex", hex_of_key(actor.key)));
+}
+
+// A payload without an equivalent in JSON is shown as it is stored, so that a damaged one can be exported too.
+std::string payload_member(const std::string &type, const std::string &data) {
+    const std::string_view codec = codec_of(type);
+    if (codec == "utf8" && is_utf8(data)) {
+        return text_member("value", data);
+    }
+    const Result<std::string> packed = codec == "json" ? json_to_msgpack(data) : Result<std::string>(data);
+    if (packed.ok() && (codec == "json" || codec == "msgpack")) {
+        const Result<std::string> value =
+            json_from_msgpack({reinterpret_cast<const uint8_t *>(packed.value().data()), packed.value().size()});
+        if (value.ok()) {
+            return "\"value\":" + value.value();
+        }
+    }
+    std::string text(sodium_base64_encoded_len(data.size(), sodium_base64_VARIANT_ORIGINAL) - 1, '\0');
+    sodium_bin2base64(text.data(), text.size() + 1, reinterpret_cast<const uint8_t *>(data.data()), data.size(),
+                      sodium_base64_VARIANT_ORIGINAL);
+    return text_member("base64", text);
+}
+
+std::string line_with_tabs(std::initializer_list<std::string_view> fields) {
+    std::string line;
+    for (const std::string_view field : fields) {
+        line += printable(field) + "\t";
+    }
+    line.back() = '\n';
+    return line;
+}
+
+std::string state_line(const StateCommand &command, const store::ActorId &actor, const store::State &state) {
+    const std::string version = std::to_string(state.version), size = std::to_string(state.data.size());
+    if (!command.json && !command.with_values) {
+        return line_with_tabs({actor.path, actor.key, state.type, version, size});
+    }
+    return "{" + actor_members(actor) + "," + text_member("type", state.type) + ",\"version\":" + version +
+           ",\"size\":" + size + (command.with_values ? "," + payload_member(state.type, state.data) : "") + "}\n";
+}
+
+std::string due_text(store::Millis due) {
+    if (due <= store::kOverdue || due >= store::kAtClaim) {
+        return due == store::kParked ? "parked" : due == store::kAtClaim ? "start" : "now";
+    }
+    return timestamp_text({due / 1000, static_cast<uint32_t>(due % 1000 * kMillisecond)}).value_or("never");
+}
+
+std::string stored_message_line(const StateCommand &command, const store::Message &message) {
+    const std::string id = std::to_string(message.id), attempts = std::to_string(message.attempts);
+    if (!command.json && !command.with_values) {
+        return line_with_tabs({id, message.actor.path, message.actor.key, message.type, due_text(message.due),
+                               message.name, attempts, message.error});
+    }
+    return "{\"id\":" + id + "," + actor_members(message.actor) + "," + text_member("type", message.type) + "," +
+           text_member("due", due_text(message.due)) + "," + text_member("reminder", message.name) + "," +
+           text_member("schedule", message.schedule) + ",\"attempts\":" + attempts + "," +
+           text_member("error", message.error) +
+           (command.with_values ? "," + payload_member(message.type, message.data) : "") + "}\n";
+}
+
+std::string page_of(const StateCommand &command, const std::vector<store::StoredState> &rows) {
+    if (rows.empty()) {
+        return {};
+    }
+    const store::ActorId &last = rows.back().actor;
+    std::string page = "after-path=" + escape_argument(last.path) + " after-key=" + escape_argument(last.key) + "\n";
+    for (const store::StoredState &row : rows) {
+        page += state_line(command, row.actor, row.state);
+    }
+    return page;
+}
+
+std::string page_of(const StateCommand &command, const std::vector<store::StoredMessage> &rows) {
+    if (rows.empty()) {
+        return {};
+    }
+    const store::MessageId &last = rows.back().row;
+    std::string page = "after-path=" + escape_argument(last.path) +
+                       " after-partition=" + std::to_string(last.partition) + " after-due=" + std::to_string(last.due) +
+                       " after-id=" + std::to_string(last.id) + "\n";
+    for (const store::StoredMessage &row : rows) {
+        page += stored_message_line(command, row.message);
+    }
+    return page;
+}
+
+Status no_such_state(const store::ActorId &actor) {
+    return {Code::NOT_FOUND, "the store has no state of " + excerpt(actor.path) +
+                                 (actor.key.empty() ? " without a key" : " with the key " + excerpt(actor.key)) +
+                                 "; `motet state list` shows the paths and keys"};
+}
+
+Result<std::string> count_of_parked(const StateCommand &command, int64_t count) {
+    if (count == 0 && command.id) {
+        return Status(Code::NOT_FOUND, "no parked message has the id " + std::to_string(*command.id) +
+                                           "; `motet state parked` shows the ids");
+    }
+    return command.json ? "{\"messages\":" + std::to_string(count) + "}" : std::to_string(count) + "\n";
+}
+
+}  // namespace
+
+Result<StateCommand> StateCommand::parse(std::string_view words, bool as_json) {
+    const std::string_view first = take_state_word(words);
+    const auto invalid = [first](const std::string &expected) {
+        return Status(Code::INVALID, "state " + excerpt(first) + ": expected " + expected);
+    };
+    const std::optional<int> position = find_choice(kStateVerbs, first);
+    if (!position) {
+        return invalid(describe_choices(kStateVerbs));
+    }
+    const auto &[needed, accepted] = kStateArguments[*position];
+    std::map<std::string_view, std::string> values;
+    while (!words.empty()) {
+        const std::string_view word = take_state_word(words), argument = word.substr(0, word.find('='));
+        const auto value = argument == word ? std::nullopt : unescape_argument(word.substr(argument.size() + 1));
+        if (!value || !find_choice(accepted, argument) ||
+            (!argument.ends_with("key") && value->find('\0') != value->npos)) {
+            return invalid("NAME=VALUE for " + describe_choices(accepted) + ", and not " + excerpt(word));
+        }
+        values[argument] = *value;
+    }
+    if (!needed.empty() && values[needed].empty()) {
+        return invalid("its " + std::string(needed));
+    }
+    StateCommand command;
+    command.verb = static_cast<Verb>(*position);
+    command.json = as_json;
+    command.with_values = command.verb == Verb::export_ || command.verb == Verb::show || values["values"] == "on";
+    command.path = values["path"];
+    command.key = values.contains("key") ? std::optional(values["key"]) : std::nullopt;
+    command.id = parse_integer(values["id"]);
+    command.name = values["file"] + values["system"];
+    const auto number = [&values](std::string_view argument) { return parse_integer(values[argument]).value_or(0); };
+    command.after = {values["after-path"], static_cast<int32_t>(number("after-partition")), number("after-due"),
+                     number("after-id")};
+    command.after_key = values["after-key"];
+    if (needed == "id" && !command.id && values["id"] != "all") {
+        return invalid("the id of a parked message or \"all\", and not " + excerpt(values["id"]));
+    }
+    if (Status valid = needed == "system" ? Config().set("system.name", command.name) : Status(); !valid.ok()) {
+        return Status(Code::INVALID, valid.message());
+    }
+    return command;
+}
+
+bool StateCommand::needs_local_user() const {
+    return with_values || (verb != Verb::list && verb != Verb::messages && verb != Verb::parked && verb != Verb::retry);
+}
+
+Status StateCommand::run(store::Store &store, Result<std::string> &outcome) const {
+    const store::ActorId actor{path, key.value_or("")};
+    const std::string done = json ? "{\"ok\":true}" : "";
+    const auto answer = [&outcome](auto result, const auto &describe) -> Status {
+        if (result.ok()) {
+            outcome = describe(result.value());
+        }
+        return std::move(result.status());
+    };
+    const auto page = [this](const auto &rows) { return page_of(*this, rows); };
+    switch (verb) {
+    case Verb::list:
+    case Verb::export_:
+        return answer(store.list_states({path, {after.path, after_key}}), page);
+    case Verb::messages:
+    case Verb::parked:
+        return answer(store.list_messages({path, key, verb == Verb::parked, after}), page);
+    case Verb::show:
+        return answer(store.load({&actor, 1}), [&](const auto &states) {
+            return states[0] ? Result<std::string>(state_line(*this, actor, *states[0])) : no_such_state(actor);
+        });
+    case Verb::delete_:
+        return answer(store.delete_state(actor),
+                      [&](bool found) { return found ? Result<std::string>(done) : no_such_state(actor); });
+    case Verb::retry:
+    case Verb::discard:
+        return answer(verb == Verb::retry ? store.retry_parked(id) : store.discard_parked(id),
+                      [this](int64_t count) { return count_of_parked(*this, count); });
+    case Verb::backup:
+    case Verb::create:
+        break;
+    }
+    outcome = done;
+    return verb == Verb::backup ? store.backup(name) : Status();
+}
+
+Result<std::string> StateCommand::run_at(const std::string &url, Nanos timeout) const {
+    Result<std::unique_ptr<store::Store>> made = store::make_store(url, timeout);
+    if (!made.ok()) {
+        return std::move(made.status());
+    }
+    store::Store &store = *made.value();
+    Result<std::string> outcome = store.open(verb == Verb::create ? name : "");
+    const Status status = outcome.ok() ? run(store, outcome) : std::move(outcome.status());
+    if (!status.ok()) {
+        return Status(status.code(),
+                      "the store " + store.name() + ": " + status.message() +
+                          (status.code() == Code::ADDRESS_IN_USE ? "; to reach a running node, use --socket" : ""));
+    }
+    return outcome;
+}
+
+}  // namespace motet

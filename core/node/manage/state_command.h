@@ -1,0 +1,41 @@
+// A StateCommand reads or changes the store of durable actors for an operator, in a node or without one.
+// motet/control.h lists the commands.
+// Knows: their words and their output. Must never know: actors, or the kind of the store.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "core/features/durable/store/store.h"
+
+namespace motet {
+
+struct StateCommand {
+    enum class Verb { list, export_, show, delete_, messages, parked, retry, discard, backup, create };
+
+    // words: what follows "state". Errors: INVALID.
+    static Result<StateCommand> parse(std::string_view words, bool as_json);
+
+    // Returns whether it shows a payload, destroys data or writes a file.
+    bool needs_local_user() const;
+
+    // Makes one request to an open store, and returns its error. outcome gets the text, or NOT_FOUND.
+    Status run(store::Store &store, Result<std::string> &outcome) const;
+
+    // Opens the store of a URL for this command. Errors: those of the store, and NOT_FOUND.
+    Result<std::string> run_at(const std::string &url, Nanos timeout) const;
+
+    Verb verb = Verb::list;
+    bool json = false;
+    bool with_values = false;
+    std::string path;
+    std::optional<std::string> key;
+    std::optional<int64_t> id;  // none: all
+    std::string name;           // of the file, or of the system
+    store::MessageId after;     // the end of the previous page; of states: its path, and after_key
+    std::string after_key;
+};
+
+}  // namespace motet

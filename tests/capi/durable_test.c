@@ -1,0 +1,358 @@
+/* Durable actors, with handlers in C and on a polled dispatcher. */
+#include "world.h"
+
+#include <math.h>
+
+#define TEXT(text) (const uint8_t *)(text), strlen(text)
+#define SECOND_NS 1000000000LL
+
+static void check_state(const motet_ref_t *actor, const char *text) {
+    motet_bytes_t *state = NULL;
+    CHECK_OK(motet_step_state(actor, &state));
+    CHECK_CODE((int64_t)strlen(text), motet_bytes_size(state));
+    CHECK(memcmp(motet_bytes_data(state), text, strlen(text)) == 0);
+    motet_bytes_free(state);
+}
+
+/* Frees the props. */
+static motet_ref_t *spawn_durable(const world_t *world, motet_props_t *props, const char *version) {
+    motet_ref_t *ref = NULL;
+    CHECK_OK(motet_props_set(props, "durable", "on"));
+    CHECK_OK(motet_props_set(props, "durable.version", version));
+    CHECK_OK(motet_system_spawn(world->system, props, "account", &ref));
+    motet_props_free(props);
+    return ref;
+}
+
+static void check_ask_fails(motet_future_t *future, int32_t code, const char *text) {
+    CHECK_ERROR(code, text, motet_future_wait(future));
+    motet_future_free(future);
+}
+
+/* ---- Handlers in C */
+
+typedef void (*script_fn)(const world_t *world, const motet_ref_t *self);
+static script_fn script;
+
+/* Runs the script for a Word. Passes a stored message to the probe, in its second attempt. */
+static int32_t scripted(motet_context_t *context, const motet_message_t *message, void *state) {
+    static int64_t failed_id;
+    const world_t *world = state;
+    const motet_ref_t *self = motet_context_self(context);
+    if (motet_message_type(message) == world->word) {
+        script(world, self);
+        motet_context_reply(context, world->word, NULL, 0);
+    } else if (motet_message_type(message) == world->other) {
+        motet_context_forward(context, motet_probe_ref(world->probe));
+        if (motet_step_attempt(self) == 1) {
+            failed_id = motet_step_message_id(self);
+            return MOTET_E_FAILED;
+        }
+        CHECK_CODE(2, motet_step_attempt(self));
+        CHECK(failed_id != 0 && motet_step_message_id(self) == failed_id);
+    }
+    return MOTET_OK;
+}
+
+static motet_ref_t *spawn_scripted(const world_t *world, const char *version) {
+    return spawn_durable(world, motet_props_new(scripted, (void *)world), version);
+}
+
+static void run(const world_t *world, const motet_ref_t *actor, script_fn handler) {
+    script = handler;
+    motet_future_t *future = ask_for(actor, world->word, NULL);
+    CHECK_OK(motet_future_wait(future));
+    motet_future_free(future);
+}
+
+/* Runs one step in a new actor, which loads the state. */
+static void run_in_new(const world_t *world, const char *version, script_fn handler) {
+    motet_ref_t *actor = spawn_scripted(world, version);
+    run(world, actor, handler);
+    CHECK_CODE(MOTET_OK, motet_ref_stop(actor));
+    CHECK_CODE(MOTET_OK, motet_testkit_advance(world->kit, 30 * SECOND_NS));
+    motet_ref_free(actor);
+}
+
+static void save_first(const world_t *world, const motet_ref_t *self) {
+    motet_bytes_t *state = NULL;
+    CHECK_CODE(0, motet_step_state_type(self));
+    CHECK_ERROR(MOTET_E_NOT_FOUND, "", motet_step_state(self, &state));
+    CHECK_CODE(0, motet_step_message_id(self));
+    CHECK_CODE(0, motet_step_attempt(self));
+    CHECK_OK(motet_step_save(self, world->word, TEXT("1")));
+    check_state(self, "1");
+}
+
+static void read_and_delete(const world_t *world, const motet_ref_t *self) {
+    CHECK_CODE(world->word, motet_step_state_type(self));
+    check_state(self, "1");
+    CHECK_OK(motet_step_delete_state(self));
+    CHECK_CODE(0, motet_step_state_type(self));
+}
+
+static void outliving(const world_t *world) {
+    CHECK_CODE(MOTET_OK, motet_testkit_store_faults(world->kit, 0.3));
+    for (int i = 0; i < 3; ++i) {
+        run_in_new(world, "0", save_first);
+        run_in_new(world, "0", read_and_delete);
+    }
+}
+
+static void state_outlives_its_actor(void) { in_kit(outliving, NULL); }
+
+static void find_unreadable(const world_t *world, const motet_ref_t *self) {
+    motet_bytes_t *state = NULL;
+    CHECK_CODE(MOTET_E_MISFIT, motet_step_state_type(self));
+    CHECK_ERROR(MOTET_E_MISFIT, "account", motet_step_state(self, &state));
+    CHECK_ERROR(MOTET_E_MISFIT, "account", motet_step_save(self, world->word, TEXT("2")));
+    CHECK_ERROR(MOTET_E_MISFIT, "account", motet_step_delete_state(self));
+}
+
+static void reject(const world_t *world, const motet_ref_t *self) {
+    CHECK_ERROR(MOTET_E_MISFIT, "test.Word", motet_step_save(self, world->other, TEXT("2")));
+    CHECK_ERROR(MOTET_E_MISFIT, "too odd", motet_step_reject_state(self, "too odd"));
+    find_unreadable(world, self);
+}
+
+static void unreadable(const world_t *world) {
+    run_in_new(world, "2", save_first);
+    run_in_new(world, "1", find_unreadable);
+    run_in_new(world, "2", reject);
+    run_in_new(world, "3", read_and_delete);
+}
+
+static void unreadable_state_is_not_overwritten(void) { in_kit(unreadable, NULL); }
+
+static void post_and_remind(const world_t *world, const motet_ref_t *self) {
+    CHECK_OK(motet_step_remind(self, "kept", "after 20s", world->other, TEXT("x")));
+    CHECK_OK(motet_step_remind(self, "kept", "after 30s", world->other, TEXT("3")));
+    CHECK_OK(motet_step_remind(self, "canceled", "every 1s", world->other, TEXT("y")));
+    CHECK_OK(motet_step_cancel_reminder(self, "canceled"));
+    CHECK_OK(motet_step_cancel_reminder(self, "unknown"));
+    CHECK_OK(motet_step_post(self, self, world->other, TEXT("1"), NULL, 0));
+    CHECK_OK(motet_step_post(self, self, world->other, TEXT("2"), NULL, 0));
+}
+
+static void stored_messages(const world_t *world) {
+    motet_ref_t *actor = spawn_scripted(world, "0");
+    run(world, actor, post_and_remind);
+    expect(world, world->other, "1");
+    expect(world, world->other, "2");
+    expect(world, world->other, "3");
+    CHECK_OK(motet_probe_expect_none(world->probe, PATIENCE_MS));
+    motet_ref_free(actor);
+}
+
+static void stored_messages_count_once_in_order(void) { in_kit(stored_messages, NULL); }
+
+static void do_all_and_abort(const world_t *world, const motet_ref_t *self) {
+    save_first(world, self);
+    post_and_remind(world, self);
+    CHECK_CODE(MOTET_OK, tell(motet_probe_ref(world->probe), world->word, "1"));
+    motet_step_abort(self, "given up");
+    tell(motet_probe_ref(world->probe), world->word, "2");
+}
+
+static void aborting(const world_t *world) {
+    motet_ref_t *actor = spawn_scripted(world, "0");
+    script = do_all_and_abort;
+    check_ask_fails(ask_for(actor, world->word, NULL), MOTET_E_FAILED, "given up");
+    CHECK_OK(motet_probe_expect_none(world->probe, PATIENCE_MS));
+    run(world, actor, save_first);
+    motet_ref_free(actor);
+}
+
+static void aborted_step_has_no_effect(void) { in_kit(aborting, NULL); }
+
+static void pass_bad_input(const world_t *world, const motet_ref_t *self) {
+    const motet_ref_t *probe = motet_probe_ref(world->probe);
+    const size_t too_large = (16 << 20) + 1;
+    uint8_t *large = calloc(too_large, 1);
+    char long_name[258] = {0};
+    motet_ref_t *target = NULL;
+    memset(long_name, 'n', 257);
+    CHECK_ERROR(MOTET_E_INVALID, "", motet_step_state(self, NULL));
+    CHECK_ERROR(MOTET_E_INVALID, "", motet_step_reject_state(self, NULL));
+    CHECK_ERROR(MOTET_E_INVALID, "", motet_step_save(self, -1, NULL, 0));
+    CHECK_ERROR(MOTET_E_INVALID, "", motet_step_save(self, INT32_MAX, NULL, 0));
+    CHECK_ERROR(MOTET_E_INVALID, "", motet_step_save(self, MOTET_TYPE_POISON_PILL, NULL, 0));
+    CHECK_ERROR(MOTET_E_INVALID, "", motet_step_save(self, world->word, NULL, 1));
+    CHECK_ERROR(MOTET_E_INVALID, "reference", motet_step_save(self, world->word, TEXT("\xc7\x07\x01/user/a")));
+    CHECK_ERROR(MOTET_E_TOO_LARGE, "", motet_step_save(self, world->word, large, too_large));
+    CHECK_ERROR(MOTET_E_INVALID, "", motet_step_post(self, NULL, world->other, NULL, 0, NULL, 0));
+    CHECK_ERROR(MOTET_E_INVALID, "", motet_step_post(self, self, world->other, NULL, 0, large, 3));
+    CHECK_ERROR(MOTET_E_NOT_FOUND, "probe", motet_step_post(self, probe, world->other, NULL, 0, NULL, 0));
+    CHECK_ERROR(MOTET_E_INVALID, "", motet_step_remind(self, NULL, "start", world->other, NULL, 0));
+    CHECK_ERROR(MOTET_E_INVALID, "", motet_step_remind(self, "", "start", world->other, NULL, 0));
+    CHECK_ERROR(MOTET_E_INVALID, "256", motet_step_remind(self, long_name, "start", world->other, NULL, 0));
+    CHECK_ERROR(MOTET_E_INVALID, "", motet_step_remind(self, "a", NULL, world->other, NULL, 0));
+    CHECK_ERROR(MOTET_E_BAD_VALUE, "soon", motet_step_remind(self, "a", "soon", world->other, NULL, 0));
+    CHECK_ERROR(MOTET_E_INVALID, "", motet_step_cancel_reminder(self, NULL));
+    CHECK_CODE(MOTET_E_INVALID, motet_step_tell(self, probe, NULL, -1, NULL, 0, NULL, 0));
+    CHECK_CODE(MOTET_E_INVALID, motet_step_publish(self, NULL, world->word, NULL, 1, NULL, 0));
+    CHECK_ERROR(MOTET_E_INVALID, "", motet_step_ask_target(self, NULL, &target));
+    CHECK_ERROR(MOTET_E_INVALID, "", motet_step_ask_target(self, probe, NULL));
+    free(large);
+}
+
+static void check_has_no_step(const world_t *world, const motet_ref_t *actor, int32_t code) {
+    CHECK_ERROR(code, "", motet_step_save(actor, world->word, NULL, 0));
+    CHECK_ERROR(code, "", motet_step_delete_state(actor));
+    CHECK_ERROR(code, "", motet_step_post(actor, actor, world->other, NULL, 0, NULL, 0));
+    CHECK_ERROR(code, "", motet_step_remind(actor, "a", "after 1s", world->other, NULL, 0));
+    CHECK_ERROR(code, "", motet_step_cancel_reminder(actor, "a"));
+    CHECK_CODE(0, motet_step_message_id(actor));
+    CHECK_CODE(0, motet_step_attempt(actor));
+    motet_step_abort(actor, "no effect");
+}
+
+static void bad_input(const world_t *world) {
+    const motet_ref_t *probe = motet_probe_ref(world->probe);
+    motet_ref_t *actor = spawn_scripted(world, "0");
+    run(world, actor, pass_bad_input);
+    check_has_no_step(world, actor, MOTET_E_INVALID_STATE);
+    check_has_no_step(world, probe, MOTET_E_INVALID_STATE);
+    check_has_no_step(world, NULL, MOTET_E_INVALID);
+    CHECK_CODE(MOTET_E_INVALID_STATE, motet_step_state_type(probe));
+    CHECK_CODE(MOTET_E_INVALID_STATE, motet_step_tell(probe, probe, NULL, world->word, NULL, 0, NULL, 0));
+    CHECK_CODE(MOTET_E_INVALID_STATE, motet_step_publish(probe, NULL, world->word, NULL, 0, NULL, 0));
+    CHECK_CODE(MOTET_E_INVALID, motet_testkit_store_faults(world->kit, 1.5));
+    CHECK_CODE(MOTET_E_INVALID, motet_testkit_store_faults(world->kit, (double)NAN));
+    CHECK_CODE(MOTET_E_INVALID, motet_testkit_store_away(NULL, 1));
+    run(world, actor, save_first);
+    CHECK_OK(motet_probe_expect_none(world->probe, PATIENCE_MS));
+    motet_ref_free(actor);
+}
+
+static void bad_input_changes_nothing(void) { in_kit(bad_input, NULL); }
+
+/* ---- A polled dispatcher */
+
+typedef struct runner {
+    const world_t *world;
+    motet_dispatcher_t *dispatcher;
+    motet_batch_t *batch;
+    motet_ref_t *actor;
+} runner_t;
+
+/* Expects a turn with one delivery of this type. */
+static void take(const runner_t *runner, motet_type_t type) {
+    for (int i = 0; motet_dispatcher_poll(runner->dispatcher, runner->batch, 100, 0) == 0; ++i) {
+        CHECK(i < 600);
+        CHECK_CODE(MOTET_OK, motet_testkit_advance(runner->world->kit, SECOND_NS / 10));
+    }
+    const motet_delivery_t *delivery = (const void *)motet_batch_records(runner->batch);
+    CHECK_CODE(1, motet_batch_count(runner->batch));
+    CHECK_CODE(type, delivery->type);
+    CHECK((delivery->flags & MOTET_DELIVERY_IS_DURABLE) != 0);
+}
+
+static void complete(const runner_t *runner, int64_t handled, int32_t code) {
+    CHECK_CODE(MOTET_OK, motet_dispatcher_complete(runner->dispatcher, 1, handled, code, NULL));
+}
+
+/* Returns in the step of the PreStart. */
+static runner_t start_runner(const world_t *world) {
+    runner_t runner = {world, NULL, motet_batch_new(), NULL};
+    CHECK_OK(motet_dispatcher_new(world->system, &runner.dispatcher));
+    runner.actor = spawn_durable(world, motet_props_new_polled(runner.dispatcher, 1), "0");
+    take(&runner, MOTET_TYPE_PRE_START);
+    return runner;
+}
+
+static void end_runner(const runner_t *runner) {
+    motet_ref_free(runner->actor);
+    motet_batch_free(runner->batch);
+    motet_dispatcher_free(runner->dispatcher);
+}
+
+static void holding(const world_t *world) {
+    const motet_ref_t *probe = motet_probe_ref(world->probe);
+    const runner_t runner = start_runner(world);
+    CHECK_OK(motet_system_subscribe(world->system, probe, "test.Other"));
+    CHECK_CODE(MOTET_OK, motet_testkit_store_away(world->kit, 1));
+    save_first(world, runner.actor);
+    CHECK_CODE(MOTET_OK, motet_step_tell(runner.actor, probe, NULL, world->word, TEXT("1"), NULL, 0));
+    CHECK_CODE(MOTET_OK, motet_step_tell(runner.actor, NULL, runner.actor, world->word, TEXT("x"), NULL, 0));
+    CHECK_CODE(MOTET_OK, motet_step_publish(runner.actor, NULL, world->other, TEXT("2"), NULL, 0));
+    complete(&runner, 1, MOTET_OK);
+    CHECK_CODE(MOTET_OK, motet_step_tell(runner.actor, probe, NULL, world->word, TEXT("3"), NULL, 0));
+
+    CHECK_CODE(MOTET_OK, tell(runner.actor, world->word, NULL));
+    CHECK_CODE(MOTET_OK, tell(runner.actor, world->word, NULL));
+    take(&runner, world->word);
+    motet_ref_t *target = NULL;
+    CHECK_OK(motet_step_ask_target(runner.actor, probe, &target));
+    motet_future_t *future = ask_for(target, world->word, "4");
+    motet_ref_free(target);
+    CHECK_OK(motet_probe_expect_none(world->probe, 1000));
+
+    CHECK_CODE(MOTET_OK, motet_testkit_store_away(world->kit, 0));
+    expect(world, world->word, "1");
+    expect(world, world->other, "2");
+    expect(world, world->word, "3");
+    expect(world, world->word, "4");
+    answer(world, world->word, "5");
+    CHECK_OK(motet_future_wait(future));
+    motet_future_free(future);
+    complete(&runner, 1, MOTET_OK);
+    end_runner(&runner);
+}
+
+static void polled_messages_wait_for_the_store(void) { in_kit(holding, NULL); }
+
+/* Takes the post, and finds nothing of earlier attempts. */
+static void begin_attempt(const runner_t *runner, int32_t attempt) {
+    const world_t *world = runner->world;
+    take(runner, world->other);
+    CHECK_CODE(attempt, motet_step_attempt(runner->actor));
+    CHECK_CODE(0, motet_step_state_type(runner->actor));
+    CHECK_OK(motet_step_save(runner->actor, world->word, TEXT("1")));
+    CHECK_CODE(MOTET_OK,
+               motet_step_tell(runner->actor, motet_probe_ref(world->probe), NULL, world->word, TEXT("1"), NULL, 0));
+}
+
+static void completing(const world_t *world) {
+    const runner_t runner = start_runner(world);
+    CHECK_OK(motet_step_post(runner.actor, runner.actor, world->other, NULL, 0, NULL, 0));
+    complete(&runner, 1, MOTET_OK);
+    begin_attempt(&runner, 1);
+    complete(&runner, 0, MOTET_OK); /* a delivery that goes back has not failed */
+    begin_attempt(&runner, 1);
+    motet_step_abort(runner.actor, "given up");
+    complete(&runner, 1, MOTET_OK);
+    begin_attempt(&runner, 2);
+    CHECK_CODE(MOTET_OK, motet_dispatcher_unhandled(runner.dispatcher, 1, 0, NULL));
+    complete(&runner, 1, MOTET_OK);
+    begin_attempt(&runner, 3);
+    complete(&runner, 0, MOTET_E_FAILED);
+    take(&runner, MOTET_TYPE_PRE_RESTART);
+    CHECK_ERROR(MOTET_E_INVALID_STATE, "", motet_step_save(runner.actor, world->word, NULL, 0));
+    complete(&runner, 1, MOTET_OK);
+    take(&runner, MOTET_TYPE_POST_RESTART);
+    complete(&runner, 1, MOTET_OK);
+    begin_attempt(&runner, 4);
+    CHECK_CODE(MOTET_E_INVALID_STATE,
+               motet_dispatcher_stash(runner.dispatcher, 1, NULL, world->other, NULL, 0, NULL, 0));
+    CHECK_CODE(1, motet_batch_complete(runner.batch));
+    expect(world, world->word, "1");
+    CHECK_OK(motet_probe_expect_none(world->probe, PATIENCE_MS));
+    CHECK_CODE(0, motet_dispatcher_poll(runner.dispatcher, runner.batch, 100, 0));
+    end_runner(&runner);
+}
+
+static void only_a_handled_delivery_is_stored(void) { in_kit(completing, NULL); }
+
+int main(int argc, char **argv) {
+    static const test_t tests[] = {
+        TEST(state_outlives_its_actor),
+        TEST(unreadable_state_is_not_overwritten),
+        TEST(stored_messages_count_once_in_order),
+        TEST(aborted_step_has_no_effect),
+        TEST(bad_input_changes_nothing),
+        TEST(polled_messages_wait_for_the_store),
+        TEST(only_a_handled_delivery_is_stored),
+    };
+    return run_tests(tests, sizeof tests / sizeof tests[0], argc, argv);
+}

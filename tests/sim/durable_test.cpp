@@ -1,0 +1,592 @@
+// Durable actors on simulated nodes, whose store and network fail.
+#include <gtest/gtest.h>
+
+#include <msgpack.hpp>
+
+#include "core/features/durable/durable_actor.h"
+#include "core/features/durable/durables.h"
+#include "core/features/durable/store/memory_store.h"
+#include "core/features/durable/stored_message.h"
+#include "core/local/actor/context.h"
+#include "core/local/actor/future.h"
+#include "core/local/message/body.h"
+#include "core/local/message/fields.h"
+#include "core/node/modules.h"
+#include "tests/sim/troubled_cluster.h"
+
+namespace motet::durable_test {
+
+using durable::DurableActor;
+
+TypeId note_type() { return TypeTable::of_process().intern("test.DurableNote").value(); }
+
+// All messages and states of these tests.
+struct Note {
+    static constexpr std::string_view names[] = {"key", "text"};
+    std::string key;
+    std::string text;
+
+    ByteVector bytes() const { return encode_body<Note>(key, text); }
+    static Note read(Bytes bytes) {
+        const auto fields = find_fields(bytes, names).value();
+        return {std::string(fields[0].bytes), std::string(fields[1].bytes)};
+    }
+};
+
+struct PostKeys {
+    static constexpr std::string_view names[] = {"id", "type", "payload"};
+};
+
+// What a handler can do.
+struct Turn {
+    Context &context;
+    DurableActor &actor;
+    std::string text;  // of its message; "start" for PreStart
+
+    Ref ref(const char *path) { return context.system().resolve(path).value(); }
+    std::string state() {
+        const auto state = actor.state().value();
+        return state ? Note::read(durable::view_of(state->data)).text : "";
+    }
+    void append(const std::string &more) {
+        EXPECT_TRUE(actor.save(note_type(), Note{"", state() + more}.bytes()).ok());
+    }
+    void post(const Note &note) { EXPECT_TRUE(actor.post(*ref("/user/notes"), note_type(), note.bytes(), {}).ok()); }
+    void send(const ActorRef *to, const Note &note) {
+        EXPECT_EQ(actor.send(to, Envelope::make(note_type(), note.bytes(), nullptr, {})), Code::OK);
+    }
+    void remind(const char *name, const char *schedule) {
+        EXPECT_TRUE(actor.remind(name, schedule, note_type(), Note{"", name}.bytes()).ok());
+    }
+};
+
+using Receive = std::function<Code(Context &, const Envelope &)>;
+
+Ptr<Cell> spawn(System &system, const char *name, const Properties &properties, const Receive &receive) {
+    struct Actor final : Behavior {
+        explicit Actor(Receive with) : handler(std::move(with)) {}
+        Code receive(Context &context, const Envelope &envelope) override { return handler(context, envelope); }
+        const Receive handler;
+    };
+    auto props = make_counted<Props>();
+    if (receive) {
+        props->make_behavior = [receive](Context &) { return std::unique_ptr<Behavior>(new Actor(receive)); };
+    }
+    for (const auto &[key, value] : properties) {
+        EXPECT_TRUE(set_property(*props, key, value).ok()) << key;
+    }
+    return system.spawn(*system.user_guardian(), Ptr<const Props>(props), name).value();
+}
+
+// Entities that append each text to their state, unless `script` has handled it. They reply with the state.
+class Notes final : public TroubledCluster {
+  public:
+    using Script = std::function<std::optional<Code>(Turn &)>;
+
+    Notes(uint64_t seed, uint8_t count, Script its_script = {}, Properties more = {})
+        : TroubledCluster(seed, count), script(std::move(its_script)), properties(std::move(more)) {
+        properties.insert(
+            {{"durable", "on"}, {"partitions", "5"}, {"partitions.key", "key"}, {"partitions.entities", "on"}});
+        start_all();
+    }
+    ~Notes() override { end_all(); }
+
+    System &system(uint8_t node = 1) { return nodes[node]->system(); }
+    store::MemoryDatabase &store() { return *simulation.database; }
+
+    Ptr<Future> ask(const Note &note, const char *path = "/user/notes", uint8_t node = 1) {
+        return Future::ask(*system(node).resolve(path).value(), note_type(), note.bytes(), kTimeout, {}).value();
+    }
+    Result<Ptr<Future>> post(const Note &note, const std::string &id, const char *path = "/user/notes",
+                             uint8_t node = 1) {
+        const ByteVector body = encode_body<PostKeys>(id, std::string("test.DurableNote"), Bytes(note.bytes()));
+        return Future::ask(*system(node).resolve(path).value(), types::post, body, kTimeout, {});
+    }
+    static std::string reply(const Ptr<Future> &future) {
+        const Status status = future->wait();
+        return status.ok() ? Note::read(future->reply()->payload()).text : code_name(status.code());
+    }
+    std::string add(const std::string &key, const std::string &text) { return reply(ask({key, text})); }
+    std::string get(const std::string &key) { return add(key, ""); }
+
+    void restart_all(Nanos pause = 0) {
+        end_all();
+        run_for(pause);
+        start_all();
+    }
+
+    Code receive(Context &context, const Envelope &envelope) {
+        const bool starts = envelope.type() == types::pre_start;
+        restarts += envelope.type() == types::post_restart ? 1 : 0;
+        if (!starts && envelope.type() != note_type()) {
+            return Code::UNHANDLED;
+        }
+        Turn turn{context, *DurableActor::of(&context.self()), starts ? "start" : Note::read(envelope.payload()).text};
+        const std::optional<Code> code = script ? script(turn) : std::nullopt;
+        if (!code && !starts && !turn.text.empty()) {
+            turn.append(turn.text);
+        }
+        if (envelope.sender() && turn.actor.state().ok()) {
+            turn.send(envelope.sender(), {"", turn.state()});
+        }
+        return code.value_or(Code::OK);
+    }
+
+    Script script;
+    Properties properties;
+    std::function<void(uint8_t, System &)> more_actors;
+    int restarts = 0;
+
+  private:
+    static constexpr Nanos kTimeout = 60 * kSecond;
+
+    void furnish(uint8_t number, System &system) override {
+        spawn(system, "notes", properties, std::bind_front(&Notes::receive, this));
+        if (more_actors) {
+            more_actors(number, system);
+        }
+    }
+};
+
+// Returns a script that handles one text.
+Notes::Script on(std::string text, std::function<void(Turn &)> handle, Code code = Code::OK) {
+    return [=](Turn &turn) { return turn.text == text ? handle(turn), std::optional(code) : std::nullopt; };
+}
+
+TEST(Durable, RepliesWaitForTheStore) {
+    Notes notes(1, 1);
+    EXPECT_EQ(notes.add("a", "1"), "1");
+    notes.store().set_away(true);
+    EXPECT_EQ(notes.get("a"), "1");
+    const Ptr<Future> write = notes.ask({"a", "2"});
+    const Ptr<Future> read = notes.ask({"a", ""});
+    notes.run_for(20 * kSecond);
+    EXPECT_FALSE(write->done() || read->done());
+    notes.store().set_away(false);
+    EXPECT_EQ(Notes::reply(read), "12");
+    notes.restart_all();
+    EXPECT_EQ(notes.get("a"), "12");
+}
+
+TEST(Durable, ActorPausesWhileTheStoreIsAway) {
+    int handled = 0;
+    Notes notes(1, 1, on("x", [&](Turn &turn) { ++handled, turn.append("x"); }));
+    EXPECT_EQ(notes.get("a"), "");
+    notes.store().set_away(true);
+    for (int i = 0; i < 500; ++i) {
+        (void)notes.ask({"a", "x"});
+    }
+    notes.run_for(5 * kSecond);
+    EXPECT_EQ(handled, 64);
+    notes.store().set_away(false);
+    EXPECT_EQ(notes.get("a").size(), 500u);
+}
+
+TEST(Durable, LostAnswersAreSettledWithoutARestart) {
+    Notes notes(1, 1);
+    EXPECT_EQ(notes.get("a"), "");
+    notes.store().set_faults(0.3);
+    for (size_t i = 1; i <= 300; ++i) {
+        ASSERT_EQ(notes.add("a", "x").size(), i);
+    }
+    EXPECT_EQ(notes.restarts, 0);
+    EXPECT_GT(durable::Durables::of(notes.system()).report().errors, 30u);
+}
+
+TEST(Durable, FailedStepHasNoEffect) {
+    const auto all = [](Turn &turn) {
+        turn.append("lost");
+        turn.post({"b", "lost"});
+        turn.send(turn.ref("/user/notes").get(), {"b", "lost"});
+        turn.remind("lost", "after 1s");
+    };
+    for (const char *directive : {"restart", "resume"}) {
+        Notes notes(1, 1, on("fail", all, Code::FAILED), {{"supervision.directive", directive}});
+        const Ptr<Future> asks[] = {notes.ask({"a", "1"}), notes.ask({"a", "fail"}), notes.ask({"a", "2"})};
+        EXPECT_EQ(Notes::reply(asks[1]), "FAILED");
+        EXPECT_TRUE(asks[0]->done());
+        notes.run_for(5 * kSecond);
+        EXPECT_EQ(notes.get("a") + notes.get("b"), "12");
+    }
+}
+
+TEST(Durable, AskWaitsOnlyForEarlierSteps) {
+    int asked = 0;
+    Notes notes(1, 1, on("ask", [](Turn &turn) {
+                    turn.append("x");
+                    (void)Future::ask(*turn.actor.ask_target(*turn.ref("/user/other")), note_type(), {}, 60 * kSecond,
+                                      {});
+                }));
+    spawn(notes.system(), "other", {}, [&](Context &, const Envelope &message) {
+        asked += message.type() == note_type() ? 1 : 0;
+        return Code::OK;
+    });
+    EXPECT_EQ(notes.get("a"), "");
+    notes.store().set_away(true);
+    (void)notes.ask({"a", "ask"});
+    (void)notes.ask({"a", "ask"});
+    notes.run_for(kSecond);
+    EXPECT_EQ(asked, 1);
+    notes.store().set_away(false);
+    notes.run_for(5 * kSecond);
+    EXPECT_EQ(asked, 2);
+}
+
+TEST(Durable, LostClaimReportsWhatIsKnown) {
+    Notes notes(1, 1, {}, {{"partitions", "1"}});
+    EXPECT_EQ(notes.add("a", "1"), "1");
+    notes.store().revoke("/user/notes", 0);
+    EXPECT_EQ(notes.add("a", "2"), "NOT_STORED");
+    EXPECT_EQ(notes.get("a"), "1");
+    notes.store().set_away(true);
+    const Ptr<Future> unanswered = notes.ask({"a", "3"});
+    notes.run_for(kSecond);
+    notes.store().revoke("/user/notes", 0);
+    notes.store().set_away(false);
+    EXPECT_EQ(Notes::reply(unanswered), "OUTCOME_UNKNOWN");
+    EXPECT_EQ(notes.add("a", "4"), "14");
+}
+
+TEST(Durable, RestoredStoreIsLoadedAgain) {
+    Notes notes(1, 1);
+    EXPECT_EQ(notes.add("a", "1"), "1");
+    const auto backup = notes.store().snapshot();
+    EXPECT_EQ(notes.add("a", "2"), "12");
+    notes.store().restore(backup);
+    notes.run_for(2 * kSecond);
+    EXPECT_EQ(notes.get("a"), "1");
+}
+
+TEST(Durable, SecondPlainActorEndsTheFirst) {
+    Notes notes(1, 2);
+    const Receive receive = std::bind_front(&Notes::receive, &notes);
+    const Ptr<Cell> first = spawn(notes.system(1), "plain", {{"durable", "on"}}, receive);
+    EXPECT_EQ(Notes::reply(notes.ask({"", "1"}, "/user/plain", 1)), "1");
+    spawn(notes.system(2), "plain", {{"durable", "on"}}, receive);
+    notes.run_for(5 * kSecond);
+    EXPECT_TRUE(first->stopped());
+    EXPECT_EQ(Notes::reply(notes.ask({"", "2"}, "/user/plain", 2)), "12");
+}
+
+TEST(Durable, CloseStoresTheWaitingMessages) {
+    Notes notes(1, 1);
+    const Receive receive = std::bind_front(&Notes::receive, &notes);
+    notes.more_actors = [&](uint8_t, System &system) { spawn(system, "plain", {{"durable", "on"}}, receive); };
+    notes.restart_all();
+    notes.store().set_away(true);
+    for (int i = 0; i < 300; ++i) {
+        (void)notes.system().resolve("/user/plain").value()->tell(note_type(), Note{"", "x"}.bytes(), nullptr, {});
+    }
+    notes.simulation.scheduler.after(2 * kSecond, [&] { notes.store().set_away(false); });
+    EXPECT_TRUE(notes.nodes[1]->close(60 * kSecond).ok());
+    notes.restart_all();
+    EXPECT_EQ(Notes::reply(notes.ask({"", ""}, "/user/plain")).size(), 300u);
+}
+
+TEST(Durable, CloseNamesUnconfirmedSteps) {
+    Notes notes(1, 1);
+    EXPECT_EQ(notes.get("a"), "");
+    notes.store().set_away(true);
+    const Ptr<Future> write = notes.ask({"a", "1"});
+    EXPECT_EQ(notes.nodes[1]->close(5 * kSecond).code(), Code::OUTCOME_UNKNOWN);
+    EXPECT_TRUE(write->done() && !write->status().ok());
+}
+
+TEST(Durable, LostLateReplyIsNotSafeToRepeat) {
+    Notes notes(1, 1);
+    Ref first;
+    spawn(notes.system(), "plain", {{"durable", "on"}}, [&](Context &context, const Envelope &message) {
+        if (message.type() == note_type()) {
+            Turn turn{context, *DurableActor::of(&context.self()), ""};
+            turn.append("x");
+            if (const Ref earlier = std::exchange(first, hold(message.sender()))) {
+                turn.send(earlier.get(), {});
+            }
+        }
+        return Code::OK;
+    });
+    const Ptr<Future> stored = notes.ask({}, "/user/plain");
+    notes.run_for(kSecond / 10);
+    notes.store().revoke("/user/plain", 0);
+    EXPECT_EQ(Notes::reply(notes.ask({}, "/user/plain")), "NOT_STORED");
+    EXPECT_EQ(Notes::reply(stored), "OUTCOME_UNKNOWN");
+}
+
+TEST(Durable, NewerStateIsNeverOverwritten) {
+    Notes notes(1, 1, {}, {{"durable.version", "2"}});
+    EXPECT_EQ(notes.add("a", "1"), "1");
+    notes.properties["durable.version"] = "1";
+    notes.script = [](Turn &turn) { return turn.text == "start" ? Code::OK : turn.actor.save(note_type(), {}).code(); };
+    notes.restart_all();
+    EXPECT_EQ(notes.add("a", "2"), "MISFIT");
+    notes.properties["durable.version"] = "2";
+    notes.script = nullptr;
+    notes.restart_all();
+    EXPECT_EQ(notes.get("a"), "1");
+}
+
+TEST(Durable, MissedRemindersComeOnce) {
+    Notes notes(1, 1, [](Turn &turn) {
+        if (turn.text == "start") {  // this must not postpone it
+            turn.remind("r", "every 100s");
+        } else if (turn.text == "+") {
+            turn.remind("o", "after 200s");
+        }
+        return std::nullopt;
+    });
+    EXPECT_EQ(notes.add("a", "+"), "+");
+    notes.restart_all(7 * 24 * 3600 * kSecond);
+    EXPECT_EQ(notes.get("a"), "+ro");
+    notes.run_for(200 * kSecond);
+    EXPECT_EQ(notes.get("a"), "+rorr");
+}
+
+TEST(Durable, CanceledReminderDoesNotComeThoughDue) {
+    Notes notes(1, 1, [](Turn &turn) {
+        if (turn.text == "+") {
+            turn.remind("1", "at 1000");
+            turn.remind("2", "at 2000");
+        } else if (turn.text == "1") {
+            EXPECT_TRUE(turn.actor.cancel_reminder("2").ok());
+        }
+        return std::nullopt;
+    });
+    EXPECT_EQ(notes.add("a", "+"), "+");
+    notes.run_for(5 * kSecond);
+    EXPECT_EQ(notes.get("a"), "+1");
+}
+
+TEST(Durable, RememberedEntitiesStartWithAnotherCount) {
+    constexpr size_t kEntities = 400 * MOTET_SIM_SEEDS;
+    std::multiset<std::string> started;
+    Notes notes(1, 2, [&](Turn &turn) {
+        if (turn.text == "+") {
+            turn.remind("again", "start");
+        } else if (turn.text == "again") {
+            started.insert(turn.actor.id.key + turn.state());
+        }
+        return std::nullopt;
+    });
+    std::multiset<std::string> all;
+    for (size_t i = 0; i < kEntities; ++i) {
+        (void)notes.ask({std::to_string(i), "+"});
+        all.insert(std::to_string(i) + "+");
+    }
+    notes.run_for(5 * kSecond);
+    EXPECT_TRUE(started.empty());
+    notes.properties["partitions"] = "8";
+    notes.restart_all();
+    EXPECT_TRUE(std::ranges::includes(started, all));
+}
+
+TEST(Durable, FailingPostIsParkedAndTheNextGoesOn) {
+    std::vector<int> attempts;
+    Notes notes(1, 1,
+                on(
+                    "bad", [&](Turn &turn) { attempts.push_back(turn.actor.stored_message().attempt); }, Code::FAILED),
+                {{"durable.attempts", "5"}});
+    for (const char *text : {"1", "bad", "2"}) {
+        EXPECT_TRUE(notes.post({"a", text}, "").value()->wait().ok());
+    }
+    notes.run_for(kSecond);
+    EXPECT_EQ(notes.get("a"), "1");
+    notes.run_for(10 * kSecond);
+    EXPECT_EQ(notes.get("a"), "12");
+    EXPECT_EQ(attempts, (std::vector{1, 2, 3, 4, 5}));
+    EXPECT_EQ(notes.system().dead_letters().counts()[Code::UNHANDLED], 1u);
+}
+
+TEST(Durable, PostToAnActorThatCannotStartIsParked) {
+    int starts = 0;
+    const auto script = [&](Turn &turn) -> std::optional<Code> {
+        if (turn.text == "+") {
+            turn.post({"broken", "x"});
+        }
+        return turn.actor.id.key == "broken" ? ++starts, Code::FAILED : Code::OK;
+    };
+    Notes notes(1, 1, script, {{"durable.attempts", "3"}});
+    (void)notes.add("a", "+");
+    notes.run_for(20 * kSecond);
+    EXPECT_EQ(starts, 3);
+    EXPECT_EQ(notes.system().dead_letters().counts()[Code::UNHANDLED], 1u);
+}
+
+TEST(Durable, FailingReminderGoesOnAtItsNextTime) {
+    Notes notes(1, 1, on("+", [](Turn &turn) { turn.remind("r", "every 10s"); }), {{"durable.attempts", "2"}});
+    (void)notes.add("a", "+");
+    notes.script = on(
+        "r", [](Turn &) {}, Code::FAILED);
+    notes.run_for(15 * kSecond);
+    EXPECT_EQ(notes.system().dead_letters().counts()[Code::UNHANDLED], 1u);
+    notes.script = nullptr;
+    notes.run_for(10 * kSecond);
+    EXPECT_EQ(notes.get("a"), "r");
+}
+
+TEST(Durable, PostWakesItsNodeAtOnce) {
+    Notes notes(1, 3, on("next", [](Turn &turn) {
+                    const int number = std::stoi(turn.actor.id.key);
+                    turn.post({std::to_string(number + 1), number < 29 ? "next" : "end"});
+                }));
+    (void)notes.add("0", "next");
+    notes.run_for(2 * kSecond);
+    EXPECT_EQ(notes.get("30"), "end");
+}
+
+TEST(Durable, DamagedPostsAndWakesDoNoHarm) {
+    Notes notes(1, 1);
+    spawn(notes.system(), "plain", {{"durable", "on"}}, [](Context &, const Envelope &) { return Code::OK; });
+    const auto damaged = [&](ByteVector bytes) {
+        bytes[notes.random.below(bytes.size())] = static_cast<uint8_t>(notes.random.next());
+        bytes.resize(notes.random.below(4) == 0 ? notes.random.below(bytes.size()) : bytes.size());
+        return bytes;
+    };
+    const ByteVector post = encode_body<PostKeys>("id", "test.DurableNote", Bytes(Note{"a", "x"}.bytes()));
+    const ByteVector wake = encode_value([&](BodyPacker &packer) {
+        pack_value(packer.pack_map(2).pack("path").pack("/user/notes").pack("partitions"), Bytes(post));
+    });
+    std::set<Code> outcomes;
+    for (int i = 0; i < 2000; ++i) {
+        (void)notes.system().resolve("/system/store").value()->tell(types::durable_wake, damaged(wake), nullptr, {});
+        const Ref plain = notes.system().resolve("/user/plain").value();
+        outcomes.insert(Future::ask(*plain, types::post, damaged(post), kSecond, {}).value()->wait().code());
+    }
+    EXPECT_EQ(outcomes, (std::set{Code::OK, Code::INVALID, Code::MALFORMED}));
+    const ByteVector pill = encode_body<PostKeys>("", "motet.PoisonPill", Bytes(Note{"a", ""}.bytes()));
+    const Ref entities = notes.system().resolve("/user/notes").value();
+    EXPECT_EQ(Future::ask(*entities, types::post, pill, kSecond, {}).value()->wait().code(), Code::INVALID);
+    EXPECT_EQ(notes.add("a", "1"), "1");
+}
+
+// Senders outside repeat each post until it is confirmed. Its receiver posts its next number to another entity.
+// Returns whether each entity has got all numbers once and in order.
+bool survives_troubles(uint64_t seed, bool is_fenced) {
+    constexpr int kSenders = 8;
+    const auto pay = [](Turn &turn) {
+        turn.append("x");
+        turn.post({"to" + turn.actor.id.key, std::to_string(turn.state().size()) + " "});
+    };
+    std::vector<Ptr<Future>> open(kSenders);
+    std::vector<int> sent(kSenders);
+    bool sends = true;
+    Notes notes(seed, 3, on("pay", pay), {{"partitions.passivate-after", seed % 2 == 0 ? "200ms" : "0s"}});
+    notes.store().set_fenced(is_fenced);
+    notes.store().set_faults(0.1);
+    std::function<void()> send = [&] {
+        for (size_t i = 0; i < kSenders; ++i) {
+            const uint8_t node = notes.any();
+            const bool is_confirmed = !open[i] || (open[i]->done() && open[i]->status().ok());
+            if (notes.nodes[node]->closed() || (is_confirmed ? !sends : !open[i]->done())) {
+                continue;
+            }
+            const int number = sent[i] + (is_confirmed ? 1 : 0);
+            if (auto made = notes.post({std::to_string(i), "pay"}, std::to_string(number), "/user/notes", node);
+                made.ok()) {
+                open[i] = made.value();
+                sent[i] = number;
+            }
+        }
+        notes.simulation.scheduler.after(notes.some(kSecond), send);
+    };
+    send();
+    for (int i = 0; i < 6; ++i) {
+        notes.trouble();
+        notes.store().revoke("/user/notes", i % 5);
+    }
+    sends = false;
+    notes.store().set_faults(0);
+    notes.calm_down();
+    bool is_right = true;
+    for (size_t i = 0; i < kSenders; ++i) {
+        std::string expected;
+        for (int number = 1; number <= sent[i]; ++number) {
+            expected += std::to_string(number) + " ";
+        }
+        is_right = is_right && sent[i] > 1 && notes.get("to" + std::to_string(i)) == expected;
+    }
+    return is_right;
+}
+
+TEST(Durable, PostsCountOnceAndInOrder) {
+    for (uint64_t seed = 1; seed <= MOTET_SIM_SEEDS; ++seed) {
+        EXPECT_TRUE(survives_troubles(seed, true)) << "seed " << seed;
+    }
+}
+
+TEST(Durable, PostsAreDoubledWithoutTheFence) { EXPECT_FALSE(survives_troubles(1, false)); }
+
+// Three nodes with a work queue. Its workers keep their jobs until the test finishes them.
+class WorkQueueTest : public testing::Test {
+  protected:
+    WorkQueueTest() {
+        notes.more_actors = [](uint8_t, System &system) {
+            spawn(system, "jobs",
+                  {{"singleton", "on"}, {"work-queue", "workers"}, {"work-queue.results", "/user/notes"}}, {});
+        };
+        notes.restart_all();
+    }
+
+    void add_worker(uint8_t node) {
+        const std::string path =
+            spawn(notes.system(node), "worker", {}, [this, node](Context &, const Envelope &job) {
+                if (job.type() == note_type()) {
+                    EXPECT_TRUE(!jobs.contains(node) || jobs[node].first->call()->status() != Code::OK);
+                    jobs[node] = {hold(job.sender()), Note::read(job.payload())};
+                    begun += jobs[node].second.text;
+                }
+                return Code::OK;
+            })->full_path();
+        const ByteVector body = encode_value([&](BodyPacker &packer) {
+            packer.pack_map(1).pack("subscriber").pack_ext(path.size(), kRefExtension);
+            packer.pack_ext_body(path.data(), static_cast<uint32_t>(path.size()));
+        });
+        (void)notes.system(node).resolve("/services/workers").value()->tell(types::subscribe, body, nullptr, {});
+        notes.run_for(5 * kSecond);
+    }
+
+    void finish(uint8_t node) {
+        const auto [asker, note] = jobs.at(node);
+        jobs.erase(node);
+        (void)asker->tell(note_type(), note.bytes(), nullptr, {});
+        notes.run_for(100 * kMillisecond);
+    }
+
+    void submit(const char *text) {
+        EXPECT_TRUE(notes.post({"results", text}, text, "/user/jobs").value()->wait().ok());
+    }
+
+    Notes notes{1, 3};
+    std::map<uint8_t, std::pair<Ref, Note>> jobs;
+    std::string begun;
+};
+
+TEST_F(WorkQueueTest, FreeWorkerGetsTheNextJob) {
+    for (const char *job : {"a", "b", "b", "c", "d"}) {
+        submit(job);
+    }
+    add_worker(2);
+    add_worker(3);
+    for (int i = 0; i < 3; ++i) {
+        finish(3);
+    }
+    notes.run_for(600 * kSecond);
+    finish(2);
+    EXPECT_EQ(begun, "abcd");
+    EXPECT_EQ(notes.get("results"), "bcda");
+}
+
+TEST_F(WorkQueueTest, JobOutlivesItsWorkerAndItsQueue) {
+    submit("a");
+    add_worker(2);
+    add_worker(3);
+    notes.restart(2);
+    notes.run_for(60 * kSecond);
+    EXPECT_EQ(begun, "aa");
+    notes.restart(1);
+    notes.run_for(60 * kSecond);
+    EXPECT_EQ(begun, "aaa");
+    finish(3);
+    EXPECT_EQ(notes.get("results"), "a");
+}
+
+}  // namespace motet::durable_test
