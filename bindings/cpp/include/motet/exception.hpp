@@ -36,12 +36,13 @@ inline std::string current_exception_text() {
     }
 }
 
-// The code of the present exception as a failure. A motet::Error keeps its code.
+// The code of the present exception as a failure. A motet::Error keeps its code, unless the actor would not fail with
+// it.
 inline std::int32_t current_exception_code() noexcept {
     try {
         throw;
     } catch (const Error &error) {
-        return error.code() == Code::unhandled || error.code() == Code::misfit
+        return error.code() >= Code::ok || error.code() == Code::unhandled || error.code() == Code::misfit
                    ? MOTET_E_FAILED
                    : static_cast<std::int32_t>(error.code());
     } catch (const std::bad_alloc &) {

@@ -27,6 +27,7 @@
 //   settings              config.hpp, props.hpp, log.hpp, keys.hpp
 //   clusters              cluster.hpp, quorum_lease.hpp, discovery.hpp, lease.hpp, replicated_map.hpp
 //   distribution of work  router.hpp, topic.hpp
+//   state in a store      durable.hpp
 //   operation             shutdown.hpp, trace.hpp, dead_letters.hpp, remoting.hpp
 //   tests                 testkit.hpp
 #pragma once
@@ -43,6 +44,7 @@
 #include <motet/context.hpp>
 #include <motet/dead_letters.hpp>
 #include <motet/discovery.hpp>
+#include <motet/durable.hpp>
 #include <motet/duration.hpp>
 #include <motet/error.hpp>
 #include <motet/events.hpp>

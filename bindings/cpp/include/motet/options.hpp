@@ -86,6 +86,52 @@ template <std::derived_from<Props> P>
     return props;
 }
 
+// The options of durable(). An empty one leaves its property unchanged.
+struct DurableOptions {
+    // The version of its state. It refuses a state that was saved with a higher one. Raise it with each new field that
+    // an older program must not erase. Accepted: 0 to 1000000. Default: 0.
+    std::optional<int> version = {};
+    // How often the handler of a post or reminder may fail, before that message is parked. Accepted: 1 to 1000000.
+    // Default: 20.
+    std::optional<int> attempts = {};
+    // The least time for which the idempotency key of a post is remembered. Default: 168h.
+    std::optional<Duration> remember_ids = {};
+};
+
+// Describes a durable actor: its state, posts and reminders are in the store, and outlive its process. It can be an
+// entity, a singleton, or a plain actor with a name (docs/durable-actors.md).
+template <std::derived_from<Props> P>
+[[nodiscard]] P durable(P props, const DurableOptions &options = {}) {
+    props.set("durable", "on");
+    detail::set_if_given(props, "durable.version", options.version);
+    detail::set_if_given(props, "durable.attempts", options.attempts);
+    detail::set_if_given(props, "durable.remember-ids", options.remember_ids);
+    return props;
+}
+
+// The options of work_queue(). An empty one leaves its property unchanged.
+struct WorkQueueOptions {
+    // The path of a durable actor, to which the reply to each job is posted. Without it, replies are dropped.
+    std::string results = {};
+    // How many jobs a worker has at a time. Raise it for a pool, or for batches. Accepted: 1 to 1000. Default: 1.
+    std::optional<int> jobs_per_worker = {};
+    // The time after which a job without a reply has failed. The loss of a worker is noticed without it. Default: 1h.
+    std::optional<Duration> timeout = {};
+};
+
+// Describes a work queue: it stores its posts as jobs, and asks one worker with each, until that has replied. In a
+// cluster, make it a singleton (docs/work-queues.md).
+//
+//   service  the name of the service to which the workers are added
+[[nodiscard]] inline Props work_queue(const std::string &service, const WorkQueueOptions &options = {}) {
+    Props props = Props::none();
+    props.set("work-queue", detail::property_text(service));
+    detail::set_if_given(props, "work-queue.results", options.results);
+    detail::set_if_given(props, "work-queue.jobs-per-worker", options.jobs_per_worker);
+    detail::set_if_given(props, "work-queue.timeout", options.timeout);
+    return props;
+}
+
 // The options of singleton(). An empty one leaves its property unchanged.
 struct SingletonOptions {
     // Only members with this role run the singleton.

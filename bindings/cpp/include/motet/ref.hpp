@@ -7,6 +7,7 @@
 #pragma once
 
 #include <motet/actor.h>
+#include <motet/duration.hpp>
 #include <motet/error.hpp>
 #include <motet/ref.h>
 
@@ -74,6 +75,14 @@ class Ref {
     Code notify_writable(std::size_t size, const Ref &actor) const {
         return static_cast<Code>(motet_ref_notify_writable(ref_, size, actor.ref_));
     }
+
+    // Stores a message for a durable actor or a work queue, which handles it later. Returns a Future<store::Posted>,
+    // which completes when the message is in the store. If it fails, post the message again with the same id. A durable
+    // actor uses Context::post() instead. Needs motet/durable.hpp.
+    //
+    // id: the idempotency key, of at most 256 bytes. Only the first post with this id counts. Empty: each post counts.
+    template <class T>
+    [[nodiscard]] auto post(T &&message, const std::string &id, Duration timeout = std::chrono::seconds(30)) const;
 
     // Stops the actor after its current message. It must be on this node.
     Code stop() const { return static_cast<Code>(motet_ref_stop(ref_)); }
@@ -144,6 +153,10 @@ template <class P> class TypedRef : public Ref {
     template <class Other>
     requires(!std::derived_from<Other, P>) TypedRef(const TypedRef<Other> &other)
     = delete;
+
+    // Does the same as Ref::post(), for a message of the protocol.
+    template <class T>
+    [[nodiscard]] auto post(T &&message, const std::string &id, Duration timeout = std::chrono::seconds(30)) const;
 
     // The same reference, which takes every message.
     [[nodiscard]] Ref untyped() const { return *this; }

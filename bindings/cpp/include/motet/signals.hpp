@@ -766,6 +766,13 @@ struct PartitionShare {
 
 }  // namespace motet::partition
 
+namespace motet::store {
+
+// The message of a Post is in the store, or was there before. Its receiver handles it later.
+struct Posted {};
+
+}  // namespace motet::store
+
 MOTET_ENGINE_MESSAGE(motet::PreStart, "motet.PreStart", MOTET_TYPE_PRE_START);
 MOTET_ENGINE_MESSAGE(motet::PostStop, "motet.PostStop", MOTET_TYPE_POST_STOP);
 MOTET_ENGINE_MESSAGE(motet::PreRestart, "motet.PreRestart", MOTET_TYPE_PRE_RESTART);
@@ -848,6 +855,7 @@ MOTET_ENGINE_MESSAGE(motet::ticket::FinishSpan, "motet.FinishSpan", MOTET_TYPE_F
 MOTET_ENGINE_MESSAGE(motet::ticket::SpanFinished, "motet.SpanFinished", MOTET_TYPE_SPAN_FINISHED);
 MOTET_ENGINE_MESSAGE(motet::partition::SetPartitionShare, "motet.SetPartitionShare", MOTET_TYPE_SET_PARTITION_SHARE);
 MOTET_ENGINE_MESSAGE(motet::partition::PartitionShare, "motet.PartitionShare", MOTET_TYPE_PARTITION_SHARE);
+MOTET_ENGINE_MESSAGE(motet::store::Posted, "motet.Posted", MOTET_TYPE_POSTED);
 MOTET_ENGINE_MESSAGE(motet::ContractMismatch, "motet.ContractMismatch", MOTET_TYPE_CONTRACT_MISMATCH);
 
 namespace motet {

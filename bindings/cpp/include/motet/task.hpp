@@ -12,7 +12,7 @@
 // While the coroutine waits:
 //
 // - The actor handles other messages, so its state can change. The coroutine continues inside the actor, and never at
-//   the same time as another handler.
+//   the same time as another handler. A durable actor handles nothing else (motet/durable.hpp).
 // - Context and message stay valid until the coroutine ends. reply(), forward() and sender() always refer to its own
 //   message.
 // - A PoisonPill waits until the coroutine has ended.

@@ -106,6 +106,18 @@ class TestKit {
     // Ends a system as if its process was killed.
     void crash(int node) { detail::check_number(motet_testkit_crash(kit_.get(), known(node)), "crash"); }
 
+    // Makes a share of the requests to the store go wrong, from 0 to 1. All nodes of a kit have one store in memory,
+    // which outlives their crashes. The seed chooses each fault: a request is slow, fails, loses its answer, or is
+    // stored after its retry.
+    void store_faults(double share) {
+        detail::check_number(motet_testkit_store_faults(kit_.get(), share), "store_faults takes a share from 0 to 1");
+    }
+
+    // Makes each request to the store fail, until it is called with false.
+    void store_away(bool away) {
+        detail::check_number(motet_testkit_store_away(kit_.get(), away ? 1 : 0), "store_away");
+    }
+
     // Blocks the network between two nodes, and repairs it.
     void block(int node, int other) {
         detail::check_number(motet_testkit_block(kit_.get(), known(node), known(other)), "block");

@@ -1,0 +1,329 @@
+// Durable actors: states, posts and reminders, and what a step holds back.
+#include "support.h"
+
+#include <motet/testkit.hpp>
+
+#include <cstdlib>
+#include <filesystem>
+#include <functional>
+#include <stdexcept>
+
+namespace durable_test {
+
+struct Counter {};
+struct Add {
+    using Protocol = Counter;
+    std::int64_t amount = 0;
+    std::string key = "a";
+    MOTET_FIELDS(amount, key)
+};
+struct Sum {
+    std::int64_t amount = 0;
+    std::optional<int> scale;
+    MOTET_FIELDS(amount, scale)
+};
+
+}  // namespace durable_test
+
+MOTET_MESSAGE(durable_test::Add, "durable.Add");
+MOTET_MESSAGE(durable_test::Sum, "durable.Sum", .was = {"durable.OldSum"});
+
+namespace durable_test {
+
+using motet::Context;
+
+class CppDurable : public testing::Test {
+  protected:
+    CppDurable() { start(); }
+
+    // For a Ping it runs the script. For a Text it saves, asks the probe, and then runs the script.
+    motet::Props props() {
+        return motet::durable(motet::actor(
+            [](Context &context, const Add &add) {
+                const Number total{context.state<Number>().value_or(Number{}).number + add.amount};
+                context.save(total);
+                context.reply(total);
+            },
+            [this](Context &context, const Ping &) {
+                script(context);
+                context.reply(Ping{});
+            },
+            [this](Context &context, const Text &text) -> motet::Task<> {
+                context.save(Number{100});
+                co_await context.ask<Ping>(probe->ref(), text, patience);
+                script(context);
+                context.reply(Ping{});
+            }));
+    }
+
+    void start() {
+        system.reset(new motet::System(kit.start(quiet().set("log.level", "off"))));
+        probe.emplace(*system);
+        counter = system->spawn(props(), "counter");
+    }
+
+    void crash() {
+        kit.crash(1);
+        probe.reset();
+        system.reset();
+    }
+
+    void crash_and_start() {
+        crash();
+        start();
+    }
+
+    std::int64_t add(std::int64_t amount) { return system->ask<Number>(counter, Add{amount}, patience).get().number; }
+
+    // Returns the error of a step.
+    std::string run(std::function<void(Context &)> handler) {
+        script = std::move(handler);
+        return error_of([&] { system->ask<Ping>(counter, Ping{}, patience).get(); });
+    }
+
+    // Leaves a state as another version of the program would.
+    void leave_state(const char *type, const std::string &digits) {
+        const std::vector<std::uint8_t> payload = bytes_of(digits);
+        EXPECT_EQ("no error", run([&](Context &context) {
+                      motet::detail::check(motet_step_save(context.self().get(), motet_system_type(system->get(), type),
+                                                           payload.data(), payload.size()));
+                  }));
+        crash_and_start();
+    }
+
+    std::function<void(Context &)> script = [](Context &) {};
+    motet::TestKit kit;
+    std::unique_ptr<motet::System> system;
+    std::optional<motet::Probe> probe;
+    motet::Ref counter;
+};
+
+TEST_F(CppDurable, StateAndItsDeletionOutliveACrash) {
+    EXPECT_EQ(add(5), 5);
+    crash_and_start();
+    EXPECT_EQ(add(2), 7);
+    run([](Context &context) { context.delete_state(); });
+    crash_and_start();
+    EXPECT_EQ(add(0), 0);
+}
+
+TEST_F(CppDurable, MessagesWaitForTheirStep) {
+    add(0);
+    system->events().subscribe<Number>(probe->ref());
+    kit.store_away(true);
+    script = [&](Context &context) {
+        context.tell(probe->ref(), Number{1});
+        system->tell(probe->ref(), Number{2});
+        context.call().reply(Number{3});
+        context.publish(Number{4});
+        context.forward(probe->ref());
+        context.save(Number{1});
+    };
+    probe->tell(counter, Ping{});
+    probe->expect_none(1s);
+    kit.store_away(false);
+    for (int number = 1; number <= 4; ++number) {
+        probe->expect(Number{number}, patience);
+    }
+    probe->expect_in_order<Ping, Ping>();
+}
+
+TEST_F(CppDurable, FailedHandlerHasNoEffect) {
+    add(1);
+    for (const auto &end : std::vector<std::function<void(Context &)>>{
+             [](Context &) { throw std::runtime_error("failed"); },
+             [](Context &) { throw motet::Error(motet::Code::ok, "failed"); },
+             [](Context &context) { context.reply(Text{"\xff"}); }, [](Context &context) { context.reply(-1, {}); }}) {
+        const std::string error = run([&](Context &context) {
+            context.save(Number{100});
+            context.post(counter, Add{10});
+            context.remind("later", Add{20}, motet::after(1s));
+            context.tell(probe->ref(), Ping{});
+            end(context);
+        });
+        EXPECT_NE(error, "no error");
+        probe->expect_none(5s);
+        EXPECT_EQ(add(0), 1) << error;
+    }
+}
+
+TEST_F(CppDurable, CoroutineIsOneStep) {
+    script = [](Context &context) { context.save(Number{context.state<Number>().value().number + 10}); };
+    auto first = system->ask<Ping>(counter, Text{}, patience);
+    auto second = system->ask<Number>(counter, Add{1}, patience);
+    probe->expect<Text>();
+    EXPECT_FALSE(second.wait_for(1s));
+    kit.store_away(true);
+    probe->reply(Ping{});
+    EXPECT_FALSE(first.wait_for(1s));
+    kit.store_away(false);
+    first.get();
+    EXPECT_EQ(second.get().number, 111);
+}
+
+TEST_F(CppDurable, FailedCoroutineHasNoEffect) {
+    script = [](Context &) { throw std::runtime_error("after the wait"); };
+    auto reply = system->ask<Ping>(counter, Text{}, patience);
+    probe->expect<Text>();
+    probe->reply(Ping{});
+    EXPECT_PRED2(contains, error_of([&] { reply.get(); }), "after the wait");
+    EXPECT_EQ(add(0), 0);
+}
+
+TEST_F(CppDurable, CanceledCoroutineHasNoEffect) {
+    {
+        const auto canceled = system->ask<Ping>(counter, Text{}, patience);
+        probe->expect<Text>();
+    }
+    EXPECT_EQ(add(0), 0);
+    EXPECT_PRED2(contains, error_of([&] { system->ask<Ping>(counter, Text{}, 2s).get(); }), "TIMEOUT");
+    probe->expect<Text>();
+    EXPECT_EQ(add(0), 0);
+}
+
+TEST_F(CppDurable, StoppedCoroutineHasNoEffect) {
+    system->tell(counter, Text{});
+    probe->expect<Text>();
+    probe->watch(counter);
+    counter.stop();
+    probe->expect_terminated(counter);
+    crash_and_start();
+    EXPECT_EQ(add(0), 0);
+}
+
+TEST_F(CppDurable, UnreadableStateIsNotOverwritten) {
+    leave_state("test.Number", "81a66e756d626572a178");  // {"number": "x"}
+    EXPECT_EQ("no error", run([](Context &context) {
+                  EXPECT_PRED2(contains, error_of([&] { return context.state<Number>(); }), "MISFIT");
+                  EXPECT_PRED2(contains, error_of([&] { context.save(Number{}); }), "MISFIT");
+                  EXPECT_PRED2(contains, error_of([&] { context.delete_state(); }), "MISFIT");
+              }));
+    crash_and_start();
+    EXPECT_PRED2(contains, error_of([&] { add(1); }), "number");
+}
+
+TEST_F(CppDurable, StateFollowsTheRulesOfMessages) {
+    leave_state("durable.OldSum", "82a6616d6f756e7405a178c3");  // {"amount": 5, "x": true}
+    EXPECT_EQ("no error", run([](Context &context) {
+                  EXPECT_FALSE(context.state_is<Number>());
+                  EXPECT_TRUE(context.state_is<Sum>());
+                  EXPECT_EQ(context.state<Sum>().value().amount, 5);
+                  context.save(Sum{6, 1});
+              }));
+    EXPECT_PRED2(contains, error_of([&] { add(1); }), "it is not a test.Number");
+}
+
+TEST_F(CppDurable, FailedPostComesAgainWithItsId) {
+    std::vector<std::int64_t> ids;
+    script = [&](Context &context) {
+        ids.push_back(context.message_id());
+        if (context.attempt() < 3) {
+            throw std::runtime_error("not yet");
+        }
+    };
+    counter.post(Ping{}, "").get();
+    kit.advance(patience);
+    EXPECT_NE(ids.at(0), 0);
+    EXPECT_EQ(ids, std::vector(3, ids.at(0)));
+}
+
+TEST_F(CppDurable, RemindersOutliveACrash) {
+    EXPECT_EQ("no error", run([](Context &context) {
+                  context.remind("after", Add{1}, motet::after(30s));
+                  context.remind("at", Add{10}, motet::at(std::chrono::sys_seconds(1s)));
+                  context.remind("every", Add{100}, motet::every(40s));
+                  context.remind("start", Add{1000}, motet::on_start());
+                  context.remind("canceled", Add{10'000}, motet::cron("* * * * *", "Europe/Berlin"));
+                  context.cancel_reminder("canceled");
+              }));
+    crash_and_start();
+    kit.advance(100s);
+    EXPECT_EQ(add(0), 1211);
+    EXPECT_PRED2(contains, run([](Context &context) { context.remind("a", Add{}, motet::every(0s)); }), "BAD_VALUE");
+}
+
+class CountsStarts {
+  public:
+    using Messages = motet::Messages<Ping>;
+
+    explicit CountsStarts(Context &context) {
+        context.save(Number{context.state<Number>().value_or(Number{}).number + 1});
+    }
+
+    motet::Generator<Number> receive(Context &context, const Ping &) {
+        const Number starts = context.state<Number>().value();
+        co_yield starts;
+        context.delete_state();
+    }
+};
+
+TEST_F(CppDurable, ConstructorSavesAndGeneratorOnlyReads) {
+    for (int starts = 1; starts <= 2; ++starts) {
+        crash_and_start();
+        const motet::Ref actor = system->spawn(motet::durable(motet::actor<CountsStarts>()), "starts");
+        auto items = system->stream<Number>(actor, Ping{}, patience);
+        EXPECT_EQ(items.next().get().value().number, starts);
+        EXPECT_PRED2(contains, error_of([&] { items.next().get(); }), "INVALID_STATE");
+    }
+}
+
+TEST_F(CppDurable, PostsCountOnceThroughFaultsAndCrashes) {
+    kit.store_faults(0.2);
+    script = [&](Context &context) { context.post(counter, Add{1}); };
+    for (int posts = 10; posts <= 30; posts += 10) {
+        crash();
+        system.reset(new motet::System(kit.start(motet::Config().set("log.level", "off"))));
+        system->cluster().join(system->address());
+        counter = system->spawn(motet::partitions(props(), 4, {.key = "key", .entities = true}), "counters");
+        const motet::Ref singleton = system->spawn(motet::singleton(props()), "single");
+        for (int i = 0; i < posts; ++i) {
+            singleton.post(Ping{}, std::to_string(i), patience).get();
+            counter.post(motet::router::ConsistentHashableEnvelope(i % 3, Ping{}), std::to_string(i), patience).get();
+        }
+    }
+    kit.advance(patience);
+    EXPECT_EQ(add(0), 60);
+}
+
+TEST_F(CppDurable, WorkQueuePostsEachResultOnce) {
+    const auto queue = [] { return motet::work_queue("echoes", {.results = "/user/counter"}); };
+    const motet::Ref jobs = system->spawn(queue(), "jobs");
+    for (int amount = 1; amount <= 4; ++amount) {
+        jobs.post(Add{amount}, "").get();
+    }
+    crash_and_start();
+    system->spawn(queue(), "jobs");
+    const motet::Ref echo = system->spawn(motet::actor([](Context &context, const Add &job) { context.reply(job); }));
+    system->service("echoes").add(echo).get();
+    kit.advance(patience);
+    EXPECT_EQ(add(0), 10);
+}
+
+TEST_F(CppDurable, GracefulStopWaitsForEarlierSteps) {
+    add(0);
+    kit.store_away(true);
+    const motet::Ref other = system->spawn(motet::actor([](Context &, const Ping &) {}));
+    script = [&](Context &context) { context.graceful_stop(other, patience).pipe_to(probe->ref()); };
+    system->tell(counter, Add{1});
+    system->tell(counter, Ping{});
+    probe->expect_none(1s);
+    kit.store_away(false);
+    probe->expect<motet::Stopped>(patience);
+}
+
+TEST_F(CppDurable, SqliteKeepsStatesAndIds) {
+    std::string folder = testing::TempDir() + "motet-XXXXXX";
+    ASSERT_NE(mkdtemp(folder.data()), nullptr);
+    crash();
+    for (int starts = 1; starts <= 2; ++starts) {
+        system = std::make_unique<motet::System>(quiet().set("store.url", "sqlite:" + folder + "/motet.db"));
+        const motet::TypedRef<Counter> typed(counter = system->spawn(props(), "counter"));
+        typed.post(Add{1}, "once", patience).get();
+        typed.post(Add{10}, "", patience).get();
+        motet::await_until([&] { return add(0) == 1 + 10 * starts; }, patience);
+        system->close(patience);
+    }
+    std::filesystem::remove_all(folder);
+}
+
+}  // namespace durable_test
