@@ -32,6 +32,7 @@ static PyTypeObject *make_scope_class() {
                                    object_field("self_handle", offsetof(ScopeBase, self_handle)),
                                    object_field("trace", offsetof(ScopeBase, trace)),
                                    object_field("call", offsetof(ScopeBase, call)),
+                                   {"step", T_OBJECT, offsetof(ScopeBase, step), 0, nullptr},
                                    {}};
     static PyMethodDef methods[] = {{}};
     return ScopeBase::make_class("motet._native.ScopeBase", fields, methods);

@@ -13,10 +13,10 @@ All times are in seconds. Failed calls raise motet.Error, which has a code.
 """
 
 from motet import _load, _native, routing, signals  # _load first, as it says what is wrong with an installation
-from motet import cluster, load, partition, remoting, router, ticket, topic
+from motet import cluster, load, partition, remoting, router, store, ticket, topic
 from motet import map as map
 from motet._codes import Code
-from motet._kinds import partitions, singleton, worker_process
+from motet._kinds import durable, partitions, singleton, work_queue, worker_process
 from motet._options import AllocationStrategy, Directive, Overflow, SupervisionStrategy
 from motet.actor import UNHANDLED, Actor, Props, group, handles, pool
 from motet.arrays import Array
@@ -94,6 +94,7 @@ __all__ = [
     "create_keys",
     "current_traceparent",
     "detached",
+    "durable",
     "field",
     "group",
     "handles",
@@ -109,8 +110,10 @@ __all__ = [
     "routing",
     "settings_of",
     "singleton",
+    "store",
     "ticket",
     "topic",
+    "work_queue",
     "worker_process",
 ]
 __all__ += signals.__all__

@@ -72,13 +72,13 @@ class Asks(_native.AsksBase):
 
     def ask_encoded(self, target: Any, message: Any, timeout: float, within: Any, trace: bytes | None) -> asyncio.Future[Any]:
         """Asks through the engine. Returns the future of the reply."""
-        number, data = self._encode(target, message)
+        target, number, data = self._encode(target, message)
         call = self.call_of(within)
         return self._open(_native.dispatcher_ask, target, number, data, _milliseconds(timeout), call, trace)
 
     def graceful_stop(self, target: Any, message: Any, timeout: float) -> asyncio.Future[Any]:
         """Returns the future of the end of an actor."""
-        number, data = self._encode(target, message)
+        target, number, data = self._encode(target, message)
         return self._open(_native.dispatcher_graceful_stop, target, number, data, _milliseconds(timeout), self._node.trace())
 
     def wait(self, call: Any, until: int) -> asyncio.Future[None]:
@@ -88,7 +88,7 @@ class Asks(_native.AsksBase):
     def stream(self, target: Any, message: Any, timeout: float, window: int, silence: float | None) -> tuple[int, Inbox]:
         """Opens a stream. Returns its correlation number, and the place where its deliveries arrive."""
         node, scope = self._node, current.get()
-        number, data = self._encode(target, message)
+        target, number, data = self._encode(target, message)
         call = self.call_of(scope.call if scope is not None and scope.node is node else None)
         limits = _milliseconds(timeout), window, 0 if silence is None else _milliseconds(silence)
         correlation = next(self.numbers)
@@ -96,7 +96,8 @@ class Asks(_native.AsksBase):
         self._send(_native.dispatcher_stream, target, correlation, (number, data, *limits, call, node.trace()))
         return correlation, inbox
 
-    def _encode(self, target: Any, message: Any) -> tuple[int, bytes]:
+    def _encode(self, target: Any, message: Any) -> tuple[Any, int, bytes]:
+        """Also returns the target to use. That of a durable actor waits for its earlier steps."""
         node = self._node
         number, data = node.codec.encode(message)
         scope = outside_spans()
@@ -106,7 +107,7 @@ class Asks(_native.AsksBase):
                 f"{ActorRef(node, target)} asks itself with {node.codec.name(number)} while it handles a message: it takes the question "
                 "only after that. Tell it, or call the function that answers",
             )
-        return number, data
+        return target if scope is None or scope.step is None else scope.step.ask_target(target), number, data
 
     def _open(self, send: Callable[..., int | None], target: Any, *arguments: Any) -> asyncio.Future[Any]:
         future: Any = asyncio.get_running_loop().create_future()

@@ -29,6 +29,12 @@ def is_excused(context: Context, error: BaseException) -> bool:
     return (isinstance(error, TimeoutError) or code_of(error) in GIVEN_UP) and context.canceled
 
 
+def note_given_up(context: Context) -> None:
+    """The handler now knows that its caller has given up. So it may return with only a part of its step."""
+    if context._step is not None:
+        context._step.interrupt("its caller has given up")
+
+
 def fail(context: Context, error: BaseException) -> None:
     """Replies with an error."""
     context.reply(Failure(code_of(error), describe(error)))
@@ -41,6 +47,7 @@ def interruptible(context: Context) -> Iterator[None]:
     if task is None:
         raise make_error(Code.INVALID_STATE, "interruptible() cancels a task: use it in an async handler")
     if (status := _native.call_status(call)) in GIVEN_UP:
+        note_given_up(context)
         raise make_error(status)
     if status != Code.OK:
         yield
@@ -67,6 +74,7 @@ def interruptible(context: Context) -> Iterator[None]:
         inside = False
         asks.cancel(ended)
         if reason is not None:
+            note_given_up(context)
             task.uncancel()
 
 
@@ -86,8 +94,9 @@ async def produce(context: Context, items: AsyncIterator[Any]) -> None:
         if not node.closed and not is_excused(context, error):
             if _native.log_admit_stack_trace(node.any_handle, text := describe(error)):
                 node.actor_log.error("a stream of %s failed: %s", context.self, text, exc_info=error)
-            if _native.call_status(context._call) == Code.OK:
-                fail(context, error)
+            if _native.call_status(context._call) == Code.OK:  # as the items, this is not a part of any step
+                failure = node.codec.encode(Failure(code_of(error), text))
+                _native.ref_reply(context._cell, context._call, *failure, context._trace)
 
 
 async def _send_items(context: Context, items: AsyncIterator[Any]) -> None:

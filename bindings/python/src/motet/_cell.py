@@ -15,9 +15,10 @@ from typing import TYPE_CHECKING, Any
 from motet import _batches, _calls, _native
 from motet._codes import Code
 from motet._scope import HandlerScope, current
+from motet._step import Step
 from motet._timers import Timers
 from motet.actor import UNHANDLED, Actor, Batch, FunctionActor, Handler, Props
-from motet.context import Context
+from motet.context import Context, StepContext
 from motet.errors import Error, code_of, describe, make_error, sayable
 from motet.refs import ActorRef
 from motet.signals import Terminated
@@ -27,6 +28,7 @@ if TYPE_CHECKING:
     from motet._node import Node
 
 _MOST_HANDLERS = 1000
+_DURABLE = _native.DELIVERY_IS_DURABLE
 #: The instance of all actors that are functions.
 _WITHOUT_HOOKS = Actor()
 
@@ -125,14 +127,22 @@ class Cell(_native.CellBase):
     def cancel(self) -> None:
         """Cancels the waiting handler, because another node may have taken over the work of this actor."""
         if waiting := self.scheduler.waiting.get(self):
+            reason = "this node has lost the right to act for the cluster while the message was handled"
+            if (step := waiting[2]._step) is not None:
+                step.interrupt(reason)
             # A task that is cancelled before its first step would never complete the actor.
-            self.node.loop.call_soon(waiting[0].cancel, "this node has lost the right to act for the cluster while the message was handled")
+            self.node.loop.call_soon(waiting[0].cancel, reason)
 
     def _deliver(self, delivery: Delivery) -> Outcome | None:
         number, sender, data, trace, _, self_handle, is_ask = delivery
         if self_handle is not None:
             self.attach(self_handle)
-        context = Context()
+        if is_ask & _DURABLE:
+            context: Context = StepContext()
+            step = context._step = Step(self)
+            is_ask ^= _DURABLE
+        else:
+            context, step = Context(), None
         context._cell, context._sender, context._trace = self, sender, trace
         context._message, context._encoded = None, (number, data)
         if is_ask and _native.call_begin(self, sender, number):
@@ -140,7 +150,10 @@ class Cell(_native.CellBase):
         self.begin_handler(number, trace, None if number in _LIFE else is_ask)
         try:
             variables = self.variables_for(trace, sender if is_ask else None)
-            result = variables.run(self._handle, context, number, data)
+            if step is None:
+                result = variables.run(self._handle, context, number, data)
+            else:
+                result = variables.run(step.run, self._handle, context, number, data)
         except BaseException as error:
             self.end_handler(None)
             return context, None, None, error
@@ -170,7 +183,7 @@ class Cell(_native.CellBase):
             outcome, _ = _batches.run(outcome, (), index)
         context, variables, result, error = outcome
         if error is None and isawaitable(result):
-            scope = HandlerScope(self.node, self, context._trace, variables[current].call)  # type: ignore[index, union-attr]
+            scope = HandlerScope(self.node, self, context._trace, variables[current].call, context._step)  # type: ignore[index, union-attr]
             finish = self._finish(scope, context, result, deliveries, index, direct, self.scheduler.timed_since)
             task = self.node.start_task(finish, variables)
             if not task.done():  # a loop can start its tasks eagerly
@@ -178,7 +191,7 @@ class Cell(_native.CellBase):
             return False
         if error is None:
             error = self._note(context, result, index, direct, variables)
-        if error is None or _calls.is_excused(context, error):
+        if error is None or self._excuse(context, error):
             return True
         self._fail(context, error, index, direct)
         if not isinstance(error, Exception):
@@ -197,7 +210,7 @@ class Cell(_native.CellBase):
         self.scheduler.waiting.pop(self, None)
         if since:
             self.record(since)
-        if error is not None and not _calls.is_excused(context, error):
+        if error is not None and not self._excuse(context, error):
             self._fail(context, error, index, direct)
             if not isinstance(error, Exception):
                 raise error
@@ -209,6 +222,13 @@ class Cell(_native.CellBase):
             self.scheduler.start_clock()
             self.run(deliveries, index + 1)
 
+    def _excuse(self, context: Context, error: BaseException) -> bool:
+        """Returns whether the actor continues after this error of a handler. Its step is dropped all the same."""
+        is_excused = _calls.is_excused(context, error)
+        if is_excused and context._step is not None:
+            context._step.drop(describe(error))
+        return is_excused
+
     def _note(self, context: Context, result: Any, index: int, direct: bool, variables: contextvars.Context | None = None) -> Error | None:
         """Starts a stream, or reports a message that was not handled. Returns an error if this makes the actor fail."""
         if result is not None and hasattr(result, "__anext__"):
@@ -217,7 +237,10 @@ class Cell(_native.CellBase):
             return Error(Code.INVALID_STATE, "an async handler has returned the start of a batch: call Actor.receive in a plain method")
         if result is not UNHANDLED and type(result) is not _Unreadable:
             self.release_ask(context._sender)
-        elif direct:
+            return None
+        if context._step is not None:
+            context._step.drop()
+        if direct:
             self._dead_letter(Code.UNHANDLED, context._message, context._sender, context._trace)
         elif result is UNHANDLED and isinstance(context._message, Terminated):
             return Error(Code.UNHANDLED, f"Terminated of {context.sender} is not handled")
@@ -237,6 +260,8 @@ class Cell(_native.CellBase):
             return UNHANDLED
         else:
             _native.call_finish(call)  # it fails the ask, and says why
+            if context._step is not None:
+                context._step.drop("its handler has returned a stream")
         return None
 
     def _end_streams(self) -> None:

@@ -43,7 +43,9 @@ class Code(IntEnum):
     MISFIT = -35  #: the payload does not fit the type that the receiver has declared
     CANCELED = -36  #: the caller has canceled the ask
     NOT_BEGUN = -37  #: the worker process ended before it had begun to handle the message
+    NOT_STORED = -38  #: the step of a durable actor was not stored, and has no effect
+    OUTCOME_UNKNOWN = -39  #: the step of a durable actor may or may not be stored
 
 
 #: The codes with which the same call may succeed later.
-RETRIABLE = frozenset({Code.TIMEOUT, Code.NO_MEMORY, Code.NO_THREAD, Code.MAILBOX_FULL, Code.ADDRESS_IN_USE, Code.TRANSPORT, Code.GATED, Code.QUEUE_FULL, Code.UNREACHABLE, Code.NOT_BEGUN})
+RETRIABLE = frozenset({Code.TIMEOUT, Code.NO_MEMORY, Code.NO_THREAD, Code.MAILBOX_FULL, Code.ADDRESS_IN_USE, Code.TRANSPORT, Code.GATED, Code.QUEUE_FULL, Code.UNREACHABLE, Code.NOT_BEGUN, Code.NOT_STORED})

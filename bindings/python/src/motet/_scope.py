@@ -12,18 +12,23 @@ from motet import _native
 
 if TYPE_CHECKING:
     from motet._node import Node
+    from motet._step import Step
 
 
 class Scope(_native.ScopeBase):
-    """Sender, trace context (26 bytes, or None) and call of messages that are sent now. The last two belong to node."""
+    """Sender, trace context (26 bytes, or None) and call of messages that are sent now. The last two belong to node.
+
+    step: holds these messages back, if the actor is durable.
+    """
 
     __slots__ = ()
 
-    def __init__(self, node: Node, self_handle: Any, trace: bytes | None, call: Any = None) -> None:
+    def __init__(self, node: Node, self_handle: Any, trace: bytes | None, call: Any = None, step: Step | None = None) -> None:
         self.node = node
         self.self_handle = self_handle
         self.trace = trace
         self.call = call
+        self.step = step
 
 
 class HandlerScope(Scope):
@@ -48,6 +53,7 @@ class SpanScope(Scope):
 
     def enter(self) -> None:
         self.outer = current.get()
+        self.step = None if self.outer is None else self.outer.step
         current.set(self)
 
     def leave(self) -> None:

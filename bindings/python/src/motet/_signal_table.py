@@ -15,6 +15,7 @@ from motet import (
     remoting,
     router,
     signals,
+    store,
     ticket,
 )
 
@@ -67,6 +68,7 @@ RECEIVED: dict[int, type[signals.Signal]] = {
     _native.TYPE_LOADS: load.Loads,
     _native.TYPE_SPAN_FINISHED: ticket.SpanFinished,
     _native.TYPE_PARTITION_SHARE: partition.PartitionShare,
+    _native.TYPE_POSTED: store.Posted,
     _native.TYPE_CONTRACT_MISMATCH: signals.ContractMismatch,
 }
 
@@ -109,6 +111,8 @@ SENT: dict[type, int] = {
     partition.SetPartitionShare: _native.TYPE_SET_PARTITION_SHARE,
     partition.PartitionShare: _native.TYPE_PARTITION_SHARE,
     partition.ChildEnvelope: _native.TYPE_CHILD_ENVELOPE,
+    store.Post: _native.TYPE_POST,
+    store.Posted: _native.TYPE_POSTED,
 }
 
 #: The fields of these that are messages.
@@ -117,4 +121,5 @@ INNER: dict[type, str] = {
     router.ConsistentHashableEnvelope: "message",
     _map_messages.PutEntry: "value",
     partition.ChildEnvelope: "message",
+    store.Post: "message",
 }

@@ -6,18 +6,27 @@ It stays valid after the handler, in tasks that the handler started.
 from __future__ import annotations
 
 from contextlib import AbstractContextManager
-from typing import TYPE_CHECKING, Any, Generic
+from datetime import datetime, timedelta
+from typing import TYPE_CHECKING, Any, Generic, TypeVar, overload
 
 from motet import _calls, _native
 from motet._codes import Code
+from motet._scope import current
+from motet._step import Step, schedule
 from motet.actor import Handler, Props
-from motet.errors import Error, make_error
-from motet.protocols import P, P_co
+from motet.errors import Error, describe, make_error
+from motet.messages import Message
+from motet.protocols import Command, NoProtocol, P, P_co
 from motet.refs import ActorRef, outcome, refusal
 
 if TYPE_CHECKING:
+    from zoneinfo import ZoneInfo
+
     from motet.actor import Actor
+    from motet.router import ConsistentHashableEnvelope
     from motet.system import System
+
+_T = TypeVar("_T")
 
 _OK = Code.OK  # a lookup in an enum is slow
 
@@ -26,9 +35,14 @@ class Context(_native.ContextBase, Generic[P_co]):
     """What an actor can do while it handles a message. It stays valid in tasks that the handler has started.
 
     A function whose first parameter is a `Context[Greeter]` is an actor with this protocol.
+
+    The state, posts and reminders need a `motet.durable` actor whose handler still runs. Otherwise they raise motet.Error
+    with Code.INVALID_STATE.
     """
 
     __slots__ = ()
+
+    _step: Step | None = None
 
     @property
     def self(self) -> ActorRef[P_co]:
@@ -69,7 +83,9 @@ class Context(_native.ContextBase, Generic[P_co]):
 
         Any thread can read it, such as a function in `asyncio.to_thread`.
         """
-        return _native.call_status(self._call) in _calls.GIVEN_UP
+        if is_canceled := _native.call_status(self._call) in _calls.GIVEN_UP:
+            _calls.note_given_up(self)
+        return is_canceled
 
     def interruptible(self) -> AbstractContextManager[None]:
         """Returns a `with` block that ends when the caller gives up. Other code of a handler is never interrupted.
@@ -205,3 +221,129 @@ class Context(_native.ContextBase, Generic[P_co]):
     def cancel_timer(self, key: object) -> None:
         """Cancels a timer. The actor receives no message of it, even if one was already due."""
         self._cell.extras.timers.cancel(key)
+
+    @property
+    def _durable(self) -> Step:
+        if self._step is None:
+            raise make_error(Code.INVALID_STATE, f"{self.self} is not durable: spawn it with motet.durable()")
+        return self._step
+
+    @property
+    def state(self) -> Any:
+        """A copy of the last saved state of a durable actor, also if this step has saved it. None if there is none.
+
+        Raises motet.Error with Code.MISFIT if the state does not fit its class, has no registered class, or has a higher
+        version. The actor then cannot overwrite or delete it. A stream has the state from its start.
+        """
+        return self._durable.state(object)
+
+    def state_as(self, cls: type[_T]) -> _T | None:
+        """Returns `state` with its type. A state of another class is a misfit too."""
+        state: _T | None = self._durable.state(cls)
+        return state
+
+    def save(self, state: object) -> None:
+        """Replaces the state of a durable actor by the value that it has now. Does not wait.
+
+        The step is stored after the handler has succeeded. Only then do its replies and other messages leave.
+
+        state: a message of a registered class, without references. Raises the errors of `ActorRef.tell`, and motet.Error:
+        with Code.TOO_LARGE if the step would store more than 16 MiB; with Code.MISFIT if the stored state cannot be read,
+        or has another type and was never read.
+        """
+        if type(state) is Message:
+            raise TypeError(f"the state {state.type_name} has no class: register one with motet.message")
+        self._durable.call(_native.step_save, *self._cell.node.codec.encode(state))
+
+    def delete_state(self) -> None:
+        """Deletes the state. Posts and reminders stay. Raises motet.Error with Code.MISFIT if it cannot be read."""
+        self._durable.call(_native.step_delete_state)
+
+    @overload
+    def post(self, target: ActorRef[P], message: Command[P] | ConsistentHashableEnvelope) -> None: ...
+    @overload
+    def post(self, target: ActorRef[NoProtocol], message: object) -> None: ...
+    def post(self, target: ActorRef, message: Any) -> None:
+        """Stores a message with this step. It counts once at its receiver, in the order of this sender.
+
+        target: the actor itself, or a durable actor, singleton, partitions or work queue that this node has spawned.
+        Raises motet.Error with Code.NOT_FOUND for any other, and a ValueError for a message with a reference, or without
+        the key that partitions need.
+        """
+        node = self._cell.node
+        self._durable.call(_native.step_post, target._handle, *node.codec.encode(message), node.trace() or self._trace)
+
+    def remind(
+        self,
+        name: str,
+        message: object,
+        *,
+        after: float | timedelta | None = None,
+        at: datetime | None = None,
+        every: float | timedelta | None = None,
+        cron: str | None = None,
+        zone: str | ZoneInfo | None = None,
+        on_start: bool = False,
+    ) -> None:
+        """Stores a message that this durable actor gets later, also if all nodes were down at that time.
+
+        It replaces a reminder with the same name, of 1 to 256 bytes. If both repeat by the same schedule, the next time
+        stays as it was. Several missed times cause one message. Give one schedule:
+
+        after: once, after so many seconds.
+        at: once, at a time with a time zone.
+        every: again and again, with so many seconds in between, and before the first time.
+        cron, zone: whenever minute, hour, day, month and weekday match: cron="0 6 1 * *", zone="Europe/Berlin".
+        on_start: whenever a node takes the actor over. So an entity starts without another message.
+
+        Raises motet.InvalidError for an invalid name or schedule.
+        """
+        when = schedule(after, at, every, cron, zone, on_start)
+        self._durable.call(_native.step_remind, name, when, *self._cell.node.codec.encode(message))
+
+    def cancel_reminder(self, name: str) -> None:
+        """Cancels a reminder, if there is one. The actor does not get it after this step, even if it is due."""
+        self._durable.call(_native.step_cancel_reminder, name)
+
+    @property
+    def message_id(self) -> int | None:
+        """The id of the post or reminder that is handled; None for any other message.
+
+        It is unique in the store, and the same in each attempt. So it serves as the idempotency key of a call to another
+        service.
+        """
+        return None if self._step is None else self._step.message_id or None
+
+    @property
+    def attempt(self) -> int:
+        """1 plus the number of failures of the post or reminder that is handled; 0 for any other message."""
+        return 0 if self._step is None else self._step.attempt
+
+
+class StepContext(Context):
+    """The context of a durable actor. It sends no direct messages."""
+
+    __slots__ = ("_step",)
+
+    @property
+    def _sending(self) -> Step:
+        """A later handler can reply with this context. Its message then belongs to that step."""
+        scope = current.get()
+        return self._durable if scope is None or scope.step is None else scope.step
+
+    def reply(self, message: Any) -> Code:
+        cell, step = self._cell, self._sending
+        try:
+            number, data = cell.node.codec.encode(message)
+        except Exception as error:
+            step.interrupt(f"its reply cannot be sent: {describe(error)}")
+            raise
+        if code := step.send(_native.step_tell, self._sender, cell, number, data, self._trace):
+            step.interrupt(f"its reply cannot be sent: {_native.code_text(code)}")
+        return outcome(code)
+
+    def forward(self, target: ActorRef, message: Any = None) -> Code:
+        encoded = self._encoded if message is None else None
+        if encoded is None:
+            encoded = self._cell.node.codec.encode(self._message if message is None else message)
+        return outcome(self._sending.send(_native.step_tell, target._handle, self._sender, *encoded, self._trace))

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from motet import _native
+from motet._codes import Code
 from motet._scope import current
 from motet.errors import make_error
 from motet.refs import ActorRef
@@ -37,13 +38,19 @@ class Events:
     def publish(self, event: Any) -> int:
         """Sends an event to every actor of this system that subscribes to its class. Returns how many have accepted it.
 
-        In a handler, the sender is the actor itself, and the event belongs to the current trace.
+        In a handler, the sender is the actor itself, and the event belongs to the current trace. The event of a
+        durable actor leaves when its step is stored, so the result is 0.
         """
         node = self._node
         number, data = node.codec.encode(event)
         scope = current.get()
         sender = scope.self_handle if scope is not None and scope.node is node else None
-        count = _native.system_publish(node.handle, sender, number, data, node.trace())
+        if scope is not None and scope.step is not None:
+            if scope.step.node is not node:
+                raise make_error(Code.INVALID_STATE, "a durable actor can publish events only in its own system")
+            count = scope.step.send(_native.step_publish, sender, number, data, node.trace())
+        else:
+            count = _native.system_publish(node.handle, sender, number, data, node.trace())
         if count < 0:
             raise make_error(count, f"publishing {node.codec.name(number)}: {_native.code_text(count)}")
         return count

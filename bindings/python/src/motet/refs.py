@@ -13,6 +13,7 @@ from motet.protocols import Command, NoProtocol, P_co, Request
 
 if TYPE_CHECKING:
     from motet._node import Node
+    from motet.router import ConsistentHashableEnvelope
     from motet.signals import Signal
 
 _R = TypeVar("_R")
@@ -126,6 +127,24 @@ class ActorRef(_native.RefBase, Generic[P_co]):
         if not 1 <= window <= _native.STREAM_MAX_WINDOW:
             raise make_error(Code.INVALID, f"window: {window} is not allowed; use 1 to {_native.STREAM_MAX_WINDOW}")
         return Stream(self._node, message, *self._node.asks.stream(self._handle, message, timeout, window, silence))
+
+    @overload
+    async def post(self, message: Command[P_co] | ConsistentHashableEnvelope, timeout: float = 5.0, *, id: str | None = None) -> None: ...
+    @overload
+    async def post(self: ActorRef[NoProtocol], message: object, timeout: float = 5.0, *, id: str | None = None) -> None: ...
+    async def post(self, message: Any, timeout: float = 5.0, *, id: str | None = None) -> None:
+        """Stores a message for a durable actor or a work queue, and waits until it is in the store.
+
+        The receiver handles it later. Timeout and errors are those of `ask`. A durable actor uses `Context.post` instead.
+
+        id: the idempotency key, of at most 256 bytes. After an error, the message may be stored or not. So repeat the call
+        with the same id: the receiver stores only the first post with it. None: each post counts.
+        """
+        from motet.store import Post  # the messages of the engine import this module
+
+        if message is None:
+            raise TypeError("None is not a message")
+        await self.ask(Post("" if id is None else id, message), timeout)
 
     async def wait_writable(self, message: Any, timeout: float = 5.0) -> Code:
         """Waits until the actor can accept this message, at most timeout seconds.

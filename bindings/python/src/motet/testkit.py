@@ -89,6 +89,18 @@ class TestKit:
         else:
             _check(_native.testkit_heal(self._kit, node, other), _NODES)
 
+    def store_faults(self, share: float) -> None:
+        """Makes a share (0 to 1) of the requests to the store go wrong.
+
+        All nodes of a kit have one store in memory, which outlives their crashes. The seed chooses each fault: a request is
+        slow, fails, is stored but loses its answer, or is stored after its retry.
+        """
+        _check(_native.testkit_store_faults(self._kit, share), f"share: {share} is not allowed; use 0 to 1")
+
+    def store_away(self, away: bool = True) -> None:
+        """Makes each request to the store fail, until it is called with False."""
+        _native.testkit_store_away(self._kit, int(away))
+
 
 class ProcessKit:
     """Runs the nodes of a cluster as real processes. They have the numbers from 1 to size.

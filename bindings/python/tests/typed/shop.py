@@ -100,6 +100,17 @@ async def right(system: motet.System) -> None:
     assert_type(await echo.ask(motet.Message("typed.Any", 1)), Any)
 
 
+async def stored(context: motet.Context, host: motet.ActorRef[Greeter], untyped: motet.ActorRef) -> None:
+    assert_type(motet.partitions(motet.durable(Host), 8), motet.Props[Greeter])
+    assert_type(context.state_as(Greeting), Greeting | None)
+    context.post(host, Wave())
+    context.post(untyped, Greeting("any"))
+    context.post(host, Pay(host))  # wrong
+    await host.post(Wave(), id="first")
+    await untyped.post(Greeting("any"))
+    await host.post(Reset())  # wrong
+
+
 async def wrong(system: motet.System, host: motet.ActorRef[Greeter]) -> None:
     host.tell(Pay(host))  # wrong
     await host.ask(Pay(host))  # wrong

@@ -1,0 +1,591 @@
+"""Durable actors: state, posts and reminders; what a step holds back, and which steps are dropped."""
+
+import asyncio
+import contextlib
+import signal
+from datetime import UTC, datetime, timedelta
+from typing import Annotated
+from zoneinfo import ZoneInfo
+
+import pytest
+from conftest import LOCAL, PATIENCE, run_local, script
+
+import motet
+from motet import Code, _native
+from motet.testkit import Probe, TestKit, await_until
+
+MEMBER = {"system.name": "Kit", "cluster.seed-nodes": "motet.tcp://Kit@10.0.0.1:2551", "log.level": "off"}
+
+
+@motet.message("durable.Total", was=["durable.Sum"])
+class Total:
+    amount: Annotated[int, motet.field(was="cents")]
+    note: str = ""
+
+
+@motet.message("durable.Add")
+class Add:
+    amount: int
+    key: str = "a"
+    then: str = ""  # the key that gets the same amount by a post
+
+
+@motet.message("durable.Get")
+class Get:
+    key: str = "a"
+
+
+@motet.message("durable.Run")
+class Run:
+    pass
+
+
+@motet.message("durable.Note")
+class Note:
+    text: str
+
+
+class Counter(motet.Actor):
+    """The test supplies the handler of Run."""
+
+    def __init__(self, run=None, notes=None):
+        self.handler, self.notes = run, notes
+
+    @motet.handles(Add)
+    def add(self, context, add):
+        context.save(Total((context.state_as(Total) or Total(0)).amount + add.amount))
+        if add.then:
+            context.post(context.system.ref("/user/counter"), Add(add.amount, add.then))
+        if context.sender:
+            context.reply(context.state)
+
+    @motet.handles(Get)
+    def get(self, context, _):
+        context.reply(context.state or Note("none"))
+
+    @motet.handles(Run)
+    def run(self, context, _):
+        return self.handler(context)
+
+
+def spawn(system, run=None, **options):
+    return system.spawn(motet.durable(motet.Props(Counter, run), **options), "counter")
+
+
+def simulate(story, seed=1, settings=LOCAL):
+    """Runs a coroutine function with a kit, its first system and a probe."""
+    kit = TestKit(seed)
+
+    async def whole():
+        system = motet.System(settings)
+        await story(kit, system, Probe(system))
+
+    kit.run(whole())
+
+
+async def restart(kit, system, settings=LOCAL):
+    kit.crash(1)
+    await system.wait_closed()
+    return motet.System(settings)
+
+
+async def await_state(ref, get, expected):
+    async def has_it():
+        assert await ref.ask(get, PATIENCE) == expected
+        return True
+
+    await await_until(has_it, 300)
+
+
+KINDS = {
+    "plain": (LOCAL, motet.durable(Counter)),
+    "singleton": (MEMBER, motet.singleton(motet.durable(Counter))),
+    "entity": (MEMBER, motet.durable(motet.partitions(Counter, 4, key="key", entities=True))),
+}
+
+
+@pytest.mark.parametrize("kind", KINDS)
+def test_confirmed_state_survives_a_crash(kind):
+    settings, props = KINDS[kind]
+
+    async def story(kit, system, _):
+        for total in (5, 10, 15):
+            assert await system.spawn(props, "counter").ask(Add(5), PATIENCE) == Total(total)
+            system = await restart(kit, system, settings)
+
+    simulate(story, settings=settings)
+
+
+@pytest.mark.parametrize("seed", range(1, 5))
+def test_posts_count_once_under_faults(seed):
+    async def post(counters, number):
+        while True:
+            try:
+                return await counters.post(Add(1 << number, "a", "b"), 300, id=str(number))
+            except motet.Error as error:  # a claim that arrives late takes the partition away
+                assert error.code in (Code.NOT_STORED, Code.OUTCOME_UNKNOWN)
+
+    async def story(kit, system, _):
+        kit.store_faults(0.3)
+        for last in (4, 8, 12):  # each round repeats all earlier posts
+            counters = system.spawn(KINDS["entity"][1], "counter")
+            for number in range(last):
+                await post(counters, number)
+            system = await restart(kit, system, MEMBER)
+        kit.store_faults(0)
+        counters = system.spawn(KINDS["entity"][1], "counter")
+        await post(counters, 20)
+        for key in "ab":
+            await await_state(counters, Get(key), Total(0x100FFF))
+        with pytest.raises(motet.InvalidError, match="use 0 to 1"):
+            kit.store_faults(2)
+
+    simulate(story, seed, MEMBER)
+
+
+def test_all_messages_wait_for_the_commit():
+    async def story(kit, system, probe):
+        kept, topic = [], system.topic("notes")
+
+        async def in_task():
+            probe.ref.tell(Note("task"))
+
+        async def run(context):
+            kept.append(context)
+            if len(kept) == 1:
+                return
+            context.save(Total(1))
+            context.reply(Note("reply"))
+            kept[0].reply(Note("kept"))
+            context.sender.tell(Note("sender"))
+            context.forward(probe.ref, Note("forward"))
+            context.forward(probe.ref)
+            probe.ref.tell(Note("as other"), sender=probe.ref)
+            with system.span("span"), motet.detached():
+                probe.ref.tell(Note("span"))
+            await asyncio.create_task(in_task())
+            await asyncio.to_thread(probe.ref.tell, Note("thread"))
+            system.events.publish(Note("event"))
+            topic.publish(Note("topic"))
+
+        counter = spawn(system, run)
+        system.events.subscribe(probe.ref, Note)
+        await topic.subscribe(probe.ref)
+        await counter.ask(Get())
+        kit.store_away()
+        probe.tell(counter, Run())
+        probe.tell(counter, Run())
+        await probe.expect_none(5)
+        assert len(kept) == 2
+        kit.store_away(False)
+        for text in ("reply", "kept", "sender", "forward", None, "as other", "span", "task", "thread", "event", "topic"):
+            await probe.expect(Note(text) if text else Run())
+
+    simulate(story)
+
+
+@pytest.mark.parametrize("ask", [lambda ref: ref.ask(Get(), PATIENCE), lambda ref: anext(ref.stream(Get()))], ids=["ask", "stream"])
+def test_an_ask_waits_only_for_earlier_steps(ask):
+    async def story(kit, system, probe):
+        async def run(context):
+            context.save(Total(2))
+            context.reply(await ask(probe.ref))
+
+        counter = spawn(system, run)
+        await counter.ask(Get())
+        kit.store_away()
+        counter.tell(Add(1))
+        probe.tell(counter, Run())
+        await probe.expect_none(5)
+        kit.store_away(False)
+        await probe.expect(Get)
+        probe.reply(Note("answer"))
+        await probe.expect(Note("answer"))
+
+    simulate(story)
+
+
+def test_a_graceful_stop_waits_for_earlier_steps():
+    async def story(kit, system, probe):
+        async def run(context):
+            await other.graceful_stop(PATIENCE)
+            context.reply(Note("stopped"))
+
+        counter, other = spawn(system, run), system.spawn(Counter)
+        await counter.ask(Get())
+        kit.store_away()
+        counter.tell(Add(1))
+        probe.watch(other)
+        probe.tell(counter, Run())
+        await probe.expect_none(5)
+        kit.store_away(False)
+        await probe.find(Note)
+
+    simulate(story)
+
+
+def raises(context):
+    raise RuntimeError("broken")
+
+
+def raises_misfit(context):
+    raise motet.Error(Code.MISFIT, "the reply of another actor")
+
+
+async def raises_later(context):
+    await asyncio.sleep(0.1)
+    raise RuntimeError("broken")
+
+
+def is_unhandled(context):
+    return motet.UNHANDLED
+
+
+async def times_out(context):
+    await asyncio.sleep(2)
+    raise TimeoutError
+
+
+async def hides_interruption(context):
+    with contextlib.suppress(motet.Error), context.interruptible():
+        await asyncio.sleep(100)
+
+
+async def polls_its_caller(context):
+    while not context.canceled:
+        await asyncio.sleep(0.1)
+
+
+async def hides_cancel(context):
+    asyncio.current_task().cancel()
+    with contextlib.suppress(asyncio.CancelledError):
+        await asyncio.sleep(100)
+
+
+def hides_bad_reply(context):
+    with contextlib.suppress(ValueError):
+        context.reply(Note(5))
+
+
+async def streams(context):
+    yield Note("item")
+
+
+@pytest.mark.parametrize(
+    "end",
+    [raises, raises_misfit, raises_later, is_unhandled, times_out, hides_interruption, polls_its_caller, hides_cancel, hides_bad_reply, streams],
+)
+def test_an_incomplete_step_has_no_effect(end):
+    async def story(kit, system, probe):
+        late = []
+
+        def run(context):
+            context.save(Total(100))
+            context.post(context.self, Add(10))
+            context.remind("later", Add(20), after=1)
+            probe.ref.tell(Note("in the step"))
+            asyncio.get_running_loop().call_later(3, lambda: late.append(probe.ref.tell(Note("after it"))))
+            return end(context)
+
+        counter = spawn(system, run)
+        counter.tell(Add(1))
+        with pytest.raises(motet.Error):
+            await counter.ask(Run(), 1)
+        await probe.expect_none(10)
+        assert late == [Code.NOT_STORED]
+        assert await counter.ask(Get()) == Total(1)
+
+    simulate(story)
+
+
+def test_a_handler_that_ignores_its_caller_is_stored():
+    async def run(context):
+        await asyncio.sleep(2)
+        context.save(Total(1))
+
+    async def story(kit, system, _):
+        counter = spawn(system, run)
+        with pytest.raises(TimeoutError):
+            await counter.ask(Run(), 1)
+        assert await counter.ask(Get()) == Total(1)
+
+    simulate(story)
+
+
+@pytest.mark.parametrize("cause", ["close", "lease"])
+def test_a_handler_that_is_cut_off_is_not_stored(cause):
+    async def story(kit, first, _):
+        seen = []
+
+        async def run(context):
+            context.save(Total(100))
+            seen.append("begun")
+            with contextlib.suppress(asyncio.CancelledError):
+                await asyncio.sleep(1000)
+            asyncio.current_task().uncancel()
+            seen.append("ended")
+
+        await first.cluster.wait_up(PATIENCE)
+        systems = [first, motet.System(MEMBER), motet.System(MEMBER)]
+        refs = [system.spawn(motet.singleton(motet.durable(motet.Props(Counter, run))), "counter") for system in systems]
+        for ref in refs:
+            await ref.ask(Add(1), PATIENCE)
+        await asyncio.sleep(5)
+        refs[0].tell(Run())
+        await await_until(lambda: seen)
+        if cause == "lease":
+            kit.partition([1])
+        else:
+            with contextlib.suppress(TimeoutError):
+                await first.close(1)
+        await asyncio.sleep(60)
+        assert seen == ["begun", "ended"]
+        assert await refs[1].ask(Get(), PATIENCE) == Total(3)
+
+    simulate(story, settings=MEMBER)
+
+
+def test_a_kept_context_cannot_write_into_a_later_step():
+    kept = []
+
+    def run(context):
+        for old in kept:
+            uses = [lambda c: c.state, lambda c: c.save(Total(1)), lambda c: c.delete_state(), lambda c: c.post(c.self, Add(1))]
+            for use in [*uses, lambda c: c.remind("r", Add(1), after=0), lambda c: c.cancel_reminder("r")]:
+                try:
+                    use(old)
+                except motet.Error as error:
+                    context.reply(Note(error.code.name))
+        kept.append(context)
+
+    async def story(kit, system, probe):
+        counter = spawn(system, run)
+        for message in Run(), Run(), Get():
+            probe.tell(counter, message)
+        for text in ["INVALID_STATE"] * 6 + ["none"]:
+            await probe.expect(Note(text))
+
+    simulate(story)
+
+
+def saves_as_other_program(state):
+    def run(context):
+        _native.step_save(context._cell, *context._cell.node.codec.encode(state))
+        context.reply(Run())
+
+    return run
+
+
+@pytest.mark.parametrize(
+    ("state", "version", "reason"),
+    [
+        (motet.Message("durable.Total", {"amount": "five"}), 0, "amount"),
+        (motet.Message("durable.Total", {}), 0, "amount"),
+        (motet.Message("durable.Unknown", {"amount": 5}), 0, "no class"),
+        (Note("other"), 0, "Total is expected, not Note"),
+        (Total(5), 1, "version"),
+    ],
+)
+def test_an_unreadable_state_is_never_overwritten(state, version, reason):
+    def overwrite(context):
+        for use in (lambda: context.state_as(Total), lambda: context.save(Total(0)), context.delete_state):
+            try:
+                use()
+            except motet.Error as error:
+                context.reply(Note(error.code.name))
+
+    def compare(context):
+        context.reply(Note(str(_native.step_state(context._cell) == context._cell.node.codec.encode(state)[1])))
+
+    async def story(kit, system, _):
+        await spawn(system, saves_as_other_program(state), version=version).ask(Run())
+        system = await restart(kit, system)
+        counter, probe = spawn(system, overwrite), Probe(system)
+        with pytest.raises(motet.Error, match=reason):
+            await counter.ask(Add(1))
+        probe.tell(counter, Run())
+        for _ in range(3):
+            await probe.expect(Note("MISFIT"))
+        assert await spawn(await restart(kit, system), compare, version=version).ask(Run()) == Note("True")
+
+    simulate(story)
+
+
+def test_an_old_state_is_read_as_a_message_is_and_deleted():
+    async def story(kit, system, _):
+        await spawn(system, saves_as_other_program(motet.Message("durable.Sum", {"cents": 5, "gone": 1}))).ask(Run())
+        system = await restart(kit, system)
+        counter = spawn(system, lambda context: context.delete_state())
+        assert await counter.ask(Add(1)) == Total(6)
+        counter.tell(Run())
+        assert await counter.ask(Get()) == Note("none")
+        assert await spawn(await restart(kit, system)).ask(Get()) == Note("none")
+
+    simulate(story)
+
+
+@pytest.mark.parametrize(
+    ("schedule", "counts"),
+    [
+        ({"after": 90}, {1}),
+        ({"after": timedelta(hours=1)}, {0}),
+        ({"at": datetime(1971, 1, 1, tzinfo=UTC)}, {1}),
+        ({"at": datetime(2200, 1, 1, tzinfo=UTC)}, {0}),
+        ({"every": timedelta(seconds=40)}, {3}),
+        ({"cron": "* * * * *", "zone": ZoneInfo("Europe/Berlin")}, {2, 3}),
+        ({"on_start": True}, {1}),
+    ],
+)
+def test_reminders_survive_a_crash(schedule, counts):
+    def run(context):
+        context.remind("kept", Add(1), **schedule)
+        context.remind("canceled", Add(100), **schedule)
+        context.cancel_reminder("canceled")
+        context.reply(Run())
+
+    async def story(kit, system, _):
+        await spawn(system, run).ask(Run())
+        counter = spawn(await restart(kit, system))
+        await asyncio.sleep(130)
+        assert (await counter.ask(Add(0))).amount in counts
+
+    simulate(story)
+
+
+@pytest.mark.parametrize(
+    ("use", "reason"),
+    [
+        (lambda c: c.remind("r", Run()), "has 0 schedules"),
+        (lambda c: c.remind("r", Run(), after=0, every=1), "has 2 schedules"),
+        (lambda c: c.remind("r", Run(), cron="* * * * *"), "belong together"),
+        (lambda c: c.remind("r", Run(), cron="* * * * *", zone="Mars/Olympus"), "Mars/Olympus"),
+        (lambda c: c.remind("r", Run(), at=datetime(2200, 1, 1)), "no time zone"),
+        (lambda c: c.remind("r", Run(), after=float("inf")), "finite"),
+        (lambda c: c.save(Total("five")), "amount"),
+        (lambda c: c.save(motet.Message("durable.Unknown", 1)), "has no class"),
+        (lambda c: c.post(c.self, motet.Message("durable.Unknown", c.self)), "reference"),
+        (lambda c: c.post(c.system.ref("/user/other"), Run()), "/user/other"),
+    ],
+)
+def test_errors_name_what_is_wrong(use, reason):
+    async def story(kit, system, _):
+        with pytest.raises(motet.Error, match=reason):
+            await spawn(system, use).ask(Run())
+
+    simulate(story)
+
+
+def test_other_actors_have_no_steps():
+    class Batched(motet.Actor):
+        @motet.handles(Get, batch=1)
+        def get(self, context, gets):
+            return gets
+
+    async def story(kit, system, _):
+        with pytest.raises(motet.Error, match="is not durable: spawn it with motet.durable"):
+            await system.spawn(Counter).ask(Get())
+        with pytest.raises(motet.Error, match="only a durable actor accepts posts"):
+            await system.spawn(lambda context, _: context.reply(Run())).post(Add(1))
+        with pytest.raises(motet.Error, match="batch"):
+            await system.spawn(motet.durable(Batched), "batched").ask(Get())
+
+    simulate(story)
+
+
+def test_a_failed_post_is_repeated_with_its_id():
+    seen = []
+
+    def run(context):
+        seen.append((context.message_id, context.attempt))
+        assert context.attempt in (0, 3)
+
+    async def story(kit, system, _):
+        counter = spawn(system, run)
+        counter.tell(Run())
+        await counter.post(Run())
+        await asyncio.sleep(60)
+        assert seen[1][0] > 0 and seen == [(None, 0), *((seen[1][0], attempt) for attempt in (1, 2, 3))]
+
+    simulate(story)
+
+
+def test_a_stream_reads_the_state_from_its_start():
+    async def run(context):
+        yield context.state
+        await context.self.ask(Add(1))
+        yield context.state
+        context.save(Total(100))
+
+    async def story(kit, system, _):
+        counter = spawn(system, run)
+        counter.tell(Add(1))
+        items = counter.stream(Run())
+        assert [await anext(items), await anext(items)] == [Total(1)] * 2
+        with pytest.raises(motet.Error, match="has ended with its handler"):
+            await anext(items)
+        assert await counter.ask(Get()) == Total(2)
+
+    simulate(story)
+
+
+def test_the_start_is_a_step_and_the_stop_reads():
+    class Starts(Counter):
+        async def pre_start(self, context):
+            await asyncio.sleep(0.1)
+            context.save(Total((context.state or Total(0)).amount + 1))
+
+        def post_stop(self, context):
+            self.notes.tell(context.state)
+
+    async def story(kit, system, probe):
+        counter = system.spawn(motet.durable(motet.Props(Starts, raises, probe.ref)), "counter")
+        counter.tell(Run())
+        counter.tell(motet.PoisonPill())
+        await probe.expect(Total(1))
+        await probe.expect(Total(2))
+
+    simulate(story)
+
+
+def test_a_work_queue_keeps_its_jobs_and_posts_the_results():
+    props = motet.work_queue("workers", results="/user/counter")
+
+    async def story(kit, system, _):
+        spawn(system)
+        await system.spawn(props, "jobs").post(Note("four"))
+        system = await restart(kit, system)
+        counter = spawn(system)
+        system.spawn(props, "jobs")
+        await system.service("workers").add(system.spawn(lambda context, job: context.reply(Add(len(job.text)))))
+        await await_state(counter, Get(), Total(4))
+
+    simulate(story)
+
+
+def test_sqlite_keeps_saves_when_the_program_opens_its_file(tmp_path):
+    """Closing any descriptor of a file releases the POSIX locks of the process. A reader would then delete the log."""
+    result = script(
+        """
+import shutil, signal, subprocess
+from test_durable import Add, spawn
+file = sys.argv[1]
+READ = f'''
+import contextlib, sqlite3
+with contextlib.suppress(sqlite3.OperationalError), contextlib.closing(sqlite3.connect({file!r}, timeout=0)) as own:
+    own.execute("select * from sqlite_master").fetchall()
+'''
+async def main(system):
+    counter = spawn(system)
+    await counter.ask(Add(1), PATIENCE)
+    exec(READ)
+    shutil.copy(file, file + ".copy")
+    subprocess.run([sys.executable, "-c", READ], check=True)
+    for _ in range(19):
+        await counter.ask(Add(1), PATIENCE)
+    os.kill(os.getpid(), signal.SIGKILL)
+run_local(main, **{"store.url": "sqlite:" + file})
+""",
+        arguments=[str(tmp_path / "store.db")],
+    )
+    assert result.returncode == -signal.SIGKILL, result.stderr
+    assert run_local(lambda system: spawn(system).ask(Get(), PATIENCE), **{"store.url": f"sqlite:{tmp_path}/store.db"}) == Total(20)
