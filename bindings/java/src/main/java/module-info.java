@@ -14,6 +14,7 @@ module dev.motet {
     exports dev.motet.remoting;
     exports dev.motet.router;
     exports dev.motet.opentelemetry;
+    exports dev.motet.store;
     exports dev.motet.testkit;
     exports dev.motet.ticket;
     exports dev.motet.topic;

@@ -1,6 +1,8 @@
 package dev.motet;
 
 import dev.motet.internal.ffi.Motet;
+import dev.motet.store.Post;
+import dev.motet.store.Posted;
 import java.lang.ref.Reference;
 import java.time.Duration;
 import java.util.Objects;
@@ -14,6 +16,7 @@ import java.util.concurrent.Flow;
  */
 public final class ActorRef {
     private static final Object ELSEWHERE = new Object();
+    private static final Duration POST_TIMEOUT = Duration.ofSeconds(30);
 
     private final ActorSystem system;
     private final long handle; // 0 for a direct ask.
@@ -53,12 +56,13 @@ public final class ActorRef {
      */
     public Code tell(Object message) {
         Scope scope = Scope.current();
-        return tell(message, scope == null ? null : scope.self(), system.trace(scope));
+        return tell(message, scope == null ? null : scope.self(), system.trace(scope), Step.of(scope));
     }
 
     /** Sends a message with another sender, which receives the replies; null for none. */
     public Code tell(Object message, ActorRef sender) {
-        return tell(message, sender, system.trace());
+        Scope scope = Scope.current();
+        return tell(message, sender, system.trace(scope), Step.of(scope));
     }
 
     /**
@@ -79,6 +83,22 @@ public final class ActorRef {
     public <T> CompletableFuture<T> ask(Object message, Duration timeout, Class<T> answer) {
         system.types().expect(answer);
         return ask(message, timeout).thenApply(value -> checked(value, answer));
+    }
+
+    /**
+     * Stores a message for a durable actor or a work queue, which handles it later. The future completes when the message is in
+     * the store. It fails as that of an ask does, at the latest after 30 s. Then post it again with the same id. A durable actor
+     * uses {@link Context#post} instead.
+     *
+     * @param id the idempotency key, of at most 256 bytes: only the first post with this id counts. Empty: each post counts
+     */
+    public CompletableFuture<Void> post(Object message, String id) {
+        return post(message, id, POST_TIMEOUT);
+    }
+
+    /** Does the same with another timeout. */
+    public CompletableFuture<Void> post(Object message, String id, Duration timeout) {
+        return ask(new Post(id, message), timeout, Posted.class).thenApply(posted -> null);
     }
 
     /** Returns a stream of replies with the usual options. The timeout is for the whole stream. */
@@ -205,9 +225,10 @@ public final class ActorRef {
         return path();
     }
 
-    Code tell(Object message, ActorRef sender, byte[] trace) {
-        Code code = tellDirectly(message, sender, trace);
-        return code != null ? code : send(system.types().outgoing(message), sender, trace);
+    /** step: holds the message back; null for none. */
+    Code tell(Object message, ActorRef sender, byte[] trace, Step step) {
+        Code code = step == null ? tellDirectly(message, sender, trace) : null;
+        return code != null ? code : send(system.types().outgoing(message), sender, trace, step);
     }
 
     /** Returns null if the message must take the way of the engine. */
@@ -257,7 +278,10 @@ public final class ActorRef {
     }
 
     /** Sends a message through the engine. */
-    Code send(Types.Outgoing message, ActorRef sender, byte[] trace) {
+    Code send(Types.Outgoing message, ActorRef sender, byte[] trace, Step step) {
+        if (step != null) {
+            return step.tell(this, message, sender, trace);
+        }
         int code = Motet.ref_tell(handle(), sender == null ? 0 : sender.handle(), message.type(), message.payload(), trace);
         Reference.reachabilityFence(this);
         Reference.reachabilityFence(sender);
@@ -265,7 +289,10 @@ public final class ActorRef {
     }
 
     /** Replies to a message; asker is null if it had no sender. */
-    Code answer(ActorRef asker, Object message, byte[] trace) {
+    Code answer(ActorRef asker, Object message, byte[] trace, Step step) {
+        if (step != null) {
+            return step.reply(asker, system.types().outgoing(message), this, trace);
+        }
         if (asker != null && asker.tellDirectly(message, this, trace) != null) {
             return Code.OK;
         }
@@ -277,10 +304,10 @@ public final class ActorRef {
         return Code.of(code);
     }
 
-    /** Replies with a failure if a caller still waits. */
+    /** Replies with a failure if a caller still waits. It confirms nothing, so no step holds it back. */
     void failCall(ActorRef asker, Failure failure, byte[] trace) {
         if (asker != null && asker.callStatus() == Code.OK) {
-            answer(asker, failure, trace);
+            answer(asker, failure, trace, null);
         }
     }
 

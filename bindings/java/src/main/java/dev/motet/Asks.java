@@ -41,11 +41,12 @@ final class Asks {
      *
      * @param within the sender of the call; null: none
      * @param hasItsDeadline whether the deadline of that call comes before the own one
+     * @param step null unless a durable actor asks
      */
-    record Origin(byte[] trace, ActorRef within, boolean hasItsDeadline) {
-        static Origin of(byte[] trace, ActorRef within, long timeoutMillis) {
+    record Origin(byte[] trace, ActorRef within, boolean hasItsDeadline, Step step) {
+        static Origin of(byte[] trace, ActorRef within, long timeoutMillis, Step step) {
             long left = within == null ? -1 : within.callNanosLeft();
-            return new Origin(trace, left < 0 ? null : within, left >= 0 && TimeUnit.NANOSECONDS.toMillis(left) <= timeoutMillis);
+            return new Origin(trace, left < 0 ? null : within, left >= 0 && TimeUnit.NANOSECONDS.toMillis(left) <= timeoutMillis, step);
         }
 
         long withinHandle() {
@@ -59,7 +60,7 @@ final class Asks {
         }
 
         void run(ActorSystem system, Runnable work) {
-            Scope outer = Scope.continuing(system, trace, within).enter();
+            Scope outer = Scope.continuing(system, trace, within, step).enter();
             Runnable unshare = null;
             try {
                 unshare = system.shareTrace(trace);
@@ -91,17 +92,17 @@ final class Asks {
         Scope scope = Scope.current();
         byte[] trace = system.trace(scope);
         ActorRef within = scope == null ? null : scope.asker();
-        CompletableFuture<Object> future = askDirectly(target, message, millis, trace, within);
+        Step step = Step.of(scope);
+        CompletableFuture<Object> future = step == null ? askDirectly(target, message, millis, trace, within) : null;
         if (future != null) {
             return future;
         }
         Types.Outgoing outgoing = system.types().outgoing(message);
         long number = numbers.incrementAndGet();
-        Origin origin = Origin.of(trace, within, millis);
+        Origin origin = Origin.of(trace, within, millis, step);
         future = expect(number, new Answer<>(target, this, number, null), origin);
-        int code = Motet.dispatcher_ask(
-                dispatcher, target.handle(), number, outgoing.type(), outgoing.payload(), millis, origin.withinHandle(), trace);
-        Reference.reachabilityFence(target);
+        int code = Step.ask(step, target, to ->
+                Motet.dispatcher_ask(dispatcher, to, number, outgoing.type(), outgoing.payload(), millis, origin.withinHandle(), trace));
         Reference.reachabilityFence(origin);
         if (code < 0) {
             String why = code == Code.INVALID.number()
@@ -120,14 +121,15 @@ final class Asks {
         long millis = millis(options.timeout);
         long silence = options.silence.isZero() || options.silence.isNegative() ? millis(options.silence)
                 : Math.max(millis(options.silence), 1);
-        Origin origin = Origin.of(system.trace(scope), scope == null ? null : scope.asker(), millis);
+        Origin made = Origin.of(system.trace(scope), scope == null ? null : scope.asker(), millis, Step.of(scope));
         return subscriber -> {
+            Step subscribing = Step.of(Scope.current());
+            Origin origin = subscribing == null ? made : new Origin(made.trace(), made.within(), made.hasItsDeadline(), subscribing);
             long number = numbers.incrementAndGet();
             StreamReader<T> reader = new StreamReader<>(this, number, origin, check, Objects.requireNonNull(subscriber, "subscriber"));
             streams.put(number, reader);
-            int code = Motet.dispatcher_stream(dispatcher, target.handle(), number, outgoing.type(), outgoing.payload(), millis,
-                    options.window, silence, origin.withinHandle(), origin.trace());
-            Reference.reachabilityFence(target);
+            int code = Step.ask(origin.step(), target, to -> Motet.dispatcher_stream(dispatcher, to, number, outgoing.type(),
+                    outgoing.payload(), millis, options.window, silence, origin.withinHandle(), origin.trace()));
             if (code < 0) {
                 String why = code != Code.INVALID.number() ? Motet.code_text(code)
                         : "it needs a timeout of 1 ms or more, a window of 1 to " + Motet.STREAM_MAX_WINDOW
@@ -160,7 +162,7 @@ final class Asks {
     /** Returns a future that completes as motet_call_wait() describes. until: Motet.CALL_*. */
     CompletableFuture<Object> when(ActorRef asker, int until) {
         long number = numbers.incrementAndGet();
-        CompletableFuture<Object> future = expect(number, new CompletableFuture<>(), new Origin(system.trace(), null, false));
+        CompletableFuture<Object> future = expect(number, new CompletableFuture<>(), new Origin(system.trace(), null, false, null));
         int code = Motet.dispatcher_wait(dispatcher, asker.handle(), number, until);
         Reference.reachabilityFence(asker);
         if (code < 0) {
@@ -194,7 +196,7 @@ final class Asks {
         long number = numbers.incrementAndGet();
         boolean isSimulated = system.runner().isSimulated();
         long elapsed = isSimulated ? 0 : TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - ask.began);
-        Origin origin = Origin.of(ask.trace, isOpen ? ask.within : null, ask.timeoutMillis - elapsed);
+        Origin origin = Origin.of(ask.trace, isOpen ? ask.within : null, ask.timeoutMillis - elapsed, null);
         ask.number = number;
         if (isOpen) {
             expect(number, ask.future, origin);
@@ -210,7 +212,7 @@ final class Asks {
         }
         ActorRef adopted = new ActorRef(system, out[0]);
         if (!isOpen) {
-            adopted.tell(new Failure(Code.STOPPED, ""), null, null);
+            adopted.tell(new Failure(Code.STOPPED, ""), null, null, null);
         }
         return adopted;
     }
@@ -245,14 +247,19 @@ final class Asks {
         long number = numbers.incrementAndGet();
         long millis = millis(timeout);
         byte[] trace = system.trace();
-        CompletableFuture<Object> future = expect(number, new Answer<>(target, this, number, null), new Origin(trace, null, false));
+        Origin origin = new Origin(trace, null, false, Step.of(Scope.current()));
+        CompletableFuture<Object> future = expect(number, new Answer<>(target, this, number, null), origin);
         try {
-            Motet.dispatcher_graceful_stop(
-                    dispatcher, target.handle(), number, outgoing.type(), outgoing.payload(), millis, trace);
+            int code = Step.ask(origin.step(), target, to -> {
+                Motet.dispatcher_graceful_stop(dispatcher, to, number, outgoing.type(), outgoing.payload(), millis, trace);
+                return 0;
+            });
+            if (code < 0) {
+                throw MotetException.of(Code.of(code), "stopping " + target + ": " + Motet.code_text(code));
+            }
         } catch (MotetException refused) {
             future.completeExceptionally(refused);
         }
-        Reference.reachabilityFence(target);
         return future;
     }
 
@@ -318,7 +325,7 @@ final class Asks {
     /** Completes a future in the trace of its reply, or else in that of the ask. */
     void finish(CompletableFuture<Object> future, Origin origin, Incoming reply) {
         try {
-            new Origin(reply.trace() == null ? origin.trace() : reply.trace(), origin.within(), false).run(system, () -> {
+            new Origin(reply.trace() == null ? origin.trace() : reply.trace(), origin.within(), false, origin.step()).run(system, () -> {
                 if (reply instanceof Delivery delivery && delivery.kind() == Motet.DELIVERY_FAILURE) {
                     future.completeExceptionally(origin.failure(delivery));
                 } else if (!future.complete(valueOf(reply))) {

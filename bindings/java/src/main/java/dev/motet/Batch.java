@@ -111,6 +111,7 @@ final class Batch {
     /** Copies a delivery. */
     Delivery get(int number) {
         int at = number * stride;
+        int flags = records.get(at + FLAGS);
         return new Delivery(
                 records.getInt(at + KIND),
                 records.getInt(at + TYPE),
@@ -121,7 +122,8 @@ final class Batch {
                 records.getInt(at + INDEX),
                 records.getInt(at + ARRIVAL),
                 trace(at + TRACE),
-                (records.get(at + FLAGS) & Motet.DELIVERY_IS_ASK) != 0);
+                (flags & Motet.DELIVERY_IS_ASK) != 0,
+                (flags & Motet.DELIVERY_IS_DURABLE) != 0 ? new Step() : null);
     }
 
     private byte[] payload(long offset, long size) {

@@ -33,7 +33,8 @@ public final class BatchMember<T> {
 
     /** Replies as {@link Context#reply(Object)} does, in the trace of this message. A {@link Failure} fails only this ask. */
     public Code reply(Object reply) {
-        return receiver.answer(sender(), reply, incoming.trace());
+        Step running = Step.of(Scope.current());
+        return receiver.answer(sender(), reply, incoming.trace(), running != null ? running : incoming.step());
     }
 
     Incoming incoming() {

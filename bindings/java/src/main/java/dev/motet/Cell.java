@@ -168,10 +168,12 @@ final class Cell implements Runnable {
     /** See {@link Context#interruptOnCancel}. The interrupt must not reach a later handler. */
     void interruptOnCancel(Call call, Slice slice) {
         AtomicBoolean isOver = new AtomicBoolean();
+        Incoming message = slice.current;
         slice.afterHandler(() -> {
             synchronized (this) {
                 if (isOver.getAndSet(true) && !slice.cancelled) {
                     Thread.interrupted();
+                    Handler.abortStep(message, "its call was canceled");
                 }
             }
         });
@@ -210,6 +212,7 @@ final class Cell implements Runnable {
         if (slice.current instanceof DirectMessage) {
             slice.direct.removeFirst();
         } else {
+            Handler.abortStep(slice.current, "its handler has called System.exit");
             handled++;
         }
         leave(slice, Next.COMPLETE);
@@ -356,8 +359,20 @@ final class Cell implements Runnable {
         if (failed == null) {
             handled++;
         }
+        if (delivery.step() != null) {
+            checkStep(slice, delivery.step());
+        }
         hasStopped = delivery.type() == Motet.TYPE_POST_STOP;
         return continues && handled < deliveries.size() ? Next.CONTINUE : Next.COMPLETE;
+    }
+
+    /** A handler that returns after an interrupt may have done only a part of its work. */
+    private synchronized void checkStep(Slice slice, Step step) {
+        if (failed != null || !slice.handled) {
+            step.markDropped();
+        } else if (slice.cancelled && !slice.runsHook || step.wasInterrupted()) {
+            step.abort("its handler was interrupted");
+        }
     }
 
     /** Returns false if the engine needs the turn now: the handler has failed, or has unstashed messages. */
@@ -394,10 +409,11 @@ final class Cell implements Runnable {
         }
         int count = handled;
         Handler.Failed failure = failed;
+        Step step = deliveries == null ? null : deliveries.get(0).step();
         deliveries = null;
         handled = 0;
         failed = null;
-        int kept = runner.complete(number, count, failure);
+        int kept = step == null ? runner.complete(number, count, failure) : step.end(() -> runner.complete(number, count, failure));
         if (kept < 0) {
             end();
         } else if (kept == 0 && !ARRIVED.compareAndSet(this, null, WAITING)) {

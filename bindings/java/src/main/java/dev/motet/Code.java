@@ -77,7 +77,11 @@ public enum Code {
     /** The caller has canceled the ask. */
     CANCELED(-36, false),
     /** The worker process ended before it had begun to handle the message. */
-    NOT_BEGUN(-37, true);
+    NOT_BEGUN(-37, true),
+    /** The step of a durable actor was not stored, and has no effect. */
+    NOT_STORED(-38, true),
+    /** The step of a durable actor may or may not be stored. */
+    OUTCOME_UNKNOWN(-39, false);
 
     private final int number;
     private final boolean retriable;

@@ -1,6 +1,7 @@
 package dev.motet;
 
 import dev.motet.internal.ffi.Motet;
+import java.lang.ref.Reference;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -9,6 +10,7 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Flow;
 import java.util.stream.Stream;
@@ -25,7 +27,7 @@ public final class Context {
     private ActorRef self;
     private int row; // In a meter.
     private Actor instance;
-    private Scope untraced;
+    private Scope kept; // That of messages without a trace; for a durable actor, that of its last step.
     private Slice slice; // Null while no thread runs the actor.
 
     Context(Cell cell) {
@@ -60,7 +62,12 @@ public final class Context {
 
     /** Sends a message with this actor as the sender, in the current trace. */
     public Code tell(ActorRef target, Object message) {
-        return target.tell(message, self);
+        Scope scope = Scope.current();
+        Step step = Step.of(scope);
+        if (step == null && Step.of(kept) != null) {
+            throw outsideOfHandler(); // The message would leave before the step is stored.
+        }
+        return target.tell(message, self, target.system().trace(scope), step);
     }
 
     /**
@@ -68,7 +75,8 @@ public final class Context {
      * result is still OK.
      */
     public Code reply(Object message) {
-        return self.answer(sender(), message, system().trace());
+        Incoming asked = current();
+        return self.answer(asked.sender(), message, system().trace(), asked.step());
     }
 
     /** Replies as {@link #reply(Object)} does. The compiler checks that the reply is that of the request. */
@@ -147,10 +155,10 @@ public final class Context {
     public Code forward(ActorRef target) {
         Incoming message = current();
         if (message instanceof DirectMessage direct) {
-            return target.tell(direct.message, direct.sender(), direct.trace());
+            return target.tell(direct.message, direct.sender(), direct.trace(), null);
         }
         return slice.isTick ? tell(target, slice.decoded)
-                : target.send(message.encode(cell.runner().types()), message.sender(), message.trace());
+                : target.send(message.encode(cell.runner().types()), message.sender(), message.trace(), message.step());
     }
 
     /**
@@ -295,6 +303,104 @@ public final class Context {
         timers().cancel(key);
     }
 
+    /**
+     * Returns a copy of the last save of this durable actor, also of one in this handler; empty if it has no state. It registers
+     * the type. A state that can have several types needs their sealed interface.
+     *
+     * <p>Each handler of a durable actor ({@link Props#durable}) is a step. Its save, posts and reminders are stored together
+     * after it has returned, and only then do its messages leave. A handler can run twice, but its step counts once. In any other
+     * actor, the methods for these fail with {@link Code#INVALID_STATE}. postStop, preRestart and handlers of streams can only read.
+     *
+     * @throws MotetException with {@link Code#MISFIT} if the state has another type or a higher version, or does not fit. The
+     * actor then cannot overwrite or delete it
+     */
+    public <T> Optional<T> state(Class<T> type) {
+        long actor = inStep();
+        Types types = system().types();
+        types.expect(type);
+        int stored = Motet.step_state_type(actor);
+        if (stored == 0) {
+            return Optional.empty();
+        }
+        long[] out = new long[1];
+        Motet.step_state(actor, out);
+        String reason;
+        try {
+            Object state = types.incoming(stored, Codecs.take(out[0]), null);
+            if (type.isInstance(state)) {
+                return Optional.of(type.cast(state));
+            }
+            reason = "it is not a " + type.getName();
+        } catch (RuntimeException unreadable) {
+            reason = Handler.describe(unreadable);
+        }
+        Motet.step_reject_state(actor, reason);
+        throw new AssertionError("the rejection of a state always throws");
+    }
+
+    /**
+     * Replaces the state with the present value of a message. Does not wait.
+     *
+     * @throws MotetException with INVALID if it has a reference to an actor, or TOO_LARGE if the step would store more than 16
+     * MiB. With MISFIT if the stored state cannot be read, or has another type and was never read
+     */
+    public void save(Object state) {
+        Types.Outgoing outgoing = system().types().outgoing(state);
+        Motet.step_save(inStep(), outgoing.type(), outgoing.payload());
+    }
+
+    /** Deletes the state. Posts and reminders stay. Fails with {@link Code#MISFIT} if the stored state cannot be read. */
+    public void deleteState() {
+        Motet.step_delete_state(inStep());
+    }
+
+    /**
+     * Stores a message with this step. It counts once at its receiver, in the order of this sender.
+     *
+     * @param target this actor, or a durable actor, singleton, partitions or work queue that this node has spawned
+     * @throws MotetException with NOT_FOUND for any other target, or INVALID if a message for entities has no key. With INVALID or
+     * TOO_LARGE as for {@link #save}
+     */
+    public void post(ActorRef target, Object message) {
+        Types.Outgoing outgoing = system().types().outgoing(message);
+        Motet.step_post(inStep(), target.handle(), outgoing.type(), outgoing.payload(), system().trace());
+        Reference.reachabilityFence(target);
+    }
+
+    /** Posts as {@link #post(ActorRef, Object)} does. The compiler checks that the message belongs to the protocol. */
+    public <P> void post(Ref<P> target, Command<? super P> message) {
+        post(target.untyped(), message);
+    }
+
+    /**
+     * Stores a message that this actor gets later, also if all nodes were down at that time. It replaces a reminder with the same
+     * name, of 1 to 256 bytes. If both repeat by the same schedule, the next time stays as it was.
+     *
+     * @throws MotetException with BAD_VALUE if the schedule is not valid. With INVALID or TOO_LARGE as for {@link #save}
+     */
+    public void remind(String name, Object message, Schedule schedule) {
+        Types.Outgoing outgoing = system().types().outgoing(message);
+        Motet.step_remind(inStep(), name, schedule.toString(), outgoing.type(), outgoing.payload());
+    }
+
+    /** Cancels a reminder, if there is one. The actor does not get it after this step, even if it is due. */
+    public void cancelReminder(String name) {
+        Motet.step_cancel_reminder(inStep(), name);
+    }
+
+    /**
+     * Returns the id of the current post or reminder; 0 for any other message. It is unique in the store, and the same in each
+     * attempt. So it serves as the idempotency key of a call to another service.
+     */
+    public long messageId() {
+        return Motet.step_message_id(inStep());
+    }
+
+    /** Returns 1 plus the number of failures of the current post or reminder; 0 for any other message. */
+    public int attempt() {
+        return Motet.step_attempt(inStep());
+    }
+
     // The following methods are for the cell of the actor.
 
     Cell cell() {
@@ -335,12 +441,19 @@ public final class Context {
     /** Returns the scope for a handler. That of messages without a trace is kept, which saves an object for each. */
     Scope scope(byte[] trace) {
         if (trace != null) {
-            return new Scope(system(), this, trace);
+            return new Scope(system(), this, trace, null);
         }
-        if (untraced == null || !untraced.isHandler(this, null)) {
-            untraced = new Scope(system(), this, null);
+        if (kept == null || !kept.isHandler(this, null)) {
+            kept = new Scope(system(), this, null, null);
         }
-        return untraced;
+        return kept;
+    }
+
+    /** Returns the scope for a handler of a durable actor. */
+    Scope beginStep(Delivery delivery) {
+        delivery.step().begin(self);
+        kept = new Scope(system(), this, delivery.trace(), delivery.step());
+        return kept;
     }
 
     /** Returns null while no thread runs the actor. */
@@ -399,6 +512,9 @@ public final class Context {
         StreamWriter writer = new StreamWriter(self, asker, system().trace(), cell.executor());
         slice.handled &= asker != null;
         slice.afterHandler(writer::start);
+        if (asker != null && slice.current.step() != null && Motet.call_is_stream(asker.handle()) == 0) {
+            slice.current.step().abort("it replies with a stream, but was asked for one reply");
+        }
         return writer;
     }
 
@@ -415,9 +531,22 @@ public final class Context {
     private Incoming current() {
         Slice running = slice;
         if (running == null || running.thread != Thread.currentThread()) { // What another one reads may be of another message.
-            throw new IllegalStateException(
-                    "a context can be used only inside the handler that was given it, on its thread");
+            throw outsideOfHandler();
+        }
+        // A thread that waits in a handler can run a function that an earlier step has chained to an ask.
+        if (running.current instanceof Delivery delivery && delivery.step() != null && delivery.step() != Step.of(Scope.current())) {
+            throw outsideOfHandler();
         }
         return running.current;
+    }
+
+    /** Returns the handle of the actor for a function of motet/durable.h. */
+    private long inStep() {
+        current();
+        return self.handle();
+    }
+
+    private static IllegalStateException outsideOfHandler() {
+        return new IllegalStateException("a context can be used only inside the handler that was given it, on its thread");
     }
 }

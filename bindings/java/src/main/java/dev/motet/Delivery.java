@@ -15,10 +15,11 @@ import dev.motet.internal.ffi.Motet;
  * @param arrival its place among the direct messages of the actor; 0: before all
  * @param trace the trace context of this handling, null for none
  * @param isAsk whether the sender is a call
+ * @param step null unless the actor is durable
  */
 record Delivery(
         int kind, int type, long actor, long correlation, ActorRef sender, byte[] payload, int index, int arrival,
-        byte[] trace, boolean isAsk) implements Incoming {
+        byte[] trace, boolean isAsk, Step step) implements Incoming {
     @Override
     public ActorRef asker() {
         return isAsk ? sender : null;

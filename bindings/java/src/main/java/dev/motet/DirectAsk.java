@@ -126,7 +126,7 @@ final class DirectAsk implements Pool.Sequel {
             passer = null;
             ForkJoinPool.commonPool().execute(this);
         } else {
-            asks.finish(future, new Asks.Origin(trace, within, false), (DirectMessage) end);
+            asks.finish(future, new Asks.Origin(trace, within, false, null), (DirectMessage) end);
         }
     }
 }

@@ -63,6 +63,13 @@ final class Handler {
         }
     }
 
+    /** Drops the step of a durable actor whose handler has not failed, but has not done all its work. */
+    static void abortStep(Incoming message, String reason) {
+        if (message != null && message.step() != null) {
+            message.step().abort(reason);
+        }
+    }
+
     /** The scope of the actor stays set afterwards, so that the next message can keep it. */
     private static void begin(Context context, Slice slice, Incoming message) {
         slice.current = message;
@@ -70,7 +77,9 @@ final class Handler {
         slice.handled = true;
         slice.meter.show(context.cell().number(), message);
         Scope scope = Scope.current();
-        if (scope == null || !scope.isHandler(context, message.trace())) {
+        if (message instanceof Delivery delivery && delivery.step() != null) {
+            Scope.restore(context.beginStep(delivery));
+        } else if (scope == null || !scope.isHandler(context, message.trace())) {
             Scope.restore(context.scope(message.trace()));
         }
     }
@@ -87,6 +96,7 @@ final class Handler {
                 }
             }
             if (isExcused) {
+                abortStep(message, text);
                 return null;
             }
             context.system().actorLog().write(System.Logger.Level.ERROR, () -> context.self() + " failed: " + text, thrown);

@@ -13,6 +13,11 @@ sealed interface Incoming permits Delivery, DirectMessage {
         return sender() == null ? 0 : sender().handle();
     }
 
+    /** Returns null unless the receiver is durable. */
+    default Step step() {
+        return null;
+    }
+
     /** Returns the trace context of the handler; null if there is none. */
     byte[] trace();
 

@@ -116,6 +116,23 @@ public final class Props {
     }
 
     /**
+     * Describes a durable actor: its state, posts and reminders are in the store, and outlive its process. It can be an entity,
+     * a singleton, or a plain actor with a name (docs/durable-actors.md). Example: {@code
+     * Props.singleton(Props.durable(Props.of(Till::new), Durable.of()), Singleton.of())}.
+     */
+    public static Props durable(Props actor, Durable durable) {
+        return actor.with(durable.settings);
+    }
+
+    /**
+     * Describes a work queue: it stores its posts as jobs, and asks one worker with each, until that has replied. In a cluster,
+     * make it a singleton (docs/work-queues.md). Example: {@code Props.workQueue(WorkQueue.of("renderers"))}.
+     */
+    public static Props workQueue(WorkQueue queue) {
+        return ofType("", null).with(queue.settings);
+    }
+
+    /**
      * Describes an actor that runs in a new process, which registers its type. Example: {@code
      * Props.workerProcess(Props.ofType("text.Shouter", null), WorkerProcess.of("./worker"))}.
      */

@@ -37,6 +37,16 @@ public final class Ref<P> {
         return untyped.ask(request, timeout, (Class<R>) Declarations.replyOf(request.getClass()));
     }
 
+    /** Stores a message for a durable actor, as {@link ActorRef#post(Object, String)} does. */
+    public CompletableFuture<Void> post(Command<? super P> message, String id) {
+        return untyped.post(message, id);
+    }
+
+    /** Does the same with another timeout. */
+    public CompletableFuture<Void> post(Command<? super P> message, String id, Duration timeout) {
+        return untyped.post(message, id, timeout);
+    }
+
     /** Returns a stream whose items are replies of a request, as {@link ActorRef#stream(Object, Duration, Class)} does. */
     public <R> Flow.Publisher<R> stream(Request<? super P, R> request, Duration timeout) {
         return stream(request, StreamOptions.of(timeout));

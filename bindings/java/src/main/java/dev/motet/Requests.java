@@ -92,7 +92,7 @@ final class Requests {
     private void begin(Delivery delivery, Answer answer) {
         long number = delivery.correlation();
         Runnable work = () -> {
-            Scope outer = new Scope(system, null, null).enter();
+            Scope outer = new Scope(system, null, null, null).enter();
             try {
                 answer.get().whenComplete((text, failure) -> answer(number, text, failure));
             } catch (Throwable failure) {

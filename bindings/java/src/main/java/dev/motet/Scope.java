@@ -11,15 +11,17 @@ final class Scope {
     private final ActorSystem system;
     private final Context context;
     private final Object call; // The sender of an ask, a Context for that of its current message, or null.
+    private final Step step; // Null unless the work is that of a durable actor.
     private byte[] trace;
     private Scope outer; // Only of a span: the scope that is current after its end.
     private volatile boolean ended;
 
-    Scope(ActorSystem system, Context context, byte[] trace) {
-        this(system, context, trace, context);
+    Scope(ActorSystem system, Context context, byte[] trace, Step step) {
+        this(system, context, trace, context, step);
     }
 
-    private Scope(ActorSystem system, Context context, byte[] trace, Object call) {
+    private Scope(ActorSystem system, Context context, byte[] trace, Object call, Step step) {
+        this.step = step;
         this.call = call;
         this.system = system;
         this.context = context;
@@ -27,8 +29,8 @@ final class Scope {
     }
 
     /** Returns the scope of work that continues a handler, which may have returned. asker: null for no call. */
-    static Scope continuing(ActorSystem system, byte[] trace, ActorRef asker) {
-        return new Scope(system, null, trace, asker);
+    static Scope continuing(ActorSystem system, byte[] trace, ActorRef asker, Step step) {
+        return new Scope(system, null, trace, asker, step);
     }
 
     /** Returns the innermost scope of the thread that has not ended; null if there is none. */
@@ -43,7 +45,8 @@ final class Scope {
         for (Scope open = outer; open != null; open = open.outer) {
             open.outer = skipEnded(open.outer);
         }
-        Scope scope = outer == null ? new Scope(null, null, trace, null) : new Scope(outer.system, outer.context, trace, outer.call);
+        Scope scope = outer == null ? new Scope(null, null, trace, null)
+                : new Scope(outer.system, outer.context, trace, outer.call, outer.step);
         scope.outer = outer;
         restore(scope);
         return scope;
@@ -69,9 +72,13 @@ final class Scope {
         return call instanceof Context running ? running.inherited() : (ActorRef) call;
     }
 
+    Step step() {
+        return step;
+    }
+
     /** Returns a copy whose asks inherit no call. */
     Scope detached() {
-        return new Scope(system, context, trace, null);
+        return new Scope(system, context, trace, null, step);
     }
 
     /** Returns the trace context; null for none. */

@@ -54,6 +54,7 @@ final class SignalTable {
             Map.entry(Motet.TYPE_LOADS, dev.motet.load.Loads.class),
             Map.entry(Motet.TYPE_SPAN_FINISHED, dev.motet.ticket.SpanFinished.class),
             Map.entry(Motet.TYPE_PARTITION_SHARE, dev.motet.partition.PartitionShare.class),
+            Map.entry(Motet.TYPE_POSTED, dev.motet.store.Posted.class),
             Map.entry(Motet.TYPE_CONTRACT_MISMATCH, ContractMismatch.class));
 
     /** The numbers of messages that programs send. */
@@ -94,7 +95,9 @@ final class SignalTable {
             Map.entry(dev.motet.ticket.SpanFinished.class, Motet.TYPE_SPAN_FINISHED),
             Map.entry(dev.motet.partition.SetPartitionShare.class, Motet.TYPE_SET_PARTITION_SHARE),
             Map.entry(dev.motet.partition.PartitionShare.class, Motet.TYPE_PARTITION_SHARE),
-            Map.entry(dev.motet.partition.ChildEnvelope.class, Motet.TYPE_CHILD_ENVELOPE));
+            Map.entry(dev.motet.partition.ChildEnvelope.class, Motet.TYPE_CHILD_ENVELOPE),
+            Map.entry(dev.motet.store.Post.class, Motet.TYPE_POST),
+            Map.entry(dev.motet.store.Posted.class, Motet.TYPE_POSTED));
 
     private SignalTable() {}
 }

@@ -25,7 +25,7 @@ final class StreamWriter implements Flow.Subscriber<Object> {
     StreamWriter(ActorRef self, ActorRef asker, byte[] trace, Executor executor) {
         this.self = self;
         this.asker = asker;
-        this.origin = new Asks.Origin(trace, asker, false);
+        this.origin = new Asks.Origin(trace, asker, false, null);
         this.executor = executor;
     }
 

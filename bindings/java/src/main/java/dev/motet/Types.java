@@ -8,10 +8,12 @@ import dev.motet.map.PutEntry;
 import dev.motet.partition.ChildEnvelope;
 import dev.motet.router.Broadcast;
 import dev.motet.router.ConsistentHashableEnvelope;
+import dev.motet.store.Post;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -162,6 +164,11 @@ final class Types {
             Map<String, Object> fields = wrapped(envelope.message());
             fields.put("key", envelope.key());
             fields.put("path", envelope.path());
+            return Encoder.encode(fields);
+        }
+        if (message instanceof Post post) {
+            Map<String, Object> fields = wrapped(post.message());
+            fields.put("id", Objects.requireNonNull(post.id(), "the id of a post; use an empty one for none"));
             return Encoder.encode(fields);
         }
         if (message instanceof PutEntry put) {

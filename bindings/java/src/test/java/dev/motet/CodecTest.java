@@ -343,7 +343,7 @@ class CodecTest {
             ActorRef echo = system.spawn(Props.of(() -> (context, message) -> context.reply(message)));
             for (String name : List.of(
                     "test.Job+json", "test.Line+utf8", "test.Any+json", "test.Backwards+reverse", "test.Any+unheard-of")) {
-                echo.send(new Types.Outgoing(system.types().number(name), new byte[] {-1, '['}), null, null);
+                echo.send(new Types.Outgoing(system.types().number(name), new byte[] {-1, '['}), null, null, null);
                 DeadLetter letter = letters.expect(DeadLetter.class);
                 assertEquals(name, letter.type());
                 assertEquals(Code.MISFIT, letter.cause());

@@ -57,6 +57,19 @@ public final class TestKit {
         check(Motet.testkit_crash(simulation.handle(), node));
     }
 
+    /**
+     * Makes a share (0 to 1) of the requests to the store go wrong. All nodes of a kit have one store in memory, which outlives
+     * their crashes. The seed chooses each fault: a request is slow, fails, loses its answer, or is stored after its retry.
+     */
+    public void storeFaults(double share) {
+        check(Motet.testkit_store_faults(simulation.handle(), share));
+    }
+
+    /** Makes each request to the store fail, until it is called with false. */
+    public void storeAway(boolean away) {
+        check(Motet.testkit_store_away(simulation.handle(), away ? 1 : 0));
+    }
+
     /** Blocks the network between two nodes. Data that they send waits until {@link #heal(int, int)}. */
     public void block(int node, int other) {
         check(Motet.testkit_block(simulation.handle(), node, other));

@@ -1,0 +1,447 @@
+package dev.motet;
+
+import static dev.motet.CodecTest.assertTells;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.motet.router.ConsistentHashableEnvelope;
+import dev.motet.testkit.Await;
+import dev.motet.testkit.Probe;
+import dev.motet.testkit.TestKit;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Semaphore;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Durable actors: states, posts and reminders, and what a step holds back. */
+class DurableTest {
+    private static final Duration LONG = Duration.ofMinutes(5);
+    private static final Duration SECOND = Duration.ofSeconds(1);
+
+    @MessageType("test.Add")
+    record Add(String key, long amount) {}
+
+    @MessageType("test.Run")
+    record Run(String key) {}
+
+    @MessageType("test.Total")
+    record Total(long amount) {}
+
+    @MessageType("test.Note")
+    record Note(String text) {}
+
+    @MessageType(value = "test.Sum", was = "test.OldSum")
+    record Sum(@Field(was = "cents") long amount, @Field(orElse = "3") int scale) {}
+
+    private interface Script {
+        void run(Context context) throws Exception;
+    }
+
+    private TestKit kit;
+    private ActorSystem system;
+    private ActorRef counter;
+    private Probe probe;
+    private volatile Script script; // What a counter does for a Run.
+
+    private Props counter() {
+        return Props.durable(Props.of(() -> (context, message) -> {
+            if (message instanceof Add add) {
+                Total total = new Total(context.state(Total.class).map(Total::amount).orElse(0L) + add.amount());
+                context.save(total);
+                context.reply(total);
+            } else if (message instanceof Run) {
+                script.run(context);
+            }
+        }), Durable.of());
+    }
+
+    private static Config config() {
+        return new Config().set("log.level", "off").register(Add.class, Run.class, Total.class, Note.class);
+    }
+
+    private void start(Config config) {
+        system = ActorSystem.start(config.set("remote.enabled", "off"));
+        counter = system.spawn(counter(), "counter");
+        probe = new Probe(system);
+    }
+
+    private void startMember() {
+        system = ActorSystem.start(config());
+        system.cluster().join(system.address());
+        counter = system.spawn(Props.partitions(counter(), Partitions.of(4).key("key").entities()), "counters");
+    }
+
+    private void inKit(Runnable test) throws Exception {
+        TestKit.run(1, made -> {
+            kit = made;
+            start(config());
+            test.run();
+        });
+    }
+
+    private void crashAndStart() {
+        kit.crash(1);
+        start(config());
+    }
+
+    private long add(long amount) {
+        return counter.ask(new Add("a", amount), LONG, Total.class).join().amount();
+    }
+
+    private CompletableFuture<Object> begin(Script handler) {
+        script = handler;
+        return counter.ask(new Run("a"), LONG);
+    }
+
+    private void run(Script handler) {
+        begin(context -> {
+            handler.run(context);
+            context.reply(new Note("done"));
+        }).join();
+    }
+
+    private static String failureOf(CompletableFuture<?> future) {
+        return assertThrows(CompletionException.class, future::join).getCause().getMessage();
+    }
+
+    /** Each of these sends one message to the probe. */
+    private List<Script> tells() {
+        Note note = new Note("");
+        system.events().subscribe(probe.ref(), Note.class);
+        system.topic("notes").subscribe(probe.ref()).join();
+        ActorRef echo = system.spawn(Props.of(() -> Context::reply));
+        return List.of(
+                context -> context.tell(probe.ref(), note),
+                context -> context.reply(note),
+                context -> context.forward(probe.ref()),
+                context -> context.batch(Run.class).get(0).reply(note),
+                context -> probe.ref().tell(note),
+                context -> probe.ref().tell(note, null),
+                context -> Call.detached(() -> probe.ref().tell(note)),
+                context -> {
+                    Span span = system.span("part");
+                    probe.ref().tell(note);
+                    span.close();
+                },
+                context -> system.topic("notes").publish(note),
+                context -> system.events().publish(note),
+                context -> echo.ask(note, LONG).thenAccept(probe.ref()::tell).join(),
+                context -> echo.ask(note, LONG).thenAccept(probe.ref()::tell));
+    }
+
+    private void expectOneAfterTheCommit() {
+        probe.expectNone(SECOND);
+        kit.storeAway(false);
+        probe.next();
+    }
+
+    @Test
+    void aStateAndItsDeletionOutliveACrash() throws Exception {
+        inKit(() -> {
+            assertEquals(5, add(5));
+            crashAndStart();
+            assertEquals(7, add(2));
+            run(Context::deleteState);
+            crashAndStart();
+            run(context -> assertEquals(Optional.empty(), context.state(Total.class)));
+        });
+    }
+
+    @Test
+    void eachMessageWaitsForItsStep() throws Exception {
+        inKit(() -> {
+            for (Script tell : tells()) {
+                long before = add(0);
+                kit.storeAway(true);
+                script = context -> {
+                    tell.run(context);
+                    context.save(new Total(before + 1));
+                };
+                probe.tell(counter, new Run("a"));
+                expectOneAfterTheCommit();
+            }
+        });
+    }
+
+    @Test
+    void asksAndStreamsWaitForEarlierSteps() throws Exception {
+        inKit(() -> {
+            Note note = new Note("");
+            for (Script ask : List.<Script>of(
+                    context -> probe.ref().ask(note, LONG),
+                    context -> probe.ref().gracefulStop(LONG, note),
+                    context -> new Collector<>(probe.ref().stream(note, LONG, Note.class), 1))) {
+                add(0);
+                kit.storeAway(true);
+                script = ask;
+                counter.tell(new Add("a", 1));
+                counter.tell(new Run("a"));
+                expectOneAfterTheCommit();
+            }
+        });
+    }
+
+    @Test
+    void aKeptAskerGetsItsReplyAfterTheCommit() throws Exception {
+        inKit(() -> {
+            List<ActorRef> askers = new ArrayList<>();
+            CompletableFuture<Object> kept = begin(context -> askers.add(context.sender()));
+            add(0);
+            kit.storeAway(true);
+            begin(context -> {
+                context.save(new Total(1));
+                askers.get(0).tell(new Note("kept"));
+            });
+            kit.advance(SECOND);
+            assertFalse(kept.isDone());
+            kit.storeAway(false);
+            assertEquals(new Note("kept"), kept.join());
+        });
+    }
+
+    @Test
+    void anIncompleteHandlerHasNoEffect() throws Exception {
+        inKit(() -> {
+            List<Script> tells = tells();
+            add(1);
+            for (Script end : List.<Script>of(
+                    context -> Optional.empty().orElseThrow(),
+                    context -> context.reply(new Note(null)),
+                    context -> context.replyStream(Stream.of(new Note(""))),
+                    Context::unhandled,
+                    context -> system.spawn(Props.of(() -> (silent, message) -> {})).ask(new Note(""), LONG.plus(LONG)).join())) {
+                failureOf(begin(context -> {
+                    context.save(new Total(100));
+                    context.post(counter, new Add("a", 10));
+                    context.remind("later", new Add("a", 20), Schedule.after(SECOND));
+                    for (Script tell : tells) {
+                        tell.run(context);
+                    }
+                    end.run(context);
+                }));
+                probe.expectNone(Duration.ofSeconds(5));
+                assertEquals(1, add(0));
+            }
+        });
+    }
+
+    @Test
+    void aChainedFunctionIsNotPartOfALaterStep() throws Exception {
+        inKit(() -> {
+            List<CompletableFuture<Void>> chained = new ArrayList<>();
+            script = context -> chained.add(probe.ref().ask(new Note("asked"), LONG).thenRun(() -> {
+                context.tell(probe.ref(), new Note("chained"));
+                context.save(new Total(100));
+            }));
+            counter.tell(new Run("a"));
+            probe.expect(new Note("asked"));
+            CompletableFuture<Object> later = begin(context -> {
+                CompletableFuture.runAsync(() -> probe.reply(new Note("")), Threads.BLOCKING).join();
+                chained.get(0).join();
+            });
+            assertTrue(failureOf(later).contains("only inside the handler"), failureOf(later));
+            probe.expect(new Note("chained"));
+            assertEquals(0, add(0));
+        });
+    }
+
+    @Test
+    void anUnreadableStateIsNotOverwritten() throws Exception {
+        inKit(() -> {
+            run(context -> context.save(new Message("test.Total", Map.of("amount", "five"))));
+            crashAndStart();
+            run(context -> {
+                assertTells(() -> context.state(Total.class), Code.MISFIT, "counter", "amount");
+                assertTells(() -> context.save(new Total(1)), Code.MISFIT);
+                assertTells(context::deleteState, Code.MISFIT);
+            });
+            crashAndStart();
+            assertTrue(failureOf(counter.ask(new Add("a", 1), LONG)).contains("amount"));
+        });
+    }
+
+    @Test
+    void aStateFollowsTheRulesOfMessages() throws Exception {
+        inKit(() -> {
+            run(context -> context.save(new Message("test.OldSum", Map.of("cents", 5, "unknown", true))));
+            crashAndStart();
+            run(context -> {
+                assertEquals(Optional.of(new Sum(5, 3)), context.state(Sum.class));
+                context.save(new Sum(6, 1));
+            });
+            run(context -> assertTells(() -> context.state(Total.class), Code.MISFIT, "test.Sum", "Total"));
+        });
+    }
+
+    @Test
+    void aFailedPostComesAgainWithItsId() throws Exception {
+        inKit(() -> {
+            run(context -> assertEquals(0, context.messageId() + context.attempt()));
+            List<Long> ids = new ArrayList<>();
+            script = context -> {
+                ids.add(context.messageId());
+                assertEquals(3, context.attempt());
+                probe.ref().tell(new Note("third"));
+            };
+            counter.post(new Run("a"), "").join();
+            probe.expect(new Note("third"));
+            assertNotEquals(0, ids.get(0));
+            assertEquals(List.of(ids.get(0), ids.get(0), ids.get(0)), ids);
+        });
+    }
+
+    @Test
+    void remindersOutliveACrash() throws Exception {
+        inKit(() -> {
+            run(context -> {
+                context.remind("after", new Add("a", 1), Schedule.after(Duration.ofSeconds(30)));
+                context.remind("at", new Add("a", 10), Schedule.at(Instant.ofEpochSecond(1)));
+                context.remind("every", new Add("a", 100), Schedule.every(Duration.ofSeconds(40)));
+                context.remind("start", new Add("a", 1000), Schedule.onStart());
+                context.remind("canceled", new Add("a", 10_000), Schedule.cron("* * * * *", ZoneOffset.UTC));
+                context.cancelReminder("canceled");
+            });
+            crashAndStart();
+            kit.advance(Duration.ofSeconds(100));
+            assertEquals(1211, add(0));
+            run(context -> context.remind("every", new Add("a", -1211), Schedule.cron("* * * * *", ZoneId.of("Europe/Berlin"))));
+            kit.advance(Duration.ofSeconds(62));
+            assertEquals(0, add(0));
+        });
+    }
+
+    @Test
+    void invalidArgumentsThrow() throws Exception {
+        inKit(() -> {
+            run(context -> {
+                assertTells(() -> context.remind("a", new Note(""), Schedule.every(Duration.ZERO)), Code.BAD_VALUE);
+                assertTells(() -> context.remind("a", new Note(""), Schedule.after(Duration.ofNanos(-1))), Code.BAD_VALUE);
+                assertTells(() -> context.save(new Message("test.Holder", counter)), Code.INVALID);
+                assertTells(() -> context.post(probe.ref(), new Note("")), Code.NOT_FOUND);
+            });
+            assertTells(() -> kit.storeFaults(2), Code.INVALID);
+            counter = system.spawn(counter().with("durable", "off"));
+            run(context -> assertTells(() -> context.state(Total.class), Code.INVALID_STATE, "durable"));
+        });
+    }
+
+    @Test
+    void hooksAndStreamsSeeTheState() throws Exception {
+        inKit(() -> {
+            ActorRef starts = system.spawn(Props.durable(Props.of(() -> new Actor() {
+                @Override
+                public void preStart(Context context) {
+                    context.save(new Total(7));
+                }
+
+                @Override
+                public void receive(Context context, Object message) {
+                    assertTells(context::deleteState, Code.INVALID_STATE);
+                    context.replyStream(context.state(Total.class).stream());
+                }
+
+                @Override
+                public void postStop(Context context) {
+                    context.tell(probe.ref(), context.state(Total.class).orElseThrow());
+                }
+            }), Durable.of()), "starts");
+            Collector<Total> items = new Collector<>(starts.stream(new Note(""), LONG, Total.class), 2);
+            assertEquals(new Total(7), items.await(0));
+            assertEquals(Collector.COMPLETE, items.await(1));
+            starts.stop();
+            probe.expect(new Total(7));
+        });
+    }
+
+    @Test
+    void postsCountOnceThroughFaultsAndCrashes() throws Exception {
+        TestKit.run(7, faulty -> {
+            faulty.storeFaults(0.2);
+            script = context -> context.post(counter, new Add("a", 1));
+            for (int posts = 10; posts <= 30; posts += 10) {
+                startMember();
+                ActorRef singleton = system.spawn(Props.singleton(counter(), Singleton.of()), "single");
+                for (int i = 0; i < posts; i++) {
+                    singleton.post(new Run(""), "id" + i, LONG).join();
+                    counter.post(new ConsistentHashableEnvelope("k" + i % 3, new Run("")), "id" + i, LONG).join();
+                }
+                if (posts < 30) {
+                    faulty.crash(1);
+                }
+            }
+            faulty.advance(Duration.ofMinutes(1));
+            assertEquals(60, add(0));
+        });
+    }
+
+    @Test
+    void aWorkQueuePostsEachResultOnce() throws Exception {
+        TestKit.run(1, made -> {
+            startMember();
+            Props queue = Props.singleton(Props.workQueue(WorkQueue.of("echoes").results("/user/counters")), Singleton.of());
+            ActorRef jobs = system.spawn(queue, "jobs");
+            IntStream.rangeClosed(1, 4).forEach(amount -> jobs.post(new Add("a", amount), "").join());
+            made.crash(1);
+            startMember();
+            system.spawn(queue, "jobs");
+            system.service("echoes").add(system.spawn(Props.of(() -> Context::reply)));
+            made.advance(Duration.ofMinutes(1));
+            assertEquals(10, add(0));
+        });
+    }
+
+    @Test
+    void sqliteKeepsOnlyCompleteSteps(@TempDir Path folder) {
+        String url = "sqlite:" + folder.resolve("motet.db");
+        start(config().set("store.url", url));
+        try {
+            IntStream.range(0, 200).mapToObj(i -> counter.post(new Add("a", 1), "id" + i % 100, LONG)).toList().forEach(CompletableFuture::join);
+            Await.until(() -> add(0) == 100, LONG);
+            run(context -> assertInstanceOf(IllegalStateException.class, assertThrows(CompletionException.class,
+                    CompletableFuture.runAsync(() -> context.tell(probe.ref(), new Note("")), Threads.BLOCKING)::join).getCause()));
+            cancelWhile(context -> new Semaphore(0).acquire());
+            cancelWhile(context -> assertThrows(InterruptedException.class, new Semaphore(0)::acquire));
+            assertTrue(failureOf(begin(context -> {
+                context.save(new Total(-1));
+                Thread.currentThread().interrupt();
+            })).contains("interrupted"));
+        } finally {
+            system.close();
+        }
+        start(config().set("store.url", url));
+        try {
+            assertEquals(100, add(0));
+        } finally {
+            system.close();
+        }
+    }
+
+    private void cancelWhile(Script waits) {
+        Semaphore saved = new Semaphore(0);
+        CompletableFuture<Object> reply = begin(context -> {
+            context.interruptOnCancel();
+            context.save(new Total(-1));
+            saved.release();
+            waits.run(context);
+        });
+        Await.until(() -> saved.availablePermits() > 0, LONG);
+        reply.cancel(true);
+        assertEquals(100, add(0));
+    }
+}
