@@ -99,6 +99,8 @@ type Context struct {
 	// call is nil unless the message is an ask. called is the result of Call.
 	call   call
 	called atomic.Pointer[callContext]
+	// step is nil unless the actor is durable.
+	step *durableStep
 }
 
 type actorKey struct{}
@@ -172,6 +174,9 @@ func (c *Context) data() []byte { return c.record.payload(c.cell.deliveries.batc
 // result of Reply without a failure. This happens if the message had no sender, or if the sender no longer waits or
 // cannot be reached.
 func (c *Context) Reply(message any) error {
+	if c.step != nil {
+		return c.step.reply(c, message)
+	}
 	if c.letter == nil {
 		return &Error{Code: CodeInvalidState, Message: "Reply after the handler has returned"}
 	}
@@ -215,7 +220,7 @@ func (c *Context) Forward(target *Ref) error {
 		return err
 	}
 	defer target.release()
-	code := raw.Ref_tell(handle, c.senderHandle(), int(c.record.number), c.data(), c.trace.bytes())
+	code := c.step.tell(handle, c.senderHandle(), int(c.record.number), c.data(), c.trace.bytes())
 	return codeError(code, func() string { return "forwarding to " + target.String() })
 }
 

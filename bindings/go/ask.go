@@ -163,8 +163,10 @@ func (r *Ref) request(ctx context.Context, message any) (any, error) {
 	}
 	waiting := beginWait(ctx)
 	defer waiting.end()
-	if direct := r.askDirectly(ctx, message, l, waiting); direct != nil {
-		return direct.await(ctx, message, inherited)
+	if stepOf(ctx, actorOf(ctx)) == nil {
+		if direct := r.askDirectly(ctx, message, l, waiting); direct != nil {
+			return direct.await(ctx, message, inherited)
+		}
 	}
 	return r.question(ctx, message, l, func(q question, correlation uint64) error {
 		waiting.isFor(correlation)
@@ -231,6 +233,14 @@ func (r *Ref) send(ctx context.Context, message any, l limits, send func(questio
 		return err
 	}
 	defer data.free()
+	if step := stepOf(ctx, actorOf(ctx)); step != nil {
+		var held uintptr
+		if err := takeError(raw.Step_ask_target(step.cell.self.handle, handle, &held)); err != nil {
+			return err
+		}
+		defer raw.Ref_free(held)
+		handle = held
+	}
 	return l.useWithin(func(within uintptr) error {
 		return send(question{target: handle, number: number, data: data.Bytes(), timeout: milliseconds(l.timeout), within: within,
 			trace: data.trace(r.system.traceOf(ctx))})

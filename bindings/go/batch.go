@@ -23,7 +23,7 @@ type BatchMember[T any] struct {
 // Afterwards ctx has no call: only asks with the Context of a member inherit one. Call Batch only inside a handler, before
 // it passes ctx to another goroutine.
 func Batch[T any](ctx *Context, message T) []BatchMember[T] {
-	if ctx.letter == nil || ctx.direct {
+	if ctx.letter == nil || ctx.direct || ctx.step != nil {
 		return []BatchMember[T]{{ctx, message}}
 	}
 	taken := ctx.cell.deliveries
@@ -52,7 +52,7 @@ func (c *cell) takeBatch(ctx *Context, message any) {
 		member.letter = ctx.letter
 		message, reason, ok := c.admit(member)
 		if !ok {
-			leftOut = append(leftOut, func() { c.unhandled(member.record, reason) })
+			leftOut = append(leftOut, func() { c.unhandled(member, reason) })
 			continue
 		}
 		for _, report := range leftOut { // Those behind the last member are ordinary deliveries.

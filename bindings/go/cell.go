@@ -133,11 +133,15 @@ func (c *cell) handleDelivery(e *executor) (Code, string) {
 
 // contextOf returns the context for the handler of a delivery.
 func (c *cell) contextOf(d *delivery) *Context {
-	ctx := &Context{Context: c.lifetime(), source: source{cell: c}, record: d}
+	life := c.lifetime()
+	ctx := &Context{Context: life, source: source{cell: c}, record: d}
 	if d.trace != (Trace{}) {
 		trace := d.trace
 		ctx.trace = &trace
 		ctx.Context = c.self.system.shareTrace(ctx.Context, ctx.trace)
+	}
+	if d.flags&uint8(raw.DELIVERY_IS_DURABLE) != 0 {
+		ctx.beginStep(life)
 	}
 	return ctx
 }
@@ -160,8 +164,11 @@ func (c *cell) admit(ctx *Context) (message any, reason string, ok bool) {
 }
 
 // unhandled makes a delivery a dead letter. Without a reason, it ignores signals.
-func (c *cell) unhandled(d *delivery, reason string) {
-	raw.Dispatcher_unhandled(c.self.system.dispatcher, c.number, int(d.index), escapeNul(reason))
+func (c *cell) unhandled(ctx *Context, reason string) {
+	if ctx.step != nil {
+		ctx.step.unhandled = true
+	}
+	raw.Dispatcher_unhandled(c.self.system.dispatcher, c.number, int(ctx.record.index), escapeNul(reason))
 }
 
 func (c *cell) decodeAndReceive(m *meter, ctx *Context, d *delivery) (Code, string) {
@@ -174,7 +181,7 @@ func (c *cell) decodeAndReceive(m *meter, ctx *Context, d *delivery) (Code, stri
 		}
 		ctx.letter.message = message
 	} else if message, reason, ok = c.admit(ctx); !ok {
-		c.unhandled(d, reason)
+		c.unhandled(ctx, reason)
 		return CodeOk, ""
 	} else if signal, ok := message.(Terminated); ok {
 		if unwatched := c.deliveries.unwatched; len(unwatched) > 0 && unwatched[signal.Ref.String()] {
@@ -190,9 +197,12 @@ func (c *cell) decodeAndReceive(m *meter, ctx *Context, d *delivery) (Code, stri
 	}
 	for _, member := range c.deliveries.handledBy(ctx) {
 		if err == ErrUnhandled {
-			c.unhandled(member.record, "")
-		} else if err != nil && !member.isExcused(err) {
-			return failureOf(err)
+			c.unhandled(member.Context, "")
+		} else if err != nil {
+			if !member.isExcused(err) {
+				return failureOf(err)
+			}
+			member.step.drop("its caller has given up")
 		}
 	}
 	return CodeOk, ""

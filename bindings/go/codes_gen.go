@@ -44,6 +44,8 @@ const (
 	CodeMisfit          Code = -35 // the payload does not fit the type that the receiver has declared
 	CodeCanceled        Code = -36 // the caller has canceled the ask
 	CodeNotBegun        Code = -37 // the worker process ended before it had begun to handle the message
+	CodeNotStored       Code = -38 // the step of a durable actor was not stored, and has no effect
+	CodeOutcomeUnknown  Code = -39 // the step of a durable actor may or may not be stored
 )
 
 // An error for each code, for errors.Is.
@@ -84,12 +86,14 @@ var (
 	ErrMisfit          = &Error{Code: CodeMisfit, Message: "the payload does not fit the type that the receiver has declared"}
 	ErrCanceled        = &Error{Code: CodeCanceled, Message: "the caller has canceled the ask"}
 	ErrNotBegun        = &Error{Code: CodeNotBegun, Message: "the worker process ended before it had begun to handle the message"}
+	ErrNotStored       = &Error{Code: CodeNotStored, Message: "the step of a durable actor was not stored, and has no effect"}
+	ErrOutcomeUnknown  = &Error{Code: CodeOutcomeUnknown, Message: "the step of a durable actor may or may not be stored"}
 )
 
 // Retriable returns whether the same call may succeed later.
 func (c Code) Retriable() bool {
 	switch c {
-	case CodeTimeout, CodeNoMemory, CodeNoThread, CodeMailboxFull, CodeAddressInUse, CodeTransport, CodeGated, CodeQueueFull, CodeUnreachable, CodeNotBegun:
+	case CodeTimeout, CodeNoMemory, CodeNoThread, CodeMailboxFull, CodeAddressInUse, CodeTransport, CodeGated, CodeQueueFull, CodeUnreachable, CodeNotBegun, CodeNotStored:
 		return true
 	}
 	return false
@@ -133,4 +137,6 @@ var codeNames = map[Code]string{
 	CodeMisfit:          "MISFIT",
 	CodeCanceled:        "CANCELED",
 	CodeNotBegun:        "NOT_BEGUN",
+	CodeNotStored:       "NOT_STORED",
+	CodeOutcomeUnknown:  "OUTCOME_UNKNOWN",
 }

@@ -72,7 +72,8 @@ func withEvents[Event any](subscriber *Ref, change func(Events, *Ref, string) er
 }
 
 // Publish sends an event of the program to every actor of this system that subscribes to its type. It returns how
-// many have accepted it. ctx determines the sender and the trace, as for Ref.Tell.
+// many have accepted it. ctx determines the sender and the trace, as for Ref.Tell. The event of a durable actor leaves
+// when its step is stored, so the count is 0.
 func (e Events) Publish(ctx context.Context, event any) (int, error) {
 	number, data, err := e.system.encode(event)
 	if err != nil {
@@ -80,9 +81,17 @@ func (e Events) Publish(ctx context.Context, event any) (int, error) {
 	}
 	defer data.free()
 	var sender uintptr
-	if actor := actorOf(ctx); actor != nil {
+	actor, trace := actorOf(ctx), data.trace(e.system.traceOf(ctx))
+	if actor != nil {
 		sender = actor.self.handle
 	}
-	count := int(raw.System_publish(e.system.handle, sender, number, data.Bytes(), data.trace(e.system.traceOf(ctx))))
+	var count int
+	if step := stepOf(ctx, actor); step == nil {
+		count = int(raw.System_publish(e.system.handle, sender, number, data.Bytes(), trace))
+	} else if actor.self.system != e.system {
+		return 0, &Error{Code: CodeInvalidState, Message: "a durable actor can publish events only in its own system"}
+	} else {
+		count = step.send(func(actor uintptr) int { return raw.Step_publish(actor, sender, number, data.Bytes(), trace) })
+	}
 	return count, codeError(count, func() string { return fmt.Sprintf("publishing %T", event) })
 }

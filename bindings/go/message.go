@@ -145,6 +145,12 @@ func (s *System) open(message any) (number int, value any, err error) {
 	case Broadcast:
 		value, err = s.wrap(message.Message)
 		return raw.TYPE_BROADCAST, value, err
+	case Post:
+		fields, err := s.wrap(message.Message)
+		if err == nil {
+			fields["id"] = message.Id
+		}
+		return raw.TYPE_POST, fields, err
 	case PutEntry:
 		value, err = s.wrapEntry(message)
 		return raw.TYPE_PUT_ENTRY, value, err

@@ -106,6 +106,49 @@ func Partitions(props Props, count int, options PartitionOptions) Props {
 		Put("partitions.preferred", options.Preferred))
 }
 
+// DurableOptions are the options of Durable. A field with the zero value leaves its property unchanged.
+type DurableOptions struct {
+	// Version: the version of its state. It refuses a state that was saved with a higher one. Raise it with each new
+	// field that an older program must not erase. Accepted: 0 to 1000000. Default: 0.
+	Version int
+	// Attempts: how often the handler of a post or reminder may fail, before that message is parked. Accepted: 1 to
+	// 1000000. Default: 20.
+	Attempts int
+	// RememberIds: the least time for which the idempotency key of a post is remembered. Default: 168h.
+	RememberIds *time.Duration
+}
+
+// Durable describes a durable actor: its state, posts and reminders are in the store, and outlive its process. It can
+// be an entity, a singleton, or a plain actor with a name (docs/durable-actors.md).
+func Durable(props Props, options DurableOptions) Props {
+	return props.with(property.Set{"durable": "on"}.
+		Put("durable.version", options.Version).
+		Put("durable.attempts", options.Attempts).
+		Put("durable.remember-ids", options.RememberIds))
+}
+
+// WorkQueueOptions are the options of WorkQueue. A field with the zero value leaves its property unchanged.
+type WorkQueueOptions struct {
+	// Results: the path of a durable actor, to which the reply to each job is posted. Without it, replies are dropped.
+	Results string
+	// JobsPerWorker: how many jobs a worker has at a time. Raise it for a pool, or for batches. Accepted: 1 to 1000.
+	// Default: 1.
+	JobsPerWorker int
+	// Timeout: the time after which a job without a reply has failed. The loss of a worker is noticed without it.
+	// Default: 1h.
+	Timeout *time.Duration
+}
+
+// WorkQueue describes a work queue: it stores its posts as jobs, and asks one worker with each, until that has replied.
+// In a cluster, make it a singleton (docs/work-queues.md). service is the name of the service to which the workers are
+// added.
+func WorkQueue(service string, options WorkQueueOptions) Props {
+	return Props{}.with(property.Set{"work-queue": property.Text(service)}.
+		Put("work-queue.results", options.Results).
+		Put("work-queue.jobs-per-worker", options.JobsPerWorker).
+		Put("work-queue.timeout", options.Timeout))
+}
+
 // SingletonOptions are the options of Singleton. A field with the zero value leaves its property unchanged.
 type SingletonOptions struct {
 	// Role: only members with this role run the singleton.

@@ -145,7 +145,8 @@ func (r *Ref) Equal(other *Ref) bool {
 }
 
 // Tell sends a message. It does not wait. If ctx is the Context of a handler, or derived from it, the actor is the
-// sender, and the message belongs to its trace.
+// sender, and the message belongs to its trace. If that actor is durable, the message leaves when its step is stored.
+// With any other context it leaves at once, even if the step is then lost.
 //
 // A nil error means that the message was accepted. It can still be lost: delivery is at most once. Messages from
 // one sender to one target stay in order.
@@ -153,9 +154,9 @@ func (r *Ref) Equal(other *Ref) bool {
 // The receiver gets the value that the message has now, so the caller may change and reuse its slices, maps and pointers.
 func (r *Ref) Tell(ctx context.Context, message any) error {
 	handling, inHandler := ctx.(*Context)
-	if target := r.linked(); inHandler && target != nil { // the usual case, with fewer steps
+	if target := r.linked(); inHandler && target != nil && handling.step == nil { // the usual case, with fewer steps
 		if code := target.tell(byRef, handling.cell, &handling.source, message); code != CodeOk {
-			return r.finishTell(ctx, code, handling.Self(), message)
+			return r.finishTell(ctx, nil, code, handling.Self(), message)
 		}
 		return nil
 	}
@@ -167,24 +168,27 @@ func (r *Ref) Tell(ctx context.Context, message any) error {
 
 // TellAs sends a message with another sender, which receives the replies; nil for none.
 func (r *Ref) TellAs(ctx context.Context, sender *Ref, message any) error {
-	code := notDirect
+	code, teller := notDirect, actorOf(ctx)
+	if step := stepOf(ctx, teller); step != nil {
+		return r.finishTell(ctx, step, notDirect, sender, message)
+	}
 	if r != nil && r.ask != nil {
 		if (sender == nil || sender.check() == nil) && r.ask.reply(message) {
 			return nil
 		}
 	} else if target, access := r.receiver(message); target != nil {
 		if from := sender.cell(); from != nil || sender == nil {
-			code = target.tell(access, actorOf(ctx), sourceOf(from, r.system.traceOf(ctx)), message)
+			code = target.tell(access, teller, sourceOf(from, r.system.traceOf(ctx)), message)
 		}
 		if access == byKey && code == CodeMailboxFull { // A proxy accepts the message before it becomes a dead letter.
 			return nil
 		}
 	}
-	return r.finishTell(ctx, code, sender, message)
+	return r.finishTell(ctx, nil, code, sender, message)
 }
 
-// finishTell returns the result of a direct message, or gives the message to the engine if it was not direct.
-func (r *Ref) finishTell(ctx context.Context, code Code, sender *Ref, message any) error {
+// finishTell returns the result of a direct message, or gives the message to the engine if it was not direct. step may be nil.
+func (r *Ref) finishTell(ctx context.Context, step *durableStep, code Code, sender *Ref, message any) error {
 	doing := func() string { return fmt.Sprintf("telling %T to %s", message, r) }
 	if code != notDirect {
 		return codeError(int(code), doing)
@@ -206,7 +210,7 @@ func (r *Ref) finishTell(ctx context.Context, code Code, sender *Ref, message an
 		return err
 	}
 	defer data.free()
-	return codeError(raw.Ref_tell(handle, from, number, data.Bytes(), data.trace(r.system.traceOf(ctx))), doing)
+	return codeError(step.tell(handle, from, number, data.Bytes(), data.trace(r.system.traceOf(ctx))), doing)
 }
 
 // sizeOf returns the size of a message's payload.

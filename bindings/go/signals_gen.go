@@ -612,6 +612,19 @@ type ChildEnvelope struct {
 	Message any `msgpack:"-"`
 }
 
+// Post stores a message for a durable actor or a work queue. An ask gets a Posted as its reply. The key of an entity is
+// that of the message inside.
+type Post struct {
+	// Id is the idempotency key, of at most 256 bytes: the receiver stores only the first post with this id. Empty:
+	// each post counts.
+	Id string `msgpack:"id"`
+	// Message is the message.
+	Message any `msgpack:"-"`
+}
+
+// Posted is the message of a Post is in the store, or was there before. Its receiver handles it later.
+type Posted struct{}
+
 // ContractMismatch reports that this node and another one declare a message type in ways that do not match. Subscribers
 // of "contracts" receive this event. Later subscribers first receive the mismatches that still exist.
 type ContractMismatch struct {
@@ -690,6 +703,7 @@ var received = map[int]reflect.Type{
 	raw.TYPE_LOADS:                         reflect.TypeOf(Loads{}),
 	raw.TYPE_SPAN_FINISHED:                 reflect.TypeOf(SpanFinished{}),
 	raw.TYPE_PARTITION_SHARE:               reflect.TypeOf(PartitionShare{}),
+	raw.TYPE_POSTED:                        reflect.TypeOf(Posted{}),
 	raw.TYPE_CONTRACT_MISMATCH:             reflect.TypeOf(ContractMismatch{}),
 }
 
@@ -731,4 +745,6 @@ var sent = map[reflect.Type]int{
 	reflect.TypeOf(SetPartitionShare{}):          raw.TYPE_SET_PARTITION_SHARE,
 	reflect.TypeOf(PartitionShare{}):             raw.TYPE_PARTITION_SHARE,
 	reflect.TypeOf(ChildEnvelope{}):              raw.TYPE_CHILD_ENVELOPE,
+	reflect.TypeOf(Post{}):                       raw.TYPE_POST,
+	reflect.TypeOf(Posted{}):                     raw.TYPE_POSTED,
 }

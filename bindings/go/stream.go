@@ -240,6 +240,7 @@ func (c *Context) ReplyStream(produce func(ctx context.Context, send func(item a
 	}
 	if c.direct || c.record.flags&uint8(raw.DELIVERY_IS_STREAM) == 0 {
 		raw.Call_finish(c.senderHandle()) // It fails the ask.
+		c.step.drop("its handler has replied with a stream")
 	}
 	c.streams = true
 	p := &producer{origin: c, sender: c.call.ref(), produce: produce, ctx: context.WithValue(c.Call(), actorKey{}, nil)}

@@ -276,6 +276,9 @@ func (c *cell) ended(e *executor, code Code, text string) {
 	ctx := e.handling
 	l := e.end()
 	if l == nil {
+		if ctx.step != nil {
+			code, text = ctx.step.end(ctx, code, text)
+		}
 		c.deliveries.endHandler(ctx, code, text)
 		if code == CodeOk {
 			c.deliveries.handled++

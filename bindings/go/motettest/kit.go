@@ -112,6 +112,23 @@ func (k *Kit) Heal(node, other int) {
 // HealAll repairs the network between all nodes.
 func (k *Kit) HealAll() { raw.Testkit_heal_all(k.world.Kit()) }
 
+// StoreFaults makes a share (0 to 1) of the requests to the store go wrong. All nodes of a kit have one store in memory,
+// which outlives their crashes. The seed chooses each fault: a request is slow, fails, is stored but loses its answer, or
+// is stored after its retry.
+func (k *Kit) StoreFaults(share float64) {
+	k.t.Helper()
+	k.check(raw.Testkit_store_faults(k.world.Kit(), share), "there is no share %v; use 0 to 1", share)
+}
+
+// StoreAway makes each request to the store fail, until it is called with false.
+func (k *Kit) StoreAway(away bool) {
+	flag := 0
+	if away {
+		flag = 1
+	}
+	raw.Testkit_store_away(k.world.Kit(), flag)
+}
+
 func (k *Kit) check(code int, format string, args ...any) {
 	k.t.Helper()
 	if code != int(motet.CodeOk) {

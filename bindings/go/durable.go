@@ -1,0 +1,164 @@
+package motet
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"motet.dev/motet/internal/raw"
+)
+
+// State returns a copy of the state of a durable actor: that of the last Save, also of one in this step. Without a state, it
+// returns the zero value. So State[*Balance] returns nil then. T is a registered type, a pointer to one, an interface, or
+// Message for a type that is not registered.
+//
+// It returns ErrMisfit if the state does not fit its type, has another type, or has a higher version. The actor then cannot
+// overwrite or delete it. To convert a state of an older type, use State[any] and a type switch.
+//
+// State and the other functions of a step return ErrInvalidState if the actor is not durable, or the handler has returned.
+// After any other error of them or of Reply, the handler fails, even if it returns nil. So no step is stored in part.
+func State[T any](ctx *Context) (state T, err error) {
+	err = ctx.step.use("State", func(actor uintptr) error {
+		number := raw.Step_state_type(actor)
+		if number == 0 {
+			return nil
+		}
+		var stored uintptr
+		err := takeError(raw.Step_state(actor, &stored))
+		if err != nil {
+			return err
+		}
+		var value any
+		takeBytes(stored, func(data []byte) { value, err = ctx.System().decode(number, noSender{}, data) })
+		var reason string
+		if err != nil {
+			reason = err.(*Error).Message
+		} else if _, untyped := value.(Message); untyped && typeFor[T]() != typeFor[Message]() {
+			reason = "this program has not registered its type"
+		} else if typed, fits := convert(value, typeFor[T]()).(T); fits {
+			state = typed
+			return nil
+		} else {
+			reason = fmt.Sprintf("%s is expected, not %T", typeFor[T](), value)
+		}
+		return takeError(raw.Step_reject_state(actor, escapeNul(reason)))
+	})
+	return state, err
+}
+
+// Save replaces the state of a durable actor by the value that it has now. It does not wait: the step is stored after the
+// handler has succeeded, and only then do its replies and other messages leave.
+//
+// A state is a message without a Ref. Errors: ErrInvalid, ErrTooLarge if the step would store more than 16 MiB, and ErrMisfit
+// if the stored state cannot be read, or has another type and was never read. See State for their effect.
+func (c *Context) Save(state any) error {
+	return c.step.store("Save", state, func(actor uintptr, number int, data *payload) error {
+		return takeError(raw.Step_save(actor, number, data.Bytes()))
+	})
+}
+
+// DeleteState deletes the state of a durable actor. Its posts and reminders stay. It returns ErrMisfit if the stored state
+// cannot be read.
+func (c *Context) DeleteState() error {
+	return c.step.use("DeleteState", func(actor uintptr) error { return takeError(raw.Step_delete_state(actor)) })
+}
+
+// Post stores a message with this step. It counts once at its receiver, in the order of this sender. It has no sender there.
+//
+// target is the actor itself, or a durable actor, singleton, partitions or work queue that this node has spawned. Any other
+// is ErrNotFound. A message with a Ref, or without the key that partitions need, is ErrInvalid.
+func (c *Context) Post(target *Ref, message any) error {
+	return c.step.store("Post", message, func(actor uintptr, number int, data *payload) error {
+		handle, err := target.use()
+		if err != nil {
+			return err
+		}
+		defer target.release()
+		return takeError(raw.Step_post(actor, handle, number, data.Bytes(), data.trace(c.trace)))
+	})
+}
+
+// Remind stores a message that this durable actor gets later, also if all nodes were down at that time. Several missed times
+// cause one message.
+//
+// It replaces a reminder with the same name, of 1 to 256 bytes. If both repeat by the same schedule, the next time stays as it
+// was. An invalid schedule is ErrBadValue.
+func (c *Context) Remind(name string, message any, schedule Schedule) error {
+	return c.step.store("Remind", message, func(actor uintptr, number int, data *payload) error {
+		if schedule.text == "" {
+			return &Error{Code: CodeBadValue, Message: "the schedule is empty: use After, At, Every, Cron or OnStart"}
+		}
+		return callWithText("the name of a reminder", name, func() uintptr {
+			return raw.Step_remind(actor, name, escapeNul(schedule.text), number, data.Bytes())
+		})
+	})
+}
+
+// CancelReminder cancels a reminder, if there is one. The actor does not get it after this step, even if it is due.
+func (c *Context) CancelReminder(name string) error {
+	return c.step.use("CancelReminder", func(actor uintptr) error {
+		return callWithText("the name of a reminder", name, func() uintptr { return raw.Step_cancel_reminder(actor, name) })
+	})
+}
+
+// MessageID returns the id of the post or reminder that is being handled; 0 for any other message. It is unique in the store,
+// and the same in each attempt. So it serves as the idempotency key of a call to another service.
+func (c *Context) MessageID() int64 {
+	if c.step == nil {
+		return 0
+	}
+	return c.step.messageID
+}
+
+// Attempt returns 1 plus the number of failures of the post or reminder that is being handled; 0 for any other message.
+func (c *Context) Attempt() int {
+	if c.step == nil {
+		return 0
+	}
+	return c.step.attempt
+}
+
+// Post stores a message for a durable actor or a work queue, and waits until it is in the store. The receiver handles it
+// later. The time limit and the errors are those of Ask. A durable actor uses Context.Post instead.
+//
+// After an error, the message may be stored or not. So repeat the call with the same id, of at most 256 bytes: the receiver
+// stores only the first post with it. With the id "", each post counts.
+func (r *Ref) Post(ctx context.Context, message any, id string) error {
+	_, err := Ask[Posted](ctx, r, Post{Id: id, Message: message})
+	return err
+}
+
+// Post is Ref.Post for a message of the protocol.
+func (r TypedRef[P]) Post(ctx context.Context, message MessageOf[P], id string) error {
+	return r.Ref.Post(ctx, message, id)
+}
+
+// Schedule says when a reminder is due. Its times are rounded up to milliseconds. Context.Remind checks it.
+type Schedule struct{ text string }
+
+// After is due once, after a delay.
+func After(delay time.Duration) Schedule { return Schedule{"after " + durationText(delay)} }
+
+// At is due once, at a time. A time in the past is due at once.
+func At(when time.Time) Schedule {
+	return Schedule{fmt.Sprint("at ", when.Add(time.Millisecond-1).UnixMilli())}
+}
+
+// Every is due again and again, first after one interval.
+func Every(interval time.Duration) Schedule { return Schedule{"every " + durationText(interval)} }
+
+// Cron is due whenever minute, hour, day, month and weekday match in a time zone: Cron("0 6 1 * *", "Europe/Berlin").
+func Cron(fields, zone string) Schedule { return Schedule{"cron " + fields + " " + zone} }
+
+// OnStart is due whenever a node takes the actor over. So an entity starts without another message.
+func OnStart() Schedule { return Schedule{"start"} }
+
+// String returns the schedule as the engine reads it, such as "every 1000ms".
+func (s Schedule) String() string { return s.text }
+
+func durationText(duration time.Duration) string {
+	if duration <= 0 {
+		return fmt.Sprint(duration.Milliseconds(), "ms")
+	}
+	return fmt.Sprint(milliseconds(duration), "ms")
+}

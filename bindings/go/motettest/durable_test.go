@@ -1,0 +1,441 @@
+package motettest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"runtime"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"motet.dev/motet"
+)
+
+type (
+	total struct {
+		Amount int `was:"cents"`
+		Note   *string
+	}
+	// add also posts its amount to the key Then. With the amount 0, it only reads.
+	add struct {
+		Amount    int
+		Key, Then string
+	}
+	// custom runs the handler that the test supplies.
+	custom  struct{}
+	remark  struct{ Text string }
+	handler = func(ctx *motet.Context) error
+)
+
+func init() {
+	motet.Register[total]("durable.Total", motet.Was("durable.Sum"))
+	motet.Register[add]("durable.Add")
+	motet.Register[custom]("durable.Custom")
+	motet.Register[remark]("durable.Remark")
+}
+
+// counter ignores errors, because they must fail its step anyway.
+func counter(run handler) motet.Props {
+	return motet.Durable(motet.Func(func(ctx *motet.Context, message any) error {
+		added, ok := message.(add)
+		if !ok {
+			return run(ctx)
+		}
+		state, _ := motet.State[total](ctx)
+		if state.Amount += added.Amount; added.Amount != 0 {
+			_ = ctx.Save(state)
+		}
+		if added.Then != "" {
+			all, _ := ctx.System().Ref("/user/counter")
+			_ = ctx.Post(all, add{Amount: added.Amount, Key: added.Then})
+		}
+		return ctx.Reply(state)
+	}), motet.DurableOptions{})
+}
+
+func entities() motet.Props {
+	return motet.Partitions(counter(nil), 4, motet.PartitionOptions{Key: "Key", Entities: true})
+}
+
+// fixture is node 1 of a kit, with a counter and a probe.
+type fixture struct {
+	*testing.T
+	ctx      context.Context
+	kit      *Kit
+	isMember bool
+	system   *motet.System
+	ref      *motet.Ref
+	probe    *Probe
+}
+
+func durably(t *testing.T, name string, seed uint64, story func(f *fixture)) {
+	t.Run(name, func(t *testing.T) {
+		Run(t, seed, func(ctx context.Context, kit *Kit) {
+			ctx, cancel := context.WithTimeout(ctx, 10*time.Minute)
+			t.Cleanup(cancel)
+			story(&fixture{T: t, ctx: ctx, kit: kit})
+		})
+	})
+}
+
+// start starts the node, after a crash if it runs.
+func (f *fixture) start(props motet.Props) {
+	if f.system != nil {
+		f.kit.Crash(1)
+		f.kit.Await(func() bool { return isDone(f.system) }, time.Minute)
+	}
+	if f.isMember {
+		f.system = startMember(f, f.ctx)
+	} else {
+		f.system = node(f, f.ctx, map[string]string{"cluster.enabled": "off"})
+	}
+	f.ref, f.probe = spawnWith(f, f.system, "counter", props), NewProbe(f, f.system, "")
+}
+
+func (f *fixture) must(err error) {
+	f.Helper()
+	if err != nil {
+		f.Fatal(err)
+	}
+}
+
+func (f *fixture) ask(message any) error {
+	_, err := motet.Ask[any](f.ctx, f.ref, message)
+	return err
+}
+
+func (f *fixture) expect(message add, amount int) {
+	f.Helper()
+	if state, err := motet.Ask[total](f.ctx, f.ref, message); err != nil || state.Amount != amount {
+		f.Fatalf("the total is %d (%v), not %d", state.Amount, err, amount)
+	}
+}
+
+func TestConfirmedStateSurvivesACrash(t *testing.T) {
+	for kind, props := range map[string]motet.Props{
+		"plain": counter(nil), "singleton": motet.Singleton(counter(nil), motet.SingletonOptions{}), "entity": entities(),
+	} {
+		durably(t, kind, 1, func(f *fixture) {
+			f.isMember = kind != "plain"
+			for amount := 1; amount <= 3; amount++ {
+				f.start(props)
+				f.expect(add{Amount: 1, Key: "a"}, amount)
+			}
+		})
+	}
+}
+
+func TestPostsCountOnceUnderFaults(t *testing.T) {
+	for seed := uint64(1); seed <= 3; seed++ {
+		durably(t, fmt.Sprint(seed), seed, func(f *fixture) {
+			f.isMember = true
+			f.kit.StoreFaults(0.3)
+			for last := 4; last <= 12; last += 4 { // Each round repeats all earlier posts.
+				f.start(entities())
+				for number := 0; number < last; number++ {
+					var err error = motet.ErrNotStored // A claim that arrives late can cost the node its newer one.
+					for errors.Is(err, motet.ErrNotStored) || errors.Is(err, motet.ErrOutcomeUnknown) {
+						err = f.ref.Post(f.ctx, add{1 << number, "a", "b"}, fmt.Sprint(number))
+					}
+					f.must(err)
+				}
+			}
+			f.kit.StoreFaults(0)
+			f.kit.Advance(time.Minute)
+			f.expect(add{Key: "a"}, 0xfff)
+			f.expect(add{Key: "b"}, 0xfff)
+		})
+	}
+}
+
+func TestMessagesWaitForTheCommit(t *testing.T) {
+	durably(t, "all", 1, func(f *fixture) {
+		var topic motet.Topic
+		f.start(counter(func(ctx *motet.Context) error {
+			_ = ctx.Save(total{})
+			_ = f.probe.Ref().Tell(context.Background(), remark{"unknown handler"})
+			_ = ctx.Forward(f.probe.Ref())
+			_ = motet.Batch(ctx, custom{})[0].Reply(remark{"reply"})
+			_ = ctx.Sender().Tell(ctx, remark{"sender"})
+			_ = f.probe.Ref().Tell(ctx, remark{"tell"})
+			_ = f.probe.Ref().Tell(motet.WithoutCall(ctx), remark{"derived"})
+			_ = f.probe.Ref().TellAs(ctx, nil, remark{"anonymous"})
+			_, _ = f.system.Events().Publish(ctx, remark{"event"})
+			return topic.Publish(ctx, remark{"topic"})
+		}))
+		topic, _ = f.system.Topic("remarks")
+		f.must(topic.Subscribe(f.ctx, f.probe.Ref()))
+		f.must(motet.SubscribeTo[remark](f.probe.Ref()))
+		f.expect(add{}, 0)
+		f.kit.StoreAway(true)
+		f.probe.Tell(f.ref, custom{})
+		f.probe.ExpectMessage(remark{"unknown handler"})
+		f.probe.ExpectNone(5 * time.Second)
+		f.kit.StoreAway(false)
+		f.probe.ExpectMessage(custom{})
+		for _, text := range strings.Fields("reply sender tell derived anonymous event topic") {
+			f.probe.ExpectMessage(remark{text})
+		}
+	})
+}
+
+func TestAskWaitsOnlyForEarlierSteps(t *testing.T) {
+	for _, kind := range []string{"ask", "stream"} {
+		durably(t, kind, 1, func(f *fixture) {
+			f.start(counter(func(ctx *motet.Context) error {
+				_ = ctx.Save(total{})
+				limited, cancel := context.WithTimeout(ctx, 10*time.Minute)
+				defer cancel()
+				if kind == "ask" {
+					answer, _ := motet.Ask[remark](limited, f.probe.Ref(), custom{})
+					return ctx.Reply(answer)
+				}
+				items, _ := motet.Stream[remark](limited, f.probe.Ref(), custom{}, motet.StreamOptions{})
+				items.Next()
+				return ctx.Reply(items.Value())
+			}))
+			f.expect(add{}, 0)
+			f.kit.StoreAway(true)
+			f.must(f.ref.Tell(f.ctx, add{Amount: 1}))
+			f.probe.Tell(f.ref, custom{})
+			f.probe.ExpectNone(5 * time.Second)
+			f.kit.StoreAway(false)
+			f.probe.ExpectMessage(custom{})
+			f.probe.Reply(remark{"answer"})
+			f.probe.ExpectMessage(remark{"answer"})
+		})
+	}
+}
+
+func TestIncompleteStepHasNoEffect(t *testing.T) {
+	var kit *Kit
+	for name, end := range map[string]handler{
+		"error":        func(*motet.Context) error { return errors.New("broken") },
+		"panic":        func(*motet.Context) error { panic("broken") },
+		"exit":         func(*motet.Context) error { runtime.Goexit(); return nil },
+		"unhandled":    func(*motet.Context) error { return motet.ErrUnhandled },
+		"timeout":      func(*motet.Context) error { kit.Advance(time.Minute); return context.DeadlineExceeded },
+		"bad reply":    func(ctx *motet.Context) error { _ = ctx.Reply(struct{}{}); return nil },
+		"bad post":     func(ctx *motet.Context) error { _ = ctx.Post(ctx.Parent(), custom{}); return ctx.Reply(custom{}) },
+		"bad schedule": func(ctx *motet.Context) error { _ = ctx.Remind("r", custom{}, motet.Schedule{}); return nil },
+		"hidden timeout": func(ctx *motet.Context) error {
+			call := ctx.Call()
+			kit.Await(func() bool { return call.Err() != nil }, time.Hour)
+			return nil
+		},
+		"stream": func(ctx *motet.Context) error {
+			return ctx.ReplyStream(func(context.Context, func(any) error) error { return nil })
+		},
+	} {
+		durably(t, name, 1, func(f *fixture) {
+			var kept *motet.Context
+			f.start(counter(func(ctx *motet.Context) error {
+				kit, kept = f.kit, ctx
+				_ = ctx.Save(total{Amount: 100})
+				_ = ctx.Post(ctx.Self(), add{Amount: 10})
+				_ = ctx.Remind("later", add{Amount: 20}, motet.After(time.Second))
+				_ = f.probe.Ref().Tell(ctx, remark{"in the step"})
+				return end(ctx)
+			}))
+			f.expect(add{Amount: 1}, 1)
+			if _, err := motet.Ask[any](context.Background(), f.ref, custom{}); err == nil {
+				f.Error("the ask has a reply")
+			}
+			f.expect(add{}, 1)
+			if err := f.probe.Ref().Tell(kept, remark{"after it"}); !errors.Is(err, motet.ErrNotStored) {
+				f.Error(err)
+			}
+			f.probe.ExpectNone(5 * time.Second)
+			f.expect(add{}, 1)
+		})
+	}
+}
+
+func TestCanceledHandlerIsNotStored(t *testing.T) {
+	for _, cause := range []string{"close", "lease"} {
+		durably(t, cause, 1, func(f *fixture) {
+			canceled := false
+			props := counter(func(ctx *motet.Context) error {
+				_ = ctx.Save(total{Amount: 100})
+				canceled = f.kit.Await(func() bool { return ctx.Err() != nil }, time.Hour)
+				return nil
+			})
+			if f.isMember = cause == "lease"; f.isMember {
+				props = motet.Singleton(props, motet.SingletonOptions{})
+			}
+			f.start(props)
+			f.expect(add{Amount: 1}, 1)
+			first := f.ref
+			for i := 0; f.isMember && i < 2; i++ {
+				f.ref = spawnWith(f, startMember(f, f.ctx), "counter", props)
+			}
+			f.kit.Advance(10 * time.Second)
+			f.must(first.Tell(f.ctx, custom{}))
+			f.kit.Advance(time.Second)
+			if f.isMember {
+				f.kit.Partition(1)
+				f.kit.Advance(time.Minute)
+			} else {
+				f.must(f.system.Close(f.ctx))
+				f.system = nil
+				f.start(props)
+			}
+			if f.expect(add{}, 1); !canceled {
+				f.Error("the handler was not canceled")
+			}
+		})
+	}
+}
+
+func TestOnlyTheRunningStepCanWrite(t *testing.T) {
+	durably(t, "kept or not durable", 1, func(f *fixture) {
+		refuses := func(ctx *motet.Context) {
+			_, unread := motet.State[total](ctx)
+			for i, err := range []error{unread, ctx.Save(total{Amount: 1}), ctx.DeleteState(), ctx.Post(f.ref, add{Amount: 1}),
+				ctx.Remind("r", add{Amount: 1}, motet.After(0)), ctx.CancelReminder("r")} {
+				if !errors.Is(err, motet.ErrInvalidState) {
+					f.Error(i, err)
+				}
+			}
+		}
+		var kept *motet.Context
+		f.start(counter(func(ctx *motet.Context) error {
+			if kept != nil {
+				refuses(kept)
+			}
+			kept = ctx
+			return ctx.Reply(custom{})
+		}))
+		f.must(f.ask(custom{}))
+		f.must(f.ask(custom{}))
+		f.expect(add{}, 0)
+		f.start(motet.Func(func(ctx *motet.Context, message any) error { refuses(ctx); return ctx.Reply(message) }))
+		f.must(f.ask(custom{}))
+	})
+}
+
+func saves(state any) motet.Props {
+	return counter(func(ctx *motet.Context) error { _ = ctx.Save(state); return ctx.Reply(custom{}) })
+}
+
+func TestUnreadableStateIsNeverOverwritten(t *testing.T) {
+	for reason, writer := range map[string]motet.Props{
+		"Amount":               saves(motet.Message{Type: "durable.Total", Value: map[string]any{"Amount": "five"}}),
+		"has not registered":   saves(motet.Message{Type: "durable.Unknown", Value: 5}),
+		"not motettest.remark": saves(remark{}),
+		"version":              motet.Durable(saves(total{}), motet.DurableOptions{Version: 1}),
+	} {
+		durably(t, reason, 1, func(f *fixture) {
+			f.start(writer)
+			f.must(f.ask(custom{}))
+			for _, amount := range []int{1, 0} {
+				f.start(counter(nil))
+				if err := f.ask(add{Amount: amount}); err == nil || !strings.Contains(err.Error(), reason) {
+					f.Error(err)
+				}
+			}
+		})
+	}
+}
+
+func TestOldStateIsReadAndDeleted(t *testing.T) {
+	durably(t, "former names", 1, func(f *fixture) {
+		f.start(saves(motet.Message{Type: "durable.Sum", Value: map[string]any{"cents": 5, "gone": 1}}))
+		f.must(f.ask(custom{}))
+		f.start(counter(func(ctx *motet.Context) error {
+			before, _ := motet.State[*total](ctx)
+			_ = ctx.DeleteState()
+			after, _ := motet.State[*total](ctx)
+			return ctx.Reply(remark{fmt.Sprint(before.Amount, after)})
+		}))
+		f.expect(add{Amount: 1}, 6)
+		f.probe.Tell(f.ref, custom{})
+		f.probe.ExpectMessage(remark{"6 <nil>"})
+		f.start(counter(nil))
+		f.expect(add{}, 0)
+	})
+}
+
+func TestRemindersSurviveACrash(t *testing.T) {
+	for schedule, count := range map[motet.Schedule]int{
+		motet.After(90 * time.Second): 1, motet.After(time.Hour): 0, motet.At(time.Unix(1e6, 0)): 1, motet.At(time.Unix(7e9, 0)): 0,
+		motet.Every(40 * time.Second): 3, motet.Cron("* * * * *", "Europe/Berlin"): 2, motet.OnStart(): 1,
+	} {
+		durably(t, schedule.String(), 1, func(f *fixture) {
+			f.start(counter(func(ctx *motet.Context) error {
+				_ = ctx.Remind("kept", add{Amount: 1}, schedule)
+				_ = ctx.Remind("canceled", add{Amount: 100}, schedule)
+				_ = ctx.CancelReminder("canceled")
+				return ctx.Reply(custom{})
+			}))
+			f.must(f.ask(custom{}))
+			f.start(counter(nil))
+			f.kit.Advance(125 * time.Second)
+			f.expect(add{}, count)
+		})
+	}
+}
+
+func TestFailedPostIsRepeatedWithItsID(t *testing.T) {
+	durably(t, "third attempt", 1, func(f *fixture) {
+		attempts := map[int64][]int{}
+		var id int64
+		f.start(counter(func(ctx *motet.Context) error {
+			id = ctx.MessageID()
+			if attempts[id] = append(attempts[id], ctx.Attempt()); ctx.Attempt()%3 != 0 {
+				return errors.New("broken")
+			}
+			return nil
+		}))
+		f.must(f.ref.Tell(f.ctx, custom{}))
+		f.must(f.ref.Post(f.ctx, custom{}, ""))
+		f.kit.Advance(time.Minute)
+		if fmt.Sprint(attempts[0], attempts[id]) != "[0] [1 2 3]" {
+			f.Error(attempts)
+		}
+	})
+}
+
+func TestWorkQueueKeepsJobsAndPostsResults(t *testing.T) {
+	durably(t, "crash", 1, func(f *fixture) {
+		queue := motet.WorkQueue("workers", motet.WorkQueueOptions{Results: "/user/counter"})
+		f.start(counter(nil))
+		f.must(spawnWith(f, f.system, "jobs", queue).Post(f.ctx, remark{"four"}, ""))
+		f.start(counter(nil))
+		spawnWith(f, f.system, "jobs", queue)
+		workers, _ := f.system.Service("workers")
+		f.must(workers.Add(f.ctx, spawn(f, f.system, "", func(ctx *motet.Context, job any) error {
+			return ctx.Reply(add{Amount: len(job.(remark).Text)})
+		})))
+		f.kit.Advance(time.Minute)
+		f.expect(add{}, 4)
+	})
+}
+
+func TestSQLiteKeepsSavesThroughAKill(t *testing.T) {
+	url, isChild := os.LookupEnv("MOTET_TEST_STORE")
+	if !isChild {
+		url = "sqlite:" + t.TempDir() + "/store.db"
+		child := exec.Command(os.Args[0], "-test.run", t.Name())
+		child.Env = append(os.Environ(), "MOTET_TEST_STORE="+url)
+		if output, err := child.CombinedOutput(); fmt.Sprint(err) != "signal: killed" {
+			t.Fatal(err, string(output))
+		}
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
+	defer cancel()
+	system := node(t, ctx, map[string]string{"cluster.enabled": "off", "store.url": url})
+	defer system.Close(ctx)
+	f := fixture{T: t, ctx: ctx, ref: spawnWith(t, system, "counter", counter(nil))}
+	if isChild {
+		for amount := 1; amount <= 10; amount++ {
+			f.expect(add{Amount: 1}, amount)
+		}
+		f.must(syscall.Kill(os.Getpid(), syscall.SIGKILL))
+	}
+	f.expect(add{}, 10)
+}
