@@ -37,6 +37,11 @@ std::string json_string(std::string_view text) {
     return quoted + '"';
 }
 
+std::string quote_argument(const std::string &argument) {
+    const size_t colon = argument.find(':', argument.find("postgres"));
+    return '"' + (colon == std::string::npos ? argument : argument.substr(0, colon) + ":...") + '"';
+}
+
 std::string read_file(const std::string &path) {
     std::ifstream in(path, std::ios::binary);
     std::ostringstream text;

@@ -33,7 +33,8 @@ struct ControlOptions {
     std::string node;  // with the next two, instead of the socket
     std::string key;
     std::string node_key;
-    int timeout = 10;  // seconds
+    std::string store;  // a URL, instead of a node
+    int timeout = 10;   // seconds
     bool json = false;
 };
 // Sends a command to a running node, and prints the reply.
@@ -46,6 +47,18 @@ struct Reply {
 // The two steps of control_node(). The second frees the error of the first.
 motet_error_t *call_node(const std::string &command, const ControlOptions &options, Reply &out);
 ExitCode print_reply(motet_error_t *error, const Reply &reply, bool json);
+
+struct StateOptions {
+    std::string path;
+    std::string key;
+    std::string id;
+    std::string file;
+    std::string system;
+    bool hex = false;     // the key is in hexadecimal digits
+    bool values = false;  // of stored messages
+};
+// Runs `motet state VERB`, and prints all pages of its result.
+ExitCode control_state(const std::string &verb, const StateOptions &state, ControlOptions options);
 
 enum class View { live, once, problems };
 // Shows the snapshot of the cluster of a running node.
@@ -76,6 +89,9 @@ ExitCode report(motet_error_t *error, bool json, ExitCode exit_code);
 
 // Returns a text as a string of JSON.
 std::string json_string(std::string_view text);
+
+// Returns a wrong argument for an error. It cuts a URL of PostgreSQL, which can have a password.
+std::string quote_argument(const std::string &argument);
 
 // Throws if the file cannot be read.
 std::string read_file(const std::string &path);

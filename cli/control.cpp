@@ -9,7 +9,7 @@ namespace motet::cli {
 
 motet_error_t *call_node(const std::string &command, const ControlOptions &options, Reply &out) {
     constexpr size_t kLongestCommand = 4095;
-    if (options.node.empty() && options.socket.empty()) {
+    if (options.node.empty() && options.socket.empty() && options.store.empty()) {
         throw UsageError("the socket of the node is missing: --socket PATH, or MOTET_CONTROL__SOCKET");
     }
     const std::string line =
@@ -19,8 +19,9 @@ motet_error_t *call_node(const std::string &command, const ControlOptions &optio
     }
     motet_control_reply_t *reply = nullptr;
     const int64_t timeout_ms = int64_t{options.timeout} * 1000;
-    motet_error_t *error = options.node.empty()
-                               ? motet_control_call(options.socket.c_str(), line.c_str(), timeout_ms, &reply)
+    motet_error_t *error =
+        !options.store.empty() ? motet_control_call_store(options.store.c_str(), line.c_str(), timeout_ms, &reply)
+        : options.node.empty() ? motet_control_call(options.socket.c_str(), line.c_str(), timeout_ms, &reply)
                                : motet_control_call_remote(options.node.c_str(), options.key.c_str(),
                                                            options.node_key.c_str(), line.c_str(), timeout_ms, &reply);
     if (error == nullptr) {

@@ -64,12 +64,7 @@ void add_node(CLI::App &program, NodeOptions &options) {
     command->add_flag("--json", options.json, kJson);
 }
 
-void add_control(CLI::App &program, const ControlCommand &row, ControlOptions &options) {
-    CLI::App *command = program.add_subcommand(row.name, row.meaning);
-    if (row.address != Address::none) {
-        add_option(command, "ADDRESS", "", options.argument, "motet.tcp://SYSTEM@HOST:PORT")
-            ->required(row.address == Address::required);
-    }
+void add_access(CLI::App *command, ControlOptions &options) {
     add_option(command, "--socket", "PATH", options.socket, "the control socket of the node")
         ->envname("MOTET_CONTROL__SOCKET");
     CLI::Option *node =
@@ -80,6 +75,55 @@ void add_control(CLI::App &program, const ControlCommand &row, ControlOptions &o
         ->type_name("SECONDS")
         ->check(CLI::Range(1, 3600));
     command->add_flag("--json", options.json, kJson);
+}
+
+void add_control(CLI::App &program, const ControlCommand &row, ControlOptions &options) {
+    CLI::App *command = program.add_subcommand(row.name, row.meaning);
+    if (row.address != Address::none) {
+        add_option(command, "ADDRESS", "", options.argument, "motet.tcp://SYSTEM@HOST:PORT")
+            ->required(row.address == Address::required);
+    }
+    add_access(command, options);
+}
+
+void add_state(CLI::App &program, StateOptions &state, ControlOptions &options) {
+    CLI::App *all =
+        program.add_subcommand("state", "read and change the store of durable actors")->require_subcommand(1);
+    const auto add = [&](const char *verb, const char *meaning) {
+        CLI::App *command = all->add_subcommand(verb, meaning);
+        add_access(command, options);
+        add_option(command, "--store", "URL", options.store, "instead of a node, a value of store.url")
+            ->excludes("--node");
+        return command;
+    };
+    const auto with_path = [&](CLI::App *command, bool is_required) {
+        add_option(command, "PATH", "", state.path, "as it was spawned, such as /user/accounts")->required(is_required);
+        return command;
+    };
+    const auto with_key = [&](CLI::App *command) {
+        add_option(command, "KEY", "", state.key, "the key of an entity");
+        command->add_flag("--hex", state.hex, "KEY is in hexadecimal digits");
+        return command;
+    };
+    with_path(add("list", "the states: path, key, type, version, size"), false);
+    with_key(with_path(add("show", "one state, as JSON"), true));
+    with_path(add("export", "the states with their values, one JSON object on each line"), false);
+    with_key(with_path(add("delete", "delete one state; the actors of its partition restart"), true));
+    for (CLI::App *command : {add("messages", "posts and reminders: id, path, key, type, due, name, attempts, error"),
+                              add("parked", "those of them that have failed too often")}) {
+        with_key(with_path(command, false))->add_flag("--values", state.values, "JSON with their payloads");
+    }
+    for (CLI::App *command :
+         {add("retry", "deliver parked messages again"), add("discard", "delete parked messages")}) {
+        add_option(command, "ID", "", state.id, "the id of one, or the word all")->required();
+    }
+    CLI::App *backup = add("backup", "copy a store of SQLite");
+    backup->preparse_callback([&options](size_t) { options.timeout = 3600; });
+    backup->get_option("--timeout")->description("how long to wait for the answer; default: 3600");
+    add_option(backup, "FILE", "", state.file, "a new file")->required();
+    add_option(add("create", "create the schema, with --store"), "SYSTEM", "", state.system,
+               "the system.name of its nodes")
+        ->required();
 }
 
 void add_top(CLI::App &command, ControlOptions &options, bool &once) {
@@ -141,6 +185,7 @@ ExitCode run(CLI::App &program, int argc, char **argv) {
     NodeOptions node;
     ControlOptions control;
     CheckOptions check;
+    StateOptions state;
     KeygenOptions keygen;
     WireOptions wire;
     bool once = false;
@@ -154,6 +199,7 @@ ExitCode run(CLI::App &program, int argc, char **argv) {
     }
     add_top(*program.get_subcommand("top"), control, once);
     add_check(*program.get_subcommand("types"), check);
+    add_state(program, state, control);
     add_keygen(program, keygen);
     add_wire(program, wire);
 
@@ -162,10 +208,13 @@ ExitCode run(CLI::App &program, int argc, char **argv) {
     if (program.get_subcommands().empty()) {
         throw UsageError("a command is missing");
     }
-    const std::string command = program.get_subcommands().front()->get_name();
-    const ExitCode code = command == "node"      ? run_node(node)
-                          : command == "keygen"  ? make_keys(keygen)
-                          : command == "wire"    ? print_frames(wire)
+    const CLI::App &chosen = *program.get_subcommands().front();
+    const std::string &command = chosen.get_name();
+    const ExitCode code = command == "node"     ? run_node(node)
+                          : command == "keygen" ? make_keys(keygen)
+                          : command == "wire"   ? print_frames(wire)
+                          : command == "state"
+                              ? control_state(chosen.get_subcommands().front()->get_name(), state, control)
                           : command == "top"     ? show_console(once ? View::once : View::live, control)
                           : command == "stuck"   ? show_console(View::problems, control)
                           : !check.files.empty() ? check_types(check, control.json)
@@ -193,7 +242,8 @@ int main(int argc, char **argv) {
         return program.exit(help_or_version);
     } catch (const CLI::ExtrasError &) {
         const char *kind = program.get_subcommands().empty() ? "unknown command" : "unexpected argument";
-        return motet::cli::report_usage(program, std::string(kind) + " \"" + program.remaining(true).front() + "\"");
+        return motet::cli::report_usage(program, std::string(kind) + " " +
+                                                     motet::cli::quote_argument(program.remaining(true).front()));
     } catch (const CLI::ParseError &error) {
         return motet::cli::report_usage(program, error.what());
     } catch (const motet::cli::UsageError &error) {

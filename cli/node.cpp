@@ -84,7 +84,7 @@ ExitCode exit_code_of(int32_t error) {
 ExitCode run_node(const NodeOptions &options) {
     for (const std::string &setting : options.settings) {
         if (const size_t equals = setting.find('='); equals == 0 || equals == std::string::npos) {
-            throw UsageError("--set: expected KEY=VALUE and not \"" + setting + "\"");
+            throw UsageError("--set: expected KEY=VALUE and not " + quote_argument(setting));
         }
     }
     motet_config_t *config = motet_config_new();

@@ -149,7 +149,8 @@ std::string host(const std::string &address) { return address.substr(address.fin
 
 Tone tone_of(const Item &problem) {
     const std::string kind = problem.raw("kind");
-    const bool minor = kind == "hot" || kind == "backlog" || kind == "lost" || kind == "paused" || kind == "unready";
+    const bool minor = kind == "parked" || kind == "hot" || kind == "backlog" || kind == "lost" || kind == "paused" ||
+                       kind == "unready";
     return minor ? Tone::warning : Tone::danger;
 }
 
@@ -190,6 +191,20 @@ Table nodes_of(const Item &snapshot) {
                        rate(node.sum("groups", "rate")), percent(node.number("cpu")),
                        whole(node.number("memory") / 1e6) + " MB", duration(node.number("paused")),
                        std::to_string(partitions)});
+    }
+    return table;
+}
+
+Table stores_of(const std::vector<Item> &nodes) {
+    Table table({"STORE", "NODE", "STATUS", ">STEPS", ">MEAN COMMIT", ">WAIT", ">LAG", ">PARKED"});
+    for (const Item &node : nodes) {
+        for (const Item &store : node.list("stores")) {
+            table.add({store.number("wait"), 0, 0},
+                      {store.text("name"), host(node.text("address")), store.text("status"),
+                       whole(store.number("steps")), duration(store.number("commit_time")),
+                       duration(store.number("wait")), duration(store.number("lag")), whole(store.number("parked"))},
+                      store.raw("status") == "failing" ? Tone::danger : Tone::plain);
+        }
     }
     return table;
 }
@@ -288,8 +303,8 @@ std::vector<Line> overview_lines(const json &value, size_t rows) {
                                  counted(members, "node") + "   " + rate(messages) + " msg/s   " + rate(failures) +
                                  " failures/s   " + rate(lost) + " lost/s   " + time_of_day(snapshot.number("time_ms")),
                              problems.empty() ? Tone::good : tone_of(problems.front())}};
-    for (const Table &table : {problems_of(snapshot), places_of(snapshot), nodes_of(snapshot), groups_of(answering),
-                               actors_of(answering), lost_of(snapshot), events_of(snapshot)}) {
+    for (const Table &table : {problems_of(snapshot), places_of(snapshot), nodes_of(snapshot), stores_of(answering),
+                               groups_of(answering), actors_of(answering), lost_of(snapshot), events_of(snapshot)}) {
         table.print(lines, rows);
     }
     return lines;

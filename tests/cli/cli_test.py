@@ -83,7 +83,6 @@ class Usage(Scratch):
             (["--set", "cluster.downing.stable-after=1s"], "stable-after"),
             (["--set", "no.such=1"], "no.such"),
             (["--config", "missing.toml"], "missing.toml"),
-            (["--set", "cluster.enabled=off", "--socket", "s"], "control.socket"),
         ):
             done = self.run_motet("node", *settings)
             self.assertEqual((done.returncode, done.stdout), (1, ""), settings)

@@ -1,0 +1,341 @@
+"""What operators see and do with the store of real nodes: state_test.py MOTET [CLASS...]"""
+import asyncio
+import base64
+import contextlib
+import json
+import logging
+import pathlib
+import sqlite3
+import sys
+import time
+import unittest
+
+import motet
+from nodes import FAST, PATIENCE, Scratch, reserve_port
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "durable"))
+
+from postgres import Postgres  # noqa: E402
+
+
+@motet.message("shop.Add")
+class Add:
+    key: str
+    amount: int = 1
+
+
+@motet.message("shop.Total")
+class Total:
+    amount: int
+
+
+@motet.message("shop.Blob")
+class Blob:
+    key: bytes
+
+
+def echo(context, message):
+    context.reply(message)
+
+
+def entities(actor, **options):
+    return motet.partitions(actor, 4, key="key", entities=True, **options)
+
+
+class WithNodes(Scratch, unittest.IsolatedAsyncioTestCase):
+    is_broken = False
+
+    def setUp(self):
+        super().setUp()
+        self.url = f"sqlite:{self.folder}/a.db"
+        self.log = []
+        handler = logging.Handler()
+        handler.emit = lambda record: self.log.append(f"{getattr(record, 'category', '')}: {record.getMessage()}")
+        logging.getLogger("motet").addHandler(handler)
+        self.addCleanup(logging.getLogger("motet").removeHandler, handler)
+        self.durable = motet.durable(self.count, attempts=1)
+
+    def count(self, context, message):
+        if self.is_broken:
+            raise ValueError("the counter is broken")
+        context.save(message if isinstance(message, Blob) else Total((context.state or Total(0)).amount + message.amount))
+        if context.sender:
+            context.reply(context.state)
+
+    async def start(self, name="a", seed=None, url=None, **settings):
+        """The name is that of its control socket."""
+        asyncio.get_running_loop().set_debug(False)
+        own = {"system.name": "shop", "control.socket": str(self.folder / name), "store.url": url or self.url,
+               "cluster.failure-detector.acceptable-pause": "30s"}
+        system = await self.enterAsyncContext(motet.System({**FAST, **own, **settings}))
+        if settings.get("cluster.enabled", True):
+            system.cluster.join((seed or system).address)
+            await system.cluster.wait_up(PATIENCE)
+        return system
+
+    async def output(self, *command, at=("--socket", "a"), code=0):
+        done = await asyncio.to_thread(self.run_motet, *command, *at)
+        if code is not None:
+            self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return done.stdout + done.stderr
+
+    async def rows(self, *command, **options):
+        return [json.loads(line) for line in (await self.output("state", *command, **options)).splitlines()]
+
+    async def expect(self, text, get):
+        """Repeats a function until its result or its error has a text, and returns that."""
+        deadline = time.monotonic() + PATIENCE
+        while True:
+            try:
+                found = get()
+                found = str(await found if hasattr(found, "__await__") else found)
+            except motet.Error as error:
+                found = f"{error.code.name}: {error}"
+            if text in found or time.monotonic() > deadline:
+                self.assertIn(text, found)
+                return found
+            await asyncio.sleep(0.05)
+
+
+class OfEachStore:
+    async def test_states_are_listed_shown_and_deleted(self):
+        system = await self.start()
+        counters = system.spawn(entities(self.durable), "counters")
+        odd = "a b%41=\tü"
+        for message in Add(odd, 5), Add("c", 7), Blob(b"\xff\x00"):
+            await counters.ask(message, PATIENCE)
+        self.assertIn("/user/counters\ta b%41=\\tü\tshop.Total\t0\t9\n", await self.output("state", "list"))
+        self.assertEqual(await self.output("state", "list", "/user/other"), "")
+        self.assertEqual(await self.rows("show", "/user/counters", odd),
+                         [{"path": "/user/counters", "key": odd, "type": "shop.Total", "version": 0, "size": 9, "value": {"amount": 5}}])
+        (blob,) = await self.rows("show", "/user/counters", "ff00", "--hex")
+        self.assertEqual((blob["key_hex"], base64.b64decode(blob["base64"])), ("ff00", b"\x81\xa3key\xc4\x02\xff\x00"))
+        await self.output("state", "delete", "/user/counters", "c")
+        for verb in "show", "delete":
+            self.assertIn('no state of "/user/counters" with the key "c"', await self.output("state", verb, "/user/counters", "c", code=1))
+        await self.expect("amount=0", lambda: counters.ask(Add("c", 0), PATIENCE))
+
+    async def test_an_export_has_all_pages_also_without_a_node(self):
+        system = await self.start()
+        counters = system.spawn(entities(self.durable), "counters")
+        keys = [f"key %{number:04}" for number in range(1100)]
+        await counters.ask(Add(keys[0], 0), PATIENCE)
+        await asyncio.gather(*(counters.ask(Add(key), PATIENCE) for key in keys))
+        exported = await self.rows("export")
+        self.assertEqual([(row["key"], row["value"]) for row in exported], [(key, {"amount": 1}) for key in keys])
+        await system.close()
+        self.assertEqual(await self.rows("export", "/user/counters", at=("--store", self.url)), exported)
+
+    async def test_parked_messages_are_reported_retried_and_discarded(self):
+        system = await self.start(**{"cluster.enabled": False})
+        self.assertIn("\nmotet_store_messages_parked 0\n", system.metrics())
+        self.assertIn("runs no durable actor", await self.output("state", "parked", code=1))
+        counter = system.spawn(self.durable, "counter")
+        self.is_broken = True
+        for amount in 1, 10, 100:
+            await counter.post(Add("", amount), PATIENCE)
+        await self.expect("\nmotet_store_messages_parked 3\n", system.metrics)
+        await self.expect("has 3 parked messages", lambda: self.output("stuck", code=None))
+        self.assertRegex(await self.output("top"), r"STORE .* PARKED\n.* open .* 3\n")
+        await self.output("ready")
+        parked = await self.rows("parked", "--values")
+        self.assertEqual([row["value"]["amount"] for row in parked], [1, 10, 100])
+        self.assertIn("the counter is broken", parked[0]["error"])
+        self.is_broken = False
+        self.assertIn("the id of a parked message", await self.output("state", "discard", "1x", code=1))
+        self.assertEqual(await self.output("state", "discard", str(parked[1]["id"])), "1\n")
+        self.assertIn("no parked message has the id", await self.output("state", "retry", str(parked[1]["id"]), code=1))
+        self.assertEqual(await self.rows("retry", "all", "--json"), [{"messages": 2}])
+        await self.expect("amount=101", lambda: counter.ask(Add("", 0), PATIENCE))
+        await self.expect("\nmotet_store_messages_parked 0\n", system.metrics)
+
+    async def test_only_create_makes_a_schema(self):
+        at = ("--store", self.url)
+        await self.output("state", "list", at=at, code=1)
+        await self.output("state", "create", "shop", at=at)
+        self.assertEqual(await self.output("state", "list", at=at), "")
+        self.assertIn("shop", await self.output("state", "create", "other", at=at, code=1))
+
+
+class Sqlite(OfEachStore, WithNodes):
+    async def test_a_running_node_writes_a_backup(self):
+        counter = (await self.start(**{"cluster.enabled": False})).spawn(self.durable, "counter")
+        await counter.ask(Add(""), PATIENCE)
+        self.assertIn("cannot be a member", await self.output("members", code=1))
+        self.assertIn("use --socket", await self.output("state", "list", at=("--store", self.url), code=1))
+        await self.output("state", "backup", "my copy.db")
+        for file in "my copy.db", "a.db", "missing/copy.db":
+            await self.output("state", "backup", file, code=1)
+        self.assertEqual(await counter.ask(Add(""), PATIENCE), Total(2))
+        self.assertEqual((await self.rows("show", "/user/counter", at=("--store", "sqlite:my copy.db")))[0]["value"], {"amount": 1})
+
+    async def test_a_late_reminder_counts_as_lag(self):
+        def remind(context, add):
+            if context.sender:
+                context.remind("next", add, after=3600)
+                context.reply(add)
+
+        system = await self.start(**{"cluster.enabled": False})
+        await system.spawn(motet.durable(remind), "clock").ask(Add(""), PATIENCE)
+        self.assertRegex(await self.output("state", "messages"), r"^\d+\t/user/clock\t\tshop.Add\t20.*Z\tnext\t0\t\n$")
+        await system.close()
+        with contextlib.closing(sqlite3.connect(self.folder / "a.db")) as file, file:
+            file.execute("UPDATE messages SET due = due - 3600000 - 123001000")
+        system = await self.start(**{"cluster.enabled": False})
+        system.spawn(motet.durable(remind), "clock")
+        await self.expect("\nmotet_store_lag_seconds 123", system.metrics)
+
+    async def test_the_port_for_operators_has_no_payloads_or_files(self):
+        self.run_motet("keygen", "--authorized-keys", "peers", "node=*")
+        self.run_motet("keygen", "--authorized-keys", "operators", "admin=*", "--client", "viewer")
+        port = reserve_port(self)
+        files = {"remote.curve.key-file": "node.key", "remote.curve.authorized-keys-file": "peers", "control.operators-file": "operators"}
+        system = await self.start(**{key: str(self.folder / name) for key, name in files.items()}, **{"control.port": port})
+        await system.spawn(self.durable, "counter").ask(Add(""), PATIENCE)
+        admin, viewer = (("--node", f"127.0.0.1:{port}", "--node-key", "node.key.pub", "--key", key) for key in ("admin.key", "viewer.key"))
+        for command in "show /user/counter", "export --json", "parked --values", "delete /user/counter", "discard all", "backup copy.db":
+            self.assertIn("use --socket or --store", await self.output("state", *command.split(), at=admin, code=1))
+        self.assertEqual([set(row) for row in await self.rows("list", "--json", at=admin)], [{"path", "key", "type", "version", "size"}])
+        await self.output("state", "retry", "all", at=admin)
+        self.assertIn("as a client", await self.output("state", "list", at=viewer, code=1))
+
+    async def test_a_store_that_does_not_open_is_named_everywhere(self):
+        url = f"sqlite:{self.folder}/later/a.db"
+        system = await self.start(url=url)
+        sender = await self.start("sender", system)
+        counter, counters = system.spawn(self.durable, "counter"), system.spawn(entities(self.durable), "counters")
+        far = sender.spawn(entities(None), "counters")
+        await self.expect(f"waits for the store {url} to load its state: ", lambda: counter.ask(Add("a", 0), 0.1))
+        await self.expect(f"{system.address} cannot open its store", lambda: far.ask(Add("a", 0), 0.1))
+        for get in lambda: counters.ask(Add("a", 0), 0.1), system.check_ready, lambda: self.output("stuck", code=None):
+            await self.expect(f"the store {url} fails: ", get)
+        await self.expect("store: shop: durable actors wait", lambda: self.log)
+        self.assertNotIn("\nmotet_store_wait_seconds 0\n", system.metrics())
+        (self.folder / "later").mkdir()
+        self.assertEqual(await far.ask(Add("a"), PATIENCE), Total(1))
+        await self.expect("None", system.check_ready)
+
+    async def test_a_password_is_shown_nowhere(self):
+        url = f"postgresql://shop:sesame@127.0.0.1:{reserve_port(self)}/shop?password=sesame"
+        system = await self.start(url=url)
+        counter = system.spawn(self.durable, "counter")
+        texts = [await self.expect("fails", system.check_ready), await self.expect("waits for the store", lambda: counter.ask(Add(""), 0.1)),
+                 await self.output("top", "--json"), await self.output("state", "list", code=1), system.metrics()]
+        for wrong in url, url.replace("postgresql", "pg"), "host=db password=sesame", url.replace("shop:", "shop:a/%b ?"):
+            texts.append(await self.output("state", "list", at=("--store", wrong), code=1))
+        for key in "store.url", 'store."url"':
+            texts.append(await self.output("node", "--set", f"store.url={url}", "--set", f"cluster.compatibility.keys={key}", at=(), code=1))
+            self.assertIn("is a secret", texts[-1])
+        texts.append(await self.output("node", "--set", f"store.timeout={url}", at=(), code=1))
+        texts.append(await self.output("node", "--set", "store.url", url, at=(), code=2))
+        self.assertNotIn("sesame", str(texts + self.log))
+
+    async def test_a_member_with_another_file_never_runs_the_actors(self):
+        first = await self.start()
+        second = await self.start("b", first, f"sqlite:{self.folder}/b.db")
+        kinds = {"counters": entities(self.durable), "counter": motet.singleton(self.durable)}
+
+        async def expect_answers(system, text):
+            for name in kinds:
+                for key in "abcd":
+                    await self.expect(text, lambda: system.ref(f"/user/{name}").ask(Add(key), PATIENCE))
+
+        def spawn(system):
+            for name, props in kinds.items():
+                system.spawn(props, name)
+            return system
+
+        spawn(first), spawn(second)
+        await expect_answers(first, "Total")
+        await expect_answers(second, "INCOMPATIBLE")
+        for get in second.check_ready, lambda: self.log:
+            await self.expect("the same database of PostgreSQL in store.url", get)
+        await first.close()
+        await self.expect("true", lambda: self.output("is-singleton", at=("--socket", "b")))
+        third = spawn(await self.start("c", second, f"sqlite:{self.folder}/c.db"))
+        for system in second, third:
+            await expect_answers(system, "but another store")
+        again = spawn(await self.start("a", second))
+        self.assertEqual(await again.ref("/user/counter").ask(Add("a"), PATIENCE), Total(5))
+        for system, file in (third, "c.db"), (second, "b.db"):
+            await system.close()
+            with contextlib.closing(sqlite3.connect(self.folder / file)) as store:
+                self.assertEqual(store.execute("SELECT * FROM claims").fetchall(), [])
+
+    async def test_members_must_agree_whether_actors_are_durable(self):
+        first = await self.start()
+        second = await self.start("b", first, f"sqlite:{self.folder}/b.db")
+        await first.spawn(entities(self.durable), "stored").ask(Add("a"), PATIENCE)
+        await first.spawn(entities(echo), "plain").ask(Add("a"), PATIENCE)
+        await second.spawn(entities(self.durable), "late").ask(Add("a"), PATIENCE)
+        for ref, text in ((second.spawn(entities(echo), "stored"), "/user/stored is not durable here"),
+                          (second.spawn(entities(self.durable), "plain"), "/user/plain is durable here"),
+                          (first.spawn(entities(self.durable), "late"), "but another store")):
+            await self.expect(text, lambda: ref.ask(Add("a"), PATIENCE))
+
+    async def test_a_post_that_no_member_would_read_fails(self):
+        backend = await self.start()
+        sender = await self.start("b", backend, f"sqlite:{self.folder}/b.db")
+
+        def post(context, add):
+            context.post(sender.ref(f"/user/{add.key}"), add)
+            context.reply(add)
+
+        poster = sender.spawn(motet.durable(post), "poster")
+        for name, props, text in ("stored", self.durable, "it has another store"), ("plain", echo, "it is not durable"):
+            backend.spawn(entities(props), name)
+            await sender.spawn(entities(motet.durable(None)), name).ask(Add("a"), PATIENCE)
+            with self.assertRaisesRegex(motet.Error, text):
+                await poster.ask(Add(name), PATIENCE)
+        self.assertEqual(await self.output("state", "messages", at=("--socket", "b")), "")
+
+    async def test_members_that_only_send_need_no_store(self):
+        sender = await self.start("b", url=f"sqlite:{self.folder}/b.db")
+        backend = await self.start("a", sender, **{"cluster.roles": "backend"})
+        for name, props in {"a": None, "b": motet.durable(None), "c": echo, "d": self.durable}.items():
+            counters = sender.spawn(entities(props, role="backend"), name)
+            backend.spawn(entities(self.durable, role="backend"), name)
+            self.assertEqual(await counters.ask(Add("a"), PATIENCE), Total(1))
+        await self.expect("None", sender.check_ready)
+        self.assertFalse((self.folder / "b.db").exists())
+
+
+class Postgresql(OfEachStore, WithNodes):
+    def setUp(self):
+        super().setUp()
+        self.server = self.enterContext(Postgres())
+        self.url = self.server.url
+
+    async def test_members_share_one_database(self):
+        first = await self.start()
+        second = await self.start("b", first, self.url.replace("postgresql:", "postgres:"))
+        for total, system in enumerate((first, second), 1):
+            self.assertEqual(await system.spawn(entities(self.durable), "counters").ask(Add("a"), PATIENCE), Total(total))
+        await self.expect('motet_partitions{group="/user/counters"} 2', second.metrics)
+        self.assertIn("pg_dump", await self.output("state", "backup", "copy.db", code=1))
+
+    async def test_a_slow_store_is_not_a_stuck_handler(self):
+        system = await self.start(**{"cluster.enabled": False, "actor.slow-handler-after": "2s", "health.stalled-after": "3s",
+                                     "store.timeout": "10m"})
+        other = system.spawn(echo)
+
+        async def ask_and_count(context, add):
+            self.count(context, await other.ask(add, 10 * PATIENCE))
+
+        counter = system.spawn(motet.durable(ask_and_count), "counter")
+        await counter.ask(Add(""), PATIENCE)
+        self.server.pause()
+        for _ in range(3):
+            counter.tell(Add(""))
+        await self.expect("can still be stored", lambda: counter.ask(Add("", 0), 0.5))
+        await self.expect("has not answered", system.check_ready)
+        self.assertIn("has not run", await self.output("state", "delete", "/user/counter", "--timeout", "60", code=1))
+        self.assertNotIn("stuck:", await self.expect("store: durable actors wait", lambda: self.output("stuck", code=None)))
+        system.check_alive()
+        self.server.resume()
+        self.assertEqual(await counter.ask(Add(""), PATIENCE), Total(5))
+
+
+if __name__ == "__main__":
+    sys.motet = str(pathlib.Path(sys.argv.pop(1)).resolve())
+    unittest.main()
