@@ -92,6 +92,36 @@ groups:
           summary: "Messages on {{ $labels.instance }} wait for a partition of {{ $labels.group }}"
           description: The partition runs on no node that can be reached. The command motet stuck gives the reason.
 
+      - alert: MotetStoreUnavailable
+        expr: motet_store_wait_seconds > 30
+        labels: {severity: critical}
+        annotations:
+          summary: "The durable actors of {{ $labels.instance }} wait for their store"
+          description: It fails or does not answer. The command motet stuck has its last error.
+
+      - alert: MotetStoreSlow
+        expr: rate(motet_store_commit_seconds_total[5m]) / rate(motet_store_commits_total[5m]) > 0.5
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The commits of {{ $labels.instance }} take more than half a second"
+          description: Each reply of a durable actor waits for one. Check the disk, and long transactions in the database.
+
+      - alert: MotetRemindersLate
+        expr: motet_store_lag_seconds > 60
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Reminders on {{ $labels.instance }} are more than a minute late"
+          description: More are due than their actors or the store can handle.
+
+      - alert: MotetMessagesParked
+        expr: max by (job) (motet_store_messages_parked) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "The store of {{ $labels.job }} has parked messages"
+          description: Their handlers have failed too often. The command motet state parked has the errors.
+
       - alert: MotetPoolSaturated
         expr: |
           min_over_time(motet_pool_waiting[5m]) > 0

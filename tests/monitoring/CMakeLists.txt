@@ -4,3 +4,10 @@ add_test(NAME services/prometheus COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SO
 set_tests_properties(metrics services/prometheus PROPERTIES TIMEOUT 600 ENVIRONMENT PYTHONPATH=${PROJECT_BINARY_DIR}/python)
 set_tests_properties(services/prometheus PROPERTIES
     LABELS services ENVIRONMENT_MODIFICATION PATH=path_list_prepend:${PROJECT_SOURCE_DIR}/build/tools/usr/bin)
+
+# The store of durable actors, as operators see it.
+set(state_test /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/../cli/state_test.py $<TARGET_FILE:motet-command>)
+add_test(NAME cli/state COMMAND ${state_test} Sqlite)
+add_test(NAME postgres/state COMMAND ${state_test} Postgresql)
+set_tests_properties(cli/state postgres/state PROPERTIES TIMEOUT 600 ENVIRONMENT PYTHONPATH=${PROJECT_BINARY_DIR}/python)
+set_tests_properties(postgres/state PROPERTIES LABELS postgres)

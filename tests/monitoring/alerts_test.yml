@@ -245,3 +245,57 @@ tests:
       - expr: count without (alertname, alertstate, severity) (ALERTS{alertname="MotetFilesNearLimit", alertstate="firing"})
         eval_time: 6m
         exp_samples: [{labels: '{instance="a"}', value: 1}]
+
+  - name: the store has failed or not answered for 30 s
+    interval: 1m
+    input_series:
+      - {series: 'motet_store_wait_seconds{instance="a"}', values: 0 0 40 100}
+      - {series: 'motet_store_wait_seconds{instance="b"}', values: 0 5 0 5}
+    promql_expr_test:
+      - expr: count without (alertname, alertstate, severity) (ALERTS{alertname="MotetStoreUnavailable", alertstate="firing"})
+        eval_time: 1m
+        exp_samples: []
+      - expr: count without (alertname, alertstate, severity) (ALERTS{alertname="MotetStoreUnavailable", alertstate="firing"})
+        eval_time: 3m
+        exp_samples: [{labels: '{instance="a"}', value: 1}]
+
+  - name: commits take more than half a second on average
+    interval: 1m
+    input_series:
+      - {series: 'motet_store_commit_seconds_total{instance="a"}', values: 0+50x9}
+      - {series: 'motet_store_commit_seconds_total{instance="b"}', values: 0+50x9}
+      - {series: 'motet_store_commits_total{instance="a"}', values: 0+50x9}
+      - {series: 'motet_store_commits_total{instance="b"}', values: 0+5000x9}
+    promql_expr_test:
+      - expr: count without (alertname, alertstate, severity) (ALERTS{alertname="MotetStoreSlow", alertstate="firing"})
+        eval_time: 4m
+        exp_samples: []
+      - expr: count without (alertname, alertstate, severity) (ALERTS{alertname="MotetStoreSlow", alertstate="firing"})
+        eval_time: 8m
+        exp_samples: [{labels: '{instance="a"}', value: 1}]
+
+  - name: reminders are more than a minute late
+    interval: 1m
+    input_series:
+      - {series: 'motet_store_lag_seconds{instance="a"}', values: 90x8}
+      - {series: 'motet_store_lag_seconds{instance="b"}', values: 9000 0x7}
+    promql_expr_test:
+      - expr: count without (alertname, alertstate, severity) (ALERTS{alertname="MotetRemindersLate", alertstate="firing"})
+        eval_time: 4m
+        exp_samples: []
+      - expr: count without (alertname, alertstate, severity) (ALERTS{alertname="MotetRemindersLate", alertstate="firing"})
+        eval_time: 6m
+        exp_samples: [{labels: '{instance="a"}', value: 1}]
+
+  - name: the store has a parked message
+    interval: 1m
+    input_series:
+      - {series: 'motet_store_messages_parked{job="a"}', values: 0 0 1 1}
+      - {series: 'motet_store_messages_parked{job="b"}', values: 0x3}
+    promql_expr_test:
+      - expr: count without (alertname, alertstate, severity) (ALERTS{alertname="MotetMessagesParked", alertstate="firing"})
+        eval_time: 1m
+        exp_samples: []
+      - expr: count without (alertname, alertstate, severity) (ALERTS{alertname="MotetMessagesParked", alertstate="firing"})
+        eval_time: 3m
+        exp_samples: [{labels: '{job="a"}', value: 1}]
