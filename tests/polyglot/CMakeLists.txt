@@ -43,3 +43,9 @@ if(MOTET_BINDINGS)
         set_tests_properties(polyglot/sizes/${language} PROPERTIES TIMEOUT 600 COST 100 RESOURCE_LOCK large_messages)
     endforeach()
 endif()
+
+# Payments between durable actors of three languages, under faults.
+if(MOTET_BINDINGS)
+    add_test(NAME durable/payments COMMAND /usr/bin/python3 ${PROJECT_SOURCE_DIR}/tests/durable/payments_test.py ${PROJECT_BINARY_DIR})
+    set_tests_properties(durable/payments PROPERTIES LABELS postgres TIMEOUT 1200)
+endif()
