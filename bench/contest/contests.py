@@ -18,7 +18,7 @@ from . import programs
 # The seconds for which a program runs its scenario before it is measured. The compiler of the JVM needs more, above all
 # for the long path through Pekko's remoting.
 WARM_UP = 0.6
-WARM_UP_OF_JVM = {"local.ask": 3, "entities": 12, "entities.new": 12, "entities.remote": 20, "spawn": 3, None: 1.5}
+WARM_UP_OF_JVM = {"local.ask": 3, "entities": 12, "entities.new": 12, "entities.remote": 20, "spawn": 3, "saves": 30, None: 1.5}
 
 # Without these options, the resident memory of a JVM shows how far its heap once grew, and not what is in it.
 SMALL_HEAP = "-Xms8m -XX:+UseG1GC -XX:MinHeapFreeRatio=0 -XX:MaxHeapFreeRatio=1"

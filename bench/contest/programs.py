@@ -17,7 +17,7 @@ SOURCES = pathlib.Path(__file__).resolve().parent
 YARDSTICKS = SOURCES.parents[1] / "build/yardsticks"
 PYTHON = "/usr/bin/python3"
 
-# The versions of Pekko and ractor are in java/pom.xml and rust/Cargo.toml.
+# The versions of Pekko and ractor are in java/pom.xml, java/durable-pom.xml and rust/Cargo.toml.
 PROTO_ACTOR = "github.com/asynkron/protoactor-go v0.0.0-20240822202345-3c0e61ca19c9"
 PYZMQ = "pyzmq==27.1.0"
 NUMPY = "numpy==2.4.6"
@@ -114,8 +114,8 @@ def motet_python(build, path="python/with_motet.py"):
     return python(build.source(path), build.folder / "python")
 
 
-def pekko(_, name="WithPekko"):
-    folder, pom = created(YARDSTICKS / "pekko"), SOURCES / "java/pom.xml"
+def pekko(_, name="WithPekko", prefix=""):
+    folder, pom = created(YARDSTICKS / f"{prefix}pekko"), SOURCES / f"java/{prefix}pom.xml"
     if outdated(folder / "lib", pom):
         shutil.rmtree(folder / "lib", ignore_errors=True)
         goal = "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy-dependencies"
@@ -125,6 +125,18 @@ def pekko(_, name="WithPekko"):
 
 def pekko_sharding(build):
     return pekko(build, "WithSharding")
+
+
+def pekko_durable(build):
+    return pekko(build, "WithDurableState", "durable-")
+
+
+def commits(_):
+    source, program = SOURCES / "cpp/with_commits.cpp", created(YARDSTICKS) / "with_commits"
+    if outdated(program, source):
+        libraries = execute("pkg-config", "--cflags", "--libs", "sqlite3", "libpq").split()
+        execute("c++", "-std=c++20", "-O2", "-pthread", source, "-o", program, *libraries)
+    return [program]
 
 
 def proto_actor(_):

@@ -4,11 +4,15 @@ import java.io.InputStreamReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.function.IntFunction;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The parts of a contest that are the same for Motet and Pekko. bench/contest/contests.py describes the protocol. */
@@ -16,10 +20,13 @@ final class Rounds {
     static final int BATCH = 1_000;
     static final int BATCHES_IN_FLIGHT = 8;
     static final int CUSTOMERS = 10_000;
+    static final int DURABLE_ACTORS = 1_000;
+    static final int STATE_BYTES = 100;
     static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int IDLE_ACTORS = 100_000;
     private static final int ASKS_IN_FLIGHT = 64;
 
+    private static final long[] SAVES = new long[DURABLE_ACTORS];
     private static long lastAsk;
 
     interface Scenarios {
@@ -83,6 +90,25 @@ final class Rounds {
         }
         free.acquireUninterruptibly(ASKS_IN_FLIGHT);
         return (lastAsk - first) / round.elapsed();
+    }
+
+    /** Keeps one ask in flight for each durable actor, and returns their rate. expected: the reply after so many saves. */
+    static double saves(double seconds, IntFunction<CompletionStage<?>> ask, LongFunction<Object> expected) throws InterruptedException {
+        BlockingQueue<Integer> idle = new LinkedBlockingQueue<>(IntStream.range(0, DURABLE_ACTORS).boxed().toList());
+        Round round = new Round(seconds);
+        long asks = 0;
+        for (; round.elapsed() < seconds; asks++) {
+            int key = idle.take();
+            long saves = ++SAVES[key];
+            ask.apply(key).whenCompleteAsync((reply, error) -> {
+                check(expected.apply(saves), error == null ? reply : error);
+                idle.add(key);
+            }, Runnable::run);
+        }
+        for (int i = 0; i < DURABLE_ACTORS; i++) {
+            idle.take();
+        }
+        return asks / round.elapsed();
     }
 
     static void check(Object expected, Object found) {

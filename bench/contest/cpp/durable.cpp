@@ -1,0 +1,154 @@
+// Durable entities in the store whose URL is the argument. bench/contest/contests.py describes the protocol.
+#include <algorithm>
+#include <atomic>
+#include <chrono>
+#include <iostream>
+#include <random>
+#include <stdexcept>
+#include <string>
+#include <thread>
+#include <vector>
+
+#include <motet/motet.hpp>
+
+using namespace std::chrono_literals;
+
+namespace {
+
+struct State {
+    std::int64_t saves = 0;
+    std::vector<unsigned char> data = std::vector<unsigned char>(100);
+    MOTET_FIELDS(saves, data)
+};
+struct Save {
+    int key = 0;
+    bool posts = false;
+    MOTET_FIELDS(key, posts)
+};
+struct Credit {
+    int key = 0;
+    MOTET_FIELDS(key)
+};
+struct Count {
+    std::int64_t count = 0;
+    MOTET_FIELDS(count)
+};
+struct Start {
+    int caller = 0;
+    double end = 0;
+    MOTET_FIELDS(caller, end)
+};
+
+}  // namespace
+
+MOTET_MESSAGE(State, "bench.State");
+MOTET_MESSAGE(Save, "bench.Save");
+MOTET_MESSAGE(Credit, "bench.Credit");
+MOTET_MESSAGE(Count, "bench.Count");
+MOTET_MESSAGE(Start, "bench.Start");
+
+namespace {
+
+constexpr int kCallers = 1'000;
+constexpr int kScattered = 500'000;
+
+double now() { return std::chrono::duration<double>(std::chrono::steady_clock::now().time_since_epoch()).count(); }
+
+motet::Props account(const motet::Ref &accounts, std::atomic<std::int64_t> &open_posts) {
+    return motet::durable(motet::actor(
+        [&](motet::Context &context, const Save &save) {
+            State state = context.state<State>().value_or(State{});
+            ++state.saves;
+            context.save(state);
+            if (save.posts) {
+                context.post(accounts, Credit{(save.key + 1) % kCallers});
+                ++open_posts;
+            }
+            context.reply(Count{state.saves});
+        },
+        [&](motet::Context &, const Credit &) { --open_posts; }));
+}
+
+// Each Start begins a caller with its own keys and one ask in flight. So no save replaces another one in a commit.
+class Callers {
+  public:
+    using Messages = motet::Messages<Start>;
+
+    Callers(motet::Ref accounts, int actors, bool posts)
+        : accounts_(std::move(accounts)), saves_(actors), posts_(posts) {}
+
+    motet::Task<> receive(motet::Context &context, const Start &start) {
+        const auto own_keys = static_cast<std::int64_t>(saves_.size() / kCallers);
+        const bool fills = saves_[start.caller] == 0;  // the first round saves each state once
+        Count asks;
+        for (; fills ? asks.count < own_keys : now() < start.end; ++asks.count) {
+            const Save save{start.caller + kCallers * static_cast<int>(fills ? asks.count : random_() % own_keys),
+                            posts_};
+            const Count saved = co_await context.ask<Count>(accounts_, save, 60s);
+            if (saved.count != ++saves_[save.key]) {
+                throw std::runtime_error("a save was lost or doubled");
+            }
+        }
+        context.reply(asks);
+    }
+
+  private:
+    motet::Ref accounts_;
+    std::vector<std::int64_t> saves_;
+    bool posts_;
+    std::minstd_rand random_;
+};
+
+double rate(motet::System &system, const motet::Ref &callers, const std::atomic<std::int64_t> &open_posts,
+            double seconds) {
+    const double began = now();
+    std::vector<motet::Future<Count>> counts;
+    for (int caller = 0; caller < kCallers; ++caller) {
+        counts.push_back(system.ask<Count>(callers, Start{caller, began + seconds}, 1h));
+    }
+    std::int64_t sum = 0;
+    for (motet::Future<Count> &count : counts) {
+        sum += count.get().count;
+    }
+    for (const double end = now() + 60; open_posts != 0; std::this_thread::sleep_for(1ms)) {
+        if (now() > end) {
+            throw std::runtime_error("a post was lost or doubled");
+        }
+    }
+    return static_cast<double>(sum) / (now() - began);
+}
+
+double save_microseconds(motet::System &system, const motet::Ref &accounts, double seconds) {
+    std::vector<double> times;
+    for (const double end = now() + seconds; times.empty() || now() < end;) {
+        const double asked = now();
+        (void)system.ask<Count>(accounts, Save{}, 60s).get();
+        times.push_back(now() - asked);
+    }
+    std::sort(times.begin(), times.end());
+    return times[times.size() / 2] * 1e6;
+}
+
+}  // namespace
+
+int main(int count, char **arguments) {
+    std::atomic<std::int64_t> open_posts = 0;
+    motet::Ref accounts;
+    motet::System system(
+        motet::Config().load_environment().set("log.level", "error").set("store.url", count > 1 ? arguments[1] : ""));
+    accounts = system.spawn(motet::partitions(account(accounts, open_posts), 100, {.key = "key", .entities = true}),
+                            "accounts");
+    system.cluster().join(system.address());
+    (void)system.ask<Count>(accounts, Save{kScattered}, 60s).get();
+    motet::Ref callers;  // a process runs only one scenario
+    std::string scenario;
+    for (double seconds = 0; std::cin >> scenario >> seconds;) {
+        if (!callers) {
+            callers = system.spawn(
+                motet::actor<Callers>(accounts, scenario == "scattered" ? kScattered : kCallers, scenario == "posts"));
+        }
+        std::cout << (scenario == "single" ? save_microseconds(system, accounts, seconds)
+                                           : rate(system, callers, open_posts, seconds))
+                  << std::endl;
+    }
+}
