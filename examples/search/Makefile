@@ -1,0 +1,21 @@
+# Builds the programs in the working directory. ROOT is the checkout of Motet, and MOTET its build folder.
+VPATH = $(ROOT)/examples/search
+export PATH := /usr/bin:$(PATH)
+export PKG_CONFIG_PATH = $(MOTET)/pkgconfig
+
+all: index web Customers.class python/requirements.txt
+
+index: index.cpp $(wildcard $(ROOT)/bindings/cpp/include/motet/* $(ROOT)/capi/include/motet/*)
+	$(CXX) -std=c++20 -Wall $(CXXFLAGS) $< -o $@ $$(pkg-config --cflags --libs motet) -Wl,-rpath,$(MOTET)/capi
+
+web: web.go page.html $(wildcard $(ROOT)/bindings/go/*.go)
+	printf 'go 1.19\n\nuse $(ROOT)/bindings/go\n' >go.work
+	GOWORK=$(CURDIR)/go.work CGO_LDFLAGS="-g -O2 -Wl,-rpath,$(MOTET)/capi" go build -o $@ $<
+
+Customers.class: Customers.java $(wildcard $(MOTET)/java/lib/*)
+	javac -cp "$(MOTET)/java/lib/*" -d . $<
+
+python/requirements.txt: requirements.txt
+	rm -rf python
+	python3 -m pip install --quiet --root-user-action=ignore --no-compile --only-binary :all: --target python --requirement $<
+	cp $< $@

@@ -1,0 +1,247 @@
+"""Runs examples/search: by its command with SQLite, and then as a cluster on PostgreSQL, under load and with faults."""
+import argparse
+import collections
+import contextlib
+import itertools
+import json
+import os
+import pathlib
+import random
+import shutil
+import signal
+import statistics
+import subprocess
+import sys
+import threading
+import time
+from multiprocessing.pool import ThreadPool
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+sys.path += [str(ROOT / "examples/search"), str(ROOT / "tests/durable")]
+import run
+from postgres import Postgres, state_and_parent
+
+PORT = 21080
+# A query shares no important word with its document.
+KNOWN = {
+    "how to bake bread": "Knead flour, water and yeast, and put the loaf into a hot oven.",
+    "my car does not start": "A dead battery is the usual reason why the engine of a vehicle stays silent.",
+    "looking at the stars": "A telescope shows distant galaxies and planets in the night sky.",
+    "I have a headache": "Aspirin relieves pain, fever and migraine.",
+}
+MAX_GROWTH = {"MiB": 64, "threads": 12, "descriptors": 12}  # of one process
+
+
+def wait_until(condition, what):
+    deadline = time.monotonic() + 300
+    while not (result := condition()):
+        assert time.monotonic() < deadline, f"timeout while waiting for {what}"
+        time.sleep(0.2)
+    return result
+
+
+class Client:
+    """Uploads and searches for one customer, and checks each response."""
+
+    def __init__(self, application, customer):
+        self.application, self.customer, self.texts, self.rounds = application, customer, {}, 0
+
+    def request(self, method, path, **fields):
+        return self.application.request(method, path, customer=self.customer, **fields)
+
+    def bill(self):
+        return 200, [{"Documents": len(self.texts), "Quota": 500, "Cents": sum(-(-len(text) // 100) for text in self.texts.values())}]
+
+    def upload(self, name, text):
+        self.texts[name] = text
+        response = self.request("POST", "/account", id=f"{self.customer}/{name}", text=text)
+        assert response == self.bill(), (self.customer, response, self.bill())
+
+    def search(self, query, name):
+        status, hits = self.request("GET", "/search", text=query)
+        ids = [hit["ID"] for hit in hits]
+        assert status == 200 and ids[0] == f"{self.customer}/{name}", (query, hits)
+        assert len(set(ids)) == min(5, len(self.texts)) and all(each.startswith(f"{self.customer}/") for each in ids), hits
+
+    def work(self, ending):
+        chance = random.Random(self.customer)
+        for query, text in KNOWN.items():
+            self.upload(query, text)
+        while not ending.wait(0.5):
+            number = self.rounds % 400  # within the quota
+            self.upload(number, f"Invoice {number} is due. " + "Please transfer the amount. " * (number % 5))
+            self.upload(*chance.choice(list(self.texts.items())))
+            query = chance.choice(list(KNOWN))
+            self.search(query, query)
+            self.rounds += 1
+
+
+class Scenario:
+    def __init__(self, application, database, build):
+        self.application, self.database, self.build = application, database, build
+        self.clients = [Client(application, f"customer-{number}") for number in range(8)]
+
+    def progress(self):
+        """Waits until each client has begun and finished a round."""
+        goals = [client.rounds + 2 for client in self.clients]
+
+        def reached():
+            for task in self.tasks:
+                assert not task.ready(), task.get()
+            for name, process in self.application.processes.items():
+                assert process.poll() is None, f"{name} has ended"
+            return all(client.rounds >= goal for client, goal in zip(self.clients, goals))
+
+        wait_until(reached, "the clients")
+
+    def motet(self, *arguments):
+        return subprocess.run([self.build / "cli/motet", *arguments], capture_output=True, text=True).stdout
+
+    def start(self, name):
+        os.environ["MOTET_CONTROL__SOCKET"] = f"{name}.sock"
+        self.application.start(name)
+
+    def wait_up(self, name):
+        def is_up():
+            return self.motet("members", "--socket", f"{name}.sock").split().count("up") == len(self.application.ports)
+
+        wait_until(is_up, f"all members at {name}")
+
+    def restart(self, name, number):
+        self.application.processes[name].send_signal(number)
+        self.application.processes[name].wait()
+        self.start(name)
+        self.wait_up(name)
+
+    def workers(self):
+        pool = self.application.processes["model"].pid
+        return [int(name) for name in os.listdir("/proc") if name.isdigit() and state_and_parent(name)[1] == pool]
+
+    def signal_worker(self, number):
+        worker = self.workers()[0]
+        os.kill(worker, number)
+        wait_until(lambda: len(set(self.workers()) - {worker}) == 2, "a new worker")
+
+    def build_next_version(self):
+        """It adds a field to the state, and one to a reply that the old web server reads."""
+        source = (run.HERE / "Customers.java").read_text()
+        for old, new in (
+            ("long cents) {}", 'long cents, @Field(orElse = "1") long tariff) {}'),
+            ("List.of(), 0)", "List.of(), 0, 2)"),
+            ("toList(), cents)", "toList(), cents, 2)"),
+            ("QUOTA, account.cents())", "QUOTA, account.cents(), account.tariff())"),
+            ("Durable.of()", "Durable.of().version(1)"),
+        ):
+            assert old in source, old
+            source = source.replace(old, new)
+        pathlib.Path("Customers.java").write_text(source)
+        subprocess.run(["javac", "-cp", f"{self.build}/java/lib/*", "-d", "next", "Customers.java"], check=True)
+
+    def roll_out(self):
+        self.application.commands["customers"][-2] = f"{self.build}/java/lib/*:next"
+        for name in "customers-1", "customers-2":
+            self.restart(name, signal.SIGTERM)
+            self.progress()
+
+    def faults(self):
+        yield "freeze a worker", lambda: self.signal_worker(signal.SIGSTOP)
+        yield "kill a worker", lambda: self.signal_worker(signal.SIGKILL)
+        for name in "model", "customers-1", "index-1", "web":
+            yield f"kill {name}", lambda: self.restart(name, signal.SIGKILL)
+        yield "kill the database", lambda: (self.database.kill(), self.database.start())
+        yield "roll out", self.roll_out
+
+    def measure(self):
+        processes = {name: process.pid for name, process in self.application.processes.items()}
+        for name, pid in (processes | {f"worker {pid}": pid for pid in self.workers()}).items():
+            folder = pathlib.Path(f"/proc/{pid}")
+            yield (name, "MiB"), int((folder / "statm").read_text().split()[1]) * os.sysconf("SC_PAGESIZE") >> 20
+            yield (name, "threads"), len(os.listdir(folder / "task"))
+            yield (name, "descriptors"), len(os.listdir(folder / "fd"))
+
+    def check_flat(self, seconds):
+        """Compares the second quarter of a time without faults with the last one."""
+        samples, end = [], time.monotonic() + seconds
+        while len(samples) < 12 or time.monotonic() < end:
+            self.progress()
+            samples.append(dict(self.measure()))
+        quarter = len(samples) // 4
+        for key in samples[0]:
+            early, late = (statistics.median(each[key] for each in part) for part in (samples[quarter : 2 * quarter], samples[-quarter:]))
+            print(f"{key[0]}: {early:.0f} -> {late:.0f} {key[1]}")
+            assert late - early <= MAX_GROWTH[key[1]], key
+
+    def check_store(self):
+        states = [json.loads(line) for line in self.motet("state", "export", "--store", self.database.url).splitlines()]
+        stored = {state["key"]: (state["value"]["cents"], state["value"]["tariff"]) for state in states}
+        assert stored == {client.customer: (client.bill()[1][0]["Cents"], 2) for client in self.clients}, stored
+
+    def check_refusals(self):
+        client = Client(self.application, "greedy")
+        assert client.request("GET", "/search", text="nothing yet") == (200, [])
+        for number in range(500):
+            client.upload(number, "a")
+        for status, name, text in (403, "new", "a"), (409, "greedy/0", "b"), (400, "", "a"), (400, "long", "a" * 2001):
+            assert client.request("POST", "/account", id=name, text=text)[0] == status, status
+        assert client.request("GET", "/account") == client.bill()
+
+    def run(self, seconds):
+        self.build_next_version()
+        for name in self.application.ports:
+            self.start(name)
+        self.wait_up("web")
+        ending, pool = threading.Event(), ThreadPool(len(self.clients))  # its threads do not delay the exit after a failure
+        self.tasks = [pool.apply_async(client.work, [ending]) for client in self.clients]
+        try:
+            self.progress()
+            end = time.monotonic() + seconds / 2
+            while time.monotonic() < end:
+                for name, fault in self.faults():
+                    start = time.monotonic()
+                    fault()
+                    self.progress()
+                    print(f"{name}: all clients have continued after {time.monotonic() - start:.1f} s", flush=True)
+            self.check_flat(seconds / 2)
+        finally:
+            ending.set()
+        for task in self.tasks:
+            task.get()
+        print(sum(client.rounds for client in self.clients), "rounds of two uploads and a query")
+        self.check_store()
+        self.check_refusals()
+
+
+def check_command(build):
+    command = [run.HERE / "run.py", "--build", build, "--folder", "sqlite", "--port", str(PORT)]
+    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as program:
+        try:
+            output = "".join(itertools.takewhile(lambda line: not line.startswith("Search at"), program.stdout))
+        finally:
+            program.terminate()
+    print(output, flush=True)
+    assert program.returncode == 0 and "durable-actors.md" in output
+    traces = collections.defaultdict(set)
+    for line in pathlib.Path("sqlite/motet-trace.jsonl").read_text().splitlines():
+        for span in json.loads(line)["resourceSpans"][0]["scopeSpans"][0]["spans"]:
+            traces[span["traceId"]].add(span["name"])
+    in_each_language = {"/search", "process search.Query", "process search.Find", "process search.Embed"}
+    assert any(names >= in_each_language for names in traces.values()), traces
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("build", type=lambda path: pathlib.Path(path).resolve())
+    parser.add_argument("--minutes", type=float, default=1, help="of load: half with faults, each at least once, and half without")
+    options = parser.parse_args()
+    commands, folder = run.build(options.build), options.build / "search/test"
+    shutil.rmtree(folder, ignore_errors=True)
+    folder.mkdir()
+    os.chdir(folder)
+    print(f"The logs are in {folder}.")
+    check_command(options.build)
+    with Postgres() as database, contextlib.closing(run.Application(commands, folder, database.url, PORT)) as application:
+        Scenario(application, database, options.build).run(60 * options.minutes)
+
+
+if __name__ == "__main__":
+    main()
