@@ -1,0 +1,38 @@
+#include <motet/motet.hpp>
+
+#include <iostream>
+
+using namespace std::chrono_literals;
+
+struct Deposit {
+    std::string customer;
+    std::int64_t amount = 0;
+    MOTET_FIELDS(customer, amount)
+};
+struct Balance {
+    std::int64_t amount = 0;
+    MOTET_FIELDS(amount)
+};
+MOTET_MESSAGE(Deposit, "bank.Deposit");
+MOTET_MESSAGE(Balance, "bank.Balance");
+
+motet::Props account() {
+    return motet::actor([](motet::Context &context, const Deposit &deposit) {
+        Balance balance = context.state<Balance>().value_or(Balance{});
+        balance.amount += deposit.amount;
+        context.save(balance);
+        context.reply(balance);  // leaves when the balance is stored
+    });
+}
+
+int main() {
+    motet::Config config;
+    config.set("log.level", "error");
+    auto props = motet::partitions(motet::durable(account()), 10, {.key = "customer", .entities = true});
+    for (int run = 0; run < 2; ++run) {
+        motet::System system(config);
+        system.cluster().join(system.address());
+        motet::Ref accounts = system.spawn(props, "accounts");
+        std::cout << "Ada has " << system.ask<Balance>(accounts, Deposit{"Ada", 10}, 60s).get().amount << "\n";
+    }
+}

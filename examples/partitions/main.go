@@ -1,0 +1,62 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"log"
+	"time"
+
+	"motet.dev/motet"
+)
+
+type Payment struct {
+	Customer string
+	Amount   int64
+}
+
+type Balance struct{ Amount int64 }
+
+type Account struct{ balance int64 }
+
+func (a *Account) Receive(ctx *motet.Context, payment any) error {
+	a.balance += payment.(Payment).Amount
+	return ctx.Reply(Balance{a.balance})
+}
+
+func main() {
+	motet.Register[Payment]("bank.Payment")
+	motet.Register[Balance]("bank.Balance")
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	defer cancel()
+	settings := map[string]string{"log.level": "error"}
+	first, err := motet.Start(ctx, motet.Config{Settings: settings})
+	check(err)
+	defer func() { check(first.Close(ctx)) }()
+	check(first.Cluster().Join(first.Address()))
+	check(first.Cluster().WaitUp(ctx))
+	settings["cluster.seed-nodes"] = first.Address()
+	second, err := motet.Start(ctx, motet.Config{Settings: settings})
+	check(err)
+	defer func() { check(second.Close(ctx)) }()
+	check(second.Cluster().WaitUp(ctx))
+
+	account := motet.Props{New: func() motet.Actor { return &Account{} }}
+	props := motet.Partitions(account, 50, motet.PartitionOptions{Key: "customer", Entities: true})
+	here, err := first.Spawn(props, "accounts")
+	check(err)
+	there, err := second.Spawn(props, "accounts")
+	check(err)
+	for _, payment := range []Payment{{"Ada", 10}, {"Bob", 25}} {
+		once, err := motet.Ask[Balance](ctx, here, payment)
+		check(err)
+		twice, err := motet.Ask[Balance](ctx, there, payment)
+		check(err)
+		fmt.Println(payment.Customer, once.Amount, twice.Amount)
+	}
+}
+
+func check(err error) {
+	if err != nil {
+		log.Fatal(err)
+	}
+}

@@ -1,0 +1,42 @@
+import asyncio
+
+import motet
+
+
+@motet.message("bank.Payment")
+class Payment:
+    customer: str
+    amount: int
+
+
+@motet.message("bank.Balance")
+class Balance:
+    amount: int
+
+
+class Account(motet.Actor):
+    def __init__(self):
+        self.balance = 0
+
+    def receive(self, context, payment):
+        self.balance += payment.amount
+        context.reply(Balance(self.balance))
+
+
+async def main():
+    settings = {"log.level": "error"}
+    async with motet.System(settings) as first:
+        first.cluster.join(first.address)
+        await first.cluster.wait_up()
+        async with motet.System({**settings, "cluster.seed-nodes": first.address}) as second:
+            await second.cluster.wait_up()
+
+            props = motet.partitions(Account, 50, key="customer", entities=True)
+            here, there = first.spawn(props, "accounts"), second.spawn(props, "accounts")
+            for payment in Payment("Ada", 10), Payment("Bob", 25):
+                once = await here.ask(payment, timeout=60)
+                twice = await there.ask(payment, timeout=60)
+                print(payment.customer, once.amount, twice.amount)
+
+
+asyncio.run(main())

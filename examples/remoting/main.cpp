@@ -1,0 +1,26 @@
+#include <motet/motet.hpp>
+
+#include <iostream>
+
+using namespace std::chrono_literals;
+
+struct Order {
+    std::string what;
+    MOTET_FIELDS(what)
+};
+struct Receipt {
+    std::string text;
+    MOTET_FIELDS(text)
+};
+MOTET_MESSAGE(Order, "shop.Order");
+MOTET_MESSAGE(Receipt, "shop.Receipt");
+
+int main() {
+    motet::Config config;
+    config.set("log.level", "error");
+    motet::System shop(config), office(config);
+    auto sell = [](motet::Context &context, const Order &order) { context.reply(Receipt{order.what + ", sold"}); };
+    shop.spawn(motet::actor(sell), "till");
+    motet::Ref till = office.ref(shop.address() + "/user/till");
+    std::cout << office.ask<Receipt>(till, Order{"bread"}, 60s).get().text << "\n";
+}

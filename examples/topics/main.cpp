@@ -1,0 +1,37 @@
+#include <motet/motet.hpp>
+
+#include <future>
+#include <iostream>
+
+using namespace std::chrono_literals;
+
+struct Order {
+    std::string what;
+    MOTET_FIELDS(what)
+};
+MOTET_MESSAGE(Order, "shop.Order");
+
+std::promise<Order> packed, billed;
+
+void subscribe(motet::System &system, std::promise<Order> &received) {
+    auto read = [&received](motet::Context &, const Order &order) { received.set_value(order); };
+    system.topic("orders").subscribe(system.spawn(motet::actor(read))).get();
+}
+
+int main() {
+    motet::Config config;
+    config.set("log.level", "error");
+    motet::System first(config);
+    first.cluster().join(first.address());
+    first.cluster().wait_up(60s);
+    motet::System second(config.set("cluster.seed-nodes", first.address()));
+    second.cluster().wait_up(60s);
+
+    subscribe(first, packed);
+    subscribe(second, billed);
+    if (first.topic("orders").publish(Order{"bread"}) != motet::Code::ok) {
+        return 1;
+    }
+    std::cout << "the first node packs " << packed.get_future().get().what << "\n";
+    std::cout << "the second node bills " << billed.get_future().get().what << "\n";
+}

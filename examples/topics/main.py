@@ -1,0 +1,32 @@
+import asyncio
+
+import motet
+
+
+@motet.message("shop.Order")
+class Order:
+    what: str
+
+
+async def subscribe(system):
+    received = asyncio.Queue()
+    reader = system.spawn(lambda context, order: received.put_nowait(order))
+    await system.topic("orders").subscribe(reader)
+    return received
+
+
+async def main():
+    settings = {"log.level": "error"}
+    async with motet.System(settings) as first:
+        first.cluster.join(first.address)
+        await first.cluster.wait_up()
+        async with motet.System({**settings, "cluster.seed-nodes": first.address}) as second:
+            await second.cluster.wait_up()
+
+            packed, billed = await subscribe(first), await subscribe(second)
+            first.topic("orders").publish(Order("bread"))
+            print("the first node packs", (await packed.get()).what)
+            print("the second node bills", (await billed.get()).what)
+
+
+asyncio.run(main())

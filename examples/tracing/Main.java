@@ -1,0 +1,29 @@
+import dev.motet.*;
+import java.time.Duration;
+
+public class Main {
+    static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    @MessageType("shop.Order")
+    record Order(String what) {}
+
+    @MessageType("shop.Receipt")
+    record Receipt(String text) {}
+
+    static void sell(Context context, Object order) {
+        String customer = context.system().baggage("customer");
+        context.reply(new Receipt(((Order) order).what() + " for " + customer));
+    }
+
+    public static void main(String[] arguments) {
+        Config config = new Config().set("log.level", "error").register(Order.class, Receipt.class);
+        try (var shop = ActorSystem.start(config); var office = ActorSystem.start(config)) {
+            shop.spawn(Props.of(() -> Main::sell), "till");
+            ActorRef till = office.ref(shop.address() + "/user/till");
+            try (Span span = office.span("buy")) {
+                span.setBaggage("customer", "Ada");
+                System.out.println(till.ask(new Order("bread"), TIMEOUT, Receipt.class).join().text());
+            }
+        }
+    }
+}
