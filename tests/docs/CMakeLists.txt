@@ -1,0 +1,7 @@
+# The site, whose tools `scripts/lib/setup docs` installs, and the programs at the top of its pages.
+add_test(NAME docs/site COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/site_test.py ${PROJECT_BINARY_DIR})
+set_tests_properties(docs/site PROPERTIES LABELS docs TIMEOUT 1200 RESOURCE_LOCK maven)
+foreach(language cpp python java go)
+    add_test(NAME docs/${language} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/examples_test.py ${PROJECT_BINARY_DIR} ${language})
+    set_tests_properties(docs/${language} PROPERTIES LABELS docs TIMEOUT 1200)
+endforeach()

@@ -1,0 +1,71 @@
+"""Builds and runs the programs of examples/FEATURE in one language. Each must print what docs/FEATURE.md shows.
+
+  examples_test.py BUILD_FOLDER cpp|python|java|go [FEATURE ...]
+"""
+import os
+import pathlib
+import subprocess
+import sys
+import tempfile
+import unittest
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "scripts/site"))
+from pages import EXAMPLE, ROOT
+
+BUILD, LANGUAGE, FEATURES = pathlib.Path(sys.argv[1]).resolve(), sys.argv[2], sys.argv[3:]
+
+
+class Examples(unittest.TestCase):
+    def setUp(self):
+        self.scratch = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="motet-examples-")))
+        self.environment = {
+            **os.environ,
+            "PKG_CONFIG_PATH": f"{BUILD}/pkgconfig",
+            "LD_LIBRARY_PATH": f"{BUILD}/capi",
+            "CGO_LDFLAGS": f"-g -O2 -Wl,-rpath,{BUILD}/capi",  # distinguishes the caches of Go for several build trees
+            "GOWORK": f"{self.scratch}/go.work",
+            "CLASSPATH": f"{BUILD}/java/lib/*:.",
+            "PYTHONPATH": f"{BUILD}/python:{ROOT}/build/tools/python",
+            "PYTHONDONTWRITEBYTECODE": "1",
+        }
+
+    def execute(self, *command):
+        done = subprocess.run(command, cwd=self.folder, env=self.environment, capture_output=True, text=True, timeout=600)
+        self.assertEqual(done.returncode, 0, f"{command}\n{done.stdout}{done.stderr}")
+        return done.stdout
+
+    def cpp(self, example):
+        compiler = ["c++", "-std=c++20", "-O0", "-Wall", "-Wextra", "-pedantic", "-Winvalid-pch", "-Werror"]
+        compiler += self.execute("pkg-config", "--cflags", "motet").split()
+        header = self.scratch / "precompiled.hpp"
+        if not header.exists():
+            header.write_text("#include <motet/motet.hpp>\n")
+            self.execute(*compiler, header, "-o", f"{header}.gch")
+        libraries = self.execute("pkg-config", "--libs", "motet").split()
+        self.execute(*compiler, "-include", header, example / "main.cpp", "-o", "main", *libraries)
+        return self.execute("./main")
+
+    def python(self, example):
+        return self.execute("/usr/bin/python3", "-W", "error", example / "main.py")
+
+    def java(self, example):
+        self.execute("javac", "-J-XX:TieredStopAtLevel=1", "--release", "17", "-Xlint:all", "-Werror", "-d", ".", example / "Main.java")
+        return self.execute("java", "Main")
+
+    def go(self, example):
+        (self.scratch / "go.work").write_text(f"go 1.19\n\nuse {ROOT}/bindings/go\n")
+        return self.execute("/usr/bin/go", "run", example / "main.go")
+
+    def test_programs_print_what_their_pages_show(self):
+        shown = {page.stem: example for page in ROOT.glob("docs/*.md") if (example := EXAMPLE.search(page.read_text()))}
+        self.assertEqual(set(shown), {program.parent.name for program in ROOT.glob("examples/*/Main.java")})
+        self.assertTrue(shown)
+        for feature in FEATURES or sorted(shown):
+            with self.subTest(feature):
+                self.folder = self.scratch / feature
+                self.folder.mkdir()
+                self.assertEqual(getattr(self, LANGUAGE)(ROOT / shown[feature]["folder"]), shown[feature]["output"])
+
+
+if __name__ == "__main__":
+    unittest.main(argv=sys.argv[:1])

@@ -1,0 +1,51 @@
+"""scripts/check/pages finds what is broken in small repositories."""
+import pathlib
+import subprocess
+import tempfile
+import unittest
+
+CHECK = pathlib.Path(__file__).resolve().parents[2] / "scripts/check/pages"
+
+
+class Pages(unittest.TestCase):
+    def setUp(self):
+        self.root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        subprocess.run(["git", "init", "--quiet", self.root], check=True)
+        self.write("mkdocs.yml", "nav:\n  - a.md\n  - b.md\n")
+        self.write("docs/b.md", "# 1. The `ask`, in C++\n## Twice\n## Twice\n```sh\n# comment\n```\n")
+
+    def write(self, name, text):
+        (self.root / name).parent.mkdir(parents=True, exist_ok=True)
+        (self.root / name).write_text(text)
+
+    def problems(self, *options):
+        done = subprocess.run([CHECK, *options], cwd=self.root, capture_output=True, text=True)
+        problems = done.stdout.splitlines()[:-1]
+        self.assertEqual((done.returncode, done.stderr), (1 if problems else 0, ""))
+        return problems
+
+    def test_valid_links_and_code_pass(self):
+        self.write("docs/a.md", "[a](b.md#1-the-ask-in-c) [b](b.md#twice-1) [c](https://example.org) `f[T](x)`\n```go\nf[T](x)\n```\n")
+        self.assertEqual(self.problems(), [])
+
+    def test_broken_links_fail(self):
+        self.write("docs/a.md", "[`a`](c.md)\n[b](b.md#comment)\n[c](#twice)\n[d]: ../gone.cpp\n")
+        expected = "c.md does not exist", "b.md has no heading #comment", "a.md has no heading #twice", "../gone.cpp does not exist"
+        self.assertEqual(self.problems(), [f"docs/a.md:{line}: {text}" for line, text in enumerate(expected, 1)])
+
+    def test_page_outside_the_navigation_fails(self):
+        self.write("docs/internals/a.md", "# A\n")
+        self.assertEqual(self.problems(), ["docs/internals/a.md:1: add this page to the navigation in mkdocs.yml"])
+
+    def test_stale_program_fails_until_updated(self):
+        page = "Source: [C++](../examples/a/main.cpp).\n\n```python\nold()\n```\n\nMore.\n"
+        self.write("docs/a.md", page)
+        self.write("examples/a/main.cpp", "")
+        self.write("examples/a/main.py", "new()\n")
+        self.assertIn("differs from examples/a/main.py", self.problems()[0])
+        self.assertEqual(self.problems("--update"), [])
+        self.assertEqual((self.root / "docs/a.md").read_text(), page.replace("old", "new"))
+
+
+if __name__ == "__main__":
+    unittest.main()
