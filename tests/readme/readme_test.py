@@ -1,4 +1,5 @@
 """The programs of README.md, examples/hello and docs/*.md: extracted, built like programs of users, and run.
+tests/docs runs those of examples/FEATURE.
 
   readme_test.py BUILD_FOLDER
 """
@@ -18,6 +19,8 @@ import urllib.error
 import urllib.request
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
+sys.path.insert(0, str(ROOT / "scripts/site"))
+from pages import EXAMPLE
 
 STRICT = ["-Wall", "-Wextra", "-pedantic", "-Werror"]
 
@@ -103,7 +106,8 @@ class Readme(unittest.TestCase):
 
     def take(self, language, name, page="README.md", which=0, of=1):
         """Writes a program of a page to a file of this name. Returns the output that the page shows."""
-        programs = re.findall(rf"^```{language}\n(.*?)^```(?:\n\nIt prints\n\n```text\n(.*?)^```)?", (ROOT / page).read_text(), re.DOTALL | re.MULTILINE)
+        text = EXAMPLE.sub("", (ROOT / page).read_text())
+        programs = re.findall(rf"^```{language}\n(.*?)^```(?:\n\nIt prints\n\n```text\n(.*?)^```)?", text, re.DOTALL | re.MULTILINE)
         self.assertEqual(len(programs), of, f"{page} has {len(programs)} programs in {language}")
         program, output = programs[which]
         (self.folder / name).write_text(program)
@@ -118,18 +122,15 @@ class Readme(unittest.TestCase):
     def pkg_config(self, *packages):
         return self.run_program("pkg-config", "--cflags", "--libs", *packages).split()
 
-    def test_two_terminals(self):
+    def test_customers_survive_a_kill(self):
         """Runs the programs as the page says, in the environment of scripts/activate."""
-        self.take("go", "greeter.go")
-        self.take("python", "ask.py")
+        for language, name in ("go", "server.go"), ("python", "customers.py"):
+            self.take(language, name)
+            self.assertEqual((self.folder / name).read_text(), (ROOT / "examples/customers" / name).read_text())
         (self.folder / "go.work").write_text(f"go 1.19\n\nuse {ROOT}/bindings/go\n")
         self.environment["GOWORK"] = f"{self.folder}/go.work"
-        self.run_program("/usr/bin/go", "build", "greeter.go")
-        with subprocess.Popen(["./greeter"], cwd=self.folder, env=self.environment, stderr=subprocess.PIPE, text=True) as greeter:
-            self.addCleanup(greeter.kill)
-            self.assertIn("listening at", greeter.stderr.readline())
-            self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "ask.py"), "Hello, world!\n")
-            greeter.kill()
+        self.run_program("/usr/bin/go", "build", "server.go")
+        self.run_program("/usr/bin/python3", ROOT / "tests/readme/customers_check.py")
 
     def test_getting_started(self):
         """Runs a cluster of three nodes as on the page. A worker leaves, and the other one gets all requests."""
@@ -272,34 +273,35 @@ class Readme(unittest.TestCase):
         self.hello("Hello.java")
         self.assertEqual(self.run_as_told("bindings/java/README.md"), "Hello, world!\n")
 
-    def test_actors_in_python(self):
-        output = self.take("python", "shop.py", "docs/actors.md")
-        self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "shop.py"), output)
-        self.take("toml", "motet.toml", "docs/actors.md")  # makes all tills resume
-        program = (self.folder / "shop.py").read_text()
-        for by_code, by_configuration in (
-            ('"off"})', '"off"}, file="motet.toml")'),
-            ('(*orders, ("stop", 0))', "orders"),
-            ('print(await closed, "has stopped")', "pass"),
-        ):
+    def run_configured(self, feature, *changes):
+        """Runs the example of a feature with the configuration of its page, and these changes of its code. Returns its output,
+        and that on the page."""
+        self.take("toml", "motet.toml", f"docs/{feature}.md")
+        program = (ROOT / "examples" / feature / "main.py").read_text()
+        for by_code, by_configuration in (*changes, (") as ", ', file="motet.toml") as ')):
             self.assertIn(by_code, program)
             program = program.replace(by_code, by_configuration)
-        (self.folder / "shop.py").write_text(program)
-        resumed = "".join(output.splitlines(keepends=True)[:6]).replace("restart 1", "restart 3")
-        self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "shop.py"), resumed)
+        (self.folder / "main.py").write_text(program)
+        shown = EXAMPLE.search((ROOT / f"docs/{feature}.md").read_text())["output"]
+        return self.run_program("/usr/bin/python3", "-W", "error", "main.py"), shown
 
-    def test_actors_in_cpp(self):
-        output = self.take("cpp", "shop.cpp", "docs/actors.md")
-        self.run_program("c++", "-std=c++20", *STRICT, "shop.cpp", "-o", "shop", *self.pkg_config("motet"))
-        self.assertEqual(self.run_program("./shop"), output)
+    def test_supervision_by_configuration(self):
+        resumed, restarted = self.run_configured("actors")
+        self.assertEqual(resumed, restarted.replace("1 sold", "6 sold"))
 
-    def test_actors_in_java(self):
-        output = self.take("java", "Shop.java", "docs/actors.md")
-        self.assertEqual(self.run_java("Shop"), output)
+    def test_singleton_by_configuration(self):
+        self.assertEqual(*self.run_configured("singleton", ("motet.singleton(sell)", "sell"), ('"error"', '"error", "cluster.roles": "shop"')))
 
-    def test_actors_in_go(self):
-        output = self.take("go", "shop.go", "docs/actors.md")
-        self.assertEqual(self.run_go(), output)
+    def test_partitions_by_configuration(self):
+        self.assertEqual(*self.run_configured("partitions", ('motet.partitions(Account, 50, key="customer", entities=True)', "Account")))
+
+    def test_map_by_configuration(self):
+        changes = [(f'{node}.replicated_map("prices")', f'{node}.replicated_map({node}.spawn(print, "prices"))') for node in ("first", "second")]
+        self.assertEqual(*self.run_configured("replicated-map", *changes))
+
+    def test_workers_by_configuration(self):
+        self.environment["PATH"] = "/usr/bin"
+        self.assertEqual(*self.run_configured("worker-processes", ("motet.worker_process(", ""), (", command)", "")))
 
     def test_the_properties_of_supervision(self):
         """The page lists all properties of the header, and the engine accepts the documented defaults."""
@@ -311,41 +313,10 @@ class Readme(unittest.TestCase):
         (self.folder / "motet.toml").write_text(f'[actor.deployment."/till"]\n{settings}')
         self.run_program("/usr/bin/python3", "-c", "import motet\nwith motet.System(file='motet.toml'): pass")
 
-    def test_routers_in_python(self):
-        for which in range(2):
-            output = self.take("python", "program.py", "docs/routers.md", which, of=2)
+    def test_services_load_and_clients(self):
+        for page in "topics", "load", "routers":
+            output = self.take("python", "program.py", f"docs/{page}.md")
             self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "program.py"), output)
-
-    def test_topics_and_load(self):
-        for page, which, of in ("topics", 0, 2), ("topics", 1, 2), ("load", 0, 1):
-            output = self.take("python", "program.py", f"docs/{page}.md", which, of)
-            self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "program.py"), output)
-
-    def test_a_singleton(self):
-        output = self.take("python", "shop.py", "docs/singleton.md")
-        self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "shop.py"), output)
-        self.take("toml", "motet.toml", "docs/singleton.md")
-        program = (self.folder / "shop.py").read_text()
-        for by_code, by_configuration in (
-            ("motet.singleton(motet.Props(Till, node))", "motet.Props(Till, node)"),
-            ('"log.level": "error"', '"log.level": "error", "cluster.roles": "shop"'),
-            ("})", '}, file="motet.toml")'),
-        ):
-            self.assertIn(by_code, program)
-            program = program.replace(by_code, by_configuration)
-        (self.folder / "shop.py").write_text(program)
-        self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "shop.py"), output)
-
-    def test_worker_processes(self):
-        self.take("python", "worker.py", "docs/worker-processes.md", 0, of=2)
-        output = self.take("python", "parent.py", "docs/worker-processes.md", 1, of=2)
-        self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "parent.py"), output)
-        self.take("toml", "motet.toml", "docs/worker-processes.md")
-        program = re.sub(r"motet\.worker_process\((.*), \[.*", r"\1", (self.folder / "parent.py").read_text())
-        self.assertNotIn("worker_process", program)
-        (self.folder / "parent.py").write_text(program.replace("})", '}, file="motet.toml")'))
-        self.environment["PATH"] = "/usr/bin"
-        self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "parent.py"), output)
 
     def test_serving_models(self):
         self.take("python", "model.py", "docs/serving-models.md")
@@ -369,18 +340,10 @@ class Readme(unittest.TestCase):
         output = self.take("python", "shop.py", "docs/log.md")
         self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "shop.py"), output)
 
-    def test_remoting(self):
-        output = self.take("python", "shop.py", "docs/remoting.md")
-        self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "shop.py"), output)
-
     def test_membership(self):
-        for which in (0, 1, 3, 4):
-            output = self.take("python", "program.py", "docs/membership.md", which, of=5)
+        for which in (0, 2, 3):
+            output = self.take("python", "program.py", "docs/membership.md", which, of=4)
             self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "program.py"), output)
-
-    def test_shutdown(self):
-        output = self.take("python", "program.py", "docs/shutdown.md")
-        self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "program.py"), output)
 
     def test_tracing(self):
         for which in range(4):
@@ -390,34 +353,14 @@ class Readme(unittest.TestCase):
         self.run_program("/usr/bin/python3", "-c", "import motet\nwith motet.System(file='motet.toml'): pass")
 
     def test_partitions(self):
-        for which in (1, 2, 3, 4):
-            output = self.take("python", "program.py", "docs/partitions.md", which, of=5)
-            self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "program.py"), output)
-        output = self.take("python", "bank.py", "docs/partitions.md", 0, of=5)
-        self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "bank.py"), output)
-        self.take("toml", "motet.toml", "docs/partitions.md", of=2)
-        program = re.sub(r"motet\.partitions\(Account, .*?\)", "Account", (self.folder / "bank.py").read_text())
-        self.assertNotIn("motet.partitions", program)
-        (self.folder / "bank.py").write_text(program.replace("})", '}, file="motet.toml")'))
-        self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "bank.py"), output)
-
-    def test_replicated_maps(self):
-        output = self.take("python", "prices.py", "docs/replicated-map.md")
-        self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "prices.py"), output)
-        self.take("toml", "motet.toml", "docs/replicated-map.md")
-        program = (self.folder / "prices.py").read_text().replace("})", '}, file="motet.toml")')
-        program, count = re.subn(r'(\w+)\.replicated_map\("prices"\)', r'\1.replicated_map(\1.spawn(print, "prices"))', program)
-        self.assertEqual(count, 2)
-        (self.folder / "prices.py").write_text(program)
-        self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "prices.py"), output)
+        for page, count in ("partitions", 1), ("partition-placement", 3):
+            for which in range(count):
+                output = self.take("python", "program.py", f"docs/{page}.md", which, of=count)
+                self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "program.py"), output)
 
     def test_handles(self):
         output = self.take("python", "changes.py", "docs/handles.md")
         self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "changes.py"), output)
-
-    def test_merging_data(self):
-        output = self.take("python", "visits.py", "docs/merging-data.md")
-        self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "visits.py"), output)
 
     def test_stateful_actors(self):
         output = self.take("python", "bank.py", "docs/stateful-actors.md")
@@ -445,14 +388,6 @@ class Readme(unittest.TestCase):
             self.take("toml", "motet.toml", "docs/routers.md", which, len(programs))
             (self.folder / "shop.py").write_text(program)
             self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "shop.py"), output)
-
-    def test_routers_in_java(self):
-        output = self.take("java", "Shop.java", "docs/routers.md")
-        self.assertEqual(self.run_java("Shop"), output)
-
-    def test_routers_in_go(self):
-        output = self.take("go", "shop.go", "docs/routers.md")
-        self.assertEqual(self.run_go(), output)
 
 
 if __name__ == "__main__":
