@@ -1,6 +1,6 @@
 find_package(GTest REQUIRED)
 
-# A test without a label belongs to the gate. A label names its suite of scripts/test: network, etcd, long or install.
+# A test without a label belongs to the gate. A label names its suite of scripts/test: network, etcd, postgres, long or install.
 #
 # A test that takes long has a COST, so that it starts early and short ones fill the end of a run. Only the order of the numbers matters.
 
@@ -49,7 +49,7 @@ foreach(module base local remote cluster features node capi)
         list(JOIN without_threads "|" left_out)
         list(FILTER sources EXCLUDE REGEX "/unit/(${left_out})")
     endif()
-    list(FILTER sources EXCLUDE REGEX "/unit/capi/etcd/")
+    list(FILTER sources EXCLUDE REGEX "/unit/(capi/etcd|features/durable/store)/")
     add_unit_tests(test_${module} ${sources})
     add_google_tests(test_${module})
 endforeach()
@@ -59,7 +59,16 @@ add_unit_tests(test_etcd unit/capi/etcd/keeper_test.cpp)
 target_link_libraries(test_etcd PRIVATE motet_capi)
 add_google_tests(test_etcd LABELS etcd ${with_etcd})
 
-# These two read the whole engine with clang, which takes minutes. They run with the thread sanitizer, and so in each run of CI.
+# The stores of durable actors. All tests of PostgreSQL share one server.
+file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/unit/features/durable/store/*.cpp)
+add_unit_tests(test_store ${sources})
+target_link_libraries(test_store PRIVATE PkgConfig::sqlite3 motet_libpq pq)
+add_test(NAME unit/features/durable/store COMMAND test_store --gtest_filter=-*Postgres*)
+add_test(NAME unit/features/durable/store/postgres
+    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/durable/postgres.py $<TARGET_FILE:test_store> --gtest_filter=*Postgres*)
+set_tests_properties(unit/features/durable/store/postgres PROPERTIES LABELS postgres)
+
+# These two read the whole engine with clang, which takes minutes. They run with the thread sanitizer.
 if(MOTET_SANITIZE STREQUAL "thread")
     foreach(check calls locks)
         add_test(NAME source/${check} COMMAND ${PROJECT_SOURCE_DIR}/scripts/check/${check})
@@ -72,6 +81,7 @@ if(NOT MOTET_SANITIZE)
     foreach(check format layers ownership prose sizes)
         add_test(NAME source/${check} COMMAND ${PROJECT_SOURCE_DIR}/scripts/check/${check})
     endforeach()
+    add_test(NAME source/pages COMMAND ${PROJECT_SOURCE_DIR}/scripts/check/pages WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
     add_test(NAME source/tables COMMAND ${PROJECT_SOURCE_DIR}/scripts/generate tables --check)
     add_test(NAME source/abi COMMAND ${PROJECT_SOURCE_DIR}/scripts/check/abi $<TARGET_FILE:motet>)
     file(GLOB script_tests CONFIGURE_DEPENDS scripts/*_test.py)
@@ -94,9 +104,12 @@ if(MOTET_BINDINGS)
     endforeach()
     set_tests_properties(readme demo PROPERTIES RUN_SERIAL ON)
     set_tests_properties(readme PROPERTIES LABELS install)
+    add_test(NAME search COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/search/search_test.py ${PROJECT_BINARY_DIR})
+    set_tests_properties(search PROPERTIES LABELS search TIMEOUT 1800 RUN_SERIAL ON)
     add_subdirectory(services)
     add_subdirectory(monitoring)
     add_subdirectory(browser)
+    add_subdirectory(docs)
     # Clusters whose nodes join and leave. The last arguments are the first seed and the number of seeds.
     set(ledger /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/ledger/ledger_test.py ${PROJECT_BINARY_DIR})
     add_test(NAME ledger/simulated COMMAND ${ledger} simulated 1 12)
