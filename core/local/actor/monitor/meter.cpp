@@ -1,6 +1,7 @@
 #include "core/local/actor/monitor/meter.h"
 
 #include <endian.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -71,7 +72,7 @@ Meter &Meters::open(Ptr<PolledDispatcher> dispatcher) {
     Meter &meter = meters_.emplace_back();
     meter.owner_ = Ptr<Meters>(this);
     meter.position_ = std::prev(meters_.end());
-    meter.thread_id_ = dispatcher ? 0 : gettid();
+    meter.thread_id_ = dispatcher ? 0 : static_cast<pid_t>(syscall(SYS_gettid));
     if (!is_closed_) {
         meter.dispatcher_ = dispatcher;
     }
