@@ -102,12 +102,16 @@ Association::Effects Association::unused(const std::string &reason) {
 }
 
 Association::Effects Association::wanted(Now now) {
+    constexpr Nanos kShortestProbe = 5 * kSecond;
     if (state_ == State::idle || (state_ == State::gated && now.mono >= until_)) {
         return start_handshake(now);
     }
     if ((state_ == State::quarantined || (state_ == State::gated && !refused_)) && !probing_) {
+        // A handshake follows the probe of a gate. After a quarantine, the probe is the only way to meet a new
+        // instance.
+        const Nanos duration = std::max(settings_.reconnect_backoff, kShortestProbe);
         probing_ = true;
-        until_ = state_ == State::gated ? until_ : now.mono + settings_.reconnect_backoff;
+        until_ = state_ == State::gated ? until_ : now.mono + duration;
         pause_ = settings_.handshake_retry;
         retry_at_ = now.mono + pause_;
         return {{EffectKind::connect, {}}, {EffectKind::send_hello, {}}};

@@ -259,6 +259,15 @@ TEST(Association, QueuedMessagesProbeForNewInstance) {
     EXPECT_EQ(association.state(), State::active);
 }
 
+TEST(Association, ProbeAfterAQuarantineOutlastsAShortBackoff) {
+    Association association({.reconnect_backoff = kMillisecond});
+    association.hello(at(0), 7);
+    association.quarantine(7, "removed");
+    EXPECT_EQ(kinds(association.wanted(at(0))), (Kinds{Kind::connect, Kind::send_hello}));
+    EXPECT_EQ(kinds(association.tick(at(kSecond / 2))), (Kinds{}));
+    EXPECT_EQ(kinds(association.welcome(at(kSecond / 2), 8)), (Kinds{Kind::new_instance, Kind::associated}));
+}
+
 TEST(Association, FindsARestartedPeerWhileGated) {
     Association association = gated(7, 0);
     EXPECT_EQ(kinds(association.wanted(at(kSecond))), (Kinds{Kind::connect, Kind::send_hello}));
