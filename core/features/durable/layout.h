@@ -10,7 +10,6 @@
 #include <string>
 
 #include "core/base/clock.h"
-#include "core/base/hash.h"
 #include "core/base/status.h"
 #include "core/local/message/address.h"
 
@@ -48,10 +47,6 @@ struct Layout {
     bool has_entities() const { return !key_field.empty(); }
     bool is_plain() const { return !may_claim; }
 };
-
-inline int32_t partition_of(std::string_view key, int32_t count) {
-    return static_cast<int32_t>(stable_hash(key) % static_cast<uint64_t>(count));
-}
 
 using PartitionId = std::pair<std::string, int32_t>;  // path and number
 

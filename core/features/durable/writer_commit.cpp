@@ -1,4 +1,5 @@
 // How the Writer commits a batch, and settles one whose answer was lost.
+#include "core/features/durable/store/rules.h"
 #include "core/features/durable/stored_message.h"
 #include "core/features/durable/writer.h"
 
@@ -106,7 +107,7 @@ void Writer::confirm() {
         }
     }
     for (const store::Post &post : batch_->posts) {
-        PartitionId id{post.message.actor.path, partition_of(post.message.actor.key, post.message.count)};
+        PartitionId id{post.message.actor.path, store::partition_of_key(post.message.actor.key, post.message.count)};
         if (const auto found = hosted_.find(id); found != hosted_.end() && !found->second.is_over()) {
             found->second.read_at(0);
         } else {
