@@ -1,6 +1,7 @@
 // One entity for each customer, with the vectors of its documents in memory. It reads what it lacks from the customer.
 #include <motet/motet.hpp>
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <iostream>
@@ -59,9 +60,7 @@ class Index {
   public:
     using Messages = motet::Messages<Changed, Find>;
 
-    Index(motet::Ref customers, motet::Ref models) : customers_(std::move(customers)), models_(std::move(models)) {
-        vectors_.setEf(100);
-    }
+    Index(motet::Ref customers, motet::Ref models) : customers_(std::move(customers)), models_(std::move(models)) {}
 
     // Only saves time for the next query, so the message can be lost.
     motet::Task<> receive(motet::Context &context, const Changed &) {
@@ -84,13 +83,17 @@ class Index {
         }
         const Embed embed{find.text};
         const Vector query = co_await context.ask<Vector>(models_, embed, 1min);
-        for (const auto &[distance, position] : vectors_.searchKnnCloserFirst(query.values.data(), 5)) {
+        const std::size_t count = std::min(kHits, documents_.size());
+        for (const auto &[distance, position] : vectors_.searchKnnCloserFirst(query.values.data(), count)) {
             const Hit hit{documents_[position].id, documents_[position].text, 1 - distance};
             co_yield hit;
         }
     }
 
   private:
+    static constexpr std::size_t kHits = 5;
+    static constexpr std::size_t kQuota = 500;  // as in Customers.java
+
     // Returns whether the customer had further documents.
     motet::Task<bool> add_page(motet::Context &context) {
         const Read read{context.self().name(), std::ssize(documents_)};
@@ -103,9 +106,6 @@ class Index {
         for (std::size_t i = 0; i < replies.size(); ++i) {
             const Vector vector = co_await std::move(replies[i]);
             if (read.start + i == documents_.size()) {  // otherwise another handler has added it meanwhile
-                if (documents_.size() == vectors_.max_elements_) {
-                    vectors_.resizeIndex(2 * documents_.size());
-                }
                 vectors_.addPoint(vector.values.data(), documents_.size());
                 documents_.push_back(page.documents[i]);
             }
@@ -116,7 +116,7 @@ class Index {
     motet::Ref customers_, models_;
     std::vector<Document> documents_;
     hnswlib::InnerProductSpace space_{Vector{}.values.size()};
-    hnswlib::HierarchicalNSW<float> vectors_{&space_, 8};
+    hnswlib::BruteforceSearch<float> vectors_{&space_, kQuota};  // a graph would take 2.5 MiB even if empty
     bool reading_ = false;
 };
 

@@ -16,6 +16,10 @@ import threading
 import time
 from multiprocessing.pool import ThreadPool
 
+from selenium import webdriver
+from selenium.webdriver import Keys
+from selenium.webdriver.chrome.service import Service
+
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path += [str(ROOT / "examples/search"), str(ROOT / "tests/durable")]
 import run
@@ -41,10 +45,11 @@ def wait_until(condition, what):
 
 
 class Client:
-    """Uploads and searches for one customer, and checks each response."""
+    """Uploads and searches for one customer after the other, and checks each response."""
 
     def __init__(self, application, customer):
         self.application, self.customer, self.texts, self.rounds = application, customer, {}, 0
+        self.cents = {}  # of each customer so far
 
     def request(self, method, path, **fields):
         return self.application.request(method, path, customer=self.customer, **fields)
@@ -56,6 +61,7 @@ class Client:
         self.texts[name] = text
         response = self.request("POST", "/account", id=f"{self.customer}/{name}", text=text)
         assert response == self.bill(), (self.customer, response, self.bill())
+        self.cents[self.customer] = response[1][0]["Cents"]
 
     def search(self, query, name):
         status, hits = self.request("GET", "/search", text=query)
@@ -64,11 +70,13 @@ class Client:
         assert len(set(ids)) == min(5, len(self.texts)) and all(each.startswith(f"{self.customer}/") for each in ids), hits
 
     def work(self, ending):
-        chance = random.Random(self.customer)
-        for query, text in KNOWN.items():
-            self.upload(query, text)
+        name, chance = self.customer, random.Random(self.customer)
         while not ending.wait(0.5):
-            number = self.rounds % 400  # within the quota
+            generation, number = divmod(self.rounds, 200)  # within the quota
+            if number == 0:
+                self.customer, self.texts = f"{name}-{generation}", {}
+                for query, text in KNOWN.items():
+                    self.upload(query, text)
             self.upload(number, f"Invoice {number} is due. " + "Please transfer the amount. " * (number % 5))
             self.upload(*chance.choice(list(self.texts.items())))
             query = chance.choice(list(KNOWN))
@@ -173,14 +181,19 @@ class Scenario:
 
     def check_store(self):
         states = [json.loads(line) for line in self.motet("state", "export", "--store", self.database.url).splitlines()]
-        stored = {state["key"]: (state["value"]["cents"], state["value"]["tariff"]) for state in states}
-        assert stored == {client.customer: (client.bill()[1][0]["Cents"], 2) for client in self.clients}, stored
+        accounts = {state["key"]: state["value"] for state in states}
+        billed = {customer: cents for client in self.clients for customer, cents in client.cents.items()}
+        assert {customer: account["cents"] for customer, account in accounts.items()} == billed, billed
+        assert all(accounts[client.customer]["tariff"] == 2 for client in self.clients)
+        print(f"The store agrees with the bills of {len(billed)} customers: {sum(billed.values())} cents.")
 
     def check_refusals(self):
         client = Client(self.application, "greedy")
         assert client.request("GET", "/search", text="nothing yet") == (200, [])
         for number in range(500):
-            client.upload(number, "a")
+            client.upload(number, "a" if number else KNOWN["I have a headache"])
+            if number in (0, 499):
+                client.search("I have a headache", 0)
         for status, name, text in (403, "new", "a"), (409, "greedy/0", "b"), (400, "", "a"), (400, "long", "a" * 2001):
             assert client.request("POST", "/account", id=name, text=text)[0] == status, status
         assert client.request("GET", "/account") == client.bill()
@@ -211,14 +224,42 @@ class Scenario:
         self.check_refusals()
 
 
+def check_page():
+    options = webdriver.ChromeOptions()
+    for argument in "headless=new", "disable-gpu", "no-proxy-server", "disable-background-networking", "disable-component-update":
+        options.add_argument(f"--{argument}")
+    if os.geteuid() == 0:
+        options.add_argument("--no-sandbox")
+    with webdriver.Chrome(service=Service(shutil.which("chromedriver")), options=options) as browser:
+
+        def enter(field, text):
+            browser.find_element("css selector", field).send_keys(Keys.CONTROL, "a", Keys.NULL, text)
+
+        def expect(element, text):
+            wait_until(lambda: text in browser.execute_script(f"return document.getElementById('{element}').innerText"), text)
+
+        browser.get(f"http://127.0.0.1:{PORT}")
+        expect("bill", "of 500 documents")
+        enter("#customer", "reader" + Keys.TAB)
+        expect("bill", "0 of 500 documents, 0 cents")
+        enter("#upload [name=id]", "recipe")
+        enter("#upload [name=text]", "Knead <b>flour</b> and yeast." + Keys.ENTER)
+        expect("bill", "1 of 500 documents, 1 cents")
+        enter("#search [name=text]", "bread" + Keys.ENTER)
+        expect("hits", "Knead <b>flour</b> and yeast.")
+        enter("#upload [name=text]", "Boil water." + Keys.ENTER)
+        expect("error", "this id has another text")
+
+
 def check_command(build):
     command = [run.HERE / "run.py", "--build", build, "--folder", "sqlite", "--port", str(PORT)]
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as program:
         try:
             output = "".join(itertools.takewhile(lambda line: not line.startswith("Search at"), program.stdout))
+            print(output, flush=True)
+            check_page()
         finally:
             program.terminate()
-    print(output, flush=True)
     assert program.returncode == 0 and "durable-actors.md" in output
     traces = collections.defaultdict(set)
     for line in pathlib.Path("sqlite/motet-trace.jsonl").read_text().splitlines():
