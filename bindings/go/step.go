@@ -30,6 +30,8 @@ type durableStep struct {
 	mutex          sync.Mutex
 	ended, dropped bool
 	failure        error
+	// completed is true once the engine has ended the step too.
+	completed bool
 }
 
 // beginStep makes the handler of a context a step.
@@ -117,7 +119,35 @@ func (s *durableStep) tell(target, sender uintptr, number int, data, trace []byt
 	if s == nil {
 		return raw.Ref_tell(target, sender, number, data, trace)
 	}
-	return s.send(func(actor uintptr) int { return raw.Step_tell(actor, target, sender, number, data, trace) })
+	return s.send(func(actor uintptr) int {
+		if !s.completed {
+			return raw.Step_tell(actor, target, sender, number, data, trace)
+		}
+		var behind uintptr // waits for the steps that have ended, and joins no other
+		if code, _ := failureOf(takeError(raw.Step_ask_target(actor, target, &behind))); code != CodeOk {
+			return int(code)
+		}
+		defer raw.Ref_free(behind)
+		return raw.Ref_tell(behind, sender, number, data, trace)
+	})
+}
+
+// publish adds an event to the step. The engine would add a late one to another step, which can be dropped.
+func (s *durableStep) publish(sender uintptr, number int, data, trace []byte) int {
+	return s.send(func(actor uintptr) int {
+		if s.ended {
+			return int(CodeInvalidState)
+		}
+		return raw.Step_publish(actor, sender, number, data, trace)
+	})
+}
+
+// complete completes the turn. The mutex keeps other goroutines from sending ahead of this step, or into the next one.
+func (s *durableStep) complete(code Code, text string) {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	s.completed = true
+	s.cell.complete(code, text)
 }
 
 // drop notes that the step must not be stored. The step may be nil.

@@ -283,7 +283,9 @@ func (c *cell) ended(e *executor, code Code, text string) {
 		if code == CodeOk {
 			c.deliveries.handled++
 		}
-		if code != CodeOk || c.deliveries.handled == len(c.deliveries.records) {
+		if ctx.step != nil { // Its delivery is the only one of the turn.
+			ctx.step.complete(code, text)
+		} else if code != CodeOk || c.deliveries.handled == len(c.deliveries.records) {
 			c.complete(code, text)
 		}
 		return

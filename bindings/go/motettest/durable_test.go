@@ -255,6 +255,43 @@ func TestIncompleteStepHasNoEffect(t *testing.T) {
 	}
 }
 
+func TestLateMessagesWaitForTheirOwnStepAndJoinNoOther(t *testing.T) {
+	durably(t, "dropped step", 1, func(f *fixture) {
+		var kept *motet.Context
+		var refusals []error
+		f.start(counter(func(ctx *motet.Context) error {
+			if kept == nil {
+				kept = ctx
+				_ = ctx.Save(total{Amount: 1})
+				return ctx.Reply(remark{"own"})
+			}
+			_ = f.probe.Ref().Tell(kept, remark{"in a dropped step"})
+			_, err := f.system.Events().Publish(kept, remark{"event"})
+			refusals = []error{err, kept.Reply(remark{"reply"}), kept.Forward(f.probe.Ref())}
+			return motet.ErrUnhandled
+		}))
+		f.must(motet.SubscribeTo[remark](f.probe.Ref()))
+		f.expect(add{}, 0)
+		f.kit.StoreAway(true)
+		f.probe.Tell(f.ref, custom{})
+		f.probe.Tell(f.ref, custom{})
+		f.probe.ExpectNone(2 * time.Second)
+		f.must(f.probe.Ref().Tell(kept, remark{"between steps"}))
+		f.probe.ExpectNone(2 * time.Second)
+		for i, err := range refusals {
+			if !errors.Is(err, motet.ErrInvalidState) {
+				f.Error(i, err)
+			}
+		}
+		f.kit.StoreAway(false)
+		for _, text := range []string{"own", "in a dropped step", "between steps"} {
+			f.probe.ExpectMessage(remark{text})
+		}
+		f.must(f.probe.Ref().Tell(kept, remark{"after the commit"}))
+		f.probe.ExpectMessage(remark{"after the commit"})
+	})
+}
+
 func TestCanceledHandlerIsNotStored(t *testing.T) {
 	for _, cause := range []string{"close", "lease"} {
 		durably(t, cause, 1, func(f *fixture) {

@@ -2,6 +2,7 @@
 
 import asyncio
 import contextlib
+import contextvars
 import signal
 from datetime import UTC, datetime, timedelta
 from typing import Annotated
@@ -12,6 +13,7 @@ from conftest import LOCAL, PATIENCE, run_local, script
 
 import motet
 from motet import Code, _native
+from motet._cell import Cell
 from motet.testkit import Probe, TestKit, await_until
 
 MEMBER = {"system.name": "Kit", "cluster.seed-nodes": "motet.tcp://Kit@10.0.0.1:2551", "log.level": "off"}
@@ -294,6 +296,70 @@ def test_an_incomplete_step_has_no_effect(end):
         await probe.expect_none(10)
         assert late == [Code.NOT_STORED]
         assert await counter.ask(Get()) == Total(1)
+
+    simulate(story)
+
+
+@pytest.mark.parametrize("when", ["before the completion", "between steps", "in a dropped step"])
+def test_late_messages_wait_for_their_own_step_and_join_no_other(when, monkeypatch):
+    async def story(kit, system, probe):
+        kept, codes, end_turn = [], [], Cell._end_turn
+
+        def send(context):
+            codes.extend([probe.ref.tell(Note("tell")), context.reply(Note("reply")), context.forward(probe.ref, Note("forward"))])
+            try:
+                system.events.publish(Note("event"))
+            except motet.Error as error:
+                codes.append(error.code)
+
+        def reach(moment):
+            if moment == when and kept and not codes:
+                variables, context = kept
+                variables.run(send, context)  # as a task or thread of the first handler does
+
+        def run(context):
+            if kept:
+                reach("in a dropped step")
+                return motet.UNHANDLED
+            context.save(Total(1))
+            context.reply(Note("own"))
+            kept.extend([contextvars.copy_context(), context])
+
+        monkeypatch.setattr(Cell, "_end_turn", lambda cell: (reach("before the completion"), end_turn(cell)))
+        counter = spawn(system, run)
+        system.events.subscribe(probe.ref, Note)
+        await counter.ask(Get())
+        kit.store_away()
+        probe.tell(counter, Run())
+        counter.tell(Run())
+        await probe.expect_none(2)
+        reach("between steps")
+        await probe.expect_none(2)
+        kit.store_away(False)
+        for text in ("own", "tell", "reply", "forward"):
+            await probe.expect(Note(text))
+        assert codes == [Code.OK, Code.OK, Code.OK, Code.INVALID_STATE]
+        await probe.expect_none(2)
+
+    simulate(story)
+
+
+def test_late_replies_after_the_stop_of_their_actor():
+    async def story(kit, system, probe):
+        kept = []
+        counter = spawn(system, kept.append)
+        await counter.post(Run())
+        await await_until(lambda: kept)
+        counter.tell(Run())
+        probe.tell(counter, Run())
+        await counter.graceful_stop(PATIENCE)
+        system.events.subscribe(probe.ref, motet.DeadLetter)
+        posted, anonymous, told = kept
+        assert posted.reply(Note("expected by nobody")) == told.reply(Note("late")) == Code.OK
+        await probe.expect(Note("late"))
+        await probe.expect_none(2)
+        anonymous.reply(Note("lost"))
+        await probe.expect(motet.DeadLetter)
 
     simulate(story)
 

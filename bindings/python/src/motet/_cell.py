@@ -55,7 +55,7 @@ class _Unreadable(str):
 class Cell(_native.CellBase):
     """An actor. The native functions accept it as the handle of its reference."""
 
-    __slots__ = ("node", "behavior", "_extras")
+    __slots__ = ("node", "behavior", "_extras", "_step")
 
     def __init__(self, node: Node, number: int, behavior: type[Actor] | Handler | Props) -> None:
         self.node = node
@@ -64,6 +64,7 @@ class Cell(_native.CellBase):
         self.scheduler = node.scheduler
         self.instance = self.receive = None
         self._extras: _Extras | None = None
+        self._step: Step | None = None  # of this turn
 
     @property
     def extras(self) -> _Extras:
@@ -104,7 +105,11 @@ class Cell(_native.CellBase):
     def complete(self, handled: int = 0, code: int = 0, text: str | None = None) -> bool:
         """Returns the turn to the engine, which may leave it here. Returns False if the actor had no turn."""
         self._end_turn()
-        result = _native.dispatcher_complete(self.node.dispatcher, self.number, handled, code, text)
+        if (step := self._step) is None:
+            result = _native.dispatcher_complete(self.node.dispatcher, self.number, handled, code, text)
+        else:
+            self._step = None
+            result = step.complete(handled, code, text)
         if result == 1:
             self.pause()
         return result >= 0
@@ -139,7 +144,7 @@ class Cell(_native.CellBase):
             self.attach(self_handle)
         if is_ask & _DURABLE:
             context: Context = StepContext()
-            step = context._step = Step(self)
+            step = self._step = context._step = Step(self)
             is_ask ^= _DURABLE
         else:
             context, step = Context(), None

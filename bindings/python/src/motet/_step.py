@@ -31,7 +31,7 @@ _T = TypeVar("_T")
 class Step:
     """It can be used from any thread."""
 
-    __slots__ = ("node", "message_id", "attempt", "_cell", "_lock", "_is_open", "_interruption", "_is_dropped", "_kept")
+    __slots__ = ("node", "message_id", "attempt", "_cell", "_lock", "_is_open", "_interruption", "_is_dropped", "_is_completed", "_kept")
 
     def __init__(self, cell: Cell) -> None:
         self.node = cell.node
@@ -42,6 +42,7 @@ class Step:
         self._is_open = True
         self._interruption: str | None = None
         self._is_dropped = False
+        self._is_completed = False
         #: The state or its error, for the generator of a stream, which runs after the step.
         self._kept: tuple[Any] | Error | None = None
 
@@ -125,21 +126,42 @@ class Step:
             return error
         return make_error(Code.MISFIT, f"the state: {reason}")
 
-    def send(self, function: Callable[..., int], *arguments: Any) -> int:
-        """Calls a function of the engine that holds a message back. The tasks of a dropped step send nothing."""
+    def complete(self, handled: int, code: int, text: str | None) -> int:
+        """Completes the turn. The lock keeps other threads from sending ahead of this step, or into the next one."""
         with self._lock:
-            if self.node.closed:
-                return Code.CLOSED
-            return Code.NOT_STORED if self._is_dropped else function(self._cell, *arguments)
+            self._is_completed = True
+            return _native.dispatcher_complete(self.node.dispatcher, self._cell.number, handled, code, text)
+
+    def _refusal(self) -> int:
+        """The tasks of a dropped step send nothing."""
+        return Code.CLOSED if self.node.closed else Code.NOT_STORED if self._is_dropped else 0
+
+    def tell(self, target: Any, sender: Any, number: int, data: Any, trace: bytes | None) -> int:
+        """Sends a message with this step, or behind it once it is completed. target: None for a reply without an asker."""
+        with self._lock:
+            if code := self._refusal():
+                return code
+            if not self._is_completed:
+                return _native.step_tell(self._cell, target, sender, number, data, trace)
+            if target is None:  # a stored message expects no reply
+                return 0 if self.message_id else _native.ref_reply(self._cell, None, number, data, trace)
+            try:
+                return _native.ref_tell(self.ask_target(target), sender, number, data, trace)
+            except Error as error:
+                return error.code
+
+    def publish(self, sender: Any, number: int, data: Any, trace: bytes | None) -> int:
+        """The engine would add a late event to another step, which can be dropped."""
+        return self._refusal() or self.call(_native.step_publish, sender, number, data, trace)
 
     def _tell_encoded(self, target: ActorRef, message: Any, sender: Any, trace: bytes | None) -> Code:
         """`ActorRef.tell` calls this in the scope of the step."""
         if target._node.closed:
             return Code.CLOSED
-        return outcome(self.send(_native.step_tell, target._handle, sender, *target._node.codec.encode(message), trace))
+        return outcome(self.tell(target._handle, sender, *target._node.codec.encode(message), trace))
 
     def ask_target(self, target: Any) -> Any:
-        """Returns the handle for one ask or stream."""
+        """Returns the handle for one ask, stream or late message."""
         return _native.step_ask_target(self._cell, target)
 
 

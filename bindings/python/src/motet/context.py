@@ -338,7 +338,7 @@ class StepContext(Context):
         except Exception as error:
             step.interrupt(f"its reply cannot be sent: {describe(error)}")
             raise
-        if code := step.send(_native.step_tell, self._sender, cell, number, data, self._trace):
+        if code := step.tell(self._sender, cell, number, data, self._trace):
             step.interrupt(f"its reply cannot be sent: {_native.code_text(code)}")
         return outcome(code)
 
@@ -346,4 +346,4 @@ class StepContext(Context):
         encoded = self._encoded if message is None else None
         if encoded is None:
             encoded = self._cell.node.codec.encode(self._message if message is None else message)
-        return outcome(self._sending.send(_native.step_tell, target._handle, self._sender, *encoded, self._trace))
+        return outcome(self._sending.tell(target._handle, self._sender, *encoded, self._trace))

@@ -39,7 +39,8 @@ class Events:
         """Sends an event to every actor of this system that subscribes to its class. Returns how many have accepted it.
 
         In a handler, the sender is the actor itself, and the event belongs to the current trace. The event of a
-        durable actor leaves when its step is stored, so the result is 0.
+        durable actor leaves when its step is stored, so the result is 0. After the end of its handler, this raises
+        motet.Error with Code.INVALID_STATE.
         """
         node = self._node
         number, data = node.codec.encode(event)
@@ -48,7 +49,7 @@ class Events:
         if scope is not None and scope.step is not None:
             if scope.step.node is not node:
                 raise make_error(Code.INVALID_STATE, "a durable actor can publish events only in its own system")
-            count = scope.step.send(_native.step_publish, sender, number, data, node.trace())
+            count = scope.step.publish(sender, number, data, node.trace())
         else:
             count = _native.system_publish(node.handle, sender, number, data, node.trace())
         if count < 0:

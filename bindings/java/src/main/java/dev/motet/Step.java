@@ -85,6 +85,10 @@ final class Step {
     }
 
     synchronized int publish(long sender, Types.Outgoing event, byte[] trace) {
+        if (ended && !dropped) { // The engine would add the event to another step, which can be dropped.
+            throw MotetException.of(Code.INVALID_STATE,
+                    "a durable actor can publish an event only inside the handler: tell the actor a message instead");
+        }
         return dropped ? Code.NOT_STORED.number() : Motet.step_publish(actor.handle(), sender, event.type(), event.payload(), trace);
     }
 

@@ -262,6 +262,20 @@ class DurableTest {
     }
 
     @Test
+    void aLateEventIsRefused() throws Exception {
+        inKit(() -> {
+            List<CompletableFuture<Void>> chained = new ArrayList<>();
+            script = context -> chained.add(probe.ref().ask(new Note("asked"), LONG).thenAccept(system.events()::publish));
+            counter.tell(new Run("a"));
+            probe.expect(new Note("asked"));
+            assertEquals(0, add(0));
+            probe.reply(new Note("event"));
+            Throwable refusal = assertThrows(CompletionException.class, chained.get(0)::join).getCause();
+            assertEquals(Code.INVALID_STATE, ((MotetException) refusal).code());
+        });
+    }
+
+    @Test
     void anUnreadableStateIsNotOverwritten() throws Exception {
         inKit(() -> {
             run(context -> context.save(new Message("test.Total", Map.of("amount", "five"))));
