@@ -1,10 +1,14 @@
 """Type checkers accept right programs with typed references, and reject wrong ones."""
 
+import importlib
+import inspect
 import json
 import pathlib
+import pkgutil
 import re
 import subprocess
 import sys
+import typing
 
 from conftest import script
 
@@ -31,6 +35,18 @@ def test_mypy_rejects_the_wrong_lines_and_nothing_in_the_package(tmp_path):
 def test_pyright_rejects_the_wrong_lines(tmp_path):
     output = output_of("pyright", "--outputjson", "--pythonpath", sys.executable, PROGRAM, folder=tmp_path)
     assert {problem["range"]["start"]["line"] + 1 for problem in json.loads(output)["generalDiagnostics"]} == WRONG, output
+
+
+def test_the_hints_of_public_functions_can_be_evaluated():
+    names = [module.name for module in pkgutil.iter_modules(motet.__path__) if not module.name.startswith("_")]
+    modules = [motet, *(importlib.import_module(f"motet.{name}") for name in names)]
+    public = [getattr(motet, name) for name in motet.__all__]
+    for module in modules:
+        public += [each for name, each in vars(module).items() if name[0] != "_" and getattr(each, "__module__", "") == module.__name__]
+    members = [each for cls in public if inspect.isclass(cls) for name, each in inspect.getmembers(cls) if name[0] != "_"]
+    functions = [getattr(each, "fget", each) for each in [*public, *members, motet.System.__init__, motet.Props.__init__]]
+    hints = {each: typing.get_type_hints(each) for each in functions if inspect.isfunction(each) or inspect.ismethod(each)}
+    assert typing.get_origin(hints[motet.System.spawn]["return"]) is motet.ActorRef
 
 
 def test_the_right_program_runs():

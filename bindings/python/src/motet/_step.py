@@ -14,10 +14,10 @@ from datetime import datetime, timedelta
 from inspect import isawaitable
 from typing import TYPE_CHECKING, Any, TypeVar
 
+import motet  # motet.actor imports this module
 from motet import _native
 from motet._codes import Code
 from motet._scope import HandlerScope, current
-from motet.actor import Batch
 from motet.errors import Error, describe, make_error, sayable
 from motet.messages import Message
 from motet.refs import ActorRef, outcome
@@ -68,7 +68,7 @@ class Step:
             raise
 
     def _end(self, result: Any) -> Any:
-        if type(result) is Batch:
+        if type(result) is motet.actor.Batch:
             raise make_error(Code.INVALID_STATE, "a durable actor handles one message in each step: remove batch= from its handler")
         if hasattr(result, "__anext__"):
             try:

@@ -5,16 +5,15 @@ from __future__ import annotations
 import copy
 import enum
 from collections.abc import Awaitable, Callable, Iterable, Mapping
-from typing import TYPE_CHECKING, Any, ClassVar, Generic, NamedTuple, TypeAlias, TypeVar
+from typing import Any, ClassVar, Generic, NamedTuple, TypeVar
 
 from motet._options import PropsOptions
+from motet.context import Context
+from motet.context import Handler as Handler
 from motet.messages import Message
 from motet.protocols import P, P_co
 from motet.routing import Logic, Resizer
-
-if TYPE_CHECKING:
-    from motet.context import Context
-    from motet.signals import PostRestart, PreRestart
+from motet.signals import PostRestart, PreRestart
 
 _Function = TypeVar("_Function", bound=Callable[..., Any])
 
@@ -27,9 +26,6 @@ class _Unhandled(enum.Enum):
 
 #: A handler returns this for a message that it does not handle. The message becomes a dead letter with this cause.
 UNHANDLED = _Unhandled.UNHANDLED
-
-#: An actor without a class: a plain or async function f(context, message).
-Handler: TypeAlias = Callable[["Context[P]", Any], Any]
 
 
 class Batch(NamedTuple):

@@ -5,26 +5,24 @@ It stays valid after the handler, in tasks that the handler started.
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from contextlib import AbstractContextManager
 from datetime import datetime, timedelta
-from typing import TYPE_CHECKING, Any, Generic, TypeVar, overload
+from typing import TYPE_CHECKING, Any, Generic, TypeAlias, TypeVar, overload
+from zoneinfo import ZoneInfo
 
+import motet  # for the annotations with classes whose modules import this one
 from motet import _calls, _native
 from motet._codes import Code
 from motet._scope import current
 from motet._step import Step, schedule
-from motet.actor import Handler, Props
 from motet.errors import Error, describe, make_error
 from motet.messages import Message
 from motet.protocols import Command, NoProtocol, P, P_co
 from motet.refs import ActorRef, outcome, refusal
 
 if TYPE_CHECKING:
-    from zoneinfo import ZoneInfo
-
-    from motet.actor import Actor
     from motet.router import ConsistentHashableEnvelope
-    from motet.system import System
 
 _T = TypeVar("_T")
 
@@ -60,7 +58,7 @@ class Context(_native.ContextBase, Generic[P_co]):
         return None if self._sender is None else ActorRef(self._cell.node, self._sender)
 
     @property
-    def system(self) -> System:
+    def system(self) -> motet.System:
         """The system of the actor."""
         return self._cell.node.system
 
@@ -140,7 +138,7 @@ class Context(_native.ContextBase, Generic[P_co]):
             self._cell.wake()  # a task can call this after its handler has ended
         return count
 
-    def spawn(self, behavior: type[Actor[P]] | Handler[P] | Props[P], name: str | None = None) -> ActorRef[P]:
+    def spawn(self, behavior: type[motet.Actor[P]] | Handler[P] | motet.Props[P], name: str | None = None) -> ActorRef[P]:
         """Creates a child of this actor, which supervises it. behavior: as for `System.spawn`."""
         return self._cell.node.runner.spawn(behavior, name, parent=self._cell)
 
@@ -318,6 +316,10 @@ class Context(_native.ContextBase, Generic[P_co]):
     def attempt(self) -> int:
         """1 plus the number of failures of the post or reminder that is handled; 0 for any other message."""
         return 0 if self._step is None else self._step.attempt
+
+
+#: An actor without a class: a plain or async function f(context, message).
+Handler: TypeAlias = Callable[[Context[P], Any], Any]
 
 
 class StepContext(Context):
