@@ -55,6 +55,7 @@ final class Asks {
 
         MotetException failure(Delivery delivery) {
             MotetException failure = MotetException.of(Code.of(delivery.type()), new String(delivery.payload(), StandardCharsets.UTF_8));
+            failure.endedCall = true;
             failure.deadlineOf = hasItsDeadline && failure.code() == Code.TIMEOUT ? within : null;
             return failure;
         }

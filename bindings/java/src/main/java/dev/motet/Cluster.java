@@ -119,7 +119,10 @@ public final class Cluster {
         Runnable once = system.runner().atEnd(call);
         try {
             whenTold(MemberRemoved.class, once);
-        } catch (MotetException.Closed already) {
+        } catch (MotetException refused) {
+            if (!(refused instanceof MotetException.Closed) && refused.code() != Code.STOPPED) { // The system is closing.
+                throw refused;
+            }
             once.run();
         }
     }

@@ -92,6 +92,8 @@ public final class Context {
      * <p>An error of the publisher fails the stream, but not the actor. The subscription is canceled when the caller gives up,
      * and when the actor stops or restarts. An ask for one reply fails with {@link Code#INVALID_STATE}. A message that is not an ask
      * is {@link #unhandled}.
+     *
+     * <p>If the publisher is the stream of another actor, the caller gets the code and message of its failure, which is not logged.
      */
     public void replyStream(Flow.Publisher<?> items) {
         items.subscribe(newWriter());

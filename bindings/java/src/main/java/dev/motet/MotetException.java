@@ -8,6 +8,7 @@ public class MotetException extends RuntimeException {
 
     private final Code code;
     transient ActorRef deadlineOf; // The call whose deadline the ask with this failure has inherited; else null.
+    transient boolean endedCall; // The engine has reported it as the end of an ask or a stream.
 
     MotetException(Code code, String message) {
         super(message);
@@ -19,7 +20,7 @@ public class MotetException extends RuntimeException {
         return switch (code) {
             case INVALID, UNKNOWN_KEY, BAD_VALUE, BAD_NAME, BAD_ADDRESS, ALREADY_EXISTS, NOT_FOUND ->
                     new Invalid(code, message);
-            case CLOSED, STOPPED, FORKED -> new Closed(code, message);
+            case CLOSED, FORKED -> new Closed(code, message);
             case TIMEOUT -> new Timeout(message);
             case FAILED -> new Failed(message);
             default -> new MotetException(code, message);
@@ -45,7 +46,7 @@ public class MotetException extends RuntimeException {
         }
     }
 
-    /** The system is closed, or the actor has stopped. */
+    /** The system is closed, or belongs to the parent of this forked process. */
     public static final class Closed extends MotetException {
         private static final long serialVersionUID = 1;
 

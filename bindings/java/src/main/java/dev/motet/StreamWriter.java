@@ -2,6 +2,7 @@ package dev.motet;
 
 import dev.motet.internal.ffi.Motet;
 import java.lang.ref.Reference;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 
@@ -162,7 +163,13 @@ final class StreamWriter implements Flow.Subscriber<Object> {
         }
     }
 
+    /** The failure of another call is not a fault of the publisher, so it passes on unchanged and is not logged. */
     private void fail(Throwable thrown) {
+        Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+        if (cause instanceof MotetException inner && inner.endedCall) {
+            self.failCall(asker, new Failure(Handler.codeOf(inner), inner.getMessage()), origin.trace());
+            return;
+        }
         Failure failure = new Failure(Handler.codeOf(thrown), Handler.describe(thrown));
         if (!Call.isEndOf(asker, thrown)) {
             self.system().actorLog().write(System.Logger.Level.ERROR, () -> "a stream of " + self + " failed: " + failure.error(), thrown);

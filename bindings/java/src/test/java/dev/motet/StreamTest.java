@@ -18,6 +18,7 @@ import dev.motet.testkit.TestKit;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.SubmissionPublisher;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -111,6 +112,28 @@ class StreamTest {
             assertEquals(Code.INVALID, failureAt(read(site, invalid, NARROW, 9), 1).code());
             Actor other = (context, message) -> context.replyStream(Stream.of(new Token(1), new Note(""), new Token(2)));
             assertEquals(Code.MISFIT, failureAt(read(site, other, NARROW, 9), 1).code());
+        }
+    }
+
+    @Test
+    void aRelayPassesAFailureOnWithoutLoggingIt() throws Exception {
+        LogTest.Kept log = new LogTest.Kept();
+        Config config = new Config().set("remote.enabled", "off").setLogger(log).register(Note.class, Token.class);
+        try (ActorSystem system = ActorSystem.start(config)) {
+            ActorRef inner = system.spawn(Props.of(() -> (context, message) -> context.reply(new Failure(Code.STOPPED, "no model"))));
+            ActorRef relay = system.spawn(Props.of(() -> (context, message) -> context.replyStream(inner.stream(message, LONG, Token.class))));
+            MotetException relayed = new Collector<>(relay.stream(new Note(""), LONG, Token.class), 1).failure();
+            assertEquals(Code.STOPPED, relayed.code());
+            assertEquals("no model", relayed.getMessage());
+            assertEquals(MotetException.class, relayed.getClass());
+
+            Actor divides = (context, message) -> context.replyStream(Stream.of(0).map(number -> new Token(1 / number)));
+            new Collector<>(system.spawn(Props.of(() -> divides)).stream(new Note(""), LONG, Token.class), 1).failure();
+            String first;
+            do {
+                first = log.lines.poll(LONG.toMillis(), TimeUnit.MILLISECONDS);
+            } while (!first.contains("a stream of"));
+            assertTrue(first.contains("with java.lang.ArithmeticException"), first);
         }
     }
 
