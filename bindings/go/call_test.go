@@ -102,7 +102,7 @@ func TestMain(m *testing.M) {
 type served struct {
 	ref     *Ref
 	reports chan any
-	// host runs the model; nil if a worker process does.
+	// host runs the model, or the proxy of its worker process.
 	host *System
 }
 
@@ -149,9 +149,6 @@ func onEachPath(t *testing.T, batchSize int, test func(t *testing.T, model serve
 			ref := spawnRouter(t, host, props, "model")
 			if host != system {
 				ref = mustRef(t, system, ref.String())
-			}
-			if path == "worker" {
-				host = nil
 			}
 			model := served{ref, reports, host}
 			model.wantBegun(t, 1)

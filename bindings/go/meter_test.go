@@ -75,9 +75,6 @@ func wantParts(t *testing.T, text string, parts ...string) {
 func TestMessagesAreCountedOnEachPath(t *testing.T) {
 	for _, batchSize := range []int{1, 4} {
 		onEachPath(t, batchSize, func(t *testing.T, model served) {
-			if model.host == nil {
-				t.Skip("the worker process counts them")
-			}
 			release := model.hold(t)
 			var results []chan any
 			for i := 0; i < 10; i++ {
