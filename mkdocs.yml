@@ -69,7 +69,6 @@ nav:
       - Guides:
           - testkit.md
           - serving-models.md
-          - stateful-actors.md
           - embedding-in-c.md
   - Operate:
       - Deploy:
@@ -122,6 +121,8 @@ nav:
           - internals/remote-message.md
           - internals/direct-messages.md
           - internals/actor-runner.md
+          - internals/tracing.md
+          - internals/security.md
           - wire-protocol.md
       - Cluster:
           - internals/membership.md

@@ -24,7 +24,7 @@ def tabs(programs):
 
 
 def example_as_tabs(example):
-    programs = {language: (ROOT / example["folder"] / name).read_text() for _, language, name in PROGRAMS}
+    programs = {language: next((ROOT / example["folder"]).glob(name)).read_text() for _, language, name in PROGRAMS}
     return tabs(programs) + f"[Run this program](../examples/README.md#the-programs-of-the-pages) from `{example['folder']}`.\n"
 
 

@@ -5,8 +5,8 @@ import re
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 
-# The programs in examples/FEATURE: the title of the tab, the language of the code block, and the file.
-PROGRAMS = [("C++", "cpp", "main.cpp"), ("Python", "python", "main.py"), ("Java", "java", "Main.java"), ("Go", "go", "main.go")]
+# The programs in examples/FEATURE: the title of the tab, the language of the code block, and a pattern for the file.
+PROGRAMS = [("C++", "cpp", "main.cpp"), ("Python", "python", "main.py"), ("Java", "java", "Main.java"), ("Go", "go", "main*.go")]
 
 # A Git host cannot include files. So a page has links to the programs, and a copy of one. The site replaces both with tabs.
 EXAMPLE = re.compile(

@@ -13,6 +13,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "scripts/si
 from pages import EXAMPLE, ROOT
 
 BUILD, LANGUAGE, FEATURES = pathlib.Path(sys.argv[1]).resolve(), sys.argv[2], sys.argv[3:]
+JAVA = ["java", "-XX:TieredStopAtLevel=1"]
 
 
 class Examples(unittest.TestCase):
@@ -24,7 +25,7 @@ class Examples(unittest.TestCase):
             "LD_LIBRARY_PATH": f"{BUILD}/capi",
             "CGO_LDFLAGS": f"-g -O2 -Wl,-rpath,{BUILD}/capi",  # distinguishes the caches of Go for several build trees
             "GOWORK": f"{self.scratch}/go.work",
-            "CLASSPATH": f"{BUILD}/java/lib/*:.",
+            "CLASSPATH": f"{BUILD}/java/lib/*",
             "PYTHONPATH": f"{BUILD}/python:{ROOT}/build/tools/python",
             "PYTHONDONTWRITEBYTECODE": "1",
         }
@@ -49,22 +50,30 @@ class Examples(unittest.TestCase):
         return self.execute("/usr/bin/python3", "-W", "error", example / "main.py")
 
     def java(self, example):
-        self.execute("javac", "-J-XX:TieredStopAtLevel=1", "--release", "17", "-Xlint:all", "-Werror", "-d", ".", example / "Main.java")
-        return self.execute("java", "Main")
+        classes = self.scratch / "classes"
+        if not classes.exists():
+            self.execute(*JAVA, ROOT / "tests/docs/Compile.java", classes, *(example.parent / feature for feature in self.features))
+        return self.execute(*JAVA, "-cp", f"{BUILD}/java/lib/*:{classes / example.name}", "Main")
 
     def go(self, example):
         (self.scratch / "go.work").write_text(f"go 1.19\n\nuse {ROOT}/bindings/go\n")
+        if (example / "main_test.go").exists():
+            self.execute("/usr/bin/go", "test", "-c", "-o", "main", example / "main_test.go")
+            return self.execute("./main").removesuffix("PASS\n")
         return self.execute("/usr/bin/go", "run", example / "main.go")
 
     def test_programs_print_what_their_pages_show(self):
         shown = {page.stem: example for page in ROOT.glob("docs/*.md") if (example := EXAMPLE.search(page.read_text()))}
         self.assertEqual(set(shown), {program.parent.name for program in ROOT.glob("examples/*/Main.java")})
         self.assertTrue(shown)
-        for feature in FEATURES or sorted(shown):
+        self.features = FEATURES or sorted(shown)
+        for feature in self.features:
             with self.subTest(feature):
                 self.folder = self.scratch / feature
                 self.folder.mkdir()
                 self.assertEqual(getattr(self, LANGUAGE)(ROOT / shown[feature]["folder"]), shown[feature]["output"])
+                if feature == "contracts":
+                    self.execute(BUILD / "cli/motet", "types", "--strict", "--check", ROOT / "examples/contracts/released.json", "new.json")
 
 
 if __name__ == "__main__":

@@ -19,7 +19,7 @@ class Site(unittest.TestCase):
         subprocess.run([ROOT / "scripts/site/make", sys.argv[1], "build", "--strict"], check=True)
 
     def test_feature_pages_have_four_tabs(self):
-        for feature in "values", *(program.parent.name for program in ROOT.glob("examples/*/Main.java")):
+        for feature in (program.parent.name for program in ROOT.glob("examples/*/Main.java")):
             tabs = re.findall(r'<label for="__tabbed_1_\d">(.*?)<', (SITE / f"{feature}.html").read_text())
             self.assertEqual(tabs, ["C++", "Python", "Java", "Go"], feature)
 

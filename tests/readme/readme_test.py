@@ -186,19 +186,8 @@ class Readme(unittest.TestCase):
         self.run_program("cc", "-std=c99", *STRICT, "test.c", "-o", "test", *self.pkg_config("motet"))
         self.assertEqual(self.run_program("./test"), output)
 
-    def test_testkit_in_cpp(self):
-        for which in range(2):
-            output = self.take("cpp", "test.cpp", "docs/testkit.md", which, of=2)
-            self.run_program("c++", "-std=c++20", *STRICT, "test.cpp", "-o", "test", *self.pkg_config("motet"))
-            self.assertEqual(self.run_program("./test"), output)
-
-    def test_testkit_in_python(self):
-        for which in range(2):
-            output = self.take("python", "bar.py", "docs/testkit.md", which, of=3)
-            self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "bar.py"), output)
-
     def test_testkit_with_real_processes(self):
-        output = self.take("python", "processes.py", "docs/testkit.md", 2, of=3)
+        output = self.take("python", "processes.py", "docs/testkit.md")
         (self.folder / "examples").symlink_to(ROOT / "examples")
         self.environment |= {"PATH": f"{sys.build}/cli:/usr/bin:{os.environ['PATH']}", "CLASSPATH": f"{sys.build}/java/lib/*"}
         self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "processes.py"), output)
@@ -209,17 +198,6 @@ class Readme(unittest.TestCase):
         host = self.start("java", "-cp", f"{sys.build}/java/lib/*", example / "Host.java")
         address = host.stdout.readline().strip()
         self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", example / "parent.py", address), output)
-
-    def test_testkit_in_java(self):
-        output = self.take("java", "BarStory.java", "docs/testkit.md", 1, of=2)
-        self.assertEqual(self.run_java("BarStory"), output)
-        self.take("java", "BarTest.java", "docs/testkit.md", of=2)
-        self.run_java("BarTest")
-
-    def test_testkit_in_go(self):
-        for which in range(2):
-            self.take("go", "bar_test.go", "docs/testkit.md", which, of=2)
-            self.run_go("test")
 
     def test_python(self):
         self.hello("hello.py")
@@ -332,39 +310,23 @@ class Readme(unittest.TestCase):
             finally:
                 server.kill()
 
-    def test_health(self):
-        output = self.take("python", "served.py", "docs/health.md")
-        self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "served.py"), output)
-
-    def test_log(self):
-        output = self.take("python", "shop.py", "docs/log.md")
-        self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "shop.py"), output)
-
     def test_membership(self):
-        for which in (0, 2, 3):
-            output = self.take("python", "program.py", "docs/membership.md", which, of=4)
-            self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "program.py"), output)
+        output = self.take("python", "program.py", "docs/membership.md")
+        self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "program.py"), output)
 
     def test_tracing(self):
-        for which in range(4):
-            output = self.take("python", "sell.py", "docs/tracing.md", which, of=4)
-            self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "sell.py"), output)
+        for page, count in ("tracing", 1), ("internals/tracing", 2):
+            for which in range(count):
+                output = self.take("python", "sell.py", f"docs/{page}.md", which, of=count)
+                self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "sell.py"), output)
         self.take("toml", "motet.toml", "docs/tracing.md")
         self.run_program("/usr/bin/python3", "-c", "import motet\nwith motet.System(file='motet.toml'): pass")
 
     def test_partitions(self):
-        for page, count in ("partitions", 1), ("partition-placement", 3):
+        for page, count in ("partitions", 1), ("partition-placement", 2):
             for which in range(count):
                 output = self.take("python", "program.py", f"docs/{page}.md", which, of=count)
                 self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "program.py"), output)
-
-    def test_handles(self):
-        output = self.take("python", "changes.py", "docs/handles.md")
-        self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "changes.py"), output)
-
-    def test_stateful_actors(self):
-        output = self.take("python", "bank.py", "docs/stateful-actors.md")
-        self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "bank.py"), output)
 
     def test_the_configurations_of_all_pages(self):
         """The engine knows every setting in them. The test of each page starts a system with its settings."""

@@ -1,0 +1,40 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log"
+	"time"
+
+	"motet.dev/motet"
+)
+
+func showReadiness(system *motet.System) {
+	var problem *motet.Error
+	if errors.As(system.CheckReady(), &problem) {
+		fmt.Println("not ready:", problem.Message)
+	} else {
+		fmt.Println("ready")
+	}
+}
+
+func main() {
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	defer cancel()
+	settings := map[string]string{"cluster.enabled": "off", "log.level": "error"}
+	system, err := motet.Start(ctx, motet.Config{Settings: settings})
+	check(err)
+	defer func() { check(system.Close(ctx)) }()
+
+	check(system.ReportHealth("catalog", "is being loaded"))
+	showReadiness(system)
+	check(system.ReportHealth("catalog", ""))
+	showReadiness(system)
+}
+
+func check(err error) {
+	if err != nil {
+		log.Fatal(err)
+	}
+}

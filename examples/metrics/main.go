@@ -1,0 +1,34 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"log"
+	"strings"
+	"time"
+
+	"motet.dev/motet"
+)
+
+func main() {
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	defer cancel()
+	settings := map[string]string{"log.level": "error"}
+	system, err := motet.Start(ctx, motet.Config{Settings: settings})
+	check(err)
+	defer func() { check(system.Close(ctx)) }()
+	check(system.Cluster().Join(system.Address()))
+	check(system.Cluster().WaitUp(ctx))
+
+	for _, line := range strings.Split(system.Metrics(), "\n") {
+		if strings.HasPrefix(line, `motet_cluster_members{status="up"}`) {
+			fmt.Println(line)
+		}
+	}
+}
+
+func check(err error) {
+	if err != nil {
+		log.Fatal(err)
+	}
+}

@@ -1,0 +1,16 @@
+import asyncio
+
+import motet
+
+
+async def main():
+    async with motet.System({"log.level": "error"}) as system:
+        system.cluster.join(system.address)
+        await system.cluster.wait_up()
+
+        for line in system.metrics().splitlines():
+            if line.startswith('motet_cluster_members{status="up"}'):
+                print(line)
+
+
+asyncio.run(main())

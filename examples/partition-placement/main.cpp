@@ -1,0 +1,41 @@
+#include <motet/motet.hpp>
+
+#include <iostream>
+#include <thread>
+
+using namespace std::chrono_literals;
+
+struct Locate {
+    std::int64_t key = 0;
+    MOTET_FIELDS(key)
+};
+struct Location {
+    std::string node;
+    MOTET_FIELDS(node)
+};
+MOTET_MESSAGE(Locate, "demo.Locate");
+MOTET_MESSAGE(Location, "demo.Location");
+
+motet::Ref spawn_locators(motet::System &system, const std::string &node) {
+    system.cluster().wait_up(60s);
+    auto locate = [node](motet::Context &context, const Locate &) { context.reply(Location{node}); };
+    return system.spawn(motet::partitions(motet::actor(locate), 20, {.key = "key"}), "locators");
+}
+
+int main() {
+    motet::Config config;
+    config.set("log.level", "error");
+    motet::System first(config);
+    first.cluster().join(first.address());
+    motet::Ref here = spawn_locators(first, "first");
+    motet::System second(config.set("cluster.seed-nodes", first.address()));
+    spawn_locators(second, "second");
+
+    first.ask<motet::partition::PartitionShare>(here, motet::partition::SetPartitionShare{0, ""}, 60s).get();
+    for (int key = 0; key < 20; ++key) {
+        while (first.ask<Location>(here, Locate{key}, 60s).get().node != "second") {
+            std::this_thread::sleep_for(100ms);
+        }
+    }
+    std::cout << "all keys are on the second node\n";
+}
