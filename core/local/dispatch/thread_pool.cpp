@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <utility>
 
 #include "core/base/ref_bank.h"
 #include "core/base/thread.h"
@@ -157,6 +158,13 @@ void ThreadPool::wake_one() {
     wake_.notify_one();
 }
 
+// Called by a worker that becomes busy. It may have been the watcher.
+void ThreadPool::ensure_watcher() {
+    if (const int resting = resting_.load(); resting > 0 && resting < others_ && !is_watched_.load()) {
+        wake_one();
+    }
+}
+
 // While a worker does the work of the I/O thread, it is outside of the pool, as that thread is.
 void ThreadPool::flush(Worker &worker) {
     if (const Ptr<SharedIo> io = LateFlush::take()) [[unlikely]] {
@@ -195,15 +203,17 @@ void ThreadPool::work(Worker &worker) {
     current_ = &worker;
     RefBank bank;
     LateFlush late_flush;
-    while (!stopping_.load(std::memory_order_relaxed)) {
+    for (bool was_idle = true; !stopping_.load(std::memory_order_relaxed);) {
         if (Runnable *runnable = find_work(worker)) {
+            if (std::exchange(was_idle, false)) [[unlikely]] {
+                ensure_watcher();
+            }
             run_slice(worker, runnable);
             continue;
         }
         bank.flush();
-        if (!sleep(worker)) {
-            break;
-        }
+        sleep(worker);
+        was_idle = true;
     }
     bank.flush();
     worker.signals.reset();
@@ -265,8 +275,8 @@ Runnable *ThreadPool::take_queued(Worker &worker) {
 // on a later read of its slot. The thief sees everything that the victim has replaced before.
 Runnable *ThreadPool::steal_newest(Worker &victim) {
     std::lock_guard lock(victim.lock);
-    if (victim.robbed.load(std::memory_order_relaxed)) {
-        return nullptr;  // another thief has taken it already
+    if (!victim.newest.load(std::memory_order_relaxed) || victim.robbed.load(std::memory_order_relaxed)) {
+        return nullptr;  // it is empty, or another thief has taken it already
     }
     victim.robbed.store(true, std::memory_order_relaxed);
     barrier_on_all_threads();
@@ -331,9 +341,9 @@ Runnable *ThreadPool::steal_half(Worker &thief, Worker &victim) {
     return first;
 }
 
-// Sleeps until there can be work. Returns false if the pool shuts down. First it takes the content of the slot of any
-// worker that has run the same slice since the last check.
-bool ThreadPool::sleep(Worker &worker) {
+// Sleeps until there can be work. The watcher then runs the content of the slot of a worker that has run the same slice
+// since the last check.
+void ThreadPool::sleep(Worker &worker) {
     worker.slept_after = worker.slices.load(std::memory_order_relaxed);
     std::unique_lock lock(mutex_);
     uint64_t wakeups_before = wakeups_;
@@ -341,16 +351,17 @@ bool ThreadPool::sleep(Worker &worker) {
     // A worker that becomes busy announces this before it looks for resting workers. So one of the two sees the other.
     resting_.fetch_add(1);
     const bool all_idle = idle_.load() == static_cast<int>(workers_.size());
-    if (!all_idle) {
+    const bool watches = !all_idle && !is_watched_.exchange(true);
+    if (watches) {
         resting_.fetch_sub(1);
     }
     auto woken = [&]() MOTET_REQUIRES(mutex_) {
         return stopping_.load(std::memory_order_relaxed) || wakeups_ != wakeups_before || !shared_.empty();
     };
     Runnable *stuck = nullptr;
-    if (all_idle) {
+    if (!watches) {
         current_ = nullptr;  // see flush()
-        if (woken() || !reader_.read(lock, -1)) {
+        if (woken() || !all_idle || !reader_.read(lock, -1)) {
             wake_.wait(lock, woken);
         }
         current_ = &worker;
@@ -366,12 +377,15 @@ bool ThreadPool::sleep(Worker &worker) {
             }
         }
     }
+    if (watches) {
+        is_watched_.store(false);
+    }
     idle_.fetch_sub(1);
     lock.unlock();
     if (stuck) {
+        ensure_watcher();
         run_slice(worker, stuck);
     }
-    return !stopping_.load(std::memory_order_relaxed);
 }
 
 Dispatcher::Progress ThreadPool::progress() const {

@@ -5,9 +5,9 @@
 // uses its slot without atomic operations. A thief, which is rare, pays for both sides (see steal_newest()). Runnables
 // that other threads make ready go to a shared queue.
 //
-// A worker without work searches for a while, and then sleeps. While another worker is busy, it sleeps for a
-// millisecond at a time, so that no work waits behind a long slice. If all workers are idle, it sleeps until it is
-// woken. If the only awake worker fills its slot, it wakes another one to watch the slot.
+// A worker without work searches for a while, and then rests until it is woken. While others are busy, one idle worker
+// watches their slots each millisecond instead, so that no work waits behind a long slice. A watcher is woken when the
+// only awake worker fills its slot, and when a further worker becomes busy.
 //
 // If the last runnable from outside came from input (IdleReader), the last worker that becomes idle reads input instead
 // of sleeping. It is the first to be woken.
@@ -90,7 +90,8 @@ class ThreadPool final : public Dispatcher {
     [[gnu::noinline]] void schedule_from_outside(Runnable *runnable);
     static void push_own(Worker &worker, Runnable *runnable);
     void wake_one();
-    bool sleep(Worker &worker);
+    void ensure_watcher();
+    void sleep(Worker &worker);
     static void flush(Worker &worker);
 
     static constinit thread_local Worker *current_ __attribute__((tls_model("initial-exec")));
@@ -101,7 +102,8 @@ class ThreadPool final : public Dispatcher {
     int others_ = -1;   // the number of workers minus one; -1 if there is none
     std::vector<std::unique_ptr<Worker>> workers_;
     std::atomic<int> idle_{0};
-    std::atomic<int> resting_{0};  // idle workers that sleep until they are woken
+    std::atomic<int> resting_{0};          // idle workers that sleep until they are woken
+    std::atomic<bool> is_watched_{false};  // written under mutex_
     std::atomic<bool> stopping_{false};
 
     mutable std::mutex mutex_;

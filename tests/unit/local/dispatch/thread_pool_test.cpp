@@ -4,6 +4,10 @@
 
 #include <chrono>
 #include <deque>
+#include <filesystem>
+#include <fstream>
+#include <latch>
+#include <set>
 #include <thread>
 
 #include "core/base/random.h"
@@ -90,24 +94,25 @@ TEST(ThreadPoolTest, ReadyWorkRunsOnceOnAnyThread) {
     EXPECT_EQ(ring.doubles.load(), 0);
 }
 
+struct PoolTask final : Runnable {
+    explicit PoolTask(std::function<void()> what) : does(std::move(what)) {}
+    bool run(int) override {
+        does();
+        return false;
+    }
+    std::function<void()> does;
+};
+
 // Schedules another task and does not end before that one has run.
 TEST(ThreadPoolTest, IdleThreadStealsFromBusyThread) {
-    struct Work final : Runnable {
-        explicit Work(std::function<void()> what) : does(std::move(what)) {}
-        bool run(int) override {
-            does();
-            return false;
-        }
-        std::function<void()> does;
-    };
     const std::unique_ptr<ThreadPool> pool = std::move(ThreadPool::start("test", 4, {}).value());
     std::atomic<int> done{0};
     std::atomic<int> late{0};
     for (int round = 1; round <= 20; ++round) {
         EXPECT_TRUE(soon([&] { return !pool->progress().working; }));
         std::atomic<bool> other_has_run{false};
-        Work other([&] { other_has_run = true; });
-        Work busy([&] {
+        PoolTask other([&] { other_has_run = true; });
+        PoolTask busy([&] {
             pool->schedule(&other);
             late += soon([&] { return other_has_run.load(); }) ? 0 : 1;
             ++done;
@@ -116,6 +121,78 @@ TEST(ThreadPoolTest, IdleThreadStealsFromBusyThread) {
         ASSERT_TRUE(soon([&] { return done == round; }));
     }
     EXPECT_EQ(late, 0);
+    EXPECT_TRUE(pool->shut_down(60 * kSecond));
+}
+
+// Returns how often each thread with this name has gone to sleep.
+std::set<std::string> sleeps_of(const std::string &name) {
+    std::set<std::string> counts;
+    for (const auto &thread : std::filesystem::directory_iterator("/proc/self/task")) {
+        std::ifstream status(thread.path() / "status");
+        std::string line;
+        for (const bool fits = std::getline(status, line) && line.ends_with("\t" + name);
+             fits && std::getline(status, line);) {
+            if (line.starts_with("voluntary_ctxt_switches")) {
+                counts.insert(thread.path().string() + line);
+            }
+        }
+    }
+    return counts;
+}
+
+// Returns how many of the 16 threads of the pool wake up during 200 looks at them.
+size_t restless_threads() {
+    std::set<std::string> unchanged = sleeps_of("sleepers");
+    for (int look = 0; look < 200; ++look) {
+        std::erase_if(unchanged, [now = sleeps_of("sleepers")](const auto &count) { return !now.contains(count); });
+    }
+    return 16 - unchanged.size();
+}
+
+TEST(ThreadPoolTest, WorkDoesNotWaitBehindSeveralBlockedThreads) {
+    const std::unique_ptr<ThreadPool> pool = std::move(ThreadPool::start("sleepers", 16, {}).value());
+    ASSERT_TRUE(soon([] { return restless_threads() == 0; }));
+    std::latch both(2);
+    std::latch end(1);
+    std::atomic<int> begun{0};
+    std::deque<PoolTask> tasks;  // two chains, in which each task schedules the next one and blocks
+    for (size_t number = 0; number < 16; ++number) {
+        tasks.emplace_back([&, number] {
+            if (number < 2) {
+                both.arrive_and_wait();
+            }
+            if (number + 2 < tasks.size()) {
+                pool->schedule(&tasks[number + 2]);
+            }
+            ++begun;
+            end.wait();
+        });
+    }
+    pool->schedule(&tasks[0]);
+    pool->schedule(&tasks[1]);
+    EXPECT_TRUE(soon([&] { return begun == 16; })) << begun;
+    end.count_down();
+    EXPECT_TRUE(pool->shut_down(60 * kSecond));
+}
+
+TEST(ThreadPoolTest, OnlyOneThreadWatchesABlockedOne) {
+    const std::unique_ptr<ThreadPool> pool = std::move(ThreadPool::start("sleepers", 16, {}).value());
+    std::latch all(17);
+    std::latch end(1);
+    std::deque<PoolTask> tasks;
+    for (int number = 0; number < 16; ++number) {
+        pool->schedule(&tasks.emplace_back([&, number] {
+            all.arrive_and_wait();
+            if (number == 0) {
+                end.wait();
+            }
+        }));
+    }
+    all.arrive_and_wait();
+    for (int round = 0; round < 3; ++round) {
+        EXPECT_TRUE(soon([] { return restless_threads() == 1; }));
+    }
+    end.count_down();
     EXPECT_TRUE(pool->shut_down(60 * kSecond));
 }
 
