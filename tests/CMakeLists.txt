@@ -148,6 +148,7 @@ if(single_threaded)
         set_tests_properties(sim/swarm/all PROPERTIES TIMEOUT 1800 PROCESSORS 2 LABELS long)
     endif()
     set(seeds 15)
+    target_compile_options(test_sim PRIVATE -O1)  # its time is spent in the engine
     if(MOTET_SANITIZE)
         set(seeds 1)  # the sanitizers slow a simulation down a lot
         target_compile_options(test_sim PRIVATE -O0)  # optimizing would take longer than these few seeds

@@ -5,6 +5,7 @@
 #include "core/local/actor/context.h"
 #include "core/local/message/type_table.h"
 #include "core/node/modules.h"
+#include "tests/sim/seeds.h"
 #include "tests/sim/troubled_cluster.h"
 #include "tests/unit/local/actor/fixture.h"
 
@@ -138,7 +139,7 @@ TEST(ClusterClient, WaitsForTheClusterAndOutlivesItsContacts) {
 
 // A leaving member continues to work until the client knows that it leaves.
 TEST(ClusterClient, LosesNothingWhileMembersAreReplaced) {
-    for (uint64_t seed = 1; seed <= MOTET_SIM_SEEDS; ++seed) {
+    for (const uint64_t seed : sim_seeds()) {
         SCOPED_TRACE("seed " + std::to_string(seed));
         Office office(seed, 4);
         office.open();
@@ -173,8 +174,7 @@ TEST(ClusterClient, LosesNothingWhileMembersAreReplaced) {
 }
 
 TEST(ClusterClient, KnowsWhatMembersKnowAfterAllTroubles) {
-    constexpr uint64_t kSeeds = uint64_t{MOTET_SIM_SEEDS} / 5;
-    for (uint64_t seed = 1; seed <= kSeeds; ++seed) {
+    for (const uint64_t seed : sim_seeds(1.0 / 5)) {
         SCOPED_TRACE("seed " + std::to_string(seed));
         Office office(seed, 4);
         office.open();

@@ -5,6 +5,7 @@
 #include "core/local/actor/context.h"
 #include "core/local/message/type_table.h"
 #include "core/node/modules.h"
+#include "tests/sim/seeds.h"
 #include "tests/sim/troubled_cluster.h"
 #include "tests/unit/local/actor/fixture.h"
 
@@ -192,8 +193,7 @@ class Restarts final : public TroubledCluster {
 // A leaving member continues to work until all others know that it leaves. Messages reach a restarted member at once.
 // That holds also for members that had no contact with it, which are the majority in a large cluster.
 TEST(ClusterRestart, OneAfterTheOtherLosesNothing) {
-    constexpr uint64_t kSeeds = uint64_t{MOTET_SIM_SEEDS} / 3;
-    for (uint64_t seed = 1; seed <= kSeeds; ++seed) {
+    for (const uint64_t seed : sim_seeds(1.0 / 3)) {
         SCOPED_TRACE("seed " + std::to_string(seed));
         const uint8_t count = seed % 5 == 0 ? 12 : 4;
         Restarts cluster(seed, count);

@@ -5,15 +5,10 @@
 #include <cstdlib>
 
 #include "tests/sim/invariants.h"
+#include "tests/sim/seeds.h"
 
 namespace motet {
 namespace {
-
-// The number of seeds for each scenario and size: MOTET_SIM_SEEDS of the build or of the environment.
-uint64_t seeds() {
-    const char *wanted = std::getenv("MOTET_SIM_SEEDS");
-    return wanted ? std::strtoull(wanted, nullptr, 10) : MOTET_SIM_SEEDS;
-}
 
 struct Trial {
     Trial(uint64_t seed, uint32_t nodes, NetworkSettings network = {}, ClusterSettings settings = {})
@@ -80,7 +75,7 @@ void expect_sound(const Trial &run) {
 
 template <typename Scenario> void for_seeds(uint32_t least, uint32_t most, Scenario scenario) {
     for (uint32_t nodes = least; nodes <= most; ++nodes) {
-        for (uint64_t seed = 1; seed <= seeds(); ++seed) {
+        for (const uint64_t seed : sim_seeds()) {
             SCOPED_TRACE("nodes " + std::to_string(nodes) + ", seed " + std::to_string(seed));
             scenario(seed, nodes);
             if (testing::Test::HasFailure()) {
@@ -334,7 +329,7 @@ TEST(ClusterSim, TheSameSeedGivesTheSameHistory) {
 
 // The node hears no other node. It would get the lease if no other node asked for it.
 TEST(ClusterSim, ADeafNodeDoesNotEndTheOthersByALease) {
-    for (uint64_t seed = 1; seed <= seeds(); ++seed) {
+    for (const uint64_t seed : sim_seeds()) {
         for (const uint32_t nodes : {3u, 5u, 20u}) {
             ClusterSettings settings;
             settings.downing.strategy = DowningStrategy::lease_majority;

@@ -1,4 +1,5 @@
 #include "tests/sim/correspondence.h"
+#include "tests/sim/seeds.h"
 
 #include <gtest/gtest.h>
 
@@ -7,18 +8,13 @@
 namespace motet {
 namespace {
 
-constexpr uint64_t kSeeds = uint64_t{MOTET_SIM_SEEDS} * 5;
-
-// MOTET_SIM_SEED=17 runs only this seed.
 void run_seeds(bool lives_end, bool pauses = false, bool cluster = false) {
-    const char *wanted = std::getenv("MOTET_SIM_SEED");
-    const uint64_t first = wanted ? std::strtoull(wanted, nullptr, 10) : 1;
     uint64_t sent = 0;
     uint64_t handled = 0;
     uint64_t ends_told = 0;
     uint64_t breaks = 0;
     uint64_t quarantines = 0;
-    for (uint64_t seed = first; seed < first + (wanted ? 1 : kSeeds); ++seed) {
+    for (const uint64_t seed : sim_seeds(5)) {
         Correspondence correspondence({.seed = seed, .lives_end = lives_end, .cluster = cluster, .pauses = pauses});
         for (const std::string &violation : correspondence.run()) {
             ADD_FAILURE() << "seed " << seed << ": " << violation << "\nagain: MOTET_SIM_SEED=" << seed;

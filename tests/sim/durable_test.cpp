@@ -12,6 +12,7 @@
 #include "core/local/message/body.h"
 #include "core/local/message/fields.h"
 #include "core/node/modules.h"
+#include "tests/sim/seeds.h"
 #include "tests/sim/troubled_cluster.h"
 
 namespace motet::durable_test {
@@ -508,7 +509,7 @@ bool survives_troubles(uint64_t seed, bool is_fenced) {
 }
 
 TEST(Durable, PostsCountOnceAndInOrder) {
-    for (uint64_t seed = 1; seed <= MOTET_SIM_SEEDS; ++seed) {
+    for (const uint64_t seed : sim_seeds()) {
         EXPECT_TRUE(survives_troubles(seed, true)) << "seed " << seed;
     }
 }

@@ -5,6 +5,7 @@
 #include "core/local/actor/context.h"
 #include "core/local/message/type_table.h"
 #include "core/node/modules.h"
+#include "tests/sim/seeds.h"
 #include "tests/sim/troubled_cluster.h"
 #include "tests/unit/local/actor/fixture.h"
 
@@ -69,7 +70,7 @@ class Firm final : public TroubledCluster {
 TEST(Employees, AreNeitherMissingNorLeftOver) {
     const Firm::Employed one_each = {{"1", 1}, {"2", 1}, {"3", 1}};
     const std::map<uint8_t, Firm::Employed> wanted = {{1, one_each}, {2, one_each}, {3, one_each}};
-    for (uint64_t seed = 1; seed <= MOTET_SIM_SEEDS; ++seed) {
+    for (const uint64_t seed : sim_seeds()) {
         SCOPED_TRACE("seed " + std::to_string(seed));
         Firm firm(seed);
         firm.go_on_working();

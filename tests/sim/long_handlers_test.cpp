@@ -6,6 +6,7 @@
 #include "core/local/message/fields.h"
 #include "core/local/message/type_table.h"
 #include "core/node/modules.h"
+#include "tests/sim/seeds.h"
 #include "tests/sim/troubled_cluster.h"
 
 namespace motet {
@@ -209,7 +210,7 @@ const Properties kKinds[] = {
 class LongHandlers : public testing::TestWithParam<size_t> {};
 
 TEST_P(LongHandlers, AreNeverTwoForOneKey) {
-    for (uint64_t seed = 1; seed <= MOTET_SIM_SEEDS; ++seed) {
+    for (const uint64_t seed : sim_seeds()) {
         SCOPED_TRACE("seed " + std::to_string(seed));
         Workshop shop(seed, 40 * kSecond, kKinds[GetParam()]);
         shop.order(200 * kMillisecond);
@@ -224,7 +225,7 @@ TEST_P(LongHandlers, AreNeverTwoForOneKey) {
 
 // A close has less time than the waiting messages need. The next instance handles the rest.
 TEST_P(LongHandlers, LoseNothingWhenNodesClose) {
-    for (uint64_t seed = 1; seed <= MOTET_SIM_SEEDS; ++seed) {
+    for (const uint64_t seed : sim_seeds()) {
         SCOPED_TRACE("seed " + std::to_string(seed));
         Workshop shop(seed, kSecond, kKinds[GetParam()]);
         for (uint8_t number = 1; number < Workshop::kNodes; ++number) {

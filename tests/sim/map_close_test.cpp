@@ -6,6 +6,7 @@
 #include "core/local/actor/ask.h"
 #include "core/local/message/body.h"
 #include "core/node/modules.h"
+#include "tests/sim/seeds.h"
 #include "tests/sim/troubled_cluster.h"
 #include "tests/unit/local/actor/fixture.h"
 
@@ -90,7 +91,7 @@ TEST(MapClose, StopOfTheMapHandsOverAllChanges) {
 }
 
 TEST(MapClose, LastHandlersStillChangeTheMap) {
-    for (uint64_t seed = 1; seed <= MOTET_SIM_SEEDS; ++seed) {
+    for (const uint64_t seed : sim_seeds()) {
         ClosingMaps cluster(2, seed);
         Cell &app = *cluster.maps[2]->parent();
         const Receive writes_at_its_end = [&](Context &, const Envelope &envelope) {
@@ -166,7 +167,7 @@ TEST(MapClose, EntriesOfANodeThatHasClosedBeforeAreHandedOn) {
 }
 
 TEST(MapClose, EndOfTheWholeClusterReportsNothing) {
-    for (uint64_t seed = 1; seed <= MOTET_SIM_SEEDS; ++seed) {
+    for (const uint64_t seed : sim_seeds()) {
         ClosingMaps cluster(3, seed);
         for (const uint8_t node : {1, 2, 3}) {
             cluster.nodes[node]->cluster()->when(Milestone::ended, [&, node] { cluster.write(node, 3, 10); });

@@ -10,6 +10,7 @@
 #include "core/local/actor/context.h"
 #include "core/local/message/body.h"
 #include "core/node/modules.h"
+#include "tests/sim/seeds.h"
 #include "tests/sim/troubled_cluster.h"
 #include "tests/unit/local/actor/fixture.h"
 
@@ -117,7 +118,7 @@ TEST(MergingData, NoAdditionIsLostOrDoubled) {
         bool in_full_cluster;
         const DataReply *reply;
     };
-    for (uint64_t seed = 1; seed <= MOTET_SIM_SEEDS && !testing::Test::HasFailure(); ++seed) {
+    for (const uint64_t seed : sim_seeds()) {
         SCOPED_TRACE("seed " + std::to_string(seed));
         DataCluster cluster(seed);
         std::vector<Addition> additions;

@@ -7,6 +7,7 @@
 #include "core/local/message/fields.h"
 #include "core/local/message/type_table.h"
 #include "core/node/modules.h"
+#include "tests/sim/seeds.h"
 #include "tests/sim/troubled_cluster.h"
 #include "tests/unit/local/actor/fixture.h"
 
@@ -116,7 +117,7 @@ class Newsroom final : public TroubledCluster {
 };
 
 TEST(Newsroom, AllSubscribersHearAllOnce) {
-    for (uint64_t seed = 1; seed <= MOTET_SIM_SEEDS; ++seed) {
+    for (const uint64_t seed : sim_seeds()) {
         SCOPED_TRACE("seed " + std::to_string(seed));
         Newsroom newsroom(seed);
         for (int i = 0; i < 5; ++i) {

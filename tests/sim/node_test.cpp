@@ -8,6 +8,7 @@
 #include "core/local/message/type_table.h"
 #include "core/node/simulate/simulation.h"
 #include "core/remote/peer/placement.h"
+#include "tests/sim/seeds.h"
 #include "tests/unit/local/actor/fixture.h"
 
 namespace motet {
@@ -206,8 +207,7 @@ TEST(NodeSim, APeerThatIsQuietForAnHourIsForgottenAndMetAgain) {
 TEST(NodeSim, WhatIsToldArrivesHoweverLongAllWereSilent) {
     constexpr std::array<Nanos, 4> kSilences = {30 * kSecond, 300 * kSecond, 3600 * kSecond, 3900 * kSecond};
     constexpr Nanos kAbout = 20 * kSecond;
-    constexpr uint64_t kRuns = uint64_t{MOTET_SIM_SEEDS} * 5;
-    for (uint64_t seed = 1; seed <= kRuns; ++seed) {
+    for (const uint64_t seed : sim_seeds(5)) {
         Random random = Random::keyed(seed, 41);
         Neighbours nodes;
         Simulation &simulation = nodes.simulation;
@@ -371,8 +371,7 @@ TEST(NodeSim, TwoNodesFormAClusterTalkAndOneDies) {
 // All seed nodes end at the same time and start again soon. The running nodes look for them, whether they are gated,
 // quarantined or neither.
 TEST(NodeSim, RestartedSeedsFindTheRunningCluster) {
-    constexpr uint64_t kRuns = uint64_t{MOTET_SIM_SEEDS} / 3;
-    for (uint64_t seed = 1; seed <= kRuns; ++seed) {
+    for (const uint64_t seed : sim_seeds(1.0 / 3)) {
         SCOPED_TRACE("seed " + std::to_string(seed));
         Simulation simulation(seed);
         Random random = Random::keyed(seed, 53);

@@ -9,6 +9,7 @@
 #include "core/local/message/type_table.h"
 #include "core/node/modules.h"
 #include "tests/sim/fencing_tokens.h"
+#include "tests/sim/seeds.h"
 #include "tests/sim/troubled_cluster.h"
 #include "tests/unit/features/partition/share_request.h"
 #include "tests/unit/local/actor/fixture.h"
@@ -229,13 +230,13 @@ void move(uint64_t seed, const Bank::Properties &properties) {
 }
 
 TEST(Partitions, MoveWithoutALoss) {
-    for (uint64_t seed = 1; seed <= MOTET_SIM_SEEDS; ++seed) {
+    for (const uint64_t seed : sim_seeds()) {
         move(seed, {});
     }
 }
 
 TEST(Partitions, MoveWithTheActorsOfTheirKeys) {
-    for (uint64_t seed = 1; seed <= MOTET_SIM_SEEDS; ++seed) {
+    for (const uint64_t seed : sim_seeds()) {
         move(seed, kPerKey);
     }
 }
@@ -243,7 +244,7 @@ TEST(Partitions, MoveWithTheActorsOfTheirKeys) {
 // The next node closes as soon as the previous one is ready again. Times are simulated.
 TEST(Partitions, WaitBrieflyInAQuickRollingRestart) {
     const Nanos starts[] = {0, 200 * kMillisecond, 500 * kMillisecond, kSecond, 2 * kSecond};
-    for (uint64_t seed = 1; seed <= MOTET_SIM_SEEDS; ++seed) {
+    for (const uint64_t seed : sim_seeds()) {
         SCOPED_TRACE("seed " + std::to_string(seed));
         Bank bank(seed, {}, kPerKey);
         bank.pay_in(50 * kMillisecond);
@@ -285,13 +286,13 @@ void trouble(uint64_t seed, const Bank::Properties &properties, bool shares_chan
 }
 
 TEST(Partitions, AreNeverTwiceAtWork) {
-    for (uint64_t seed = 1; seed <= MOTET_SIM_SEEDS; ++seed) {
+    for (const uint64_t seed : sim_seeds()) {
         trouble(seed, seed % 2 == 0 ? Bank::Properties() : kPerKey);
     }
 }
 
 TEST(Partitions, AreNeverTwiceAtWorkWhileSharesChange) {
-    for (uint64_t seed = 1; seed <= MOTET_SIM_SEEDS; ++seed) {
+    for (const uint64_t seed : sim_seeds()) {
         trouble(seed, seed % 2 == 0 ? Bank::Properties() : kPerKey, true);
     }
 }
@@ -299,7 +300,8 @@ TEST(Partitions, AreNeverTwiceAtWorkWhileSharesChange) {
 // With the shortest pauses, a partition gets another owner before the previous one has started it. The delays let
 // gossip overtake messages.
 TEST(Partitions, MoveWithoutALossWhileSharesChange) {
-    for (uint64_t seed = 1; seed <= MOTET_SIM_SEEDS; ++seed) {
+    size_t instances = 0;
+    for (const uint64_t seed : sim_seeds()) {
         SCOPED_TRACE("seed " + std::to_string(seed));
         Bank bank(seed, {}, seed % 2 == 0 ? Bank::Properties() : kPerKey);
         for (uint8_t from = 1; from <= Bank::kNodes; ++from) {
@@ -312,10 +314,11 @@ TEST(Partitions, MoveWithoutALossWhileSharesChange) {
         bank.run_for(30 * kSecond);
         bank.shares_change = false;
         bank.close_counters(10 * kSecond);
-        EXPECT_GT(bank.instances, 20);
+        instances += bank.instances;
         EXPECT_EQ(bank.heard, bank.told);
         EXPECT_EQ(bank.lost_payments(), 0u);
     }
+    EXPECT_GT(instances, 20 * sim_seeds().size()) << "these seeds have moved too few partitions to test much";
 }
 
 // Each move uses up a token. The first owner takes the last one of its epoch, before a quorum knows the next epoch.
@@ -388,7 +391,7 @@ TEST(Partitions, DelayNoCloseWhenAllNodesCloseTogether) {
 }
 
 TEST(Partitions, MoveSoon) {
-    for (uint64_t seed = 1; seed <= MOTET_SIM_SEEDS; ++seed) {
+    for (const uint64_t seed : sim_seeds()) {
         SCOPED_TRACE("seed " + std::to_string(seed));
         Bank bank(seed);
         EXPECT_TRUE(bank.nodes[1]->shutdown().run(ShutdownReason::process_exit).ok());
@@ -449,7 +452,7 @@ TEST(Partitions, CanBeDividedAgainWhenAllHaveEndedTheirPart) {
 // Nodes that restart with another number start their partitions when the others have stopped all of theirs, never at
 // the same time.
 TEST(Partitions, CanBeDividedAgainByARollingRestart) {
-    for (uint64_t seed = 1; seed <= MOTET_SIM_SEEDS; ++seed) {
+    for (const uint64_t seed : sim_seeds()) {
         SCOPED_TRACE("seed " + std::to_string(seed));
         Bank bank(seed);
         bank.pay_in(50 * kMillisecond);

@@ -8,6 +8,7 @@
 #include "core/local/actor/ask.h"
 #include "core/local/actor/context.h"
 #include "core/local/message/type_table.h"
+#include "tests/sim/seeds.h"
 #include "tests/sim/troubled_cluster.h"
 #include "tests/unit/local/actor/fixture.h"
 
@@ -147,7 +148,7 @@ class Offices final : public TroubledCluster {
 
 TEST(Questions, EndOnceAndInTime) {
     std::set<Code> outcomes;
-    for (uint64_t seed = 1; seed <= MOTET_SIM_SEEDS; ++seed) {
+    for (const uint64_t seed : sim_seeds()) {
         SCOPED_TRACE("seed " + std::to_string(seed));
         Offices offices(seed);
         offices.go_on_asking();

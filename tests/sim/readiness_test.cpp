@@ -4,6 +4,7 @@
 #include <map>
 
 #include "core/node/simulate/simulation.h"
+#include "tests/sim/seeds.h"
 
 namespace motet {
 namespace {
@@ -55,7 +56,7 @@ TEST(Readiness, ANodeThatIsCutOffIsNotReady) {
 // The others decide about a node seconds after they lost contact. A node that is back before that must be heard at
 // once, although its old connections pause for as long again.
 TEST(Readiness, ANodeThatIsCutOffForFiveSecondsStays) {
-    for (uint64_t seed = 1; seed <= 5 * MOTET_SIM_SEEDS; ++seed) {
+    for (const uint64_t seed : sim_seeds(5)) {
         Trio trio(seed);
         trio.cut_off_for(5 * kSecond);
         trio.simulation.scheduler.run_for(30 * kSecond);
@@ -65,7 +66,7 @@ TEST(Readiness, ANodeThatIsCutOffForFiveSecondsStays) {
 
 // Otherwise the node would wait for the others for a minute.
 TEST(Readiness, ANodeRemovedWhileCutOffEndsWhenItIsBack) {
-    for (uint64_t seed = 1; seed <= 5 * MOTET_SIM_SEEDS; ++seed) {
+    for (const uint64_t seed : sim_seeds(5)) {
         Trio trio(seed);
         trio.cut_off_for(20 * kSecond);
         EXPECT_FALSE(trio.nodes[3]->closed()) << "seed " << seed;

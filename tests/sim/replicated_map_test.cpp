@@ -8,6 +8,7 @@
 #include "core/local/message/fields.h"
 #include "core/local/message/type_table.h"
 #include "core/node/modules.h"
+#include "tests/sim/seeds.h"
 #include "tests/sim/troubled_cluster.h"
 #include "tests/unit/local/actor/fixture.h"
 
@@ -150,7 +151,7 @@ class Board final : public TroubledCluster {
 };
 
 TEST(ReplicatedMap, AllHaveWhatWasPutSinceAndNothingElse) {
-    for (uint64_t seed = 1; seed <= MOTET_SIM_SEEDS; ++seed) {
+    for (const uint64_t seed : sim_seeds()) {
         SCOPED_TRACE("seed " + std::to_string(seed));
         Board board(seed);
         for (int i = 0; i < 5; ++i) {
@@ -169,7 +170,7 @@ TEST(ReplicatedMap, AllHaveWhatWasPutSinceAndNothingElse) {
 }
 
 TEST(ReplicatedMap, ANewMemberHasAllBeforeItAnswers) {
-    for (uint64_t seed = 1; seed <= MOTET_SIM_SEEDS; ++seed) {
+    for (const uint64_t seed : sim_seeds()) {
         SCOPED_TRACE("seed " + std::to_string(seed));
         Board board(seed);
         for (int i = 0; i < 1000; ++i) {

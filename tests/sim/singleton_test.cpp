@@ -5,6 +5,7 @@
 #include "core/local/message/type_table.h"
 #include "core/node/modules.h"
 #include "tests/sim/fencing_tokens.h"
+#include "tests/sim/seeds.h"
 #include "tests/sim/troubled_cluster.h"
 #include "tests/unit/local/actor/fixture.h"
 
@@ -251,7 +252,7 @@ TEST(Singleton, IsOnTheOldestMemberAndReachedFromAll) {
 
 // Each node leaves in order and comes back. All messages from the others are handled once and in order.
 TEST(Singleton, IsHandedOverWithoutALoss) {
-    for (uint64_t seed = 1; seed <= MOTET_SIM_SEEDS; ++seed) {
+    for (const uint64_t seed : sim_seeds()) {
         SCOPED_TRACE("seed " + std::to_string(seed));
         Shop shop(seed);
         shop.sell(10 * kMillisecond);
@@ -271,7 +272,7 @@ TEST(Singleton, IsHandedOverWithoutALoss) {
 }
 
 TEST(Singleton, IsHandedOverSoon) {
-    for (uint64_t seed = 1; seed <= MOTET_SIM_SEEDS; ++seed) {
+    for (const uint64_t seed : sim_seeds()) {
         Shop shop(seed);
         const Nanos before = shop.simulation.scheduler.now().mono;
         EXPECT_TRUE(shop.nodes[1]->shutdown().run(ShutdownReason::process_exit).ok());
@@ -299,7 +300,7 @@ TEST(Singleton, MovesWhenItsNodeCrashes) {
 
 // Three of four nodes end, so no vote could let the last one continue.
 TEST(Singleton, MovesSoonWhenTheEndIsCertain) {
-    for (uint64_t seed = 1; seed <= MOTET_SIM_SEEDS; ++seed) {
+    for (const uint64_t seed : sim_seeds()) {
         Shop shop(seed);
         shop.sell(10 * kMillisecond);
         shop.run_for(shop.some(2 * kSecond));
@@ -317,7 +318,7 @@ TEST(Singleton, MovesSoonWhenTheEndIsCertain) {
 
 // At no time do two instances run. At the end, there is one that all nodes can reach.
 TEST(Singleton, IsNeverTwiceAtWork) {
-    for (uint64_t seed = 1; seed <= MOTET_SIM_SEEDS; ++seed) {
+    for (const uint64_t seed : sim_seeds()) {
         SCOPED_TRACE("seed " + std::to_string(seed));
         const char *const strategies[] = {"keep-majority", "keep-oldest", "down-all"};
         Shop shop(seed, {{"cluster.downing.strategy", strategies[seed % 3]}});

@@ -6,6 +6,7 @@
 #include "core/features/ticket/tickets.h"
 #include "core/local/actor/ask.h"
 #include "core/local/message/fields.h"
+#include "tests/sim/seeds.h"
 #include "tests/sim/troubled_cluster.h"
 
 namespace motet {
@@ -157,7 +158,7 @@ void expect_one_finish(TicketCluster &cluster, const TicketCluster::Started &spa
 
 // Resets lose the questions and answers that are in flight, and so do long outages.
 TEST(Tickets, AreFinishedOnceWhateverIsLost) {
-    for (uint64_t seed = 1; seed <= MOTET_SIM_SEEDS; ++seed) {
+    for (const uint64_t seed : sim_seeds()) {
         SCOPED_TRACE("seed " + std::to_string(seed));
         TicketCluster cluster(seed, {{"cluster.downing.strategy", "manual"}});
         cluster.simulation.network.disturb({.loss = 0.1, .duplication = 0.1, .most_lateness = 30 * kMillisecond});

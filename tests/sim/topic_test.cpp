@@ -6,6 +6,7 @@
 #include "core/local/actor/ask.h"
 #include "core/local/message/body.h"
 #include "core/local/message/fields.h"
+#include "tests/sim/seeds.h"
 #include "tests/sim/troubled_cluster.h"
 #include "tests/unit/local/actor/fixture.h"
 
@@ -162,7 +163,7 @@ class Topics final : public TroubledCluster {
 };
 
 TEST(Topics, FirstMessagesOfANodeArriveInOrder) {
-    for (uint64_t seed = 1; seed <= MOTET_SIM_SEEDS; ++seed) {
+    for (const uint64_t seed : sim_seeds()) {
         Topics cluster(seed);
         const Reader &here = cluster.subscribe(1, "/topics/news");
         const Reader &there = cluster.subscribe(2, "/topics/news");
@@ -181,7 +182,7 @@ TEST(Topics, FirstMessagesOfANodeArriveInOrder) {
 }
 
 TEST(Topics, NewMemberPublishesAtOnce) {
-    for (uint64_t seed = 1; seed <= MOTET_SIM_SEEDS; ++seed) {
+    for (const uint64_t seed : sim_seeds()) {
         Topics cluster(seed);
         const Reader &reader = cluster.subscribe(1, "/topics/news");
         ASSERT_TRUE(cluster.nodes[3]->close(30 * kSecond).ok());
@@ -372,7 +373,7 @@ TEST(Topics, ActorOfAClosingMemberPublishesUntilItsEnd) {
 }
 
 TEST(Topics, EarlySubscriberIsKnownWhenItsNodeIsUp) {
-    for (uint64_t seed = 1; seed <= MOTET_SIM_SEEDS; ++seed) {
+    for (const uint64_t seed : sim_seeds()) {
         for (const bool joins_later : {false, true}) {
             Topics cluster(seed);
             cluster.publish(2, "/topics/news", 1);
@@ -585,7 +586,7 @@ TEST(Services, WatcherFollowsActorsAndNodes) {
 
 // Each instance of a node subscribes once, at any time. At the end, every node reaches exactly those that still run.
 TEST(Topics, SubscriptionsConvergeAfterTroubles) {
-    for (uint64_t seed = 1; seed <= (MOTET_SIM_SEEDS + 2) / 3; ++seed) {
+    for (const uint64_t seed : sim_seeds(1.0 / 3)) {
         SCOPED_TRACE("seed " + std::to_string(seed));
         Topics cluster(seed, 4);
         std::map<uint64_t, const Reader *> by_uid;
