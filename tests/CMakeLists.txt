@@ -1,6 +1,6 @@
 find_package(GTest REQUIRED)
 
-# A test without a label belongs to the gate. A label names its suite of scripts/test: network, etcd, postgres, long or install.
+# A test without a label belongs to the gate. A label names its suite of scripts/test, such as extended or postgres.
 #
 # A test that takes long has a COST, so that it starts early and short ones fill the end of a run. Only the order of the numbers matters.
 
@@ -112,11 +112,13 @@ if(MOTET_BINDINGS)
     add_subdirectory(docs)
     # Clusters whose nodes join and leave. The last arguments are the first seed and the number of seeds.
     set(ledger /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/ledger/ledger_test.py ${PROJECT_BINARY_DIR})
-    add_test(NAME ledger/simulated COMMAND ${ledger} simulated 1 12)
+    add_test(NAME ledger/simulated COMMAND ${ledger} simulated 1 3)
+    add_test(NAME ledger/simulated/more COMMAND ${ledger} simulated 4 9)
     add_test(NAME ledger/processes COMMAND ${ledger} processes 1 8)
     add_test(NAME ledger/workers
         COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/ledger/workers_test.py ${PROJECT_BINARY_DIR} 1 4)
-    set_tests_properties(ledger/simulated ledger/workers PROPERTIES COST 30)
+    set_tests_properties(ledger/simulated ledger/simulated/more ledger/workers PROPERTIES COST 30)
+    set_tests_properties(ledger/simulated/more ledger/workers PROPERTIES LABELS extended)
     set_tests_properties(ledger/processes PROPERTIES LABELS network)
 endif()
 
@@ -139,7 +141,10 @@ if(single_threaded)
         add_test(NAME sim/swarm COMMAND motet_sim --plans 300 --time 120 --faults 16 --jobs 1)
         add_test(NAME sim/swarm/series COMMAND motet_sim --plans 100 --series --jobs 1)
         add_test(NAME sim/model COMMAND motet_sim --model 3 --events 4)
-        set_tests_properties(sim/program sim/swarm sim/swarm/series sim/model PROPERTIES COST 60)
+        add_test(NAME sim/seeds COMMAND env MOTET_SIM_SEEDS=15 $<TARGET_FILE:test_sim> --gtest_brief=1
+            WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+        set_tests_properties(sim/program sim/swarm sim/swarm/series sim/model PROPERTIES COST 60 LABELS extended)
+        set_tests_properties(sim/seeds PROPERTIES COST 300 TIMEOUT 1800 LABELS extended)
         foreach(strategy keep-majority static-quorum keep-oldest)
             add_test(NAME sim/model/${strategy} COMMAND motet_sim --model 5 --events 3 --strategy ${strategy})
             set_tests_properties(sim/model/${strategy} PROPERTIES LABELS long)
@@ -147,7 +152,7 @@ if(single_threaded)
         add_test(NAME sim/swarm/all COMMAND motet_sim --all)
         set_tests_properties(sim/swarm/all PROPERTIES TIMEOUT 1800 PROCESSORS 2 LABELS long)
     endif()
-    set(seeds 15)
+    set(seeds 2)
     target_compile_options(test_sim PRIVATE -O1)  # its time is spent in the engine
     if(MOTET_SANITIZE)
         set(seeds 1)  # the sanitizers slow a simulation down a lot

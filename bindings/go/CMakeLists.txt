@@ -25,9 +25,8 @@ endfunction()
 add_go_test(vet ${GO} vet -unsafeptr=false ./...)
 add_go_test(package ${GO} test -count=1 ./...)
 add_go_test(race env ${strict_pointers} ${GO} test -count=1 -race ./...)
-# Both have the same tests, so the gate runs only the stricter one.
-set_tests_properties(go/package PROPERTIES LABELS long)
-set_tests_properties(go/race go/vet PROPERTIES COST 200)
+set_tests_properties(go/race PROPERTIES LABELS extended)
+set_tests_properties(go/package go/race go/vet PROPERTIES COST 200)
 
 # What is committed is what SWIG makes of the headers.
 add_go_test(generated ${PROJECT_SOURCE_DIR}/scripts/generate go --check)

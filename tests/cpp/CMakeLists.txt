@@ -19,5 +19,6 @@ string(REGEX MATCH "```cpp\n(.*)\n```\n\nIt prints\n\n```text\n([^`]*)```" found
 file(CONFIGURE OUTPUT readme.cpp CONTENT "${CMAKE_MATCH_1}\n" @ONLY)
 add_executable(cpp_readme ${CMAKE_CURRENT_BINARY_DIR}/readme.cpp)
 target_link_libraries(cpp_readme PRIVATE motet_cpp motet_warnings)
+target_compile_options(cpp_readme PRIVATE -O0)
 add_test(NAME cpp/readme COMMAND cpp_readme)
 set_tests_properties(cpp/readme PROPERTIES TIMEOUT 60 PASS_REGULAR_EXPRESSION "^${CMAKE_MATCH_2}$")

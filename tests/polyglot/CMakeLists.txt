@@ -21,12 +21,13 @@ if(MOTET_BINDINGS)
             COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/worker_pools_test.py ${PROJECT_BINARY_DIR} ${class})
         set_tests_properties(polyglot/worker-pools/${class} PROPERTIES TIMEOUT 600 COST 60)
     endforeach()
+    set_tests_properties(polyglot/worker-pools/Processes polyglot/worker-pools/Health PROPERTIES LABELS extended)
 endif()
 
 # A rolling update over three releases.
 if(MOTET_BINDINGS)
     add_test(NAME polyglot/rolling COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/rolling_test.py ${PROJECT_BINARY_DIR})
-    set_tests_properties(polyglot/rolling PROPERTIES TIMEOUT 600 COST 60)
+    set_tests_properties(polyglot/rolling PROPERTIES TIMEOUT 600 COST 60 LABELS extended)
 endif()
 
 # Large messages on all paths.
@@ -40,7 +41,7 @@ if(MOTET_BINDINGS)
         add_test(NAME polyglot/sizes/${language}
             COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/sizes_test.py ${PROJECT_BINARY_DIR} ${language})
         # Each takes up to 2 GB of memory.
-        set_tests_properties(polyglot/sizes/${language} PROPERTIES TIMEOUT 600 COST 100 RESOURCE_LOCK large_messages)
+        set_tests_properties(polyglot/sizes/${language} PROPERTIES TIMEOUT 600 COST 100 RESOURCE_LOCK large_messages LABELS extended)
     endforeach()
 endif()
 

@@ -358,7 +358,7 @@ TEST(Durable, CanceledReminderDoesNotComeThoughDue) {
 }
 
 TEST(Durable, RememberedEntitiesStartWithAnotherCount) {
-    constexpr size_t kEntities = 400 * MOTET_SIM_SEEDS;
+    const size_t remembered = 400 * sim_seeds().size();
     std::multiset<std::string> started;
     Notes notes(1, 2, [&](Turn &turn) {
         if (turn.text == "+") {
@@ -369,7 +369,7 @@ TEST(Durable, RememberedEntitiesStartWithAnotherCount) {
         return std::nullopt;
     });
     std::multiset<std::string> all;
-    for (size_t i = 0; i < kEntities; ++i) {
+    for (size_t i = 0; i < remembered; ++i) {
         (void)notes.ask({std::to_string(i), "+"});
         all.insert(std::to_string(i) + "+");
     }
