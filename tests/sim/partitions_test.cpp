@@ -297,6 +297,9 @@ TEST(Partitions, AreNeverTwiceAtWorkWhileSharesChange) {
     }
 }
 
+// With this seed, a node leaves, and the next owner of a partition changes while it hands its messages over.
+TEST(Partitions, KeepTheOrderOfMessagesThatTakeTwoWays) { trouble(1865789127, kPerKey, true); }
+
 // With the shortest pauses, a partition gets another owner before the previous one has started it. The delays let
 // gossip overtake messages.
 TEST(Partitions, MoveWithoutALossWhileSharesChange) {

@@ -1,6 +1,7 @@
 #include "core/features/partition/singleton_actor.h"
 
 #include "core/features/partition/singleton_machine.h"
+#include "core/features/partition/transfer_order.h"
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/path.h"
@@ -45,6 +46,7 @@ class SingletonActor final : public Behavior {
     void update_holds(Context &context);
     bool claim(Context &context);
     void transfer(Context &context, bool with_stash);
+    void hand_over(Context &context, Envelope *message, ActorRef &part);
     static Result<Ref> find(Context &context, const UniqueAddress &node, const char *child = nullptr);
     static void tell_part(Context &context, const UniqueAddress &node, TypeId type, const Mark &mark);
     static void check_in(Context &context, Nanos delay);
@@ -57,6 +59,7 @@ class SingletonActor final : public Behavior {
     Ptr<Cell> actor_;
     Ref remote_;                  // the receiver of a route to another node, from its first message on
     ReturnedMessages inherited_;  // the start of the backlog; the stash has the rest
+    uint64_t handed_over_ = 0;    // messages
 
     // See SingletonMachine::Holds.
     std::unique_ptr<Singletons::Held> actor_hold_;
@@ -150,6 +153,10 @@ void SingletonActor::route(Context &context, const Envelope &envelope) {
                 return context.drop(found.status().code(), found.status().message());
             }
             remote_ = std::move(found.value());
+        }
+        if (machine_.route() == Machine::Route::successor) {
+            Envelope *copy = envelope.copy();
+            return copy ? hand_over(context, copy, *remote_) : context.drop(Code::NO_MEMORY);
         }
         return (void)context.forward(*remote_);
     case Machine::Route::incompatible:  // its key can belong elsewhere in the layout of the cluster
@@ -248,6 +255,7 @@ bool SingletonActor::carry_out(Context &context, Machine::Effect effect) {
         tell_part(context, machine_.owner(), types::singleton_question, machine_.question());
         break;
     case Machine::Effect::release:
+        patiently([&] { restore_transfer_order(inherited_.list, context.self().tree().local_path()); });
         context.self().stash().push_front(inherited_.list);
         (void)context.unstash_all();
         partition_->waiting = 0;
@@ -315,10 +323,16 @@ void SingletonActor::transfer(Context &context, bool with_stash) {
         if (!inherited_.list.empty() || (remote && remote->is_full(message->payload().size()))) {
             patiently([&] { inherited_.list.push_back(message); });
         } else {
-            message->pass(context.self().hop());
-            (void)part.value()->deliver(message);
+            hand_over(context, message, *part.value());
         }
     }
+}
+
+void SingletonActor::hand_over(Context &context, Envelope *message, ActorRef &part) {
+    ++handed_over_;
+    message->pass(patiently(
+        [&] { return transfer_hop(handed_over_, context.system().uid(), context.self().tree().local_path()); }));
+    (void)part.deliver(message);
 }
 
 // Returns the part on another node, or its child.
