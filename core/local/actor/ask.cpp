@@ -169,7 +169,11 @@ Result<Ptr<Ask>> Ask::post(Ptr<Ask> ask, const AskOptions &options, Envelope *qu
     } else if (options.within) {
         ask->follow(Until::ended);
     }
-    if ((ask->kind_ == Kind::stop || options.within) && ask->ended()) {  // by a stopped actor, or by the outer call
+    if ((ask->kind_ == Kind::stop || options.within) &&
+        ask->ended()) {  // by a stopped actor, the outer call, or its timer
+        if (ask->kind_ == Kind::question) {
+            ask->system_->dead_letters().take(held.release(), ask->status(), *target, 0, "not sent: its ask has ended");
+        }
         return ask;
     }
     Code sent = target->deliver(held.release());

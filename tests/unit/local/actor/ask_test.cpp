@@ -70,6 +70,21 @@ TEST_F(AskTest, NumberOfAnAskDoesNotRevealTheNext) {
     }
 }
 
+TEST_F(AskTest, AskThatEndsBeforeItIsSentIsADeadLetter) {
+    Ref outer;
+    const auto keep = [&](Context &, const Envelope &envelope) {
+        if (envelope.type() == word) {
+            outer = hold(envelope.sender());
+        }
+        return Code::OK;
+    };
+    Ptr<Cell> actor = spawn(props(keep), "actor");
+    const Ptr<Future> first = ask(actor, "outer");
+    pass(61 * kSecond);
+    expect("TIMEOUT", Future::ask(*actor, word, bytes("inner"), {kSecond, outer.get()}, {}).value());
+    EXPECT_EQ(actor->system().dead_letters().counts(), (std::map<Code, uint64_t>{{Code::TIMEOUT, 1}}));
+}
+
 TEST_F(AskTest, ActorMayAnswerLater) {
     Ptr<Cell> actor = spawn(props(obedient()), "actor");
     const Ptr<Future> question = ask(actor, "keep");
