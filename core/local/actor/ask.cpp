@@ -169,8 +169,8 @@ Result<Ptr<Ask>> Ask::post(Ptr<Ask> ask, const AskOptions &options, Envelope *qu
     } else if (options.within) {
         ask->follow(Until::ended);
     }
-    if ((ask->kind_ == Kind::stop || options.within) &&
-        ask->ended()) {  // by a stopped actor, the outer call, or its timer
+    // A stopped actor, the outer call or the timer may have ended it.
+    if ((ask->kind_ == Kind::stop || options.within) && ask->ended()) {
         if (ask->kind_ == Kind::question) {
             ask->system_->dead_letters().take(held.release(), ask->status(), *target, 0, "not sent: its ask has ended");
         }

@@ -32,8 +32,8 @@ AvailableNodes::Nodes AvailableNodes::all() const {
 std::set<Address> AvailableNodes::with(const std::vector<std::string> &roles) const {
     std::set<Address> found;
     std::lock_guard lock(mutex_);
-    for (const auto &[node, has] : nodes_) {
-        const auto held = [&has = has](const std::string &role) {
+    for (const auto &[node, its_roles] : nodes_) {
+        const auto held = [&has = its_roles](const std::string &role) {
             return std::find(has.begin(), has.end(), role) != has.end();
         };
         if (std::all_of(roles.begin(), roles.end(), held)) {
