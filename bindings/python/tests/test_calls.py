@@ -344,6 +344,7 @@ def test_an_inherited_ask_that_is_refused_early_does_not_fail_the_actor(path):
             ref.tell(Number(7))
             assert await code_of(first.ask(Number(4), 10)) == Code.TIMEOUT
         assert "not begun" in errors[0]
+        assert "ask of calls.Number to " in errors[0]
         assert await middle.ask(Number(0), PATIENCE) == Number(0)
 
     run_on(path, story, motet.Props(work).with_setting("mailbox.overflow", "fail-sender"))

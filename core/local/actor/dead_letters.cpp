@@ -60,8 +60,12 @@ Code DeadLetters::take(Envelope *envelope, Code cause, const std::string &target
         envelope->destroy();
         return cause;
     }
-    (void)if_memory_allows(
-        [&] { Ask::fail(*envelope, cause, "ask to " + target + ": " + reason(cause, limit, why), nullptr); });
+    (void)if_memory_allows([&] {
+        // A timeout races with the timer of the ask, so its text begins like that of Ask::time_out().
+        const char *name = cause == Code::TIMEOUT ? type_name() : nullptr;
+        const std::string ask = name ? "ask of " + std::string(name) : "ask";
+        Ask::fail(*envelope, cause, ask + " to " + target + ": " + reason(cause, limit, why), nullptr);
+    });
     if (envelope->type() != types::dead_letter) {  // a stopped subscriber must not cause an endless chain
         DeadLetterBody body;
         const bool kept = if_memory_allows([&] {
