@@ -155,8 +155,8 @@ class Bank final : public TroubledCluster {
             if (envelope.type() != bank_.payment_) {
                 return Code::UNHANDLED;
             }
-            const Instance &at_work = bank_.at_work[here_];
-            EXPECT_EQ(instance_, at_work.number) << here_.second << " is at work on node " << int{at_work.node};
+            const Instance &working = bank_.at_work[here_];
+            EXPECT_EQ(instance_, working.number) << here_.second << " is at work on node " << int{working.node};
             bank_.tokens_.check(node_, here_.second);
             const auto [node, account, number] = *find_fields(envelope.payload(), {"n", "a", "i"});
             const Customer customer(node.integer, account.integer);

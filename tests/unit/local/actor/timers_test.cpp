@@ -285,7 +285,7 @@ TEST_F(ActorTimersTest, OnlyMessagesOfOthersResetReceiveTimeout) {
 }
 
 TEST_F(ActorTimersTest, DueReceiveTimeoutBehindMessageIsDropped) {
-    in_actor([this](Context &, ActorTimers &) { return Code::OK; }, 100);  // handled before the tick in the mailbox
+    in_actor([](Context &, ActorTimers &) { return Code::OK; }, 100);  // handled before the tick in the mailbox
     in_actor([](Context &, ActorTimers &timers) { return timers.set_receive_timeout(100).code(); });
     pass(199);
     EXPECT_EQ(lines(), Lines{});

@@ -261,7 +261,7 @@ TEST(Remoting, BrokenConnectionLosesNoMessage) {
         a.tell(little, of_little.emplace_back("little: " + std::to_string(i)).substr(8));
         a.tell(large, of_much.emplace_back("much: " + std::string(300'000, static_cast<char>('a' + i))).substr(6));
     }
-    const auto peer = [&] { return a.remoting->peers().value().at(0); };
+    const auto peer = [&sender = a] { return sender.remoting->peers().value().at(0); };
     ASSERT_TRUE(soon([&] { return peer().queued == 0; }));
     between.cut();
     std::vector<std::string> lines = b.journal.wait_for(11);
@@ -288,7 +288,7 @@ TEST(Remoting, EndedAssociationCountsEveryLostMessage) {
         EXPECT_EQ(a.tell(little, "lost"), Code::OK);
         EXPECT_EQ(a.tell(large, much), Code::OK);
     }
-    const auto peer = [&] { return a.remoting->peers().value().at(0); };
+    const auto peer = [&sender = a] { return sender.remoting->peers().value().at(0); };
     ASSERT_TRUE(soon([&] { return peer().queued == 0; }));
     between.cut_off();
     ASSERT_TRUE(soon([&] { return peer().state == Association::State::idle; }));

@@ -51,7 +51,7 @@ class SharedLoop : public testing::Test {
         ASSERT_TRUE(soon([&] { return inputs > before; }));
     }
 
-    const SystemClock clock;
+    const SystemClock clock{};
     const Descriptor input{eventfd(0, EFD_NONBLOCK)};
     const Ptr<IoLoop> loop = make_counted<IoLoop>(clock);
     std::function<void()> on_input = [] {};
