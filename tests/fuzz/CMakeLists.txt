@@ -1,12 +1,12 @@
-# A fuzzer for each decoder of what others send: tests/fuzz/<decoder>.cpp with tests/fuzz/corpus/<decoder>. clang links them to
-# libFuzzer. A build with another compiler runs them with a driver of our own.
+# A fuzzer for each decoder of what others send: tests/fuzz/<decoder>.cpp with tests/fuzz/corpus/<decoder>. libFuzzer runs them
+# if the engine reports its coverage. Otherwise a driver of our own does.
 file(GLOB sources CONFIGURE_DEPENDS *.cpp)
 file(GLOB decoders RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}/corpus CONFIGURE_DEPENDS corpus/*)
 list(REMOVE_ITEM decoders self_test)
 set(mutations 20000)
 
 set(libfuzzer OFF)
-if(CMAKE_CXX_COMPILER_ID MATCHES "Clang")
+if(MOTET_SANITIZE MATCHES "fuzzer-no-link")
     set(libfuzzer ON)
     list(FILTER sources EXCLUDE REGEX "/(driver|mutator)\\.cpp$")
 endif()

@@ -1,5 +1,5 @@
-// Shared by all fuzzers. They are one program, and the variable MOTET_FUZZER selects one of them. clang links the
-// program to libFuzzer. With other compilers, driver.cpp replaces libFuzzer. Knows: nothing of the decoders.
+// Shared by all fuzzers. They are one program, and the variable MOTET_FUZZER selects one of them. Either driver.cpp
+// or libFuzzer runs it. Knows: nothing of the decoders.
 #pragma once
 
 #include <cstddef>
