@@ -2,7 +2,7 @@
 add_library(motet_warnings INTERFACE)
 target_compile_options(motet_warnings INTERFACE -Wall -Wextra -Werror -Wshadow -Wcast-align -Wno-missing-field-initializers)
 # GCC 12 finds these in inlined parts of the standard library at -O3 and under the sanitizers, where they are not (GCC bugs
-# 105651, 105562, 107852). The dev preset keeps them.
+# 105651, 105562, 107852).
 if(MOTET_SANITIZE OR CMAKE_BUILD_TYPE STREQUAL "Release")
     target_compile_options(motet_warnings INTERFACE "$<$<COMPILE_LANG_AND_ID:CXX,GNU>:-Wno-restrict;-Wno-maybe-uninitialized;-Wno-stringop-overflow;-Wno-stringop-overread;-Wno-array-bounds>")
 endif()
