@@ -10,6 +10,8 @@ For each sender and target, these rules must hold:
   promise  each message was handled that was sent before its target's node or its sender's node began to close. For a
            service, a singleton or a partition, this holds for messages sent long enough before the last node began to close. For a
            sender outside of the cluster, it holds if the sender had closed before its target's node began to
+  cancel   a close cancels the open asks of its node. So in place of the promise, such an ask fails with CLOSED, and is handled or
+           becomes a dead letter with the cause CANCELED
   reply    each ask that got a reply got its own, and its message was handled
   topic    a message to all members reached each one once that was up when it was sent, and did not close soon after
   map      the last node has every change of the others, also those of their last handlers
@@ -73,7 +75,10 @@ def faults(notes: dict[int, Notes], killed: set[int]) -> list[str]:
             until = min((end for end in ends if end is not None), default=float("inf"))
             refused = set(each.refused.get(type, ()))
             broken = [number for number, at in sent.items() if at < until and number not in once and number not in refused]
-            if broken:
+            cut_off = set(broken).intersection(each.cut_off.get(type, ()))
+            if len(cut_off) > (canceled := sum(node.causes.get(f"CANCELED {type}", 0) for node in notes.values())):
+                found.append(f"cancel: {type}: the close has ended the asks {sorted(cut_off)}, but only {canceled} were canceled")
+            if broken := [number for number in broken if number not in cut_off]:
                 causes = [f"{cause.split()[0]} on {number}" for number, node in notes.items() for cause in node.causes if cause.endswith(" " + type)]
                 found.append(f"promise: {type}: {len(broken)} messages were accepted before a close and not handled, such as {broken[:8]}; "
                              f"the first one {until - sent[broken[0]]:.3f} s before it; dead letters: {causes}")

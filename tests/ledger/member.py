@@ -6,7 +6,6 @@ As a program, it reads commands and prints its records after it has closed.
 from __future__ import annotations
 
 import asyncio
-import contextlib
 import dataclasses
 import json
 import logging
@@ -50,6 +49,7 @@ class Notes:
         self.refused: dict[str, set[int]] = defaultdict(set)
         self.handled: dict[str, list[int]] = defaultdict(list)
         self.receipts: dict[str, list[tuple[int, int]]] = defaultdict(list)  # of its asks: the number sent, and that of the reply
+        self.cut_off: dict[str, set[int]] = defaultdict(set)  # its asks that were open at the end of its close
         self.direct = 0  # its messages that were handled as the object that was sent
         self.dead: Counter[str] = Counter()
         self.causes: Counter[str] = Counter()
@@ -186,9 +186,12 @@ class Member:
     async def _ask(self, actor: motet.ActorRef, message: Any, number: int) -> None:
         if self.notes.closing is None and not self.system.closed:
             self.notes.sent[message.type_name][number] = self._clock()
-            with contextlib.suppress(motet.Error):  # the sums show what became of the message
+            try:
                 receipt = await actor.ask(message, PROMISED)
                 self.notes.receipts[message.type_name].append((number, receipt.number))
+            except motet.Error as error:  # the sums show what became of the message
+                if isinstance(error, motet.ClosedError) and self.notes.closing is not None:
+                    self.notes.cut_off[message.type_name].add(number)
 
     async def visit(self, others: dict[int, str], chance: random.Random) -> None:
         """Starts a node outside of the cluster that sends a few messages and closes at once."""

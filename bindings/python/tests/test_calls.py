@@ -155,6 +155,22 @@ def test_canceled_asks_are_interrupted_or_not_begun(path):
     run_on(path, story)
 
 
+@pytest.mark.parametrize("waits", [False, True])
+def test_a_close_cancels_the_asks_that_no_shutdown_task_waits_for(waits):
+    async def story(system, ref):
+        held = await occupy(system, ref)
+        async with motet.System(QUIET) as caller:
+            ask = await start(caller.ref(ref.path).ask(Job("work", 1), PATIENCE))
+            caller.ref(ref.path).tell(Job("work", 2))
+            if waits:
+                caller.shutdown.add("service-requests-done", "asks", lambda: asyncio.gather(cancel(held), ask))
+        await cancel(held)
+        assert await ask == Number(1) if waits else await code_of(ask) == Code.CLOSED
+        assert (await log_of(ref))[1:] == (["work 1", "work 2"] if waits else ["work 2"])
+
+    run_on("remote", story)
+
+
 @pytest.mark.parametrize("path", [path for path in PATHS if path != "worker"])  # the clock of a worker begins later
 def test_an_expired_ask_is_not_begun(path):
     async def story(system, ref):
