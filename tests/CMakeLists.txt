@@ -115,6 +115,7 @@ if(MOTET_BINDINGS)
     add_test(NAME ledger/simulated COMMAND ${ledger} simulated 1 3)
     add_test(NAME ledger/simulated/more COMMAND ${ledger} simulated 4 9)
     add_test(NAME ledger/simulated/close_with_open_ask COMMAND ${ledger} simulated 745263494 1)
+    add_test(NAME ledger/simulated/close_after_crash COMMAND ${ledger} simulated 1098 1)
     add_test(NAME ledger/processes COMMAND ${ledger} processes 1 8)
     add_test(NAME ledger/workers
         COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/ledger/workers_test.py ${PROJECT_BINARY_DIR} 1 4)

@@ -14,9 +14,11 @@ void Leaving::request(Now now, uint64_t uid) {
 }
 
 // A leaving member ends its vote. So it waits until all have shown that they are here. If one is
-// missing, the cluster deals with that first, with the vote of the leaving member.
+// missing, the cluster deals with that first, with the vote of the leaving member. That includes the removal,
+// which needs a quorum too. A side that is stranded cannot remove a member, so it does not wait.
 void Leaving::run(Now now) {
-    if (requested_.empty() || !converged(node_.view())) {
+    if (requested_.empty() || !converged(node_.view()) ||
+        (node_.state().any_down_voter() && !is_stranded(node_.settings().downing, node_.state()))) {
         return;
     }
     for (const uint64_t uid : std::exchange(requested_, {})) {

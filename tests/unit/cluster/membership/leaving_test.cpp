@@ -27,6 +27,22 @@ TEST(Leaving, MemberLeavesWhenAllHaveShownThatTheyAreHere) {
     EXPECT_TRUE(leaver.node.state().find(2)->votes()) << "only the member itself ends its vote";
 }
 
+// With one member that is Down, the other two are a quorum that can remove it. With three, they are stranded.
+TEST(Leaving, MemberKeepsItsVoteForARemovalThatIsPossible) {
+    for (const uint64_t down : {1, 3}) {
+        Leaver leaver;
+        for (uint64_t uid = 3; uid < 3 + down; ++uid) {
+            Member member = make_member(uid);
+            member.status = MemberStatus::down;
+            enter(leaver.node, {member});
+        }
+        leaver.leaving.request(at(kSecond), 1);
+        leaver.node.state().mark_seen(2);
+        leaver.leaving.run(at(kSecond));
+        EXPECT_EQ(leaver.node.own()->votes(), down == 1);
+    }
+}
+
 TEST(Leaving, EndIsSentToTheOthersAndReported) {
     Leaver leaver;
     leaver.leaving.set_acts(true);

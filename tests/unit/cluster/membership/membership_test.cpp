@@ -291,7 +291,7 @@ TEST(Membership, ALeavingMemberStaysUntilMissingOnesAreRemoved) {
     wire.run(5 * kSecond);
     wire.crash(3);
     EXPECT_TRUE(two.leave(wire.now, address_of(2)).ok());
-    for (int i = 0; i < 1000 && status_at(one, 3) < MemberStatus::down; ++i) {
+    for (int i = 0; i < 1000 && status_at(one, 3) != MemberStatus::removed; ++i) {
         EXPECT_EQ(status_at(one, 2), MemberStatus::up);
         wire.run(20 * kMillisecond);
     }
