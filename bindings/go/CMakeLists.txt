@@ -9,6 +9,11 @@ find_program(GO go REQUIRED)
 set(go_environment PKG_CONFIG_PATH=${PROJECT_BINARY_DIR}/pkgconfig
     "CGO_LDFLAGS=-g -O2 -Wl,-rpath,${PROJECT_BINARY_DIR}/capi")
 
+# Fills Go's cache. Otherwise tests that start together each compile the package.
+add_custom_target(motet_go ALL COMMAND ${CMAKE_COMMAND} -E env ${go_environment} ${GO} build .
+    WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR} VERBATIM)
+add_dependencies(motet_go motet)
+
 execute_process(COMMAND ${GO} env GOVERSION OUTPUT_VARIABLE go_version OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
 # The strict check of what Go hands to C: a run-time switch up to 1.20, one of the compiler since.
 if(go_version MATCHES "^go1\\.(19|20)")

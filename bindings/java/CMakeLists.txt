@@ -29,7 +29,7 @@ target_link_libraries(motet_java PRIVATE motet)
 target_link_options(motet_java PRIVATE LINKER:-z,nodelete)
 set_target_properties(motet_java PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${native_dir})
 
-# The jar.
+# The jar. Maven runs too briefly to gain from the optimizing compiler, so .mvn/jvm.config turns it off. Tests have their own JVM.
 file(GLOB_RECURSE java_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/src/main/*.java)
 set(maven ${MAVEN_COMMAND} --quiet --batch-mode --no-transfer-progress --file ${CMAKE_CURRENT_SOURCE_DIR}/pom.xml
     -Dmotet.build=${java_build})
