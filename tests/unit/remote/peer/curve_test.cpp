@@ -173,14 +173,15 @@ TEST_F(Curve, ChangedListIsReloaded) {
         b.tell(actor, "in");
         return !a.journal.lines().empty();
     }));
+    // Thousands of messages have waited. One that arrives after the removal would end the connection too early.
+    b.tell(actor, "all in");
+    ASSERT_TRUE(a.journal.wait_for_line("actor: all in"));
 
     // After its removal from the list, its messages are no longer accepted, although its connections still exist.
     const Ptr<Cell> events = a.spawn_noting("events");
     a.system->events().subscribe({types::associated, types::remoting_shut_down}, *events);
     files.write("peers", one + " 127.0.0.1\n");
     ASSERT_TRUE(a.journal.wait_for_line("events: signal motet.remote.Disassociated"));
-    a.tell(a.system->resolve("/user/actor").value(), "last");  // after the messages that had arrived by then
-    ASSERT_TRUE(a.journal.wait_for_line("actor: last"));
     const size_t heard = a.journal.lines().size();
     const Remoting::Counters before = a.remoting->counters();
     ASSERT_TRUE(soon([&] {
