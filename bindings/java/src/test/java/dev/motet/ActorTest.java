@@ -514,16 +514,22 @@ class ActorTest {
     @Test
     void aTaskThatTheExecutorRefusesFailsItsActorAndNothingElse() throws Exception {
         AtomicBoolean full = new AtomicBoolean();
+        AtomicInteger running = new AtomicInteger();
         Executor executor = task -> {
             if (full.compareAndSet(true, false)) {
                 throw new IllegalStateException("no room");
             }
-            new Thread(task).start();
+            running.incrementAndGet();
+            new Thread(() -> {
+                task.run();
+                running.decrementAndGet();
+            }).start();
         };
         try (ActorSystem other = ActorSystem.start(new Config().set("remote.enabled", "off").set("log.level", "off"), executor)) {
             other.register(Number.class);
             ActorRef echo = other.spawn(Props.of(() -> ECHO));
             assertEquals(new Number(1), echo.ask(new Number(1), LONG).get(60, TimeUnit.SECONDS));
+            Soon.await(() -> running.get() == 0, "an idle actor"); // A task that still runs would take the next message.
             full.set(true);
             MotetException told = failure(echo.ask(new Number(2), LONG));
             assertTrue(told.getMessage().contains("IllegalStateException: no room"), told::getMessage);
