@@ -279,6 +279,24 @@ TEST(Downing, InheritedVotesAloneDoNotWin) {
 }
 
 // Member 1 has restarted as 11, and has declared its earlier instance down. That one may have removed member 2.
+// The oldest has died in a cluster of two. For a static quorum of one, that cluster is too large.
+TEST(Downing, ASideThatIsStrandedDespiteAnHeirLoses) {
+    Member next = make_member(11, MemberStatus::joining);
+    next.node.address = address_of(1);
+    Member previous = make_member(1);
+    previous.status = MemberStatus::down;
+    previous.dead = true;
+    previous.heir = 11;
+    const State state = state_of(2, {previous, make_member(2), next});
+    for (const DowningStrategy strategy : {DowningStrategy::keep_oldest, DowningStrategy::static_quorum}) {
+        DowningSettings settings{strategy};
+        settings.quorum_size = strategy == DowningStrategy::static_quorum ? 1 : 0;
+        EXPECT_TRUE(is_stranded(settings, state));
+        EXPECT_EQ(downed_by(settings, state.members(), {}), (Uids{2, 11}));
+    }
+    EXPECT_TRUE(downed_by({DowningStrategy::keep_majority}, state.members(), {}).empty());
+}
+
 TEST(Downing, ARestartWithoutAnHeirChangesNoVoters) {
     Member next = make_member(11, MemberStatus::joining);
     next.node.address = address_of(1);
