@@ -264,8 +264,12 @@ void SplitBrainResolver::apply_strategy(Now now, const View &view, Nanos patienc
     DowningDecision decision = decide(settings_, view);
     if (!decision.by_lease) {
         const bool loses = std::find(decision.down.begin(), decision.down.end(), view.self) != decision.down.end();
+        const bool had_lost = lost_at_.has_value();
         if (!waits_for_the_others(now.mono, loses, patience) && !decision.down.empty()) {
             conclude(std::move(decision.down), "the strategy says so", step);
+        } else if (loses && !had_lost) {
+            step.why = "this side is not a quorum, and ends if that lasts for cluster.downing.grace-period "
+                       "(docs/membership.md)";
         }
     } else if (decision.outdated && !may_hold_lease()) {
         conclude(std::move(decision.down_if_refused), "no member of this side has a vote", step);

@@ -51,6 +51,8 @@ void DowningActions::carry_out(Now now, const SplitBrainResolver::Step &step) {
     }
     if (!step.down.empty()) {
         declare_down(now, step.down, "split brain resolver, " + step.why, step.by_lease);
+    } else if (!step.why.empty()) {  // why no member is declared down
+        node_.log(LogLevel::warning, "split brain resolver: " + step.why);
     }
 }
 

@@ -235,6 +235,20 @@ TEST_F(ByDerivedWindow, TheLosingSideWaitsForTheOthersAMinute) {
     EXPECT_EQ(run(10 * kSecond).down, (Uids{1, 2}));
 }
 
+TEST_F(ByDerivedWindow, TheLosingSideSaysOnceWhyItWaits) {
+    for (int split = 0; split < 2; ++split) {
+        lose({3, 4, 5});
+        int said = 0;
+        for (int second = 0; second < 50; ++second) {
+            now_.mono += kSecond;
+            said += resolver_.step(now_, view()).why.starts_with("this side is not a quorum") ? 1 : 0;
+        }
+        EXPECT_EQ(said, 1);
+        lose({});
+        EXPECT_TRUE(run(kSecond).down.empty());
+    }
+}
+
 TEST_F(ByDerivedWindow, TheFirstToComeBackDoNotRemoveTheRestAtOnce) {
     lose({3, 4, 5});
     EXPECT_TRUE(run(40 * kSecond).down.empty());
