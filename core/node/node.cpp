@@ -60,6 +60,8 @@ Result<Ptr<Node>> Node::start(const Config &config, Seams seams, std::unique_ptr
     }
     node->end_waiting();
     if (!begun.ok()) {
+        // The caller reports the error. This line explains those of the shutdown, so it has their level.
+        node->system_->log().info("the start has failed: " + begun.message());
         (void)node->close(0);
         return begun;
     }

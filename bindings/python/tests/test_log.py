@@ -4,6 +4,7 @@ import asyncio
 import gc
 import logging
 import os
+import socket
 import subprocess
 import sys
 import threading
@@ -40,6 +41,15 @@ def test_a_logger_gets_what_the_engine_says(caplog, capfd):
     assert "shop: motet://shop/user/clerk" in said[0].getMessage()
     assert "the till is empty" in said[0].getMessage()
     assert capfd.readouterr().err == ""
+
+
+def test_a_failed_start_is_logged_before_its_shutdown(caplog):
+    caplog.set_level(logging.INFO, ENGINE.name)
+    threads = threading.active_count()
+    with socket.create_server(("127.0.0.1", 0)) as taken, pytest.raises(motet.Error):
+        motet.System({"remote.port": taken.getsockname()[1], "log.level": "info"}, log=ENGINE)
+    await_threads(threads)
+    assert caplog.text.index("the start has failed: cannot listen") < caplog.text.index("shutdown begins")
 
 
 def test_the_thread_of_a_log_ends_with_its_system():
