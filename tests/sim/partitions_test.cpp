@@ -635,7 +635,7 @@ TEST(Partitions, SayWhichKeysCanHaveNoActor) {
     simulation.scheduler.run_for(kSecond);
     const std::string log = testing::internal::GetCapturedStderr();
     EXPECT_NE(log.find("takes 300 characters in the name of its actor, at most 255"), std::string::npos) << log;
-    EXPECT_NE(log.find("the key is empty"), std::string::npos) << log;
+    EXPECT_NE(log.find("the key is empty: set the field \"a\""), std::string::npos) << log;
     EXPECT_EQ(system.dead_letters().counts(), (std::map<Code, uint64_t>{{Code::INVALID, 2}}));
 }
 

@@ -282,7 +282,7 @@ def test_actor_knows_its_key():
             assert (await workers.ask(Work(key), timeout=20)).key == key
         with pytest.raises(motet.InvalidError, match=r'the key "д+\.\.\." takes 360 characters .* at most 255'):
             await workers.ask(Work("д" * 60))
-        with pytest.raises(motet.InvalidError, match="the key is empty"):
+        with pytest.raises(motet.InvalidError, match='the key is empty: set the field "key"'):
             await workers.ask(Work(""))
 
     TestKit(1).run(story())

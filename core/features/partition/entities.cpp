@@ -273,7 +273,7 @@ Ptr<Cell> Entities::make(Context &context, std::string_view key, const std::stri
 void Entities::refuse(Context &context, std::string_view key, const std::string &name) {
     const std::string text =
         context.self().full_path() + ": " +
-        (key.empty() ? "the key is empty, and no actor can be named by it"
+        (key.empty() ? "the key is empty: set the field " + excerpt(settings_.key) + " of the message"
                      : "the key " + excerpt(key) + " takes " + std::to_string(name.size()) +
                            " characters in the name of its actor, at most " + std::to_string(kMaxNameSize) +
                            " are accepted: a letter from a to z, a digit and -_@. take one, any other byte takes 3");
