@@ -43,6 +43,18 @@ TEST(Plan, ASeedAlwaysMakesTheSamePlanAndHistory) {
     EXPECT_NE(run(make_plan(1)).history, run(make_plan(2)).history);
 }
 
+// The gossip of a new member can arrive before the news of its join.
+TEST(Plan, NodesThatStartTogetherAreNotLoggedAsRemoved) {
+    std::string log;
+    const Preparation logged{[&log](ClusterSimulation &simulation, Invariants &) {
+        simulation.on_log = [&log](const Life &, const WriteLog &line) { log += line.text + "\n"; };
+    }};
+    const Plan plan = Plan::parse("nodes 30\nheal 10s\nat 0ms start nodes=0-29 for=4s").value();
+    EXPECT_TRUE(run(plan, logged).violations.empty());
+    EXPECT_NE(log.find("it may have joined just now"), std::string::npos) << log;
+    EXPECT_EQ(log.find("no longer a member"), std::string::npos) << log;
+}
+
 // Runs a few plans, for the sanitizers. motet_sim runs the others.
 TEST(Plan, TheSwarmViolatesNothing) {
     for (uint64_t seed = 1; seed <= 50; ++seed) {

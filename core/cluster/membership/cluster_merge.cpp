@@ -65,8 +65,10 @@ bool ClusterMerge::check_gossip(Now now, const Packet &packet, const Address &fr
         }
         return !sender->gone();  // its last changes may contradict what the others have agreed on
     }
-    node_.ignore(now, IgnoredPackets::Reason::not_a_member, from, "it is no longer a member of this cluster");
     const bool removed = state.was_removed(packet.from);
+    node_.ignore(now, IgnoredPackets::Reason::not_a_member, from,
+                 removed ? "it is no longer a member of this cluster"
+                         : "this node does not know it as a member; it may have joined just now");
     const std::optional<Member> own = member_in(gossip, node_.self().uid);
     if (removed && gossip.answers == 0) {
         node_.send(from, packet.from, compose_tombstone(state, node_.cluster(), packet.from));
