@@ -135,6 +135,7 @@ async def simulated(kit: TestKit, seed: int) -> tuple[dict[int, Notes], set[int]
         for number in [number for number in open_ if members[number].system.closed]:
             del open_[number]
             killed.add(number)
+        assert open_, f"no node is left: {sorted(killed)} were killed or declared down"
 
     async def traffic(messages: int) -> None:
         for _ in range(messages):
