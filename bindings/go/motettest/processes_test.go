@@ -49,18 +49,26 @@ func (f fatalText) Fatalf(format string, arguments ...any) {
 	runtime.Goexit()
 }
 
-func TestAwaitUntilEndsTheTest(t *testing.T) {
+// fatalOf runs a test in a goroutine of its own. It returns the text with which the test has failed, or "".
+func fatalOf(t *testing.T, test func(testing.TB)) string {
 	inner := fatalText{t, make(chan string)}
-	go AwaitUntil(inner, func() bool { return false }, time.Millisecond)
-	if text := <-inner.text; text != "a condition did not hold within 1ms" {
+	go func() {
+		defer close(inner.text)
+		test(inner)
+	}()
+	return <-inner.text
+}
+
+func TestAwaitUntilEndsTheTest(t *testing.T) {
+	text := fatalOf(t, func(inner testing.TB) { AwaitUntil(inner, func() bool { return false }, time.Millisecond) })
+	if text != "a condition did not hold within 1ms" {
 		t.Fatal(text)
 	}
 }
 
 func TestAnUnknownNodeNamesTheRange(t *testing.T) {
-	inner := fatalText{t, make(chan string)}
-	go NewProcessKit(inner, 2).Kill(9)
-	if text := <-inner.text; text != "the kit does not have the nodes [9]; use 1 to 2" {
+	text := fatalOf(t, func(inner testing.TB) { NewProcessKit(inner, 2).Kill(9) })
+	if text != "the kit does not have the nodes [9]; use 1 to 2" {
 		t.Fatal(text)
 	}
 }
