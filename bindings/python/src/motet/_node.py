@@ -245,7 +245,8 @@ class Node:
         for task in list(self._running):  # handlers that were cut off
             if self.loop.is_closed():  # it can cancel nothing
                 task._log_destroy_pending = False  # type: ignore[attr-defined]
-                task.get_coro().close()
+                if (coroutine := task.get_coro()) is not None:  # an eager task that is done has none
+                    coroutine.close()
             elif task is not asyncio.current_task(self.loop):
                 task.cancel()
         self.asks.close()
