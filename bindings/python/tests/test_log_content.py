@@ -58,7 +58,7 @@ with motet.System({"remote.enabled": False, "log.format": "json"}) as system:
     texts = [line["message"] for line in lines if (line["level"], line["category"]) == ("error", "actor")]
     assert sum("Traceback" in text for text in texts) == 11
     assert sum("is restarted" in text for text in texts) == 11
-    assert sum("no disk" in text for text in texts) == 2
+    assert sum("ConnectionError: no disk" in text for text in texts) == 2
     assert "490 more failures were not logged, such as: ConnectionError: no database for order 10" in texts
 
 
