@@ -516,6 +516,24 @@ def test_a_handler_can_return_a_stream_and_another_loop_can_read_it():
     run_local(main)
 
 
+def test_a_relay_passes_a_failure_on_without_logging_it():
+    result = script("""
+from model import *
+async def main():
+    async with motet.System({**LOCAL, "log.level": "error"}) as system:
+        inner = system.spawn(Model, "inner")
+        for ref in inner, system.spawn(lambda context, job: inner.stream(job), "relay"):
+            try:
+                async for _ in ref.stream(Job("break_down")): pass
+            except motet.Error as error:
+                print(error.code.name, error.message)
+asyncio.run(main())
+""")
+    unrelayed, relayed = result.stdout.splitlines()
+    assert relayed == unrelayed and relayed.startswith("NOT_FOUND")
+    assert "/user/inner" in result.stderr and "/user/relay" not in result.stderr
+
+
 def test_misuse_of_a_stream_is_reported():
     class Protocol: ...
 

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any
 
 from motet import _native
 from motet._codes import Code
+from motet.calls import Stream
 from motet.errors import Error, code_of, describe, make_error
 from motet.signals import Failure
 
@@ -92,7 +93,9 @@ async def produce(context: Context, items: AsyncIterator[Any]) -> None:
         if task is not None and task.cancelling():  # the instance of the actor has ended, which fails the call
             raise
         if not node.closed and not is_excused(context, error):
-            if _native.log_admit_stack_trace(node.any_handle, text := describe(error)):
+            if isinstance(items, Stream) and isinstance(error, Error):  # this actor only relays the failure of another one
+                text = error.message
+            elif _native.log_admit_stack_trace(node.any_handle, text := describe(error)):
                 node.actor_log.error("a stream of %s failed: %s", context.self, text, exc_info=error)
             if _native.call_status(context._call) == Code.OK:  # as the items, this is not a part of any step
                 failure = node.codec.encode(Failure(code_of(error), text))
