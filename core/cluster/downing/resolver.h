@@ -66,7 +66,7 @@ class SplitBrainResolver {
 
     struct Step {
         std::vector<uint64_t> down;
-        std::string why;
+        std::string why;        // the reason for `down`; if that is empty, a warning for the log
         bool by_lease = false;  // the votes of these members end, because this node holds the lease
         bool acquire = false;   // ask for the lease; the answer goes to lease_answered()
         bool release = false;   // release the lease
