@@ -104,6 +104,8 @@ void Invariants::after(const Life &life, const std::vector<Effect> &effects) {
         }
         if (judged) {
             check_unreachable_is_corroborated(life);
+        }
+        if (judged || observer.opposed_since) {
             check_no_two_sides(life);
         }
         check_returns_are_told(life, observer);
@@ -486,24 +488,42 @@ bool Invariants::given_up_by_its_own(uint64_t uid) const {
     return himself != downed_by_.end() && himself->second == by->second;
 }
 
-void Invariants::check_no_two_sides(const Life &life) {
-    const Membership &machine = *life.machine;
-    const auto has_given_up = [](const Membership &one, uint64_t other) {
-        const Member *member = one.state().find(other);
-        return member ? member->gone() : one.state().was_removed(other);
+// Whether each has declared the other one down, and nothing will settle that but the end of one of them.
+bool Invariants::are_opposed(const Membership &one, const Membership &other) const {
+    const auto has_given_up = [](const Membership &by, const Membership &whom) {
+        const Member *member = by.state().find(whom.self().uid);
+        return by.state().own() && (member ? member->gone() : by.state().was_removed(whom.self().uid));
     };
-    if (two_sides_allowed_ || given_up_.count(machine.self().uid) == 0) {
+    return has_given_up(one, other) && has_given_up(other, one) &&
+           one.cluster() == other.cluster() &&  // otherwise they founded two clusters, which accepted the same nodes
+           !have_in_common(one, other) &&
+           !(given_up_by_its_own(one.self().uid) && given_up_by_its_own(other.self().uid));
+}
+
+// To declare a member down is only a proposal. A node that has not removed its opponent and may not act has lost. It
+// must end within the window and the grace period.
+bool Invariants::survives(const Life &life, const Life &opponent) {
+    const Nanos now = simulation_.scheduler.now().mono;
+    const Membership &machine = *life.machine;
+    std::optional<Nanos> &since = observers_[machine.self().uid].opposed_since;
+    since = since.value_or(now);
+    const Member *member = machine.state().find(opponent.machine->self().uid);
+    return !member || member->removed() || machine.fence().valid_until() > life.clock.local(now) ||
+           now - *since >= limits.window + machine.settings().downing.grace_period;
+}
+
+void Invariants::check_no_two_sides(const Life &life) {
+    const UniqueAddress &self = life.machine->self();
+    if (two_sides_allowed_ || given_up_.count(self.uid) == 0) {
         return;
     }
     for (const auto &[uid, slot] : given_up_) {
-        const Membership &other = *simulation_.life(slot).machine;
-        if (uid != machine.self().uid && has_given_up(machine, uid) && machine.state().own() && other.state().own() &&
-            machine.cluster() ==
-                other.cluster() &&  // otherwise they founded two clusters, which accepted the same nodes
-            has_given_up(other, machine.self().uid) &&
-            !have_in_common(machine, other) &&
-            !(given_up_by_its_own(machine.self().uid) && given_up_by_its_own(other.self().uid))) {
-            fail("at most one side survives", machine.self().address.text() + " and " + other.self().address.text());
+        const Life &other = simulation_.life(slot);
+        if (uid != self.uid && are_opposed(*life.machine, *other.machine)) {
+            const bool this_one = survives(life, other), that_one = survives(other, life);
+            if (this_one && that_one) {
+                fail("at most one side survives", self.address.text() + " and " + other.machine->self().address.text());
+            }
         }
     }
 }

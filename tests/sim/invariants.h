@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <unordered_map>
@@ -30,7 +31,8 @@ class Invariants final : public ClusterSimulation::Checker {
         bool two_lives_until_converged = true;
         Nanos stop = 1200 * kMillisecond;  // the shortest pause that a node must notice at its next timer
         unsigned fingerprint_bits = 64;
-        Nanos hold = 64 * kSecond;  // the longest delay until the return of an unstable member is reported
+        Nanos hold = 64 * kSecond;    // the longest delay until the return of an unstable member is reported
+        Nanos window = 30 * kSecond;  // the longest wait for a decision of the resolver
     };
 
     explicit Invariants(const ClusterSimulation &simulation) : simulation_(simulation) {}
@@ -75,6 +77,7 @@ class Invariants final : public ClusterSimulation::Checker {
         uint64_t fence_epoch = 0;  // the highest epoch under which it could act
         Id128 divided;             // the fingerprint of the state for which is_incumbent is valid
         bool is_incumbent = false;
+        std::optional<Nanos> opposed_since;  // see are_opposed()
     };
 
     void note_fingerprints(const Membership &machine, const std::vector<Effect> &effects);
@@ -90,6 +93,8 @@ class Invariants final : public ClusterSimulation::Checker {
     void check_events_rebuild_the_state(const Life &life, const std::vector<MemberRef> &changed,
                                         const std::vector<Effect> &effects);
     void check_returns_are_told(const Life &life, Observer &observer);
+    bool are_opposed(const Membership &one, const Membership &other) const;
+    bool survives(const Life &life, const Life &opponent);
     void check_no_two_sides(const Life &life);
     void check_fences(const Life &life);
     void check_takeover(const Life &by, const Life &from);

@@ -64,13 +64,17 @@ TEST(Plan, TheSwarmViolatesNothing) {
     }
 }
 
+Result<Plan> read_plan(const std::filesystem::path &path) {
+    std::ifstream stream(path);
+    std::stringstream text;
+    text << stream.rdbuf();
+    return Plan::parse(text.str());
+}
+
 TEST(Plan, WhatOnceFailedDoesNotFailAgain) {
     size_t plans = 0;
     for (const auto &entry : std::filesystem::directory_iterator("tests/sim/corpus")) {
-        std::ifstream stream(entry.path());
-        std::stringstream text;
-        text << stream.rdbuf();
-        const Result<Plan> plan = Plan::parse(text.str());
+        const Result<Plan> plan = read_plan(entry.path());
         ASSERT_TRUE(plan.ok()) << entry.path() << ": " << plan.status().message();
         const Outcome outcome = run(plan.value());
         EXPECT_TRUE(outcome.violations.empty()) << entry.path() << ": " << outcome.violations.front().text();
@@ -244,6 +248,29 @@ TEST(PlanMutant, SidesThatDecideDifferentlyAreNoticed) {
                             simulation.scheduler.at(kSecond,
                                                     [&downing] { downing.strategy = DowningStrategy::keep_majority; });
                         }}));
+}
+
+// With some seeds, two nodes declare each other down. One of them has no quorum lease, and ends soon after.
+bool notices_a_loser_that_waits(const Preparation &mutation) {
+    Plan plan = read_plan("tests/sim/corpus/loser-waits-for-its-end.plan").value();
+    for (plan.seed = 1; plan.seed <= 200; ++plan.seed) {
+        if (notices("at most one side survives", plan, mutation)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+TEST(PlanMutant, ALoserThatStaysTooLongIsNoticed) {
+    EXPECT_TRUE(notices_a_loser_that_waits(
+        {[](ClusterSimulation &, Invariants &invariants) { invariants.limits.window = 100 * kMillisecond; }}));
+}
+
+TEST(PlanMutant, ALoserThatMayStillActIsNoticed) {
+    EXPECT_TRUE(notices_a_loser_that_waits({[](ClusterSimulation &simulation, Invariants &invariants) {
+        invariants.allow_overlap();
+        simulation.settings().fence.duration = 60 * kSecond;
+    }}));
 }
 
 // Three members are up; five nodes join and become Up together. At that moment, the leader and the five lose contact
