@@ -183,6 +183,25 @@ TEST(Durable, ActorPausesWhileTheStoreIsAway) {
     EXPECT_EQ(notes.get("a").size(), 500u);
 }
 
+// The actor has not loaded its state, so it takes no message. Its move must not depend on one.
+TEST(Durable, SingletonMovesWhileTheStoreIsAway) {
+    Notes notes(1, 3);
+    notes.store().set_away(true);
+    for (uint8_t node = 1; node <= 3; ++node) {
+        spawn(notes.system(node), "one", {{"singleton", "on"}, {"durable", "on"}},
+              std::bind_front(&Notes::receive, &notes));
+    }
+    notes.run_for(5 * kSecond);
+    const Ptr<Future> early = notes.ask({"", "a"}, "/user/one", 3);
+    notes.run_for(kSecond);
+    ASSERT_TRUE(notes.nodes[1]->begin_shut_down(ShutdownReason::actor_system_terminate, "", 60 * kSecond).ok());
+    notes.run_for(2 * kSecond);
+    notes.store().set_away(false);
+    notes.run_for(5 * kSecond);
+    EXPECT_TRUE(notes.nodes[1]->closed());
+    EXPECT_EQ(Notes::reply(early), "a");
+}
+
 TEST(Durable, LostAnswersAreSettledWithoutARestart) {
     Notes notes(1, 1);
     EXPECT_EQ(notes.get("a"), "");

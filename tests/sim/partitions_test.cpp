@@ -125,6 +125,7 @@ class Bank final : public TroubledCluster {
     std::map<uint8_t, Ptr<Cell>> banks;
     bool open = true;
     bool shares_change = true;
+    uint16_t padding = 0;  // bytes in each payment
     std::map<Customer, uint32_t> told;
     std::map<Customer, uint32_t> heard;                        // the last payment of each customer
     std::map<std::pair<Customer, uint32_t>, Nanos> unhandled;  // when each of these payments was sent
@@ -133,12 +134,14 @@ class Bank final : public TroubledCluster {
     std::map<std::pair<Id128, std::string>, Instance> at_work;  // by cluster, and by partition or account
 
   private:
-    // {n: node, a: account, i: number}
-    static ByteVector payment(uint8_t node, uint8_t account, uint32_t number) {
-        ByteVector bytes{0x83, 0xa1, 'n', node, 0xa1, 'a', account, 0xa1, 'i', 0xce};
+    // {n: node, a: account, i: number, p: padding}
+    ByteVector payment(uint8_t node, uint8_t account, uint32_t number) const {
+        ByteVector bytes{0x84, 0xa1, 'n', node, 0xa1, 'a', account, 0xa1, 'i', 0xce};
         for (int shift = 24; shift >= 0; shift -= 8) {
             bytes.push_back(static_cast<uint8_t>(number >> shift));
         }
+        bytes.insert(bytes.end(), {0xa1, 'p', 0xc5, static_cast<uint8_t>(padding >> 8), static_cast<uint8_t>(padding)});
+        bytes.resize(bytes.size() + padding);
         return bytes;
     }
 
@@ -299,6 +302,68 @@ TEST(Partitions, AreNeverTwiceAtWorkWhileSharesChange) {
 
 // With this seed, a node leaves, and the next owner of a partition changes while it hands its messages over.
 TEST(Partitions, KeepTheOrderOfMessagesThatTakeTwoWays) { trouble(1865789127, kPerKey, true); }
+
+// Node 2 sends to node 1, and learns through the others that all partitions move to node 3.
+void move_behind_a_broken_connection(Bank &bank) {
+    bank.set_share(1, 100);
+    bank.run_for(10 * kSecond);
+    bank.pay_in(50 * kMillisecond);
+    bank.run_for(kSecond);
+    bank.simulation.network.cut(2, 1);
+    bank.set_share(3, 100, "0-5");
+    bank.run_for(2 * kSecond);
+}
+
+TEST(Partitions, WaitForMessagesBehindABrokenConnection) {
+    for (const uint64_t seed : sim_seeds()) {
+        SCOPED_TRACE("seed " + std::to_string(seed));
+        Bank bank(seed, {}, {{"partitions.weight", "0"}});
+        move_behind_a_broken_connection(bank);
+        bank.simulation.network.mend_all();
+        bank.run_for(10 * kSecond);
+        bank.close_counters(kSecond);
+        EXPECT_FALSE(bank.spread().contains(1));
+        EXPECT_EQ(bank.unhandled.size(), 0u);
+    }
+}
+
+// Large messages have their own connection, which small ones overtake.
+TEST(Partitions, WaitForLargeMessages) {
+    for (const uint64_t seed : sim_seeds()) {
+        SCOPED_TRACE("seed " + std::to_string(seed));
+        Bank bank(seed, {{"remote.large-message-size", "1KiB"}}, seed % 2 == 0 ? Bank::Properties() : kPerKey);
+        bank.padding = 2000;
+        bank.pay_in(50 * kMillisecond);
+        bank.run_for(2 * kSecond);
+        bank.simulation.network.delay(2, 1, 3 * kSecond);
+        bank.run_for(200 * kMillisecond);
+        bank.simulation.network.mend_all();
+        bank.set_share(1, 0);
+        bank.run_for(5 * kSecond);
+        bank.close_counters(5 * kSecond);
+        EXPECT_FALSE(bank.spread().contains(1));
+        EXPECT_EQ(bank.unhandled.size(), 0u);
+    }
+}
+
+TEST(Partitions, MoveWithoutASenderThatHasCrashed) {
+    Bank bank(1, {}, {{"partitions.weight", "0"}});
+    move_behind_a_broken_connection(bank);
+    bank.simulation.crash(2);
+    bank.run_for(20 * kSecond);
+    EXPECT_EQ(bank.spread(), (std::map<uint8_t, size_t>{{3, Bank::kPartitions}}));
+}
+
+TEST(Partitions, MoveWithoutASenderThatHasEndedItsPart) {
+    Bank bank(1, {}, {{"partitions.weight", "0"}});
+    bank.set_share(1, 100);
+    bank.pay_in(50 * kMillisecond);
+    bank.run_for(10 * kSecond);
+    bank.end_part(2);
+    bank.set_share(3, 100, "0-5");
+    bank.run_for(3 * kSecond);
+    EXPECT_EQ(bank.spread(), (std::map<uint8_t, size_t>{{3, Bank::kPartitions}}));
+}
 
 // With the shortest pauses, a partition gets another owner before the previous one has started it. The delays let
 // gossip overtake messages.

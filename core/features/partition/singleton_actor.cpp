@@ -1,5 +1,6 @@
 #include "core/features/partition/singleton_actor.h"
 
+#include "core/features/partition/senders.h"
 #include "core/features/partition/singleton_machine.h"
 #include "core/features/partition/transfer_order.h"
 #include "core/local/actor/actor_timers.h"
@@ -18,10 +19,10 @@ constexpr const char *kName = "singleton";
 // Drives a SingletonMachine, which makes all decisions.
 class SingletonActor final : public Behavior {
   public:
-    SingletonActor(Ptr<Singletons> all, const UniqueAddress &self, Ptr<LocalPartition> local,
+    SingletonActor(Ptr<Singletons> all, Ptr<Cluster> cluster, Ptr<LocalPartition> local,
                    std::shared_ptr<const Starter> starter)
-        : all_(std::move(all)), partition_(std::move(local)), starter_(std::move(starter)),
-          machine_(self, partition_->allocator->of_singleton()) {}
+        : all_(std::move(all)), cluster_(std::move(cluster)), partition_(std::move(local)),
+          starter_(std::move(starter)), machine_(cluster_->self(), partition_->allocator->of_singleton()) {}
 
     Code receive(Context &context, const Envelope &envelope) override;
     bool takes_poison() const override { return true; }
@@ -36,10 +37,15 @@ class SingletonActor final : public Behavior {
     using Machine = SingletonMachine;
 
     void subscribe(Context &context);
+    void on_question(Context &context, const Envelope &question);
+    void on_recall(Context &context, const Mark &mark, const RemoteRef &asker);
+    void on_identity(Context &context, const Envelope &identity);
+    void ask_senders(Context &context, TypeId type);
+    void report_slow(Context &context);
     void route(Context &context, const Envelope &envelope);
     void add_to_backlog(Context &context, const Envelope &envelope);
     Machine::Backlog backlog(Context &context) const;
-    Machine::Facts facts(Context &context) const;
+    Machine::Facts facts(Context &context);
     void follow(Context &context) { apply(context, machine_.on_change(facts(context))); }
     void apply(Context &context, Machine::Step step);
     bool carry_out(Context &context, Machine::Effect effect);
@@ -47,16 +53,19 @@ class SingletonActor final : public Behavior {
     bool claim(Context &context);
     void transfer(Context &context, bool with_stash);
     void hand_over(Context &context, Envelope *message, ActorRef &part);
-    static Result<Ref> find(Context &context, const UniqueAddress &node, const char *child = nullptr);
-    static void tell_part(Context &context, const UniqueAddress &node, TypeId type, const Mark &mark);
+    static Result<Ref> find(Context &context, const Address &node, const char *child = nullptr,
+                            uint64_t incarnation = 0);
+    static void tell_part(Context &context, const Address &node, TypeId type, const Mark &mark);
     static void check_in(Context &context, Nanos delay);
 
     const Ptr<Singletons> all_;
+    const Ptr<Cluster> cluster_;
     const Ptr<LocalPartition> partition_;
     const std::shared_ptr<const Starter> starter_;
     Machine machine_;
 
     Ptr<Cell> actor_;
+    Senders senders_;
     Ref remote_;                  // the receiver of a route to another node, from its first message on
     ReturnedMessages inherited_;  // the start of the backlog; the stash has the rest
     uint64_t handed_over_ = 0;    // messages
@@ -89,18 +98,15 @@ Code SingletonActor::receive(Context &context, const Envelope &envelope) {
         (void)partition_->take_back();
         apply(context, machine_.on_stopped(facts(context)));
         return Code::OK;
-    case types::singleton_question:  // only yes needs an answer
-        if (machine_.confirms(Mark::read(envelope.payload()), partition_->look())) {
-            (void)context.reply(types::singleton_answer, envelope.payload());
-        }
+    case types::singleton_question:
+        on_question(context, envelope);
         return Code::OK;
     case types::singleton_answer:
         apply(context, machine_.on_answer(Mark::read(envelope.payload()), facts(context)));
         return Code::OK;
     case types::actor_identity:
-        if (const Mark mark = Mark::read(envelope.payload()); mark.node == machine_.receipt().node) {
-            machine_.on_arrival(mark);
-            update_holds(context);
+        if (Mark::read(envelope.payload()).node == machine_.receipt().node) {
+            on_identity(context, envelope);
             return Code::OK;
         }
         break;
@@ -136,6 +142,70 @@ void SingletonActor::subscribe(Context &context) {
     }
 }
 
+// Only yes needs an answer.
+void SingletonActor::on_question(Context &context, const Envelope &question) {
+    const auto *asker = dynamic_cast<const RemoteRef *>(question.sender());
+    const Mark mark = Mark::read(question.payload());
+    if (asker && mark.state == Mark::kRecall) {
+        on_recall(context, mark, *asker);
+    } else if (asker && machine_.confirms(mark, partition_->look())) {
+        const Senders::Sender sender{asker->incarnation(), context.system().secret_number()};
+        const auto add = [&](const Membership &machine, Now) {
+            return senders_.add(machine.view(), asker->peer().address, sender);
+        };
+        if (cluster_->inspect(add)) {
+            (void)context.reply(types::singleton_answer, question.payload());
+        }
+    }
+}
+
+// The answer has the path of the actor, so it stays behind all messages, also large ones. It must not enter the
+// mailbox, which can be full or paused. So it has an incarnation that does not exist, and the node replies when it
+// arrives.
+void SingletonActor::on_recall(Context &context, const Mark &mark, const RemoteRef &asker) {
+    constexpr uint64_t kNoActor = 1;
+    follow(context);
+    const Result<Ref> end = find(context, asker.peer().address, kName, kNoActor);
+    if (end.ok() && !machine_.sends_to(mark.node)) {
+        (void)end.value()->tell(types::identify, mark.bytes(), &asker, {});
+    }
+}
+
+void SingletonActor::on_identity(Context &context, const Envelope &identity) {
+    const Mark mark = Mark::read(identity.payload());
+    if (mark.state != Mark::kRecall) {
+        machine_.on_arrival(mark);
+        update_holds(context);
+    } else if (!identity.sender()) {  // from on_recall(), or the part of that sender is missing
+        senders_.remove(mark.number);
+        follow(context);
+    }
+}
+
+// type: the question of a recall, or an Identify.
+void SingletonActor::ask_senders(Context &context, TypeId type) {
+    for (const auto &[node, sender] : senders_.all()) {
+        if (const Result<Ref> part = find(context, node, nullptr, sender.incarnation); part.ok()) {
+            (void)context.tell(*part.value(), type, Mark{context.system().uid(), sender.secret, Mark::kRecall}.bytes());
+        }
+    }
+}
+
+void SingletonActor::report_slow(Context &context) {
+    System &system = context.system();
+    const std::string late =
+        " after " + std::to_string(Machine::kPatience / kSecond) + " s: the next one waits for that";
+    if (machine_.state() == Machine::State::draining) {
+        if (const std::optional<std::string> more = system.log().admit("recalls", system.clock().mono())) {
+            system.log().warning(actor_->full_path() + " moves to another node, but has not got the last messages of " +
+                                 senders_.all().begin()->first.text() + late + *more);
+        }
+    } else if (!partition_->ends()) {  // otherwise the parent of the entities names the slow ones
+        system.log().warning(actor_->full_path() + " must stop, because it moves to another node, but still runs" +
+                             late);
+    }
+}
+
 void SingletonActor::route(Context &context, const Envelope &envelope) {
     switch (machine_.route()) {
     case Machine::Route::local:
@@ -147,8 +217,9 @@ void SingletonActor::route(Context &context, const Envelope &envelope) {
         [[fallthrough]];
     case Machine::Route::owner:
         if (!remote_) {
-            Result<Ref> found = machine_.route() == Machine::Route::owner ? find(context, machine_.owner(), kName)
-                                                                          : find(context, machine_.successor());
+            Result<Ref> found = machine_.route() == Machine::Route::owner
+                                    ? find(context, machine_.owner().address, kName)
+                                    : find(context, machine_.successor().address);
             if (!found.ok()) {
                 return context.drop(found.status().code(), found.status().message());
             }
@@ -195,12 +266,16 @@ SingletonMachine::Backlog SingletonActor::backlog(Context &context) const {
                                                : Machine::Backlog::empty;
 }
 
-SingletonMachine::Facts SingletonActor::facts(Context &context) const {
+SingletonMachine::Facts SingletonActor::facts(Context &context) {
+    if (!senders_.empty()) {
+        cluster_->inspect([this](const Membership &machine, Now) { senders_.forget_ended(machine.view()); });
+    }
     return {.now = context.system().clock().mono(),
             .assignment = partition_->look(),
             .backlog = backlog(context),
             .hurries = all_->hurries(),
             .has_stragglers = partition_->left().has_value(),
+            .has_senders = !senders_.empty(),
             .secret = context.system().secret_number()};
 }
 
@@ -227,16 +302,18 @@ bool SingletonActor::carry_out(Context &context, Machine::Effect effect) {
         return claim(context);
     case Machine::Effect::reclaim:
         return partition_->is_free() && partition_->take_back();
+    case Machine::Effect::recall:
+        ask_senders(context, types::singleton_question);
+        break;
+    case Machine::Effect::find_senders:
+        ask_senders(context, types::identify);
+        break;
     case Machine::Effect::stop:
     case Machine::Effect::abort:
         actor_->hand_over(effect == Machine::Effect::abort);
         break;
     case Machine::Effect::report_slow:
-        if (!partition_->ends()) {  // otherwise the parent of the entities names the slow ones
-            context.system().log().warning(
-                actor_->full_path() + " must stop, because it moves to another node, but still runs after " +
-                std::to_string(Machine::kPatience / kSecond) + " s: the next one waits for that");
-        }
+        report_slow(context);
         break;
     case Machine::Effect::report_unowned:
         check_in(context, partition_->allocator->warn_if_unowned(context.system()));
@@ -249,10 +326,10 @@ bool SingletonActor::carry_out(Context &context, Machine::Effect effect) {
         transfer(context, effect == Machine::Effect::transfer);
         break;
     case Machine::Effect::ask_arrival:  // the part replies after all earlier messages
-        tell_part(context, machine_.successor(), types::identify, machine_.receipt());
+        tell_part(context, machine_.successor().address, types::identify, machine_.receipt());
         break;
     case Machine::Effect::ask_owner:
-        tell_part(context, machine_.owner(), types::singleton_question, machine_.question());
+        tell_part(context, machine_.owner().address, types::singleton_question, machine_.question());
         break;
     case Machine::Effect::release:
         patiently([&] { restore_transfer_order(inherited_.list, context.self().tree().local_path()); });
@@ -310,7 +387,7 @@ bool SingletonActor::claim(Context &context) {
 
 // What does not fit into the queue to the successor stays here as inherited, for the next change or check.
 void SingletonActor::transfer(Context &context, bool with_stash) {
-    const Result<Ref> part = find(context, machine_.successor());
+    const Result<Ref> part = find(context, machine_.successor().address);
     if (!part.ok()) {
         return;
     }
@@ -335,17 +412,18 @@ void SingletonActor::hand_over(Context &context, Envelope *message, ActorRef &pa
     (void)part.deliver(message);
 }
 
-// Returns the part on another node, or its child.
-Result<Ref> SingletonActor::find(Context &context, const UniqueAddress &node, const char *child) {
+// Returns the part on another node, or its child. incarnation: 0 for any.
+Result<Ref> SingletonActor::find(Context &context, const Address &node, const char *child, uint64_t incarnation) {
     ActorPath there = ActorPath::parse(context.self().path()).value();
-    there.address = node.address;
+    there.address = node;
+    there.incarnation = incarnation;
     if (child) {
         there.elements.emplace_back(child);
     }
     return context.system().resolve(there);
 }
 
-void SingletonActor::tell_part(Context &context, const UniqueAddress &node, TypeId type, const Mark &mark) {
+void SingletonActor::tell_part(Context &context, const Address &node, TypeId type, const Mark &mark) {
     if (const Result<Ref> part = find(context, node); part.ok()) {
         (void)context.tell(*part.value(), type, mark.bytes());
     }
@@ -366,9 +444,9 @@ Ptr<const Props> singleton_props(Ptr<Singletons> all, Ptr<Cluster> cluster, Ptr<
     Ptr<Props> props = maker.for_maker();
     props->is_proxy = true;
     props->stash_capacity = starter->most_waiting();
-    props->make_behavior = [all = std::move(all), self = cluster->self(), local = std::move(local),
+    props->make_behavior = [all = std::move(all), cluster = std::move(cluster), local = std::move(local),
                             starter = std::move(starter)](Context &) -> Result<std::unique_ptr<Behavior>> {
-        return std::unique_ptr<Behavior>(std::make_unique<SingletonActor>(all, self, local, starter));
+        return std::unique_ptr<Behavior>(std::make_unique<SingletonActor>(all, cluster, local, starter));
     };
     return props;
 }

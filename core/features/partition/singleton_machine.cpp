@@ -57,9 +57,9 @@ bool SingletonMachine::follow_nodes(const Facts &facts) {
     return has_other_owner || has_other_successor;
 }
 
-// The actor continues until all members know the next owner. Later messages wait on their nodes until it has started
-// there. So no message is forwarded twice, and they arrive in order. The last messages of a member use another lane
-// than its gossip, and can arrive after it.
+// The actor continues until all members know the next owner, and their last messages have arrived. These can be far
+// behind the gossip, in a queue or at a broken connection. Later messages wait on their nodes until the actor has
+// started there. So no message is forwarded twice, and they arrive in order.
 void SingletonMachine::advance_actor(const Facts &facts, Step &step) {
     const Assignment &assignment = facts.assignment;
     if (!has_actor()) {
@@ -74,9 +74,13 @@ void SingletonMachine::advance_actor(const Facts &facts, Step &step) {
     }
     if (state_ == State::outgoing && !assignment.keeps) {
         state_ = State::draining;
-        deadline_ = facts.now + kInFlight;
+        deadline_ = facts.now + kPatience;
+        stop_at_ = facts.now + kInFlight;
+        recall_at_ = find_at_ = facts.now;
     }
-    if (state_ == State::draining && (facts.now >= deadline_ || facts.hurries)) {
+    if (state_ == State::draining && facts.has_senders && !facts.hurries) {
+        ask_senders(facts.now, step);
+    } else if (state_ == State::draining && (facts.now >= stop_at_ || facts.hurries)) {
         state_ = State::stopping;
         deadline_ = facts.now + kPatience;
         step.effects.push_back(Effect::stop);
@@ -85,9 +89,22 @@ void SingletonMachine::advance_actor(const Facts &facts, Step &step) {
         state_ = State::aborting;
         step.effects.push_back(Effect::abort);
     }
-    if (is_ending() && facts.now >= deadline_) {
+    if (state_ != State::outgoing && facts.now >= deadline_) {
         deadline_ = INT64_MAX;
         step.effects.push_back(Effect::report_slow);
+    }
+}
+
+// A part that has stopped cannot answer a recall. The search for it is rare, because it leaves a dead letter if its
+// node has crashed.
+void SingletonMachine::ask_senders(Nanos now, Step &step) {
+    if (now >= recall_at_) {
+        recall_at_ = now + kAskAgain;
+        step.effects.push_back(Effect::recall);
+    }
+    if (now >= find_at_) {
+        find_at_ = now + kPatience;
+        step.effects.push_back(Effect::find_senders);
     }
 }
 
@@ -98,7 +115,7 @@ SingletonMachine::Route SingletonMachine::route_to_local(const Facts &facts, Ste
         return Route::local;
     case State::outgoing:
     case State::draining:
-        step.check_in = state_ == State::outgoing ? kAskAgain : kInFlight;
+        step.check_in = state_ == State::draining && facts.now < stop_at_ ? stop_at_ - facts.now : kAskAgain;
         return Route::local;
     case State::stopping:
     case State::aborting:

@@ -20,7 +20,7 @@ class SingletonMachine {
   public:
     static constexpr Nanos kAskAgain = 200 * kMillisecond;
     static constexpr Nanos kLookAgain = 500 * kMillisecond;  // while the actor stops
-    static constexpr Nanos kInFlight = 100 * kMillisecond;   // for messages that the gossip has overtaken
+    static constexpr Nanos kInFlight = 100 * kMillisecond;   // for messages that the end of their node has overtaken
     static constexpr Nanos kPatience = 5 * kSecond;          // for an actor that must stop, until the log reports it
     static constexpr Nanos kSpread = 2 * kSecond;       // after which the owner knows the change that made it the owner
     static constexpr Nanos kLongestStay = 2 * kSecond;  // of a leaving node, for the start on the next owner
@@ -30,7 +30,7 @@ class SingletonMachine {
         absent,    // it does not run
         running,   // it runs, and this node is the owner
         outgoing,  // another node is the owner, but some members still send messages here
-        draining,  // no member sends further messages, and the last ones are on their way
+        draining,  // all reachable members know that, and their last messages are on their way
         stopping,  // it stops after the messages that it has
         aborting,  // it stops after its present message, because the node has no more time
         finished,  // a singleton has stopped by itself, and never starts again
@@ -50,6 +50,8 @@ class SingletonMachine {
     enum class Effect {
         claim,           // ask all members, and start the actor if none holds it; then call on_started()
         reclaim,         // ask all members, and continue with the remaining entities; then call on_started()
+        recall,          // ask the senders for their last messages
+        find_senders,    // ask their nodes whether they still exist
         stop,            // the actor stops after the messages that it has; then call on_stopped()
         abort,           // the actor stops after its present message
         report_slow,     // log that the actor does not stop
@@ -76,6 +78,7 @@ class SingletonMachine {
         Backlog backlog = Backlog::empty;
         bool hurries = false;         // the node leaves, and has no more time
         bool has_stragglers = false;  // only a few entities that do not stop are left here; the others may move
+        bool has_senders = false;     // messages of other nodes can still be on their way to the actor
         uint64_t secret = 0;          // a new number that other nodes cannot guess
     };
 
@@ -112,6 +115,9 @@ class SingletonMachine {
     // Returns whether the answer to the question of another node is yes: the actor runs here, and stays.
     bool confirms(const Mark &question, const Assignment &assignment) const;
 
+    // Returns whether this node may send further messages to the actor on the node with this uid.
+    bool sends_to(uint64_t node) const { return is_confirmed_ && owner_.uid == node; }
+
     const UniqueAddress &owner() const { return owner_; }
     const UniqueAddress &successor() const { return successor_; }
     Mark question() const { return {owner_.uid, question_, question_state_}; }
@@ -123,6 +129,7 @@ class SingletonMachine {
 
     bool follow_nodes(const Facts &facts);
     void advance_actor(const Facts &facts, Step &step);
+    void ask_senders(Nanos now, Step &step);
     Route route_to_local(const Facts &facts, Step &step) const;
     Route route_to_others(const Facts &facts, Step &step);
     bool must_await_owner(const Facts &facts);
@@ -132,7 +139,10 @@ class SingletonMachine {
     const bool is_singleton_;
 
     State state_ = State::absent;
-    Nanos deadline_ = 0;  // draining: when the actor must stop. stopping, aborting: when to report that it is slow
+    Nanos deadline_ = 0;   // draining, stopping, aborting: when to report that the actor is slow
+    Nanos stop_at_ = 0;    // draining: at the earliest
+    Nanos recall_at_ = 0;  // and when to ask the senders again
+    Nanos find_at_ = 0;
     Route route_ = Route::wait;
 
     UniqueAddress owner_;

@@ -54,7 +54,8 @@ class SingletonMachineTest : public testing::Test {
         start();
         assign(2);
         ASSERT_EQ(after(), Effects{});
-        ASSERT_EQ(after(Machine::kInFlight), Effects{Effect::stop});
+        ASSERT_EQ(after(Machine::kInFlight - 1), Effects{});
+        ASSERT_EQ(after(1), Effects{Effect::stop});
     }
 
     Machine::Holds holds() const { return machine_->holds(facts_.backlog); }
@@ -84,18 +85,42 @@ TEST_F(SingletonMachineTest, OwnerClaimsAfterItsWaitUntilItIsGranted) {
 
 TEST_F(SingletonMachineTest, ActorRunsUntilTheLastMessagesHaveArrived) {
     start();
+    facts_.has_senders = true;
     assign(2, true);
     EXPECT_EQ(after(60 * kSecond), Effects{});
     EXPECT_EQ(machine_->state(), State::outgoing);
     EXPECT_FALSE(machine_->confirms({1, 7}, facts_.assignment));
     assign(2);
-    EXPECT_EQ(after(), Effects{});
-    EXPECT_EQ(after(Machine::kInFlight - 1), Effects{});
+    EXPECT_EQ(after(), (Effects{Effect::recall, Effect::find_senders}));
+    EXPECT_EQ(after(Machine::kAskAgain - 1), Effects{});
+    EXPECT_EQ(after(1), Effects{Effect::recall});
+    EXPECT_EQ(after(Machine::kPatience), (Effects{Effect::recall, Effect::find_senders, Effect::report_slow}));
+    EXPECT_EQ(after(60 * kSecond), (Effects{Effect::recall, Effect::find_senders}));
     EXPECT_EQ(machine_->state(), State::draining);
     EXPECT_EQ(machine_->route(), Route::local);
-    EXPECT_EQ(after(1), Effects{Effect::stop});
+    facts_.has_senders = false;
+    EXPECT_EQ(after(), Effects{Effect::stop});
     EXPECT_EQ(machine_->route(), Route::wait);
     EXPECT_TRUE(holds().actor);
+}
+
+TEST_F(SingletonMachineTest, NodeWithoutTimeWaitsForNoSender) {
+    start();
+    facts_.has_senders = facts_.hurries = true;
+    assign(2);
+    EXPECT_EQ(after(), (Effects{Effect::stop, Effect::abort}));
+}
+
+TEST_F(SingletonMachineTest, NodeSendsToAnOwnerFromItsAnswerToTheNextOwner) {
+    assign(2);
+    (void)after();
+    EXPECT_FALSE(machine_->sends_to(2));
+    (void)machine_->on_answer(machine_->question(), facts());
+    EXPECT_TRUE(machine_->sends_to(2));
+    EXPECT_FALSE(machine_->sends_to(3));
+    assign(3);
+    (void)after();
+    EXPECT_FALSE(machine_->sends_to(2));
 }
 
 TEST_F(SingletonMachineTest, ActorStaysIfItReturnsBeforeItsStop) {
@@ -275,6 +300,7 @@ TEST_F(SingletonMachineTest, AnyOrderOfInputsKeepsTheRules) {
         facts_.now += static_cast<Nanos>(random.below(2 * Machine::kInFlight));
         facts_.backlog = static_cast<Backlog>(random.below(3));
         facts_.hurries = random.below(8) == 0;
+        facts_.has_senders = random.below(2) == 0;
         const bool has_stopped = runs && random.below(8) == 0;
         runs = runs && !has_stopped;
         stops = stops && runs;
@@ -284,6 +310,7 @@ TEST_F(SingletonMachineTest, AnyOrderOfInputsKeepsTheRules) {
         EXPECT_TRUE(!has(Effect::claim) || (is_owner && !runs && facts_.assignment.wait == 0));
         EXPECT_TRUE(!has(Effect::reclaim) || (is_owner && facts_.has_stragglers));
         EXPECT_TRUE(!has(Effect::stop) || (runs && !stops && !is_owner));
+        EXPECT_TRUE(!has(Effect::stop) || !facts_.has_senders || facts_.hurries);
         stops = stops || has(Effect::stop);
         EXPECT_TRUE(!has(Effect::abort) || stops);
         EXPECT_TRUE(!(has(Effect::transfer) || has(Effect::pass_on)) || machine_->holds(Backlog::empty).older_messages);
