@@ -300,8 +300,11 @@ TEST(Partitions, AreNeverTwiceAtWorkWhileSharesChange) {
     }
 }
 
-// With this seed, a node leaves, and the next owner of a partition changes while it hands its messages over.
-TEST(Partitions, KeepTheOrderOfMessagesThatTakeTwoWays) { trouble(1865789127, kPerKey, true); }
+// With this seed, the next owner of a partition changes while a node hands its messages over.
+TEST(Partitions, KeepTheOrderOfMessagesThatTakeTwoWays) { trouble(5031, kPerKey, true); }
+
+// With this seed, messages that a node hands over wait at a broken connection, and the partition gets another owner.
+TEST(Partitions, WaitForMessagesToAnEarlierOwner) { trouble(1303, kPerKey, true); }
 
 // Node 2 sends to node 1, and learns through the others that all partitions move to node 3.
 void move_behind_a_broken_connection(Bank &bank) {

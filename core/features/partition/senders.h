@@ -9,6 +9,11 @@
 
 namespace motet {
 
+// Returns whether a member is neither down nor has left. An unreachable one can still return. member: may be nullptr.
+inline bool can_answer(const View &view, const Member *member) {
+    return member && !member->gone() && !view.departed.contains(member->uid());
+}
+
 class Senders {
   public:
     struct Sender {
@@ -30,7 +35,6 @@ class Senders {
         std::erase_if(by_node_, [secret](const auto &entry) { return entry.second.secret == secret; });
     }
 
-    // Removes the nodes that are down or have left. Unreachable ones stay, because their messages can still arrive.
     void forget_ended(const View &view) {
         std::erase_if(by_node_, [&view](const auto &entry) { return !runs(view, entry.first); });
     }
@@ -39,10 +43,7 @@ class Senders {
     const std::map<Address, Sender> &all() const { return by_node_; }
 
   private:
-    static bool runs(const View &view, const Address &node) {
-        const Member *member = view.state.living_at(node);
-        return member && !view.departed.contains(member->uid());
-    }
+    static bool runs(const View &view, const Address &node) { return can_answer(view, view.state.living_at(node)); }
 
     std::map<Address, Sender> by_node_;
 };

@@ -45,6 +45,7 @@ class SingletonActor final : public Behavior {
     void route(Context &context, const Envelope &envelope);
     void add_to_backlog(Context &context, const Envelope &envelope);
     Machine::Backlog backlog(Context &context) const;
+    void forget_ended(const View &view);
     Machine::Facts facts(Context &context);
     void follow(Context &context) { apply(context, machine_.on_change(facts(context))); }
     void apply(Context &context, Machine::Step step);
@@ -105,7 +106,7 @@ Code SingletonActor::receive(Context &context, const Envelope &envelope) {
         apply(context, machine_.on_answer(Mark::read(envelope.payload()), facts(context)));
         return Code::OK;
     case types::actor_identity:
-        if (Mark::read(envelope.payload()).node == machine_.receipt().node) {
+        if (Mark::read(envelope.payload()).node == context.system().uid()) {
             on_identity(context, envelope);
             return Code::OK;
         }
@@ -174,7 +175,7 @@ void SingletonActor::on_recall(Context &context, const Mark &mark, const RemoteR
 void SingletonActor::on_identity(Context &context, const Envelope &identity) {
     const Mark mark = Mark::read(identity.payload());
     if (mark.state != Mark::kRecall) {
-        machine_.on_arrival(mark);
+        machine_.on_arrival(mark.number);
         update_holds(context);
     } else if (!identity.sender()) {  // from on_recall(), or the part of that sender is missing
         senders_.remove(mark.number);
@@ -266,9 +267,18 @@ SingletonMachine::Backlog SingletonActor::backlog(Context &context) const {
                                                : Machine::Backlog::empty;
 }
 
+void SingletonActor::forget_ended(const View &view) {
+    senders_.forget_ended(view);
+    for (auto next = machine_.transfers().begin(); next != machine_.transfers().end();) {
+        if (const auto &[node, secret] = *next++; !can_answer(view, view.state.find(node.uid))) {
+            machine_.on_arrival(secret);
+        }
+    }
+}
+
 SingletonMachine::Facts SingletonActor::facts(Context &context) {
-    if (!senders_.empty()) {
-        cluster_->inspect([this](const Membership &machine, Now) { senders_.forget_ended(machine.view()); });
+    if (!senders_.empty() || !machine_.transfers().empty()) {
+        cluster_->inspect([this](const Membership &machine, Now) { forget_ended(machine.view()); });
     }
     return {.now = context.system().clock().mono(),
             .assignment = partition_->look(),
@@ -326,7 +336,9 @@ bool SingletonActor::carry_out(Context &context, Machine::Effect effect) {
         transfer(context, effect == Machine::Effect::transfer);
         break;
     case Machine::Effect::ask_arrival:  // the part replies after all earlier messages
-        tell_part(context, machine_.successor().address, types::identify, machine_.receipt());
+        for (const auto &[node, secret] : machine_.transfers()) {
+            tell_part(context, node.address, types::identify, {context.system().uid(), secret});
+        }
         break;
     case Machine::Effect::ask_owner:
         tell_part(context, machine_.owner().address, types::singleton_question, machine_.question());

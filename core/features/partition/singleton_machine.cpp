@@ -28,7 +28,7 @@ SingletonMachine::Step SingletonMachine::on_change(const Facts &facts) {
         route != Route::successor) {
         step.effects.push_back(Effect::release);
     }
-    if (transfer_) {  // the question or its answer can be lost with a connection
+    if (!transfers_.empty()) {  // the question or its answer can be lost with a connection
         step.effects.push_back(Effect::ask_arrival);
         step.check_in = step.check_in > 0 ? std::min(step.check_in, kAskAgain) : kAskAgain;
     }
@@ -51,8 +51,8 @@ bool SingletonMachine::follow_nodes(const Facts &facts) {
     if (has_other_owner || !facts.assignment.reachable) {
         is_confirmed_ = false;  // another instance can be at the address of an unreachable owner later
     }
-    if (has_other_successor) {
-        transfer_.reset();  // the messages have arrived, or never will because that node has left or crashed
+    if (facts.hurries) {
+        std::erase_if(transfers_, [this](const auto &entry) { return !(entry.first == successor_); });
     }
     return has_other_owner || has_other_successor;
 }
@@ -119,13 +119,13 @@ SingletonMachine::Route SingletonMachine::route_to_local(const Facts &facts, Ste
         return Route::local;
     case State::stopping:
     case State::aborting:
-        if (facts.has_stragglers) {
+        if (facts.has_stragglers && transfers_.empty()) {
             step.effects.push_back(Effect::reclaim);
         }
         step.check_in = kLookAgain;
         break;
     case State::absent:
-        if (facts.assignment.wait == 0) {
+        if (facts.assignment.wait == 0 && transfers_.empty()) {  // else these messages come back later
             step.effects.push_back(Effect::claim);
         }
         step.check_in = std::max(facts.assignment.wait, kAskAgain);
@@ -171,10 +171,11 @@ bool SingletonMachine::must_await_owner(const Facts &facts) {
            facts.now < stay_until_.value_or(INT64_MAX);
 }
 
-// The successor handles these messages before its own.
+// The successor handles these messages before its own. If it is no longer the owner when they arrive, it passes them
+// on. Until then no node may start the actor.
 void SingletonMachine::transfer(Effect how, const Facts &facts, Step &step) {
     if (facts.assignment.successor && facts.backlog != Backlog::empty) {
-        transfer_ = facts.secret;
+        transfers_[successor_] = facts.secret;
         step.effects.push_back(how);
     }
 }
@@ -210,10 +211,8 @@ SingletonMachine::Step SingletonMachine::on_answer(const Mark &mark, const Facts
     return on_change(facts);
 }
 
-void SingletonMachine::on_arrival(const Mark &mark) {
-    if (mark == receipt()) {
-        transfer_.reset();
-    }
+void SingletonMachine::on_arrival(uint64_t secret) {
+    std::erase_if(transfers_, [secret](const auto &entry) { return entry.second == secret; });
 }
 
 bool SingletonMachine::confirms(const Mark &question, const Assignment &assignment) const {
@@ -224,7 +223,7 @@ bool SingletonMachine::confirms(const Mark &question, const Assignment &assignme
 SingletonMachine::Holds SingletonMachine::holds(Backlog backlog) const {
     const Backlog deliverable = route_ == Route::stranded ? Backlog::empty : backlog;
     return {.actor = has_actor(),
-            .older_messages = transfer_.has_value() || deliverable == Backlog::inherited,
+            .older_messages = !transfers_.empty() || deliverable == Backlog::inherited,
             .leave = awaits_owner_ || deliverable != Backlog::empty};
 }
 

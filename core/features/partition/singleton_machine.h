@@ -8,6 +8,7 @@
 // Knows: assignments. Must never know: actors, messages, clocks.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <vector>
 
@@ -59,7 +60,7 @@ class SingletonMachine {
         reroute,         // route() or its node has changed
         transfer,        // forward the backlog to the part on successor()
         pass_on,         // forward only the inherited messages of the backlog to that part
-        ask_arrival,     // send receipt() to that part; then call on_arrival()
+        ask_arrival,     // send each of transfers() its secret; then call on_arrival()
         ask_owner,       // send question() to the part on owner(); then call on_answer()
         release,         // the backlog takes route()
         finish,          // stop this part
@@ -104,9 +105,10 @@ class SingletonMachine {
     Step on_started(const Facts &facts);
     // The actor has stopped, for any reason.
     Step on_stopped(const Facts &facts);
-    // An answer to question() or receipt() has come. Other marks change nothing.
+    // An answer to question() has come. Other marks change nothing.
     Step on_answer(const Mark &mark, const Facts &facts);
-    void on_arrival(const Mark &mark);
+    // The messages of one of transfers() have arrived, or never will because that node has ended.
+    void on_arrival(uint64_t secret);
 
     State state() const { return state_; }
     Route route() const { return route_; }
@@ -121,7 +123,9 @@ class SingletonMachine {
     const UniqueAddress &owner() const { return owner_; }
     const UniqueAddress &successor() const { return successor_; }
     Mark question() const { return {owner_.uid, question_, question_state_}; }
-    Mark receipt() const { return {self_.uid, transfer_.value_or(0)}; }
+    // Returns the nodes that have not confirmed forwarded messages yet, each with a secret. Some can be earlier
+    // successors.
+    const std::map<UniqueAddress, uint64_t> &transfers() const { return transfers_; }
 
   private:
     bool has_actor() const { return state_ != State::absent && state_ != State::finished; }
@@ -151,9 +155,9 @@ class SingletonMachine {
     Nanos owner_since_ = 0;
     bool is_confirmed_ = false;  // the owner has answered that the actor runs there
     UniqueAddress successor_;
-    std::optional<uint64_t> transfer_;  // the secret of a transfer that the successor has not confirmed yet
-    bool awaits_owner_ = false;         // this node leaves when the actor runs on the owner
-    std::optional<Nanos> stay_until_;   // or at this time
+    std::map<UniqueAddress, uint64_t> transfers_;
+    bool awaits_owner_ = false;        // this node leaves when the actor runs on the owner
+    std::optional<Nanos> stay_until_;  // or at this time
 };
 
 }  // namespace motet

@@ -58,6 +58,8 @@ class SingletonMachineTest : public testing::Test {
         ASSERT_EQ(after(1), Effects{Effect::stop});
     }
 
+    uint64_t secret_of(uint16_t transfer_to) const { return machine_->transfers().at(node(transfer_to)); }
+
     Machine::Holds holds() const { return machine_->holds(facts_.backlog); }
 
     std::optional<Machine> machine_{std::in_place, node(1), false};
@@ -148,9 +150,9 @@ TEST_F(SingletonMachineTest, PartitionIsHeldUntilItsBacklogHasArrived) {
     facts_.backlog = Backlog::empty;
     EXPECT_EQ(holds(), (Machine::Holds{.older_messages = true}));
     EXPECT_EQ(after(), Effects{Effect::ask_arrival});
-    machine_->on_arrival({1, machine_->receipt().number + 1});
+    machine_->on_arrival(secret_of(2) + 1);
     EXPECT_EQ(after(), Effects{Effect::ask_arrival});
-    machine_->on_arrival(machine_->receipt());
+    machine_->on_arrival(secret_of(2));
     EXPECT_EQ(holds(), Machine::Holds{});
 }
 
@@ -161,8 +163,13 @@ TEST_F(SingletonMachineTest, InheritedMessagesFollowTheOwner) {
     EXPECT_EQ(after(), (Effects{Effect::pass_on, Effect::ask_owner, Effect::ask_arrival}));
     facts_.backlog = Backlog::empty;
     assign(3);
-    EXPECT_EQ(after(), Effects{});
-    EXPECT_EQ(holds(), Machine::Holds{}) << "node 2 may never confirm them";
+    EXPECT_EQ(after(), Effects{Effect::ask_arrival});
+    EXPECT_TRUE(holds().older_messages) << "they can still be on their way to node 2";
+    assign(1);
+    EXPECT_EQ(after(), Effects{Effect::ask_arrival});
+    machine_->on_arrival(secret_of(2));
+    EXPECT_EQ(holds(), Machine::Holds{});
+    EXPECT_EQ(after(), Effects{Effect::claim});
 }
 
 TEST_F(SingletonMachineTest, SlowActorIsReportedOnceAndAbortedOnce) {
@@ -231,7 +238,10 @@ TEST_F(SingletonMachineTest, LeavingNodeWaitsOnlyIfItHasASuccessor) {
     EXPECT_EQ(machine_->route(), Route::successor);
     facts_.backlog = Backlog::empty;
     facts_.assignment.successor = node(3);
-    EXPECT_EQ(machine_->on_change(facts()).effects, Effects{Effect::reroute});
+    EXPECT_EQ(machine_->on_change(facts()).effects, (Effects{Effect::reroute, Effect::ask_arrival}));
+    facts_.hurries = true;
+    EXPECT_EQ(after(), Effects{});
+    EXPECT_EQ(holds(), Machine::Holds{});
 }
 
 TEST_F(SingletonMachineTest, LeavingNodeStaysUntilTheNextActorRuns) {
@@ -301,6 +311,9 @@ TEST_F(SingletonMachineTest, AnyOrderOfInputsKeepsTheRules) {
         facts_.backlog = static_cast<Backlog>(random.below(3));
         facts_.hurries = random.below(8) == 0;
         facts_.has_senders = random.below(2) == 0;
+        if (!machine_->transfers().empty() && random.below(2) == 0) {
+            machine_->on_arrival(machine_->transfers().begin()->second);
+        }
         const bool has_stopped = runs && random.below(8) == 0;
         runs = runs && !has_stopped;
         stops = stops && runs;
