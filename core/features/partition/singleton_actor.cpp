@@ -5,7 +5,6 @@
 #include "core/features/partition/transfer_order.h"
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/context.h"
-#include "core/local/actor/path.h"
 #include "core/local/actor/stash.h"
 #include "core/local/actor/system.h"
 #include "core/remote/peer/remote_ref.h"
@@ -13,8 +12,6 @@
 namespace motet {
 
 namespace {
-
-constexpr const char *kName = "singleton";
 
 // Drives a SingletonMachine, which makes all decisions.
 class SingletonActor final : public Behavior {
@@ -38,10 +35,6 @@ class SingletonActor final : public Behavior {
 
     void subscribe(Context &context);
     void on_question(Context &context, const Envelope &question);
-    void on_recall(Context &context, const Mark &mark, const RemoteRef &asker);
-    void on_identity(Context &context, const Envelope &identity);
-    void ask_senders(Context &context, TypeId type);
-    void report_slow(Context &context);
     void route(Context &context, const Envelope &envelope);
     void add_to_backlog(Context &context, const Envelope &envelope);
     Machine::Backlog backlog(Context &context) const;
@@ -54,9 +47,6 @@ class SingletonActor final : public Behavior {
     bool claim(Context &context);
     void transfer(Context &context, bool with_stash);
     void hand_over(Context &context, Envelope *message, ActorRef &part);
-    static Result<Ref> find(Context &context, const Address &node, const char *child = nullptr,
-                            uint64_t incarnation = 0);
-    static void tell_part(Context &context, const Address &node, TypeId type, const Mark &mark);
     static void check_in(Context &context, Nanos delay);
 
     const Ptr<Singletons> all_;
@@ -106,8 +96,14 @@ Code SingletonActor::receive(Context &context, const Envelope &envelope) {
         apply(context, machine_.on_answer(Mark::read(envelope.payload()), facts(context)));
         return Code::OK;
     case types::actor_identity:
-        if (Mark::read(envelope.payload()).node == context.system().uid()) {
-            on_identity(context, envelope);
+        if (const Mark mark = Mark::read(envelope.payload()); mark.node == context.system().uid()) {
+            if (mark.state == Mark::kRecall) {
+                senders_.on_identity(envelope);
+                follow(context);
+            } else {
+                machine_.on_arrival(mark.number);
+                update_holds(context);
+            }
             return Code::OK;
         }
         break;
@@ -148,62 +144,12 @@ void SingletonActor::on_question(Context &context, const Envelope &question) {
     const auto *asker = dynamic_cast<const RemoteRef *>(question.sender());
     const Mark mark = Mark::read(question.payload());
     if (asker && mark.state == Mark::kRecall) {
-        on_recall(context, mark, *asker);
-    } else if (asker && machine_.confirms(mark, partition_->look())) {
-        const Senders::Sender sender{asker->incarnation(), context.system().secret_number()};
-        const auto add = [&](const Membership &machine, Now) {
-            return senders_.add(machine.view(), asker->peer().address, sender);
-        };
-        if (cluster_->inspect(add)) {
-            (void)context.reply(types::singleton_answer, question.payload());
-        }
-    }
-}
-
-// The answer has the path of the actor, so it stays behind all messages, also large ones. It must not enter the
-// mailbox, which can be full or paused. So it has an incarnation that does not exist, and the node replies when it
-// arrives.
-void SingletonActor::on_recall(Context &context, const Mark &mark, const RemoteRef &asker) {
-    constexpr uint64_t kNoActor = 1;
-    follow(context);
-    const Result<Ref> end = find(context, asker.peer().address, kName, kNoActor);
-    if (end.ok() && !machine_.sends_to(mark.node)) {
-        (void)end.value()->tell(types::identify, mark.bytes(), &asker, {});
-    }
-}
-
-void SingletonActor::on_identity(Context &context, const Envelope &identity) {
-    const Mark mark = Mark::read(identity.payload());
-    if (mark.state != Mark::kRecall) {
-        machine_.on_arrival(mark.number);
-        update_holds(context);
-    } else if (!identity.sender()) {  // from on_recall(), or the part of that sender is missing
-        senders_.remove(mark.number);
         follow(context);
-    }
-}
-
-// type: the question of a recall, or an Identify.
-void SingletonActor::ask_senders(Context &context, TypeId type) {
-    for (const auto &[node, sender] : senders_.all()) {
-        if (const Result<Ref> part = find(context, node, nullptr, sender.incarnation); part.ok()) {
-            (void)context.tell(*part.value(), type, Mark{context.system().uid(), sender.secret, Mark::kRecall}.bytes());
+        if (!machine_.sends_to(mark.node)) {
+            Senders::answer(context, mark, *asker);
         }
-    }
-}
-
-void SingletonActor::report_slow(Context &context) {
-    System &system = context.system();
-    const std::string late =
-        " after " + std::to_string(Machine::kPatience / kSecond) + " s: the next one waits for that";
-    if (machine_.state() == Machine::State::draining) {
-        if (const std::optional<std::string> more = system.log().admit("recalls", system.clock().mono())) {
-            system.log().warning(actor_->full_path() + " moves to another node, but has not got the last messages of " +
-                                 senders_.all().begin()->first.text() + late + *more);
-        }
-    } else if (!partition_->ends()) {  // otherwise the parent of the entities names the slow ones
-        system.log().warning(actor_->full_path() + " must stop, because it moves to another node, but still runs" +
-                             late);
+    } else if (asker && machine_.confirms(mark, partition_->look()) && senders_.add(context, *cluster_, *asker)) {
+        (void)context.reply(types::singleton_answer, question.payload());
     }
 }
 
@@ -219,8 +165,8 @@ void SingletonActor::route(Context &context, const Envelope &envelope) {
     case Machine::Route::owner:
         if (!remote_) {
             Result<Ref> found = machine_.route() == Machine::Route::owner
-                                    ? find(context, machine_.owner().address, kName)
-                                    : find(context, machine_.successor().address);
+                                    ? find_part(context, machine_.owner().address, kRunningActor)
+                                    : find_part(context, machine_.successor().address);
             if (!found.ok()) {
                 return context.drop(found.status().code(), found.status().message());
             }
@@ -313,17 +259,23 @@ bool SingletonActor::carry_out(Context &context, Machine::Effect effect) {
     case Machine::Effect::reclaim:
         return partition_->is_free() && partition_->take_back();
     case Machine::Effect::recall:
-        ask_senders(context, types::singleton_question);
+        senders_.ask(context, types::singleton_question);
         break;
     case Machine::Effect::find_senders:
-        ask_senders(context, types::identify);
+        senders_.ask(context, types::identify);
         break;
     case Machine::Effect::stop:
     case Machine::Effect::abort:
         actor_->hand_over(effect == Machine::Effect::abort);
         break;
     case Machine::Effect::report_slow:
-        report_slow(context);
+        if (machine_.state() == Machine::State::draining) {
+            senders_.report(context);
+        } else if (!partition_->ends()) {  // otherwise the parent of the entities names the slow ones
+            context.system().log().warning(
+                actor_->full_path() + " must stop, because it moves to another node, but still runs after " +
+                std::to_string(Machine::kPatience / kSecond) + " s: the next one waits for that");
+        }
         break;
     case Machine::Effect::report_unowned:
         check_in(context, partition_->allocator->warn_if_unowned(context.system()));
@@ -383,7 +335,7 @@ bool SingletonActor::claim(Context &context) {
     if (!actor_hold_ || !partition_->is_free()) {
         return false;
     }
-    Result<Ptr<Cell>> made = starter_->start(context.self(), partition_, ActorName::of(kName));
+    Result<Ptr<Cell>> made = starter_->start(context.self(), partition_, ActorName::of(kRunningActor));
     if (!made.ok()) {
         system.log().error(context.self().full_path() + ": the singleton cannot begin: " + made.status().message());
         return false;
@@ -399,7 +351,7 @@ bool SingletonActor::claim(Context &context) {
 
 // What does not fit into the queue to the successor stays here as inherited, for the next change or check.
 void SingletonActor::transfer(Context &context, bool with_stash) {
-    const Result<Ref> part = find(context, machine_.successor().address);
+    const Result<Ref> part = find_part(context, machine_.successor().address);
     if (!part.ok()) {
         return;
     }
@@ -422,23 +374,6 @@ void SingletonActor::hand_over(Context &context, Envelope *message, ActorRef &pa
     message->pass(patiently(
         [&] { return transfer_hop(handed_over_, context.system().uid(), context.self().tree().local_path()); }));
     (void)part.deliver(message);
-}
-
-// Returns the part on another node, or its child. incarnation: 0 for any.
-Result<Ref> SingletonActor::find(Context &context, const Address &node, const char *child, uint64_t incarnation) {
-    ActorPath there = ActorPath::parse(context.self().path()).value();
-    there.address = node;
-    there.incarnation = incarnation;
-    if (child) {
-        there.elements.emplace_back(child);
-    }
-    return context.system().resolve(there);
-}
-
-void SingletonActor::tell_part(Context &context, const Address &node, TypeId type, const Mark &mark) {
-    if (const Result<Ref> part = find(context, node); part.ok()) {
-        (void)context.tell(*part.value(), type, mark.bytes());
-    }
 }
 
 // Does nothing for a delay of 0.

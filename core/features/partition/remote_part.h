@@ -1,0 +1,25 @@
+// A part is the actor that a node has for one partition or singleton. It has the same path on every node. These
+// functions let it reach the parts on other nodes.
+// Knows: paths. Must never know: what the parts say.
+#pragma once
+
+#include "core/cluster/state/convergence.h"
+#include "core/features/partition/mark.h"
+#include "core/local/actor/context.h"
+
+namespace motet {
+
+// The child of a part, on the node where the partition or singleton runs.
+inline constexpr const char *kRunningActor = "singleton";
+
+// Returns the part on another node, or its child. context: of the part on this node. incarnation: 0 for any.
+Result<Ref> find_part(Context &context, const Address &node, const char *child = nullptr, uint64_t incarnation = 0);
+
+void tell_part(Context &context, const Address &node, TypeId type, const Mark &mark, uint64_t incarnation = 0);
+
+// Returns whether a member is neither down nor has left. An unreachable one can still return. member: may be nullptr.
+inline bool can_answer(const View &view, const Member *member) {
+    return member && !member->gone() && !view.departed.contains(member->uid());
+}
+
+}  // namespace motet

@@ -1,0 +1,55 @@
+#include "core/features/partition/senders.h"
+
+#include "core/local/actor/system.h"
+
+namespace motet {
+
+bool Senders::add(Context &context, const Cluster &cluster, const RemoteRef &part) {
+    const Address &node = part.peer().address;
+    const bool is_member = cluster.inspect([&node](const Membership &machine, Now) {
+        return can_answer(machine.view(), machine.state().living_at(node));
+    });
+    if (is_member) {
+        by_node_[node] = {part.incarnation(), context.system().secret_number()};
+    }
+    return is_member;
+}
+
+void Senders::ask(Context &context, TypeId type) const {
+    for (const auto &[node, sender] : by_node_) {
+        tell_part(context, node, type, {context.system().uid(), sender.secret, Mark::kRecall}, sender.incarnation);
+    }
+}
+
+// The answer has the path of the actor, so it stays behind all messages, also large ones. It must not enter the
+// mailbox, which can be full or paused. So it has an incarnation that does not exist, and the node replies when it
+// arrives.
+void Senders::answer(Context &context, const Mark &recall, const RemoteRef &part) {
+    constexpr uint64_t kNoActor = 1;
+    if (const Result<Ref> end = find_part(context, part.peer().address, kRunningActor, kNoActor); end.ok()) {
+        (void)end.value()->tell(types::identify, recall.bytes(), &part, {});
+    }
+}
+
+// Without a sender, it is the reply to answer(), or the asked part is missing.
+void Senders::on_identity(const Envelope &identity) {
+    if (!identity.sender()) {
+        const uint64_t secret = Mark::read(identity.payload()).number;
+        std::erase_if(by_node_, [secret](const auto &entry) { return entry.second.secret == secret; });
+    }
+}
+
+void Senders::forget_ended(const View &view) {
+    std::erase_if(by_node_,
+                  [&view](const auto &entry) { return !can_answer(view, view.state.living_at(entry.first)); });
+}
+
+void Senders::report(Context &context) const {
+    System &system = context.system();
+    if (const std::optional<std::string> more = system.log().admit("recalls", system.clock().mono())) {
+        system.log().warning(context.self().path() + " must move to another node, but still waits for the last " +
+                             "messages of " + by_node_.begin()->first.text() + *more);
+    }
+}
+
+}  // namespace motet
