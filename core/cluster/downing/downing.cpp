@@ -155,9 +155,11 @@ DowningDecision decide_by_lease(const Split &split, std::vector<uint64_t> down_i
 // For a split without indirectly connected members, or in which these count for the other side.
 DowningDecision decide_split(const DowningSettings &settings, const Split &split, uint32_t settled) {
     DowningDecision decision;
-    // A side can lose although no member is missing: an heir does not make up for every dead voter.
-    const bool may_lose = !split.reachable.down_voters.empty() && (settings.strategy == DowningStrategy::keep_oldest ||
-                                                                   settings.strategy == DowningStrategy::static_quorum);
+    // A side can lose although no member is missing: an heir does not make up for every dead voter, and heirs alone
+    // are never enough.
+    const bool may_lose = !split.reachable.down_voters.empty() &&
+                          (split.reachable.living_voters == 0 || settings.strategy == DowningStrategy::keep_oldest ||
+                           settings.strategy == DowningStrategy::static_quorum);
     if (split.unreachable.all.empty() && split.unreachable.down_voters.empty() && !may_lose) {
         return decision;
     }
