@@ -46,8 +46,11 @@ bool older(const Member &a, const Member &b) {
 }
 
 Member merge(const Member &left, const Member &right) {
-    Member joined = left.observed >= right.observed ? left : right;
-    const Member &other = left.observed >= right.observed ? right : left;
+    // Two members may have admitted it with different data of the same number. Either will do, if all choose the same.
+    const bool is_left_later =
+        left.observed != right.observed ? left.observed > right.observed : left.data >= right.data;
+    Member joined = is_left_later ? left : right;
+    const Member &other = is_left_later ? right : left;
     joined.status = std::max(left.status, right.status);
     joined.incarnation = std::max(left.incarnation, right.incarnation);
     if (joined.up_number == 0 || (other.up_number != 0 && other.up_number < joined.up_number)) {

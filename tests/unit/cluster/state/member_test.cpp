@@ -17,6 +17,9 @@ Member random_version(Random &random) {
     for (uint32_t i = 0; i < member.observed && !member.gone(); ++i) {
         member.suspicions.push_back({10 + i, member.observed});
     }
+    if (!member.gone()) {  // its requests to join can have different data of the same number
+        member.data["load"] = std::to_string(random.below(3));
+    }
     return member;
 }
 
