@@ -95,8 +95,9 @@ void Joining::on_hello(Now now, const Packet &packet, const Address &from, const
         }
     } else if (!hello.cluster.zero() && hello.cluster != node_.cluster()) {
         merge_.on_foreign_hello(now, packet, from, hello);
-    } else if (own && own->up_number == 0 && !hello.cluster.zero()) {
-        // The sender is a member that does not know this node yet. This node cannot leave before it does.
+    } else if (own && own->up_number == 0 && !hello.cluster.zero() && node_.state().find(packet.from)) {
+        // The sender is a member that does not know this node yet. This node cannot leave before it does. An unknown
+        // sender must not admit it: it may be on another side of a split, and would get no answer to its gossip.
         node_.send(from, packet.from, request());
     } else {
         if (own && !hello.cluster.zero() && !node_.state().known(packet.from)) {

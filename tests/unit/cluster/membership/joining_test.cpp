@@ -51,6 +51,18 @@ TEST(Joining, NodeThatWasRemovedBeforeItsWelcomeEnds) {
     EXPECT_EQ(events[0].event.kind, ClusterEvent::Kind::join_refused);
 }
 
+TEST(Joining, NewMemberAsksOnlyMembersThatItKnowsToAdmitItAgain) {
+    Joiner joiner;
+    enter(joiner.node, {make_member(1), make_member(2, MemberStatus::joining)});
+    const auto requests_after_hello_of = [&joiner](uint64_t number) {
+        const Hello hello{kClusterProtocol, "Unit", {5, 5}};
+        joiner.joining.on_hello(at(kSecond), {number, 0, hello}, address_of(number), hello);
+        return take_sent<Join>(joiner.node).size();
+    };
+    EXPECT_EQ(requests_after_hello_of(1), 1u);
+    EXPECT_EQ(requests_after_hello_of(3), 0u) << "it would ignore the gossip of 3";
+}
+
 TEST(Seeds, AreSharedIfBothNodesLookAtTheSamePlace) {
     Joiner joiner;
     const auto hashes_of = [](std::initializer_list<uint64_t> numbers) {
