@@ -52,6 +52,18 @@ void ClusterMerge::on_hello_of_stranger(Now now, const Packet &packet, const Add
     }
 }
 
+// Both sides of a split may have admitted the same node. Its gossip can then have later changes of the winning side
+// without the removal of this node, and what is left may seem to be a quorum. A voter of that side which this node
+// knows would tell it only that it is Down.
+bool ClusterMerge::may_hide_own_removal(Now now, const Member &sender, const Gossip &gossip) const {
+    const Member &own = *node_.own();
+    if (own.up_number == 0 || sender.up_number != 0 || takeover_.is_up_to_date(now)) {
+        return false;
+    }
+    const std::optional<Member> told = member_in(gossip, own.uid());
+    return !(told && told->gone()) && changes_votes(node_.state(), gossip);
+}
+
 bool ClusterMerge::check_gossip(Now now, const Packet &packet, const Address &from, const Gossip &gossip) {
     const State &state = node_.state();
     if (!(gossip.cluster == node_.cluster())) {
@@ -63,7 +75,8 @@ bool ClusterMerge::check_gossip(Now now, const Packet &packet, const Address &fr
         if (sender->gone() && gossip.answers == 0) {
             node_.send(from, packet.from, compose_tombstone(state, node_.cluster(), packet.from));
         }
-        return !sender->gone();  // its last changes may contradict what the others have agreed on
+        // The last changes of a member that is Down may contradict what the others have agreed on.
+        return !sender->gone() && !may_hide_own_removal(now, *sender, gossip);
     }
     const bool removed = state.was_removed(packet.from);
     node_.ignore(now, IgnoredPackets::Reason::not_a_member, from,

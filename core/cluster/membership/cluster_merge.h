@@ -25,12 +25,13 @@ class ClusterMerge {
     void on_foreign_hello(Now now, const Packet &packet, const Address &from, const Hello &hello);
     // The same for a node that has the identity of this cluster, but is not known here.
     void on_hello_of_stranger(Now now, const Packet &packet, const Address &from, const Hello &hello);
-    // Returns whether gossip comes from a member of this cluster that is not Down. If not, notifies the sender of its
-    // status here. REQUIRES: this node is a member.
+    // Returns whether gossip may be merged. It must come from a member of this cluster that is not Down; any other
+    // sender is notified of its status here. REQUIRES: this node is a member.
     bool check_gossip(Now now, const Packet &packet, const Address &from, const Gossip &gossip);
     void on_claim(Now now, const Packet &packet, const Address &from, const Claim &theirs);
 
   private:
+    bool may_hide_own_removal(Now now, const Member &sender, const Gossip &gossip) const;
     std::optional<Claim> own_claim() const;
     void send_claim(const Packet &packet, const Address &from);
 

@@ -240,6 +240,22 @@ std::optional<Member> member_in(const Gossip &gossip, uint64_t uid) {
     return member.ok() ? std::optional<Member>(std::move(member.value())) : std::nullopt;
 }
 
+bool changes_votes(const State &state, const Gossip &gossip) {
+    return std::any_of(gossip.members.begin(), gossip.members.end(), [&state](const PackedMember &packed) {
+        const Result<Member> read = unpack(packed);
+        if (!read.ok()) {
+            return false;
+        }
+        const Member &received = read.value();
+        const Member *known = state.known(packed.uid);
+        if (known && known->votes()) {
+            return received.removed() || received.heir > known->heir || (received.vote_ended && !received.gone());
+        }
+        const bool is_up_already = known && (known->up_number != 0 || known->removed());
+        return !is_up_already && received.elders >= state.own()->up_number;
+    });
+}
+
 GossipOutcome receive_gossip(State &state, const Gossip &gossip, uint64_t from, Nanos now, Repair repair) {
     state.raise_epoch(gossip.epoch);
     GossipOutcome outcome = take_in_and_answer(state, gossip, from, now, repair);

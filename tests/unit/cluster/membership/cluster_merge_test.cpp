@@ -24,6 +24,14 @@ struct Side {
         merge.on_claim(at(time), {7, node.self().uid, claim}, address_of(7), claim);
     }
 
+    // Returns whether the node takes gossip that has this version of a member.
+    bool takes(uint64_t sender, const Member &member, Nanos time) {
+        Gossip packet;
+        packet.cluster = node.cluster();
+        packet.members = {pack(member)};
+        return merge.check_gossip(at(time), {sender, node.self().uid, packet}, address_of(sender), packet);
+    }
+
     LocalNode node;
     GossipScheduler gossip{node};
     Takeover takeover{node};
@@ -65,6 +73,49 @@ TEST(ClusterMerge, OtherMembersForwardAClaimToTheOldest) {
     ASSERT_EQ(sent.size(), 1u);
     EXPECT_EQ(sent[0].first, address_of(1));
     EXPECT_EQ(status_at(side.node, 2), MemberStatus::up);
+}
+
+// Versions of members that change the votes, for member 1 of a Side.
+std::vector<Member> changes_of_votes() {
+    Member risen = make_member(5), left = make_member(2), inherited = make_member(2);
+    risen.elders = 4;
+    left.status = MemberStatus::exiting;
+    left.vote_ended = true;
+    inherited.status = MemberStatus::down;
+    inherited.dead = true;
+    inherited.heir = 3;
+    return {make_member(2, MemberStatus::removed), risen, left, inherited};
+}
+
+TEST(ClusterMerge, MemberWithoutAQuorumTakesChangesOfVotesOnlyFromVoters) {
+    Side side(1);
+    enter(side.node, {make_member(3, MemberStatus::weakly_up), make_member(4)});
+    for (const Member &change : changes_of_votes()) {
+        EXPECT_FALSE(side.takes(3, change, kSecond)) << status_name(change.status);
+        EXPECT_TRUE(side.takes(4, change, kSecond)) << status_name(change.status);
+    }
+}
+
+TEST(ClusterMerge, MemberWithoutAQuorumTakesHarmlessChangesFromAnyMember) {
+    Side side(1);
+    enter(side.node, {make_member(3, MemberStatus::weakly_up)});
+    Member by_operator = make_member(2, MemberStatus::down);
+    by_operator.vote_ended = true;
+    EXPECT_TRUE(side.takes(3, by_operator, kSecond));
+    EXPECT_TRUE(side.takes(3, make_member(1, MemberStatus::removed), kSecond)) << "its own removal";
+    EXPECT_TRUE(side.takes(3, make_member(4), kSecond)) << "became Up with it";
+    EXPECT_TRUE(side.takes(3, make_member(6, MemberStatus::joining), kSecond));
+}
+
+// A leader may have told its last change only to a member that joins.
+TEST(ClusterMerge, MemberWithARecentQuorumTakesChangesOfVotesFromAnyMember) {
+    Side side(1);  // it wins the tie
+    enter(side.node, {make_member(3, MemberStatus::weakly_up)});
+    side.takeover.renew_fence(at(kSecond));
+    for (const Member &change : changes_of_votes()) {
+        EXPECT_TRUE(side.takes(3, change, kSecond)) << status_name(change.status);
+        EXPECT_FALSE(side.takes(3, change, 60 * kSecond)) << status_name(change.status);
+    }
 }
 
 }  // namespace
