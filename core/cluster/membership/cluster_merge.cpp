@@ -47,7 +47,8 @@ void ClusterMerge::on_foreign_hello(Now now, const Packet &packet, const Address
 // Each side has replaced all members that the other one knows. Unlike a newcomer whose admission is on its way, the
 // other side has an oldest member that this one does not know.
 void ClusterMerge::on_hello_of_stranger(Now now, const Packet &packet, const Address &from, const Hello &hello) {
-    if (!hello.cut_off && takeover_.fence().valid_until() > now.mono && seeds_.are_shared_with(from, hello.seeds)) {
+    if (!hello.cut_off && node_.own()->full() && !takeover_.may_have_lost(now) &&
+        seeds_.are_shared_with(from, hello.seeds)) {
         send_claim(packet, from);
     }
 }
@@ -106,7 +107,7 @@ void ClusterMerge::on_claim(Now now, const Packet &packet, const Address &from, 
         }
         return;
     }
-    if (theirs.cluster == node_.cluster() && !state.was_removed(theirs.oldest.uid()) && takeover_.is_cut_off(now)) {
+    if (theirs.cluster == node_.cluster() && !state.was_removed(theirs.oldest.uid()) && takeover_.may_have_lost(now)) {
         return;  // this side has lost, and the other one has replaced its members since
     }
     const bool is_from_oldest = packet.from == theirs.oldest.uid() && from == theirs.oldest.node.address;
