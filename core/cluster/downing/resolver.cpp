@@ -204,10 +204,7 @@ SplitBrainResolver::Step SplitBrainResolver::step(Now now, const View &found, bo
         lost_at_.reset();
         excluded_by_.reset();
     }
-    const uint64_t epoch = found.state.epoch();
-    if (const uint64_t before = std::exchange(epoch_, epoch); before != 0 && before != epoch) {
-        removal_at_ = now.mono;
-    }
+    follow_the_voters(now.mono, view);
     Step step;
     release_when_over(now, view, step);
     if (follow_lease(now, view, due, step) || give_up(now.mono, view, due, patience, step)) {
@@ -219,6 +216,31 @@ SplitBrainResolver::Step SplitBrainResolver::step(Now now, const View &found, bo
         apply_strategy(now, view, patience, step);
     }
     return step;
+}
+
+// Notes the last removal, and since when a voter has been missing. After a pause, the view is not valid at once.
+void SplitBrainResolver::follow_the_voters(Nanos now, const View &view) {
+    const State &state = view.state;
+    if (const uint64_t before = std::exchange(epoch_, state.epoch()); before != 0 && before != epoch_) {
+        removal_at_ = now;
+    }
+    const auto votes = [&state](uint64_t uid) { return state.find(uid) && state.find(uid)->votes(); };
+    const auto of_a_voter = [&votes](const SuspicionRecord &suspicion) { return votes(suspicion.subject); };
+    const Member *own = state.own();
+    const bool has_all = now >= window_.stable_since() && !state.any_down_voter() &&
+                         std::none_of(view.unreachable.begin(), view.unreachable.end(), votes) &&
+                         (!own || std::none_of(own->suspicions.begin(), own->suspicions.end(), of_a_voter));
+    if (!undisputed_at_ || has_all || removal_at_ == now || lease_ == Lease::held) {
+        undisputed_at_ = now;
+    }
+}
+
+// Whether another side may have got the lease, removed this one, and returned the lease. A short lease-release-after
+// still leaves the time for the longest window and one request.
+bool SplitBrainResolver::may_have_been_returned(Nanos now) const {
+    const Nanos least = kLongest + settings_.lease_delay + settings_.lease_timeout;
+    return undisputed_at_ &&
+           now - *undisputed_at_ >= settings_.stable_after + std::max(settings_.lease_release_after, least);
 }
 
 // Continues a request for the lease. Returns whether that completes the step.
@@ -328,6 +350,11 @@ SplitBrainResolver::Step SplitBrainResolver::lease_answered(Now now, const View 
             return {};  // another member of this side may hold it since an earlier split: it decides this one too
         }
         return refused(view, "the lease was refused");
+    }
+    if (may_have_been_returned(now.mono)) {
+        Step step = refused(view, "the lease was granted so late that another side may have used it before");
+        step.release = true;
+        return step;
     }
     downed_by_lease_ = decide(settings_, view).down;
     window_.decided();

@@ -114,6 +114,8 @@ class SplitBrainResolver {
     bool may_hold_lease() const { return lease_ == Lease::unanswered || lease_ == Lease::held; }
     void ask(Now now, const View &view, Step &step);
     Step refused(const View &view, std::string why);
+    void follow_the_voters(Nanos now, const View &view);
+    bool may_have_been_returned(Nanos now) const;
     void release_when_over(Now now, const View &view, Step &step);
     static bool decides(const View &view);
     Nanos quiet() const;  // for how long nothing may have changed when the window ends
@@ -135,6 +137,7 @@ class SplitBrainResolver {
     std::vector<uint64_t> downed_by_lease_;
     uint64_t epoch_ = 0;
     std::optional<Nanos> removal_at_;          // when that grew
+    std::optional<Nanos> undisputed_at_;       // when no other side could have had the lease, for the last time
     std::map<uint64_t, Nanos> unaware_since_;  // of any state that was new, until the cluster is whole
     std::set<uint64_t> silent_;
     Nanos next_question_ = 0;

@@ -410,6 +410,40 @@ TEST_F(ByLease, FourTimesWithoutAnAnswerDownTheOwnSide) {
     EXPECT_NEAR(static_cast<double>(now_.mono - lost), 25.0 * kSecond, 0.5 * kSecond);
 }
 
+// Another side may have got it, removed this one, and returned it meanwhile.
+TEST_F(ByLease, GrantAfterALongUnrestCountsAsARefusal) {
+    for (int times = 0; times < 6; ++times) {
+        lose({4, 5});
+        EXPECT_FALSE(run(4 * kSecond).acquire);
+        lose({5});
+        EXPECT_FALSE(run(4 * kSecond).acquire);
+    }
+    EXPECT_TRUE(run(6 * kSecond).acquire);
+    const SplitBrainResolver::Step step = resolver_.lease_answered(now_, view(), true);
+    EXPECT_EQ(step.down, (Uids{1, 2, 3, 4}));
+    EXPECT_TRUE(step.release);
+}
+
+TEST_F(ByLease, GrantAfterALongPauseCountsAsARefusal) {
+    run(kSecond);
+    now_.mono += 60 * kSecond;
+    resolver_.restart(now_.mono + 3 * kSecond);
+    run(2 * kSecond);
+    lose({4, 5});
+    EXPECT_TRUE(run(8 * kSecond).acquire);
+    EXPECT_EQ(resolver_.lease_answered(now_, view(), true).down, (Uids{1, 2, 3}));
+}
+
+TEST_F(ByLease, PauseBeforeTheSplitDoesNotMakeAGrantLate) {
+    run(kSecond);
+    now_.mono += 60 * kSecond;
+    resolver_.restart(now_.mono + 3 * kSecond);
+    run(4 * kSecond);
+    lose({4, 5});
+    EXPECT_TRUE(run(8 * kSecond).acquire);
+    EXPECT_EQ(resolver_.lease_answered(now_, view(), true).down, (Uids{4, 5}));
+}
+
 TEST_F(ByLease, EachSplitHasItsOwnRequests) {
     for (int times = 0; times < 3; ++times) {
         lose({5});
