@@ -292,8 +292,12 @@ static bool is_seen_by_the_living(const View &view) {
     });
 }
 
+bool is_seen_by_enough(const DowningSettings &settings, const State &state) {
+    return are_enough(settings, state, state.seen());
+}
+
 bool may_change_voters(const DowningSettings &settings, const View &view) {
-    return is_seen_by_the_living(view) && are_enough(settings, view.state, view.state.seen());
+    return is_seen_by_the_living(view) && is_seen_by_enough(settings, view.state);
 }
 
 std::vector<Member> allowed_actions(const DowningSettings &settings, const View &view,

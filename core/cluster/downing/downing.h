@@ -61,6 +61,9 @@ DowningDecision decide_downing(const DowningSettings &settings, uint64_t self, c
 bool is_quorum(const DowningSettings &settings, const Members &members, const std::set<uint64_t> &side,
                uint32_t settled);
 
+// Returns whether so many voters have seen a state that every side which continues knows of it.
+bool is_seen_by_enough(const DowningSettings &settings, const State &state);
+
 // The rule that lets at most one side continue: a leader makes members Up or removes members only when all members that
 // are not Down have seen its state, and they are a quorum of the voters, or all voters. To declare a member Down is
 // only a proposal, and needs no rule. See docs/internals/split-brain-resolver.md. REQUIRES: the view has converged.

@@ -58,11 +58,13 @@ void ClusterMerge::on_hello_of_stranger(Now now, const Packet &packet, const Add
 // knows would tell it only that it is Down.
 bool ClusterMerge::may_hide_own_removal(Now now, const Member &sender, const Gossip &gossip) const {
     const Member &own = *node_.own();
-    if (own.up_number == 0 || sender.up_number != 0 || takeover_.is_up_to_date(now)) {
+    const bool may_know_of_a_removal = gossip.epoch > takeover_.fence().epoch();
+    if (own.up_number == 0 || sender.up_number != 0 || !may_know_of_a_removal || takeover_.is_up_to_date(now)) {
         return false;
     }
     const std::optional<Member> told = member_in(gossip, own.uid());
-    return !(told && told->gone()) && changes_votes(node_.state(), gossip);
+    return !(told && told->gone()) && changes_votes(node_.state(), gossip) &&
+           !is_seen_by_enough(node_.settings().downing, node_.state());
 }
 
 bool ClusterMerge::check_gossip(Now now, const Packet &packet, const Address &from, const Gossip &gossip) {

@@ -25,8 +25,9 @@ struct Side {
     }
 
     // Returns whether the node takes gossip that has this version of a member.
-    bool takes(uint64_t sender, const Member &member, Nanos time) {
+    bool takes(uint64_t sender, const Member &member, Nanos time, uint64_t epoch = 1) {
         Gossip packet;
+        packet.epoch = epoch;
         packet.cluster = node.cluster();
         packet.members = {pack(member)};
         return merge.check_gossip(at(time), {sender, node.self().uid, packet}, address_of(sender), packet);
@@ -115,6 +116,7 @@ TEST(ClusterMerge, MemberWithARecentQuorumTakesChangesOfVotesFromAnyMember) {
     for (const Member &change : changes_of_votes()) {
         EXPECT_TRUE(side.takes(3, change, kSecond)) << status_name(change.status);
         EXPECT_FALSE(side.takes(3, change, 60 * kSecond)) << status_name(change.status);
+        EXPECT_TRUE(side.takes(3, change, 60 * kSecond, 0)) << "no member was removed since";
     }
 }
 
