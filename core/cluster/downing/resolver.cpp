@@ -230,7 +230,7 @@ void SplitBrainResolver::follow_the_voters(Nanos now, const View &view) {
     const bool has_all = now >= window_.stable_since() && !state.any_down_voter() &&
                          std::none_of(view.unreachable.begin(), view.unreachable.end(), votes) &&
                          (!own || std::none_of(own->suspicions.begin(), own->suspicions.end(), of_a_voter));
-    if (!undisputed_at_ || has_all || removal_at_ == now || lease_ == Lease::held) {
+    if (!undisputed_at_ || has_all) {
         undisputed_at_ = now;
     }
 }
@@ -356,6 +356,7 @@ SplitBrainResolver::Step SplitBrainResolver::lease_answered(Now now, const View 
         step.release = true;
         return step;
     }
+    undisputed_at_ = now.mono;
     downed_by_lease_ = decide(settings_, view).down;
     window_.decided();
     return {downed_by_lease_, "it holds the lease", true};

@@ -434,6 +434,18 @@ TEST_F(ByLease, GrantAfterALongPauseCountsAsARefusal) {
     EXPECT_EQ(resolver_.lease_answered(now_, view(), true).down, (Uids{1, 2, 3}));
 }
 
+// The store may have let its lease expire meanwhile.
+TEST_F(ByLease, LongPauseAlsoMakesAGrantToTheHolderLate) {
+    lose({5});
+    EXPECT_TRUE(run(6 * kSecond).acquire);
+    EXPECT_EQ(resolver_.lease_answered(now_, view(), true).down, Uids{5});
+    now_.mono += 120 * kSecond;
+    resolver_.restart(now_.mono + 3 * kSecond);
+    lose({3, 4, 5});
+    EXPECT_TRUE(run(12 * kSecond).acquire);
+    EXPECT_EQ(resolver_.lease_answered(now_, view(), true).down, (Uids{1, 2}));
+}
+
 TEST_F(ByLease, PauseBeforeTheSplitDoesNotMakeAGrantLate) {
     run(kSecond);
     now_.mono += 60 * kSecond;
