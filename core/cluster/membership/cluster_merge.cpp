@@ -47,8 +47,9 @@ void ClusterMerge::on_foreign_hello(Now now, const Packet &packet, const Address
 // Each side has replaced all members that the other one knows. Unlike a newcomer whose admission is on its way, the
 // other side has an oldest member that this one does not know.
 void ClusterMerge::on_hello_of_stranger(Now now, const Packet &packet, const Address &from, const Hello &hello) {
-    if (!hello.cut_off && node_.own()->full() && !takeover_.may_have_lost(now) &&
-        seeds_.are_shared_with(from, hello.seeds)) {
+    const bool both_act = !hello.cut_off && takeover_.fence().valid_until() > now.mono;
+    const bool both_too_small = hello.cut_off && takeover_.is_cut_off(now) && !takeover_.may_have_lost(now);
+    if ((both_act || both_too_small) && seeds_.are_shared_with(from, hello.seeds)) {
         send_claim(packet, from);
     }
 }

@@ -105,7 +105,7 @@ void Joining::on_hello(Now now, const Packet &packet, const Address &from, const
         }
         process_.asked(from);
         const bool can_admit = own && seeds_.is_sought_by(from, hello.seeds);
-        node_.send(from, packet.from, Offer{can_admit, node_.cluster(), {}, takeover_.may_have_lost(now)});
+        node_.send(from, packet.from, Offer{can_admit, node_.cluster(), {}, takeover_.is_cut_off(now)});
     }
 }
 

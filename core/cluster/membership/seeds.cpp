@@ -26,7 +26,7 @@ bool is_in(const std::vector<uint64_t> &seeds, const Address &node) {
 }  // namespace
 
 Hello Seeds::hello(Now now) const {
-    return {kClusterProtocol, node_.self().address.system, node_.cluster(), takeover_.may_have_lost(now),
+    return {kClusterProtocol, node_.self().address.system, node_.cluster(), takeover_.is_cut_off(now),
             hashes_of(addresses_)};
 }
 
