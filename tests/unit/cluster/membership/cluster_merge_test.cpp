@@ -85,7 +85,9 @@ std::vector<Member> changes_of_votes() {
     inherited.status = MemberStatus::down;
     inherited.dead = true;
     inherited.heir = 3;
-    return {make_member(2, MemberStatus::removed), risen, left, inherited};
+    Member by_operator = make_member(2, MemberStatus::down);
+    by_operator.vote_ended = true;
+    return {make_member(2, MemberStatus::removed), risen, left, inherited, by_operator};
 }
 
 TEST(ClusterMerge, MemberWithoutAQuorumTakesChangesOfVotesOnlyFromVoters) {
@@ -100,9 +102,7 @@ TEST(ClusterMerge, MemberWithoutAQuorumTakesChangesOfVotesOnlyFromVoters) {
 TEST(ClusterMerge, MemberWithoutAQuorumTakesHarmlessChangesFromAnyMember) {
     Side side(1);
     enter(side.node, {make_member(3, MemberStatus::weakly_up)});
-    Member by_operator = make_member(2, MemberStatus::down);
-    by_operator.vote_ended = true;
-    EXPECT_TRUE(side.takes(3, by_operator, kSecond));
+    EXPECT_TRUE(side.takes(3, make_member(2, MemberStatus::down), kSecond)) << "its vote stays";
     EXPECT_TRUE(side.takes(3, make_member(1, MemberStatus::removed), kSecond)) << "its own removal";
     EXPECT_TRUE(side.takes(3, make_member(4), kSecond)) << "became Up with it";
     EXPECT_TRUE(side.takes(3, make_member(6, MemberStatus::joining), kSecond));
