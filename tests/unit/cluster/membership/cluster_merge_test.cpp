@@ -110,14 +110,17 @@ TEST(ClusterMerge, MemberWithoutAQuorumTakesHarmlessChangesFromAnyMember) {
 
 // A leader may have told its last change only to a member that joins.
 TEST(ClusterMerge, MemberWithARecentQuorumTakesChangesOfVotesFromAnyMember) {
-    Side side(1);  // it wins the tie
-    enter(side.node, {make_member(3, MemberStatus::weakly_up)});
-    side.takeover.renew_fence(at(kSecond));
+    Side side(1);
+    enter(side.node, {make_member(3, MemberStatus::weakly_up), make_member(4)});
+    const FenceReply grant{kSecond, kSecond, side.node.settings().fence.duration, 0};
+    side.takeover.on_fence_reply(at(kSecond), {4, 1, grant}, grant);
     for (const Member &change : changes_of_votes()) {
         EXPECT_TRUE(side.takes(3, change, kSecond)) << status_name(change.status);
         EXPECT_FALSE(side.takes(3, change, 60 * kSecond)) << status_name(change.status);
         EXPECT_TRUE(side.takes(3, change, 60 * kSecond, 0)) << "no member was removed since";
     }
+    side.node.state().mark_seen(4);
+    EXPECT_TRUE(side.takes(3, make_member(2, MemberStatus::removed), 60 * kSecond)) << "a quorum knows the sender";
 }
 
 }  // namespace
