@@ -30,7 +30,8 @@ target_link_options(motet_java PRIVATE LINKER:-z,nodelete)
 set_target_properties(motet_java PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${native_dir})
 
 # The jar. Maven runs too briefly to gain from the optimizing compiler, so .mvn/jvm.config turns it off. Tests have their own JVM.
-file(GLOB_RECURSE java_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/src/main/*.java)
+file(GLOB_RECURSE java_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/src/main/*.java
+    ${CMAKE_CURRENT_SOURCE_DIR}/src/generated/*.java)
 set(maven ${MAVEN_COMMAND} --quiet --batch-mode --no-transfer-progress --file ${CMAKE_CURRENT_SOURCE_DIR}/pom.xml
     -Dmotet.build=${java_build})
 set(jar ${java_build}/lib/motet-${PROJECT_VERSION}.jar)

@@ -69,6 +69,7 @@
             <configuration>
               <sources>
                 <source>${motet.build}/generated</source>
+                <source>src/generated/java</source>
               </sources>
             </configuration>
           </execution>

@@ -163,6 +163,6 @@ def outputs():
         "capi/include/motet/codes.h": c_header(rows),
         "bindings/cpp/include/motet/code.hpp": cpp_enum(rows),
         "bindings/python/src/motet/_codes.py": python_module(rows),
-        "bindings/java/src/main/java/dev/motet/Code.java": java_enum(rows),
+        "bindings/java/src/generated/java/dev/motet/Code.java": java_enum(rows),
         "bindings/go/codes_gen.go": go_file(rows),
     }

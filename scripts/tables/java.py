@@ -5,7 +5,7 @@ from tables import types
 from tables.documents import MODULES
 from tables.text import camel, lower_first, mark, upper_first, wrap
 
-FOLDER = "bindings/java/src/main/java/dev/motet/"
+FOLDER = "bindings/java/src/generated/java/dev/motet/"
 MARK = upper_first(mark("the tables of the modules in core"))
 
 TYPES = {

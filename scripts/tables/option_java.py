@@ -2,7 +2,7 @@
 from tables import options
 from tables.text import camel, lower_first, wrap
 
-FOLDER = "bindings/java/src/main/java/dev/motet"
+FOLDER = "bindings/java/src/generated/java/dev/motet"
 CLASSES = {"Partition": "Partitions"}
 TYPES = {
     "boolean": "boolean",

@@ -230,6 +230,6 @@ def outputs():
     return {
         "bindings/cpp/include/motet/routing.hpp": cpp(choices),
         "bindings/python/src/motet/routing.py": python(choices),
-        "bindings/java/src/main/java/dev/motet/Routing.java": java(choices),
+        "bindings/java/src/generated/java/dev/motet/Routing.java": java(choices),
         "bindings/go/routing/routing_gen.go": go(choices),
     }
