@@ -4,6 +4,7 @@
 The name of a test begins with the path of its source in tests/, as in unit/features/partition/share/Share.Weights. So the name of a
 feature selects its tests in all programs. They run in the root of the repository.
 """
+
 import json
 import pathlib
 import re
@@ -20,7 +21,9 @@ properties += ["WORKING_DIRECTORY", ROOT, "SKIP_REGULAR_EXPRESSION", r"\[  SKIPP
 properties += ["ENVIRONMENT", f"TSAN_OPTIONS=suppressions={ROOT}/tests/tsan.suppressions"]
 
 with tempfile.NamedTemporaryFile(suffix=".json") as listing:
-    subprocess.run([program, "--gtest_list_tests", f"--gtest_output=json:{listing.name}"], stdout=subprocess.DEVNULL, check=True)
+    subprocess.run(
+        [program, "--gtest_list_tests", f"--gtest_output=json:{listing.name}"], stdout=subprocess.DEVNULL, check=True
+    )
     suites = json.load(listing)["testsuites"]
 
 with open(output, "w") as file:

@@ -14,7 +14,9 @@ import urllib.request
 from . import contests, programs
 
 # The contests of which console.metrics is the slowest.
-SCRAPED = [f"{language}.{scenario}" for language in ("cpp", "go", "java", "python") for scenario in ("path.direct", "entities")]
+SCRAPED = [
+    f"{language}.{scenario}" for language in ("cpp", "go", "java", "python") for scenario in ("path.direct", "entities")
+]
 PAGES = 10
 ACTORS = 1_000_000
 LEAST_TURN_OF_PAGES = 2  # seconds, so that each page polls more than once
@@ -41,7 +43,9 @@ class Node(contests.Side):
         return sum(map(float, re.findall(r"^motet_actors\{.*\} (.*)$", self.get("/metrics"), re.MULTILINE)))
 
     def resident_bytes(self):
-        return int(pathlib.Path(f"/proc/{self.process.process.pid}/statm").read_text().split()[1]) * os.sysconf("SC_PAGESIZE")
+        return int(pathlib.Path(f"/proc/{self.process.process.pid}/statm").read_text().split()[1]) * os.sysconf(
+            "SC_PAGESIZE"
+        )
 
     def measure_with_readers(self, seconds, path, count):
         """Each reader gets the path once a second. The first one begins at once, and the others evenly after it."""
@@ -67,7 +71,9 @@ def in_turns(ours, theirs, turns):
     """Returns the median of our rates, and that of their ratios to those of the yardstick."""
     pairs = []
     for turn in range(turns):
-        rates = {side: side() for side in (ours, theirs)[:: -1 if turn % 2 else 1]}  # The second one may find a warmer machine.
+        rates = {
+            side: side() for side in (ours, theirs)[:: -1 if turn % 2 else 1]
+        }  # The second one may find a warmer machine.
         pairs.append((rates[ours], rates[theirs]))
     return statistics.median(rate for rate, _ in pairs), statistics.median(rate / other for rate, other in pairs)
 
@@ -76,8 +82,12 @@ def scraped(contest, build, turns, seconds, other):
     with contextlib.ExitStack() as sides:
         node = without = sides.enter_context(contextlib.closing(Node(contest, build)))
         if other:
-            without = sides.enter_context(contextlib.closing(contests.Side(contests.command_of(contest.program, other[1]), contest.scenario)))
-        return in_turns(lambda: node.measure_with_readers(seconds, "/metrics", 1), lambda: without.measure(seconds), turns or 9)
+            without = sides.enter_context(
+                contextlib.closing(contests.Side(contests.command_of(contest.program, other[1]), contest.scenario))
+            )
+        return in_turns(
+            lambda: node.measure_with_readers(seconds, "/metrics", 1), lambda: without.measure(seconds), turns or 9
+        )
 
 
 def metrics(build, turns, seconds, other):

@@ -18,7 +18,15 @@ from . import programs
 # The seconds for which a program runs its scenario before it is measured. The compiler of the JVM needs more, above all
 # for the long path through Pekko's remoting.
 WARM_UP = 0.6
-WARM_UP_OF_JVM = {"local.ask": 3, "entities": 12, "entities.new": 12, "entities.remote": 20, "spawn": 3, "saves": 30, None: 1.5}
+WARM_UP_OF_JVM = {
+    "local.ask": 3,
+    "entities": 12,
+    "entities.new": 12,
+    "entities.remote": 20,
+    "spawn": 3,
+    "saves": 30,
+    None: 1.5,
+}
 
 # Without these options, the resident memory of a JVM shows how far its heap once grew, and not what is in it.
 SMALL_HEAP = "-Xms8m -XX:+UseG1GC -XX:MinHeapFreeRatio=0 -XX:MaxHeapFreeRatio=1"
@@ -87,8 +95,13 @@ def peer_contests():
 
 PEERS = peer_contests()
 EVERYDAY = everyday_contests()
-CALLS = {f"calls.{name}": Contest(name, "motet_python", programs.motet_arrays, "pyzmq", programs.pyzmq_arrays) for name in ARRAYS}
-CALLS["calls.overload"] = Contest("overload", "motet_python", programs.motet_overload, "capacity", programs.motet_overload, "capacity")
+CALLS = {
+    f"calls.{name}": Contest(name, "motet_python", programs.motet_arrays, "pyzmq", programs.pyzmq_arrays)
+    for name in ARRAYS
+}
+CALLS["calls.overload"] = Contest(
+    "overload", "motet_python", programs.motet_overload, "capacity", programs.motet_overload, "capacity"
+)
 CALLS["calls.stream"] = Contest("stream", "motet_python", programs.motet_stream, "grpcio", programs.grpc_stream)
 CONTESTS = PEERS | EVERYDAY | CALLS
 
@@ -103,7 +116,9 @@ class Process:
 
     def __init__(self, command, variables=None):
         self.name = " ".join(map(str, command))
-        self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, env=os.environ | (variables or {}))
+        self.process = subprocess.Popen(
+            command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, env=os.environ | (variables or {})
+        )
 
     def __enter__(self):
         return self
@@ -182,7 +197,9 @@ class Arena:
             entries.append((command_of(contest.program, other[1]), contest.scenario))
         elif contest.yardstick:
             entries.append((command_of(contest.yardstick, build), contest.yardstick_scenario or contest.scenario))
-        values = self.measure(entries, 1 if contest.scenario == "memory" else turns or (9 if contest.yardstick else 5), seconds)
+        values = self.measure(
+            entries, 1 if contest.scenario == "memory" else turns or (9 if contest.yardstick else 5), seconds
+        )
         if contest.unit == "ns":
             values = [[1e9 / rate for rate in rates] for rates in values]
         value = statistics.median(turn[0] for turn in values)

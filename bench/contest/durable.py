@@ -43,10 +43,17 @@ def measure(contest, store, build, turns, seconds, other):
         theirs = (contests.command_of(contest.yardstick, build), contest.yardstick_scenario or contest.scenario)
     tempfile.tempdir = os.environ.get("TMPDIR", "/var/tmp")  # /tmp can be in memory, where a commit costs nothing.
     with store() as urls, contextlib.ExitStack() as processes:
-        sides = [processes.enter_context(contextlib.closing(contests.Side([*command, url], scenario)))
-                 for (command, scenario), url in zip((ours, theirs), urls)]
-        value, ratio = console.in_turns(*(functools.partial(side.measure, max(seconds, LEAST_TURN)) for side in sides), turns or 5)
-    return ratio, f"{value:.0f} {UNITS[contest.scenario]} ratio {ratio:.2f} of {other[0] if other else contest.yardstick_name}"
+        sides = [
+            processes.enter_context(contextlib.closing(contests.Side([*command, url], scenario)))
+            for (command, scenario), url in zip((ours, theirs), urls)
+        ]
+        value, ratio = console.in_turns(
+            *(functools.partial(side.measure, max(seconds, LEAST_TURN)) for side in sides), turns or 5
+        )
+    return (
+        ratio,
+        f"{value:.0f} {UNITS[contest.scenario]} ratio {ratio:.2f} of {other[0] if other else contest.yardstick_name}",
+    )
 
 
 def figure(name, contest, stores, *arguments):
@@ -70,7 +77,12 @@ FIGURES = {
         ("durable.sqlite", beside_commits("saves"), sqlite),
         ("durable.postgres", beside_commits("saves"), postgres),
         ("durable.java", contests.Contest("saves", "motet_jar", motet_java, "Pekko", programs.pekko_durable), postgres),
-        ("durable.post", contests.Contest("posts", "motet", motet_cpp, "no-post", motet_cpp, "saves"), sqlite, postgres),
+        (
+            "durable.post",
+            contests.Contest("posts", "motet", motet_cpp, "no-post", motet_cpp, "saves"),
+            sqlite,
+            postgres,
+        ),
         ("durable.latency", beside_commits("single"), sqlite, postgres),
         ("durable.sqlite.scattered", beside_commits("scattered"), sqlite),
         ("durable.postgres.scattered", beside_commits("scattered"), postgres),

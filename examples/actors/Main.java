@@ -33,7 +33,8 @@ public class Main {
             ActorRef till = system.spawn(props, "till");
             for (int count : List.of(2, 3, 0, 1)) {
                 try {
-                    Total total = till.ask(new Order(count), TIMEOUT, Total.class).join();
+                    Total total =
+                            till.ask(new Order(count), TIMEOUT, Total.class).join();
                     System.out.println(total.count() + " sold");
                 } catch (CompletionException failed) {
                     System.out.println(((MotetException) failed.getCause()).code());

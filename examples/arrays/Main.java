@@ -20,7 +20,8 @@ public class Main {
 
     public static void main(String[] arguments) {
         Config config = new Config().set("log.level", "error").register(Image.class, Dark.class);
-        try (var server = ActorSystem.start(config); var camera = ActorSystem.start(config)) {
+        try (var server = ActorSystem.start(config);
+                var camera = ActorSystem.start(config)) {
             server.spawn(Props.of(() -> Main::count), "model");
             ActorRef model = camera.ref(server.address() + "/user/model");
             Image image = new Image(NdArray.of(new float[1000 * 1000]).reshape(1000, 1000));

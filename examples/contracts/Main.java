@@ -8,7 +8,10 @@ public class Main {
     record Order(String accountId, @Field(orElse = "1") int count) {} // count is new in this release
 
     public static void main(String[] arguments) throws IOException {
-        Config config = new Config().set("remote.enabled", "off").set("log.level", "error").register(Order.class);
+        Config config = new Config()
+                .set("remote.enabled", "off")
+                .set("log.level", "error")
+                .register(Order.class);
         try (var system = ActorSystem.start(config)) {
             Files.writeString(Path.of("new.json"), system.schemas());
             System.out.println("wrote new.json");

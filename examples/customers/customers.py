@@ -13,6 +13,8 @@ def customer(context, visit):
 
 
 with motet.System({"remote.port": 2551}) as system:
-    system.spawn(motet.partitions(motet.durable(customer), 10, key="customer", entities=True), "customers")
+    system.spawn(
+        motet.partitions(motet.durable(customer), 10, key="customer", entities=True), "customers"
+    )
     system.cluster.join(system.address)
     asyncio.run(system.run_until_terminated())

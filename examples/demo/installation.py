@@ -1,10 +1,11 @@
 """Puts the parts of Motet in one folder, from a build or from packages. The programs of the demo see no difference:
 
-  include/, lib/   headers and library for C and C++
-  python/          the Python package
-  java/            the jar
-  go/              the Go module
+include/, lib/   headers and library for C and C++
+python/          the Python package
+java/            the jar
+go/              the Go module
 """
+
 import pathlib
 import platform
 import shutil
@@ -18,7 +19,11 @@ from programs import ROOT, run
 def install_build(build, prefix):
     """Installs a build tree. What cmake does not install is linked."""
     run("cmake", "--install", build, "--prefix", prefix)
-    for name, part in (("python", build / "python"), ("java", build / "java/lib"), ("go", ROOT / "bindings/go")):
+    for name, part in (
+        ("python", build / "python"),
+        ("java", build / "java/lib"),
+        ("go", ROOT / "bindings/go"),
+    ):
         (prefix / name).unlink(missing_ok=True)
         (prefix / name).symlink_to(part)
 
@@ -26,7 +31,9 @@ def install_build(build, prefix):
 def find_package(dist, pattern):
     found = sorted(dist.glob(pattern))
     if not found:
-        raise Failed(f"there is no package {dist / pattern}; make the packages with scripts/package")
+        raise Failed(
+            f"there is no package {dist / pattern}; make the packages with scripts/package"
+        )
     return found[-1]
 
 

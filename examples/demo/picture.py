@@ -1,4 +1,5 @@
 """Draws a run of the demo as SVG: the lines that each language handles over time, and the events of the killed member."""
+
 import collections
 
 from waterfall import read_spans
@@ -18,7 +19,11 @@ def rates(spans, begin, columns):
 
 
 def draw(outcome):
-    spans = [span for span in read_spans(outcome.traces) if span.language in COLORS and span.name.endswith("demo.Job")]
+    spans = [
+        span
+        for span in read_spans(outcome.traces)
+        if span.language in COLORS and span.name.endswith("demo.Job")
+    ]
     begin, end = min(span.start for span in spans) / 1e9, max(span.end for span in spans) / 1e9
     columns = int((end - begin) / STEP) + 1
     done = rates(spans, begin, columns)
@@ -42,17 +47,27 @@ def draw(outcome):
         for column, value in enumerate(values):
             if value:
                 upper = y(base[column] + value)
-                parts.append(f'<rect x="{x(column * STEP):.1f}" y="{upper:.1f}" width="{x(STEP) - x(0) - 1:.1f}" '
-                             f'height="{y(base[column]) - upper:.1f}" fill="{COLORS[language]}"/>')
+                parts.append(
+                    f'<rect x="{x(column * STEP):.1f}" y="{upper:.1f}" width="{x(STEP) - x(0) - 1:.1f}" '
+                    f'height="{y(base[column]) - upper:.1f}" fill="{COLORS[language]}"/>'
+                )
             base[column] += value
-        parts.append(f'<rect x="{LEFT + 90 * number}" y="10" width="12" height="12" fill="{COLORS[language]}"/>'
-                     f'<text x="{LEFT + 90 * number + 17}" y="20">{NAMES[language]}</text>')
+        parts.append(
+            f'<rect x="{LEFT + 90 * number}" y="10" width="12" height="12" fill="{COLORS[language]}"/>'
+            f'<text x="{LEFT + 90 * number + 17}" y="20">{NAMES[language]}</text>'
+        )
     for number, (text, when) in enumerate(marks.items()):
         place = x(when - begin)
-        parts.append(f'<path d="M{place:.1f} {TOP - 8}V{HEIGHT - BOTTOM}" stroke="black" stroke-dasharray="4 3"/>'
-                     f'<text x="{place + 5:.1f}" y="{TOP + 4 + 16 * number}">{text}</text>')
+        parts.append(
+            f'<path d="M{place:.1f} {TOP - 8}V{HEIGHT - BOTTOM}" stroke="black" stroke-dasharray="4 3"/>'
+            f'<text x="{place + 5:.1f}" y="{TOP + 4 + 16 * number}">{text}</text>'
+        )
     for seconds in range(0, int(columns * STEP) + 1, 5):
-        parts.append(f'<text x="{x(seconds):.1f}" y="{HEIGHT - BOTTOM + 18}" text-anchor="middle">{seconds} s</text>')
-    parts.append(f'<text x="{LEFT - 6}" y="{y(top) + 4:.1f}" text-anchor="end">{top:.0f}</text>'
-                 f'<text x="{LEFT - 6}" y="{y(0):.1f}" text-anchor="end">0</text></svg>')
+        parts.append(
+            f'<text x="{x(seconds):.1f}" y="{HEIGHT - BOTTOM + 18}" text-anchor="middle">{seconds} s</text>'
+        )
+    parts.append(
+        f'<text x="{LEFT - 6}" y="{y(top) + 4:.1f}" text-anchor="end">{top:.0f}</text>'
+        f'<text x="{LEFT - 6}" y="{y(0):.1f}" text-anchor="end">0</text></svg>'
+    )
     return "\n".join(parts) + "\n"

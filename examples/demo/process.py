@@ -1,4 +1,5 @@
 """Runs one program, and keeps its output with the time of each line."""
+
 import os
 import signal
 import subprocess
@@ -42,7 +43,9 @@ class Process:
     def find(self, prefix):
         """Returns the time and text of the first line that starts with prefix; None if there is none."""
         with self.changed:
-            return next(((when, line) for when, line in self.lines if line.startswith(prefix)), None)
+            return next(
+                ((when, line) for when, line in self.lines if line.startswith(prefix)), None
+            )
 
     def wait(self, prefix, seconds):
         """Waits for a line that starts with prefix. Returns its time and the text after the prefix."""
@@ -50,7 +53,7 @@ class Process:
         while True:
             found = self.find(prefix)
             if found:
-                return found[0], found[1][len(prefix):].strip()
+                return found[0], found[1][len(prefix) :].strip()
             with self.changed:
                 left = deadline - time.monotonic()
                 if left <= 0 or not self.reader.is_alive():
@@ -88,4 +91,8 @@ class Process:
 
     def tail(self):
         text = self.log.read_text(errors="replace").splitlines()[-5:]
-        return f"its log {self.log} ends with:\n  " + "\n  ".join(text) if text else f"its log {self.log} is empty"
+        return (
+            f"its log {self.log} ends with:\n  " + "\n  ".join(text)
+            if text
+            else f"its log {self.log} is empty"
+        )

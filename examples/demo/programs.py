@@ -1,4 +1,5 @@
 """Builds the programs of the demo, as a user would."""
+
 import collections
 import concurrent.futures
 import importlib.util
@@ -20,7 +21,12 @@ class BuildFailed(Exception):
 def run(*command, folder=ROOT, environment=None):
     command = [str(part) for part in command]
     done = subprocess.run(
-        command, cwd=folder, env={**os.environ, **(environment or {})}, stdin=subprocess.DEVNULL, capture_output=True, text=True
+        command,
+        cwd=folder,
+        env={**os.environ, **(environment or {})},
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        text=True,
     )
     if done.returncode != 0:
         raise BuildFailed(f"{' '.join(command)}\n{done.stdout}{done.stderr}")
@@ -36,15 +42,26 @@ def check_tools():
     if not importlib.util.find_spec("pip"):
         missing.append("pip for Python")
     if missing:
-        raise BuildFailed(f"install what the demo needs and this machine lacks: {', '.join(missing)}")
+        raise BuildFailed(
+            f"install what the demo needs and this machine lacks: {', '.join(missing)}"
+        )
 
 
 def compile_program(compiler, sources, output, prefix, libraries=()):
     """Compiles a program in C or C++ with the installed Motet, unless that is done."""
-    newest = max(path.stat().st_mtime for path in [*sources, *sources[0].parent.glob("*.h"), *prefix.glob("include/motet/*")])
+    newest = max(
+        path.stat().st_mtime
+        for path in [*sources, *sources[0].parent.glob("*.h"), *prefix.glob("include/motet/*")]
+    )
     if not output.exists() or output.stat().st_mtime < newest:
         folder = library_folder(prefix)
-        flags = [f"-I{prefix}/include", f"-L{folder}", f"-Wl,-rpath,{folder}", "-lmotet", *libraries]
+        flags = [
+            f"-I{prefix}/include",
+            f"-L{folder}",
+            f"-Wl,-rpath,{folder}",
+            "-lmotet",
+            *libraries,
+        ]
         run(*compiler, "-Wall", "-Wextra", "-Werror", *sources, "-o", output, *flags)
     return output
 
@@ -65,32 +82,74 @@ def build_c(folder, prefix):
 def build_cpp(folder, prefix):
     """The C++ backend needs two libraries more. It takes no part where they are not installed."""
     headers = "#include <msgpack.hpp>\n#include <unicase.h>\n"
-    if not shutil.which("c++") or subprocess.run(
-        ["c++", "-std=c++20", "-DMSGPACK_NO_BOOST", "-E", "-xc++", "-"], input=headers, text=True, capture_output=True
-    ).returncode:
-        print("There is no backend in C++, as c++, msgpack-cxx or libunistring is not installed.", flush=True)
+    if (
+        not shutil.which("c++")
+        or subprocess.run(
+            ["c++", "-std=c++20", "-DMSGPACK_NO_BOOST", "-E", "-xc++", "-"],
+            input=headers,
+            text=True,
+            capture_output=True,
+        ).returncode
+    ):
+        print(
+            "There is no backend in C++, as c++, msgpack-cxx or libunistring is not installed.",
+            flush=True,
+        )
         return
     source = ROOT / "examples/demo/cpp/backend.cpp"
-    command = [compile_program(["c++", "-std=c++20"], [source], folder / "backend-cpp", prefix, ["-lunistring"])]
+    command = [
+        compile_program(
+            ["c++", "-std=c++20"], [source], folder / "backend-cpp", prefix, ["-lunistring"]
+        )
+    ]
     yield "cpp", Program("backend", "cpp", command, {})
 
 
 def build_python(_, prefix):
     environment = {"PYTHONPATH": str(prefix / "python"), "PYTHONDONTWRITEBYTECODE": "1"}
-    yield "python", Program("backend", "python", [sys.executable, ROOT / "examples/demo/python/backend.py"], environment)
+    yield (
+        "python",
+        Program(
+            "backend",
+            "python",
+            [sys.executable, ROOT / "examples/demo/python/backend.py"],
+            environment,
+        ),
+    )
 
 
 def build_java(folder, prefix):
-    run("javac", "-encoding", "UTF-8", "-cp", f"{prefix}/java/*", "-d", folder / "java", ROOT / "examples/demo/java/Backend.java")
-    command = ["java", "--enable-native-access=ALL-UNNAMED", "-cp", f"{prefix}/java/*:{folder}/java", "Backend"]
+    run(
+        "javac",
+        "-encoding",
+        "UTF-8",
+        "-cp",
+        f"{prefix}/java/*",
+        "-d",
+        folder / "java",
+        ROOT / "examples/demo/java/Backend.java",
+    )
+    command = [
+        "java",
+        "--enable-native-access=ALL-UNNAMED",
+        "-cp",
+        f"{prefix}/java/*:{folder}/java",
+        "Backend",
+    ]
     yield "java", Program("backend", "java", command, {})
 
 
 def build_go(folder, prefix):
     example, work, library = ROOT / "examples/demo/go", folder / "go.work", library_folder(prefix)
-    work.write_text(f"go 1.19\n\nuse {example}\n\nreplace motet.dev/motet => {(prefix / 'go').resolve()}\n")
+    work.write_text(
+        f"go 1.19\n\nuse {example}\n\nreplace motet.dev/motet => {(prefix / 'go').resolve()}\n"
+    )
     # Where the module contains no library, pkg-config finds the installed one. Go's cache notices another one only by CGO_LDFLAGS.
-    environment = {"GOWORK": str(work), "PKG_CONFIG_PATH": f"{library}/pkgconfig", "CGO_LDFLAGS": f"-g -O2 -L{library}"}
+    environment = {
+        "GOWORK": str(work),
+        "PKG_CONFIG_PATH": f"{library}/pkgconfig",
+        "CGO_LDFLAGS": f"-g -O2 -L{library}",
+    }
     run("go", "build", "-o", folder / "backend-go", ".", folder=example, environment=environment)
     yield "go", Program("backend", "go", [folder / "backend-go"], {})
 
@@ -98,5 +157,8 @@ def build_go(folder, prefix):
 def prepare(folder, prefix):
     """Builds the programs with the Motet that is installed in prefix. Returns {name: Program}."""
     with concurrent.futures.ThreadPoolExecutor() as pool:
-        built = pool.map(lambda build: dict(build(folder, prefix)), (build_c, build_cpp, build_python, build_java, build_go))
+        built = pool.map(
+            lambda build: dict(build(folder, prefix)),
+            (build_c, build_cpp, build_python, build_java, build_go),
+        )
         return {name: program for programs in built for name, program in programs.items()}

@@ -1,4 +1,5 @@
 """Runs the cluster example: backends in four languages do the jobs of a frontend, and one of them is killed halfway."""
+
 import dataclasses
 import json
 import pathlib
@@ -62,8 +63,18 @@ class Scenario:
         settings = {**SETTINGS, "cluster.roles": role, "trace.file": str(trace)}
         if seed:
             settings["cluster.seed-nodes"] = seed
-        command = [*self.programs[program].command, *arguments, *(f"--{key}={value}" for key, value in settings.items())]
-        member = Process(name, self.programs[program].language, command, self.programs[program].environment, self.folder)
+        command = [
+            *self.programs[program].command,
+            *arguments,
+            *(f"--{key}={value}" for key, value in settings.items()),
+        ]
+        member = Process(
+            name,
+            self.programs[program].language,
+            command,
+            self.programs[program].environment,
+            self.folder,
+        )
         self.members[name] = member
         self.traces[trace] = member.language
         return member
@@ -85,7 +96,9 @@ class Scenario:
             if found:
                 return found
             if frontend.child.poll() not in (None, 0):
-                raise Failed(f"frontend ended with code {frontend.child.returncode}; {frontend.tail()}")
+                raise Failed(
+                    f"frontend ended with code {frontend.child.returncode}; {frontend.tail()}"
+                )
             time.sleep(0.005)
         raise Failed(f"frontend reported no '{name}' within {seconds} s; {frontend.tail()}")
 
@@ -104,9 +117,27 @@ class Scenario:
         seed = self.address(self.start("seed", "seed", "seed"))
         for name in backends:
             self.start(name, name, "backend", seed)
-        arguments = ["--input", self.text, "--output", self.results_file, "--events", self.events_file]
-        arguments += ["--expect-backends", len(backends), "--window", self.window, "--rate", self.rate, "--await-removal", 1]
-        self.start("frontend", "frontend", "frontend", seed, [str(argument) for argument in arguments])
+        arguments = [
+            "--input",
+            self.text,
+            "--output",
+            self.results_file,
+            "--events",
+            self.events_file,
+        ]
+        arguments += [
+            "--expect-backends",
+            len(backends),
+            "--window",
+            self.window,
+            "--rate",
+            self.rate,
+            "--await-removal",
+            1,
+        ]
+        self.start(
+            "frontend", "frontend", "frontend", seed, [str(argument) for argument in arguments]
+        )
         for name in [*backends, "frontend"]:
             self.address(self.members[name])
 
@@ -125,7 +156,25 @@ class Scenario:
             if name != self.kill:
                 self.members[name].wait(f"cluster removed {killed_address}", PATIENCE)
         seconds = time.monotonic() - began
-        codes = {name: member.stop() for name, member in reversed(self.members.items()) if member is not killed}
-        results = [json.loads(line) for line in self.results_file.read_text(encoding="utf-8").splitlines()]
-        return Outcome(jobs, results, self.events(), self.members, killed, killed_address, killed_at, replacement,
-                       self.addresses[replacement.name], self.traces, codes, seconds)
+        codes = {
+            name: member.stop()
+            for name, member in reversed(self.members.items())
+            if member is not killed
+        }
+        results = [
+            json.loads(line) for line in self.results_file.read_text(encoding="utf-8").splitlines()
+        ]
+        return Outcome(
+            jobs,
+            results,
+            self.events(),
+            self.members,
+            killed,
+            killed_address,
+            killed_at,
+            replacement,
+            self.addresses[replacement.name],
+            self.traces,
+            codes,
+            seconds,
+        )

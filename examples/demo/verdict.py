@@ -1,4 +1,5 @@
 """Checks the result of a run, and prints a summary."""
+
 import collections
 
 import waterfall
@@ -42,7 +43,9 @@ def missing_reactions(outcome):
     address = outcome.killed_address
     if not any(event["address"] == address for event in of_event(outcome, "terminated")):
         yield f"Terminated of {address} never reached the frontend"
-    if not any(event["address"] == address and event["ids"] for event in of_event(outcome, "resent")):
+    if not any(
+        event["address"] == address and event["ids"] for event in of_event(outcome, "resent")
+    ):
         yield f"no unfinished job of {address} was sent elsewhere"
     for name, member in outcome.members.items():
         if member in (outcome.killed, outcome.replacement):
@@ -54,7 +57,11 @@ def missing_reactions(outcome):
 def relay_spans(outcome):
     """Returns the spans of the job that passed through all backends."""
     relay = of_event(outcome, "relay")
-    return [span for span in waterfall.read_spans(outcome.traces) if relay and span.trace == relay[0]["trace"]]
+    return [
+        span
+        for span in waterfall.read_spans(outcome.traces)
+        if relay and span.trace == relay[0]["trace"]
+    ]
 
 
 def broken_trace(outcome):
@@ -83,14 +90,27 @@ def failures(outcome):
 
 def table(rows):
     widths = [max(len(str(row[column])) for row in rows) for column in range(len(rows[0]))]
-    return ["  " + "  ".join(f"{str(cell):{width}}" for cell, width in zip(row, widths)).rstrip() for row in rows]
+    return [
+        "  " + "  ".join(f"{str(cell):{width}}" for cell, width in zip(row, widths)).rstrip()
+        for row in rows
+    ]
 
 
 def jobs_table(outcome):
     done, rows = shares(outcome), [("language", "backend", "lines", "")]
     for event in of_event(outcome, "registered"):
-        note = {outcome.killed_address: "killed half-way", outcome.replacement_address: "started after the kill"}
-        rows.append((event["language"], event["address"], done[event["address"]], note.get(event["address"], "")))
+        note = {
+            outcome.killed_address: "killed half-way",
+            outcome.replacement_address: "started after the kill",
+        }
+        rows.append(
+            (
+                event["language"],
+                event["address"],
+                done[event["address"]],
+                note.get(event["address"], ""),
+            )
+        )
     rows.append(("together", "", sum(done.values()), ""))
     return table(rows)
 
@@ -98,13 +118,27 @@ def jobs_table(outcome):
 def kill_table(outcome):
     """Returns the events after the kill in order, with their times in seconds."""
     address, found = outcome.killed_address, []
-    found.append((outcome.killed_at, f"SIGKILL to the {outcome.killed.language} backend {address}, after it was frozen for {FREEZE} s"))
-    found += [(event["time"], f"the frontend received Terminated of {address}")
-              for event in of_event(outcome, "terminated") if event["address"] == address]
-    found += [(event["time"], f"{len(event['ids'])} unfinished jobs of it were sent elsewhere")
-              for event in of_event(outcome, "resent") if event["address"] == address]
-    found += [(event["time"], f"the new {event['language']} backend {event['address']} registered")
-              for event in of_event(outcome, "registered") if event["address"] == outcome.replacement_address]
+    found.append(
+        (
+            outcome.killed_at,
+            f"SIGKILL to the {outcome.killed.language} backend {address}, after it was frozen for {FREEZE} s",
+        )
+    )
+    found += [
+        (event["time"], f"the frontend received Terminated of {address}")
+        for event in of_event(outcome, "terminated")
+        if event["address"] == address
+    ]
+    found += [
+        (event["time"], f"{len(event['ids'])} unfinished jobs of it were sent elsewhere")
+        for event in of_event(outcome, "resent")
+        if event["address"] == address
+    ]
+    found += [
+        (event["time"], f"the new {event['language']} backend {event['address']} registered")
+        for event in of_event(outcome, "registered")
+        if event["address"] == outcome.replacement_address
+    ]
     found += [(event["time"], "the last line was done") for event in of_event(outcome, "finished")]
     for step, word in (("unreachable", "detected"), ("downed", "downed"), ("removed", "removed")):
         for name, member in outcome.members.items():
@@ -119,7 +153,13 @@ def report(outcome):
     done = sum(shares(outcome).values())
     seconds = of_event(outcome, "finished")[0]["time"] - of_event(outcome, "started")[0]["time"]
     spans = relay_spans(outcome)
-    lines = [f"Lines of the text: {len(outcome.text)}; results: {done} in {seconds:.1f} s.", "", "Jobs by language"]
+    lines = [
+        f"Lines of the text: {len(outcome.text)}; results: {done} in {seconds:.1f} s.",
+        "",
+        "Jobs by language",
+    ]
     lines += [*jobs_table(outcome), "", "Around the kill", *kill_table(outcome), ""]
-    lines += [f"One job relayed through every backend: trace {spans[0].trace if spans else '(none)'}"]
+    lines += [
+        f"One job relayed through every backend: trace {spans[0].trace if spans else '(none)'}"
+    ]
     return lines + ["  " + line for line in waterfall.draw(spans)] + [""]

@@ -1,4 +1,5 @@
 """Reads OTLP JSON lines and draws one trace as a waterfall."""
+
 import collections
 import json
 

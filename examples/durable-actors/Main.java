@@ -20,12 +20,14 @@ public class Main {
     public static void main(String[] arguments) {
         Config config = new Config().set("log.level", "error").register(Deposit.class, Balance.class);
         Props durable = Props.durable(Props.of(() -> Main::account), Durable.of());
-        Props props = Props.partitions(durable, Partitions.of(10).key("customer").entities());
+        Props props =
+                Props.partitions(durable, Partitions.of(10).key("customer").entities());
         for (int run = 0; run < 2; run++) {
             try (var system = ActorSystem.start(config)) {
                 system.cluster().join(system.address());
                 ActorRef accounts = system.spawn(props, "accounts");
-                Balance balance = accounts.ask(new Deposit("Ada", 10), TIMEOUT, Balance.class).join();
+                Balance balance = accounts.ask(new Deposit("Ada", 10), TIMEOUT, Balance.class)
+                        .join();
                 System.out.println("Ada has " + balance.amount());
             }
         }

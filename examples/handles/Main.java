@@ -23,7 +23,8 @@ public class Main {
     }
 
     public static void main(String[] arguments) throws InterruptedException {
-        try (var system = ActorSystem.start(new Config().set("remote.enabled", "off").set("log.level", "error"))) {
+        try (var system =
+                ActorSystem.start(new Config().set("remote.enabled", "off").set("log.level", "error"))) {
             var visits = system.replicatedMap("shop").counter("visits");
             var counts = new LinkedBlockingQueue<Long>();
             visits.changes().subscribe(new Reader(counts));

@@ -11,7 +11,8 @@ public class Main {
     }
 
     public static void main(String[] arguments) {
-        try (var system = ActorSystem.start(new Config().set("cluster.enabled", "off").set("log.level", "error"))) {
+        try (var system =
+                ActorSystem.start(new Config().set("cluster.enabled", "off").set("log.level", "error"))) {
             system.reportHealth("catalog", "is being loaded");
             showReadiness(system);
             system.reportHealth("catalog", null);

@@ -26,8 +26,10 @@ public class Hello {
 
     public static void main(String[] arguments) {
         try (ActorSystem system = ActorSystem.start(new Config().register(Greet.class))) {
-            Ref<Greeter> greeter = system.spawn(Props.of(() -> Hello::greet), "greeter").as(Greeter.class);
-            Greeting greeting = greeter.ask(new Greet("world"), Duration.ofSeconds(5)).join();
+            Ref<Greeter> greeter =
+                    system.spawn(Props.of(() -> Hello::greet), "greeter").as(Greeter.class);
+            Greeting greeting =
+                    greeter.ask(new Greet("world"), Duration.ofSeconds(5)).join();
             System.out.println(greeting.text());
         }
     }

@@ -24,7 +24,9 @@ public class Main {
                 Map<String, Long> loads = Map.of();
                 while (!loads.containsKey(second.address())) {
                     Thread.sleep(100);
-                    loads = load.ask(new GetLoads("gpu"), TIMEOUT, Loads.class).join().values();
+                    loads = load.ask(new GetLoads("gpu"), TIMEOUT, Loads.class)
+                            .join()
+                            .values();
                 }
                 System.out.println("gpu of the second node: " + loads.get(second.address()));
             }

@@ -15,7 +15,9 @@ async def main():
             loads = {}
             while second.address not in loads:
                 await asyncio.sleep(0.1)
-                loads = (await first.ref("/system/load").ask(motet.load.GetLoads("gpu"), timeout=60)).values
+                loads = (
+                    await first.ref("/system/load").ask(motet.load.GetLoads("gpu"), timeout=60)
+                ).values
             print("gpu of the second node:", loads[second.address])
 
 

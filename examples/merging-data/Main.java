@@ -20,8 +20,10 @@ public class Main {
                 here.set("cart/items").add("bread").join();
                 there.set("cart/items").add("milk").join();
 
-                System.out.println(there.counter("cart/cents").get(Consistency.ALL).join() + " cents");
-                System.out.println(there.set("cart/items").get(Consistency.ALL).join().size() + " items");
+                System.out.println(
+                        there.counter("cart/cents").get(Consistency.ALL).join() + " cents");
+                System.out.println(
+                        there.set("cart/items").get(Consistency.ALL).join().size() + " items");
             }
         }
     }

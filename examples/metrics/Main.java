@@ -7,7 +7,8 @@ public class Main {
             system.cluster().join(system.address());
             system.cluster().awaitUp(Duration.ofSeconds(60));
 
-            system.metrics().lines()
+            system.metrics()
+                    .lines()
                     .filter(line -> line.startsWith("motet_cluster_members{status=\"up\"}"))
                     .forEach(System.out::println);
         }

@@ -15,7 +15,8 @@ public class Main {
     static ActorRef spawnLocators(ActorSystem system, String node) {
         system.cluster().awaitUp(TIMEOUT);
         Actor locate = (context, message) -> context.reply(new Location(node));
-        return system.spawn(Props.partitions(Props.of(() -> locate), Partitions.of(20).key("key")), "locators");
+        return system.spawn(
+                Props.partitions(Props.of(() -> locate), Partitions.of(20).key("key")), "locators");
     }
 
     public static void main(String[] arguments) throws InterruptedException {
@@ -26,9 +27,13 @@ public class Main {
             try (var second = ActorSystem.start(config.set("cluster.seed-nodes", first.address()))) {
                 spawnLocators(second, "second");
 
-                here.ask(new SetPartitionShare(0, ""), TIMEOUT, PartitionShare.class).join();
+                here.ask(new SetPartitionShare(0, ""), TIMEOUT, PartitionShare.class)
+                        .join();
                 for (int key = 0; key < 20; key++) {
-                    while (!here.ask(new Locate(key), TIMEOUT, Location.class).join().node().equals("second")) {
+                    while (!here.ask(new Locate(key), TIMEOUT, Location.class)
+                            .join()
+                            .node()
+                            .equals("second")) {
                         Thread.sleep(100);
                     }
                 }

@@ -16,10 +16,12 @@ public class Main {
 
     public static void main(String[] arguments) {
         Config config = new Config().set("log.level", "error").register(Order.class, Receipt.class);
-        try (var shop = ActorSystem.start(config); var office = ActorSystem.start(config)) {
+        try (var shop = ActorSystem.start(config);
+                var office = ActorSystem.start(config)) {
             shop.spawn(Props.of(() -> Main::sell), "till");
             ActorRef till = office.ref(shop.address() + "/user/till");
-            System.out.println(till.ask(new Order("bread"), TIMEOUT, Receipt.class).join().text());
+            System.out.println(
+                    till.ask(new Order("bread"), TIMEOUT, Receipt.class).join().text());
         }
     }
 }

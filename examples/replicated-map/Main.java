@@ -18,11 +18,13 @@ public class Main {
                 var prices = first.replicatedMap("prices");
                 prices.put("bread", new Price(250)).join();
                 var copy = second.replicatedMap("prices");
-                System.out.println("bread " + copy.get("bread", Price.class).join().orElseThrow().cents());
+                System.out.println("bread "
+                        + copy.get("bread", Price.class).join().orElseThrow().cents());
 
                 prices.put("milk", new Price(110)).join();
                 first.close(TIMEOUT);
-                System.out.println("milk " + copy.get("milk", Price.class).join().orElseThrow().cents());
+                System.out.println("milk "
+                        + copy.get("milk", Price.class).join().orElseThrow().cents());
             }
         }
     }

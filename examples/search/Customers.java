@@ -51,30 +51,38 @@ public record Customers(ActorRef indexes) implements Actor {
         } else if (message instanceof GetBill) {
             context.reply(bill(account));
         } else if (message instanceof Query query) {
-            Find find = new Find(query.customer(), query.text(), account.documents().size());
+            Find find =
+                    new Find(query.customer(), query.text(), account.documents().size());
             context.replyStream(indexes.stream(find, Duration.ofMinutes(1), Hit.class));
         } else if (message instanceof Read read) {
-            context.reply(new Page(account.documents().stream().skip(read.start()).limit(PAGE).toList()));
+            context.reply(new Page(
+                    account.documents().stream().skip(read.start()).limit(PAGE).toList()));
         } else {
             context.unhandled();
         }
     }
 
     private Object upload(Context context, Account account, Upload upload) {
-        if (upload.id().isEmpty() || upload.id().length() > MAX_ID || upload.text().isEmpty() || upload.text().length() > MAX_TEXT) {
+        if (upload.id().isEmpty()
+                || upload.id().length() > MAX_ID
+                || upload.text().isEmpty()
+                || upload.text().length() > MAX_TEXT) {
             return new Failure(Code.INVALID, "an id needs 1 to " + MAX_ID + " characters, and a text 1 to " + MAX_TEXT);
         }
         Document document = new Document(upload.id(), upload.text());
         for (Document stored : account.documents()) {
             if (stored.id().equals(document.id())) {
-                return stored.equals(document) ? bill(account) : new Failure(Code.ALREADY_EXISTS, "this id has another text");
+                return stored.equals(document)
+                        ? bill(account)
+                        : new Failure(Code.ALREADY_EXISTS, "this id has another text");
             }
         }
         if (account.documents().size() >= QUOTA) {
             return new Failure(Code.TOO_LARGE, "the quota of " + QUOTA + " documents is used up");
         }
         long cents = account.cents() + (upload.text().length() + 99) / 100;
-        Account next = new Account(Stream.concat(account.documents().stream(), Stream.of(document)).toList(), cents);
+        Account next = new Account(
+                Stream.concat(account.documents().stream(), Stream.of(document)).toList(), cents);
         context.save(next);
         context.tell(indexes, new Changed(upload.customer())); // leaves after the commit, as the reply does
         return bill(next);

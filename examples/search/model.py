@@ -30,10 +30,23 @@ class Model(motet.Actor):
 
     @motet.handles(Embed, batch=16)
     def embed(self, context, jobs):
-        texts = self.tokenizer.encode_batch([job.text for job in jobs], padding=tokenizers.Padding(), truncation=tokenizers.Truncation(256))
-        ids, mask = numpy.array([text.ids for text in texts]), numpy.array([text.attention_mask for text in texts])
-        tokens = self.session.run(None, {"input_ids": ids, "attention_mask": mask, "token_type_ids": numpy.zeros_like(ids)})[0]
-        return [Vector((total / numpy.linalg.norm(total)).tolist()) for total in (tokens * mask[:, :, None]).sum(axis=1)]
+        texts = self.tokenizer.encode_batch(
+            [job.text for job in jobs],
+            padding=tokenizers.Padding(),
+            truncation=tokenizers.Truncation(256),
+        )
+        ids, mask = (
+            numpy.array([text.ids for text in texts]),
+            numpy.array([text.attention_mask for text in texts]),
+        )
+        tokens = self.session.run(
+            None,
+            {"input_ids": ids, "attention_mask": mask, "token_type_ids": numpy.zeros_like(ids)},
+        )[0]
+        return [
+            Vector((total / numpy.linalg.norm(total)).tolist())
+            for total in (tokens * mask[:, :, None]).sum(axis=1)
+        ]
 
 
 async def run_worker(files):
@@ -43,11 +56,18 @@ async def run_worker(files):
 
 
 async def run_pool():
-    files = [hf_hub_download("Xenova/all-MiniLM-L6-v2", name) for name in ("tokenizer.json", "onnx/model.onnx")]
+    files = [
+        hf_hub_download("Xenova/all-MiniLM-L6-v2", name)
+        for name in ("tokenizer.json", "onnx/model.onnx")
+    ]
     async with motet.System(environment=True) as system:
-        worker = motet.worker_process(motet.Props.of_type("search.Model"), [sys.executable, __file__, *files])
+        worker = motet.worker_process(
+            motet.Props.of_type("search.Model"), [sys.executable, __file__, *files]
+        )
         await system.cluster.wait_up(300)
-        await system.service("models").add(system.spawn(motet.pool(worker, motet.routing.Balancing(), 2), "models"))
+        await system.service("models").add(
+            system.spawn(motet.pool(worker, motet.routing.Balancing(), 2), "models")
+        )
         await system.run_until_terminated()
 
 

@@ -23,11 +23,36 @@ def build(motet):
     """Builds the programs with this build folder of Motet. Returns their commands."""
     out = motet / "search"
     out.mkdir(exist_ok=True)
-    subprocess.run(["make", "--silent", "-j2", "-C", out, "-f", HERE / "Makefile", f"ROOT={ROOT}", f"MOTET={motet}"], check=True)
+    subprocess.run(
+        [
+            "make",
+            "--silent",
+            "-j2",
+            "-C",
+            out,
+            "-f",
+            HERE / "Makefile",
+            f"ROOT={ROOT}",
+            f"MOTET={motet}",
+        ],
+        check=True,
+    )
     return {
-        "customers": ["java", "--enable-native-access=ALL-UNNAMED", "-Xmx128m", "-cp", f"{motet}/java/lib/*:{out}", "Customers"],
+        "customers": [
+            "java",
+            "--enable-native-access=ALL-UNNAMED",
+            "-Xmx128m",
+            "-cp",
+            f"{motet}/java/lib/*:{out}",
+            "Customers",
+        ],
         "index": [out / "index"],
-        "model": ["env", f"PYTHONPATH={motet}/python:{out}/python", sys.executable, HERE / "model.py"],
+        "model": [
+            "env",
+            f"PYTHONPATH={motet}/python:{out}/python",
+            sys.executable,
+            HERE / "model.py",
+        ],
         "web": [out / "web"],
     }
 
@@ -37,10 +62,14 @@ class Application:
 
     def __init__(self, commands, folder, store, port):
         for number in range(port, port + 8):
-            socket.create_server(("127.0.0.1", number)).close()  # fails with the number of a port that is in use
+            socket.create_server(
+                ("127.0.0.1", number)
+            ).close()  # fails with the number of a port that is in use
         self.commands = commands | {"web": [*commands["web"], f"127.0.0.1:{port}"]}
         self.folder, self.store, self.port, self.processes = folder, store, port, {}
-        names = ["web", "model", "customers-1", "index-1"] + ([] if store.startswith("sqlite:") else ["customers-2", "index-2"])
+        names = ["web", "model", "customers-1", "index-1"] + (
+            [] if store.startswith("sqlite:") else ["customers-2", "index-2"]
+        )
         self.ports = {name: port + 2 + number for number, name in enumerate(names)}
 
     def start(self, name):
@@ -49,7 +78,9 @@ class Application:
             "MOTET_SYSTEM__NAME": "search",
             "MOTET_REMOTE__PORT": str(self.ports[name]),
             "MOTET_CLUSTER__ROLES": kind,
-            "MOTET_CLUSTER__SEED_NODES": ",".join(f"motet.tcp://search@127.0.0.1:{port}" for port in self.ports.values()),
+            "MOTET_CLUSTER__SEED_NODES": ",".join(
+                f"motet.tcp://search@127.0.0.1:{port}" for port in self.ports.values()
+            ),
             "MOTET_TRACE__EXPORT": os.environ.get("MOTET_TRACE__EXPORT", "file"),
         }
         if kind == "customers":
@@ -57,7 +88,13 @@ class Application:
         if kind == "web":
             settings |= {"MOTET_HTTP__ENABLED": "on", "MOTET_HTTP__PORT": str(self.port + 1)}
         with open(self.folder / f"{name}.log", "a") as log:
-            self.processes[name] = subprocess.Popen(self.commands[kind], cwd=self.folder, env=os.environ | settings, stdout=log, stderr=log)
+            self.processes[name] = subprocess.Popen(
+                self.commands[kind],
+                cwd=self.folder,
+                env=os.environ | settings,
+                stdout=log,
+                stderr=log,
+            )
         print(f"{name} is process {self.processes[name].pid}", flush=True)
 
     def start_missing(self):
@@ -76,7 +113,9 @@ class Application:
         deadline = time.monotonic() + 300
         while time.monotonic() < deadline:
             try:
-                with contextlib.closing(http.client.HTTPConnection("127.0.0.1", self.port, timeout=20)) as connection:
+                with contextlib.closing(
+                    http.client.HTTPConnection("127.0.0.1", self.port, timeout=20)
+                ) as connection:
                     connection.request(method, f"{path}?{urllib.parse.urlencode(fields)}")
                     response = connection.getresponse()
                     result = [json.loads(line) for line in response.read().splitlines()]
@@ -89,28 +128,56 @@ class Application:
 
 
 def main():
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.ArgumentDefaultsHelpFormatter)
-    parser.add_argument("--store", default="sqlite:search.db", help="with postgresql://..., two nodes each run customers and indexes")
-    parser.add_argument("--port", type=int, default=8080, help="of the web page; the next seven are used too")
-    parser.add_argument("--folder", type=pathlib.Path, default=ROOT / "build/search", help="for logs, traces and the SQLite file")
-    parser.add_argument("--build", type=pathlib.Path, help="a finished build of Motet, instead of that of the demo")
+    parser = argparse.ArgumentParser(
+        description=__doc__, formatter_class=argparse.ArgumentDefaultsHelpFormatter
+    )
+    parser.add_argument(
+        "--store",
+        default="sqlite:search.db",
+        help="with postgresql://..., two nodes each run customers and indexes",
+    )
+    parser.add_argument(
+        "--port", type=int, default=8080, help="of the web page; the next seven are used too"
+    )
+    parser.add_argument(
+        "--folder",
+        type=pathlib.Path,
+        default=ROOT / "build/search",
+        help="for logs, traces and the SQLite file",
+    )
+    parser.add_argument(
+        "--build", type=pathlib.Path, help="a finished build of Motet, instead of that of the demo"
+    )
     options = parser.parse_args()
     if not options.build:
         subprocess.run([ROOT / "scripts/lib/setup", "search"], check=True)
-        subprocess.run([ROOT / "scripts/lib/build", "demo", "motet", "motet_python", "motet_jar"], check=True)
+        subprocess.run(
+            [ROOT / "scripts/lib/build", "demo", "motet", "motet_python", "motet_jar"], check=True
+        )
     commands = build((options.build or ROOT / "build/demo").resolve())
     options.folder.mkdir(parents=True, exist_ok=True)
     print(f"The logs are in {options.folder}.")
     signal.signal(signal.SIGTERM, signal.default_int_handler)
-    with contextlib.closing(Application(commands, options.folder, options.store, options.port)) as application:
+    with contextlib.closing(
+        Application(commands, options.folder, options.store, options.port)
+    ) as application:
         application.start_missing()
         for page in sorted((ROOT / "docs").glob("*.md")):
             text = ". ".join(page.read_text().lstrip("# ").split("\n\n")[:2])[:2000]
-            application.request("POST", "/account", customer="motet", id=f"{page.name} {zlib.crc32(text.encode()):08x}", text=text)
+            application.request(
+                "POST",
+                "/account",
+                customer="motet",
+                id=f"{page.name} {zlib.crc32(text.encode()):08x}",
+                text=text,
+            )
         query = "Can the state of an actor survive a reboot?"
         for hit in application.request("GET", "/search", customer="motet", text=query)[1]:
             print(f"{query}  {hit['Score']:.2f}  {hit['ID']}")
-        print(f"Search at http://127.0.0.1:{options.port}, console at http://127.0.0.1:{options.port + 1}", flush=True)
+        print(
+            f"Search at http://127.0.0.1:{options.port}, console at http://127.0.0.1:{options.port + 1}",
+            flush=True,
+        )
         while True:
             time.sleep(1)
             application.start_missing()

@@ -16,7 +16,8 @@ public class Main {
             Files.setPosixFilePermissions(list, PosixFilePermissions.fromString("rw-------"));
         }
 
-        Config config = new Config().set("log.level", "error")
+        Config config = new Config()
+                .set("log.level", "error")
                 .set("remote.curve.key-file", "node.key")
                 .set("remote.curve.authorized-keys-file", "authorized-keys");
         try (var first = ActorSystem.start(config)) {

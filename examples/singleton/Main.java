@@ -17,7 +17,8 @@ public class Main {
     }
 
     static void buy(ActorRef till, String what) {
-        System.out.println(till.ask(new Order(what), TIMEOUT, Receipt.class).join().text());
+        System.out.println(
+                till.ask(new Order(what), TIMEOUT, Receipt.class).join().text());
     }
 
     public static void main(String[] arguments) {

@@ -31,8 +31,10 @@ public class Main {
     public static void main(String[] arguments) throws Exception {
         for (int seed = 0; seed < 10; seed++) {
             TestKit.run(seed, kit -> {
-                try (ActorSystem bar = start(); ActorSystem street = start()) {
-                    ActorRef barkeeper = street.ref(bar.spawn(Props.of(Barkeeper::new), "barkeeper").path());
+                try (ActorSystem bar = start();
+                        ActorSystem street = start()) {
+                    ActorRef barkeeper = street.ref(
+                            bar.spawn(Props.of(Barkeeper::new), "barkeeper").path());
                     Probe guest = new Probe(street, "guest");
                     guest.tell(barkeeper, new Order("coffee"));
                     guest.expectNone(Duration.ofSeconds(299));

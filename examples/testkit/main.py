@@ -20,7 +20,10 @@ async def barkeeper(context, message):  # the actor under test: it serves after 
 
 
 async def story(kit):
-    async with motet.System({"log.level": "off"}) as bar, motet.System({"log.level": "off"}) as street:
+    async with (
+        motet.System({"log.level": "off"}) as bar,
+        motet.System({"log.level": "off"}) as street,
+    ):
         keeper = bar.spawn(barkeeper, "barkeeper")
         guest = Probe(street, "guest")
         guest.tell(street.ref(keeper.path), Order("coffee"))

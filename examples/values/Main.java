@@ -10,7 +10,8 @@ public class Main {
 
     public static void main(String[] arguments) {
         Config config = new Config().set("log.level", "error").register(Payment.class);
-        try (var shop = ActorSystem.start(config); var office = ActorSystem.start(config)) {
+        try (var shop = ActorSystem.start(config);
+                var office = ActorSystem.start(config)) {
             shop.spawn(Props.of(() -> (context, payment) -> context.reply(payment)), "echo");
             ActorRef echo = office.ref(shop.address() + "/user/echo");
 

@@ -20,7 +20,8 @@ public class Main {
             WorkerProcess command = WorkerProcess.of("java", "-cp", classes, "Main", "worker");
             Props props = Props.workerProcess(Props.ofType("text.Shouter", null), command);
             ActorRef shouter = system.spawn(props, "shouter");
-            System.out.println(shouter.ask(new Line("hello"), TIMEOUT, Line.class).join().text());
+            System.out.println(
+                    shouter.ask(new Line("hello"), TIMEOUT, Line.class).join().text());
         }
     }
 }

@@ -2,6 +2,7 @@
 
 Each file outside of docs/ that a page links to becomes a page below source/. So the site needs no other server.
 """
+
 import os
 import re
 import textwrap
@@ -25,7 +26,10 @@ def tabs(programs):
 
 def example_as_tabs(example):
     programs = {language: next((ROOT / example["folder"]).glob(name)).read_text() for _, language, name in PROGRAMS}
-    return tabs(programs) + f"[Run this program](../examples/README.md#the-programs-of-the-pages) from `{example['folder']}`.\n"
+    return (
+        tabs(programs)
+        + f"[Run this program](../examples/README.md#the-programs-of-the-pages) from `{example['folder']}`.\n"
+    )
 
 
 def blocks_as_tabs(blocks):
@@ -46,7 +50,9 @@ def markdown(path):
         return EXAMPLE.sub(example_as_tabs, text)
     head = f"---\nsearch:\n  exclude: true\nhide: [navigation, toc]\n---\n# {path.relative_to(ROOT)}\n\n"
     if path.is_dir():
-        return head + "".join(f"- [{file.name}]({path.name}/{file.name})\n" for file in sorted(path.iterdir()) if file.is_file())
+        return head + "".join(
+            f"- [{file.name}]({path.name}/{file.name})\n" for file in sorted(path.iterdir()) if file.is_file()
+        )
     language = {".h": "cpp", ".def": "cpp", ".yml": "yaml"}.get(path.suffix, path.suffix[1:])
     return f"{head}```{language}\n{path.read_text()}```\n"
 
@@ -65,7 +71,11 @@ def on_files(files, config):
             if name and target.exists():  # MkDocs reports the others
                 waiting.append(target)
                 start = link.start("target")
-                text = text[:start] + os.path.relpath(place(target), os.path.dirname(place(path)) or ".") + text[start + len(name) :]
+                text = (
+                    text[:start]
+                    + os.path.relpath(place(target), os.path.dirname(place(path)) or ".")
+                    + text[start + len(name) :]
+                )
         if file := files.get_file_from_path(place(path)):
             file.content_string = text
         else:

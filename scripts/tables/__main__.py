@@ -1,4 +1,5 @@
 """Writes the tables of every language from the .def files of the engine. scripts/generate runs this."""
+
 import sys
 
 from tables import codes, core, cpp, documents, go, java, properties, python, routing_documents, routing_languages

@@ -1,4 +1,5 @@
 """The status codes: their rows in core/base/codes.def, and the files with them in every language."""
+
 import re
 
 from tables.text import ROOT, aligned, camel, go_columns, mark
@@ -78,7 +79,10 @@ RETRIABLE = frozenset({{{retriable}}})
 
 
 def java_enum(rows):
-    body = ",\n".join(f"    /** {text[0].upper() + text[1:]}. */\n    {name}({number}, {str(again).lower()})" for name, number, again, text in rows)
+    body = ",\n".join(
+        f"    /** {text[0].upper() + text[1:]}. */\n    {name}({number}, {str(again).lower()})"
+        for name, number, again, text in rows
+    )
     return f"""package dev.motet;
 
 // {MARK[0].upper() + MARK[1:]}.
@@ -121,7 +125,11 @@ public enum Code {{
 def go_file(rows):
     constants = go_columns([(f"Code{camel(name)}", f"Code = {number}", f"// {text}") for name, number, _, text in rows])
     errors = go_columns(
-        [(f"Err{camel(name)}", f'= &Error{{Code: Code{camel(name)}, Message: "{text}"}}') for name, number, _, text in rows if number]
+        [
+            (f"Err{camel(name)}", f'= &Error{{Code: Code{camel(name)}, Message: "{text}"}}')
+            for name, number, _, text in rows
+            if number
+        ]
     )
     retriable = ", ".join(f"Code{camel(name)}" for name, _, again, _ in rows if again)
     names = go_columns([(f"Code{camel(name)}:", f'"{name}",') for name, _, _, _ in rows])

@@ -1,4 +1,5 @@
 """The messages of the engine for the engine itself: numbers, names, rights and keys."""
+
 from tables import types
 from tables.text import aligned, mark, snake, upper_first
 
@@ -8,7 +9,7 @@ def rows(messages):
         rights, _, peer = message.sender.partition("_")
         yield (
             f'    {{types::{message.constant}, "{message.wire_name}", TypeGroup::{message.group}, '
-            f'Rights::{rights}, Sender::{peer or "any"}}},'
+            f"Rights::{rights}, Sender::{peer or 'any'}}},"
         )
 
 
@@ -20,16 +21,28 @@ def keys_of(name, keys):
 def topics():
     rows = [(name, f"{{types::{snake(first)}, types::{snake(last)}}}") for name, first, last in types.topics()]
     whole = [row for row in rows if [name for name, _ in rows].count(row[0]) == 1]
-    constants = "".join(f"constexpr TypeRange k{name.title().replace('-', '')}Events{events};\n" for name, events in whole)
+    constants = "".join(
+        f"constexpr TypeRange k{name.title().replace('-', '')}Events{events};\n" for name, events in whole
+    )
     listed = "".join(f'    {{"{name}", {events}}},\n' for name, events in rows)
     return f"{constants}\nconstexpr Topic kTopics[] = {{\n{listed}}};"
 
 
 def header(messages, structs):
     by_number = sorted(messages, key=lambda message: message.number)
-    constants = aligned([(f"constexpr TypeId {message.constant} = {message.number};", f"// {message.wire_name}") for message in by_number], "  ")
+    constants = aligned(
+        [
+            (f"constexpr TypeId {message.constant} = {message.number};", f"// {message.wire_name}")
+            for message in by_number
+        ],
+        "  ",
+    )
     keys = [keys_of(struct.name, [field.name for field in struct.fields]) for struct in structs.values()]
-    keys += [keys_of(message.name, message.keys) for message in messages if message.is_signal and message.own_fields and message.keys]
+    keys += [
+        keys_of(message.name, message.keys)
+        for message in messages
+        if message.is_signal and message.own_fields and message.keys
+    ]
     return f"""// The messages of the engine: numbers, names, rights, and the keys of their payloads.
 // {upper_first(mark("the tables of the modules"))}.
 #pragma once

@@ -1,4 +1,5 @@
 """The messages of the engine in C++: motet/signals.hpp."""
+
 from tables import types
 from tables.text import aligned, mark, table, upper_first, wrap
 
@@ -78,11 +79,17 @@ def consistency():
 
 def declarations(messages):
     enums = [consistency()] if messages[0].module == "map" else []
-    return [*enums, *(struct(shared.name, shared.meaning, shared.fields) for shared in types.structs_of(messages)), *map(declaration, messages)]
+    return [
+        *enums,
+        *(struct(shared.name, shared.meaning, shared.fields) for shared in types.structs_of(messages)),
+        *map(declaration, messages),
+    ]
 
 
 def engine_message(message):
-    arguments = f'{scope(message.namespace)}::{message.name}, "{message.wire_name}", MOTET_TYPE_{message.constant.upper()});'
+    arguments = (
+        f'{scope(message.namespace)}::{message.name}, "{message.wire_name}", MOTET_TYPE_{message.constant.upper()});'
+    )
     return wrap(arguments, "MOTET_ENGINE_MESSAGE(", " " * 21)
 
 
@@ -98,7 +105,11 @@ def from_message(message):
 
 def header(messages):
     # Messages that contain others are templates: motet/router.hpp and motet/map.hpp.
-    messages = [message for message in messages if not message.internal and all(field.type in TYPES or field.type == "any" for field in message.fields)]
+    messages = [
+        message
+        for message in messages
+        if not message.internal and all(field.type in TYPES or field.type == "any" for field in message.fields)
+    ]
     with_sender = types.by_namespace([message for message in messages if has_sender(message)])
     return f"""// Signals and events: the messages that the engine itself sends to actors, and those that actors, routers and replicated
 // maps understand. {upper_first(mark("the tables of the modules in core"))}.

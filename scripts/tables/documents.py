@@ -1,4 +1,5 @@
 """The messages of the engine for readers and tests: motet/types.h, docs/messages.md and tests/vectors/messages.tsv."""
+
 from tables import types
 from tables.messagepack import pack
 from tables.text import mark, table, upper_first, wrap
@@ -14,7 +15,10 @@ MODULES = {
     "topic": ("Topics and services", 'Programs exchange these messages with "/topics/NAME" and "/services/NAME".'),
     "load": ("Load of members", 'Programs exchange these messages with "/system/load".'),
     "ticket": ("Tickets", "Programs finish spans with these messages."),
-    "contract": ("Contracts", "The engine reports message types that do not match with this event ([contracts.md](contracts.md))."),
+    "contract": (
+        "Contracts",
+        "The engine reports message types that do not match with this event ([contracts.md](contracts.md)).",
+    ),
     "durable": ("Durable actors", "Programs and durable actors exchange these messages."),
     "partition": ("Partitions", "Programs and partitions exchange these messages."),
 }
@@ -79,7 +83,9 @@ def c_section(module, messages, structs):
 
 
 def c_header(messages, structs):
-    sections = [c_section(module, [message for message in messages if message.module == module], structs) for module in MODULES]
+    sections = [
+        c_section(module, [message for message in messages if message.module == module], structs) for module in MODULES
+    ]
     return f"""/* Types: the messages of the engine, with their numbers and payloads.
  * {upper_first(MARK)}.
  *
@@ -101,7 +107,13 @@ def c_header(messages, structs):
 
 def page_row(message):
     fields = message.own_fields
-    text = "<br>".join(f"`{name}` {meaning}" for name, meaning in rows(fields)) if fields else message.struct.name if message.struct else "–"
+    text = (
+        "<br>".join(f"`{name}` {meaning}" for name, meaning in rows(fields))
+        if fields
+        else message.struct.name
+        if message.struct
+        else "–"
+    )
     return f"| `{message.name}` | {message.meaning} | {text} |"
 
 
@@ -117,7 +129,10 @@ def page_section(module, messages, structs):
 
 
 def page(messages, structs):
-    sections = [page_section(module, [message for message in messages if message.module == module], structs) for module in MODULES]
+    sections = [
+        page_section(module, [message for message in messages if message.module == module], structs)
+        for module in MODULES
+    ]
     return f"""# Messages of the engine
 
 This page lists the messages that the engine sends to actors, and those that actors, routers and replicated maps understand. Use it
@@ -169,7 +184,15 @@ def describe(value):
         return "{" + ", ".join(f"{describe(key)}: {describe(item)}" for key, item in value.items()) + "}"
     if isinstance(value, bytes):
         return "x" + value.hex()
-    return "nil" if value is None else str(value).lower() if isinstance(value, bool) else f"'{value}'" if isinstance(value, str) else str(value)
+    return (
+        "nil"
+        if value is None
+        else str(value).lower()
+        if isinstance(value, bool)
+        else f"'{value}'"
+        if isinstance(value, str)
+        else str(value)
+    )
 
 
 def vectors(messages, structs):
@@ -180,7 +203,11 @@ def vectors(messages, structs):
     for message in messages:
         if message.is_signal and message.module != "map" and message.keys:
             for zero in (False, True):
-                payload = {field.name: sample(field, structs, zero) for field in message.fields if field.type not in types.OUTSIDE}
+                payload = {
+                    field.name: sample(field, structs, zero)
+                    for field in message.fields
+                    if field.type not in types.OUTSIDE
+                }
                 lines.append(f"{message.number}\t{message.name}\t{pack(payload).hex()}\t{describe(payload)}")
     return "\n".join(lines) + "\n"
 

@@ -1,4 +1,5 @@
 """The messages of the engine in Go: signals_gen.go."""
+
 import re
 
 from tables import types
@@ -45,12 +46,19 @@ def field_lines(field):
     verb = "reports" if meaning.startswith("whether") else "are" if kind.startswith(("[]", "map")) else "is"
     key = "-" if field.type in types.OUTSIDE or field.type in types.INNER else field.name
     options = ",nullable" if field.type == "optional_text" else ""
-    return wrap(f"{go_name(field)} {verb} {meaning}.", "\t// ", width=117) + f'\n\t{go_name(field)} {kind} `msgpack:"{key}{options}"`\n'
+    return (
+        wrap(f"{go_name(field)} {verb} {meaning}.", "\t// ", width=117)
+        + f'\n\t{go_name(field)} {kind} `msgpack:"{key}{options}"`\n'
+    )
 
 
 def struct(name, heading, fields):
     comment = wrap(heading, "// ")
-    return f"{comment}\ntype {name} struct {{\n{''.join(map(field_lines, fields))}}}\n" if fields else f"{comment}\ntype {name} struct{{}}\n"
+    return (
+        f"{comment}\ntype {name} struct {{\n{''.join(map(field_lines, fields))}}}\n"
+        if fields
+        else f"{comment}\ntype {name} struct{{}}\n"
+    )
 
 
 def declaration(message):
@@ -65,7 +73,10 @@ def embedded(name):
 
 
 def consistency():
-    members = "".join(f'\t// {camel(word)} is {lower_first(meaning)}\n\t{camel(word)} Consistency = "{word}"\n' for word, meaning in types.CONSISTENCIES.items())
+    members = "".join(
+        f'\t// {camel(word)} is {lower_first(meaning)}\n\t{camel(word)} Consistency = "{word}"\n'
+        for word, meaning in types.CONSISTENCIES.items()
+    )
     heading = wrap(f"Consistency is {lower_first(types.CONSISTENCY)} The zero value is Local.", "// ")
     return f"{heading}\ntype Consistency string\n\nconst (\n{members})\n"
 
@@ -76,11 +87,23 @@ def mapping(rows):
 
 def source(messages, structs):
     # A Failure is an *Error, and hooks are methods of an actor.
-    messages = [message for message in messages if not message.internal and message.group != "hook" and message.name != "Failure"]
+    messages = [
+        message
+        for message in messages
+        if not message.internal and message.group != "hook" and message.name != "Failure"
+    ]
     number = {message.name: f"raw.TYPE_{message.constant.upper()}" for message in messages}
-    received = mapping((number[message.name], f"reflect.TypeOf({message.name}{{}})") for message in messages if message.group not in ("command", "request"))
-    sent = mapping((f"reflect.TypeOf({message.name}{{}})", number[message.name]) for message in messages if message.is_sent)
-    markers = aligned([(f"func ({message.name}) clusterEvent()", "{}") for message in messages if message.module == "cluster"])
+    received = mapping(
+        (number[message.name], f"reflect.TypeOf({message.name}{{}})")
+        for message in messages
+        if message.group not in ("command", "request")
+    )
+    sent = mapping(
+        (f"reflect.TypeOf({message.name}{{}})", number[message.name]) for message in messages if message.is_sent
+    )
+    markers = aligned(
+        [(f"func ({message.name}) clusterEvent()", "{}") for message in messages if message.module == "cluster"]
+    )
     return f"""// Code {mark("the tables of the modules in core").split(";")[0]}. DO NOT EDIT.
 
 package motet

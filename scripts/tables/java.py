@@ -1,4 +1,5 @@
 """The messages of the engine in Java: a record for each, in the package of its feature, and SignalTable with their numbers."""
+
 import re
 
 from tables import types
@@ -73,7 +74,10 @@ def javadoc(text, parameters=(), indent=""):
     lines = [wrap(text, f"{indent} * ")]
     if parameters:
         lines.append(f"{indent} *")
-        lines += [wrap(re.sub(r"`([^`]*)`", r"{@code \1}", f"@param {name} {meaning}"), f"{indent} * ") for name, meaning in parameters]
+        lines += [
+            wrap(re.sub(r"`([^`]*)`", r"{@code \1}", f"@param {name} {meaning}"), f"{indent} * ")
+            for name, meaning in parameters
+        ]
     return "\n".join([f"{indent}/**", *lines, f"{indent} */"])
 
 
@@ -93,7 +97,11 @@ def shorter_constructor(message):
     """A constructor without the code of a failure, or without a last switch, consistency, optional text or outcome."""
     fields = message.own_fields
     if fields and fields[0].type == "failure_code":
-        given, values, meaning = fields[1:], ["Code.FAILED", *(component(field.name) for field in fields[1:])], "A failure with the code FAILED."
+        given, values, meaning = (
+            fields[1:],
+            ["Code.FAILED", *(component(field.name) for field in fields[1:])],
+            "A failure with the code FAILED.",
+        )
     elif message.is_sent and len(fields) > 1 and fields[-1].type == "optional_text":
         given, values = fields[:-1], [*(component(field.name) for field in fields[:-1]), "null"]
         meaning = f"The same without a {component(fields[-1].name)}."
@@ -112,7 +120,7 @@ def shorter_constructor(message):
     return f""" {{
     /** {meaning} */
     public {message.name}({parameters}) {{
-        this({', '.join(values)});
+        this({", ".join(values)});
     }}
 }}"""
 
@@ -130,13 +138,21 @@ def source(namespace, text):
 
 def sealed(name, base, meaning, permitted, fields=()):
     """The interface of a family of events."""
-    accessors = "".join(f"\n{javadoc(f'Returns {meaning_of(field)}.', indent='    ')}\n    {TYPES[field.type]} {component(field.name)}();\n" for field in fields)
+    accessors = "".join(
+        f"\n{javadoc(f'Returns {meaning_of(field)}.', indent='    ')}\n    {TYPES[field.type]} {component(field.name)}();\n"
+        for field in fields
+    )
     listed = ",\n                ".join(permitted)
-    return f"{javadoc(meaning)}\npublic sealed interface {name} extends {base}\n        permits {listed} {{{accessors}}}\n"
+    return (
+        f"{javadoc(meaning)}\npublic sealed interface {name} extends {base}\n        permits {listed} {{{accessors}}}\n"
+    )
 
 
 def consistency():
-    members = ",\n".join(f'{javadoc(meaning, indent="    ")}\n    @Field(name = "{word}")\n    {word.upper()}' for word, meaning in types.CONSISTENCIES.items())
+    members = ",\n".join(
+        f'{javadoc(meaning, indent="    ")}\n    @Field(name = "{word}")\n    {word.upper()}'
+        for word, meaning in types.CONSISTENCIES.items()
+    )
     return f"{javadoc(types.CONSISTENCY)}\npublic enum Consistency {{\n{members}\n}}\n"
 
 
@@ -169,7 +185,9 @@ def shared_types(messages, structs):
         ("cluster", "ClusterEvent"): sealed("ClusterEvent", "Signal", cluster, ["MemberEvent", *of("ClusterEvent")]),
         ("cluster", "MemberEvent"): sealed("MemberEvent", "ClusterEvent", change, of("MemberEvent"), [MEMBER]),
         ("map", "Consistency"): consistency(),
-        ("remoting", "RemotingEvent"): sealed("RemotingEvent", "Signal", event.meaning, of("RemotingEvent"), event.fields),
+        ("remoting", "RemotingEvent"): sealed(
+            "RemotingEvent", "Signal", event.meaning, of("RemotingEvent"), event.fields
+        ),
     }
 
 
@@ -182,7 +200,11 @@ def table(messages):
         return ",\n".join(f"            Map.entry({key}, {value})" for key, value in rows)
 
     number = {message.name: f"Motet.TYPE_{message.constant.upper()}" for message in messages}
-    received = entries((number[message.name], f"{class_of(message)}.class") for message in messages if message.group not in ("command", "request"))
+    received = entries(
+        (number[message.name], f"{class_of(message)}.class")
+        for message in messages
+        if message.group not in ("command", "request")
+    )
     sent = entries((f"{class_of(message)}.class", number[message.name]) for message in messages if message.is_sent)
     return f"""package dev.motet;
 
@@ -208,13 +230,19 @@ final class SignalTable {{
 
 def outputs():
     messages, structs = types.read()
-    messages = [message for message in messages if not message.internal and message.group != "hook"]  # hooks are methods of an actor
+    messages = [
+        message for message in messages if not message.internal and message.group != "hook"
+    ]  # hooks are methods of an actor
     declared = shared_types(messages, structs)
     files = {("", "SignalTable"): table(messages)}
     for namespace, own in types.by_namespace(messages).items():
         names = {message.name for message in own}
         declared |= {(namespace, message.name): declaration(message, names) for message in own}
         if namespace:
-            files[namespace, "package-info"] = f"// {MARK}.\n\n{javadoc('. '.join(MODULES[own[0].module]))}\npackage {package(namespace)};\n"
+            files[namespace, "package-info"] = (
+                f"// {MARK}.\n\n{javadoc('. '.join(MODULES[own[0].module]))}\npackage {package(namespace)};\n"
+            )
     files |= {(namespace, name): source(namespace, text) for (namespace, name), text in declared.items()}
-    return {f"{FOLDER}{namespace}{'/' if namespace else ''}{name}.java": text for (namespace, name), text in files.items()}
+    return {
+        f"{FOLDER}{namespace}{'/' if namespace else ''}{name}.java": text for (namespace, name), text in files.items()
+    }

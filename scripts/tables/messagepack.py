@@ -1,4 +1,5 @@
 """Encodes the values of test vectors as MessagePack, in the shortest form."""
+
 import struct
 
 
@@ -10,7 +11,11 @@ def _head(size, small, limit, wide):
 def _integer(value):
     if -32 <= value < 128:
         return struct.pack("b", value)
-    formats = [(0xCC, "B"), (0xCD, "H"), (0xCE, "I"), (0xCF, "Q")] if value > 0 else [(0xD0, "b"), (0xD1, "h"), (0xD2, "i"), (0xD3, "q")]
+    formats = (
+        [(0xCC, "B"), (0xCD, "H"), (0xCE, "I"), (0xCF, "Q")]
+        if value > 0
+        else [(0xD0, "b"), (0xD1, "h"), (0xD2, "i"), (0xD3, "q")]
+    )
     for first, size in formats:
         try:
             return bytes([first]) + struct.pack(f">{size}", value)

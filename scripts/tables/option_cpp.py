@@ -1,4 +1,5 @@
 """The typed options of actors in C++."""
+
 from tables import options
 from tables.text import table, upper_first, wrap
 
@@ -40,21 +41,30 @@ def feature(of):
     for option in of.required:
         kind = TYPES[option.type]
         parameters.append(f"const {kind} &{option.name}" if kind.startswith("std::") else f"{kind} {option.name}")
-        lines.append(f'props.set("{option.key}", detail::{"command_line" if option.type == "command" else "property_text"}({option.name}));')
+        lines.append(
+            f'props.set("{option.key}", detail::{"command_line" if option.type == "command" else "property_text"}({option.name}));'
+        )
     if of.options:
         fields = "\n".join(map(field, of.options))
-        parts.append(f"// The options of {of.function}(). An empty one leaves its property unchanged.\nstruct {of.name}Options {{\n{fields}\n}};\n")
+        parts.append(
+            f"// The options of {of.function}(). An empty one leaves its property unchanged.\nstruct {of.name}Options {{\n{fields}\n}};\n"
+        )
         parameters.append(f"const {of.name}Options &options = {{}}")
         lines += [f'detail::set_if_given(props, "{option.key}", options.{option.name});' for option in of.options]
-    comment = wrap(of.meaning, "// ") + "".join(f"\n//\n{table([(option.name, option.description)], '//   ')}" for option in of.required)
+    comment = wrap(of.meaning, "// ") + "".join(
+        f"\n//\n{table([(option.name, option.description)], '//   ')}" for option in of.required
+    )
     body = "".join(f"    {line}\n" for line in lines)
-    heading = "template <std::derived_from<Props> P>\n[[nodiscard]] P" if of.has_handler else "[[nodiscard]] inline Props"
+    heading = (
+        "template <std::derived_from<Props> P>\n[[nodiscard]] P" if of.has_handler else "[[nodiscard]] inline Props"
+    )
     parts.append(f"{comment}\n{heading} {of.function}({', '.join(parameters)}) {{\n{body}    return props;\n}}\n")
     return "\n".join(parts)
 
 
 def outputs():
-    return {"bindings/cpp/include/motet/options.hpp": f"""// Options: partitions, singletons, worker processes, supervision, mailboxes and the placement of actors.
+    return {
+        "bindings/cpp/include/motet/options.hpp": f"""// Options: partitions, singletons, worker processes, supervision, mailboxes and the placement of actors.
 // {options.MARK}.
 //
 //     system.spawn(motet::partitions(motet::actor<Account>(), 50, {{.key = "customer", .entities = true}}), "accounts");
@@ -95,4 +105,5 @@ template <std::derived_from<Props> P> [[nodiscard]] P with_dispatcher(P props, D
 }}
 
 }}  // namespace motet
-"""}
+"""
+    }

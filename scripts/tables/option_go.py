@@ -1,4 +1,5 @@
 """The typed options of actors in Go."""
+
 from tables import options
 from tables.text import camel, lower_first, mark, wrap
 
@@ -50,22 +51,30 @@ def feature(of):
     first = f'"{of.switch}": "on"' if of.switch else ""
     meaning = f"{name} {lower_first(of.meaning)}"
     for option in of.required:
-        parameters.append(f"{option.name} ...string" if option.type == "list" else f"{option.name} {TYPES[option.type]}")
+        parameters.append(
+            f"{option.name} ...string" if option.type == "list" else f"{option.name} {TYPES[option.type]}"
+        )
         first = f'"{option.key}": property.{"CommandLine" if option.type == "command" else "Text"}({option.name})'
         meaning += f" {option.name} is {option.description}."
     if of.options:
-        heading = wrap(f"{of.name}Options are the options of {name}. A field with the zero value leaves its property unchanged.", "// ")
+        heading = wrap(
+            f"{of.name}Options are the options of {name}. A field with the zero value leaves its property unchanged.",
+            "// ",
+        )
         parts.append(f"{heading}\ntype {of.name}Options struct {{\n{''.join(map(field, of.options))}}}\n")
         parameters.append(f"options {of.name}Options")
     calls = "".join(f'.\n\t\tPut("{option.key}", options.{camel(option.name)})' for option in of.options)
     start = "props" if of.has_handler else "Props{}"
     receiver = "" if of.is_kind else "(props Props) "
-    parts.append(f"{wrap(meaning, '// ')}\nfunc {receiver}{name}({', '.join(parameters)}) Props {{\n\treturn {start}.with(property.Set{{{first}}}{calls})\n}}\n")
+    parts.append(
+        f"{wrap(meaning, '// ')}\nfunc {receiver}{name}({', '.join(parameters)}) Props {{\n\treturn {start}.with(property.Set{{{first}}}{calls})\n}}\n"
+    )
     return "\n".join(parts)
 
 
 def outputs():
-    return {"bindings/go/options_gen.go": f"""// Code {mark(options.SOURCE).split(";")[0]}. DO NOT EDIT.
+    return {
+        "bindings/go/options_gen.go": f"""// Code {mark(options.SOURCE).split(";")[0]}. DO NOT EDIT.
 
 package motet
 
@@ -76,4 +85,5 @@ import (
 )
 
 {chr(10).join(map(enum, options.enums()))}
-{chr(10).join(map(feature, options.features()))}"""}
+{chr(10).join(map(feature, options.features()))}"""
+    }

@@ -1,4 +1,5 @@
 """The typed options of actors in Java: a class for each feature. Props has the methods that take them."""
+
 from tables import options
 from tables.text import camel, lower_first, wrap
 
@@ -15,16 +16,25 @@ TYPES = {
     "numbers": "int...",
 }
 #: The parameters of the method that adds one entry.
-ENTRIES = {"directives": ("Code code, Directive directive", "code.name()", "directive"), "variables": ("String name, String value", "name", "value")}
+ENTRIES = {
+    "directives": ("Code code, Directive directive", "code.name()", "directive"),
+    "variables": ("String name, String value", "name", "value"),
+}
 
 
 def javadoc(text, indent=""):
     text = text.replace("<", "&lt;").replace(">", "&gt;")
-    return f"{indent}/** {text} */" if len(indent + text) < 110 else f"{indent}/**\n{wrap(text, f'{indent} * ')}\n{indent} */"
+    return (
+        f"{indent}/** {text} */"
+        if len(indent + text) < 110
+        else f"{indent}/**\n{wrap(text, f'{indent} * ')}\n{indent} */"
+    )
 
 
 def source(body):
-    imports = "".join(f"import java.{package}.{name};\n" for package, name in (("time", "Duration"), ("util", "Map")) if name in body)
+    imports = "".join(
+        f"import java.{package}.{name};\n" for package, name in (("time", "Duration"), ("util", "Map")) if name in body
+    )
     return f"package dev.motet;\n\n{imports}{chr(10) * bool(imports)}// {options.MARK}.\n\n{body}"
 
 
@@ -57,7 +67,9 @@ def feature(name, of):
     parameter, first, meaning = "", f'Map.of("{of.switch}", "on")' if of.switch else "Map.of()", ""
     for option in of.required:
         parameter = f"{TYPES[option.type]} {option.name}"
-        first = f'Map.of("{option.key}", PropertyText.{"commandLine" if option.type == "command" else "of"}({option.name}))'
+        first = (
+            f'Map.of("{option.key}", PropertyText.{"commandLine" if option.type == "command" else "of"}({option.name}))'
+        )
         meaning = f" {{@code {option.name}}} is {option.description}."
     heading = (
         f"The options of {{@link Props#{lower_first(camel(of.function))}}}. Immutable: each method returns a copy. The values are checked when"

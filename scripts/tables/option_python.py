@@ -1,4 +1,5 @@
 """The typed options of actors in Python."""
+
 from tables import options
 from tables.text import wrap
 
@@ -25,23 +26,43 @@ def enum(of):
 def entry(option):
     if option.type in ("directives", "variables"):
         return f'**_properties.below("{option.key}", {option.name})'
-    return f'"{option.key}": ' + (f"_properties.{CONVERSIONS[option.type]}({option.name})" if option.type in CONVERSIONS else option.name)
+    return f'"{option.key}": ' + (
+        f"_properties.{CONVERSIONS[option.type]}({option.name})" if option.type in CONVERSIONS else option.name
+    )
 
 
 def function(of):
     """A function for a kind of actor, else a method."""
     parameters = ["actor: type[Actor[P]] | Handler[P] | Props[P] | None" if of.is_kind else "self"] * of.has_handler
     parameters += [f"{option.name}: {HINTS[option.type]}" for option in of.required]
-    parameters += ["*"] * bool(of.options) + [f"{option.name}: {HINTS.get(option.type, option.type)} | None = None" for option in of.options]
+    parameters += ["*"] * bool(of.options) + [
+        f"{option.name}: {HINTS.get(option.type, option.type)} | None = None" for option in of.options
+    ]
     width = 120 if of.is_kind else 116
     first, _, rest = of.meaning.partition(". ")
     text = [wrap(f'"""{first.rstrip(".")}.', "    ", width=width), *([wrap(rest, "    ", width=width)] if rest else [])]
-    described = [(option.name, option.description + (". A number means seconds" if option.type == "duration" else "")) for option in of.required + of.options]
+    described = [
+        (option.name, option.description + (". A number means seconds" if option.type == "duration" else ""))
+        for option in of.required + of.options
+    ]
     if of.is_kind and of.has_handler:
-        described.insert(0, ("actor", "its class, function or props" + ("" if of.name == "WorkerProcess" else ". None: this node only sends messages")))
+        described.insert(
+            0,
+            (
+                "actor",
+                "its class, function or props"
+                + ("" if of.name == "WorkerProcess" else ". None: this node only sends messages"),
+            ),
+        )
     text.append("\n".join(wrap(f"{name}: {meaning}.", "    ", "        ", width) for name, meaning in described))
     entries = [f'"{of.switch}": True'] * bool(of.switch) + list(map(entry, of.required + of.options))
-    result, start = ("Self", "self") if not of.is_kind else ("Props[P]", "props_of(actor)") if of.has_handler else ("Props[Any]", "props_of(None)")
+    result, start = (
+        ("Self", "self")
+        if not of.is_kind
+        else ("Props[P]", "props_of(actor)")
+        if of.has_handler
+        else ("Props[Any]", "props_of(None)")
+    )
     lines = [f"def {of.function}(", *(f"    {parameter}," for parameter in parameters), f") -> {result}:"]
     lines += ["\n\n".join(text), '    """', "    properties = {", *(f"        {line}," for line in entries), "    }"]
     lines.append(f"    return {start}._with(properties)")

@@ -1,4 +1,5 @@
 """The typed options of actors: which properties form a feature, and their types. The option_* modules write the languages."""
+
 from dataclasses import dataclass
 
 from tables import properties, routing
@@ -10,7 +11,10 @@ MARK = upper_first(mark(SOURCE))
 #: The name and meaning of the enum for each property with choices.
 ENUMS = {
     "supervision.directive": ("Directive", "What happens to an actor that has failed."),
-    "supervision.strategy": ("SupervisionStrategy", "Which actors a restart or stop applies to: the failed one, or its siblings too."),
+    "supervision.strategy": (
+        "SupervisionStrategy",
+        "Which actors a restart or stop applies to: the failed one, or its siblings too.",
+    ),
     "mailbox.overflow": ("Overflow", "The effect of a full mailbox."),
     "partitions.strategy": ("AllocationStrategy", "How partitions are assigned to members."),
 }
@@ -42,7 +46,11 @@ class Option:
 
     @property
     def description(self):
-        limits = f". Accepted: {self.accepts.replace('..', ' to ')}" if self.type in ("integer", "real") and self.accepts else ""
+        limits = (
+            f". Accepted: {self.accepts.replace('..', ' to ')}"
+            if self.type in ("integer", "real") and self.accepts
+            else ""
+        )
         return self.meaning + limits + (f". Default: {self.default}" if self.default else "")
 
 
@@ -95,7 +103,9 @@ def features():
         left.pop(key, None)
         kind = ENUMS[key][0] if key in ENUMS else TYPES.get(key, row.kind)
         fixed = key.partition("<")[0]
-        return Option(name or constant(fixed.rstrip(".").rpartition(".")[2]), fixed, kind, row.default, row.accepts, row.meaning)
+        return Option(
+            name or constant(fixed.rstrip(".").rpartition(".")[2]), fixed, kind, row.default, row.accepts, row.meaning
+        )
 
     def required(key, name, meaning):
         return [Option(name, key, option(key).type, "", rows[key].accepts, meaning)]
@@ -105,49 +115,109 @@ def features():
 
     found = [
         Feature(
-            "partitions", "Partition",
+            "partitions",
+            "Partition",
             "Describes partitions: the cluster has a fixed number of such actors, distributed over its members. Each node spawns them under"
             " the same name, and forwards each message to the actor that is responsible for its key (docs/partitions.md).",
-            None, required("partitions", "count", "the number of partitions, which must be equal on all nodes"), below("partitions"), True),
+            None,
+            required("partitions", "count", "the number of partitions, which must be equal on all nodes"),
+            below("partitions"),
+            True,
+        ),
         Feature(
-            "durable", "Durable",
+            "durable",
+            "Durable",
             "Describes a durable actor: its state, posts and reminders are in the store, and outlive its process. It can be an entity, a"
             " singleton, or a plain actor with a name (docs/durable-actors.md).",
-            option("durable").key, [], below("durable"), True),
+            option("durable").key,
+            [],
+            below("durable"),
+            True,
+        ),
         Feature(
-            "work_queue", "WorkQueue",
+            "work_queue",
+            "WorkQueue",
             "Describes a work queue: it stores its posts as jobs, and asks one worker with each, until that has replied. In a cluster,"
             " make it a singleton (docs/work-queues.md).",
-            None, required("work-queue", "service", "the name of the service to which the workers are added"), below("work-queue"), True, False),
+            None,
+            required("work-queue", "service", "the name of the service to which the workers are added"),
+            below("work-queue"),
+            True,
+            False,
+        ),
         Feature(
-            "singleton", "Singleton",
+            "singleton",
+            "Singleton",
             "Describes a singleton: the cluster has one such actor, on its oldest member. Each node spawns it under the same name, and"
             " forwards messages to it (docs/singleton.md).",
-            option("singleton").key, [], below("singleton"), True),
+            option("singleton").key,
+            [],
+            below("singleton"),
+            True,
+        ),
         Feature(
-            "worker_process", "WorkerProcess",
+            "worker_process",
+            "WorkerProcess",
             "Describes an actor that runs in a new process. The props name a type that this process registers (docs/worker-processes.md).",
-            None, required("process.command", "command", "the program and its arguments. No shell reads them"), below("process"), True),
+            None,
+            required("process.command", "command", "the program and its arguments. No shell reads them"),
+            below("process"),
+            True,
+        ),
         Feature(
-            "with_backoff", "Backoff",
+            "with_backoff",
+            "Backoff",
             "Returns props whose actor pauses before each restart. Messages wait meanwhile.",
-            None, required("supervision.backoff.min", "min", "the first pause, which doubles with each further failure"),
-            below("supervision.backoff"), False),
+            None,
+            required("supervision.backoff.min", "min", "the first pause, which doubles with each further failure"),
+            below("supervision.backoff"),
+            False,
+        ),
         Feature(
-            "supervised", "Supervision", "Returns props with rules for the failures of the actor (docs/actors.md).",
-            None, [], below("supervision"), False),
+            "supervised",
+            "Supervision",
+            "Returns props with rules for the failures of the actor (docs/actors.md).",
+            None,
+            [],
+            below("supervision"),
+            False,
+        ),
         Feature(
-            "with_mailbox", "Mailbox", "Returns props with another mailbox, stash or size of batches.",
-            None, [], [option("mailbox", "name"), *below("mailbox"), option("stash-capacity"), option("batch-size")], False),
+            "with_mailbox",
+            "Mailbox",
+            "Returns props with another mailbox, stash or size of batches.",
+            None,
+            [],
+            [option("mailbox", "name"), *below("mailbox"), option("stash-capacity"), option("batch-size")],
+            False,
+        ),
         Feature(
-            "on_node", None, "Returns props whose actor is created on another node. They name a type that is registered there (docs/remoting.md).",
-            None, required("remote", "address", "the address of the node, such as motet.tcp://System@host:2552"), [], False),
+            "on_node",
+            None,
+            "Returns props whose actor is created on another node. They name a type that is registered there (docs/remoting.md).",
+            None,
+            required("remote", "address", "the address of the node, such as motet.tcp://System@host:2552"),
+            [],
+            False,
+        ),
         Feature(
-            "across_nodes", None, "Returns the props of a pool that creates its routees on other nodes. They name a type that is registered there.",
-            None, required("router.target-nodes", "addresses", "the addresses of the nodes, which get routees in turn"), [], False),
+            "across_nodes",
+            None,
+            "Returns the props of a pool that creates its routees on other nodes. They name a type that is registered there.",
+            None,
+            required("router.target-nodes", "addresses", "the addresses of the nodes, which get routees in turn"),
+            [],
+            False,
+        ),
         Feature(
-            "across_cluster", "ClusterRouter", "Returns the props of a pool or group whose routees are on the members of the cluster (docs/routers.md).",
-            "router.cluster", [], [option(f"router.{name}") for name in ("use-roles", "allow-local-routees", "max-instances-per-node")], False),
+            "across_cluster",
+            "ClusterRouter",
+            "Returns the props of a pool or group whose routees are on the members of the cluster (docs/routers.md).",
+            "router.cluster",
+            [],
+            [option(f"router.{name}") for name in ("use-roles", "allow-local-routees", "max-instances-per-node")],
+            False,
+        ),
     ]
     if unused := set(left) - {"dispatcher", "replicated-map"}:  # each binding has its own form of these two
         raise ValueError(f"no feature has the properties {sorted(unused)}")

@@ -1,4 +1,5 @@
 """The properties of actors: the rows of core/<module>/properties.def, and their lists in motet/actor.h and docs/."""
+
 import re
 from dataclasses import dataclass
 
@@ -16,7 +17,12 @@ GROUPS = {
 }
 
 #: The rules of core/base/config/value.cpp that properties use.
-RULES = {"anything": "any text", "field": "the name of a field", "role-or-empty": "a role", "local-path": "paths of actors with commas"}
+RULES = {
+    "anything": "any text",
+    "field": "the name of a field",
+    "role-or-empty": "a role",
+    "local-path": "paths of actors with commas",
+}
 
 
 @dataclass
@@ -69,7 +75,10 @@ def c_list(rows):
     parts = []
     for heading, beginnings in GROUPS.items():
         listed = [
-            (f"{row.key} ({row.default})" if row.default else row.key, f"{row.description}. Accepted: {row.accepted}" if row.accepted else row.description)
+            (
+                f"{row.key} ({row.default})" if row.default else row.key,
+                f"{row.description}. Accepted: {row.accepted}" if row.accepted else row.description,
+            )
             for row in rows_of(rows, *beginnings)
         ]
         parts.append(f" * {heading}\n *\n{table(listed, ' *   ')}\n *")
@@ -77,7 +86,10 @@ def c_list(rows):
 
 
 def page_table(rows):
-    lines = [f"| `{row.key}` | {row.accepted} | {f'`{row.default}`' if row.default else ''} | {row.description} |" for row in rows]
+    lines = [
+        f"| `{row.key}` | {row.accepted} | {f'`{row.default}`' if row.default else ''} | {row.description} |"
+        for row in rows
+    ]
     return "|---|---|---|---|\n" + "\n".join(lines) + "\n"
 
 
@@ -88,7 +100,16 @@ def outputs():
     workers = (ROOT / "docs/worker-processes.md").read_text()
     end = " * Since 0.1.\n */\nMOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_props_set"
     return {
-        "capi/include/motet/actor.h": replaced(header, " * The properties, with their defaults in parentheses:", end, c_list(rows)),
-        "docs/actors.md": replaced(page, "| property | values | default | meaning |", "Durations have a unit:", page_table(rows_of(rows, "supervision"))),
-        "docs/worker-processes.md": replaced(workers, "| property | values | default | meaning |", "No shell runs", page_table(rows_of(rows, "process"))),
+        "capi/include/motet/actor.h": replaced(
+            header, " * The properties, with their defaults in parentheses:", end, c_list(rows)
+        ),
+        "docs/actors.md": replaced(
+            page,
+            "| property | values | default | meaning |",
+            "Durations have a unit:",
+            page_table(rows_of(rows, "supervision")),
+        ),
+        "docs/worker-processes.md": replaced(
+            workers, "| property | values | default | meaning |", "No shell runs", page_table(rows_of(rows, "process"))
+        ),
     }

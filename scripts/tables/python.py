@@ -1,4 +1,5 @@
 """The messages of the engine in Python: a module for each feature, and a table with their numbers."""
+
 import re
 
 from tables import types
@@ -62,7 +63,11 @@ def docstring(text):
     if "\n" not in lines:
         return lines
     first, _, rest = text.partition(". ")
-    return wrap(f'"""{first}.', "    ") + "\n\n" + wrap(rest, "    ") + '\n    """' if rest else wrap(f'"""{text}', "    ") + '\n    """'
+    return (
+        wrap(f'"""{first}.', "    ") + "\n\n" + wrap(rest, "    ") + '\n    """'
+        if rest
+        else wrap(f'"""{text}', "    ") + '\n    """'
+    )
 
 
 def attribute(field, needed):
@@ -80,7 +85,9 @@ def dataclass(name, base, meaning, fields):
     attributes = "".join(attribute(field, field in needed) for field in fields)
     attributes += HAS_ROLE if any(field.name == "roles" for field in fields) else ""
     heading = f"class {name}({base}):" if base else f"class {name}:"
-    return f"@dataclass(frozen=True, slots=True)\n{heading}\n{docstring(meaning)}\n" + (f"\n{attributes}" if attributes else "")
+    return f"@dataclass(frozen=True, slots=True)\n{heading}\n{docstring(meaning)}\n" + (
+        f"\n{attributes}" if attributes else ""
+    )
 
 
 def base_of(message):
@@ -122,7 +129,9 @@ def shared_classes(namespace, structs):
 
 
 def consistency():
-    members = "".join(f'    #: {meaning}\n    {word.upper()} = "{word}"\n' for word, meaning in types.CONSISTENCIES.items())
+    members = "".join(
+        f'    #: {meaning}\n    {word.upper()} = "{word}"\n' for word, meaning in types.CONSISTENCIES.items()
+    )
     return f"class Consistency(StrEnum):\n{docstring(types.CONSISTENCY)}\n\n{members}"
 
 
@@ -131,8 +140,15 @@ def imports(code, namespace):
         return [name for name in names if re.search(rf"(: |= |@|\[|\(){name}\b", re.sub(r"#:.*", "", code))]
 
     standard = {"dataclasses": used("dataclass", "field"), "enum": used("StrEnum"), "typing": used("Any")}
-    own = {"motet._codes": used("Code"), "motet.refs": used("ActorRef"), "motet.signals": used("Signal") if namespace else []}
-    return "\n".join("".join(f"from {source} import {', '.join(names)}\n" for source, names in block.items() if names) for block in (standard, own))
+    own = {
+        "motet._codes": used("Code"),
+        "motet.refs": used("ActorRef"),
+        "motet.signals": used("Signal") if namespace else [],
+    }
+    return "\n".join(
+        "".join(f"from {source} import {', '.join(names)}\n" for source, names in block.items() if names)
+        for block in (standard, own)
+    )
 
 
 def module(namespace, messages, structs):
@@ -161,7 +177,13 @@ def table(messages):
         return f"{module_of(message.namespace)}.{message.name}"
 
     modules = sorted({"_native", *(module_of(message.namespace) for message in messages)})
-    inner = [(name(message), f'"{field.name}"') for message in messages if message.is_sent for field in message.fields if field.type in types.INNER]
+    inner = [
+        (name(message), f'"{field.name}"')
+        for message in messages
+        if message.is_sent
+        for field in message.fields
+        if field.type in types.INNER
+    ]
     return f'''"""The classes of the messages of the engine, and their type numbers.
 
 {MARK}.
@@ -187,5 +209,10 @@ def outputs():
     messages, structs = types.read()
     # The other messages are methods of an actor.
     messages = [message for message in messages if not message.internal and (message.group != "hook" or message.fields)]
-    files = {module_of(namespace): module(namespace, own, structs) for namespace, own in types.by_namespace(messages).items()}
-    return {f"bindings/python/src/motet/{name}.py": text for name, text in (files | {"_signal_table": table(messages)}).items()}
+    files = {
+        module_of(namespace): module(namespace, own, structs) for namespace, own in types.by_namespace(messages).items()
+    }
+    return {
+        f"bindings/python/src/motet/{name}.py": text
+        for name, text in (files | {"_signal_table": table(messages)}).items()
+    }

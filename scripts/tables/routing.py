@@ -1,4 +1,5 @@
 """The logics and resizers of routers, and their properties: the rows of core/features/router/routing.def."""
+
 import re
 from dataclasses import dataclass
 
@@ -60,7 +61,12 @@ class Choice:
 
 def read():
     """Returns the logics and resizers, and all properties by their keys."""
-    rows = [(macro, arguments(text)) for macro, text in re.findall(r"^MOTET_(\w+)\((.*)\)$", (ROOT / "core/features/router/routing.def").read_text(), re.MULTILINE)]
+    rows = [
+        (macro, arguments(text))
+        for macro, text in re.findall(
+            r"^MOTET_(\w+)\((.*)\)$", (ROOT / "core/features/router/routing.def").read_text(), re.MULTILINE
+        )
+    ]
     properties = {}
     for macro, row in rows:
         if macro == "ROUTER_PROPERTY":

@@ -1,4 +1,5 @@
 """The logics and resizers of routers in C++, Python, Java and Go."""
+
 from tables import routing
 from tables.java import javadoc
 from tables.python import docstring
@@ -15,12 +16,18 @@ def cpp_class(choice):
     comment = wrap(choice.meaning, "// ") + (f"\n//\n{table(rows, '//   ')}" if rows else "")
     lines = []
     for field in choice.fields:
-        default = f" = {CHRONO[field.duration[1]]}({field.duration[0]})" if field.type == "Nanos" else f" = {field.default or '{}'}"
+        default = (
+            f" = {CHRONO[field.duration[1]]}({field.duration[0]})"
+            if field.type == "Nanos"
+            else f" = {field.default or '{}'}"
+        )
         lines.append(f"    {types.get(field.type, field.type)} {field.name}{default};")
     kind = "resizer" if choice.is_resizer else "name"
     lines += [""] * bool(lines) + [f'    static constexpr const char *{kind} = "{choice.name}";']
     if choice.fields:
-        calls = "\n".join(f'        detail::set_if_given(props, "{field.key}", {field.name});' for field in choice.fields)
+        calls = "\n".join(
+            f'        detail::set_if_given(props, "{field.key}", {field.name});' for field in choice.fields
+        )
         lines += ["", "    void describe(Props &props) const {", calls, "    }"]
     else:
         lines += ["", "    void describe(Props &) const {}"]
@@ -58,7 +65,10 @@ def python_class(choice):
         meaning = field.meaning
         if field.type == "Nanos":
             seconds = field.duration[0] * {"h": 3_600_000, "s": 1000, "ms": 1}[field.duration[1]] / 1000
-            default, meaning = f'field(default={seconds}, metadata={{"unit": "seconds"}})', meaning.replace("time", "time in seconds", 1)
+            default, meaning = (
+                f'field(default={seconds}, metadata={{"unit": "seconds"}})',
+                meaning.replace("time", "time in seconds", 1),
+            )
         lines += [wrap(f"{upper_first(meaning)}.", "    #: "), f"    {field.name}: {hints[field.type]} = {default}"]
     return f"@dataclass(frozen=True, slots=True)\nclass {choice.class_name}({base}):\n{docstring(choice.meaning)}\n\n{chr(10).join(lines)}\n"
 
@@ -90,15 +100,22 @@ def java_default(field):
 
 
 def java_constructor(choice, given):
-    parameters = ", ".join(f"{JAVA_TYPES[field.type]} {lower_first(camel(field.name))}" for field in choice.fields[:given])
-    values = [*(lower_first(camel(field.name)) for field in choice.fields[:given]), *map(java_default, choice.fields[given:])]
+    parameters = ", ".join(
+        f"{JAVA_TYPES[field.type]} {lower_first(camel(field.name))}" for field in choice.fields[:given]
+    )
+    values = [
+        *(lower_first(camel(field.name)) for field in choice.fields[:given]),
+        *map(java_default, choice.fields[given:]),
+    ]
     which = "The other" if given else "All"
     return f"        /** {which} components have their defaults. */\n        public {choice.class_name}({parameters}) {{\n            this({', '.join(values)});\n        }}\n"
 
 
 def java_wither(choice, field):
     names = [lower_first(camel(each.name)) for each in choice.fields]
-    heading = f"public {choice.class_name} with{camel(field.name)}({JAVA_TYPES[field.type]} {lower_first(camel(field.name))})"
+    heading = (
+        f"public {choice.class_name} with{camel(field.name)}({JAVA_TYPES[field.type]} {lower_first(camel(field.name))})"
+    )
     values = wrap(f"{', '.join(names)});", " " * 20)
     return f"        /** Returns a copy with another value of this component. */\n        {heading} {{\n            return new {choice.class_name}(\n{values}\n        }}\n"
 
@@ -115,24 +132,36 @@ def java_class(choice):
     interface = "Resizer" if choice.is_resizer else "Logic"
     heading = f"    public record {choice.class_name}({', '.join(components)}) implements {interface} {{"
     if len(heading) > 120:
-        heading = f"    public record {choice.class_name}(\n            " + ",\n            ".join(components) + f")\n            implements {interface} {{"
+        heading = (
+            f"    public record {choice.class_name}(\n            "
+            + ",\n            ".join(components)
+            + f")\n            implements {interface} {{"
+        )
     parts = [java_constructor(choice, given) for given in sorted({0, choice.main}) if given < len(choice.fields)]
     pairs = [f'"{field.key}", {name}' for field, name in zip(choice.fields, names)]
     if choice.is_resizer:
-        parts += [java_wither(choice, field) for field in choice.fields[choice.main:]]
+        parts += [java_wither(choice, field) for field in choice.fields[choice.main :]]
         pairs.insert(0, f'"router.resizer", "{choice.name}"')
     else:
-        parts.append(f'        @Override\n        public String name() {{\n            return "{choice.name}";\n        }}\n')
+        parts.append(
+            f'        @Override\n        public String name() {{\n            return "{choice.name}";\n        }}\n'
+        )
     if pairs:
         listed = ",\n                    ".join(pairs)
-        parts.append(f"        @Override\n        public Map<String, String> settings() {{\n            return present(\n                    {listed});\n        }}\n")
-    documentation = javadoc(choice.meaning, [(name, meaning(field)) for field, name in zip(choice.fields, names)], "    ")
+        parts.append(
+            f"        @Override\n        public Map<String, String> settings() {{\n            return present(\n                    {listed});\n        }}\n"
+        )
+    documentation = javadoc(
+        choice.meaning, [(name, meaning(field)) for field, name in zip(choice.fields, names)], "    "
+    )
     return f"{documentation}\n{heading}\n{chr(10).join(parts)}    }}\n"
 
 
 def java(choices):
     def permitted(is_resizer):
-        return ",\n                    ".join(choice.class_name for choice in choices if choice.is_resizer == is_resizer)
+        return ",\n                    ".join(
+            choice.class_name for choice in choices if choice.is_resizer == is_resizer
+        )
 
     return f"""package dev.motet;
 
@@ -197,7 +226,10 @@ def go_class(choice):
     lines = []
     for field in choice.fields:
         default = f" Default: {field.default}." if field.default else ""
-        lines.append(wrap(f"{camel(field.name)} is {field.meaning}.{default}", "\t// ", width=117) + f"\n\t{camel(field.name)} {go_type(field)}\n")
+        lines.append(
+            wrap(f"{camel(field.name)} is {field.meaning}.{default}", "\t// ", width=117)
+            + f"\n\t{camel(field.name)} {go_type(field)}\n"
+        )
     heading = wrap(f"{name} {'' if choice.is_resizer else 'chooses '}{lower_first(choice.meaning)}", "// ")
     body = f"struct {{\n{''.join(lines)}}}" if lines else "struct{ plain }"
     parts = [f"{heading}\ntype {name} {body}\n"]
@@ -207,7 +239,9 @@ def go_class(choice):
     if choice.fields:
         first = f'property.Set{{"router.resizer": "{choice.name}"}}' if choice.is_resizer else "property.Set{}"
         calls = ".\n\t\t".join(f'Put("{field.key}", {receiver}.{camel(field.name)})' for field in choice.fields)
-        parts.append(f"// Settings returns the properties that describe it.\nfunc ({receiver} {name}) Settings() map[string]string {{\n\treturn {first}.\n\t\t{calls}\n}}\n")
+        parts.append(
+            f"// Settings returns the properties that describe it.\nfunc ({receiver} {name}) Settings() map[string]string {{\n\treturn {first}.\n\t\t{calls}\n}}\n"
+        )
     return "\n".join(parts)
 
 

@@ -1,4 +1,5 @@
 """Text for generated files: names, line breaks and columns in the styles of the languages."""
+
 import pathlib
 import re
 import textwrap
@@ -30,7 +31,11 @@ def upper_first(text):
 def wrap(text, first, rest=None, width=WIDTH):
     """Breaks a text into lines that begin with a prefix."""
     rest = first if rest is None else rest
-    return "\n".join(textwrap.wrap(text, width, initial_indent=first, subsequent_indent=rest, break_long_words=False, break_on_hyphens=False))
+    return "\n".join(
+        textwrap.wrap(
+            text, width, initial_indent=first, subsequent_indent=rest, break_long_words=False, break_on_hyphens=False
+        )
+    )
 
 
 def table(rows, prefix, width=WIDTH):
@@ -48,7 +53,9 @@ def aligned(pairs, gap=" "):
 def go_columns(rows):
     """Pads all but the last cell of each row, the way gofmt does, so that gofmt has nothing to change."""
     widths = [max(len(row[cell]) for row in rows) for cell in range(len(rows[0]) - 1)]
-    return "\n".join("\t" + " ".join([*(text.ljust(width) for text, width in zip(row, widths)), row[-1]]) for row in rows)
+    return "\n".join(
+        "\t" + " ".join([*(text.ljust(width) for text, width in zip(row, widths)), row[-1]]) for row in rows
+    )
 
 
 def replaced(page, start, end, text):

@@ -1,4 +1,5 @@
 """The messages of the engine: the rows of core/<module>/{signals,events,messages}.def, and the types of their fields."""
+
 import re
 from dataclasses import dataclass, field
 
@@ -74,7 +75,9 @@ class Message:
     @property
     def is_sent(self):
         """Whether programs send it."""
-        return self.group in ("command", "request", "reply") or any(field.type == "failure_code" for field in self.fields)
+        return self.group in ("command", "request", "reply") or any(
+            field.type == "failure_code" for field in self.fields
+        )
 
     @property
     def namespace(self):
@@ -87,7 +90,10 @@ class Message:
 
 def by_namespace(messages):
     """Returns the messages of each namespace, in the order of the tables."""
-    return {name: [message for message in messages if message.namespace == name] for name in dict.fromkeys(message.namespace for message in messages)}
+    return {
+        name: [message for message in messages if message.namespace == name]
+        for name in dict.fromkeys(message.namespace for message in messages)
+    }
 
 
 def structs_of(messages):
@@ -97,7 +103,10 @@ def structs_of(messages):
 
 def arguments(text):
     """Splits the arguments of a macro."""
-    return [re.sub(r"\\(.)", r"\1", quoted) if quoted else plain for quoted, plain in re.findall(r'"((?:[^"\\]|\\.)*)"|([^\s,"]+)', text)]
+    return [
+        re.sub(r"\\(.)", r"\1", quoted) if quoted else plain
+        for quoted, plain in re.findall(r'"((?:[^"\\]|\\.)*)"|([^\s,"]+)', text)
+    ]
 
 
 def tables_of(module):
@@ -107,7 +116,9 @@ def tables_of(module):
 def topics():
     """Returns the name of each topic, and the names of its first and last event."""
     text = "".join(path.read_text() for module in MODULES for path in tables_of(module))
-    return [row[1:] for row in sorted(arguments(row) for row in re.findall(r"^MOTET_TOPIC\((.*)\)$", text, re.MULTILINE))]
+    return [
+        row[1:] for row in sorted(arguments(row) for row in re.findall(r"^MOTET_TOPIC\((.*)\)$", text, re.MULTILINE))
+    ]
 
 
 def read():

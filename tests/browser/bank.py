@@ -8,6 +8,7 @@ It prints its address when it is up. Each line of its standard input stages an i
   stuck KEY   sends this account a message whose handler never ends
   lose        sends messages to an actor that has stopped
 """
+
 import asyncio
 import itertools
 import sys

@@ -4,6 +4,7 @@
 
 It leaves the picture of README.md in BUILD_FOLDER/console.png.
 """
+
 import json
 import os
 import pathlib
@@ -32,7 +33,14 @@ class Browser(Scratch):
     @classmethod
     def setUpClass(cls):
         options = webdriver.ChromeOptions()
-        for argument in "headless=new", "no-sandbox", "disable-gpu", "disable-dev-shm-usage", "hide-scrollbars", "no-proxy-server":
+        for argument in (
+            "headless=new",
+            "no-sandbox",
+            "disable-gpu",
+            "disable-dev-shm-usage",
+            "hide-scrollbars",
+            "no-proxy-server",
+        ):
             options.add_argument(f"--{argument}")
         options.add_argument("--host-resolver-rules=MAP evil.example 127.0.0.1")
         options.set_capability("goog:loggingPrefs", {"browser": "ALL"})
@@ -46,18 +54,35 @@ class Browser(Scratch):
     def tearDown(self):
         """No script has failed, and the page has tried nothing that its policy forbids."""
         self.browser.get("about:blank")
-        self.assertEqual([entry for entry in self.browser.get_log("browser") if entry["source"] != "network" and entry["level"] != "DEBUG"], [])
+        self.assertEqual(
+            [
+                entry
+                for entry in self.browser.get_log("browser")
+                if entry["source"] != "network" and entry["level"] != "DEBUG"
+            ],
+            [],
+        )
 
     def screen(self, width, height, scheme="light", scale=1):
-        self.browser.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", {"width": width, "height": height, "deviceScaleFactor": scale, "mobile": False})
-        self.browser.execute_cdp_cmd("Emulation.setEmulatedMedia", {"features": [{"name": "prefers-color-scheme", "value": scheme}]})
+        self.browser.execute_cdp_cmd(
+            "Emulation.setDeviceMetricsOverride",
+            {"width": width, "height": height, "deviceScaleFactor": scale, "mobile": False},
+        )
+        self.browser.execute_cdp_cmd(
+            "Emulation.setEmulatedMedia", {"features": [{"name": "prefers-color-scheme", "value": scheme}]}
+        )
 
     def value(self, expression, *arguments):
         return self.browser.execute_script(f"return {expression}", *arguments)
 
     def texts(self, selector):
         """Returns the text of each element, in one line."""
-        return [" ".join(text.split()) for text in self.value("[...document.querySelectorAll(arguments[0])].map(each => each.innerText ?? '')", selector)]
+        return [
+            " ".join(text.split())
+            for text in self.value(
+                "[...document.querySelectorAll(arguments[0])].map(each => each.innerText ?? '')", selector
+            )
+        ]
 
     def wait(self, condition):
         deadline = time.monotonic() + PATIENCE
@@ -90,7 +115,9 @@ class Page(Browser):
 
     def show(self, snapshot):
         """Replaces the answers of the node, and waits until the page has drawn the first."""
-        self.browser.execute_script("window.calls = 0; window.fetch = async () => (calls++, new Response(arguments[0]))", json.dumps(snapshot))
+        self.browser.execute_script(
+            "window.calls = 0; window.fetch = async () => (calls++, new Response(arguments[0]))", json.dumps(snapshot)
+        )
         self.wait(lambda: self.value("calls") > 0 and self.texts(".top .status") != ["offline"])
 
     def test_it_tells_when_its_node_is_gone(self):
@@ -130,7 +157,9 @@ class Page(Browser):
 
     def test_values_of_wrong_types_do_not_stop_it(self):
         self.open()
-        for number, (kind, value) in enumerate([(str, {"type": "img"}), (str, "constructor"), (float, "text"), (float, 1e308), (float, -1), (list, 7)]):
+        for number, (kind, value) in enumerate(
+            [(str, {"type": "img"}), (str, "constructor"), (float, "text"), (float, 1e308), (float, -1), (list, 7)]
+        ):
             self.show({**with_each_value(SNAPSHOT, kind, value), "system": f"round {number}"})
             self.see("h1", f"round {number}")
             self.assertNotRegex(self.texts("main")[0], "NaN|undefined|object|∞")
@@ -144,7 +173,9 @@ class Page(Browser):
         self.see("#problems", "bank.go:41")
         self.tab_to("CPU")
         self.press(Keys.ENTER)
-        self.wait(lambda: self.texts("#nodes td:first-child") == ["Java 10.0.0.2:2552", "Go 10.0.0.1:2552", "10.0.0.3:2552"])
+        self.wait(
+            lambda: self.texts("#nodes td:first-child") == ["Java 10.0.0.2:2552", "Go 10.0.0.1:2552", "10.0.0.3:2552"]
+        )
         self.show({**SNAPSHOT, "problems": SNAPSHOT["problems"][1:]})
         self.see("#problems", "1 problem.*bank.go:41")  # the stack stays open, and the focus where it is
         self.assertEqual(self.value("document.activeElement.innerText"), "CPU")
@@ -159,39 +190,69 @@ class Page(Browser):
     def test_a_large_cluster_fits_a_narrow_dark_screen(self):
         self.screen(360, 700, "dark")
         self.open()
-        nodes = [{**SNAPSHOT["nodes"][0], "address": f"motet.tcp://bank@node-{number}.{'long.' * 12}example:2552"} for number in range(300)]
-        self.show({**SNAPSHOT, "nodes": nodes, "problems": [{**SNAPSHOT["problems"][1], "node": nodes[0]["address"], "text": "x" * 300}]})
+        nodes = [
+            {**SNAPSHOT["nodes"][0], "address": f"motet.tcp://bank@node-{number}.{'long.' * 12}example:2552"}
+            for number in range(300)
+        ]
+        self.show(
+            {
+                **SNAPSHOT,
+                "nodes": nodes,
+                "problems": [{**SNAPSHOT["problems"][1], "node": nodes[0]["address"], "text": "x" * 300}],
+            }
+        )
         self.see("#nodes button", "Show all 300")
         self.assertEqual(self.value("document.documentElement.scrollWidth"), 360)
-        self.assertLess(max(map(int, re.findall(r"\d+", self.value("getComputedStyle(document.body).backgroundColor")))), 50)
+        self.assertLess(
+            max(map(int, re.findall(r"\d+", self.value("getComputedStyle(document.body).backgroundColor")))), 50
+        )
 
 
 class Cluster(Browser):
     def start(self, *command, **environment):
-        child = subprocess.Popen([sys.executable, "-B", *command], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, bufsize=1,
-                                 env={**os.environ, **environment})
+        child = subprocess.Popen(
+            [sys.executable, "-B", *command],
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+            text=True,
+            bufsize=1,
+            env={**os.environ, **environment},
+        )
         self.enterContext(child)
         self.addCleanup(child.terminate)
         return child
 
     def start_bank(self, seed):
-        bank = self.start(ROOT / "tests/browser/bank.py", "--system.name=Demo", "--cluster.roles=bank", f"--cluster.seed-nodes={seed}",
-                          "--log.level=error", "--shutdown.on-sigterm=off", PYTHONPATH=f"{sys.build}/python")
+        bank = self.start(
+            ROOT / "tests/browser/bank.py",
+            "--system.name=Demo",
+            "--cluster.roles=bank",
+            f"--cluster.seed-nodes={seed}",
+            "--log.level=error",
+            "--shutdown.on-sigterm=off",
+            PYTHONPATH=f"{sys.build}/python",
+        )
         return bank, bank.stdout.readline().strip().partition("@")[2]
 
     def test_a_kill_and_a_hot_key_are_seen(self):
-        demo = self.start(ROOT / "examples/demo/main.py", "--build", sys.build, "--logs", self.folder / "logs", "--stay")
+        demo = self.start(
+            ROOT / "examples/demo/main.py", "--build", sys.build, "--logs", self.folder / "logs", "--stay"
+        )
         output = ""
         while "Ctrl-C" not in output:
             output += (line := demo.stdout.readline())
             self.assertTrue(line, output)
-        members = {name: (int(pid), address) for name, pid, address in re.findall(r"(\w+) +process (\d+) +(\S+)", output)}
+        members = {
+            name: (int(pid), address) for name, pid, address in re.findall(r"(\w+) +process (\d+) +(\S+)", output)
+        }
         self.browser.get(re.search(r"http://\S+", output)[0])
         (bank, one), (_, other) = [self.start_bank(members["seed"][1]) for _ in range(2)]
         self.see("#problems", "No problems 8 nodes")
         self.see("#actors tbody tr", r"/user/accounts [1-9],\d\d\d [1-9]")
         self.see("#actors tbody tr", r"/user/backend 4 [1-9]\d\d")
-        self.assertEqual({text.split()[0] for text in self.texts("#nodes tbody tr")}, {"C", "C++", "Go", "Java", "Python"})
+        self.assertEqual(
+            {text.split()[0] for text in self.texts("#nodes tbody tr")}, {"C", "C++", "Go", "Java", "Python"}
+        )
 
         pid, address = members["go"]
         go = re.escape(address.partition("@")[2])

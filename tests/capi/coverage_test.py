@@ -1,4 +1,5 @@
 """Checks that the C tests use every function of the C interface, and that the library exports exactly those."""
+
 import pathlib
 import re
 import subprocess

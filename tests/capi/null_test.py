@@ -1,4 +1,5 @@
 """Calls every function of the C interface with only NULL and 0. No call may crash or block."""
+
 import ctypes
 import os
 import signal
@@ -24,7 +25,10 @@ def main():
     names = sorted(declared())
     ended = {name: status for name in names if (status := call(sys.argv[1], name)) != 0}
     if ended:
-        sys.exit("ended by a signal: " + ", ".join(f"{name} ({signal.Signals(-status).name})" for name, status in ended.items()))
+        sys.exit(
+            "ended by a signal: "
+            + ", ".join(f"{name} ({signal.Signals(-status).name})" for name, status in ended.items())
+        )
 
 
 if __name__ == "__main__":

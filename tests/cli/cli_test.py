@@ -1,7 +1,8 @@
 """The program motet with real nodes: processes that form a cluster, and commands that are sent to them.
 
-  cli_test.py MOTET
+cli_test.py MOTET
 """
+
 import json
 import os
 import pathlib
@@ -48,7 +49,12 @@ class Usage(Scratch):
             self.assertIn("usage:", done.stderr)
 
     def test_types_of_releases_are_checked(self):
-        for name, fields in {"1": [{"default": 1}], "2": [{"default": 2}], "3": [{"type": "text", "default": ""}], "4": []}.items():
+        for name, fields in {
+            "1": [{"default": 1}],
+            "2": [{"default": 2}],
+            "3": [{"type": "text", "default": ""}],
+            "4": [],
+        }.items():
             records = {"Order": [{"name": "count", "type": "i32", **field} for field in fields]}
             schema = {"name": "shop.Order", "type": {"record": "Order"}, "records": records}
             (self.folder / name).write_text(json.dumps({"types": [schema]}))
@@ -60,12 +66,23 @@ class Usage(Scratch):
             (["1", "4", "3"], 1, ["incompatible"] * 2 + ["suspect"] * 2),
         ):
             done = self.run_motet("types", "--check", *arguments)
-            self.assertEqual((done.returncode, [line.split("\t")[1] for line in done.stdout.splitlines()]), (code, verdicts))
-        self.assertEqual(json.loads(self.run_motet("types", "--json", "--check", "1", "3").stdout)[0], {
-            "old": "1", "verdict": "incompatible",
-            "description": "shop.Order.count: the writer has i32, and the reader has text (writer: old; reader: new)"})
+            self.assertEqual(
+                (done.returncode, [line.split("\t")[1] for line in done.stdout.splitlines()]), (code, verdicts)
+            )
+        self.assertEqual(
+            json.loads(self.run_motet("types", "--json", "--check", "1", "3").stdout)[0],
+            {
+                "old": "1",
+                "verdict": "incompatible",
+                "description": "shop.Order.count: the writer has i32, and the reader has text (writer: old; reader: new)",
+            },
+        )
         (self.folder / "empty").write_text("")
-        for arguments, code, named in ((["1", "empty"], 1, "newer file: it is not JSON"), (["none", "1"], 1, '"none"'), (["1"], 2, "--check")):
+        for arguments, code, named in (
+            (["1", "empty"], 1, "newer file: it is not JSON"),
+            (["none", "1"], 1, '"none"'),
+            (["1"], 2, "--check"),
+        ):
             done = self.run_motet("types", "--check", *arguments)
             self.assertEqual((done.returncode, done.stdout), (code, ""))
             self.assertIn(named, done.stderr)
@@ -114,8 +131,10 @@ class Nodes(Scratch):
         self.assertIn(f"address\t{first}\n", text.stdout)
         self.assertIn("members\t2\n", text.stdout)
         lines = self.run_motet("members", "--socket", "one").stdout.splitlines()
-        self.assertEqual(sorted(line.split("\t")[:3] for line in lines),
-                         sorted([[first, "up", "reachable"], [second, "up", "reachable"]]))
+        self.assertEqual(
+            sorted(line.split("\t")[:3] for line in lines),
+            sorted([[first, "up", "reachable"], [second, "up", "reachable"]]),
+        )
         self.assertEqual(self.run_motet("unreachable", "--socket", "one").stdout, "")
         self.assertIn('\nmotet_cluster_members{status="up"} 2\n', self.run_motet("metrics", "--socket", "one").stdout)
         refused = self.run_motet("metrics", "--json", "--socket", "one")
@@ -136,10 +155,18 @@ class Nodes(Scratch):
         self.assertEqual(node.wait(PATIENCE), 0)
         self.assertEqual(lines[0]["event"], "motet.cluster.State")
         told = {line["event"]: line["body"] for line in lines}
-        self.assertEqual((told["motet.cluster.MemberUp"]["address"], told["motet.cluster.MemberUp"]["status"]), (address, "up"))
+        self.assertEqual(
+            (told["motet.cluster.MemberUp"]["address"], told["motet.cluster.MemberUp"]["status"]), (address, "up")
+        )
         self.assertEqual(lines, sorted(lines, key=lambda line: line["time"]))
-        done = self.run_motet("node", "--events", "--set", "cluster.seed-nodes=motet.tcp://motet@127.0.0.1:9",
-                              "--set", "cluster.join-timeout=300ms")
+        done = self.run_motet(
+            "node",
+            "--events",
+            "--set",
+            "cluster.seed-nodes=motet.tcp://motet@127.0.0.1:9",
+            "--set",
+            "cluster.join-timeout=300ms",
+        )
         self.assertRegex(done.stdout.splitlines()[1], r'^[0-9]+\.[0-9]{6} motet\.cluster\.State \{"members":\[\]')
 
     def test_a_downed_node_ends_with_its_own_code(self):
@@ -256,8 +283,9 @@ class Nodes(Scratch):
             self.assertEqual(json.loads(done.stdout)["error"]["name"], name)
 
     def test_a_node_without_a_cluster_gives_up_with_its_own_code(self):
-        node, _ = self.start_node("one", **{"cluster.seed-nodes": "motet.tcp://motet@127.0.0.1:9",
-                                            "cluster.join-timeout": "300ms"})
+        node, _ = self.start_node(
+            "one", **{"cluster.seed-nodes": "motet.tcp://motet@127.0.0.1:9", "cluster.join-timeout": "300ms"}
+        )
         self.assertEqual(node.wait(PATIENCE), 6)
 
     def test_an_incompatible_node_is_refused_with_the_same_code(self):
@@ -270,8 +298,28 @@ class Nodes(Scratch):
     def test_the_document_names_every_command_and_code(self):
         text = DOCUMENT.read_text()
         usage = "".join(self.run_motet(*command, "--help").stdout for command in ([], ["node"], ["status"]))
-        for word in ("top", "stuck", "status", "members", "leader", "unreachable", "metrics", "join", "leave", "down", "dead", "is-singleton", "types",
-                     "prepare-for-full-shutdown", "--json", "--socket", "--config", "--set", "--events", "--timeout"):
+        for word in (
+            "top",
+            "stuck",
+            "status",
+            "members",
+            "leader",
+            "unreachable",
+            "metrics",
+            "join",
+            "leave",
+            "down",
+            "dead",
+            "is-singleton",
+            "types",
+            "prepare-for-full-shutdown",
+            "--json",
+            "--socket",
+            "--config",
+            "--set",
+            "--events",
+            "--timeout",
+        ):
             self.assertIn(f"`{word}", text)
             self.assertIn(word, usage)
         for code in range(7):

@@ -1,7 +1,8 @@
 """The commands `motet top` and `motet stuck`: with real nodes, and with one whose snapshots a test makes up.
 
-  console_test.py MOTET
+console_test.py MOTET
 """
+
 import json
 import os
 import pty
@@ -104,7 +105,15 @@ class MadeUp(Scratch):
         self.assertEqual(self.ask("node", "top"), self.snapshot)
 
     def test_values_of_wrong_types_count_as_empty(self):
-        for kind, value in (str, {"a": []}), (str, None), (float, "text"), (float, 1e308), (float, -1), (list, 7), (list, [7, None]):
+        for kind, value in (
+            (str, {"a": []}),
+            (str, None),
+            (float, "text"),
+            (float, 1e308),
+            (float, -1),
+            (list, 7),
+            (list, [7, None]),
+        ):
             self.snapshot = with_each_value(SNAPSHOT, kind, value)
             code, text = self.run_command("top")
             self.assertEqual((code, text.count("2 problems   3 nodes")), (0, 1), (kind, value))
@@ -116,8 +125,14 @@ class MadeUp(Scratch):
         self.addCleanup(os.close, self.inside)
         termios.tcsetwinsize(self.inside, (30, 120))
         self.modes = termios.tcgetattr(self.inside)
-        top = self.enterContext(subprocess.Popen([sys.motet, "top", "--socket", self.folder / "node"], stdin=self.inside, stdout=self.inside,
-                                                 env={**os.environ, "TERM": "xterm"}))
+        top = self.enterContext(
+            subprocess.Popen(
+                [sys.motet, "top", "--socket", self.folder / "node"],
+                stdin=self.inside,
+                stdout=self.inside,
+                env={**os.environ, "TERM": "xterm"},
+            )
+        )
         self.addCleanup(top.kill)
         return top
 
@@ -139,7 +154,10 @@ class MadeUp(Scratch):
         self.snapshot = {**SNAPSHOT, "problems": []}
         self.read_until("no problems")
         (self.folder / "node").unlink()
-        self.assertIn("/user/accounts", self.read_until("not current: ").partition("not current: ")[2] + self.read_until("\033[30H"))
+        self.assertIn(
+            "/user/accounts",
+            self.read_until("not current: ").partition("not current: ")[2] + self.read_until("\033[30H"),
+        )
         os.write(self.outside, b"q")
         self.check_restored(top)
 
@@ -153,7 +171,9 @@ class MadeUp(Scratch):
 class Real(Scratch):
     def test_an_operator_sees_a_member_that_hangs(self):
         self.run_motet("keygen", "--authorized-keys", "nodes", "node=*")
-        self.run_motet("keygen", "--authorized-keys", "operators", "bob=*", "--client", "alice")  # a key that only reads
+        self.run_motet(
+            "keygen", "--authorized-keys", "operators", "bob=*", "--client", "alice"
+        )  # a key that only reads
         settings = {"remote.curve.key-file": "node.key", "remote.curve.authorized-keys-file": "nodes"}
         port = reserve_port(self)
         _, first = self.start_node("one", **settings, **{"control.operators-file": "operators", "control.port": port})

@@ -1,4 +1,5 @@
 """Shared by tests of real nodes: runs the program motet in a temporary folder. Its path is in sys.motet."""
+
 import json
 import os
 import pathlib
@@ -52,8 +53,14 @@ class Scratch(unittest.TestCase):
 
     def run_motet(self, *arguments, **variables):
         environment = {name: value for name, value in os.environ.items() if not name.startswith("MOTET_")}
-        return subprocess.run([sys.motet, *arguments], cwd=self.folder, capture_output=True, text=True,
-                              timeout=PATIENCE, env={**environment, **variables})
+        return subprocess.run(
+            [sys.motet, *arguments],
+            cwd=self.folder,
+            capture_output=True,
+            text=True,
+            timeout=PATIENCE,
+            env={**environment, **variables},
+        )
 
     def start_node(self, name, *options, **settings):
         """Starts a node with a control socket of this name. Returns its process and its address."""

@@ -8,33 +8,89 @@ def address(number):
 
 
 def node(number, **fields):
-    return {"address": address(number), "status": "up", "reachable": True, "leader": False, "roles": ["bank"], "silent": False, **fields}
+    return {
+        "address": address(number),
+        "status": "up",
+        "reachable": True,
+        "leader": False,
+        "roles": ["bank"],
+        "silent": False,
+        **fields,
+    }
 
 
 def accounts(**fields):
-    return {"name": "/user/accounts", "actors": 1000, "rate": 200.0, "failure_rate": 0, "waiting": 0, "oldest_handler": 0, "p99": 0.001, **fields}
+    return {
+        "name": "/user/accounts",
+        "actors": 1000,
+        "rate": 200.0,
+        "failure_rate": 0,
+        "waiting": 0,
+        "oldest_handler": 0,
+        "p99": 0.001,
+        **fields,
+    }
 
 
 C17 = {"actor": "/user/accounts/3/singleton/c17", "group": "/user/accounts", "key": "c17"}
 SNAPSHOT = {
-    "system": "bank", "node": address(1), "time_ms": 3_600_000,
+    "system": "bank",
+    "node": address(1),
+    "time_ms": 3_600_000,
     "problems": [
         {"node": address(3), "kind": "unreachable", "text": "it does not answer"},
-        {"node": address(1), "kind": "stuck", "text": "/user/accounts key c17 has handled bank.Pay for 252 s", **C17, "age": 252,
-         "type": "bank.Pay", "trace": "4bf92f35", "stack": "main.pay\n\tbank.go:41"},
+        {
+            "node": address(1),
+            "kind": "stuck",
+            "text": "/user/accounts key c17 has handled bank.Pay for 252 s",
+            **C17,
+            "age": 252,
+            "type": "bank.Pay",
+            "trace": "4bf92f35",
+            "stack": "main.pay\n\tbank.go:41",
+        },
     ],
     "places": [{"group": "/user/accounts", "key": "c17", "partition": 3, "node": address(1)}],
     "nodes": [
-        node(1, leader=True, language="go", version="0.1.0", uptime=300_000, cpu=0.12, memory=39_000_000, paused=0, lost_rate=1.5,
-             groups=[accounts(waiting=8412, oldest_handler=252)],
-             actors=[{**C17, "waiting": 8412, "rate": 0, "busy": 1}],
-             handlers=[{**C17, "type": "bank.Pay", "age": 252, "waiting": 8412, "waits": False}],
-             partitions=[{"group": "/user/accounts", "count": 5, "here": [0, 3]}],
-             lost=[{"cause": "MAILBOX_FULL", "target": "/user/audit", "type": "bank.Entry", "count": 9, "first_ms": 1000, "last_ms": 2000}],
-             events=[{"time_ms": 1000, "level": "info", "text": "the first"}]),
-        node(2, language="java", version="0.1.0", uptime=50, cpu=1.5, memory=200_000_000, paused=3, lost_rate=0,
-             groups=[accounts(failure_rate=2, p99=0.03)], partitions=[{"group": "/user/accounts", "count": 5, "here": [1]}],
-             events=[{"time_ms": 2000, "level": "warning", "text": "the second"}]),
+        node(
+            1,
+            leader=True,
+            language="go",
+            version="0.1.0",
+            uptime=300_000,
+            cpu=0.12,
+            memory=39_000_000,
+            paused=0,
+            lost_rate=1.5,
+            groups=[accounts(waiting=8412, oldest_handler=252)],
+            actors=[{**C17, "waiting": 8412, "rate": 0, "busy": 1}],
+            handlers=[{**C17, "type": "bank.Pay", "age": 252, "waiting": 8412, "waits": False}],
+            partitions=[{"group": "/user/accounts", "count": 5, "here": [0, 3]}],
+            lost=[
+                {
+                    "cause": "MAILBOX_FULL",
+                    "target": "/user/audit",
+                    "type": "bank.Entry",
+                    "count": 9,
+                    "first_ms": 1000,
+                    "last_ms": 2000,
+                }
+            ],
+            events=[{"time_ms": 1000, "level": "info", "text": "the first"}],
+        ),
+        node(
+            2,
+            language="java",
+            version="0.1.0",
+            uptime=50,
+            cpu=1.5,
+            memory=200_000_000,
+            paused=3,
+            lost_rate=0,
+            groups=[accounts(failure_rate=2, p99=0.03)],
+            partitions=[{"group": "/user/accounts", "count": 5, "here": [1]}],
+            events=[{"time_ms": 2000, "level": "warning", "text": "the second"}],
+        ),
         node(3, reachable=False, silent=True),
     ],
 }
@@ -42,10 +98,12 @@ SNAPSHOT = {
 
 def with_each_value(snapshot, kind, value):
     """Returns a snapshot in which a value replaces each one of a kind: str, float, or list. The lists at the top stay."""
+
     def replaced(old, depth):
         if isinstance(old, (int, float) if kind is float else kind) and not (kind is list and depth == 1):
             return value
         if isinstance(old, dict):
             return {name: replaced(item, depth + 1) for name, item in old.items()}
         return [replaced(item, depth + 1) for item in old] if isinstance(old, list) else old
+
     return replaced(snapshot, 0)

@@ -1,4 +1,5 @@
 """What operators see and do with the store of real nodes: state_test.py MOTET [CLASS...]"""
+
 import asyncio
 import base64
 import contextlib
@@ -58,15 +59,21 @@ class WithNodes(Scratch, unittest.IsolatedAsyncioTestCase):
     def count(self, context, message):
         if self.is_broken:
             raise ValueError("the counter is broken")
-        context.save(message if isinstance(message, Blob) else Total((context.state or Total(0)).amount + message.amount))
+        context.save(
+            message if isinstance(message, Blob) else Total((context.state or Total(0)).amount + message.amount)
+        )
         if context.sender:
             context.reply(context.state)
 
     async def start(self, name="a", seed=None, url=None, **settings):
         """The name is that of its control socket."""
         asyncio.get_running_loop().set_debug(False)
-        own = {"system.name": "shop", "control.socket": str(self.folder / name), "store.url": url or self.url,
-               "cluster.failure-detector.acceptable-pause": "30s"}
+        own = {
+            "system.name": "shop",
+            "control.socket": str(self.folder / name),
+            "store.url": url or self.url,
+            "cluster.failure-detector.acceptable-pause": "30s",
+        }
         system = await self.enterAsyncContext(motet.System({**FAST, **own, **settings}))
         if settings.get("cluster.enabled", True):
             system.cluster.join((seed or system).address)
@@ -106,13 +113,27 @@ class OfEachStore:
             await counters.ask(message, PATIENCE)
         self.assertIn("/user/counters\ta b%41=\\tü\tshop.Total\t0\t9\n", await self.output("state", "list"))
         self.assertEqual(await self.output("state", "list", "/user/other"), "")
-        self.assertEqual(await self.rows("show", "/user/counters", odd),
-                         [{"path": "/user/counters", "key": odd, "type": "shop.Total", "version": 0, "size": 9, "value": {"amount": 5}}])
+        self.assertEqual(
+            await self.rows("show", "/user/counters", odd),
+            [
+                {
+                    "path": "/user/counters",
+                    "key": odd,
+                    "type": "shop.Total",
+                    "version": 0,
+                    "size": 9,
+                    "value": {"amount": 5},
+                }
+            ],
+        )
         (blob,) = await self.rows("show", "/user/counters", "ff00", "--hex")
         self.assertEqual((blob["key_hex"], base64.b64decode(blob["base64"])), ("ff00", b"\x81\xa3key\xc4\x02\xff\x00"))
         await self.output("state", "delete", "/user/counters", "c")
         for verb in "show", "delete":
-            self.assertIn('no state of "/user/counters" with the key "c"', await self.output("state", verb, "/user/counters", "c", code=1))
+            self.assertIn(
+                'no state of "/user/counters" with the key "c"',
+                await self.output("state", verb, "/user/counters", "c", code=1),
+            )
         await self.expect("amount=0", lambda: counters.ask(Add("c", 0), PATIENCE))
 
     async def test_an_export_has_all_pages_also_without_a_node(self):
@@ -167,7 +188,9 @@ class Sqlite(OfEachStore, WithNodes):
         for file in "my copy.db", "a.db", "missing/copy.db":
             await self.output("state", "backup", file, code=1)
         self.assertEqual(await counter.ask(Add(""), PATIENCE), Total(2))
-        self.assertEqual((await self.rows("show", "/user/counter", at=("--store", "sqlite:my copy.db")))[0]["value"], {"amount": 1})
+        self.assertEqual(
+            (await self.rows("show", "/user/counter", at=("--store", "sqlite:my copy.db")))[0]["value"], {"amount": 1}
+        )
 
     async def test_a_late_reminder_counts_as_lag(self):
         def remind(context, add):
@@ -189,13 +212,32 @@ class Sqlite(OfEachStore, WithNodes):
         self.run_motet("keygen", "--authorized-keys", "peers", "node=*")
         self.run_motet("keygen", "--authorized-keys", "operators", "admin=*", "--client", "viewer")
         port = reserve_port(self)
-        files = {"remote.curve.key-file": "node.key", "remote.curve.authorized-keys-file": "peers", "control.operators-file": "operators"}
-        system = await self.start(**{key: str(self.folder / name) for key, name in files.items()}, **{"control.port": port})
+        files = {
+            "remote.curve.key-file": "node.key",
+            "remote.curve.authorized-keys-file": "peers",
+            "control.operators-file": "operators",
+        }
+        system = await self.start(
+            **{key: str(self.folder / name) for key, name in files.items()}, **{"control.port": port}
+        )
         await system.spawn(self.durable, "counter").ask(Add(""), PATIENCE)
-        admin, viewer = (("--node", f"127.0.0.1:{port}", "--node-key", "node.key.pub", "--key", key) for key in ("admin.key", "viewer.key"))
-        for command in "show /user/counter", "export --json", "parked --values", "delete /user/counter", "discard all", "backup copy.db":
+        admin, viewer = (
+            ("--node", f"127.0.0.1:{port}", "--node-key", "node.key.pub", "--key", key)
+            for key in ("admin.key", "viewer.key")
+        )
+        for command in (
+            "show /user/counter",
+            "export --json",
+            "parked --values",
+            "delete /user/counter",
+            "discard all",
+            "backup copy.db",
+        ):
             self.assertIn("use --socket or --store", await self.output("state", *command.split(), at=admin, code=1))
-        self.assertEqual([set(row) for row in await self.rows("list", "--json", at=admin)], [{"path", "key", "type", "version", "size"}])
+        self.assertEqual(
+            [set(row) for row in await self.rows("list", "--json", at=admin)],
+            [{"path", "key", "type", "version", "size"}],
+        )
         await self.output("state", "retry", "all", at=admin)
         self.assertIn("as a client", await self.output("state", "list", at=viewer, code=1))
 
@@ -219,12 +261,26 @@ class Sqlite(OfEachStore, WithNodes):
         url = f"postgresql://shop:sesame@127.0.0.1:{reserve_port(self)}/shop?password=sesame"
         system = await self.start(url=url)
         counter = system.spawn(self.durable, "counter")
-        texts = [await self.expect("fails", system.check_ready), await self.expect("waits for the store", lambda: counter.ask(Add(""), 0.1)),
-                 await self.output("top", "--json"), await self.output("state", "list", code=1), system.metrics()]
-        for wrong in url, url.replace("postgresql", "pg"), "host=db password=sesame", url.replace("shop:", "shop:a/%b ?"):
+        texts = [
+            await self.expect("fails", system.check_ready),
+            await self.expect("waits for the store", lambda: counter.ask(Add(""), 0.1)),
+            await self.output("top", "--json"),
+            await self.output("state", "list", code=1),
+            system.metrics(),
+        ]
+        for wrong in (
+            url,
+            url.replace("postgresql", "pg"),
+            "host=db password=sesame",
+            url.replace("shop:", "shop:a/%b ?"),
+        ):
             texts.append(await self.output("state", "list", at=("--store", wrong), code=1))
         for key in "store.url", 'store."url"':
-            texts.append(await self.output("node", "--set", f"store.url={url}", "--set", f"cluster.compatibility.keys={key}", at=(), code=1))
+            texts.append(
+                await self.output(
+                    "node", "--set", f"store.url={url}", "--set", f"cluster.compatibility.keys={key}", at=(), code=1
+                )
+            )
             self.assertIn("is a secret", texts[-1])
         texts.append(await self.output("node", "--set", f"store.timeout={url}", at=(), code=1))
         texts.append(await self.output("node", "--set", "store.url", url, at=(), code=2))
@@ -268,9 +324,11 @@ class Sqlite(OfEachStore, WithNodes):
         await first.spawn(entities(self.durable), "stored").ask(Add("a"), PATIENCE)
         await first.spawn(entities(echo), "plain").ask(Add("a"), PATIENCE)
         await second.spawn(entities(self.durable), "late").ask(Add("a"), PATIENCE)
-        for ref, text in ((second.spawn(entities(echo), "stored"), "/user/stored is not durable here"),
-                          (second.spawn(entities(self.durable), "plain"), "/user/plain is durable here"),
-                          (first.spawn(entities(self.durable), "late"), "but another store")):
+        for ref, text in (
+            (second.spawn(entities(echo), "stored"), "/user/stored is not durable here"),
+            (second.spawn(entities(self.durable), "plain"), "/user/plain is durable here"),
+            (first.spawn(entities(self.durable), "late"), "but another store"),
+        ):
             await self.expect(text, lambda: ref.ask(Add("a"), PATIENCE))
 
     async def test_a_post_that_no_member_would_read_fails(self):
@@ -310,13 +368,21 @@ class Postgresql(OfEachStore, WithNodes):
         first = await self.start()
         second = await self.start("b", first, self.url.replace("postgresql:", "postgres:"))
         for total, system in enumerate((first, second), 1):
-            self.assertEqual(await system.spawn(entities(self.durable), "counters").ask(Add("a"), PATIENCE), Total(total))
+            self.assertEqual(
+                await system.spawn(entities(self.durable), "counters").ask(Add("a"), PATIENCE), Total(total)
+            )
         await self.expect('motet_partitions{group="/user/counters"} 2', second.metrics)
         self.assertIn("pg_dump", await self.output("state", "backup", "copy.db", code=1))
 
     async def test_a_slow_store_is_not_a_stuck_handler(self):
-        system = await self.start(**{"cluster.enabled": False, "actor.slow-handler-after": "2s", "health.stalled-after": "3s",
-                                     "store.timeout": "10m"})
+        system = await self.start(
+            **{
+                "cluster.enabled": False,
+                "actor.slow-handler-after": "2s",
+                "health.stalled-after": "3s",
+                "store.timeout": "10m",
+            }
+        )
         other = system.spawn(echo)
 
         async def ask_and_count(context, add):
@@ -330,7 +396,9 @@ class Postgresql(OfEachStore, WithNodes):
         await self.expect("can still be stored", lambda: counter.ask(Add("", 0), 0.5))
         await self.expect("has not answered", system.check_ready)
         self.assertIn("has not run", await self.output("state", "delete", "/user/counter", "--timeout", "60", code=1))
-        self.assertNotIn("stuck:", await self.expect("store: durable actors wait", lambda: self.output("stuck", code=None)))
+        self.assertNotIn(
+            "stuck:", await self.expect("store: durable actors wait", lambda: self.output("stuck", code=None))
+        )
         system.check_alive()
         self.server.resume()
         self.assertEqual(await counter.ask(Add(""), PATIENCE), Total(5))

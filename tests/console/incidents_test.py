@@ -1,7 +1,8 @@
 """`motet stuck` names node, actor and cause of each staged incident, and nothing in a healthy cluster. See README.md.
 
-  incidents_test.py BUILD_FOLDER LANGUAGE
+incidents_test.py BUILD_FOLDER LANGUAGE
 """
+
 import asyncio
 import contextlib
 import itertools
@@ -27,19 +28,35 @@ TRACE = "4bf92f3577b34da6a3ce929d0e0e4736"
 
 def program(folder):
     if LANGUAGE == "go":
-        variables = {**os.environ, "PKG_CONFIG_PATH": f"{BUILD}/pkgconfig", "CGO_LDFLAGS": f"-g -O2 -Wl,-rpath,{BUILD}/capi"}
+        variables = {
+            **os.environ,
+            "PKG_CONFIG_PATH": f"{BUILD}/pkgconfig",
+            "CGO_LDFLAGS": f"-g -O2 -Wl,-rpath,{BUILD}/capi",
+        }
         subprocess.run(["go", "build", "-o", folder / "incidents", "."], cwd=HERE / "go", env=variables, check=True)
-    return {"cpp": [BUILD / "tests/console/incidents_cpp"], "python": ["/usr/bin/python3", "-B", HERE / "python/incidents.py"],
-            "java": [BUILD / "java/bin/incidents"], "go": [folder / "incidents"]}[LANGUAGE]
+    return {
+        "cpp": [BUILD / "tests/console/incidents_cpp"],
+        "python": ["/usr/bin/python3", "-B", HERE / "python/incidents.py"],
+        "java": [BUILD / "java/bin/incidents"],
+        "go": [folder / "incidents"],
+    }[LANGUAGE]
 
 
 class Member:
     def __init__(self, command, seed, folder):
         self.socket, self.log = folder.with_suffix(".socket"), folder.with_suffix(".log")
-        variables = {"PYTHONPATH": BUILD / "python", "MOTET_CLUSTER__SEED_NODES": seed, "MOTET_CONTROL__SOCKET": self.socket,
-                     "MOTET_ACTOR__SLOW_HANDLER_AFTER": "3s", "MOTET_HEALTH__STALLED_AFTER": "3s", "MOTET_ACTOR__BLOCKING_THREADS": "64"}
+        variables = {
+            "PYTHONPATH": BUILD / "python",
+            "MOTET_CLUSTER__SEED_NODES": seed,
+            "MOTET_CONTROL__SOCKET": self.socket,
+            "MOTET_ACTOR__SLOW_HANDLER_AFTER": "3s",
+            "MOTET_HEALTH__STALLED_AFTER": "3s",
+            "MOTET_ACTOR__BLOCKING_THREADS": "64",
+        }
         with self.log.open("w") as log:
-            self.process = subprocess.Popen(command, env={**os.environ, **variables}, stdout=subprocess.PIPE, stderr=log, text=True)
+            self.process = subprocess.Popen(
+                command, env={**os.environ, **variables}, stdout=subprocess.PIPE, stderr=log, text=True
+            )
 
     async def started(self):
         self.address = (await asyncio.to_thread(self.process.stdout.readline)).strip()
@@ -81,10 +98,21 @@ class Cluster:
 
     async def named(self, kind, member, *texts, **fields):
         """Waits until the first member names a problem of a member (None: any), and returns it."""
+
         async def look():
             self.seen = await self.first.problems()
-            return next((each for each in self.seen if each["kind"] == kind and each.items() >= fields.items()
-                         and (member is None or each["node"] == member.address) and all(text in each["text"] for text in texts)), None)
+            return next(
+                (
+                    each
+                    for each in self.seen
+                    if each["kind"] == kind
+                    and each.items() >= fields.items()
+                    and (member is None or each["node"] == member.address)
+                    and all(text in each["text"] for text in texts)
+                ),
+                None,
+            )
+
         return await until(f"{kind} {fields or texts}", look)
 
     async def keys_on(self, member, prefix, count):
@@ -104,6 +132,7 @@ class Cluster:
         async def ask():
             for message in messages:
                 await self.accounts.ask(message, timeout=PATIENCE)
+
         await asyncio.gather(*(ask() for _ in range(64)))
 
 
@@ -114,11 +143,16 @@ def figures(snapshot, group, field):
 async def healthy_load(cluster):
     async def is_spread():
         nodes = (await cluster.first.snapshot())["nodes"]
-        return sorted(len(each["here"]) for node in nodes for each in node.get("partitions", ()) if each["count"] == 10) == [0, 5, 5]
+        return sorted(
+            len(each["here"]) for node in nodes for each in node.get("partitions", ()) if each["count"] == 10
+        ) == [0, 5, 5]
+
     await until("the partitions are spread", is_spread)
     load = asyncio.ensure_future(cluster.ask_all(Do(f"c{number}", "reply", "", 0) for number in range(ENTITIES)))
     while not load.done():
-        problems = [each for each in await cluster.first.problems() if each["kind"] not in ("silent", "paused")]  # a loaded machine
+        problems = [
+            each for each in await cluster.first.problems() if each["kind"] not in ("silent", "paused")
+        ]  # a loaded machine
         assert not problems, problems
         await asyncio.wait([load], timeout=0.5)
     await load
@@ -126,17 +160,24 @@ async def healthy_load(cluster):
 
     async def is_counted():
         snapshot = await cluster.first.snapshot()
-        return [figures(snapshot, *each) for each in (("/user/accounts", "actors"), ("/user/accounts", "messages"), ("/user/back", "messages"))] \
-            == [ENTITIES, ENTITIES, 5000]
+        return [
+            figures(snapshot, *each)
+            for each in (("/user/accounts", "actors"), ("/user/accounts", "messages"), ("/user/back", "messages"))
+        ] == [ENTITIES, ENTITIES, 5000]
+
     await until("each entity and each message is counted", is_counted)
     assert {node["language"] for node in (await cluster.first.snapshot())["nodes"]} == {"python", LANGUAGE}
 
 
 async def overload_and_faults(cluster):
     first, second = cluster.first, cluster.second
-    (hot,), (near,), (far, failing) = [await cluster.keys_on(*each) for each in ((second, "hot", 1), (first, "a", 1), (second, "b", 2))]
+    (hot,), (near,), (far, failing) = [
+        await cluster.keys_on(*each) for each in ((second, "hot", 1), (first, "a", 1), (second, "b", 2))
+    ]
     is_hot = True
-    load = asyncio.ensure_future(cluster.ask_all(itertools.takewhile(lambda _: is_hot, itertools.repeat(Do(hot, "work", "reply", 0)))))
+    load = asyncio.ensure_future(
+        cluster.ask_all(itertools.takewhile(lambda _: is_hot, itertools.repeat(Do(hot, "work", "reply", 0))))
+    )
     cluster.relay(first, "orphans", "none", 5)
     cluster.accounts.tell(Do(near, "ask", far, 2))
     for _ in range(20):
@@ -162,11 +203,13 @@ async def stuck_handlers(cluster):
     async def is_dead():
         ended = await first.motet("alive")
         return ended.returncode != 0 and "/user/back with incident.Do" in ended.stderr
+
     await until("the node whose handlers all hang is not alive", is_dead)
 
     async def all_await():
         node = next(node for node in (await first.snapshot())["nodes"] if node["address"] == second.address)
         return sum(each["waits"] and each["age"] >= 4 for each in node["handlers"]) >= len(waiting)
+
     await until("40 handlers await", all_await)
     assert (await second.motet("alive")).returncode == 0, "to await an ask is no reason for a restart"
 
@@ -178,10 +221,15 @@ async def stuck_handlers(cluster):
 
     frame = "eu-stack" if LANGUAGE == "cpp" else "forever"
     for member, texts in ((first, ["/user/back"]), (second, [f"/user/accounts key {blocked} ", TRACE])):
+
         async def has_stack():
             lines = member.log.read_text().lower().splitlines()
-            return any(all(text.lower() in line for text in ["slow handler", "incident.Do", frame, *texts]) for line in lines) and any(
-                each["node"] == member.address and frame in each["stack"].lower() for each in await first.problems())
+            return any(
+                all(text.lower() in line for text in ["slow handler", "incident.Do", frame, *texts]) for line in lines
+            ) and any(
+                each["node"] == member.address and frame in each["stack"].lower() for each in await first.problems()
+            )
+
         await until(f"the log and the command have the stack of {texts[0]}", has_stack)
 
 
@@ -191,7 +239,9 @@ async def main():
         command = program(folder)
         async with motet.System({"log.level": "off"}) as system:
             system.cluster.join(system.address)
-            members = [stack.enter_context(contextlib.closing(Member(command, system.address, folder / each))) for each in "ab"]
+            members = [
+                stack.enter_context(contextlib.closing(Member(command, system.address, folder / each))) for each in "ab"
+            ]
             for member in members:
                 await member.started()
             cluster = Cluster(system, *members)
@@ -199,7 +249,11 @@ async def main():
                 for stage in (healthy_load, overload_and_faults, stuck_handlers):
                     await stage(cluster)
             except BaseException:
-                print(json.dumps(await members[0].problems(), indent=1), *(member.log.read_text()[-3000:] for member in members), sep="\n")
+                print(
+                    json.dumps(await members[0].problems(), indent=1),
+                    *(member.log.read_text()[-3000:] for member in members),
+                    sep="\n",
+                )
                 raise
             finally:
                 stack.close()  # so that this member does not wait for their handlers

@@ -1,7 +1,8 @@
 """The installed library as other programs use it: through pkg-config, through CMake, and as headers and symbols.
 
-  consumer_test.py BUILD_FOLDER
+consumer_test.py BUILD_FOLDER
 """
+
 import os
 import pathlib
 import re
@@ -72,7 +73,9 @@ class InstalledTree(unittest.TestCase):
             self.assertEqual(run(build / program, env=self.environment), ANSWER)
 
     def test_a_version_that_is_too_new_is_refused(self):
-        self.assertNotEqual(subprocess.run(["pkg-config", "--atleast-version=0.2", "motet"], env=self.environment).returncode, 0)
+        self.assertNotEqual(
+            subprocess.run(["pkg-config", "--atleast-version=0.2", "motet"], env=self.environment).returncode, 0
+        )
 
     def test_each_header_compiles_alone(self):
         layer = sorted((self.prefix / "include/motet").glob("*.hpp"))
@@ -85,7 +88,9 @@ class InstalledTree(unittest.TestCase):
             for header in headers:
                 with self.subTest(header=header.name, standard=standard):
                     source = self.scratch / f"alone.{'c' if compiler == 'cc' else 'cpp'}"
-                    source.write_text(f"#include <motet/{header.name}>\n#include <motet/{header.name}>\nextern int alone;\n")
+                    source.write_text(
+                        f"#include <motet/{header.name}>\n#include <motet/{header.name}>\nextern int alone;\n"
+                    )
                     run(compiler, f"-std={standard}", *STRICT, "-fsyntax-only", "-I", self.prefix / "include", source)
 
     def test_exported_symbols_are_the_declared_functions(self):

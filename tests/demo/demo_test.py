@@ -1,7 +1,8 @@
 """The scenario of the demo with another text, and with another killed backend.
 
-  demo_test.py BUILD_FOLDER
+demo_test.py BUILD_FOLDER
 """
+
 import pathlib
 import subprocess
 import sys
@@ -16,8 +17,22 @@ class Demo(unittest.TestCase):
         with tempfile.TemporaryDirectory(prefix="motet-demo-") as logs:
             text = ROOT / "examples/demo/data/human-rights-7-languages.txt"
             run = subprocess.run(
-                [sys.executable, ROOT / "examples/demo/main.py", "--build", sys.build, "--text", text, "--rate", "80",
-                 "--window", "8", "--kill", "java", "--logs", logs],
+                [
+                    sys.executable,
+                    ROOT / "examples/demo/main.py",
+                    "--build",
+                    sys.build,
+                    "--text",
+                    text,
+                    "--rate",
+                    "80",
+                    "--window",
+                    "8",
+                    "--kill",
+                    "java",
+                    "--logs",
+                    logs,
+                ],
                 capture_output=True,
                 text=True,
             )

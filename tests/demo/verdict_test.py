@@ -1,4 +1,5 @@
 """The verdict of the demo for made-up results. It must accept a good one and name the error in each bad one."""
+
 import dataclasses
 import json
 import pathlib
@@ -24,8 +25,14 @@ def member(*lines):
 
 
 def span(trace, identity, parent, language, start, end):
-    return {"traceId": trace, "spanId": identity, "parentSpanId": parent, "name": language,
-            "startTimeUnixNano": str(start), "endTimeUnixNano": str(end)}
+    return {
+        "traceId": trace,
+        "spanId": identity,
+        "parentSpanId": parent,
+        "name": language,
+        "startTimeUnixNano": str(start),
+        "endTimeUnixNano": str(end),
+    }
 
 
 class Verdict(unittest.TestCase):
@@ -68,7 +75,9 @@ class Verdict(unittest.TestCase):
         self.outcome.traces = {}
         for language, parent, start, end in spans:
             path = self.folder / f"{language}.jsonl"
-            line = {"resourceSpans": [{"scopeSpans": [{"spans": [span(TRACE, language, parent, language, start, end)]}]}]}
+            line = {
+                "resourceSpans": [{"scopeSpans": [{"spans": [span(TRACE, language, parent, language, start, end)]}]}]
+            }
             path.write_text(json.dumps(line) + '\n{"resourceSpans": [{"cut off by a ki')
             self.outcome.traces[path] = language
 
@@ -87,9 +96,17 @@ class Verdict(unittest.TestCase):
     def test_a_good_outcome_passes_and_is_told_in_full(self):
         self.assert_fails()
         text = "\n".join(report(self.outcome))
-        for part in ("Lines of the text: 3; results: 3 in 13.0 s.", "killed half-way", "started after the kill",
-                     "+0.000 s  SIGKILL", "+1.000 s  detected (cpp's view)", "+2.000 s  removed (seed's view)",
-                     "+3.000 s  the frontend received Terminated", "+3.100 s  1 unfinished jobs", TRACE):
+        for part in (
+            "Lines of the text: 3; results: 3 in 13.0 s.",
+            "killed half-way",
+            "started after the kill",
+            "+0.000 s  SIGKILL",
+            "+1.000 s  detected (cpp's view)",
+            "+2.000 s  removed (seed's view)",
+            "+3.000 s  the frontend received Terminated",
+            "+3.100 s  1 unfinished jobs",
+            TRACE,
+        ):
             self.assertIn(part, text)
 
     def test_a_line_that_is_missing_or_done_twice_or_wrong(self):

@@ -12,8 +12,18 @@ public class Compile {
         for (int i = 1; i < arguments.length; i++) {
             Path example = Path.of(arguments[i]);
             Path classes = Path.of(arguments[0]).resolve(example.getFileName());
-            status |= ToolProvider.getSystemJavaCompiler().run(null, null, null, "--release", "17", "-Xlint:all",
-                    "-Werror", "-d", classes.toString(), example.resolve("Main.java").toString());
+            status |= ToolProvider.getSystemJavaCompiler()
+                    .run(
+                            null,
+                            null,
+                            null,
+                            "--release",
+                            "17",
+                            "-Xlint:all",
+                            "-Werror",
+                            "-d",
+                            classes.toString(),
+                            example.resolve("Main.java").toString());
         }
         System.exit(status);
     }

@@ -1,7 +1,8 @@
 """Builds and runs the programs of examples/FEATURE in one language. Each must print what docs/FEATURE.md shows.
 
-  examples_test.py BUILD_FOLDER cpp|python|java|go [FEATURE ...]
+examples_test.py BUILD_FOLDER cpp|python|java|go [FEATURE ...]
 """
+
 import os
 import pathlib
 import subprocess
@@ -31,7 +32,9 @@ class Examples(unittest.TestCase):
         }
 
     def execute(self, *command):
-        done = subprocess.run(command, cwd=self.folder, env=self.environment, capture_output=True, text=True, timeout=600)
+        done = subprocess.run(
+            command, cwd=self.folder, env=self.environment, capture_output=True, text=True, timeout=600
+        )
         self.assertEqual(done.returncode, 0, f"{command}\n{done.stdout}{done.stderr}")
         return done.stdout
 
@@ -52,7 +55,12 @@ class Examples(unittest.TestCase):
     def java(self, example):
         classes = self.scratch / "classes"
         if not classes.exists():
-            self.execute(*JAVA, ROOT / "tests/docs/Compile.java", classes, *(example.parent / feature for feature in self.features))
+            self.execute(
+                *JAVA,
+                ROOT / "tests/docs/Compile.java",
+                classes,
+                *(example.parent / feature for feature in self.features),
+            )
         return self.execute(*JAVA, "-cp", f"{BUILD}/java/lib/*:{classes / example.name}", "Main")
 
     def go(self, example):
@@ -73,7 +81,14 @@ class Examples(unittest.TestCase):
                 self.folder.mkdir()
                 self.assertEqual(getattr(self, LANGUAGE)(ROOT / shown[feature]["folder"]), shown[feature]["output"])
                 if feature == "contracts":
-                    self.execute(BUILD / "cli/motet", "types", "--strict", "--check", ROOT / "examples/contracts/released.json", "new.json")
+                    self.execute(
+                        BUILD / "cli/motet",
+                        "types",
+                        "--strict",
+                        "--check",
+                        ROOT / "examples/contracts/released.json",
+                        "new.json",
+                    )
 
 
 if __name__ == "__main__":

@@ -1,7 +1,8 @@
 """Builds the site, which fails for a broken link or anchor of a page, and checks what it contains.
 
-  site_test.py BUILD_FOLDER
+site_test.py BUILD_FOLDER
 """
+
 import json
 import pathlib
 import re

@@ -6,6 +6,7 @@ Its state has the balance, and an entry for each payment: its number, which is n
 This driver is not a member. It posts each payment through any node, and repeats it with its id until it is confirmed. The seed chooses
 the payments, the order of the faults, and their nodes. At the end, the driver compares the rows of the database with what it has sent.
 """
+
 import asyncio
 import collections
 import contextlib
@@ -34,11 +35,21 @@ from postgres import Postgres, state_and_parent  # noqa: E402
 ACCOUNTS = 1000
 SENDERS = 20
 PATIENCE = 240  # seconds for each wait
-COMMANDS = {1: [BUILD / "tests/polyglot/accounts_go"], 2: ["/usr/bin/python3", "-B", PROGRAMS / "python/accounts.py"], 3: [BUILD / "java/bin/accounts"]}
+COMMANDS = {
+    1: [BUILD / "tests/polyglot/accounts_go"],
+    2: ["/usr/bin/python3", "-B", PROGRAMS / "python/accounts.py"],
+    3: [BUILD / "java/bin/accounts"],
+}
 # On a loaded machine, these times make the cluster remove healthy nodes. That is one more fault: they start again.
-SETTINGS = {"cluster.failure-detector.acceptable-pause": "2s", "cluster.downing.stable-after": "2s", "cluster.downing.grace-period": "3s",
-            "cluster.quorum-lease.duration": "3s", "cluster.seed-contact-timeout": "2s", "cluster.join-retry": "1s",
-            "cluster.downing.merge": "on"}
+SETTINGS = {
+    "cluster.failure-detector.acceptable-pause": "2s",
+    "cluster.downing.stable-after": "2s",
+    "cluster.downing.grace-period": "3s",
+    "cluster.quorum-lease.duration": "3s",
+    "cluster.seed-contact-timeout": "2s",
+    "cluster.join-retry": "1s",
+    "cluster.downing.merge": "on",
+}
 
 
 class Nodes:
@@ -46,15 +57,30 @@ class Nodes:
 
     def __init__(self, kit, folder, url):
         self.kit, self.folder = kit, folder
-        self.variables = [f"MOTET_{key.upper().replace('.', '__').replace('-', '_')}={value}" for key, value in {**SETTINGS, "store.url": url}.items()]
+        self.variables = [
+            f"MOTET_{key.upper().replace('.', '__').replace('-', '_')}={value}"
+            for key, value in {**SETTINGS, "store.url": url}.items()
+        ]
         self.processes = {}
 
     async def start(self, node):
         file = self.folder / f"{node}.pid"
         file.write_text("")
         self.kit.kill(node)
-        self.kit.start(node, ["env", *self.variables, f"PYTHONPATH={BUILD}/python", "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1",
-                              "sh", "-c", 'echo $$ >"$0.pid"; exec "$@" >>"$0.log" 2>&1', str(self.folder / str(node)), *map(str, COMMANDS[node])])
+        self.kit.start(
+            node,
+            [
+                "env",
+                *self.variables,
+                f"PYTHONPATH={BUILD}/python",
+                "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1",
+                "sh",
+                "-c",
+                'echo $$ >"$0.pid"; exec "$@" >>"$0.log" 2>&1',
+                str(self.folder / str(node)),
+                *map(str, COMMANDS[node]),
+            ],
+        )
         while not file.read_text():
             await asyncio.sleep(0.01)
         self.processes[node] = int(file.read_text())
@@ -81,7 +107,10 @@ class Nodes:
         await self.until("all are up", lambda: all(self.kit.status(a, b) == "up" for a in COMMANDS for b in COMMANDS))
 
     async def removed(self, node):
-        await self.until(f"node {node} is removed", lambda: all(self.kit.status(other, node) == "none" for other in COMMANDS if other != node))
+        await self.until(
+            f"node {node} is removed",
+            lambda: all(self.kit.status(other, node) == "none" for other in COMMANDS if other != node),
+        )
 
 
 class Payments:
@@ -97,14 +126,18 @@ class Payments:
         async with asyncio.timeout(2 * PATIENCE):
             for attempt in itertools.count():
                 with contextlib.suppress(motet.Error):
-                    return await request(self.gateways[(first + attempt) % len(self.gateways)], min(0.5 + attempt / 4, 10))
+                    return await request(
+                        self.gateways[(first + attempt) % len(self.gateways)], min(0.5 + attempt / 4, 10)
+                    )
                 self.repeats += 1
                 await asyncio.sleep(0.05)
 
     async def pay(self, account, to, amount):
         self.sent.append(pay := Pay(account, to, len(self.sent) + 1, amount))
         for copy in range(2 if pay.number % 10 == 0 else 1):  # as if the confirmation was lost
-            await self.through_any_node(pay.number + copy, lambda accounts, timeout: accounts.post(pay, timeout, id=str(pay.number)))
+            await self.through_any_node(
+                pay.number + copy, lambda accounts, timeout: accounts.post(pay, timeout, id=str(pay.number))
+            )
         self.confirmed += 1
 
     async def read(self, account):
@@ -125,7 +158,9 @@ class Payments:
 
     def violations(self, states):
         """Returns examples for each promise that is broken."""
-        expected = collections.Counter(entry for pay in self.sent for entry in ((pay.account, -pay.number), (pay.to, pay.number)))
+        expected = collections.Counter(
+            entry for pay in self.sent for entry in ((pay.account, -pay.number), (pay.to, pay.number))
+        )
         found = collections.Counter((account, entry) for account, state in states.items() for entry in state.entries)
         balances, channels = collections.Counter(), collections.defaultdict(list)
         for pay in self.sent:
@@ -140,7 +175,11 @@ class Payments:
             "lost": list(expected - found),
             "doubled": list(found - expected),
             "reordered": [(channel, numbers) for channel, numbers in channels.items() if numbers != sorted(numbers)],
-            "replied but not stored": [account for account, state in self.seen if states[account].entries[:len(state.entries)] != state.entries],
+            "replied but not stored": [
+                account
+                for account, state in self.seen
+                if states[account].entries[: len(state.entries)] != state.entries
+            ],
         }
         return {promise: examples[:5] for promise, examples in broken.items() if examples}
 
@@ -156,7 +195,9 @@ class Checker:
     async def takeover(self, node):
         """If the other two lose each other as well, they may need this node to form a cluster again."""
         await self.nodes.removed(node)
-        await self.progress(30, unless=lambda: any(self.nodes.kit.status(other, other) != "up" for other in COMMANDS if other != node))
+        await self.progress(
+            30, unless=lambda: any(self.nodes.kit.status(other, other) != "up" for other in COMMANDS if other != node)
+        )
 
     async def kill(self, *nodes):
         for node in nodes:
@@ -185,25 +226,41 @@ class Checker:
         await asyncio.to_thread(self.database.start)
 
     async def stored_states(self):
-        await self.nodes.until("all posts are handled", lambda: self.database.sql("SELECT count(*) FROM motet.messages") == "0")
+        await self.nodes.until(
+            "all posts are handled", lambda: self.database.sql("SELECT count(*) FROM motet.messages") == "0"
+        )
         states = dict.fromkeys(range(ACCOUNTS), Account(0, [], ""))
-        for row in self.database.sql("SELECT encode(key, 'escape'), encode(data, 'hex') FROM motet.states").splitlines():
+        for row in self.database.sql(
+            "SELECT encode(key, 'escape'), encode(data, 'hex') FROM motet.states"
+        ).splitlines():
             key, data = row.split("|")
-            states[int(key)] = Account(**{name.lower(): value for name, value in msgpack.unpackb(bytes.fromhex(data)).items()})
+            states[int(key)] = Account(
+                **{name.lower(): value for name, value in msgpack.unpackb(bytes.fromhex(data)).items()}
+            )
         return states
 
     async def run_faults(self, seed):
         chance, payments, begun = random.Random(seed), self.payments, time.monotonic()
         order = chance.sample(list(COMMANDS), len(COMMANDS))
-        faults = [*zip((self.kill, self.pause, self.partition), order), (self.kill, *order), (self.rolling_restart, *order),
-                  (self.restart_database, "stop"), (self.restart_database, "kill")]
+        faults = [
+            *zip((self.kill, self.pause, self.partition), order),
+            (self.kill, *order),
+            (self.rolling_restart, *order),
+            (self.restart_database, "stop"),
+            (self.restart_database, "kill"),
+        ]
         chance.shuffle(faults)
         await self.nodes.all_up()
         async with asyncio.TaskGroup() as tasks:
             senders = [tasks.create_task(payments.send(sender)) for sender in range(SENDERS)]
             for fault, *arguments in faults:
                 await self.progress(150)
-                print(f"{time.monotonic() - begun:5.1f} s, {payments.confirmed} payments:", fault.__name__, *arguments, flush=True)
+                print(
+                    f"{time.monotonic() - begun:5.1f} s, {payments.confirmed} payments:",
+                    fault.__name__,
+                    *arguments,
+                    flush=True,
+                )
                 await fault(*arguments)
                 await self.nodes.all_up()
             payments.is_ending = True
@@ -211,10 +268,14 @@ class Checker:
         broken = payments.violations(await self.stored_states())
         assert not broken, broken
         assert {state.writer for _, state in payments.seen} >= {"python", "go", "java"}
-        print(f"{time.monotonic() - begun:5.1f} s, {payments.confirmed} payments and {payments.repeats} repeated requests: all promises hold")
+        print(
+            f"{time.monotonic() - begun:5.1f} s, {payments.confirmed} payments and {payments.repeats} repeated requests: all promises hold"
+        )
 
     def change_commit(self, pattern, replacement):
-        changed, count = re.subn(pattern, replacement, self.database.sql("SELECT pg_get_functiondef('motet.commit'::regproc)"))
+        changed, count = re.subn(
+            pattern, replacement, self.database.sql("SELECT pg_get_functiondef('motet.commit'::regproc)")
+        )
         assert count == 1, f"the procedure motet.commit has {count} matches of {pattern}"
         self.database.sql(changed)
 
@@ -224,8 +285,11 @@ class Checker:
         count = int(database.sql("SELECT pronargs FROM pg_proc WHERE oid = 'motet.commit'::regproc"))
         arguments = ", ".join(f"quote_nullable(${number + 1})" for number in range(count))
         database.sql("CREATE TABLE public.commits (id serial, arguments text)")
-        self.change_commit(r"(?=COMMIT;\s*END \$)", f"INSERT INTO public.commits (arguments) SELECT concat_ws(', ', {arguments}) "
-                                                    "WHERE cardinality(saves) > 0 AND cardinality(posts) > 0; ")
+        self.change_commit(
+            r"(?=COMMIT;\s*END \$)",
+            f"INSERT INTO public.commits (arguments) SELECT concat_ws(', ', {arguments}) "
+            "WHERE cardinality(saves) > 0 AND cardinality(posts) > 0; ",
+        )
         for amount in 5, 7:
             paid = asyncio.create_task(self.payments.pay(0, 1, amount))
             await self.nodes.until("the payment is confirmed", paid.done)
@@ -233,7 +297,9 @@ class Checker:
             await self.stored_states()
         late = f"CALL motet.commit({database.sql('SELECT arguments FROM public.commits ORDER BY id LIMIT 1')})"
 
-        database.sql(f"DO $$ BEGIN {late}; RAISE 'the late commit was stored'; EXCEPTION WHEN SQLSTATE 'MT001' THEN END $$")
+        database.sql(
+            f"DO $$ BEGIN {late}; RAISE 'the late commit was stored'; EXCEPTION WHEN SQLSTATE 'MT001' THEN END $$"
+        )
         broken = self.payments.violations(await self.stored_states())
         assert not broken, broken
 
@@ -247,12 +313,24 @@ class Checker:
 
 async def main(seed):
     print("seed", seed, flush=True)
-    environment = {**os.environ, "PKG_CONFIG_PATH": f"{BUILD}/pkgconfig", "CGO_LDFLAGS": f"-g -O2 -Wl,-rpath,{BUILD}/capi"}
-    subprocess.run(["/usr/bin/go", "build", "-o", COMMANDS[1][0], "./accounts"], cwd=PROGRAMS / "go", env=environment, check=True)
-    with tempfile.TemporaryDirectory(prefix="motet-payments-") as folder, Postgres() as database, ProcessKit(len(COMMANDS)) as kit:
+    environment = {
+        **os.environ,
+        "PKG_CONFIG_PATH": f"{BUILD}/pkgconfig",
+        "CGO_LDFLAGS": f"-g -O2 -Wl,-rpath,{BUILD}/capi",
+    }
+    subprocess.run(
+        ["/usr/bin/go", "build", "-o", COMMANDS[1][0], "./accounts"], cwd=PROGRAMS / "go", env=environment, check=True
+    )
+    with (
+        tempfile.TemporaryDirectory(prefix="motet-payments-") as folder,
+        Postgres() as database,
+        ProcessKit(len(COMMANDS)) as kit,
+    ):
         nodes = Nodes(kit, pathlib.Path(folder), database.url)
         try:
-            async with motet.System({"cluster.enabled": False, "remote.reconnect-backoff": "1s", "log.level": "error"}) as system:
+            async with motet.System(
+                {"cluster.enabled": False, "remote.reconnect-backoff": "1s", "log.level": "error"}
+            ) as system:
                 checker = Checker(database, nodes, Payments(system, kit, seed))
                 await checker.run_faults(seed)
                 await checker.remove_fence()

@@ -6,6 +6,7 @@ start, restart, kill, pause or resume, and answers each with an empty line when 
 
 As a module: `with Postgres() as server`. `scripts/lib/setup postgres` unpacks the programs.
 """
+
 import contextlib
 import os
 import pathlib
@@ -66,7 +67,13 @@ class Postgres:
         self.user, self.password, self.database = "motet", secrets.token_hex(12), "postgres"
         self.url = f"postgresql://{self.user}:{self.password}@{host}:{self.port}/{self.database}"
         self.programs = find_programs()
-        self._settings = {"listen_addresses": host, "port": self.port, "unix_socket_directories": "", "jit": "off", **settings}
+        self._settings = {
+            "listen_addresses": host,
+            "port": self.port,
+            "unix_socket_directories": "",
+            "jit": "off",
+            **settings,
+        }
         self._process = None
 
     def __enter__(self):
@@ -92,17 +99,28 @@ class Postgres:
             self._account = {"user": account.pw_uid, "group": account.pw_gid, "extra_groups": []}
             if self.programs.is_relative_to(TOOLS):  # that account may have no access to the repository
                 for part in "usr/lib/postgresql", "usr/share/postgresql":
-                    shutil.copytree(TOOLS / part, self.folder / part, symlinks=True, ignore=shutil.ignore_patterns("bitcode", "man"))
+                    shutil.copytree(
+                        TOOLS / part, self.folder / part, symlinks=True, ignore=shutil.ignore_patterns("bitcode", "man")
+                    )
                 self.programs = self.folder / self.programs.relative_to(TOOLS)
             os.chown(self.folder, account.pw_uid, account.pw_gid)
-        if self._run("initdb", "--no-sync", "--no-locale", "--encoding=UTF8", f"--username={self.user}", "--pwfile=password").wait():
+        if self._run(
+            "initdb", "--no-sync", "--no-locale", "--encoding=UTF8", f"--username={self.user}", "--pwfile=password"
+        ).wait():
             raise RuntimeError("initdb has failed:\n" + self.log())
         (self.folder / "data/pg_hba.conf").write_text("host all all all scram-sha-256\n")
 
     def _run(self, program, *arguments):
         with open(self.folder / "log", "a") as log:
-            return subprocess.Popen([self.programs / program, "-D", self.folder / "data", *arguments], cwd=self.folder,
-                                    env={"LC_ALL": "C", "TZ": "UTC"}, stdin=subprocess.DEVNULL, stdout=log, stderr=log, **self._account)
+            return subprocess.Popen(
+                [self.programs / program, "-D", self.folder / "data", *arguments],
+                cwd=self.folder,
+                env={"LC_ALL": "C", "TZ": "UTC"},
+                stdin=subprocess.DEVNULL,
+                stdout=log,
+                stderr=log,
+                **self._account,
+            )
 
     def _is_ready(self):
         if self._process.poll() is not None:
@@ -116,7 +134,9 @@ class Postgres:
         parent = self._process.pid
         self._process.send_signal(signal.SIGSTOP)  # so that it starts no further one
         wait_until(lambda: state_and_parent(parent)[0] in "TZ", "paused")
-        processes = [int(name) for name in os.listdir("/proc") if name.isdigit() and state_and_parent(name)[1] == parent] + [parent]
+        processes = [
+            int(name) for name in os.listdir("/proc") if name.isdigit() and state_and_parent(name)[1] == parent
+        ] + [parent]
         for process in processes:
             with contextlib.suppress(ProcessLookupError):
                 os.kill(process, number)
@@ -172,7 +192,11 @@ def main(command):
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(128 + signal.SIGTERM))
     control, remote = socket.socketpair()
     with Postgres() as server:
-        variables = {"POSTGRES_URL": server.url, "POSTGRES_CONTROL": str(remote.fileno()), "PATH": f"{server.programs}:{os.environ['PATH']}"}
+        variables = {
+            "POSTGRES_URL": server.url,
+            "POSTGRES_CONTROL": str(remote.fileno()),
+            "PATH": f"{server.programs}:{os.environ['PATH']}",
+        }
         child = subprocess.Popen(command, env=os.environ | variables, pass_fds=[remote.fileno()])
         remote.close()
         try:

@@ -1,7 +1,8 @@
 """Clusters of real processes with a lease in a real etcd.
 
-  cluster_test.py MOTET
+cluster_test.py MOTET
 """
+
 import os
 import pathlib
 import re
@@ -33,10 +34,25 @@ class LeaseInEtcd(Scratch):
     def start_etcd(self):
         with open(self.folder / "etcd.log", "w") as log:
             self.etcd = subprocess.Popen(
-                ["etcd", "--data-dir", "data", "--listen-client-urls", self.endpoint, "--advertise-client-urls", self.endpoint,
-                 "--listen-peer-urls", self.peers, "--initial-advertise-peer-urls", self.peers,
-                 "--initial-cluster", f"default={self.peers}"],
-                cwd=self.folder, stdout=log, stderr=log)
+                [
+                    "etcd",
+                    "--data-dir",
+                    "data",
+                    "--listen-client-urls",
+                    self.endpoint,
+                    "--advertise-client-urls",
+                    self.endpoint,
+                    "--listen-peer-urls",
+                    self.peers,
+                    "--initial-advertise-peer-urls",
+                    self.peers,
+                    "--initial-cluster",
+                    f"default={self.peers}",
+                ],
+                cwd=self.folder,
+                stdout=log,
+                stderr=log,
+            )
         self.addCleanup(self.end_etcd)
         self.wait("etcd answers", lambda: self.etcdctl("endpoint", "health").returncode == 0)
 
@@ -45,8 +61,12 @@ class LeaseInEtcd(Scratch):
         self.etcd.wait(PATIENCE)
 
     def etcdctl(self, *command):
-        return subprocess.run(["etcdctl", "--endpoints", self.endpoint, *command], capture_output=True, text=True,
-                              env={**os.environ, "ETCDCTL_API": "3"})
+        return subprocess.run(
+            ["etcdctl", "--endpoints", self.endpoint, *command],
+            capture_output=True,
+            text=True,
+            env={**os.environ, "ETCDCTL_API": "3"},
+        )
 
     def wait(self, what, condition):
         deadline = time.monotonic() + PATIENCE
@@ -117,7 +137,7 @@ class LeaseInEtcd(Scratch):
 
     def test_what_cannot_be_is_refused_at_the_start(self):
         for setting, value, sentence in (
-            ("cluster.etcd.endpoints", "127.0.0.1:2379", 'does not begin with http:// or https://'),
+            ("cluster.etcd.endpoints", "127.0.0.1:2379", "does not begin with http:// or https://"),
             ("cluster.etcd.endpoints", "", "cluster.etcd.endpoints is empty"),
             ("cluster.etcd.time-to-live", "40s", "must be longer than cluster.downing.lease-release-after (40s)"),
             ("cluster.etcd.key-file", "key", "go together: set both or none"),

@@ -1,4 +1,5 @@
 """A client that sends invalid, forged or huge schemas: contracts_test.py BUILD"""
+
 import hashlib
 import json
 import socket
@@ -37,7 +38,9 @@ class Contracts(world.World):
         settings = {"remote.handshake-timeout": "10m", "remote.large-message-size": "128KiB"}
         self.node = self.start("node", schema=schema("t.T", "text").decode(), **UNTRUSTED, **settings)
         self.other = self.start("other")
-        server = self.enterContext(socket.create_server(("127.0.0.1", 0)))  # it takes the calls of the node, and stays silent
+        server = self.enterContext(
+            socket.create_server(("127.0.0.1", 0))
+        )  # it takes the calls of the node, and stays silent
         self.peer = self.enterContext(Peer(self.node.address, f"motet.tcp://motet@127.0.0.1:{server.getsockname()[1]}"))
         self.assertEqual(self.peer.hello(), WELCOME)
         self.uid = 0
@@ -60,7 +63,10 @@ class Contracts(world.World):
             self.offer([b'{"name": "\xff"}'], "it is not JSON")
             self.offer([schema("t.T", {"enum": ["a\nforged line"]})], "a printable name")
             self.offer([b" " * 65000 + b"%d" % number for number in range(140)], "more than 8388608 bytes")
-            self.offer([schema(f"t.T{number}", {"tuple": ["i8"] * 10000}) for number in range(60)], "nodes that are not members")
+            self.offer(
+                [schema(f"t.T{number}", {"tuple": ["i8"] * 10000}) for number in range(60)],
+                "nodes that are not members",
+            )
             self.offer([wrong], "a message type is incompatible: t.T")
             self.wait_for(lambda: asker.answers, self.other.log)
         self.assertEqual(set(asker.answers), {"answered"})
@@ -74,12 +80,22 @@ class Contracts(world.World):
 
     def test_malformed_messages_do_not_disturb_a_download(self):
         lines = [schema("t.T", "i8")]
-        self.peer.send(b"".join([
-            summary(1, lines), summary(1, [b"x"], count=4097), message("Summary", uid=1, summary=b"x"),
-            message("Request", first=-1, count=1), message("Request", first=2**64 - 1, count=2**64 - 1),
-            message("Page", uid=1, first=0, lines="x\nno end"), page(1, 0, b"x" * 65537), page(1, 1, b"early"), page(7, 0, b"unasked"),
-            page(1, 0, lines[0]),
-        ]))
+        self.peer.send(
+            b"".join(
+                [
+                    summary(1, lines),
+                    summary(1, [b"x"], count=4097),
+                    message("Summary", uid=1, summary=b"x"),
+                    message("Request", first=-1, count=1),
+                    message("Request", first=2**64 - 1, count=2**64 - 1),
+                    message("Page", uid=1, first=0, lines="x\nno end"),
+                    page(1, 0, b"x" * 65537),
+                    page(1, 1, b"early"),
+                    page(7, 0, b"unasked"),
+                    page(1, 0, lines[0]),
+                ]
+            )
+        )
         self.wait_for(lambda: "a message type is incompatible: t.T" in self.node.log(), self.node.log)
         self.assertNotIn("not compared", self.node.log())
         self.assertEqual(self.node.close(), 0)

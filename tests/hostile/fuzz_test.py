@@ -3,6 +3,7 @@
 A session has valid frames of all kinds, some of which are changed. The node must continue and answer other nodes. Each
 session is made from its own seed.
 """
+
 import pathlib
 import random
 import re
@@ -12,12 +13,26 @@ import sys
 import msgpack
 import samples
 import world
-from peer import ACK, CONTROL, HELLO, ORDINARY, RECORDS, REJECT, WELCOME, Peer, Refused, envelope, frame, record, section
+from peer import (
+    ACK,
+    CONTROL,
+    HELLO,
+    ORDINARY,
+    RECORDS,
+    REJECT,
+    WELCOME,
+    Peer,
+    Refused,
+    envelope,
+    frame,
+    record,
+    section,
+)
 from samples import ECHO
 
 CORPUS = pathlib.Path(__file__).resolve().parents[1] / "fuzz/corpus"
 HEADER = 40
-NUMBERS = [0, 1, 0x7f, 0x80, 0xff, 0x7fff, 0xffff, 0x7fffffff, 0xffffffff, (1 << 63) - 1, (1 << 64) - 1]
+NUMBERS = [0, 1, 0x7F, 0x80, 0xFF, 0x7FFF, 0xFFFF, 0x7FFFFFFF, 0xFFFFFFFF, (1 << 63) - 1, (1 << 64) - 1]
 # The node connects to addresses in frames. All of these must belong to this machine.
 FOREIGN = re.compile(rb"tcp://[^@]*@(?!127(\.\d{1,3}){3}[:/]|\[::)")
 
@@ -27,21 +42,27 @@ def split_records(body):
     records = []
     while len(body) >= 5:
         kind, size = struct.unpack_from("<BI", body)
-        records.append((kind, body[5:5 + size]))
-        body = body[5 + size:]
+        records.append((kind, body[5 : 5 + size]))
+        body = body[5 + size :]
     return records
 
 
 def read_seeds():
     """Returns valid frames, as pairs of a lane and the records."""
-    seeds = [(lane, split_records(records)) for _, lane, records in (*samples.RECORDS.values(), *samples.SYSTEM.values())]
+    seeds = [
+        (lane, split_records(records)) for _, lane, records in (*samples.RECORDS.values(), *samples.SYSTEM.values())
+    ]
     for file in sorted((CORPUS / "frame").iterdir()):
         data = file.read_bytes()
         if data[5:6] == bytes([RECORDS]) and data[6] < 3:
             seeds.append((data[6], split_records(data[HEADER:])))
-    for folder, target, name in (("cluster_packet", "/system/cluster", "cluster.Packet"), ("map_exchange", "/user/target", "map.Exchange"),
-                                 ("signal", "/user/target", "Broadcast"), ("console_part", "/system/console", "console.Question"),
-                                 ("console_part", "/system/console", "console.Answer")):
+    for folder, target, name in (
+        ("cluster_packet", "/system/cluster", "cluster.Packet"),
+        ("map_exchange", "/user/target", "map.Exchange"),
+        ("signal", "/user/target", "Broadcast"),
+        ("console_part", "/system/console", "console.Question"),
+        ("console_part", "/system/console", "console.Answer"),
+    ):
         for file in sorted((CORPUS / folder).iterdir()):
             payload = file.read_bytes()
             if folder == "cluster_packet":  # valid for any node at the address
@@ -62,11 +83,13 @@ def mutate(dice, data):
         if change == 0 and at < len(data):
             data[at] ^= 1 << dice.randrange(8)
         elif change == 1:
-            data[at:at + size] = (dice.choice(NUMBERS) & (1 << 8 * size) - 1).to_bytes(size, dice.choice(("little", "big")))
+            data[at : at + size] = (dice.choice(NUMBERS) & (1 << 8 * size) - 1).to_bytes(
+                size, dice.choice(("little", "big"))
+            )
         elif change == 2:
-            del data[at:at + dice.randrange(1, 20)]
+            del data[at : at + dice.randrange(1, 20)]
         elif change == 3:
-            data[at:at] = data[at:at + dice.randrange(1, 200)] * dice.choice((1, 2, 50))
+            data[at:at] = data[at : at + dice.randrange(1, 200)] * dice.choice((1, 2, 50))
         else:
             data[at:at] = dice.randbytes(size)
     return bytes(data)
@@ -86,7 +109,10 @@ def run_session(peer, seeds, dice):
                 peer.send(records, lane, epoch)
             continue
         # Usually not the valid next frame. After that, the node accepts no other frame before the next HELLO.
-        kind, sequence = dice.choice((HELLO, WELCOME, REJECT, RECORDS, RECORDS, ACK)), peer.sequences[lane] + dice.randrange(3)
+        kind, sequence = (
+            dice.choice((HELLO, WELCOME, REJECT, RECORDS, RECORDS, ACK)),
+            peer.sequences[lane] + dice.randrange(3),
+        )
         damaged = frame(kind, dice.randrange(3), peer.uid, peer.receiver, records, sequence, epoch, dice.randrange(2))
         damaged = mutate(dice, damaged) if dice.random() < 0.5 else damaged
         if not FOREIGN.search(damaged):

@@ -2,6 +2,7 @@
 
 Connection is ZMTP 3.0 (RFC 23) over a plain socket, CurveConnection the same with encryption. Peer uses one of them.
 """
+
 import ctypes
 import random
 import socket
@@ -106,7 +107,9 @@ class CurveConnection:
 
 
 def frame(kind, lane, sender, receiver, body, sequence=0, epoch=0, flags=0, version=1):
-    header = struct.pack("<4sBBBBQQQII", b"MOTT", version, kind, lane, flags, sender, receiver, sequence, epoch, len(body))
+    header = struct.pack(
+        "<4sBBBBQQQII", b"MOTT", version, kind, lane, flags, sender, receiver, sequence, epoch, len(body)
+    )
     return header + body
 
 

@@ -1,4 +1,5 @@
 """Slow, large, malformed and many requests to the HTTP port and the control socket: ports_test.py BUILD"""
+
 import http.client
 import re
 import socket
@@ -28,6 +29,7 @@ def send_all(*parts):
         connection.shutdown(socket.SHUT_WR)
         while connection.recv(1 << 16):
             pass
+
     return attack
 
 
@@ -52,7 +54,7 @@ COMMANDS = {
     "broken": send_all(bytes(range(255, -1, -1)) * 10),
     "unknown": send_all(b"json json json\n"),
     "several": send_all(b"status\n" * 1000),
-    "key": send_all(b"snapshot " + b"\xff\x1b\"" * 1000 + b"\n"),
+    "key": send_all(b"snapshot " + b'\xff\x1b"' * 1000 + b"\n"),
     "gone at once": lambda connection: connection.sendall(b"metrics\n"),
 }
 
@@ -60,6 +62,7 @@ COMMANDS = {
 class Ports(world.World):
     def attack(self, connect, attack, count):
         """Makes this many connections at the same time. The node may close them. Returns the threads."""
+
         def run(number):
             try:
                 with connect(number) as connection:
@@ -67,6 +70,7 @@ class Ports(world.World):
                     attack(connection)
             except OSError:
                 pass
+
         threads = [threading.Thread(target=run, args=(number,), daemon=True) for number in range(count)]
         for thread in threads:
             thread.start()
@@ -92,7 +96,9 @@ class Ports(world.World):
         begin = node.memory()
         for name, attack in REQUESTS.items():
             with self.subTest(name):
-                threads = self.attack(lambda n: socket.create_connection((host, int(port)), 2, (f"127.0.3.{n % 4 + 1}", 0)), attack, 20)
+                threads = self.attack(
+                    lambda n: socket.create_connection((host, int(port)), 2, (f"127.0.3.{n % 4 + 1}", 0)), attack, 20
+                )
                 while any(thread.is_alive() for thread in threads):
                     check_alive()
                     time.sleep(0.01)

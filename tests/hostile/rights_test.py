@@ -2,6 +2,7 @@
 
 The tables list the required rights. A kind or type in the source without a row here fails the test.
 """
+
 import pathlib
 import re
 import struct
@@ -29,11 +30,16 @@ TYPES = {
         remote.Error remote.Associated remote.Disassociated
         remote.AssociationError remote.Listening remote.Quarantined remote.ThisSystemQuarantined remote.ShutDown durable.Start""",
 }
-NEEDED = {f"motet.{name}": rights for rights, names in TYPES.items() for name in names.split()} | {"hostile.Question": CLIENT}
+NEEDED = {f"motet.{name}": rights for rights, names in TYPES.items() for name in names.split()} | {
+    "hostile.Question": CLIENT
+}
 # In these protocols, a node may send only in its own name.
-PROTOCOLS = {f"motet.{name}" for name in """singleton.Question singleton.Answer handover.Question handover.Answer client.Question client.Answer
+PROTOCOLS = {
+    f"motet.{name}"
+    for name in """singleton.Question singleton.Answer handover.Question handover.Answer client.Question client.Answer
     map.Exchange map.Quorum cluster.Packet topic.Update load.Gossip ticket.Question ticket.Answer
-    contract.Summary contract.Request contract.Page console.Question console.Answer durable.Wake""".split()}
+    contract.Summary contract.Request contract.Page console.Question console.Answer durable.Wake""".split()
+}
 # The engine drops these without counting them. A lost notice about a dead letter must not cause another dead letter.
 UNCOUNTED = {"motet.DeadLetter", "motet.Check", "motet.durable.Start"}
 
@@ -70,8 +76,11 @@ class Rights(world.World):
         self.assertEqual([node.members() for node in (self.node, self.other)], [["up"] * 2] * 2, row)
 
     def refusals(self):
-        counters = {name: value for name, value in self.node.counters().items()
-                    if re.search(r"dead_letters.*(UNTRUSTED|MALFORMED)|refused.*(malformed|untrusted)", name)}
+        counters = {
+            name: value
+            for name, value in self.node.counters().items()
+            if re.search(r"dead_letters.*(UNTRUSTED|MALFORMED)|refused.*(malformed|untrusted)", name)
+        }
         return {**counters, "creations": self.node.log().count("refused to create")}
 
     def check_all(self, rights, new_peer):
@@ -86,11 +95,24 @@ class Rights(world.World):
                 allowed = rights >= needed
                 self.check(name, allowed, peer, envelope(NOBODY, name, sender="/user/a"))
                 if not allowed:
-                    for path in ("/", "/user", "/system", "/system/cluster", "/system/handover", "/system/receptionist", ECHO):
+                    for path in (
+                        "/",
+                        "/user",
+                        "/system",
+                        "/system/cluster",
+                        "/system/handover",
+                        "/system/receptionist",
+                        ECHO,
+                    ):
                         self.check(f"{name} to {path}", False, peer, envelope(path, name, sender="/user/a"))
                 # With another member as the sender.
                 allowed = allowed and rights == MEMBER and name not in PROTOCOLS
-                self.check(f"{name} for another", allowed, peer, envelope(NOBODY, name, sender=self.other.address + "/system/cluster"))
+                self.check(
+                    f"{name} for another",
+                    allowed,
+                    peer,
+                    envelope(NOBODY, name, sender=self.other.address + "/system/cluster"),
+                )
         self.assertEqual(self.wrong, [], f"by a peer with the rights of a {'member' if rights == MEMBER else 'client'}")
 
     def check_hello_of_another(self, new_peer, answers):
@@ -120,11 +142,14 @@ class Rights(world.World):
         owners = ["node-0=127.0.0.1", "node-1=127.0.0.2", "member=127.0.0.3", "--client", "client=127.0.0.4"]
         settings = self.make_keys(*owners)
         trusted = {"remote.trusted-selection-paths": f"{ECHO},{NOBODY}"}
-        self.start_world({**settings["node-0"], **trusted}, {**settings["node-1"], **trusted, "remote.host": "127.0.0.2"})
+        self.start_world(
+            {**settings["node-0"], **trusted}, {**settings["node-1"], **trusted, "remote.host": "127.0.0.2"}
+        )
 
         def peer_of(name, host):
             def new_peer(own=f"motet.tcp://motet@{host}:9"):
                 return Peer(self.node.address, own, self.read_keys(name, "node-0"))
+
             return new_peer
 
         self.check_all(MEMBER, peer_of("member", "127.0.0.3"))
@@ -142,7 +167,12 @@ class Rights(world.World):
             for canceler, canceled in ((other, 0), (caller, 1)):
                 number = 77 + canceled  # the node can still hold the first ask
                 cancel = record(0x07, struct.pack("<BQQQ", 1, number, 0, 0))
-                ask = envelope(ECHO, "hostile.Question", sender=f"/temp/$a#{number}", sections=section(0x05, struct.pack("<Q", 10**12)))
+                ask = envelope(
+                    ECHO,
+                    "hostile.Question",
+                    sender=f"/temp/$a#{number}",
+                    sections=section(0x05, struct.pack("<Q", 10**12)),
+                )
                 for peer, records in ((canceler, cancel), (caller, ask)):
                     self.assertEqual(peer.hello(), WELCOME)
                     peer.send(records)

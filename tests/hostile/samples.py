@@ -1,4 +1,5 @@
 """A valid record of each kind, with its lane and the rights that it requires."""
+
 import struct
 
 import msgpack
@@ -20,8 +21,8 @@ RECORDS = {
     "call": (CLIENT, CONTROL, record(0x07, struct.pack("<BQQQ", 1, 7, 0, 0))),
     "offer": (CLIENT, LARGE, record(0x08, struct.pack("<IIQII", 1, 3, 1, 64, 1 << 18))),
     "offer_reply": (CLIENT, CONTROL, record(0x09, struct.pack("<IB", 1, 1))),
-    "place": (CLIENT, CONTROL, record(0x0a, struct.pack("<Q", 7) + b"/user/a")),
-    "trail": (CLIENT, CONTROL, record(0x0b, struct.pack("<QQB", 7, 1, 7) + b"/user/a")),
+    "place": (CLIENT, CONTROL, record(0x0A, struct.pack("<Q", 7) + b"/user/a")),
+    "trail": (CLIENT, CONTROL, record(0x0B, struct.pack("<QQB", 7, 1, 7) + b"/user/a")),
     "define_type": (CLIENT, ORDINARY, record(0x81, bytes(4) + b"hostile.Order")),
     "define_target": (CLIENT, ORDINARY, record(0x82, bytes(4) + NOBODY.encode())),
     "define_sender": (CLIENT, ORDINARY, record(0x83, bytes(4) + b"/user/a")),
@@ -35,7 +36,13 @@ SYSTEM = {
     "watch": (MEMBER, CONTROL, system_message(1, 1, ECHO, "/user/a#1")),
     "unwatch": (MEMBER, CONTROL, system_message(1, 2, ECHO, "/user/a#1")),
     "terminated": (CLIENT, CONTROL, system_message(1, 3, "/user/a#1", ECHO)),
-    "create": (MEMBER, CONTROL, system_message(1, 4, "/user/$remote/a", "/user/a#1", msgpack.packb({"type": "hostile.Worker", "arguments": b""}))),
+    "create": (
+        MEMBER,
+        CONTROL,
+        system_message(
+            1, 4, "/user/$remote/a", "/user/a#1", msgpack.packb({"type": "hostile.Worker", "arguments": b""})
+        ),
+    ),
     "order": (CLIENT, CONTROL, system_message(1, 5, "/user/$remote/a", "/user/a#1", msgpack.packb({"order": "stop"}))),
     "report": (CLIENT, CONTROL, system_message(1, 6, "/user/$remote/a", ECHO, msgpack.packb({"report": "created"}))),
 }

@@ -1,4 +1,5 @@
 """A peer that takes the steps to the Unix socket of a node by hand, and wrong ones: unix_test.py BUILD"""
+
 import contextlib
 import fcntl
 import os
@@ -9,7 +10,22 @@ import unittest
 
 import msgpack
 import world
-from peer import ACK, HELLO, LARGE, ORDINARY, PATIENCE, RECORDS, REJECT, WELCOME, Connection, Peer, Refused, envelope_body, frame, record
+from peer import (
+    ACK,
+    HELLO,
+    LARGE,
+    ORDINARY,
+    PATIENCE,
+    RECORDS,
+    REJECT,
+    WELCOME,
+    Connection,
+    Peer,
+    Refused,
+    envelope_body,
+    frame,
+    record,
+)
 from samples import ECHO
 
 REQUEST, OFFER, MOVED = range(1, 4)
@@ -81,14 +97,29 @@ class UnixSocket(world.World):
         with self.assertRaisesRegex(Refused, "closed|reset"):
             peer.connection.receive()
 
-    def offer_payload(self, peer, payload=array_payload(), name="motet-segment", seals=SEALS, cut=0, type_name="hostile.Order", **wrong):
+    def offer_payload(
+        self,
+        peer,
+        payload=array_payload(),
+        name="motet-segment",
+        seals=SEALS,
+        cut=0,
+        type_name="hostile.Order",
+        **wrong,
+    ):
         """Offers a payload as the next large message, and returns the file. wrong: other fields of the offer."""
         file = os.memfd_create(name, os.MFD_ALLOW_SEALING)
         self.addCleanup(os.close, file)
         os.write(file, payload[: len(payload) - cut] + struct.pack("<Q", SECRET))
         fcntl.fcntl(file, fcntl.F_ADD_SEALS, seals)
         number = peer.sequences[LARGE] + 1
-        fields = {"number": number, "file": file, "secret": SECRET, "offset": len(payload) - ELEMENTS, "size": ELEMENTS} | wrong
+        fields = {
+            "number": number,
+            "file": file,
+            "secret": SECRET,
+            "offset": len(payload) - ELEMENTS,
+            "size": ELEMENTS,
+        } | wrong
         large = record(0x86, struct.pack("<IIQ", number, len(payload), 0) + envelope_body(ECHO, type_name, b""))
         rest = [record(0x87, struct.pack("<I", number) + payload[at : at + 200_000]) for at in (0, 200_000)]
         peer.send(large + record(0x08, struct.pack("<IIQII", *fields.values())) + rest[0], LARGE)
@@ -130,7 +161,10 @@ class UnixSocket(world.World):
                 self.assertEqual(counters["motet_remote_messages_received_total"], count, "its pieces have arrived")
         file = self.offer_payload(peer)
         counters = node.counters()
-        self.assertEqual((counters["motet_remote_messages_shared_total"], counters["motet_remote_messages_received_total"]), (1, count + 1))
+        self.assertEqual(
+            (counters["motet_remote_messages_shared_total"], counters["motet_remote_messages_received_total"]),
+            (1, count + 1),
+        )
         self.assertRaises(PermissionError, os.ftruncate, file, 0)
         self.assertEqual(node.close(), 0)
 
@@ -178,7 +212,10 @@ class UnixSocket(world.World):
         node = self.start("node", **settings["node"])
         peer = self.peer_of(node, own="motet.tcp://motet@127.0.0.3:9", keys=self.read_keys("member", "node"))
         connection = self.moved(peer)
-        for own, uid, expected in ((peer.own, peer.uid, WELCOME), ("motet.tcp://motet@127.0.0.4:9", peer.uid + 2, REJECT)):
+        for own, uid, expected in (
+            (peer.own, peer.uid, WELCOME),
+            ("motet.tcp://motet@127.0.0.4:9", peer.uid + 2, REJECT),
+        ):
             hello = {"address": own, "to": node.address, "oldest-version": 1, "version": 1, "cookie": ""}
             connection.sendall(sized(frame(HELLO, ORDINARY, uid, 0, msgpack.packb(hello))))
             answer = peer.connection.receive()
@@ -254,7 +291,9 @@ class UnixSocket(world.World):
         missing.send(notice(OFFER, uid, 7))
         self.offer(refused, other_uid).close()
         for node, link in zip(nodes, (missing, refused)):
-            self.assertEqual(link.receive()[5], HELLO)  # it checks the connection, because its frame is not acknowledged
+            self.assertEqual(
+                link.receive()[5], HELLO
+            )  # it checks the connection, because its frame is not acknowledged
             self.assertNotIn("WARN", node.log().upper())
 
     def test_closed_connections_prove_no_end(self):

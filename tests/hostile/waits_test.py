@@ -1,4 +1,5 @@
 """The records "place" and "trail", which explain timeouts and find cycles of asks: waits_test.py BUILD"""
+
 import contextlib
 import re
 import select
@@ -12,7 +13,7 @@ import world
 from peer import CONTROL, HELLO, RECORDS, WELCOME, Connection, Peer, envelope, frame, record, section
 from world import PATIENCE
 
-HEARTBEAT, HEARTBEAT_ACK, PLACE, TRAIL = 0x01, 0x02, 0x0a, 0x0b
+HEARTBEAT, HEARTBEAT_ACK, PLACE, TRAIL = 0x01, 0x02, 0x0A, 0x0B
 RELAY = "/user/relay"
 OWN_ASK = 77
 
@@ -54,8 +55,8 @@ class Listener(Peer):
                 rest = got[40:] if got[5] == RECORDS else b""
                 while rest:
                     kind, size = struct.unpack_from("<BI", rest)
-                    self.records.append((kind, rest[5:5 + size]))
-                    rest = rest[5 + size:]
+                    self.records.append((kind, rest[5 : 5 + size]))
+                    rest = rest[5 + size :]
 
     def bodies(self, wanted):
         return [body for kind, body in self.records if kind == wanted]
@@ -75,9 +76,18 @@ class Waits(world.World):
 
     def test_bad_records_are_malformed(self):
         node = self.start("node")
-        bad = [record(PLACE, bytes(7)), place(1, b"x" * 2049), place(1, b"a\nforged line"), place(1, b"\xff"),
-               record(TRAIL, bytes(15)), trail(1, 1), trail(1, 1, b""), trail(1, 1, b"\x1b[2J"), trail(1, 1, *[b"a"] * 33),
-               record(TRAIL, bytes(16) + b"\x05abc")]
+        bad = [
+            record(PLACE, bytes(7)),
+            place(1, b"x" * 2049),
+            place(1, b"a\nforged line"),
+            place(1, b"\xff"),
+            record(TRAIL, bytes(15)),
+            trail(1, 1),
+            trail(1, 1, b""),
+            trail(1, 1, b"\x1b[2J"),
+            trail(1, 1, *[b"a"] * 33),
+            record(TRAIL, bytes(16) + b"\x05abc"),
+        ]
         good = [place(1), place(1, "ä".encode() * 1024), trail(1, 1, *[b"a" * 255] * 32)]
         with Peer(node.address) as peer:
             self.assertEqual(peer.hello(), WELCOME)
@@ -95,7 +105,9 @@ class Waits(world.World):
         peer, stranger = self.enterContext(Listener(node.address)), self.enterContext(Listener(node.address))
         terms = section(0x05, struct.pack("<Q", 10**12))
         deadline, error = time.monotonic() + PATIENCE, ""
-        while not (error.endswith("its message is at the peer") and is_done(node, peer)):  # a slow machine can miss a step
+        while not (
+            error.endswith("its message is at the peer") and is_done(node, peer)
+        ):  # a slow machine can miss a step
             self.assertLess(time.monotonic(), deadline, (error, peer.records, node.log()))
             peer.send(envelope(RELAY, "hostile.Question", f"{peer.own}/user/a".encode(), f"/temp/$a#{OWN_ASK}", terms))
             while not select.select([node.process.stdout], [], [], 0.02)[0]:
@@ -110,9 +122,11 @@ class Waits(world.World):
 
     def test_a_member_gets_details_and_trails_of_its_own_asks(self):
         def is_done(node, peer):
-            return (any(body.endswith((node.address + RELAY).encode()) for body in peer.bodies(TRAIL))
-                    and any("which has handled hostile.Question for" in text for text in peer.reports())
-                    and any("a cycle of asks: the peer waits for itself" in text for text in peer.reports()))
+            return (
+                any(body.endswith((node.address + RELAY).encode()) for body in peer.bodies(TRAIL))
+                and any("which has handled hostile.Question for" in text for text in peer.reports())
+                and any("a cycle of asks: the peer waits for itself" in text for text in peer.reports())
+            )
 
         node, peer = self.stage_cycle({}, is_done)
         before = len(peer.reports())
@@ -123,7 +137,9 @@ class Waits(world.World):
 
     def test_a_client_learns_only_the_place_of_its_own_ask(self):
         def is_done(_, peer):  # one question comes before each timeout, and the others stand for trails
-            return peer.reports() and any(peer.bodies(PLACE).count(body) > 1 for body in peer.bodies(PLACE) if not body[8:])
+            return peer.reports() and any(
+                peer.bodies(PLACE).count(body) > 1 for body in peer.bodies(PLACE) if not body[8:]
+            )
 
         node, peer = self.stage_cycle({"remote.untrusted-mode": "on", "remote.trusted-selection-paths": RELAY}, is_done)
         self.assertEqual(set(peer.reports()), {node.address + RELAY})

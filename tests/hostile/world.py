@@ -1,4 +1,5 @@
 """Nodes for the tests with hostile peers. The folder of the build tree is in sys.build."""
+
 import collections
 import itertools
 import json
@@ -32,7 +33,9 @@ class Node:
         command = [f"{sys.build}/tests/hostile/hostile_node", *(word for pair in settings.items() for word in pair)]
         if memory:  # each arena of the C library reserves addresses, and their number depends on the machine
             command = ["env", "MALLOC_ARENA_MAX=2", "prlimit", f"--as={memory}", *command]
-        self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=self._log, text=True, bufsize=1)
+        self.process = subprocess.Popen(
+            command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=self._log, text=True, bufsize=1
+        )
         self.address = self.process.stdout.readline().strip()
         assert self.address, self.log()
 
@@ -52,7 +55,9 @@ class Node:
 
     def memory(self, what="VmRSS"):
         """Returns the used memory in MB. VmHWM: the maximum so far."""
-        return int(re.search(rf"{what}:\s+(\d+)", pathlib.Path(f"/proc/{self.process.pid}/status").read_text())[1]) / 1024
+        return (
+            int(re.search(rf"{what}:\s+(\d+)", pathlib.Path(f"/proc/{self.process.pid}/status").read_text())[1]) / 1024
+        )
 
     def forget_peak(self):
         """Resets VmHWM to the current value."""
@@ -109,11 +114,19 @@ class World(unittest.TestCase):
     def make_keys(self, *owners, peers="peers"):
         """Runs motet keygen with the list of these owners. Returns the settings of each owner, by name."""
         subprocess.run(
-            [f"{sys.build}/cli/motet", "keygen", "--authorized-keys", peers, *owners], cwd=self.folder, check=True, capture_output=True
+            [f"{sys.build}/cli/motet", "keygen", "--authorized-keys", peers, *owners],
+            cwd=self.folder,
+            check=True,
+            capture_output=True,
         )
         names = [owner.partition("=")[0] for owner in owners if owner != "--client"]
-        return {name: {"remote.curve.key-file": f"{self.folder}/{name}.key", "remote.curve.authorized-keys-file": f"{self.folder}/{peers}"}
-                for name in names}
+        return {
+            name: {
+                "remote.curve.key-file": f"{self.folder}/{name}.key",
+                "remote.curve.authorized-keys-file": f"{self.folder}/{peers}",
+            }
+            for name in names
+        }
 
     def read_keys(self, own, node):
         """Returns the keys that a peer needs to connect to a node."""

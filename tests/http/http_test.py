@@ -1,7 +1,8 @@
 """The HTTP answers of real nodes to probes, Prometheus and hostile clients.
 
-  http_test.py MOTET
+http_test.py MOTET
 """
+
 import http.client
 import json
 import pathlib
@@ -30,7 +31,9 @@ class Http(Scratch):
         log = open(self.folder / "log", "w+")
         self.addCleanup(log.close)
         settings = {**FAST, "log.level": "info", "http.enabled": "on", "http.port": "0", **settings}
-        node = subprocess.Popen(node_command(sys.motet, name, settings), cwd=self.folder, stdout=subprocess.PIPE, stderr=log, text=True)
+        node = subprocess.Popen(
+            node_command(sys.motet, name, settings), cwd=self.folder, stdout=subprocess.PIPE, stderr=log, text=True
+        )
         self.addCleanup(self.end, node)
         self.address = node.stdout.readline().strip()
         deadline = time.monotonic() + PATIENCE
@@ -85,18 +88,41 @@ class Http(Scratch):
 
         status, _, paths = self.get("/cluster")
         self.assertEqual(status, 404)
-        self.assertEqual(re.findall(r"^(/\S*) ", paths, re.MULTILINE), ["/", SNAPSHOT, "/alive", "/ready", "/metrics", "/cluster/members"])
+        self.assertEqual(
+            re.findall(r"^(/\S*) ", paths, re.MULTILINE),
+            ["/", SNAPSHOT, "/alive", "/ready", "/metrics", "/cluster/members"],
+        )
 
     def test_the_page_is_in_the_library(self):
         self.start()
-        types = {".html": "text/html", ".css": "text/css", ".svg": "image/svg+xml", ".js": "text/javascript", ".mjs": "text/javascript", "": "text/plain"}
+        types = {
+            ".html": "text/html",
+            ".css": "text/css",
+            ".svg": "image/svg+xml",
+            ".js": "text/javascript",
+            ".mjs": "text/javascript",
+            "": "text/plain",
+        }
         files = {f"/console/{file.relative_to(PAGE)}": file for file in PAGE.rglob("*") if file.is_file()}
         for path, file in {"/": PAGE / "index.html", **files}.items():
             status, headers, body = self.get(path)
-            self.assertEqual((status, headers.get_content_type(), body.encode()), (200, types[file.suffix], file.read_bytes()), path)
-            self.assertRegex(headers["Content-Security-Policy"], "^default-src 'none'; script-src 'self';.*frame-ancestors 'none'")
-            self.assertEqual((headers["X-Content-Type-Options"], headers["Access-Control-Allow-Origin"]), ("nosniff", None))
-        for path in "/console/", "/console/libraries", "/console/../page.h", "/console/%2e%2e/page.h", "/console//etc/passwd", "/main.js":
+            self.assertEqual(
+                (status, headers.get_content_type(), body.encode()), (200, types[file.suffix], file.read_bytes()), path
+            )
+            self.assertRegex(
+                headers["Content-Security-Policy"], "^default-src 'none'; script-src 'self';.*frame-ancestors 'none'"
+            )
+            self.assertEqual(
+                (headers["X-Content-Type-Options"], headers["Access-Control-Allow-Origin"]), ("nosniff", None)
+            )
+        for path in (
+            "/console/",
+            "/console/libraries",
+            "/console/../page.h",
+            "/console/%2e%2e/page.h",
+            "/console//etc/passwd",
+            "/main.js",
+        ):
             self.assertEqual(self.get(path)[0], 404, path)
 
     def test_without_a_token_only_this_machine_reads_the_snapshot(self):
@@ -107,7 +133,10 @@ class Http(Scratch):
             for name in "localhost", "LocalHost:80", "127.0.0.1:7626", "[::1]:7626":
                 self.assertEqual(self.get(SNAPSHOT, headers={"Host": name}, source=None)[0], 200, name)
         names = "evil.example", "localhost.evil.example", "127.0.0.1.evil.example:80", "[evil.example]", "[", ":"
-        for headers in [{"Host": name} for name in names] + [{"X-Forwarded-For": "10.0.0.1"}, {"Forwarded": "for=10.0.0.1"}]:
+        for headers in [{"Host": name} for name in names] + [
+            {"X-Forwarded-For": "10.0.0.1"},
+            {"Forwarded": "for=10.0.0.1"},
+        ]:
             status, _, text = self.get(SNAPSHOT, headers=headers, source=None)
             self.assertEqual((status, "http.token-file" in text), (403, True), headers)
 
@@ -121,7 +150,10 @@ class Http(Scratch):
         for host in "0.0.0.0", "::":
             self.start(host, **{"http.host": host})
             self.place = urllib.parse.urlsplit(f"//{own}:{self.place.port}")
-            found = [self.get(path, headers={"Host": "localhost"}, source=own)[0] for path in (SNAPSHOT, "/", "/alive", "/metrics")]
+            found = [
+                self.get(path, headers={"Host": "localhost"}, source=own)[0]
+                for path in (SNAPSHOT, "/", "/alive", "/metrics")
+            ]
             self.assertEqual(found, [403, 200, 200, 200])
 
     def write_token(self, text, mode=0o600):
@@ -134,8 +166,19 @@ class Http(Scratch):
 
         self.write_token(f"{TOKEN}\n")
         self.start(**{"http.token-file": "token"})
-        self.assertEqual((read(f"Bearer {TOKEN}")[0], read(f"bearer {TOKEN}")[0], self.get("/alive")[0]), (200, 200, 200))
-        for wrong in "", "Bearer", "Bearer ", TOKEN, f"Basic: {TOKEN}", f"Bearer {TOKEN[:-1]}", f"Bearer {TOKEN[:-1]}x", f"Bearer {TOKEN * 2}":
+        self.assertEqual(
+            (read(f"Bearer {TOKEN}")[0], read(f"bearer {TOKEN}")[0], self.get("/alive")[0]), (200, 200, 200)
+        )
+        for wrong in (
+            "",
+            "Bearer",
+            "Bearer ",
+            TOKEN,
+            f"Basic: {TOKEN}",
+            f"Bearer {TOKEN[:-1]}",
+            f"Bearer {TOKEN[:-1]}x",
+            f"Bearer {TOKEN * 2}",
+        ):
             status, headers, _ = read(wrong)
             self.assertEqual((status, headers["WWW-Authenticate"]), (401, "Bearer"), wrong)
         self.assertEqual(self.get(f"{SNAPSHOT}?token={TOKEN}&access_token={TOKEN}")[0], 401)
@@ -146,11 +189,18 @@ class Http(Scratch):
         self.assertNotIn(TOKEN, (self.folder / "log").read_text())
 
     def test_with_a_bad_token_the_node_does_not_start(self):
-        for file, text, mode, named in (("none", TOKEN, 0o600, "cannot be read"), (".", TOKEN, 0o600, "cannot be read"),
-                                        ("token", TOKEN, 0o640, "chmod 600"), ("token", TOKEN[1:], 0o600, "16 to 1024"),
-                                        ("token", f"{TOKEN} {TOKEN}", 0o600, "one word"), ("token", TOKEN * 65, 0o600, "16 to 1024")):
+        for file, text, mode, named in (
+            ("none", TOKEN, 0o600, "cannot be read"),
+            (".", TOKEN, 0o600, "cannot be read"),
+            ("token", TOKEN, 0o640, "chmod 600"),
+            ("token", TOKEN[1:], 0o600, "16 to 1024"),
+            ("token", f"{TOKEN} {TOKEN}", 0o600, "one word"),
+            ("token", TOKEN * 65, 0o600, "16 to 1024"),
+        ):
             self.write_token(text, mode)
-            done = self.run_motet("node", "--set", "http.enabled=on", "--set", "http.port=0", "--set", f"http.token-file={file}")
+            done = self.run_motet(
+                "node", "--set", "http.enabled=on", "--set", "http.port=0", "--set", f"http.token-file={file}"
+            )
             self.assertEqual(done.returncode, 1)
             self.assertRegex(done.stderr, f'http.token-file "{file}": .*{named}')
             self.assertNotIn(TOKEN[1:], done.stderr)
@@ -186,8 +236,10 @@ class Http(Scratch):
     def test_where_it_cannot_listen_the_node_does_not_start(self):
         taken = socket.create_server(("127.0.0.1", 0))
         self.addCleanup(taken.close)
-        for setting, named in ((f"http.port={taken.getsockname()[1]}", "Address already in use"),
-                               ("http.host=no.such.host.invalid", 'http.host "no.such.host.invalid"')):
+        for setting, named in (
+            (f"http.port={taken.getsockname()[1]}", "Address already in use"),
+            ("http.host=no.such.host.invalid", 'http.host "no.such.host.invalid"'),
+        ):
             done = self.run_motet("node", "--set", "http.enabled=on", "--set", setting)
             self.assertEqual((done.returncode, done.stdout), (1, ""))
             self.assertIn(named, done.stderr)
@@ -196,7 +248,9 @@ class Http(Scratch):
         self.start(**{"http.host": "::"})
         self.assertEqual(self.place.hostname, "::")
         for host in "127.0.0.1", "::1":
-            self.place = urllib.parse.urlsplit(f"//[{host}]:{self.place.port}" if ":" in host else f"//{host}:{self.place.port}")
+            self.place = urllib.parse.urlsplit(
+                f"//[{host}]:{self.place.port}" if ":" in host else f"//{host}:{self.place.port}"
+            )
             self.assertEqual(self.get("/alive", source=None)[0], 200)
 
     def test_silent_and_invalid_clients_do_not_block_others(self):
@@ -206,7 +260,12 @@ class Http(Scratch):
             silent.append(socket.create_connection((self.place.hostname, self.place.port)))
             self.addCleanup(silent[-1].close)
         self.assertEqual(self.get("/alive", source="127.0.0.2")[0], 200)  # stands for another machine
-        for nonsense in b"\0" * 100_000, b"GET /alive HTTP/9.9\r\n\r\n", b"GET " + b"/" * 100_000, b"GET / HTTP/1.1\r\n" + b"a: b\r\n" * 50_000:
+        for nonsense in (
+            b"\0" * 100_000,
+            b"GET /alive HTTP/9.9\r\n\r\n",
+            b"GET " + b"/" * 100_000,
+            b"GET / HTTP/1.1\r\n" + b"a: b\r\n" * 50_000,
+        ):
             with socket.create_connection((self.place.hostname, self.place.port), PATIENCE, ("127.0.0.3", 0)) as talker:
                 try:
                     talker.sendall(nonsense)

@@ -66,22 +66,37 @@ def faults(notes: dict[int, Notes], killed: set[int]) -> list[str]:
                 found.append(f"sum: {type}: {len(twice)} messages were handled twice, such as {twice[:5]}")
             if len(sent) != len(once) + dead[type]:
                 lost = sorted(set(sent) - set(once))
-                found.append(f"sum: {type}: {len(sent)} sent, {len(once)} handled, {dead[type]} dead letters; not handled: {lost[:8]}")
-            if wrong := [number for number, replied in each.receipts.get(type, ()) if replied != number or number not in once]:
+                found.append(
+                    f"sum: {type}: {len(sent)} sent, {len(once)} handled, {dead[type]} dead letters; not handled: {lost[:8]}"
+                )
+            if wrong := [
+                number for number, replied in each.receipts.get(type, ()) if replied != number or number not in once
+            ]:
                 found.append(f"reply: {type}: {len(wrong)} asks got a wrong reply, such as {wrong[:5]}")
             ends = [notes[int(target)].closing if target.isdigit() else agreed, each.closing]
             if each.left is not None and ends[0] is not None and each.left > ends[0]:
                 continue  # a node cannot wait for a sender that it does not know yet
             until = min((end for end in ends if end is not None), default=float("inf"))
             refused = set(each.refused.get(type, ()))
-            broken = [number for number, at in sent.items() if at < until and number not in once and number not in refused]
+            broken = [
+                number for number, at in sent.items() if at < until and number not in once and number not in refused
+            ]
             cut_off = set(broken).intersection(each.cut_off.get(type, ()))
             if len(cut_off) > (canceled := sum(node.causes.get(f"CANCELED {type}", 0) for node in notes.values())):
-                found.append(f"cancel: {type}: the close has ended the asks {sorted(cut_off)}, but only {canceled} were canceled")
+                found.append(
+                    f"cancel: {type}: the close has ended the asks {sorted(cut_off)}, but only {canceled} were canceled"
+                )
             if broken := [number for number in broken if number not in cut_off]:
-                causes = [f"{cause.split()[0]} on {number}" for number, node in notes.items() for cause in node.causes if cause.endswith(" " + type)]
-                found.append(f"promise: {type}: {len(broken)} messages were accepted before a close and not handled, such as {broken[:8]}; "
-                             f"the first one {until - sent[broken[0]]:.3f} s before it; dead letters: {causes}")
+                causes = [
+                    f"{cause.split()[0]} on {number}"
+                    for number, node in notes.items()
+                    for cause in node.causes
+                    if cause.endswith(" " + type)
+                ]
+                found.append(
+                    f"promise: {type}: {len(broken)} messages were accepted before a close and not handled, such as {broken[:8]}; "
+                    f"the first one {until - sent[broken[0]]:.3f} s before it; dead letters: {causes}"
+                )
     return found
 
 
@@ -92,8 +107,12 @@ def topic_faults(notes: dict[int, Notes], killed: set[int]) -> list[str]:
         read = Counter(reader.read)
         if twice := [text for text, times in read.items() if times > 1]:
             found.append(f"topic: node {number} has read {len(twice)} messages twice, such as {twice[:5]}")
-        missed = [text for sender in members.values() for text, at in sender.published.items()
-                  if reader.up <= at and max(at, sender.up) + ON_ITS_WAY < reader.closing and text not in read]
+        missed = [
+            text
+            for sender in members.values()
+            for text, at in sender.published.items()
+            if reader.up <= at and max(at, sender.up) + ON_ITS_WAY < reader.closing and text not in read
+        ]
         if missed:
             found.append(f"topic: node {number} has missed {len(missed)} messages, such as {missed[:5]}")
     return found
@@ -102,8 +121,12 @@ def topic_faults(notes: dict[int, Notes], killed: set[int]) -> list[str]:
 def map_faults(notes: dict[int, Notes], killed: set[int]) -> list[str]:
     """A killed node can have held the only copy."""
     copies = [each.counters for each in notes.values() if each.counters is not None and not killed]
-    return [f"map: node {number} has made {each.changes} changes, and {copy.get(str(number), 0)} have remained"
-            for copy in copies for number, each in notes.items() if each.counters is None and copy.get(str(number), 0) != each.changes]
+    return [
+        f"map: node {number} has made {each.changes} changes, and {copy.get(str(number), 0)} have remained"
+        for copy in copies
+        for number, each in notes.items()
+        if each.counters is None and copy.get(str(number), 0) != each.changes
+    ]
 
 
 async def simulated(kit: TestKit, seed: int) -> tuple[dict[int, Notes], set[int]]:
@@ -181,7 +204,10 @@ async def strangers(seed: int) -> list[str]:
     """
     chance = random.Random(seed)
     clock = asyncio.get_running_loop().time
-    members = [Member(number, {"cluster.enabled": "off", "remote.host": f"10.0.1.{number}", "remote.port": 2551}, clock) for number in (1, 2, 3)]
+    members = [
+        Member(number, {"cluster.enabled": "off", "remote.host": f"10.0.1.{number}", "remote.port": 2551}, clock)
+        for number in (1, 2, 3)
+    ]
     addresses = {member.number: member.system.address for member in members}
     for _ in range(chance.randrange(1, 30)):
         chance.choice(members).send(addresses, chance)
@@ -192,7 +218,9 @@ async def strangers(seed: int) -> list[str]:
         await member.close()
 
     await asyncio.gather(*map(close, members))
-    return [fault for fault in faults({member.number: member.notes for member in members}, set()) if fault.startswith("sum")]
+    return [
+        fault for fault in faults({member.number: member.notes for member in members}, set()) if fault.startswith("sum")
+    ]
 
 
 class Process:
@@ -200,9 +228,20 @@ class Process:
 
     def __init__(self, number: int, seed: int, seeds: str) -> None:
         settings = {"cluster.seed-nodes": seeds, "remote.host": "127.0.0.1", "actor.threads": 1}
-        command = [sys.executable, os.path.join(os.path.dirname(os.path.abspath(__file__)), "member.py"), str(number), str(seed), json.dumps(settings)]
-        self._process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True,
-                                         env={**os.environ, "PYTHONPATH": PYTHON_PATH, "PYTHONDONTWRITEBYTECODE": "1"})
+        command = [
+            sys.executable,
+            os.path.join(os.path.dirname(os.path.abspath(__file__)), "member.py"),
+            str(number),
+            str(seed),
+            json.dumps(settings),
+        ]
+        self._process = subprocess.Popen(
+            command,
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+            text=True,
+            env={**os.environ, "PYTHONPATH": PYTHON_PATH, "PYTHONDONTWRITEBYTECODE": "1"},
+        )
         self.address = ""
 
     def wait_up(self) -> None:
@@ -282,7 +321,10 @@ def run(mode: str, seed: int) -> list[str]:
     dead = sum((Counter(each.dead) for each in notes.values()), Counter())
     direct = sum(each.direct for each in notes.values())
     replies = sum(len(receipts) for each in notes.values() for receipts in each.receipts.values())
-    print(f"{len(notes)} nodes, {len(killed)} killed, {sent} messages, {direct} direct, {replies} replies, {dead.total()} dead letters", flush=True)
+    print(
+        f"{len(notes)} nodes, {len(killed)} killed, {sent} messages, {direct} direct, {replies} replies, {dead.total()} dead letters",
+        flush=True,
+    )
     found = faults(notes, killed) + topic_faults(notes, killed) + map_faults(notes, killed)
     if not killed and not (direct and replies):
         found.append("the run has no direct message, or no reply")

@@ -33,7 +33,10 @@ def _entry_class(type: str) -> Any:
 
 
 #: A message of such a class is direct if its actor runs on the node of its sender. A motet.Message never is.
-_ENTRIES = {type: _entry_class(type) for type in (f"ledger.{number + 1}.{way}" for number in range(MOST_MEMBERS) for way in BY_PROXY)}
+_ENTRIES = {
+    type: _entry_class(type)
+    for type in (f"ledger.{number + 1}.{way}" for number in range(MOST_MEMBERS) for way in BY_PROXY)
+}
 
 
 @motet.message("receipt.Receipt")
@@ -48,7 +51,9 @@ class Notes:
         self.sent: dict[str, dict[int, float]] = defaultdict(dict)  # number -> time
         self.refused: dict[str, set[int]] = defaultdict(set)
         self.handled: dict[str, list[int]] = defaultdict(list)
-        self.receipts: dict[str, list[tuple[int, int]]] = defaultdict(list)  # of its asks: the number sent, and that of the reply
+        self.receipts: dict[str, list[tuple[int, int]]] = defaultdict(
+            list
+        )  # of its asks: the number sent, and that of the reply
         self.cut_off: dict[str, set[int]] = defaultdict(set)  # its asks that were open at the end of its close
         self.direct = 0  # its messages that were handled as the object that was sent
         self.dead: Counter[str] = Counter()
@@ -63,8 +68,12 @@ class Notes:
         self.counters: dict[str, int] | None = None  # of the last node: its copy, after all others had closed
 
     def as_json(self) -> dict[str, Any]:
-        return {name: {key: list(value) if isinstance(value, set) else value for key, value in part.items()} if isinstance(part, dict) else part
-                for name, part in vars(self).items()}
+        return {
+            name: {key: list(value) if isinstance(value, set) else value for key, value in part.items()}
+            if isinstance(part, dict)
+            else part
+            for name, part in vars(self).items()
+        }
 
     @classmethod
     def of_json(cls, parts: dict[str, Any]) -> Notes:
@@ -119,13 +128,17 @@ class Member:
             return
         keepers = motet.partitions(self._handle, PARTITIONS, key="key")
         self.keepers = self.system.spawn(keepers, "keepers")
-        self.entities = self.system.spawn(motet.partitions(self._handle, PARTITIONS, key="key", entities=True, passivate_after=0.2), "entities")
+        self.entities = self.system.spawn(
+            motet.partitions(self._handle, PARTITIONS, key="key", entities=True, passivate_after=0.2), "entities"
+        )
         self.one = self.system.spawn(motet.singleton(self._handle), "one")
         self._map = self.system.replicated_map("map", timeout=60)
         self.system.spawn(motet.Props(_LastWriter, self._count))
         for path in f"/topics/node-{number}", "/services/ledger":
             self.system.ref(path).tell(motet.topic.Subscribe(self.system.spawn(self._handle)))
-        self.system.ref("/topics/all").tell(motet.topic.Subscribe(self.system.spawn(lambda context, message: self.notes.read.append(message.value))))
+        self.system.ref("/topics/all").tell(
+            motet.topic.Subscribe(self.system.spawn(lambda context, message: self.notes.read.append(message.value)))
+        )
 
     def _count(self) -> None:
         self.notes.changes += 1
@@ -167,12 +180,22 @@ class Member:
         elif way == "topic":
             target, actor = f"topic.{to}", self.system.topic(f"node-{to}", required=True).ref
         else:
-            actors = {"partitions": self.keepers, "entities": self.entities, "singleton": self.one, "service": self.system.service("ledger").ref}
+            actors = {
+                "partitions": self.keepers,
+                "entities": self.entities,
+                "singleton": self.one,
+                "service": self.system.service("ledger").ref,
+            }
             target, actor = way, actors[way]
         type = f"ledger.{self.number}.{target}"
         pause = chance.choice([0.0, 0.0, 0.0, 0.0, 0.0, 0.001, 0.1])
         asks = way in BY_PROXY and chance.random() < 0.4
-        value = {"number": self._last, "key": chance.randrange(10 if way == "entities" else 100), "pause": pause, "asks": asks}
+        value = {
+            "number": self._last,
+            "key": chance.randrange(10 if way == "entities" else 100),
+            "pause": pause,
+            "asks": asks,
+        }
         message = motet.Message(type, value)
         if way in BY_PROXY and chance.random() < 0.8:
             message = self._entries[self._last] = _ENTRIES[type](**value)

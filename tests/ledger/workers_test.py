@@ -67,8 +67,14 @@ async def run(seed: int, path: pathlib.Path) -> list[str]:
     dead: Counter[Code] = Counter()
     count = system.spawn(lambda context, letter: dead.update([letter.cause] if letter.type == "ledger.Job" else []))
     system.events.subscribe(count, motet.DeadLetter)
-    props = motet.worker_process(motet.Props.of_type("ledger.Worker"), [sys.executable, "-B", __file__, sys.argv[1], str(path)])
-    for key, value in {"process.max-in-flight": in_flight, "process.max-messages": 700, "supervision.backoff.max": "100ms"}.items():
+    props = motet.worker_process(
+        motet.Props.of_type("ledger.Worker"), [sys.executable, "-B", __file__, sys.argv[1], str(path)]
+    )
+    for key, value in {
+        "process.max-in-flight": in_flight,
+        "process.max-messages": 700,
+        "supervision.backoff.max": "100ms",
+    }.items():
         props = props.with_setting(key, value)
     target = system.spawn(motet.pool(props, logic, 2) if logic else props)
     asks: dict[int, asyncio.Future[Done]] = {}

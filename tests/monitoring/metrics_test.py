@@ -1,4 +1,5 @@
 """The metrics of real nodes follow what their programs do."""
+
 import asyncio
 import gc
 import itertools
@@ -62,7 +63,9 @@ class Metrics(unittest.IsolatedAsyncioTestCase):
     async def test_series_exist_from_the_start(self):
         system = await self.start()
         before = scrape(system)
-        self.assertEqual([before[name] for name in ('motet_dead_letters_total{cause="STOPPED"}', "motet_ready")], [0, 0])
+        self.assertEqual(
+            [before[name] for name in ('motet_dead_letters_total{cause="STOPPED"}', "motet_ready")], [0, 0]
+        )
         for _ in range(500):
             system.ref("/user/missing").tell(Order("a"))
         system.cluster.join(system.address)
@@ -72,7 +75,9 @@ class Metrics(unittest.IsolatedAsyncioTestCase):
     async def test_a_group_has_all_its_series_from_its_spawn(self):
         system = await self.start()
         till = system.spawn(account, "till")
-        await self.expect(system, {'motet_actors{group="/user/till"}': 1, 'motet_actor_failures_total{group="/user/till"}': 0})
+        await self.expect(
+            system, {'motet_actors{group="/user/till"}': 1, 'motet_actor_failures_total{group="/user/till"}': 0}
+        )
         before = scrape(system)
         till.tell(Order("a", fails=True))
         await till.ask(Order("a"), PATIENCE)
@@ -91,7 +96,9 @@ class Metrics(unittest.IsolatedAsyncioTestCase):
         (system,) = await self.start_cluster(1)
         accounts = system.spawn(motet.partitions(account, 4, key="customer", entities=True), "accounts")
         await asyncio.gather(*(accounts.ask(Order(f"customer{number}"), PATIENCE) for number in range(300)))
-        await self.expect(system, {'motet_actors{group="/user/accounts"}': 300, 'motet_actor_asks_total{group="/user/accounts"}': 300})
+        await self.expect(
+            system, {'motet_actors{group="/user/accounts"}': 300, 'motet_actor_asks_total{group="/user/accounts"}': 300}
+        )
         self.assertNotIn("customer", system.metrics())
 
     async def test_partitions_wait_and_move(self):
@@ -101,9 +108,13 @@ class Metrics(unittest.IsolatedAsyncioTestCase):
         props = motet.partitions(account, 4, key="customer", entities=True)
         first = await self.start()
         first.spawn(props, "shop-1").tell(Order("a"))
-        await self.expect(first, figures(partitions=0, partitions_configured=4, partition_moves_total=0, partition_waiting=1))
+        await self.expect(
+            first, figures(partitions=0, partitions_configured=4, partition_moves_total=0, partition_waiting=1)
+        )
         first.cluster.join(first.address)
-        await self.expect(first, figures(partitions=4, partition_moves_total=4, partition_waiting=0, partition_wait_seconds=0))
+        await self.expect(
+            first, figures(partitions=4, partition_moves_total=4, partition_waiting=0, partition_wait_seconds=0)
+        )
         second = await self.start(**{"cluster.seed-nodes": first.address})
         second.spawn(props, "shop-1")
         await self.expect(second, figures(partitions=2, partition_moves_total=2))
@@ -124,8 +135,11 @@ class Metrics(unittest.IsolatedAsyncioTestCase):
             await released.wait()
 
         def figures(idle, busy, waiting):
-            return {'motet_pool_routees{group="/user/packers",state="idle"}': idle,
-                    'motet_pool_routees{group="/user/packers",state="busy"}': busy, 'motet_pool_waiting{group="/user/packers"}': waiting}
+            return {
+                'motet_pool_routees{group="/user/packers",state="idle"}': idle,
+                'motet_pool_routees{group="/user/packers",state="busy"}': busy,
+                'motet_pool_waiting{group="/user/packers"}': waiting,
+            }
 
         pool = system.spawn(motet.pool(wait, motet.routing.Balancing(), 3), "packers")
         await self.expect(system, figures(3, 0, 0))
@@ -156,7 +170,9 @@ class Metrics(unittest.IsolatedAsyncioTestCase):
         for key in "abc":
             await maps[0].put(key, Order("x" * 1000))
         await maps[0].remove("c")
-        await self.expect(systems[1], {'motet_map_entries{group="/user/prices"}': 2, 'motet_map_peers{group="/user/prices"}': 1})
+        await self.expect(
+            systems[1], {'motet_map_entries{group="/user/prices"}': 2, 'motet_map_peers{group="/user/prices"}': 1}
+        )
         self.assertGreater(scrape(systems[1])['motet_map_size_bytes{group="/user/prices"}'], 2000)
 
     async def test_only_members_are_named_as_peers(self):
@@ -166,8 +182,10 @@ class Metrics(unittest.IsolatedAsyncioTestCase):
             stranger = await self.start(**{"cluster.enabled": False})
             await stranger.ref(till.path).ask(Order("a"), PATIENCE)
         await self.expect(first, {'motet_remote_associations{state="active"}': 4})
-        self.assertEqual({name for name in scrape(first) if name.startswith("motet_remote_queued_bytes")},
-                         {f'motet_remote_queued_bytes{{peer="{peer}"}}' for peer in (second.address, "other")})
+        self.assertEqual(
+            {name for name in scrape(first) if name.startswith("motet_remote_queued_bytes")},
+            {f'motet_remote_queued_bytes{{peer="{peer}"}}' for peer in (second.address, "other")},
+        )
 
     async def test_the_process_is_measured(self):
         gc.collect()  # the systems of other tests hold files and memory
@@ -184,7 +202,9 @@ class Metrics(unittest.IsolatedAsyncioTestCase):
         ballast = b"x" * 50_000_000
         after = scrape(system)
         self.assertAlmostEqual(after["motet_process_files"] - before["motet_process_files"], 100, delta=10)
-        self.assertAlmostEqual(after["motet_process_memory_bytes"] - before["motet_process_memory_bytes"], len(ballast), delta=20e6)
+        self.assertAlmostEqual(
+            after["motet_process_memory_bytes"] - before["motet_process_memory_bytes"], len(ballast), delta=20e6
+        )
 
 
 if __name__ == "__main__":

@@ -1,4 +1,5 @@
 """The files of examples/monitoring in a real Prometheus, which scrapes a cluster that uses each feature."""
+
 import asyncio
 import json
 import math
@@ -44,7 +45,10 @@ class Files(WithPromtool):
     def test_each_alert_is_tested_and_described(self):
         alerts = set(re.findall(r"- alert: (\w+)", RULES))
         self.assertEqual(set(re.findall(r'alertname="(\w+)"', (HERE / "alerts_test.yml").read_text())), alerts)
-        self.assertEqual(set(re.findall(r"^\| `(Motet\w+)` \|", (HERE.parents[1] / "docs/metrics.md").read_text(), re.MULTILINE)), alerts)
+        self.assertEqual(
+            set(re.findall(r"^\| `(Motet\w+)` \|", (HERE.parents[1] / "docs/metrics.md").read_text(), re.MULTILINE)),
+            alerts,
+        )
 
 
 class Cluster(WithPromtool, unittest.IsolatedAsyncioTestCase):
@@ -60,7 +64,9 @@ class Cluster(WithPromtool, unittest.IsolatedAsyncioTestCase):
         async def work():
             while True:
                 orders = [Order(f"c{number}") for number in range(50)]
-                await asyncio.gather(*(target.ask(order, PATIENCE) for target in (accounts, packers) for order in orders))
+                await asyncio.gather(
+                    *(target.ask(order, PATIENCE) for target in (accounts, packers) for order in orders)
+                )
                 system.topic("orders").publish(orders[0])
                 await asyncio.sleep(0.1)
 
@@ -75,13 +81,20 @@ class Cluster(WithPromtool, unittest.IsolatedAsyncioTestCase):
         (folder / "prometheus.yml").write_text(settings)
         (folder / "alerts.yml").write_text(RULES)
         self.address = f"127.0.0.1:{reserve_port(self)}"
-        options = ["--config.file=prometheus.yml", "--storage.tsdb.path=data", f"--web.listen-address={self.address}", "--log.level=warn"]
+        options = [
+            "--config.file=prometheus.yml",
+            "--storage.tsdb.path=data",
+            f"--web.listen-address={self.address}",
+            "--log.level=warn",
+        ]
         self.addCleanup(self.enterContext(subprocess.Popen(["prometheus", *options], cwd=folder)).kill)
 
     def get(self, path, parameters):
         """Returns the data of an answer; None while Prometheus starts."""
         try:
-            with urllib.request.urlopen(f"http://{self.address}/api/v1/{path}?{urllib.parse.urlencode(parameters)}", timeout=PATIENCE) as answer:
+            with urllib.request.urlopen(
+                f"http://{self.address}/api/v1/{path}?{urllib.parse.urlencode(parameters)}", timeout=PATIENCE
+            ) as answer:
                 return json.load(answer)["data"]
         except urllib.error.HTTPError as error:
             self.assertEqual(error.code, 503, f"{parameters}: {error.read()}")
@@ -110,9 +123,13 @@ class Cluster(WithPromtool, unittest.IsolatedAsyncioTestCase):
         await self.wait_for_data('absent(ALERTS{alertstate="firing"})')
         for _ in range(500):
             first.ref("/user/missing").tell(Order("a"))
-        await self.wait_for_data(f'ALERTS{{alertname="MotetMessagesLost", alertstate="firing", instance="127.0.0.1:{ports[0]}"}}')
+        await self.wait_for_data(
+            f'ALERTS{{alertname="MotetMessagesLost", alertstate="firing", instance="127.0.0.1:{ports[0]}"}}'
+        )
 
-        queries = [target["expr"] for panel in DASHBOARD["panels"] if panel["type"] != "row" for target in panel["targets"]]
+        queries = [
+            target["expr"] for panel in DASHBOARD["panels"] if panel["type"] != "row" for target in panel["targets"]
+        ]
         selectors = re.findall(r"motet_\w+(?:\{.*?\})?", RULES)
         self.assertTrue(queries and selectors)
         for query in queries + selectors:

@@ -1,14 +1,15 @@
 #!/usr/bin/python3
 """A member with a replicated map. It runs the commands on its standard input and answers each with a line.
 
-  board.py <host> <port> [<key> <value>]...
+board.py <host> <port> [<key> <value>]...
 
-  put <key> <text>    answers when all reachable nodes have the entry
-  here <key> <text>   the same, for an entry that exists only while this node is a member
-  tell <key> <text>   answers at once
-  get <key>           prints the text, or - if there is none
-  members up          prints how many members it knows
+put <key> <text>    answers when all reachable nodes have the entry
+here <key> <text>   the same, for an entry that exists only while this node is a member
+tell <key> <text>   answers at once
+get <key>           prints the text, or - if there is none
+members up          prints how many members it knows
 """
+
 import asyncio
 import sys
 

@@ -1,4 +1,5 @@
 """A cluster of `motet node` processes, each on its own host (network.py), and the events that they report."""
+
 import contextlib
 import json
 import pathlib
@@ -28,12 +29,18 @@ class Node:
         self.buffer = b""
         host = cluster.network.hosts[number]
         self.address = cluster.addresses[number]
-        settings = {"remote.host": host, "remote.port": PORT, "cluster.seed-nodes": ",".join(cluster.addresses[:2]),
-                    "log.level": "error", **cluster.settings}
+        settings = {
+            "remote.host": host,
+            "remote.port": PORT,
+            "cluster.seed-nodes": ",".join(cluster.addresses[:2]),
+            "log.level": "error",
+            **cluster.settings,
+        }
         self.socket = str(cluster.folder / f"{number}.socket")
         self.process = subprocess.Popen(
             cluster.network.within(number, *node_command(cluster.motet, self.socket, settings, "--json", "--events")),
-            stdout=subprocess.PIPE)
+            stdout=subprocess.PIPE,
+        )
 
     def take(self, event):
         name, body = event["event"].removeprefix("motet.cluster."), event["body"]
@@ -157,6 +164,7 @@ class Cluster:
     def any_decided(self, numbers, size):
         """Whether one of these nodes has ended, or knows that one of the members is down or removed. size: the number
         of members."""
+
         def decided(node):
             return len(node.members) < size or any(status == "down" for _, status in node.members.values())
 
@@ -206,8 +214,19 @@ class Cluster:
 
     def begin(self, program, number, *settings):
         """Starts a program (node.c) on a host without a node."""
-        return Program(self.network.within(number, program, self.network.hosts[number], str(PORT), "system.name", "motet",
-                                           "cluster.enabled", "on", *settings))
+        return Program(
+            self.network.within(
+                number,
+                program,
+                self.network.hosts[number],
+                str(PORT),
+                "system.name",
+                "motet",
+                "cluster.enabled",
+                "on",
+                *settings,
+            )
+        )
 
     @contextlib.contextmanager
     def programs(self, program, numbers, *settings):
@@ -220,9 +239,13 @@ class Cluster:
             for program in programs.values():
                 assert program.read() == "ready"
             addresses = {self.addresses[number] for number in (*self.nodes, *numbers)}
-            self.wait("all are up", lambda: all(
-                set(node.members) == addresses and {status for _, status in node.members.values()} == {"up"}
-                for node in self.nodes.values()))
+            self.wait(
+                "all are up",
+                lambda: all(
+                    set(node.members) == addresses and {status for _, status in node.members.values()} == {"up"}
+                    for node in self.nodes.values()
+                ),
+            )
             yield programs
         finally:
             for program in programs.values():

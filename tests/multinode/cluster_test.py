@@ -6,6 +6,7 @@ reported as unreachable, which nodes end, and that the others agree.
 Requires root, ip and nft. Scenarios with DNS also require dnsmasq.
 All scenarios run at the same time, each in its own network, because they mostly wait.
 """
+
 import concurrent.futures
 import os
 import signal
@@ -34,16 +35,23 @@ def bulk_start(cluster):
 
 def found_by_dns(name):
     """A node without seed nodes finds the others through a DNS name."""
+
     def scenario(cluster):
         network = cluster.network
         services = [f"--srv-host=_nodes._tcp.test,node{number}.test,{PORT}" for number in range(3)]
         hosts = {network.hosts[number]: f"node{number}.test nodes.test" for number in range(3)}
         network.serve_names(4, *services, hosts=hosts)
-        cluster.settings = {"cluster.seed-nodes": "", "cluster.discovery.method": "dns", "cluster.discovery.dns-name": name,
-                            "cluster.discovery.port": PORT, "cluster.discovery.required-contacts": 3}
+        cluster.settings = {
+            "cluster.seed-nodes": "",
+            "cluster.discovery.method": "dns",
+            "cluster.discovery.dns-name": name,
+            "cluster.discovery.port": PORT,
+            "cluster.discovery.required-contacts": 3,
+        }
         cluster.form(range(3))
         cluster.start(3)  # the others could not find it
         cluster.wait("it has joined them", lambda: cluster.all_up(range(4)))
+
     return scenario
 
 
@@ -119,6 +127,7 @@ def outage(cluster):
 def lossy(share):
     """Only nodes that were declared down may end, at most one side may continue, and the rest must agree afterwards.
     With high loss, each node may be alone; then no node remains."""
+
     def scenario(cluster):
         nodes = five(cluster)
         cluster.network.drop(share, *nodes)
@@ -128,12 +137,14 @@ def lossy(share):
         assert set(cluster.ended.values()) <= {DOWNED}, cluster.ended
         if share <= 5:
             assert not cluster.suspected and not cluster.ended, (cluster.suspected, cluster.ended)
+
     return scenario
 
 
 def stopped(seconds):
     """The others report only the paused node as unreachable. If it continues in time, it has missed nothing. If it
     continues after its removal, it hears no other node and ends."""
+
     def scenario(cluster):
         nodes = five(cluster)
         cluster.stop_for(1, seconds)
@@ -150,6 +161,7 @@ def stopped(seconds):
         assert not wrong, wrong
         if seconds < 3:
             assert not cluster.suspected, cluster.suspected
+
     return scenario
 
 
@@ -158,8 +170,19 @@ def singleton(cluster):
     has got meanwhile."""
     cluster.form(range(2))
     deployment = 'actor.deployment."/sink".'
-    with cluster.programs(PROGRAM, (2, 3, 4), "cluster.roles", "sink", deployment + "singleton", "on",
-                          deployment + "singleton.role", "sink", "shutdown.when-downed", "off") as programs:
+    with cluster.programs(
+        PROGRAM,
+        (2, 3, 4),
+        "cluster.roles",
+        "sink",
+        deployment + "singleton",
+        "on",
+        deployment + "singleton.role",
+        "sink",
+        "shutdown.when-downed",
+        "off",
+    ) as programs:
+
         def tell(number, count):
             programs[number].tell(f"send {cluster.addresses[number]}/user/sink {count} 1000")
 
@@ -186,8 +209,13 @@ def client(cluster):
     """A node outside of the cluster reaches its actors. That also holds after its contact member is killed, and one of
     the members with such actors."""
     cluster.form(range(2))
-    router = {"router": "round-robin-group", "router.cluster": "on", "router.paths": "/user/sink", "router.use-roles": "sink",
-              "router.allow-local-routees": "off"}
+    router = {
+        "router": "round-robin-group",
+        "router.cluster": "on",
+        "router.paths": "/user/sink",
+        "router.use-roles": "sink",
+        "router.allow-local-routees": "off",
+    }
     settings = [part for key, value in router.items() for part in (f'actor.deployment."/sink".{key}', value)]
     with cluster.programs(PROGRAM, (2, 3), "cluster.roles", "sink") as members:
         outside = cluster.begin(PROGRAM, 4, "cluster.client.initial-contacts", cluster.addresses[0], *settings)
@@ -228,8 +256,10 @@ def replicated_map(cluster):
         assert (got := boards[3].tell("get b")) == "earlier", got
         cluster.network.heal()
         cluster.wait("both agree", lambda: {board.tell("get b") for board in boards.values()} == {"later"})
-        cluster.wait("what was there with the dead one is gone",
-                     lambda: {board.tell("get node-2") for board in boards.values()} == {"-"})
+        cluster.wait(
+            "what was there with the dead one is gone",
+            lambda: {board.tell("get node-2") for board in boards.values()} == {"-"},
+        )
         assert (got := [board.tell("get node-3") for board in boards.values()]) == ["x", "x"], got
 
 
@@ -268,7 +298,10 @@ SCENARIOS = {
 
 def run(name):
     began = time.monotonic()
-    with Network(10 if name == "bulk start" else 5) as network, Cluster(os.path.join(sys.argv[1], "cli/motet"), network) as cluster:
+    with (
+        Network(10 if name == "bulk start" else 5) as network,
+        Cluster(os.path.join(sys.argv[1], "cli/motet"), network) as cluster,
+    ):
         try:
             SCENARIOS[name](cluster)
             return True, f"{name}: held, {time.monotonic() - began:.1f} s"

@@ -8,6 +8,7 @@ the figures of the simulator for clusters of the same size.
 Times are those of the events that the nodes report. Requires root, ip and nft. Compare only figures of one run, because
 they depend on the machine.
 """
+
 import os
 import re
 import signal
@@ -45,6 +46,7 @@ def cost(cluster):
 
 
 # Measures one cluster. Yields (name, value) with the names of the simulator.
+
 
 def life(cluster, size):
     everybody = list(range(size))
@@ -97,6 +99,7 @@ def loss(share):
         cluster.run_for(30)
         yield f"{share} % of all packets lost for 30 s: found unreachable", len(cluster.suspected)
         yield f"{share} % of all packets lost for 30 s: nodes lost", len(cluster.ended)
+
     return lossy
 
 
@@ -116,6 +119,7 @@ def outage(cluster, size):
 def partition(name, both_ways):
     """Two fifths of the nodes no longer hear the others; if both_ways, the others do not hear them either. The losing
     side ends at once, so that the time of its decision is visible."""
+
     def parted(cluster, size):
         cluster.settings = {"cluster.downing.grace-period": "0s"}
         cluster.form(range(size))
@@ -126,13 +130,15 @@ def partition(name, both_ways):
         cluster.network.drop(100, *small, sent_by=large)
         if both_ways:
             cluster.network.drop(100, *large, sent_by=small)
-        decided = cluster.wait("both sides decide", lambda: cluster.any_decided(small, size)
-                               and cluster.any_decided(large, size))
+        decided = cluster.wait(
+            "both sides decide", lambda: cluster.any_decided(small, size) and cluster.any_decided(large, size)
+        )
         yield f"{name} to decision on both sides, s", decided - began
         gone = cluster.wait("the smaller side ends", lambda: set(cluster.ended) >= set(small))
         alone = cluster.wait("the larger side goes on", lambda: cluster.all_up(large))
         yield f"{name} until only one side is left, s", max(gone, alone) - began
         yield f"{name}: nodes of the larger side that were lost", len(set(cluster.ended) & set(large))
+
     return parted
 
 
@@ -144,7 +150,16 @@ def flood(cluster, size):
     yield "meanwhile found unreachable", len(cluster.suspected)
 
 
-MEASURED = [life, stops, loss(5), loss(30), outage, partition("partition", True), partition("partition one way", False), flood]
+MEASURED = [
+    life,
+    stops,
+    loss(5),
+    loss(30),
+    outage,
+    partition("partition", True),
+    partition("partition one way", False),
+    flood,
+]
 
 
 def measure(motet, size):
@@ -157,7 +172,14 @@ def measure(motet, size):
 
 def simulated(build, sizes):
     """Returns the figures of the simulator, by name and size."""
-    command = [os.path.join(build, "tests/motet_sim"), "--measures", "--hours", "0", "--sizes", ",".join(map(str, sizes))]
+    command = [
+        os.path.join(build, "tests/motet_sim"),
+        "--measures",
+        "--hours",
+        "0",
+        "--sizes",
+        ",".join(map(str, sizes)),
+    ]
     lines = subprocess.run(command, stdout=subprocess.PIPE, text=True).stdout.splitlines()
     found = (re.match(r"(.+?),? at (\d+) +([\d.]+) +(\S*) +goal", line) for line in lines)
     return {(match[1] + (match[4] and f", {match[4]}"), int(match[2])): float(match[3]) for match in found if match}
@@ -180,8 +202,10 @@ def light(motet, count):
         print(f"{count} nodes see all up after {took:.1f} s", flush=True)
         cluster.run_for(10)
         traffic, processor, pss, rss = cost(cluster)
-        print(f"each: {pss:.1f} MiB (PSS; RSS {rss:.1f}), {processor:.2f} % of a processor, "
-              f"{traffic:.0f} bytes a second in and out")
+        print(
+            f"each: {pss:.1f} MiB (PSS; RSS {rss:.1f}), {processor:.2f} % of a processor, "
+            f"{traffic:.0f} bytes a second in and out"
+        )
         print(f"found unreachable meanwhile: {len(cluster.suspected)}")
 
 

@@ -2,6 +2,7 @@
 
 Requires root, ip and nft. Network.missing() returns what is missing.
 """
+
 import itertools
 import os
 import pathlib
@@ -40,15 +41,31 @@ class Network:
         run("ip", "-n", self.switch, "link", "set", "switch", "up")
         for number, (name, host) in enumerate(zip(self.names, self.hosts)):
             run("ip", "netns", "add", name)
-            run("ip", "-n", self.switch, "link", "add", f"port{number}", "type", "veth", "peer", "name", "motet0", "netns", name)
+            run(
+                "ip",
+                "-n",
+                self.switch,
+                "link",
+                "add",
+                f"port{number}",
+                "type",
+                "veth",
+                "peer",
+                "name",
+                "motet0",
+                "netns",
+                name,
+            )
             run("ip", "-n", self.switch, "link", "set", f"port{number}", "master", "switch", "up")
             run("ip", "-n", name, "link", "set", "lo", "up")
             run("ip", "-n", name, "address", "add", host + "/16", "dev", "motet0")
             run("ip", "-n", name, "link", "set", "motet0", "address", self.link_address(number), "up")
         # The addresses are configured statically. The kernel caches only about a thousand ARP entries for all
         # namespaces together.
-        known = "".join(f"neighbor add {host} lladdr {self.link_address(number)} dev motet0 nud permanent\n"
-                        for number, host in enumerate(self.hosts))
+        known = "".join(
+            f"neighbor add {host} lladdr {self.link_address(number)} dev motet0 nud permanent\n"
+            for number, host in enumerate(self.hosts)
+        )
         for name in self.names:
             run("ip", "-n", name, "-batch", "-", text=known)
         return self
@@ -75,13 +92,16 @@ class Network:
         of = "" if sent_by is None else "ip saddr { " + ", ".join(self.hosts[number] for number in sent_by) + " } "
         which = f"numgen random mod 100 < {share} " if share < 100 else ""
         for number in numbers:
-            run(*self.within(number, "nft", "-f", "-"), text=f"""
+            run(
+                *self.within(number, "nft", "-f", "-"),
+                text=f"""
 table inet motet {{
     chain arriving {{
         type filter hook input priority 0
         iifname "motet0" {of}{which}drop
     }}
-}}""")
+}}""",
+            )
 
     def split(self, here, there):
         """Drops all packets between the two sides."""
@@ -90,16 +110,21 @@ table inet motet {{
 
     def reset(self, number):
         """Ends the current connections of this host, like a gateway that has forgotten them."""
-        lines = run(*self.within(number, "ss", "--no-header", "--tcp", "--numeric", "state", "established")).splitlines()
+        lines = run(
+            *self.within(number, "ss", "--no-header", "--tcp", "--numeric", "state", "established")
+        ).splitlines()
         pairs = [[end.rsplit(":", 1)[1] for end in line.split()[2:4]] for line in lines]
         rules = "\n".join(f"tcp dport {here} tcp sport {there} reject with tcp reset" for here, there in pairs)
-        run(*self.within(number, "nft", "-f", "-"), text=f"""
+        run(
+            *self.within(number, "nft", "-f", "-"),
+            text=f"""
 table inet motet {{
     chain arriving {{
         type filter hook input priority 0
         {rules}
     }}
-}}""")
+}}""",
+        )
 
     def heal(self):
         for number in range(len(self.names)):
@@ -114,8 +139,18 @@ table inet motet {{
             (folder / "resolv.conf").write_text(f"nameserver {self.hosts[number]}\n")
         lines = "".join(f"{host} {names}\n" for host, names in hosts.items())
         pathlib.Path("/etc/netns", self.names[number], "hosts").write_text(lines)
-        self.name_server = subprocess.Popen(self.within(number, "dnsmasq", "--keep-in-foreground", "--conf-file=/dev/null",
-                                                        "--no-resolv", "--pid-file", "--user=root", *options))
+        self.name_server = subprocess.Popen(
+            self.within(
+                number,
+                "dnsmasq",
+                "--keep-in-foreground",
+                "--conf-file=/dev/null",
+                "--no-resolv",
+                "--pid-file",
+                "--user=root",
+                *options,
+            )
+        )
 
     def bytes(self, number):
         """Returns all bytes on the connection of a host so far, in both directions, including headers."""

@@ -5,6 +5,7 @@ order of the others.
 
 Requires root, ip and nft.
 """
+
 import concurrent.futures
 import contextlib
 import json
@@ -90,6 +91,7 @@ def lossy(share, count, *sides, lasts=None):
                 wait("everything arrives", lambda: b.stats()["received"] >= count, lasts)
             network.heal()
         all_arrive(a, b, count)
+
     return scenario
 
 
@@ -101,6 +103,7 @@ def partition(*sides, lasts=FAULT):
         time.sleep(lasts)
         network.heal()
         all_arrive(a, b, 3000)
+
     return scenario
 
 
@@ -116,6 +119,7 @@ def reset(network, a, b):
 
 def stopped(seconds):
     """A process that is paused for less than the timeout continues and has missed nothing."""
+
     def scenario(network, a, b):
         a.tell(f"watch {SINK}")
         a.tell(f"send {SINK} 3000 1000")
@@ -125,6 +129,7 @@ def stopped(seconds):
         b.signal(signal.SIGCONT)
         all_arrive(a, b, 3000)
         assert a.stats()["terminated"] == 0
+
     return scenario
 
 
@@ -197,9 +202,11 @@ def killed(network, a, b):
     b.start()
     wait("it is told that the sink is gone", lambda: a.stats()["terminated"] == 1)
     before = b.stats()["received"]
+
     def heard():
         a.tell(f"send {SINK} 1 0")
         return b.stats()["received"] > before
+
     wait("the new life is heard", heard)
     assert a.stats()["terminated"] == 1
 
@@ -210,9 +217,11 @@ def slow_reader(network, a, b):
     a.tell(f"send {SINK} 20000 0")
     wait("everything is sent", lambda: a.stats()["sending"] == 0)
     b.tell("slow 0")
+
     def counted():
         here, there = a.stats(), b.stats()
         return there["received"] + there["dead"] + here["dead"] == 20000 and (here, there)
+
     here, there = wait("every message is accounted for", counted)
     assert there["disorder"] == 0 and there["dead"] > 0, there
     assert a.memory() < 400 << 20 and b.memory() < 400 << 20
@@ -254,9 +263,11 @@ def vanished(network, a, b):
     network.drop(100, 0, 1)
     a.tell(f"send {SINK} 1 0")
     wait("the connection is given up", lambda: a.stats()["state"] != "active")
+
     def lost():
         a.tell(f"send {SINK} 1 0")
         return a.stats()["dead"] > 0
+
     wait("what is told there is a dead letter", lost)
 
 
@@ -266,18 +277,39 @@ SCENARIOS = {
     # After each further loss, TCP waits twice as long, up to minutes. It recovers soon after the losses have ended.
     "loss of 30 %": (lossy(30, 100, 1, lasts=20), ()),
     "partition": (partition(0, 1), ()),
-    "partition one way": (partition(1,), ()),
-    "partition the other way": (partition(0,), ()),
+    "partition one way": (
+        partition(
+            1,
+        ),
+        (),
+    ),
+    "partition the other way": (
+        partition(
+            0,
+        ),
+        (),
+    ),
     "outage": (partition(0, 1, lasts=15), ()),
     "reset": (reset, ()),
     "stopped for 2 s": (stopped(2), ()),
     "stopped for 6 s": (stopped(6), ()),
     "stopped for 30 s": (stopped_for_long, ()),
     "never reads": (never_reads, ("remote.queue-size", "1MiB", "actor.mailbox-capacity", "1000000000")),
-    "lost for good": (lost_for_good, ("remote.watch.acceptable-pause", "1s", "remote.watch.heartbeat-interval", "200ms")),
-    "killed and started again": (killed,
-                                 ("remote.watch.acceptable-pause", "1s", "remote.watch.heartbeat-interval", "200ms",
-                                  "remote.reconnect-backoff", "500ms")),
+    "lost for good": (
+        lost_for_good,
+        ("remote.watch.acceptable-pause", "1s", "remote.watch.heartbeat-interval", "200ms"),
+    ),
+    "killed and started again": (
+        killed,
+        (
+            "remote.watch.acceptable-pause",
+            "1s",
+            "remote.watch.heartbeat-interval",
+            "200ms",
+            "remote.reconnect-backoff",
+            "500ms",
+        ),
+    ),
     "slow reader": (slow_reader, ("actor.mailbox-capacity", "500")),
     "garbage": (garbage, ()),
     "forged": (forged, ()),

@@ -5,6 +5,7 @@
 It connects as docs/wire-protocol.md says, and sends one message to an actor that does not exist. Then it repeats the
 frame, also on other connections, incomplete, and with another version, instance or lane.
 """
+
 import pathlib
 import random
 import signal
@@ -39,8 +40,8 @@ def main(own, host, port):
     peer.connection.send(good)
     for sequence in range(2, 1000):
         peer.connection.send(good)
-        peer.connection.send(good[:random.randrange(len(good))])
-        send(peer.connection, MESSAGE[:random.randrange(1, len(MESSAGE))], sequence=sequence)
+        peer.connection.send(good[: random.randrange(len(good))])
+        send(peer.connection, MESSAGE[: random.randrange(1, len(MESSAGE))], sequence=sequence)
         send(peer.connection, sequence=sequence, version=2)
         send(peer.connection, sequence=sequence, lane=7)
     send(peer.connection, receiver=peer.receiver + 1, sequence=1000)

@@ -1,4 +1,5 @@
 """The export of spans and metrics to a collector: the data that it gets, and the effect of a missing, busy or slow collector."""
+
 import asyncio
 import http.server
 import itertools
@@ -48,8 +49,12 @@ class Collector(http.server.ThreadingHTTPServer):
 
     def spans(self):
         """Returns the names of all spans that it has got."""
-        return [span["name"] for status, _, _, body in self.requests if status == 200
-                for span in body["resourceSpans"][0]["scopeSpans"][0]["spans"]]
+        return [
+            span["name"]
+            for status, _, _, body in self.requests
+            if status == 200
+            for span in body["resourceSpans"][0]["scopeSpans"][0]["spans"]
+        ]
 
 
 class WithCollector(unittest.TestCase):
@@ -63,8 +68,16 @@ class WithCollector(unittest.TestCase):
 class Spans(WithCollector):
     def system(self, collector, **settings):
         endpoint = f"http://127.0.0.1:{collector if isinstance(collector, int) else collector.server_port}/v1/traces"
-        return motet.System({"remote.enabled": False, "log.level": "off", "trace.export": "otlp", "trace.flush-interval": "10ms",
-                             "trace.otlp.endpoint": endpoint, **settings})
+        return motet.System(
+            {
+                "remote.enabled": False,
+                "log.level": "off",
+                "trace.export": "otlp",
+                "trace.flush-interval": "10ms",
+                "trace.otlp.endpoint": endpoint,
+                **settings,
+            }
+        )
 
     def lost(self, system):
         return int(re.search(r"^motet_trace_spans_dropped_total (\d+)$", system.metrics(), re.MULTILINE)[1])
@@ -79,8 +92,10 @@ class Spans(WithCollector):
                 pass
         self.assertEqual(collector.spans(), ["one", "two"])  # the end of the system sends the rest
         _, path, headers, body = collector.requests[0]
-        self.assertEqual((path, headers["Content-Type"], headers["x-key"], headers["x-tenant"]),
-                         ("/v1/traces", "application/json", "1=2", "shop"))
+        self.assertEqual(
+            (path, headers["Content-Type"], headers["x-key"], headers["x-tenant"]),
+            ("/v1/traces", "application/json", "1=2", "shop"),
+        )
         resource = {a["key"]: a["value"] for a in body["resourceSpans"][0]["resource"]["attributes"]}
         self.assertEqual(resource["telemetry.sdk.language"], {"stringValue": "python"})
 
@@ -101,10 +116,18 @@ class Spans(WithCollector):
 
     def test_what_is_taken_in_part_is_counted(self):
         collector = Collector()
-        for answer, lost in (("{}", 0), ('{"partialSuccess":{}}', 0), ('{"partialSuccess":{"errorMessage":"slow"}}', 0),
-                             ('{"partialSuccess":{"rejectedSpans":"2","errorMessage":"too old"}}', 2),
-                             ('{"partialSuccess":{"rejectedSpans":1}}', 1), ('{"partialSuccess":7}', 0), ("[]", 0), ("no JSON", 0),
-                             ('{"partialSuccess":{"rejectedSpans":{},"errorMessage":[]}}', 0), ("x" * 100_000, 0)):
+        for answer, lost in (
+            ("{}", 0),
+            ('{"partialSuccess":{}}', 0),
+            ('{"partialSuccess":{"errorMessage":"slow"}}', 0),
+            ('{"partialSuccess":{"rejectedSpans":"2","errorMessage":"too old"}}', 2),
+            ('{"partialSuccess":{"rejectedSpans":1}}', 1),
+            ('{"partialSuccess":7}', 0),
+            ("[]", 0),
+            ("no JSON", 0),
+            ('{"partialSuccess":{"rejectedSpans":{},"errorMessage":[]}}', 0),
+            ("x" * 100_000, 0),
+        ):
             collector.answer = answer.encode()
             taken = len(collector.spans())
             with self.subTest(answer[:80]), self.system(collector) as system:
@@ -130,8 +153,11 @@ class Spans(WithCollector):
         self.assertLess(time.monotonic() - begun, PATIENCE / 2)
 
     def test_what_cannot_be_is_refused_at_the_start(self):
-        for key, value, named in (("endpoint", "127.0.0.1:4318", "http://"), ("headers", "secret", "name=value"),
-                                  ("ca-file", "/no/such/file", "/no/such/file")):
+        for key, value, named in (
+            ("endpoint", "127.0.0.1:4318", "http://"),
+            ("headers", "secret", "name=value"),
+            ("ca-file", "/no/such/file", "/no/such/file"),
+        ):
             with self.assertRaisesRegex(motet.Error, named) as refused:
                 self.system(1, **{f"trace.otlp.{key}": value})
             self.assertIn(f"trace.otlp.{key}", str(refused.exception))
@@ -146,7 +172,9 @@ def samples_of(request):
     samples = {}
 
     def add(name, labels, value):
-        samples[name + ("{" + ",".join(f'{label}="{text}"' for label, text in labels.items()) + "}" if labels else "")] = value
+        samples[
+            name + ("{" + ",".join(f'{label}="{text}"' for label, text in labels.items()) + "}" if labels else "")
+        ] = value
 
     for metric in request["resourceMetrics"][0]["scopeMetrics"][0]["metrics"]:
         name = metric["name"].replace(".", "_") + {"": "", "s": "_seconds", "By": "_bytes"}[metric["unit"]]
@@ -170,23 +198,40 @@ class Metrics(WithCollector):
 
     def system(self, collector, log=None, **settings):
         endpoint = f"http://127.0.0.1:{collector.server_port}/v1/metrics"
-        return motet.System({"log.level": "info" if log else "off", "metrics.export": "otlp", "metrics.interval": "50ms",
-                             "metrics.otlp.endpoint": endpoint, **settings}, log=log)
+        return motet.System(
+            {
+                "log.level": "info" if log else "off",
+                "metrics.export": "otlp",
+                "metrics.interval": "50ms",
+                "metrics.otlp.endpoint": endpoint,
+                **settings,
+            },
+            log=log,
+        )
 
     def test_both_formats_have_the_same_series(self):
         def of_actors(samples):
             return {name: float(f"{value:.15g}") for name, value in samples.items() if name.startswith("motet_actor")}
 
         def scrape():
-            return {name: float(value) for name, value in re.findall(r"^(motet_.*) (.*)$", system.metrics(), re.MULTILINE)}
+            return {
+                name: float(value) for name, value in re.findall(r"^(motet_.*) (.*)$", system.metrics(), re.MULTILINE)
+            }
 
         collector = Collector()
         with self.system(collector) as system:
             sink = system.spawn(lambda context, message: None, "sink")
             for number in range(1000):
                 sink.tell(motet.Message("test.Number", number))
-            self.wait_for(lambda: system.run(asyncio.sleep(0.01)) or scrape()['motet_actor_messages_total{group="/user/sink"}'] == 1000)
-            self.wait_for(lambda: collector.requests and of_actors(samples_of(collector.requests[-1][3])) == of_actors(scrape()))
+            self.wait_for(
+                lambda: (
+                    system.run(asyncio.sleep(0.01))
+                    or scrape()['motet_actor_messages_total{group="/user/sink"}'] == 1000
+                )
+            )
+            self.wait_for(
+                lambda: collector.requests and of_actors(samples_of(collector.requests[-1][3])) == of_actors(scrape())
+            )
             samples = samples_of(collector.requests[-1][3])
             self.assertEqual(samples.keys(), scrape().keys())
             self.assertGreater(samples['motet_actor_handler_duration_seconds_count{group="/user/sink"}'], 0)
@@ -199,12 +244,21 @@ class Metrics(WithCollector):
             address = system.address
         self.wait_for(lambda: len(collector.requests) == 2)
         self.assertEqual([samples_of(body)[self.LOST] for *_, body in collector.requests], [0, 1])
-        self.assertEqual({(path, headers["x-tenant"]) for _, path, headers, _ in collector.requests}, {("/v1/metrics", "shop")})
+        self.assertEqual(
+            {(path, headers["x-tenant"]) for _, path, headers, _ in collector.requests}, {("/v1/metrics", "shop")}
+        )
         first, last = (body["resourceMetrics"][0] for *_, body in collector.requests)
         self.assertEqual(attributes_of(first["resource"])["service.instance.id"], address)
-        points = [point for each in (first, last) for metric in each["scopeMetrics"][0]["metrics"] if "sum" in metric
-                  for point in metric["sum"]["dataPoints"]]
-        self.assertEqual([len({point[time] for point in points}) for time in ("startTimeUnixNano", "timeUnixNano")], [1, 2])
+        points = [
+            point
+            for each in (first, last)
+            for metric in each["scopeMetrics"][0]["metrics"]
+            if "sum" in metric
+            for point in metric["sum"]["dataPoints"]
+        ]
+        self.assertEqual(
+            [len({point[time] for point in points}) for time in ("startTimeUnixNano", "timeUnixNano")], [1, 2]
+        )
 
     def test_nodes_without_remoting_have_different_ids(self):
         collector = Collector()
@@ -215,7 +269,11 @@ class Metrics(WithCollector):
         self.assertNotEqual(first["service.instance.id"], second["service.instance.id"])
 
     def test_an_outage_is_logged_once_and_loses_no_count(self):
-        collector, log, kept = Collector(400, 400, 400), logging.Logger("metrics"), logging.handlers.BufferingHandler(1000)
+        collector, log, kept = (
+            Collector(400, 400, 400),
+            logging.Logger("metrics"),
+            logging.handlers.BufferingHandler(1000),
+        )
         log.addHandler(kept)
 
         def lines():

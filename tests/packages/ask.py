@@ -1,4 +1,5 @@
 """Asks the greeter at port 2551, in the tests of the packages."""
+
 import motet
 
 

@@ -13,6 +13,7 @@ Each language has a peer (tests/polyglot/<language>): a node with the actor /use
 The actor subscribes to /topics/peers. It passes the ticket of a peer.Finish to /system/tickets of its node.
 The node also registers this kind of actor as "peer.Peer". This driver is a sixth node.
 """
+
 import asyncio
 import pathlib
 import sys
@@ -29,7 +30,12 @@ from programs import run  # noqa: E402
 
 BUILD = pathlib.Path(sys.argv.pop(1)).resolve()
 PATIENCE = 60
-SETTINGS = {"system.name": "Polyglot", "remote.host": "127.0.0.1", "remote.port": "0", "cluster.seed-contact-timeout": "1s"}
+SETTINGS = {
+    "system.name": "Polyglot",
+    "remote.host": "127.0.0.1",
+    "remote.port": "0",
+    "cluster.seed-contact-timeout": "1s",
+}
 PEERS = {
     "c": ([BUILD / "tests/polyglot/peer_c"], {}),
     "cpp": ([BUILD / "tests/polyglot/peer_cpp"], {}),
@@ -98,7 +104,9 @@ class Polyglot(unittest.IsolatedAsyncioTestCase):
 
     def start(self, name, command, environment, seed):
         settings = {**SETTINGS, **({"cluster.seed-nodes": seed} if seed else {})}
-        variables = {"MOTET_" + key.upper().replace(".", "__").replace("-", "_"): text for key, text in settings.items()}
+        variables = {
+            "MOTET_" + key.upper().replace(".", "__").replace("-", "_"): text for key, text in settings.items()
+        }
         process = Process(name, name, [str(part) for part in command], {**environment, **variables}, self.folder)
         self.addCleanup(process.stop)
         return process
@@ -143,7 +151,12 @@ class Polyglot(unittest.IsolatedAsyncioTestCase):
         unfit = motet.Message("peer.Run", "no record")
         for name, peer in self.peers.items():
             child = (await peer.ask(Spawn(), timeout=PATIENCE)).ref
-            for question, code in ((unhandled, "UNHANDLED"), (unfit, "MISFIT"), (Stop(), "STOPPED"), (Echo(1), "STOPPED")):
+            for question, code in (
+                (unhandled, "UNHANDLED"),
+                (unfit, "MISFIT"),
+                (Stop(), "STOPPED"),
+                (Echo(1), "STOPPED"),
+            ):
                 if question is unfit and name == "c":  # a program in C decodes the payload itself
                     continue
                 with self.subTest(f"{name}: {question}"):
@@ -154,7 +167,9 @@ class Polyglot(unittest.IsolatedAsyncioTestCase):
     async def test_what_each_has_put_into_a_replicated_map_is_on_all(self):
         """The replica of each node informs the driver."""
         for name, peer in self.peers.items():
-            board = self.system.replicated_map(self.system.ref(peer.path.partition("/user")[0] + "/user/board"), timeout=PATIENCE)
+            board = self.system.replicated_map(
+                self.system.ref(peer.path.partition("/user")[0] + "/user/board"), timeout=PATIENCE
+            )
             with self.subTest(name):
                 changes, entries = board.changes("languages/"), {}
                 while len(entries) < len(self.peers):  # both replicas may have started before they knew of each other
@@ -165,7 +180,9 @@ class Polyglot(unittest.IsolatedAsyncioTestCase):
     async def test_what_each_has_added_to_a_counter_counts_once_on_all(self):
         """Each language adds one digit of the sum."""
         for name, peer in self.peers.items():
-            board = self.system.replicated_map(self.system.ref(peer.path.partition("/user")[0] + "/user/board"), timeout=PATIENCE)
+            board = self.system.replicated_map(
+                self.system.ref(peer.path.partition("/user")[0] + "/user/board"), timeout=PATIENCE
+            )
 
             async def has_the_sum():
                 self.assertEqual(await board.counter("sum").get(), 54321)
@@ -191,7 +208,9 @@ class Polyglot(unittest.IsolatedAsyncioTestCase):
         listings = topic.changes()
         while len(await asyncio.wait_for(anext(listings), PATIENCE)) < len(self.peers):
             pass
-        publisher = self.system.spawn(lambda context, echo: echoes.put_nowait((context.sender.path.partition("#")[0], echo)))
+        publisher = self.system.spawn(
+            lambda context, echo: echoes.put_nowait((context.sender.path.partition("#")[0], echo))
+        )
         topic.ref.tell(Echo("to all"), sender=publisher)
         replies = [await asyncio.wait_for(echoes.get(), PATIENCE) for _ in self.peers]
         self.assertCountEqual(replies, [(peer.path, Echo("to all")) for peer in self.peers.values()])

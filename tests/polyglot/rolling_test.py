@@ -10,6 +10,7 @@ orders on.
   release 3  renames cents to amount cents
   release 4  makes the account id a number, which is incompatible
 """
+
 import asyncio
 import json
 import os
@@ -29,8 +30,13 @@ import motet  # noqa: E402
 from motet import routing  # noqa: E402
 
 PATIENCE = 60
-SETTINGS = {"messages.contracts": "refuse", "cluster.gossip-interval": "50ms", "cluster.leader-interval": "50ms",
-            "cluster.failure-detector.acceptable-pause": "60s", "cluster.downing.stable-after": "60s"}
+SETTINGS = {
+    "messages.contracts": "refuse",
+    "cluster.gossip-interval": "50ms",
+    "cluster.leader-interval": "50ms",
+    "cluster.failure-detector.acceptable-pause": "60s",
+    "cluster.downing.stable-after": "60s",
+}
 PROGRAMS = {
     "python": ["/usr/bin/python3", HERE / "python/shop.py"],
     "java": [BUILD / "java/bin/shop"],
@@ -43,10 +49,17 @@ class Shop:
         self.language, self.release = language, release
         self.socket, self.out, self.log = (folder / f"{language}-{release}.{end}" for end in ("socket", "out", "log"))
         settings = {**SETTINGS, "cluster.roles": "shop", "control.socket": str(self.socket), "log.level": "warning"}
-        variables = {"MOTET_" + key.upper().replace(".", "__").replace("-", "_"): value for key, value in settings.items()}
+        variables = {
+            "MOTET_" + key.upper().replace(".", "__").replace("-", "_"): value for key, value in settings.items()
+        }
         with open(self.out, "w") as out, open(self.log, "w") as log:
-            self.process = subprocess.Popen([*PROGRAMS[language], str(release), seed], env={**os.environ, **variables},
-                                            stdin=subprocess.PIPE, stdout=out, stderr=log)
+            self.process = subprocess.Popen(
+                [*PROGRAMS[language], str(release), seed],
+                env={**os.environ, **variables},
+                stdin=subprocess.PIPE,
+                stdout=out,
+                stderr=log,
+            )
 
     def printed(self, word):
         lines = self.out.read_text().split("\n")[:-1]
@@ -69,8 +82,14 @@ class Shop:
 class RollingUpdate(unittest.IsolatedAsyncioTestCase):
     @classmethod
     def setUpClass(cls):
-        environment = {**os.environ, "PKG_CONFIG_PATH": f"{BUILD}/pkgconfig", "CGO_LDFLAGS": f"-g -O2 -Wl,-rpath,{BUILD}/capi"}
-        subprocess.run(["/usr/bin/go", "build", "-o", PROGRAMS["go"][0], "./shop"], cwd=HERE / "go", env=environment, check=True)
+        environment = {
+            **os.environ,
+            "PKG_CONFIG_PATH": f"{BUILD}/pkgconfig",
+            "CGO_LDFLAGS": f"-g -O2 -Wl,-rpath,{BUILD}/capi",
+        }
+        subprocess.run(
+            ["/usr/bin/go", "build", "-o", PROGRAMS["go"][0], "./shop"], cwd=HERE / "go", env=environment, check=True
+        )
 
     async def asyncSetUp(self):
         asyncio.get_running_loop().set_debug(False)
@@ -78,7 +97,9 @@ class RollingUpdate(unittest.IsolatedAsyncioTestCase):
         self.seed = await self.enterAsyncContext(motet.System({**SETTINGS, "log.level": "error"}))
         self.seed.cluster.join(self.seed.address)
         await self.seed.cluster.wait_up(PATIENCE)
-        self.router = self.seed.spawn(motet.group(routing.RoundRobin(), ["/user/shop"]).across_cluster(use_roles=["shop"]), "shops")
+        self.router = self.seed.spawn(
+            motet.group(routing.RoundRobin(), ["/user/shop"]).across_cluster(use_roles=["shop"]), "shops"
+        )
         self.shops = {}
         self.expected = {}  # the receipts that each program may get
 
@@ -117,7 +138,13 @@ class RollingUpdate(unittest.IsolatedAsyncioTestCase):
         self.assertNotIn("a message type is suspect", shop.log.read_text())
 
     def types(self, *arguments):
-        return subprocess.run([BUILD / "cli/motet", "types", *arguments], cwd=self.folder, capture_output=True, text=True, timeout=PATIENCE)
+        return subprocess.run(
+            [BUILD / "cli/motet", "types", *arguments],
+            cwd=self.folder,
+            capture_output=True,
+            text=True,
+            timeout=PATIENCE,
+        )
 
     def export(self, shop):
         exported = self.types("--json", "--socket", shop.socket).stdout
@@ -135,14 +162,19 @@ class RollingUpdate(unittest.IsolatedAsyncioTestCase):
 
         for bad in [self.start(language, 4) for language in PROGRAMS]:
             self.assertNotEqual(await bad.end(), 0)
-            self.assertRegex(bad.log.read_text(), rf"(?i)refused this node: a message type is incompatible: shop.Order.account_?id: "
-                                                  rf"the writer has \w+, and the reader has text \(writer: the new node, in {bad.language};")
+            self.assertRegex(
+                bad.log.read_text(),
+                rf"(?i)refused this node: a message type is incompatible: shop.Order.account_?id: "
+                rf"the writer has \w+, and the reader has text \(writer: the new node, in {bad.language};",
+            )
             self.assertEqual(bad.out.read_text(), "")
         self.assertEqual(await self.routees(), len(PROGRAMS))
         for language in PROGRAMS:
             await self.stop(language)
 
-        checks = [self.types("--strict", "--check", f"{old}.json", f"{new}.json") for old, new in ((1, 2), (2, 3), (1, 3))]
+        checks = [
+            self.types("--strict", "--check", f"{old}.json", f"{new}.json") for old, new in ((1, 2), (2, 3), (1, 3))
+        ]
         self.assertEqual([check.returncode for check in checks], [0, 0, 1], checks)
 
 

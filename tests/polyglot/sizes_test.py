@@ -9,6 +9,7 @@ Each language has a program with an actor type that returns its message, {key: 1
 
 The paths: an actor of the same node, one of another node, an entity on that node, and a worker process of COMMAND.
 """
+
 import os
 import pathlib
 import shlex
@@ -34,5 +35,7 @@ environment = {**os.environ, "PYTHONPATH": f"{BUILD}/python", "PKG_CONFIG_PATH":
 environment["CGO_LDFLAGS"] = f"-g -O2 -Wl,-rpath,{BUILD}/capi"
 if LANGUAGE == "go":
     subprocess.run(["/usr/bin/go", "build", "-o", PROGRAM[0], "./sizes"], cwd=HERE / "go", env=environment, check=True)
-done = subprocess.run([*PROGRAM, shlex.join(PROGRAM), *map(str, SIZES)], env=environment, stdout=subprocess.PIPE, text=True)
+done = subprocess.run(
+    [*PROGRAM, shlex.join(PROGRAM), *map(str, SIZES)], env=environment, stdout=subprocess.PIPE, text=True
+)
 assert done.returncode == 0 and done.stdout.splitlines() == [f"{path} {size}" for path in PATHS for size in SIZES], done

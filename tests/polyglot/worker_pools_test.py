@@ -4,6 +4,7 @@
 
 CMakeLists.txt lists the classes, which run in parallel.
 """
+
 import asyncio
 import collections
 import json
@@ -122,7 +123,9 @@ class Alike:
 
     async def test_logics_that_reach_each_routee(self):
         system = self.start()
-        for number, logic in enumerate((routing.Broadcast(), routing.ScatterGather(PATIENCE), routing.TailChopping(PATIENCE)), 1):
+        for number, logic in enumerate(
+            (routing.Broadcast(), routing.ScatterGather(PATIENCE), routing.TailChopping(PATIENCE)), 1
+        ):
             with self.subTest(logic):
                 (self.folder / "release").unlink(missing_ok=True)
                 pool, _ = await self.pool(logic, system=system)
@@ -233,8 +236,12 @@ class Alike:
         system = self.start_with_console({"actor.slow-handler-after": "1s"})
         pool = system.spawn(motet.pool(self.props(), routing.Balancing(), 1), "models")
         tasks = [await self.hold(pool), *await send(pool, numbers=range(100))]
-        (stuck,) = await self.problems("stuck", lambda found: len(found) == 1 and "Model.receive" in found[0].get("stack", ""))
-        self.assertEqual((stuck["actor"], stuck["group"], stuck["type"]), ("/user/models/$a", "/user/models", "test.Job"))
+        (stuck,) = await self.problems(
+            "stuck", lambda found: len(found) == 1 and "Model.receive" in found[0].get("stack", "")
+        )
+        self.assertEqual(
+            (stuck["actor"], stuck["group"], stuck["type"]), ("/user/models/$a", "/user/models", "test.Job")
+        )
         self.assertRegex(system.metrics(), r'motet_actor_handler_age_seconds{group="/user/models"} [1-9]')
         (backlog,) = await self.problems("backlog")
         self.assertRegex(backlog["text"], "^/user/models handles .* and 100 messages wait")
@@ -259,13 +266,18 @@ class Local(Alike, Models):
 class Processes(Alike, Models):
     async def test_routee_that_loads_gets_no_jobs(self):
         system = self.start()
-        pools = [await self.pool(logic, system=system) for logic in (routing.RoundRobin(), routing.SmallestMailbox(), routing.Balancing())]
+        pools = [
+            await self.pool(logic, system=system)
+            for logic in (routing.RoundRobin(), routing.SmallestMailbox(), routing.Balancing())
+        ]
         (self.folder / "slow").touch()
         for _, first in pools:
             os.kill(first[0].pid, signal.SIGKILL)
         await until(lambda: self.loads() == 9)
         for pool, first in pools:
-            self.assertEqual({reply.pid for reply in await asyncio.gather(*await send(pool, numbers=range(10)))}, {first[1].pid})
+            self.assertEqual(
+                {reply.pid for reply in await asyncio.gather(*await send(pool, numbers=range(10)))}, {first[1].pid}
+            )
         self.assertEqual(problem(system), "")
 
     async def test_each_routee_knows_its_index(self):
@@ -339,7 +351,9 @@ class Crashes(Models):
         worker = self.start().spawn(self.props())
         await asyncio.gather(*await send(worker, numbers=range(2000)))
         fatal = await self.hold(worker, "crash")
-        self.assertEqual(await codes([worker.ask(Job(), timeout=0.2)]), [Code.TIMEOUT])  # the short ones are now long ago
+        self.assertEqual(
+            await codes([worker.ask(Job(), timeout=0.2)]), [Code.TIMEOUT]
+        )  # the short ones are now long ago
         others = await send(worker, numbers=range(50))
         self.release()
         self.assertEqual(await codes([fatal, *others]), [Code.FAILED] + [Code.OK] * 50)
@@ -369,7 +383,11 @@ class Crashes(Models):
         worker = self.start().spawn(self.props(), "model")
         remote = self.start().ref(worker.path)
         pid = (await ask(remote)).pid
-        tasks = [await self.hold(worker, "keep", 1), await self.hold(remote, "keep", 2), await self.hold(remote, "hold", 3)]
+        tasks = [
+            await self.hold(worker, "keep", 1),
+            await self.hold(remote, "keep", 2),
+            await self.hold(remote, "hold", 3),
+        ]
         os.kill(pid, signal.SIGKILL)
         self.assertEqual(await codes(tasks), [Code.FAILED] * 3)
 

@@ -1,7 +1,8 @@
 """Actors in worker processes, with real processes: all languages, failures, the end, output, and keys.
 
-  workers_test.py BUILD_FOLDER
+workers_test.py BUILD_FOLDER
 """
+
 import asyncio
 import logging
 import os
@@ -128,12 +129,23 @@ class Fixture(unittest.IsolatedAsyncioTestCase):
 
 class Languages(unittest.TestCase):
     def test_each_language_is_a_parent(self):
-        environment = {**os.environ, "PKG_CONFIG_PATH": f"{BUILD}/pkgconfig", "CGO_LDFLAGS": f"-g -O2 -Wl,-rpath,{BUILD}/capi"}
-        subprocess.run(["/usr/bin/go", "build", "-o", PROGRAMS["go"][0], "./worker"], cwd=HERE / "go", env=environment, check=True)
+        environment = {
+            **os.environ,
+            "PKG_CONFIG_PATH": f"{BUILD}/pkgconfig",
+            "CGO_LDFLAGS": f"-g -O2 -Wl,-rpath,{BUILD}/capi",
+        }
+        subprocess.run(
+            ["/usr/bin/go", "build", "-o", PROGRAMS["go"][0], "./worker"], cwd=HERE / "go", env=environment, check=True
+        )
         text = "two words, \"both\" 'quotes'"
         for parent, worker in ("c", "go"), ("cpp", "python"), ("python", "java"), ("java", "go"), ("go", "python"):
             with self.subTest(f"{parent} starts {worker}"):
-                done = subprocess.run([*PROGRAMS[parent], "parent", command(text, worker)], input=b"", capture_output=True, timeout=PATIENCE)
+                done = subprocess.run(
+                    [*PROGRAMS[parent], "parent", command(text, worker)],
+                    input=b"",
+                    capture_output=True,
+                    timeout=PATIENCE,
+                )
                 self.assertEqual(done.returncode, 0, done.stderr)
                 self.assertIn(f"{worker} {text}".encode(), done.stdout)
                 self.assertNotIn(b"killed", done.stderr)
@@ -169,7 +181,9 @@ class Messages(Fixture):
     async def test_parent_and_worker_compare_their_types(self):
         await ask(self.spawn(command(), {"process.environment.DEFAULT_ACTION": "rest"}))
         for default in "", "rest":  # the output of the worker is in the same log
-            await self.logged(f'a message type is suspect: test.Request.action: the default is "{default}" for the writer')
+            await self.logged(
+                f'a message type is suspect: test.Request.action: the default is "{default}" for the writer'
+            )
 
     async def test_messages_wait_for_an_actor_that_starts(self):
         worker = self.start().spawn(in_process(command(), {"process.environment.FAIL_ONCE": self.folder / "failed"}))
@@ -234,7 +248,9 @@ class Failures(Fixture):
 
     async def test_a_process_must_register_the_type_in_time(self):
         self.spawn("sleep 3600", {"process.start-timeout": "50ms", "supervision.directive": "stop"})
-        failure = await self.logged(r"worker process (\d+) \(sleep\): it has not started a system within process.start-timeout")
+        failure = await self.logged(
+            r"worker process (\d+) \(sleep\): it has not started a system within process.start-timeout"
+        )
         self.assertFalse(exists(failure[0][1]))
 
     async def test_a_file_that_cannot_run_is_a_failure(self):
@@ -298,7 +314,9 @@ class End(Fixture):
     async def test_no_process_outlives_a_killed_parent(self):
         wrapped = shlex.join(["sh", "-c", command("stubborn") + "; true"])  # the kernel kills only the shell
         parents = [
-            await asyncio.create_subprocess_exec(*PROGRAMS["python"], "parent", line, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+            await asyncio.create_subprocess_exec(
+                *PROGRAMS["python"], "parent", line, stdin=subprocess.PIPE, stdout=subprocess.PIPE
+            )
             for line in (command("stubborn"), wrapped)
         ]
         pids = [int((await parent.stdout.readline()).split()[-1]) for parent in parents]
@@ -312,7 +330,11 @@ class End(Fixture):
 class Surroundings(Fixture):
     async def test_output_goes_to_the_log(self):
         script = 'echo "$GREETING from $(pwd)"; echo problem >&2; printf unfinished'
-        settings = {"process.environment.GREETING": "good day", "process.directory": "/usr", "supervision.directive": "stop"}
+        settings = {
+            "process.environment.GREETING": "good day",
+            "process.directory": "/usr",
+            "supervision.directive": "stop",
+        }
         self.spawn(shlex.join(["sh", "-c", script]), settings)
         for line in "INFO {}good day from /usr", "WARNING {}problem", "INFO {}unfinished":
             await self.logged("^" + line.format(r"motet: /user/parent/child \[\d+\]: ") + "$")
@@ -343,7 +365,11 @@ class Security(Fixture):
         motet.create_keys(self.folder / "key")
         (self.folder / "authorized").write_text(f"{(self.folder / 'key.pub').read_text().strip()} 127.0.0.1:{port}\n")
         (self.folder / "authorized").chmod(0o644)
-        return {"remote.port": port, "remote.curve.key-file": str(self.folder / "key"), "remote.curve.authorized-keys-file": str(self.folder / "authorized")}
+        return {
+            "remote.port": port,
+            "remote.curve.key-file": str(self.folder / "key"),
+            "remote.curve.authorized-keys-file": str(self.folder / "authorized"),
+        }
 
     async def test_with_keys_only_the_parent_reaches_the_worker(self):
         system = self.start(self.with_keys())
@@ -352,14 +378,35 @@ class Security(Fixture):
         motet.create_keys(self.folder / "other")
         (self.folder / "known").write_text((self.folder / "key.pub").read_text().strip() + " *\n")
         (self.folder / "known").chmod(0o644)
-        stranger = self.start({"remote.curve.key-file": str(self.folder / "other"), "remote.curve.authorized-keys-file": str(self.folder / "known")})
+        stranger = self.start(
+            {
+                "remote.curve.key-file": str(self.folder / "other"),
+                "remote.curve.authorized-keys-file": str(self.folder / "known"),
+            }
+        )
         stranger.ref(f"{address}/user/$worker").tell(Request("exit"))
         await self.logged(r"\]: .*refused a connection .* which is not in remote.curve.authorized-keys-file")
 
     async def test_the_worker_ignores_the_ports_of_its_parent(self):
-        system = self.start({"remote.tcp": "off", "remote.ipc.directory": str(self.folder), "remote.ipc.name": "parent", "remote.cookie": "secret"})
-        inherited = {"REMOTE__IPC__NAME": "parent", "HTTP__ENABLED": "on", "HTTP__HOST": "192.0.2.1", "CLUSTER__SEED_NODES": system.address}
-        await ask(system.spawn(in_process(command(), {f"process.environment.MOTET_{key}": value for key, value in inherited.items()})))
+        system = self.start(
+            {
+                "remote.tcp": "off",
+                "remote.ipc.directory": str(self.folder),
+                "remote.ipc.name": "parent",
+                "remote.cookie": "secret",
+            }
+        )
+        inherited = {
+            "REMOTE__IPC__NAME": "parent",
+            "HTTP__ENABLED": "on",
+            "HTTP__HOST": "192.0.2.1",
+            "CLUSTER__SEED_NODES": system.address,
+        }
+        await ask(
+            system.spawn(
+                in_process(command(), {f"process.environment.MOTET_{key}": value for key, value in inherited.items()})
+            )
+        )
 
 
 if __name__ == "__main__":

@@ -1,4 +1,5 @@
 """Runs the programs of README.md in the working directory, which has customers.py and the built server. Kills the Python one."""
+
 import contextlib
 import itertools
 import subprocess
@@ -10,7 +11,9 @@ strangers = itertools.count()
 
 
 def visit(customer):
-    with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(f"http://127.0.0.1:8080/{customer}") as response:
+    with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(
+        f"http://127.0.0.1:8080/{customer}"
+    ) as response:
         return response.read().decode()
 
 

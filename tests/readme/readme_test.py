@@ -3,6 +3,7 @@ tests/docs runs those of examples/FEATURE.
 
   readme_test.py BUILD_FOLDER
 """
+
 import ctypes
 import os
 import pathlib
@@ -107,7 +108,9 @@ class Readme(unittest.TestCase):
     def take(self, language, name, page="README.md", which=0, of=1):
         """Writes a program of a page to a file of this name. Returns the output that the page shows."""
         text = EXAMPLE.sub("", (ROOT / page).read_text())
-        programs = re.findall(rf"^```{language}\n(.*?)^```(?:\n\nIt prints\n\n```text\n(.*?)^```)?", text, re.DOTALL | re.MULTILINE)
+        programs = re.findall(
+            rf"^```{language}\n(.*?)^```(?:\n\nIt prints\n\n```text\n(.*?)^```)?", text, re.DOTALL | re.MULTILINE
+        )
         self.assertEqual(len(programs), of, f"{page} has {len(programs)} programs in {language}")
         program, output = programs[which]
         (self.folder / name).write_text(program)
@@ -169,7 +172,9 @@ class Readme(unittest.TestCase):
 
     def test_c(self):
         self.hello("hello.c")
-        self.run_program("cc", "-std=c99", *STRICT, "hello.c", "-o", "hello", *self.pkg_config("motet", msgpack_package()))
+        self.run_program(
+            "cc", "-std=c99", *STRICT, "hello.c", "-o", "hello", *self.pkg_config("motet", msgpack_package())
+        )
         self.assertEqual(self.run_program("./hello"), "Hello, world!\n")
 
     def test_embedding_in_c(self):
@@ -189,11 +194,16 @@ class Readme(unittest.TestCase):
     def test_testkit_with_real_processes(self):
         output = self.take("python", "processes.py", "docs/testkit.md")
         (self.folder / "examples").symlink_to(ROOT / "examples")
-        self.environment |= {"PATH": f"{sys.build}/cli:/usr/bin:{os.environ['PATH']}", "CLASSPATH": f"{sys.build}/java/lib/*"}
+        self.environment |= {
+            "PATH": f"{sys.build}/cli:/usr/bin:{os.environ['PATH']}",
+            "CLASSPATH": f"{sys.build}/java/lib/*",
+        }
         self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "processes.py"), output)
 
     def test_a_child_on_another_node(self):
-        output = re.search(r"The second one prints\n\n```text\n(.*?)```", (ROOT / "docs/remoting.md").read_text(), re.DOTALL)[1]
+        output = re.search(
+            r"The second one prints\n\n```text\n(.*?)```", (ROOT / "docs/remoting.md").read_text(), re.DOTALL
+        )[1]
         example = ROOT / "examples/remote-child"
         host = self.start("java", "-cp", f"{sys.build}/java/lib/*", example / "Host.java")
         address = host.stdout.readline().strip()
@@ -204,14 +214,29 @@ class Readme(unittest.TestCase):
         self.assertEqual(self.run_program("/usr/bin/python3", "-W", "error", "hello.py"), "Hello, world!\n")
 
     def run_java(self, name):
-        self.run_program("javac", "-encoding", "UTF-8", "--release", "17", "-Xlint:all", "-Werror", "-cp", f"{sys.build}/java/lib/*", f"{name}.java")
+        self.run_program(
+            "javac",
+            "-encoding",
+            "UTF-8",
+            "--release",
+            "17",
+            "-Xlint:all",
+            "-Werror",
+            "-cp",
+            f"{sys.build}/java/lib/*",
+            f"{name}.java",
+        )
         return self.run_program("java", "-cp", f"{sys.build}/java/lib/*:.", name)
 
     def run_go(self, verb="run"):
         if not (self.folder / "go.mod").exists():
             self.run_program("/usr/bin/go", "mod", "init", "hello")
         self.run_program(
-            "/usr/bin/go", "mod", "edit", "-require=motet.dev/motet@v0.1.0", f"-replace=motet.dev/motet={ROOT}/bindings/go"
+            "/usr/bin/go",
+            "mod",
+            "edit",
+            "-require=motet.dev/motet@v0.1.0",
+            f"-replace=motet.dev/motet={ROOT}/bindings/go",
         )
         self.run_program("/usr/bin/go", "mod", "tidy")
         return self.run_program("/usr/bin/go", verb, ".")
@@ -237,7 +262,11 @@ class Readme(unittest.TestCase):
         """Runs the commands in the README of a binding, in an environment without settings for Motet. Returns their
         output."""
         commands = [command for command in self.commands(page) if not command.startswith("cmake ")]
-        script = "\n".join(["set -e", *commands]).replace("/path/to/motet/build/dev", str(sys.build)).replace("/path/to/motet", str(ROOT))
+        script = (
+            "\n".join(["set -e", *commands])
+            .replace("/path/to/motet/build/dev", str(sys.build))
+            .replace("/path/to/motet", str(ROOT))
+        )
         for name in ("PKG_CONFIG_PATH", "LD_LIBRARY_PATH"):
             del self.environment[name]
         return self.run_program("sh", "-c", script.replace('"build/dev', f'"{sys.build}'))
@@ -268,13 +297,24 @@ class Readme(unittest.TestCase):
         self.assertEqual(resumed, restarted.replace("1 sold", "6 sold"))
 
     def test_singleton_by_configuration(self):
-        self.assertEqual(*self.run_configured("singleton", ("motet.singleton(sell)", "sell"), ('"error"', '"error", "cluster.roles": "shop"')))
+        self.assertEqual(
+            *self.run_configured(
+                "singleton", ("motet.singleton(sell)", "sell"), ('"error"', '"error", "cluster.roles": "shop"')
+            )
+        )
 
     def test_partitions_by_configuration(self):
-        self.assertEqual(*self.run_configured("partitions", ('motet.partitions(Account, 50, key="customer", entities=True)', "Account")))
+        self.assertEqual(
+            *self.run_configured(
+                "partitions", ('motet.partitions(Account, 50, key="customer", entities=True)', "Account")
+            )
+        )
 
     def test_map_by_configuration(self):
-        changes = [(f'{node}.replicated_map("prices")', f'{node}.replicated_map({node}.spawn(print, "prices"))') for node in ("first", "second")]
+        changes = [
+            (f'{node}.replicated_map("prices")', f'{node}.replicated_map({node}.spawn(print, "prices"))')
+            for node in ("first", "second")
+        ]
         self.assertEqual(*self.run_configured("replicated-map", *changes))
 
     def test_workers_by_configuration(self):
@@ -299,14 +339,20 @@ class Readme(unittest.TestCase):
     def test_serving_models(self):
         self.take("python", "model.py", "docs/serving-models.md")
         self.take("go", "server.go", "docs/serving-models.md")
-        self.assertLess(sum(len((self.folder / name).read_text().splitlines()) for name in ("model.py", "server.go")), 100)
+        self.assertLess(
+            sum(len((self.folder / name).read_text().splitlines()) for name in ("model.py", "server.go")), 100
+        )
         self.run_go("build")
         with socket.create_server(("127.0.0.1", 0)) as free:
             address = f"127.0.0.1:{free.getsockname()[1]}"
-        with subprocess.Popen(["./hello", address], cwd=self.folder, env={**self.environment, "PATH": "/usr/bin"}) as server:
+        with subprocess.Popen(
+            ["./hello", address], cwd=self.folder, env={**self.environment, "PATH": "/usr/bin"}
+        ) as server:
             try:
                 self.assertEqual(fetch(server, f"http://{address}/embed?text=one+little+test"), "[3 6 4]\n")
-                self.assertEqual(fetch(server, f"http://{address}/generate?text=one+little+test"), "one\nlittle\ntest\n")
+                self.assertEqual(
+                    fetch(server, f"http://{address}/generate?text=one+little+test"), "one\nlittle\ntest\n"
+                )
             finally:
                 server.kill()
 
@@ -334,7 +380,11 @@ class Readme(unittest.TestCase):
         motet.motet_config_new.restype = motet.motet_config_load_file.restype = ctypes.c_void_p
         motet.motet_error_message.restype = ctypes.c_char_p
         pages = [*(ROOT / "docs").glob("*.md"), *(ROOT / "bindings").glob("*/README.md")]
-        configurations = [(page.name, text) for page in pages for text in re.findall(r"^```toml\n(.*?)^```", page.read_text(), re.DOTALL | re.MULTILINE)]
+        configurations = [
+            (page.name, text)
+            for page in pages
+            for text in re.findall(r"^```toml\n(.*?)^```", page.read_text(), re.DOTALL | re.MULTILINE)
+        ]
         self.assertGreater(len(configurations), 10)
         for page, text in configurations:
             with self.subTest(page):

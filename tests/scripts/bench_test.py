@@ -1,5 +1,6 @@
 """scripts/bench refuses an unknown name before it builds anything, and lists the known ones. Each name in
 docs/performance.md is one of them."""
+
 import pathlib
 import re
 import subprocess
@@ -20,7 +21,15 @@ class Bench(unittest.TestCase):
         self.assertEqual(done.returncode, 1)
         self.assertEqual(done.stdout, "")
         self.assertIn('no figure is called "actor.pong"', done.stderr)
-        for name in ("actor.pingpong.1", "actor.tell.1to1", "remote.tell.100", "remote.ask.median", "python.tell", "java.tell", "go.tell"):
+        for name in (
+            "actor.pingpong.1",
+            "actor.tell.1to1",
+            "remote.tell.100",
+            "remote.ask.median",
+            "python.tell",
+            "java.tell",
+            "go.tell",
+        ):
             self.assertIn(name, done.stderr)
 
     def test_an_unknown_commit_is_refused(self):

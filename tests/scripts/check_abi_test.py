@@ -1,4 +1,5 @@
 """scripts/check/abi with changed interfaces: it must report all that programs notice, and nothing else."""
+
 import pathlib
 import runpy
 import unittest
@@ -17,18 +18,32 @@ class CheckAbi(unittest.TestCase):
             ("int32_t motet_ref_stop(const motet_ref_t *ref);\n", "", "1 Removed function"),
             ("int32_t motet_ref_stop(", "void motet_new(void);\nint32_t motet_ref_stop(", "1 Added function"),
             ("int32_t motet_ref_stop(", "int64_t motet_ref_stop(", "return type changed"),
-            ("motet_ref_stop(const motet_ref_t *ref)", "motet_ref_stop(const motet_ref_t *ref, int32_t now)", "parameter 2"),
-            ("typedef void (*motet_destroy_fn)(void *state)", "typedef void (*motet_destroy_fn)(void)", "motet_props_state"),
+            (
+                "motet_ref_stop(const motet_ref_t *ref)",
+                "motet_ref_stop(const motet_ref_t *ref, int32_t now)",
+                "parameter 2",
+            ),
+            (
+                "typedef void (*motet_destroy_fn)(void *state)",
+                "typedef void (*motet_destroy_fn)(void)",
+                "motet_props_state",
+            ),
             ("    int32_t index;", "    int64_t index;", "'uint32_t arrival' offset changed"),
             ("MOTET_E_TIMEOUT = (-8)", "MOTET_E_TIMEOUT = (-108)", "from value '-8' to '-108'"),
             ("    MOTET_E_TIMEOUT = (-8),\n", "", "1 enumerator deletion"),
-            ("    MOTET_E_TIMEOUT = (-8),\n", "    MOTET_E_TIMEOUT = (-8),\n    MOTET_E_NEW = (-108),\n", "1 enumerator insertion"),
+            (
+                "    MOTET_E_TIMEOUT = (-8),\n",
+                "    MOTET_E_TIMEOUT = (-8),\n    MOTET_E_NEW = (-108),\n",
+                "1 enumerator insertion",
+            ),
         ):
             with self.subTest(old, new=new):
                 self.assertIn(expected, self.report(old, new))
 
     def test_accepts_another_name_of_a_parameter(self):
-        self.assertEqual(self.report("motet_ref_stop(const motet_ref_t *ref)", "motet_ref_stop(const motet_ref_t *actor)"), "")
+        self.assertEqual(
+            self.report("motet_ref_stop(const motet_ref_t *ref)", "motet_ref_stop(const motet_ref_t *actor)"), ""
+        )
 
 
 if __name__ == "__main__":

@@ -1,4 +1,5 @@
 """Runs scripts/check/calls on small source trees with and without cycles of calls."""
+
 import pathlib
 import subprocess
 import tempfile
@@ -26,7 +27,9 @@ def check(**sources):
         (module / "all.h").write_text(HEADER)
         for name, text in sources.items():
             ((other if name == "alone" else module) / f"{name}.cpp").write_text(f'#include "core/base/all.h"\n{text}\n')
-        run = subprocess.run([ROOT / "scripts/check/calls", folder], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+        run = subprocess.run(
+            [ROOT / "scripts/check/calls", folder], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True
+        )
         return run.returncode, run.stdout
 
 
@@ -36,7 +39,10 @@ class CheckCalls(unittest.TestCase):
         self.assertEqual(check(a="void first() { second(); }", b="void second() { first(); }"), (1, report))
 
     def test_follows_templates_constructors_and_units(self):
-        code, output = check(a="void first() { repeat([] { Part part; }); }", alone="static void help() { first(); }\nPart::Part() { help(); }")
+        code, output = check(
+            a="void first() { repeat([] { Part part; }); }",
+            alone="static void help() { first(); }\nPart::Part() { help(); }",
+        )
         self.assertEqual(code, 1)
         self.assertIn("calls core/local/alone.cpp: help", output)
 

@@ -1,4 +1,5 @@
 """Runs scripts/check/layers on small source trees with and without forbidden includes."""
+
 import pathlib
 import subprocess
 import tempfile
@@ -43,22 +44,62 @@ class CheckLayers(unittest.TestCase):
 
     def test_reports_every_forbidden_include(self):
         planted = [
-            ("core/base/bad.h", '#include "core/local/actor/cell.h"\n', "bad.h:1: core/local/actor/cell.h: layer 0 may not include layer 4"),
-            ("core/local/actor/bad.cpp", "\n#include <motet/actor.h>\n", "bad.cpp:2: motet/actor.h: layer 4 may not include layer 21"),
-            ("core/base/trace/bad.cpp", '#  include "core/base/config/settings.h"\n', "another module of the same layer, 1"),
-            ("core/features/topic/bad.cpp", '#include "core/features/map/entries.h"\n', "another module of the same layer, 13"),
-            ("core/remote/keys/bad.h", '#include "core/remote/transport/io_loop.h"\n', "layer 5 may not include layer 6"),
-            ("core/cluster/driver/bad.h", '#include "core/features/map/entries.h"\n', "layer 12 may not include layer 13"),
+            (
+                "core/base/bad.h",
+                '#include "core/local/actor/cell.h"\n',
+                "bad.h:1: core/local/actor/cell.h: layer 0 may not include layer 4",
+            ),
+            (
+                "core/local/actor/bad.cpp",
+                "\n#include <motet/actor.h>\n",
+                "bad.cpp:2: motet/actor.h: layer 4 may not include layer 21",
+            ),
+            (
+                "core/base/trace/bad.cpp",
+                '#  include "core/base/config/settings.h"\n',
+                "another module of the same layer, 1",
+            ),
+            (
+                "core/features/topic/bad.cpp",
+                '#include "core/features/map/entries.h"\n',
+                "another module of the same layer, 13",
+            ),
+            (
+                "core/remote/keys/bad.h",
+                '#include "core/remote/transport/io_loop.h"\n',
+                "layer 5 may not include layer 6",
+            ),
+            (
+                "core/cluster/driver/bad.h",
+                '#include "core/features/map/entries.h"\n',
+                "layer 12 may not include layer 13",
+            ),
             ("capi/src/bad.cpp", "#include <motet/motet.hpp>\n", "layer 21 may not include layer 22"),
             ("bindings/cpp/include/motet/bad.hpp", '#include "core/base/clock.h"\n', "may include only <motet/...>"),
             ("bindings/cpp/include/motet/bad.hpp", '#include "capi/src/handles.h"\n', "may include only <motet/...>"),
             ("examples/demo/c/bad.c", '#include "../../../core/base/clock.h"\n', "may include only <motet/...>"),
-            ("swig/bad.i", '%{\n#include "core/base/clock.h"\n%}\n', "bad.i:2: core/base/clock.h: may include only <motet/...>"),
+            (
+                "swig/bad.i",
+                '%{\n#include "core/base/clock.h"\n%}\n',
+                "bad.i:2: core/base/clock.h: may include only <motet/...>",
+            ),
             ("tests/capi/bad.c", '#include "core/base/clock.h"\n', "this test may include only <motet/...>"),
             ("core/base/bad.h", "#include <spdlog/spdlog.h>\n", "include this large header only in a .cpp file"),
-            ("core/local/actor/bad.h", "\nclass SingletonProvider;\n", "bad.h:2: Singleton: only higher modules may name this"),
-            ("core/local/actor/bad.def", 'MOTET_PROPERTY(placement, "partitions")\n', "bad.def:1: partition: only higher modules"),
-            ("core/local/message/bad.cpp", "// for the cluster\n", "bad.cpp:1: cluster: only higher modules may name this"),
+            (
+                "core/local/actor/bad.h",
+                "\nclass SingletonProvider;\n",
+                "bad.h:2: Singleton: only higher modules may name this",
+            ),
+            (
+                "core/local/actor/bad.def",
+                'MOTET_PROPERTY(placement, "partitions")\n',
+                "bad.def:1: partition: only higher modules",
+            ),
+            (
+                "core/local/message/bad.cpp",
+                "// for the cluster\n",
+                "bad.cpp:1: cluster: only higher modules may name this",
+            ),
             ("core/attic/bad.h", "#include <cstdint>\n", "core/attic/bad.h: its module is not in the table"),
             ("core/base/bad.cpp", '#include "core/attic/bad.h"\n', "core/attic/bad.h: its module is not in the table"),
         ]
@@ -70,9 +111,15 @@ class CheckLayers(unittest.TestCase):
                 self.assertEqual(len(output.splitlines()), 1, output)
 
     def test_reports_a_cycle_of_includes(self):
-        ring = {f"core/base/{name}.h": f'#include "{included}"\n' for name, included in (("a", "core/base/b.h"), ("b", "c.h"), ("c", "a.h"))}
+        ring = {
+            f"core/base/{name}.h": f'#include "{included}"\n'
+            for name, included in (("a", "core/base/b.h"), ("b", "c.h"), ("c", "a.h"))
+        }
         code, output = check({**GOOD, **ring})
-        self.assertEqual((code, output), (1, "core/base/a.h: includes itself: core/base/a.h -> core/base/b.h -> core/base/c.h -> core/base/a.h\n"))
+        self.assertEqual(
+            (code, output),
+            (1, "core/base/a.h: includes itself: core/base/a.h -> core/base/b.h -> core/base/c.h -> core/base/a.h\n"),
+        )
 
     def test_rejects_a_page_without_a_table(self):
         code, output = check({**GOOD, "docs/architecture.md": "# Architecture\n"})

@@ -1,5 +1,6 @@
 """scripts/check/locks with sources made for the test: it must report forbidden calls under a lock, and
 data that is used without its lock, and accept the rest."""
+
 import pathlib
 import re
 import subprocess

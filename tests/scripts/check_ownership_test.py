@@ -1,4 +1,5 @@
 """scripts/check/ownership with headers made for the test: it must accept correct ones and report errors."""
+
 import pathlib
 import subprocess
 import tempfile

@@ -1,4 +1,5 @@
 """scripts/check/pages finds what is broken in small repositories."""
+
 import pathlib
 import subprocess
 import tempfile
@@ -25,12 +26,20 @@ class Pages(unittest.TestCase):
         return problems
 
     def test_valid_links_and_code_pass(self):
-        self.write("docs/a.md", "[a](b.md#1-the-ask-in-c) [b](b.md#twice-1) [c](https://example.org) `f[T](x)`\n```go\nf[T](x)\n```\n")
+        self.write(
+            "docs/a.md",
+            "[a](b.md#1-the-ask-in-c) [b](b.md#twice-1) [c](https://example.org) `f[T](x)`\n```go\nf[T](x)\n```\n",
+        )
         self.assertEqual(self.problems(), [])
 
     def test_broken_links_fail(self):
         self.write("docs/a.md", "[`a`](c.md)\n[b](b.md#comment)\n[c](#twice)\n[d]: ../gone.cpp\n")
-        expected = "c.md does not exist", "b.md has no heading #comment", "a.md has no heading #twice", "../gone.cpp does not exist"
+        expected = (
+            "c.md does not exist",
+            "b.md has no heading #comment",
+            "a.md has no heading #twice",
+            "../gone.cpp does not exist",
+        )
         self.assertEqual(self.problems(), [f"docs/a.md:{line}: {text}" for line, text in enumerate(expected, 1)])
 
     def test_page_outside_the_navigation_fails(self):

@@ -1,4 +1,5 @@
 """scripts/check/prose with files made for the test: it must accept plain English and report the rest."""
+
 import pathlib
 import subprocess
 import tempfile
@@ -38,7 +39,12 @@ class CheckProse(unittest.TestCase):
             ("The node answers\nwhoever asks.\n", ".md", 2, 'name the subject instead of "whoever"'),
             ("The peer waits until he is asked.\n", ".md", 1, '"he" is for persons'),
             ("It is used no more, or not any\nmore.\n", ".md", 1, 'write "no longer" instead of "any more"'),
-            ("A title\n\nShort. " + "The node sends a message and " * 6 + "waits.\n", ".md", 3, "37 words in a sentence"),
+            (
+                "A title\n\nShort. " + "The node sends a message and " * 6 + "waits.\n",
+                ".md",
+                3,
+                "37 words in a sentence",
+            ),
             ("int size;\n/* This is\n * no limit. */\n", ".h", 2, 'write "is not a" instead of "is no"'),
             ("int x;\n// It does not run any\n// more.\n", ".cpp", 2, 'write "no longer"'),
             ('def f():\n    raise ValueError("nobody is there")\n', ".py", 2, 'name the subject instead of "nobody"'),

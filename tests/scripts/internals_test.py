@@ -1,4 +1,5 @@
 """The pages in docs/internals name functions and files that exist."""
+
 import pathlib
 import re
 import subprocess

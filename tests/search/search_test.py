@@ -1,4 +1,5 @@
 """Runs examples/search: by its command with SQLite, and then as a cluster on PostgreSQL, under load and with faults."""
+
 import argparse
 import collections
 import contextlib
@@ -55,7 +56,13 @@ class Client:
         return self.application.request(method, path, customer=self.customer, **fields)
 
     def bill(self):
-        return 200, [{"Documents": len(self.texts), "Quota": 500, "Cents": sum(-(-len(text) // 100) for text in self.texts.values())}]
+        return 200, [
+            {
+                "Documents": len(self.texts),
+                "Quota": 500,
+                "Cents": sum(-(-len(text) // 100) for text in self.texts.values()),
+            }
+        ]
 
     def upload(self, name, text):
         self.texts[name] = text
@@ -67,7 +74,9 @@ class Client:
         status, hits = self.request("GET", "/search", text=query)
         ids = [hit["ID"] for hit in hits]
         assert status == 200 and ids[0] == f"{self.customer}/{name}", (query, hits)
-        assert len(set(ids)) == min(5, len(self.texts)) and all(each.startswith(f"{self.customer}/") for each in ids), hits
+        assert len(set(ids)) == min(5, len(self.texts)) and all(each.startswith(f"{self.customer}/") for each in ids), (
+            hits
+        )
 
     def work(self, ending):
         name, chance = self.customer, random.Random(self.customer)
@@ -175,7 +184,10 @@ class Scenario:
             samples.append(dict(self.measure()))
         quarter = len(samples) // 4
         for key in samples[0]:
-            early, late = (statistics.median(each[key] for each in part) for part in (samples[quarter : 2 * quarter], samples[-quarter:]))
+            early, late = (
+                statistics.median(each[key] for each in part)
+                for part in (samples[quarter : 2 * quarter], samples[-quarter:])
+            )
             print(f"{key[0]}: {early:.0f} -> {late:.0f} {key[1]}")
             assert late - early <= MAX_GROWTH[key[1]], key
 
@@ -203,7 +215,10 @@ class Scenario:
         for name in self.application.ports:
             self.start(name)
         self.wait_up("web")
-        ending, pool = threading.Event(), ThreadPool(len(self.clients))  # its threads do not delay the exit after a failure
+        ending, pool = (
+            threading.Event(),
+            ThreadPool(len(self.clients)),
+        )  # its threads do not delay the exit after a failure
         self.tasks = [pool.apply_async(client.work, [ending]) for client in self.clients]
         try:
             self.progress()
@@ -226,7 +241,13 @@ class Scenario:
 
 def check_page():
     options = webdriver.ChromeOptions()
-    for argument in "headless=new", "disable-gpu", "no-proxy-server", "disable-background-networking", "disable-component-update":
+    for argument in (
+        "headless=new",
+        "disable-gpu",
+        "no-proxy-server",
+        "disable-background-networking",
+        "disable-component-update",
+    ):
         options.add_argument(f"--{argument}")
     if os.geteuid() == 0:
         options.add_argument("--no-sandbox")
@@ -236,7 +257,9 @@ def check_page():
             browser.find_element("css selector", field).send_keys(Keys.CONTROL, "a", Keys.NULL, text)
 
         def expect(element, text):
-            wait_until(lambda: text in browser.execute_script(f"return document.getElementById('{element}').innerText"), text)
+            wait_until(
+                lambda: text in browser.execute_script(f"return document.getElementById('{element}').innerText"), text
+            )
 
         browser.get(f"http://127.0.0.1:{PORT}")
         expect("bill", "of 500 documents")
@@ -272,7 +295,9 @@ def check_command(build):
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("build", type=lambda path: pathlib.Path(path).resolve())
-    parser.add_argument("--minutes", type=float, default=1, help="of load: half with faults, each at least once, and half without")
+    parser.add_argument(
+        "--minutes", type=float, default=1, help="of load: half with faults, each at least once, and half without"
+    )
     options = parser.parse_args()
     commands, folder = run.build(options.build), options.build / "search/test"
     shutil.rmtree(folder, ignore_errors=True)
@@ -280,7 +305,10 @@ def main():
     os.chdir(folder)
     print(f"The logs are in {folder}.")
     check_command(options.build)
-    with Postgres() as database, contextlib.closing(run.Application(commands, folder, database.url, PORT)) as application:
+    with (
+        Postgres() as database,
+        contextlib.closing(run.Application(commands, folder, database.url, PORT)) as application,
+    ):
         Scenario(application, database, options.build).run(60 * options.minutes)
 
 

@@ -1,7 +1,8 @@
 """The command motet keygen, and the steps for operators in docs/security.md.
 
-  security_test.py START MOTET
+security_test.py START MOTET
 """
+
 import base64
 import os
 import pathlib
@@ -55,12 +56,25 @@ class Keygen(Scratch):
 
     def test_says_how_it_is_used(self):
         self.assertEqual(self.run_in(sys.motet, "keygen", "--help").returncode, 0)
-        for wrong in ([], [""], ["-x"], ["-"], ["-1"], ["a=h"], ["a", "b"], ["--authorized-keys"], ["--authorized-keys", "p"],
-                      ["--authorized-keys", "p", "a"], ["--authorized-keys", "p", "a="],
-                      ["--authorized-keys", "p", "a=h", "b=motet.tcp://S@h:1"], ["--authorized-keys", "p", "a=h:0"],
-                      ["--authorized-keys", "p", "a=h:65536"],
-                      ["--authorized-keys", "p", "a=h", "--client"], ["--authorized-keys", "p", "=h"],
-                      ["--authorized-keys", "p", "a=:1"]):
+        for wrong in (
+            [],
+            [""],
+            ["-x"],
+            ["-"],
+            ["-1"],
+            ["a=h"],
+            ["a", "b"],
+            ["--authorized-keys"],
+            ["--authorized-keys", "p"],
+            ["--authorized-keys", "p", "a"],
+            ["--authorized-keys", "p", "a="],
+            ["--authorized-keys", "p", "a=h", "b=motet.tcp://S@h:1"],
+            ["--authorized-keys", "p", "a=h:0"],
+            ["--authorized-keys", "p", "a=h:65536"],
+            ["--authorized-keys", "p", "a=h", "--client"],
+            ["--authorized-keys", "p", "=h"],
+            ["--authorized-keys", "p", "a=:1"],
+        ):
             done = self.run_in(sys.motet, "keygen", *wrong)
             self.assertEqual((done.returncode, done.stdout), (2, ""), wrong)
             self.assertIn("usage: motet keygen", done.stderr)
@@ -71,7 +85,15 @@ class Keygen(Scratch):
 
     def test_makes_the_list_and_all_keys_in_it(self):
         done = self.run_in(
-            sys.motet, "keygen", "--authorized-keys", "peers", "a=10.0.0.1:2552", "b=[::1]:7,b.example", "--client", "web", umask=0
+            sys.motet,
+            "keygen",
+            "--authorized-keys",
+            "peers",
+            "a=10.0.0.1:2552",
+            "b=[::1]:7,b.example",
+            "--client",
+            "web",
+            umask=0,
         )
         self.assertEqual((done.returncode, done.stderr), (0, ""))
         a, b, web = (self.read_key(name) for name in ("a", "b", "web"))
@@ -91,7 +113,9 @@ class Keygen(Scratch):
         c = self.read_key("c")
         self.assertEqual(done.stdout, f"{a} 10.0.0.9\n{c} 10.0.0.3\n")
         self.assertEqual((self.folder / "peers").read_text(), f"# ours\n{a} 10.0.0.9\n{b} 10.0.0.2\n{c} 10.0.0.3\n")
-        self.assertEqual(before.read(), f"# ours\n{a} 10.0.0.1\n{b} 10.0.0.2", "a reader has seen the list half written")
+        self.assertEqual(
+            before.read(), f"# ours\n{a} 10.0.0.1\n{b} 10.0.0.2", "a reader has seen the list half written"
+        )
 
 
 class Document(Scratch):
@@ -108,7 +132,12 @@ class Document(Scratch):
 
     def test_its_first_three_commands_start_a_cluster_with_keys(self):
         # Two addresses of this machine stand for the two machines of the document.
-        text = blocks("sh")[0].replace("10.0.0.", "127.0.0.").replace("2552", str(nodes.reserve_port(self))).replace("\\\n", "")
+        text = (
+            blocks("sh")[0]
+            .replace("10.0.0.", "127.0.0.")
+            .replace("2552", str(nodes.reserve_port(self)))
+            .replace("\\\n", "")
+        )
         make, copy, start = text.splitlines()
         self.run_commands(f"{make}\n{copy}")
         first = re.search(r"seed-nodes=(\S+)", start)[1]
@@ -130,7 +159,9 @@ class Document(Scratch):
         free = str(nodes.reserve_port(self))
         for settings in blocks("toml"):
             # This machine stands for the machine of the document.
-            settings = settings.replace('host = "10.0.0.1"', 'host = "127.0.0.1"').replace("2552", free).replace("2553", "0")
+            settings = (
+                settings.replace('host = "10.0.0.1"', 'host = "127.0.0.1"').replace("2552", free).replace("2553", "0")
+            )
             (self.folder / "motet.toml").write_text(settings)
             done = self.run_in(sys.start, "motet.toml")
             self.assertEqual(done.returncode, 0, f"{settings}\n{done.stderr}")
@@ -144,7 +175,8 @@ class Document(Scratch):
         (self.folder / "peers").write_text("")
         (self.folder / "node").chmod(0o644)
         (self.folder / "motet.toml").write_text(
-            'remote.curve.enabled = true\nremote.curve.key-file = "node"\nremote.curve.authorized-keys-file = "peers"\n')
+            'remote.curve.enabled = true\nremote.curve.key-file = "node"\nremote.curve.authorized-keys-file = "peers"\n'
+        )
         refused = self.run_in(sys.start, "motet.toml")
         self.assertEqual(refused.returncode, 1)
         self.assertIn("BAD_VALUE: remote.curve.key-file", refused.stderr)
@@ -159,12 +191,20 @@ class Operators(Scratch):
     def setUp(self):
         super().setUp()
         self.run_in(sys.motet, "keygen", "--authorized-keys", "peers", "node=*")
-        self.run_in(sys.motet, "keygen", "--authorized-keys", "operators", "alice=*", "bob=10.0.0.1", "--client", "viewer")
+        self.run_in(
+            sys.motet, "keygen", "--authorized-keys", "operators", "alice=*", "bob=10.0.0.1", "--client", "viewer"
+        )
         self.port = str(nodes.reserve_port(self))
-        self.keys = {"remote.curve.key-file": "node.key", "remote.curve.authorized-keys-file": "peers", "control.port": self.port}
+        self.keys = {
+            "remote.curve.key-file": "node.key",
+            "remote.curve.authorized-keys-file": "peers",
+            "control.port": self.port,
+        }
 
     def call(self, operator, *command, node_key="node.key.pub"):
-        return self.run_motet(*command, "--node", "127.0.0.1:" + self.port, "--key", operator + ".key", "--node-key", node_key)
+        return self.run_motet(
+            *command, "--node", "127.0.0.1:" + self.port, "--key", operator + ".key", "--node-key", node_key
+        )
 
     def assert_refused(self, done, code, text):
         self.assertEqual((done.returncode, done.stdout), (code, ""), done.stderr)
@@ -175,7 +215,9 @@ class Operators(Scratch):
         self.assert_refused(self.call("alice", "status"), 3, "no node listens there")
 
     def test_a_node_without_a_key_does_not_start(self):
-        self.assert_refused(self.run_motet("node", "--set", "control.operators-file=operators"), 1, "remote.curve.key-file")
+        self.assert_refused(
+            self.run_motet("node", "--set", "control.operators-file=operators"), 1, "remote.curve.key-file"
+        )
 
     def test_only_listed_operators_read_and_change_a_node(self):
         node, address = self.start_node("one", **self.keys, **{"control.operators-file": "operators"})
@@ -207,7 +249,13 @@ class Authority(Scratch):
     def setUp(self):
         super().setUp()
         self.ports = {name: str(nodes.reserve_port(self)) for name in ("one", "two")}
-        made = self.run_in(sys.motet, "keygen", "--authorized-keys", "all", *(f"{name}=127.0.0.1:{port}" for name, port in self.ports.items()))
+        made = self.run_in(
+            sys.motet,
+            "keygen",
+            "--authorized-keys",
+            "all",
+            *(f"{name}=127.0.0.1:{port}" for name, port in self.ports.items()),
+        )
         self.lines = made.stdout.splitlines(keepends=True)
         for name in "former", "authority", "stranger":
             self.run_in("openssl", "genpkey", "-algorithm", "ed25519", "-out", name)
@@ -229,10 +277,19 @@ class Authority(Scratch):
         """Returns the log of the first node."""
         started = []
         for name, port in self.ports.items():
-            settings = {**nodes.FAST, **self.SETTINGS, "remote.curve.key-file": name + ".key", "remote.port": port, "log.level": "info",
-                        "cluster.seed-nodes": "motet.tcp://motet@127.0.0.1:" + self.ports["one"], "cluster.downing.strategy": "manual"}
+            settings = {
+                **nodes.FAST,
+                **self.SETTINGS,
+                "remote.curve.key-file": name + ".key",
+                "remote.port": port,
+                "log.level": "info",
+                "cluster.seed-nodes": "motet.tcp://motet@127.0.0.1:" + self.ports["one"],
+                "cluster.downing.strategy": "manual",
+            }
             command = nodes.node_command(sys.motet, name, settings)
-            started.append(subprocess.Popen(command, cwd=self.folder, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True))
+            started.append(
+                subprocess.Popen(command, cwd=self.folder, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+            )
             self.addCleanup(self.end, started[-1])
             self.await_line(started[-1].stdout, "\\Amotet.tcp://")
         self.wait_up("one", 2)

@@ -8,6 +8,7 @@ Each service gets its HTTP port and the path of the next service's clerk as argu
 The clerk starts the span "LANGUAGE query", and asks the next clerk. The last one replies with the baggage. A service
 prints "clerk PATH" at its start, "span TRACE ID PARENT NAME" for each span of its SDK, and its log.
 """
+
 import concurrent.futures
 import json
 import os
@@ -32,7 +33,15 @@ CUSTOMER = "Ada L. + Zo\u00eb, a=b; 100%"
 CLASS_PATH = f"{BUILD}/java/lib/*:{MADE}/lib/*:{MADE}"
 COMMANDS = {
     "go": [MADE / "service"],
-    "java": ["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Dfile.encoding=UTF-8", "-cp", CLASS_PATH, "shop.Service"],
+    "java": [
+        "java",
+        "-XX:TieredStopAtLevel=1",
+        "-XX:+UseSerialGC",
+        "-Dfile.encoding=UTF-8",
+        "-cp",
+        CLASS_PATH,
+        "shop.Service",
+    ],
     "python": [sys.executable, "-B", HERE / "python/service.py"],
 }
 # A line of the engine in the format of each logger.
@@ -46,8 +55,14 @@ LOGGED = {
 def setUpModule():
     subprocess.run([TOOLS / "go/bin/go", "build", "-o", MADE / "service", "."], cwd=HERE / "go", check=True)
     subprocess.run(["rm", "-rf", MADE / "lib"], check=True)
-    subprocess.run(["mvn", "--quiet", "--batch-mode", f"-DoutputDirectory={MADE}/lib", "dependency:copy-dependencies"], cwd=HERE / "java", check=True)
-    subprocess.run(["javac", "-parameters", "-proc:none", "-cp", CLASS_PATH, "-d", MADE, HERE / "java/Service.java"], check=True)
+    subprocess.run(
+        ["mvn", "--quiet", "--batch-mode", f"-DoutputDirectory={MADE}/lib", "dependency:copy-dependencies"],
+        cwd=HERE / "java",
+        check=True,
+    )
+    subprocess.run(
+        ["javac", "-parameters", "-proc:none", "-cp", CLASS_PATH, "-d", MADE, HERE / "java/Service.java"], check=True
+    )
 
 
 class Service:
@@ -56,12 +71,18 @@ class Service:
             self.port = free.getsockname()[1]
         self.file = folder / language
         environment = {
-            **os.environ, "PYTHONPATH": f"{BUILD}/python:{TOOLS}/python", "PYTHONUNBUFFERED": "1", "MOTET_REMOTE__HOST": "127.0.0.1",
-            "MOTET_TRACE__EXPORT": "file", "MOTET_TRACE__FILE": str(folder / "spans"),
+            **os.environ,
+            "PYTHONPATH": f"{BUILD}/python:{TOOLS}/python",
+            "PYTHONUNBUFFERED": "1",
+            "MOTET_REMOTE__HOST": "127.0.0.1",
+            "MOTET_TRACE__EXPORT": "file",
+            "MOTET_TRACE__FILE": str(folder / "spans"),
         }
         with self.file.open("w") as output:
             command = [*COMMANDS[language], str(self.port), next_clerk]
-            self.process = subprocess.Popen(command, env=environment, stdin=subprocess.PIPE, stdout=output, stderr=output)
+            self.process = subprocess.Popen(
+                command, env=environment, stdin=subprocess.PIPE, stdout=output, stderr=output
+            )
 
     def output(self):
         return self.file.read_text(errors="replace")
@@ -107,7 +128,9 @@ class Services(unittest.TestCase):
             for span in json.loads(line)["resourceSpans"][0]["scopeSpans"][0]["spans"]:
                 spans[span["spanId"]] = span["traceId"], span.get("parentSpanId"), span["name"]
         for service in services:
-            for trace, own, parent, name in re.findall(r"^span (\w+) (\w+) (\w+) (.*)$", service.output(), re.MULTILINE):
+            for trace, own, parent, name in re.findall(
+                r"^span (\w+) (\w+) (\w+) (.*)$", service.output(), re.MULTILINE
+            ):
                 spans[own] = trace, parent, name
         return spans
 

@@ -1,4 +1,5 @@
 """Packets of membership, decoded only with the information in docs/wire-protocol.md."""
+
 import json
 import pathlib
 
@@ -36,7 +37,9 @@ def members_of(array, names):
     """Returns the members with named keys, each with its fingerprint."""
     for uid, packed in zip(array[::2], array[1::2]):
         fields = msgpack.unpackb(packed, strict_map_key=False)
-        assert {names[key] for key in fields} | {"dead", "heir", "inactive", "decision"} == set(names.values()), fields  # these are usually left out
+        assert {names[key] for key in fields} | {"dead", "heir", "inactive", "decision"} == set(names.values()), (
+            fields
+        )  # these are usually left out
         named = {names[key]: value for key, value in fields.items()}
         named["data"] = [value.hex() if isinstance(value, bytes) else value for value in named["data"]]
         yield {"uid": uid} | named, digest(uid, packed)
@@ -58,7 +61,7 @@ def mix(z):
 def digest(uid, packed):
     """Returns the fingerprint of one member, as 32 hexadecimal digits."""
     high, low = 0x6D6F7465742D6869, 0x6D6F7465742D6C6F
-    words = [int.from_bytes(packed[at:at + 8], "big") for at in range(0, len(packed), 8)]
+    words = [int.from_bytes(packed[at : at + 8], "big") for at in range(0, len(packed), 8)]
     for number in [uid, len(packed), *words]:
         high, low = mix(high ^ number), mix((low + number + 0x9E3779B97F4A7C15) % WORD)
     return f"{high:016x}{low:016x}"
@@ -67,7 +70,9 @@ def digest(uid, packed):
 def main():
     packets, member = read_tables()
     vectors = json.loads((ROOT / "tests/vectors/membership.json").read_text())
-    assert {one["means"]["packet"] for one in vectors} == {names["packet"] for kind, names in packets.items() if kind != "all"}
+    assert {one["means"]["packet"] for one in vectors} == {
+        names["packet"] for kind, names in packets.items() if kind != "all"
+    }
     for one in vectors:
         body = msgpack.unpackb(bytes.fromhex(one["hex"]), strict_map_key=False)
         names = packets["all"] | packets[body[0]]

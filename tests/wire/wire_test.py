@@ -1,4 +1,5 @@
 """The output of motet wire: wire_test.py MOTET"""
+
 import json
 import pathlib
 import subprocess

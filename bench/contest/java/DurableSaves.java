@@ -28,10 +28,12 @@ public final class DurableSaves {
         Config config = new Config().loadEnvironment().set("log.level", "error").set("store.url", arguments[0]);
         try (ActorSystem system = ActorSystem.start(config.register(State.class, Save.class, Count.class))) {
             Props account = Props.durable(Props.of(() -> DurableSaves::save), Durable.of());
-            ActorRef accounts = system.spawn(Props.partitions(account, Partitions.of(100).key("key").entities()), "accounts");
+            ActorRef accounts = system.spawn(
+                    Props.partitions(account, Partitions.of(100).key("key").entities()), "accounts");
             system.cluster().join(system.address());
             accounts.ask(new Save(Rounds.DURABLE_ACTORS), Rounds.TIMEOUT).join();
-            Rounds.answer((scenario, seconds) -> Rounds.saves(seconds, key -> accounts.ask(new Save(key), Rounds.TIMEOUT), Count::new));
+            Rounds.answer((scenario, seconds) ->
+                    Rounds.saves(seconds, key -> accounts.ask(new Save(key), Rounds.TIMEOUT), Count::new));
         }
     }
 }

@@ -34,7 +34,9 @@ public final class Everyday {
     @MessageType("bench.Parcel")
     record Parcel(String text) {}
 
-    private static final List<Item> ITEMS = IntStream.range(0, 5).mapToObj(i -> new Item("sku-" + i, i + 1, 9.5)).toList();
+    private static final List<Item> ITEMS = IntStream.range(0, 5)
+            .mapToObj(i -> new Item("sku-" + i, i + 1, 9.5))
+            .toList();
     private static final Ball BALL = new Ball(1);
     private static final Props ECHO = Props.of(() -> (context, message) -> context.reply(message));
 
@@ -67,7 +69,8 @@ public final class Everyday {
         @Override
         public void preStart(Context context) {
             alive = Rounds.BATCH;
-            List<ActorRef> children = Stream.generate(() -> context.spawn(ECHO)).limit(alive).toList();
+            List<ActorRef> children =
+                    Stream.generate(() -> context.spawn(ECHO)).limit(alive).toList();
             children.forEach(context::watch);
             children.forEach(ActorRef::stop);
         }
@@ -97,11 +100,13 @@ public final class Everyday {
     private Everyday(ActorSystem system) {
         this.system = system.register(Order.class, Total.class, Ball.class, Tagged.class, Parcel.class);
         account = system.spawn(ACCOUNT);
-        accounts = system.spawn(Props.partitions(ACCOUNT, Partitions.of(100).key("customer").entities()), "accounts");
+        accounts = system.spawn(
+                Props.partitions(ACCOUNT, Partitions.of(100).key("customer").entities()), "accounts");
         echo = system.spawn(ECHO);
         pool = system.spawn(Props.pool(ECHO, new Routing.RoundRobin(), 2));
         singleton = system.spawn(Props.singleton(ECHO, Singleton.of()), "echo");
-        echoes = system.spawn(Props.partitions(ECHO, Partitions.of(1).key("number").entities()), "echoes");
+        echoes = system.spawn(
+                Props.partitions(ECHO, Partitions.of(1).key("number").entities()), "echoes");
     }
 
     private double measure(String scenario, double seconds) {
@@ -148,7 +153,8 @@ public final class Everyday {
 
     public static void main(String[] arguments) throws Exception {
         Config config = new Config().loadEnvironment().set("log.level", "error").set("remote.unix-socket", "off");
-        try (ActorSystem system = ActorSystem.start(config.set("cluster.min-members", arguments.length > 0 ? "2" : "1"))) {
+        try (ActorSystem system =
+                ActorSystem.start(config.set("cluster.min-members", arguments.length > 0 ? "2" : "1"))) {
             Everyday program = new Everyday(system);
             boolean serves = arguments.length > 0 && arguments[0].equals("serve");
             system.cluster().join(arguments.length == 0 || serves ? system.address() : arguments[0]);

@@ -71,7 +71,9 @@ final class Rounds {
 
     /** Starts rounds that run at the same time, and returns the sum of their rates. */
     static double together(int count, Supplier<Round> start) {
-        return Stream.generate(start).limit(count).toList().stream().mapToDouble(round -> round.rate.join()).sum();
+        return Stream.generate(start).limit(count).toList().stream()
+                .mapToDouble(round -> round.rate.join())
+                .sum();
     }
 
     /** Keeps asks in flight, and returns their rate. Both functions get the number of an ask. */
@@ -83,27 +85,35 @@ final class Rounds {
             free.acquireUninterruptibly();
             long number = ++lastAsk;
             // The executor is named: on two cores, whenComplete() of Pekko's stage starts a thread for each reply.
-            ask.apply(number).whenCompleteAsync((reply, error) -> {
-                check(expected.apply(number), error == null ? reply : error);
-                free.release();
-            }, Runnable::run);
+            ask.apply(number)
+                    .whenCompleteAsync(
+                            (reply, error) -> {
+                                check(expected.apply(number), error == null ? reply : error);
+                                free.release();
+                            },
+                            Runnable::run);
         }
         free.acquireUninterruptibly(ASKS_IN_FLIGHT);
         return (lastAsk - first) / round.elapsed();
     }
 
     /** Keeps one ask in flight for each durable actor, and returns their rate. expected: the reply after so many saves. */
-    static double saves(double seconds, IntFunction<CompletionStage<?>> ask, LongFunction<Object> expected) throws InterruptedException {
-        BlockingQueue<Integer> idle = new LinkedBlockingQueue<>(IntStream.range(0, DURABLE_ACTORS).boxed().toList());
+    static double saves(double seconds, IntFunction<CompletionStage<?>> ask, LongFunction<Object> expected)
+            throws InterruptedException {
+        BlockingQueue<Integer> idle = new LinkedBlockingQueue<>(
+                IntStream.range(0, DURABLE_ACTORS).boxed().toList());
         Round round = new Round(seconds);
         long asks = 0;
         for (; round.elapsed() < seconds; asks++) {
             int key = idle.take();
             long saves = ++SAVES[key];
-            ask.apply(key).whenCompleteAsync((reply, error) -> {
-                check(expected.apply(saves), error == null ? reply : error);
-                idle.add(key);
-            }, Runnable::run);
+            ask.apply(key)
+                    .whenCompleteAsync(
+                            (reply, error) -> {
+                                check(expected.apply(saves), error == null ? reply : error);
+                                idle.add(key);
+                            },
+                            Runnable::run);
         }
         for (int i = 0; i < DURABLE_ACTORS; i++) {
             idle.take();

@@ -42,7 +42,9 @@ public final class WithDurableState {
         public CommandHandler<Save, byte[]> commandHandler() {
             return (state, save) -> {
                 long saves = ByteBuffer.wrap(state).getLong() + 1;
-                return Effect().persist(ByteBuffer.wrap(state.clone()).putLong(saves).array()).thenReply(save.replyTo(), saved -> saves);
+                return Effect()
+                        .persist(ByteBuffer.wrap(state.clone()).putLong(saves).array())
+                        .thenReply(save.replyTo(), saved -> saves);
             };
         }
     }
@@ -53,10 +55,13 @@ public final class WithDurableState {
         ActorSystem system = ActorSystem.create("bench", ConfigFactory.load(ConfigFactory.parseString(settings)));
         SchemaUtils.createIfNotExists(system).toCompletableFuture().join();
         Scheduler scheduler = Adapter.toTyped(system).scheduler();
-        List<ActorRef<Save>> accounts =
-                IntStream.range(0, Rounds.DURABLE_ACTORS).mapToObj(key -> Adapter.spawnAnonymous(system, new Account(key))).toList();
+        List<ActorRef<Save>> accounts = IntStream.range(0, Rounds.DURABLE_ACTORS)
+                .mapToObj(key -> Adapter.spawnAnonymous(system, new Account(key)))
+                .toList();
         Rounds.answer((scenario, seconds) -> Rounds.saves(
-                seconds, key -> AskPattern.<Save, Long>ask(accounts.get(key), Save::new, Rounds.TIMEOUT, scheduler), Long::valueOf));
+                seconds,
+                key -> AskPattern.<Save, Long>ask(accounts.get(key), Save::new, Rounds.TIMEOUT, scheduler),
+                Long::valueOf));
     }
 
     public static void main(String[] arguments) {

@@ -139,7 +139,8 @@ public final class WithMotet {
     public static void main(String[] arguments) throws Exception {
         boolean serves = arguments.length > 0 && arguments[0].equals("serve");
         Config config = new Config().set("log.level", "warning").set("cluster.enabled", "off");
-        try (ActorSystem system = ActorSystem.start(config.set("remote.enabled", arguments.length > 0 ? "on" : "off"))) {
+        try (ActorSystem system =
+                ActorSystem.start(config.set("remote.enabled", arguments.length > 0 ? "on" : "off"))) {
             WithMotet program = new WithMotet(system, arguments.length == 0 || serves ? null : arguments[0]);
             if (serves) {
                 System.out.println(system.address());

@@ -109,7 +109,9 @@ public final class WithPekko {
         @Override
         public void preStart() {
             alive = Rounds.BATCH;
-            List<ActorRef> children = Stream.generate(() -> getContext().actorOf(CHILD)).limit(alive).toList();
+            List<ActorRef> children = Stream.generate(() -> getContext().actorOf(CHILD))
+                    .limit(alive)
+                    .toList();
             children.forEach(getContext()::watch);
             children.forEach(getContext()::stop);
         }
@@ -128,7 +130,8 @@ public final class WithPekko {
         }
     }
 
-    private final ActorSystem system = ActorSystem.create("bench", ConfigFactory.parseString("pekko.loglevel = WARNING"));
+    private final ActorSystem system =
+            ActorSystem.create("bench", ConfigFactory.parseString("pekko.loglevel = WARNING"));
     private final ActorRef echo = system.actorOf(Props.create(Echo.class, Echo::new));
     private final ActorRef receiver = system.actorOf(Props.create(Receiver.class, Receiver::new));
 

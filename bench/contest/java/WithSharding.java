@@ -32,7 +32,9 @@ public final class WithSharding {
             pekko.cluster.sharding.passivation.strategy = none
             """;
 
-    private static final List<Item> ITEMS = IntStream.range(0, 5).mapToObj(i -> new Item("sku-" + i, i + 1, 9.5)).toList();
+    private static final List<Item> ITEMS = IntStream.range(0, 5)
+            .mapToObj(i -> new Item("sku-" + i, i + 1, 9.5))
+            .toList();
 
     static final class Account extends UntypedAbstractActor {
         @Override
@@ -50,7 +52,8 @@ public final class WithSharding {
     }
 
     private static void run(String[] arguments) throws Exception {
-        ActorSystem system = ActorSystem.create("bench", ConfigFactory.parseString(SETTINGS.formatted(arguments.length + 1)));
+        ActorSystem system =
+                ActorSystem.create("bench", ConfigFactory.parseString(SETTINGS.formatted(arguments.length + 1)));
         Props props = Props.create(Account.class, Account::new);
         ActorRef account = system.actorOf(props);
         ShardRegion.MessageExtractor byCustomer = new ShardRegion.HashCodeMessageExtractor(100) {
@@ -59,14 +62,18 @@ public final class WithSharding {
                 return ((Order) message).customer();
             }
         };
-        ActorRef accounts = ClusterSharding.get(system).start("accounts", props, ClusterShardingSettings.create(system), byCustomer);
+        ActorRef accounts = ClusterSharding.get(system)
+                .start("accounts", props, ClusterShardingSettings.create(system), byCustomer);
         Cluster cluster = Cluster.get(system);
         boolean serves = arguments.length > 0 && arguments[0].equals("serve");
-        cluster.join(arguments.length == 0 || serves ? cluster.selfAddress() : AddressFromURIString.parse(arguments[0]));
+        cluster.join(
+                arguments.length == 0 || serves ? cluster.selfAddress() : AddressFromURIString.parse(arguments[0]));
         if (serves) {
             System.out.println(cluster.selfAddress());
         }
-        Patterns.ask(accounts, new Order("first", 0, ITEMS), Rounds.TIMEOUT).toCompletableFuture().join();
+        Patterns.ask(accounts, new Order("first", 0, ITEMS), Rounds.TIMEOUT)
+                .toCompletableFuture()
+                .join();
         Rounds.answer((scenario, seconds) -> switch (scenario) {
             case "local.ask" -> orders(account, 1, seconds);
             case "entities", "entities.remote" -> orders(accounts, Rounds.CUSTOMERS, seconds);

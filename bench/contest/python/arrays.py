@@ -103,7 +103,9 @@ async def with_motet(role):
                 server, path = start_server()
                 model = system.ref(path)
             elif model is None:
-                model = system.spawn(motet.Props.of_type("bench.Model").with_setting("process.command", shlex.join([*SELF, "work"])))
+                model = system.spawn(
+                    motet.Props.of_type("bench.Model").with_setting("process.command", shlex.join([*SELF, "work"]))
+                )
             for array in arrays_to_send(line, (await model.ask(ProcessId(), 60)).number):
                 answer((await model.ask(Tensor(array), 60)).values)
 

@@ -110,7 +110,9 @@ def orders(target, customers):
 
     async def measure(seconds):
         began = time.perf_counter()
-        return sum(await asyncio.gather(*(keep_asking(began + seconds) for _ in range(ASKS_IN_FLIGHT)))) / (time.perf_counter() - began)
+        return sum(await asyncio.gather(*(keep_asking(began + seconds) for _ in range(ASKS_IN_FLIGHT)))) / (
+            time.perf_counter() - began
+        )
 
     return measure
 

@@ -95,7 +95,9 @@ async def ask_rate(target, seconds):
 
 
 async def main(server=None):
-    async with motet.System({"log.level": "warning", "cluster.enabled": False, "remote.enabled": bool(server)}) as system:
+    async with motet.System(
+        {"log.level": "warning", "cluster.enabled": False, "remote.enabled": bool(server)}
+    ) as system:
         partner = system.spawn(echo, "echo")
         receiver = system.spawn(Receiver)
         if server == "serve":

@@ -1,4 +1,5 @@
 """Packages libmotet for Conan 2, from the archive motet-VERSION-linux-PROCESSOR.tar.gz in the folder above this one."""
+
 import pathlib
 
 from conan import ConanFile
@@ -25,7 +26,9 @@ class Motet(ConanFile):
 
     def set_version(self):
         if not self.archives():
-            raise ConanException("the folder above the recipe has no motet-VERSION-linux-PROCESSOR.tar.gz; download it with the recipe")
+            raise ConanException(
+                "the folder above the recipe has no motet-VERSION-linux-PROCESSOR.tar.gz; download it with the recipe"
+            )
         self.version = self.archives()[0].name.split("-")[1]
 
     def export_sources(self):
@@ -37,8 +40,10 @@ class Motet(ConanFile):
 
     def validate(self):
         if self.settings.os != "Linux" or str(self.settings.arch) not in PROCESSORS:
-            raise ConanInvalidConfiguration(f"there is no package for {self.settings.os} on {self.settings.arch}, "
-                                            f"only for Linux on {' and '.join(PROCESSORS)}")
+            raise ConanInvalidConfiguration(
+                f"there is no package for {self.settings.os} on {self.settings.arch}, "
+                f"only for Linux on {' and '.join(PROCESSORS)}"
+            )
 
     def build(self):
         unzip(self, f"motet-{self.version}-linux-{PROCESSORS[str(self.settings.arch)]}.tar.gz", strip_root=True)

@@ -508,7 +508,10 @@ def test_an_idle_actor_is_told_so():
                     context.receive_timeout(None)
 
         system.spawn(Idle)
-        await until(lambda: motet.ReceiveTimeout(0.001) in came and len(came) - came.index(motet.ReceiveTimeout(0.001)) > 30, "it")
+        await until(
+            lambda: motet.ReceiveTimeout(0.001) in came and len(came) - came.index(motet.ReceiveTimeout(0.001)) > 30,
+            "it",
+        )
         assert came.count(motet.ReceiveTimeout(0.001)) == 1
 
     run_local(main)
@@ -689,7 +692,9 @@ def test_a_failure_may_have_any_text(text):
     async def main(system):
         actors = [system.spawn(Counter) for _ in range(5)]
         bad = system.spawn(fail)
-        asks = [each.ask(Total()) for each in actors[:3]] + [bad.ask(Total())] + [each.ask(Total()) for each in actors[3:]]
+        asks = (
+            [each.ask(Total()) for each in actors[:3]] + [bad.ask(Total())] + [each.ask(Total()) for each in actors[3:]]
+        )
         answers = await asyncio.gather(*asks, return_exceptions=True)
         failure = answers.pop(3)
         assert isinstance(failure, motet.FailedError) and "Unsayable" in str(failure)

@@ -40,7 +40,9 @@ class OldTensor(Tensor):
     def __dlpack__(self):
         capsule = self._array.__dlpack__()
         if self._change:
-            pointer = ctypes.PYFUNCTYPE(ctypes.c_void_p, ctypes.py_object, ctypes.c_char_p)(("PyCapsule_GetPointer", ctypes.pythonapi))
+            pointer = ctypes.PYFUNCTYPE(ctypes.c_void_p, ctypes.py_object, ctypes.c_char_p)(
+                ("PyCapsule_GetPointer", ctypes.pythonapi)
+            )
             ctypes.c_uint8.from_address(pointer(capsule, b"dltensor") + self._change[0]).value = self._change[1]
         return capsule
 
@@ -59,7 +61,9 @@ def test_an_array_arrives_in_any_layout(wire, layout):
     for sent in (array, array.astype(">f4"), Tensor(array), OldTensor(array.copy(order="K"))):
         assert_same(wire.send(Numpy(sent)).value, array)
         assert_same(wire.send(Untyped({"a": [sent]})).value["a"][0], array)
-        assert wire.send(Own(sent)).value == motet.Array("f32", array.shape, struct.pack(f"<{array.size}f", *array.flat))
+        assert wire.send(Own(sent)).value == motet.Array(
+            "f32", array.shape, struct.pack(f"<{array.size}f", *array.flat)
+        )
 
 
 @pytest.mark.parametrize("dtype", ["?", "i1", "i2", "i4", "i8", "u1", "u2", "u4", "u8", "f2", "f4", "f8"])
@@ -90,8 +94,12 @@ def test_a_boolean_is_sent_as_0_or_1(wire):
 
 
 def test_a_map_with_the_tag_is_an_array_on_both_paths(wire):
-    assert_same(wire.send(Untyped({"$type": "motet.Array", "dtype": "u8", "shape": [1], "data": b"\7"})).value, numpy.uint8([7]))
-    assert wire.rejects(holder(dict[str, Any]), wire.payload(Untyped(CUBE))) == ".value: a map is expected, not an array"
+    assert_same(
+        wire.send(Untyped({"$type": "motet.Array", "dtype": "u8", "shape": [1], "data": b"\7"})).value, numpy.uint8([7])
+    )
+    assert (
+        wire.rejects(holder(dict[str, Any]), wire.payload(Untyped(CUBE))) == ".value: a map is expected, not an array"
+    )
     either = holder(dict[str, int] | numpy.ndarray)
     assert_same(wire.send(either(CUBE)).value, CUBE)
     assert wire.send(either({"a": 1})).value == {"a": 1}
@@ -125,14 +133,26 @@ def test_a_scalar_is_a_number(wire, hint, sent, received):
     ("hint", "value", "error"),
     [
         (NDArray[numpy.float64], CUBE, ".value: an array of f64 is expected, not one of f32"),
-        (numpy.ndarray[tuple[int, int], numpy.dtype[Any]], CUBE, ".value: an array of rank 2 is expected, not one of rank 3"),
-        (Annotated[numpy.ndarray, motet.ArrayOf(rank=0)], CUBE, ".value: an array of rank 0 is expected, not one of rank 3"),
+        (
+            numpy.ndarray[tuple[int, int], numpy.dtype[Any]],
+            CUBE,
+            ".value: an array of rank 2 is expected, not one of rank 3",
+        ),
+        (
+            Annotated[numpy.ndarray, motet.ArrayOf(rank=0)],
+            CUBE,
+            ".value: an array of rank 0 is expected, not one of rank 3",
+        ),
         (numpy.ndarray, [1.0], ".value: an array is expected, not an object of list"),
         (numpy.ndarray, numpy.array([1j]), "f32, f64 is expected, not complex128"),
         (Any, numpy.array(["a"]), "f32, f64 is expected, not <U1"),
         (Any, Tensor(numpy.array([1j])), "is expected, not the type 5 of DLPack with 128 bits"),
         (Any, OldTensor(CUBE, ON_A_GPU), ".value: the array is on another device: copy it to the CPU first"),
-        (Any, numpy.ma.array([1], mask=[True]), ".value: a masked array would lose its mask: send its data and its mask as two arrays"),
+        (
+            Any,
+            numpy.ma.array([1], mask=[True]),
+            ".value: a masked array would lose its mask: send its data and its mask as two arrays",
+        ),
         (Any, numpy.zeros([1] * 33), ".value: an array of rank 32 or less is expected, not one of rank 33"),
         (int, numpy.timedelta64(5, "ns"), ".value: an integer is expected, not an object of timedelta64"),
         (motet.Int8, numpy.int64(128), ".value: an integer from -128 to 127 is expected, not 128"),
@@ -146,7 +166,9 @@ def test_json_has_no_arrays(wire):
     assert "JSON has no arrays of numbers with a shape" in wire.refuses(holder(Any, "+json")(CUBE))
 
 
-@pytest.mark.parametrize("hint", [NDArray[numpy.floating], NDArray[numpy.complex64], numpy.float16, Annotated[bytes, motet.ArrayOf("u8")]])
+@pytest.mark.parametrize(
+    "hint", [NDArray[numpy.floating], NDArray[numpy.complex64], numpy.float16, Annotated[bytes, motet.ArrayOf("u8")]]
+)
 def test_a_hint_without_a_type_of_elements_is_rejected(hint):
     with pytest.raises(TypeError, match="Holder.value: "):
         holder(hint)

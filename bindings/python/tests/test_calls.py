@@ -47,7 +47,9 @@ def run_on(path, story, actor=Model):
             elif path == "router":
                 ref = system.spawn(motet.pool(actor, motet.routing.RoundRobin(), 1))
             else:
-                ref = system.spawn(motet.Props(actor).with_setting("mailbox.overflow", "fail-sender") if path == "engine" else actor)
+                ref = system.spawn(
+                    motet.Props(actor).with_setting("mailbox.overflow", "fail-sender") if path == "engine" else actor
+                )
             await story(system, ref)
 
     if path in SIMULATED:
@@ -511,7 +513,9 @@ def test_a_handler_can_return_a_stream_and_another_loop_can_read_it():
     async def main(system):
         ref = system.spawn(Model)
         relay = system.spawn(lambda context, job: ref.stream(job, window=3))
-        assert await asyncio.to_thread(asyncio.run, values(relay.stream(Job("count", 500), window=2))) == list(range(500))
+        assert await asyncio.to_thread(asyncio.run, values(relay.stream(Job("count", 500), window=2))) == list(
+            range(500)
+        )
 
     run_local(main)
 
@@ -604,7 +608,9 @@ def test_a_batch_answers_each_member(path):
 def test_a_worker_process_takes_batches():
     async def story(system, ref):
         while not any("," in entry for entry in await log_of(ref)):
-            assert await batch_behind_a_handler(system, ref, [Embed(number) for number in range(1, 9)]) == list(range(2, 18, 2))
+            assert await batch_behind_a_handler(system, ref, [Embed(number) for number in range(1, 9)]) == list(
+                range(2, 18, 2)
+            )
 
     run_on("worker", story, Batcher)
 

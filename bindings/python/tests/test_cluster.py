@@ -31,7 +31,9 @@ def test_two_nodes_join_talk_watch_and_leave():
             assert lease and epoch > 0
             events = first.cluster.events()
             state = await anext(events)
-            assert isinstance(state, motet.cluster.ClusterState) and [m.address for m in state.members] == [first.address]
+            assert isinstance(state, motet.cluster.ClusterState) and [m.address for m in state.members] == [
+                first.address
+            ]
             async with motet.System({**REMOTE, "cluster.seed-nodes": first.address}) as second:
                 await second.cluster.wait_up()
                 seen = []
@@ -107,7 +109,11 @@ def test_events_of_remoting_and_dead_letters_across_the_wire():
                 assert letter.cause is motet.Code.STOPPED and letter.type == "test.Said"
                 assert letter.target.endswith("/user/nobody")
                 gone = second.address
-            for kind, remote in ((motet.remoting.Listening, ""), (motet.remoting.Associated, gone), (motet.remoting.Disassociated, gone)):
+            for kind, remote in (
+                (motet.remoting.Listening, ""),
+                (motet.remoting.Associated, gone),
+                (motet.remoting.Disassociated, gone),
+            ):
                 event = await events.expect(kind)
                 assert (event.local, event.remote) == (first.address, remote)
 
@@ -140,7 +146,11 @@ def test_a_node_that_has_ended_still_says_why_it_was_refused():
     async def story():
         async with motet.System({"log.level": "off", "cluster.compatibility.value.schema": "1"}) as first:
             first.cluster.join(first.address)
-            settings = {"log.level": "off", "cluster.compatibility.value.schema": "2", "cluster.seed-nodes": first.address}
+            settings = {
+                "log.level": "off",
+                "cluster.compatibility.value.schema": "2",
+                "cluster.seed-nodes": first.address,
+            }
             other = motet.System(settings)
             await other.wait_closed()
             with pytest.raises(motet.Error, match="schema"):
@@ -197,7 +207,9 @@ def test_members_share_data():
             first.cluster.remove_data("raw")
             async with motet.System({**REMOTE, "cluster.seed-nodes": first.address}) as second:
                 await second.cluster.wait_up()
-                await until(lambda: second.cluster.data() == {first.address: {"port": b"8080"}}, "the removal of a value")
+                await until(
+                    lambda: second.cluster.data() == {first.address: {"port": b"8080"}}, "the removal of a value"
+                )
             with pytest.raises(motet.Error, match="replicated map") as large:
                 first.cluster.set_data("large", bytes(2048))
             assert large.value.code is motet.Code.TOO_LARGE
@@ -354,7 +366,10 @@ class Greeter(motet.Actor):
 
 def test_actors_made_by_the_name_of_their_type_here_and_there():
     async def main():
-        async with motet.System(REMOTE) as here, motet.System({**REMOTE, "remote.creation.deny": "test.Secret"}) as there:
+        async with (
+            motet.System(REMOTE) as here,
+            motet.System({**REMOTE, "remote.creation.deny": "test.Secret"}) as there,
+        ):
             for node in (here, there):
                 node.register_actor("test.Greeter", Greeter)
             there.register_actor("test.Secret", Greeter)
@@ -368,7 +383,9 @@ def test_actors_made_by_the_name_of_their_type_here_and_there():
                 here.register_actor("motet.Greeter", Greeter)
             with pytest.raises(motet.Error, match="no actor type"):
                 here.spawn(motet.Props.of_type("test.Nothing"))
-            near = here.spawn(motet.Props.of_type("test.Greeter", "hi").supervised(directive=motet.Directive.STOP), "near")
+            near = here.spawn(
+                motet.Props.of_type("test.Greeter", "hi").supervised(directive=motet.Directive.STOP), "near"
+            )
             said = await near.ask(Said("there"))
             assert said.text == "hi there!" and said.who == near
             again = here.spawn(motet.Props.of_type("test.Greeter"), "again")

@@ -124,19 +124,84 @@ def test_the_verdicts_are_those_of_the_vectors(wire, row):
 
 def test_the_reader_and_the_engine_agree_on_each_pair_of_hint_and_value(wire):
     array = {"$type": "motet.Array", "dtype": "f32", "shape": [1], "data": bytes(4)}
-    simple = [None, True, 0, 128, -1, 2**24 + 1, 2**53 + 1, 2**63, 0.1, 1e39, b"", msgpack.Timestamp(1), msgpack.ExtType(9, b"")]
-    simple += ["", "RED", "1.5", "NaN", "2026-02-30", "2026-01-02", "12:00", "25:00:00", "2026-01-02T12:00:00.5", str(uuid.UUID(int=10))]
-    simple += [array, array | {"data": b""}, {}, {"amount": 1}, {"$type": "Deposit", "Amount": 1}, {"$type": "New"}, {"$type": 5}]
+    simple = [
+        None,
+        True,
+        0,
+        128,
+        -1,
+        2**24 + 1,
+        2**53 + 1,
+        2**63,
+        0.1,
+        1e39,
+        b"",
+        msgpack.Timestamp(1),
+        msgpack.ExtType(9, b""),
+    ]
+    simple += [
+        "",
+        "RED",
+        "1.5",
+        "NaN",
+        "2026-02-30",
+        "2026-01-02",
+        "12:00",
+        "25:00:00",
+        "2026-01-02T12:00:00.5",
+        str(uuid.UUID(int=10)),
+    ]
+    simple += [
+        array,
+        array | {"data": b""},
+        {},
+        {"amount": 1},
+        {"$type": "Deposit", "Amount": 1},
+        {"$type": "New"},
+        {"$type": 5},
+    ]
     values = [*simple, *([each] for each in simple), *({"a": each} for each in simple), [], [0, 0], [0, ""], {1: 1}]
-    hints = [bool, int, motet.Int8, motet.UInt64, float, motet.Float32, str, bytes, Any, uuid.UUID, decimal.Decimal, motet.ActorRef]
-    hints += [datetime.datetime, motet.LocalDateTime, datetime.date, datetime.time, datetime.timedelta, Color, Literal[0, 1], motet.Array]
-    hints += [Deposit, Unknown, Deposit | Withdraw, Annotated[Opened | Unknown, motet.Fallback(Unknown)], tuple[int, str], set[int]]
+    hints = [
+        bool,
+        int,
+        motet.Int8,
+        motet.UInt64,
+        float,
+        motet.Float32,
+        str,
+        bytes,
+        Any,
+        uuid.UUID,
+        decimal.Decimal,
+        motet.ActorRef,
+    ]
+    hints += [
+        datetime.datetime,
+        motet.LocalDateTime,
+        datetime.date,
+        datetime.time,
+        datetime.timedelta,
+        Color,
+        Literal[0, 1],
+        motet.Array,
+    ]
+    hints += [
+        Deposit,
+        Unknown,
+        Deposit | Withdraw,
+        Annotated[Opened | Unknown, motet.Fallback(Unknown)],
+        tuple[int, str],
+        set[int],
+    ]
     hints += [float | str, int | list[motet.Float32], Deposit | motet.Array, Color | None]
     for hint in [*hints, *(list[hint] for hint in hints), *(dict[str, hint] for hint in hints)]:
         cls = holder(hint)
         for value in values:
             data = msgpack.packb({"value": value})
-            verdicts = [fits(_native.schema_check, messages.type_of(cls).schema, data), fits(wire.read, cls, {"value": value})]
+            verdicts = [
+                fits(_native.schema_check, messages.type_of(cls).schema, data),
+                fits(wire.read, cls, {"value": value}),
+            ]
             assert verdicts[0] == verdicts[1], (hint, value)
 
 
@@ -172,7 +237,12 @@ def test_each_way_to_send_refuses_a_wrong_field():
 
     async def main(system):
         def send(context, message):
-            for way in (context.reply, system.events.publish, lambda it: context.forward(context.self, it), lambda it: context.timer(1, 0, it)):
+            for way in (
+                context.reply,
+                system.events.publish,
+                lambda it: context.forward(context.self, it),
+                lambda it: context.timer(1, 0, it),
+            ):
                 with pytest.raises(ValueError) as caught:
                     way(wrong)
                 errors.append(str(caught.value))
@@ -181,7 +251,9 @@ def test_each_way_to_send_refuses_a_wrong_field():
         await system.spawn(send).ask(Transfer("a1", 1), PATIENCE)
 
     run_local(main)
-    assert errors == 4 * [f"contract.Transfer.amount_cents: an integer from {-(2**63)} to {2**63 - 1} is expected, not {2**63}"]
+    assert errors == 4 * [
+        f"contract.Transfer.amount_cents: an integer from {-(2**63)} to {2**63 - 1} is expected, not {2**63}"
+    ]
 
 
 def test_an_entry_that_does_not_fit_arrives_without_its_class():
@@ -202,7 +274,9 @@ def test_an_entry_that_does_not_fit_arrives_without_its_class():
             assert {entry.key: entry.value for entry in entries} == values
             codec = system._node.codec
             data = msgpack.packb({"key": "d", "type": "contract.Paint", "payload": b"\xc1"})
-            assert codec.decode(codec.number("motet.Entry"), data, None).value == motet.Message("contract.Paint", b"\xc1")
+            assert codec.decode(codec.number("motet.Entry"), data, None).value == motet.Message(
+                "contract.Paint", b"\xc1"
+            )
 
     TestKit().run(main())
 
@@ -224,7 +298,10 @@ class Buy(motet.Request[Shop, Receipt]):
 def test_former_names_replies_and_directions_are_declared(wire):
     schemas = {each["name"]: each for each in json.loads(wire.system.schemas())["types"]}
     assert schemas["contract.Buy"]["reply"] == "contract.Receipt"
-    assert (schemas["contract.Receipt"]["was"], schemas["contract.Receipt"]["receive-only"]) == (["contract.Bill"], True)
+    assert (schemas["contract.Receipt"]["was"], schemas["contract.Receipt"]["receive-only"]) == (
+        ["contract.Bill"],
+        True,
+    )
     assert wire.send(motet.Message("contract.Bill", {"total": 2})) == Receipt(2.0)
 
 
@@ -240,8 +317,12 @@ def test_a_subscriber_gets_events_with_a_former_name():
 
 def test_a_request_gets_only_its_reply():
     async def main(system):
-        assert await system.spawn(lambda context, message: context.reply(Receipt(1.0))).ask(Buy(), PATIENCE) == Receipt(1.0)
-        with pytest.raises(motet.Error, match="the reply to contract.Buy: contract.Receipt is expected, not contract.Buy") as caught:
+        assert await system.spawn(lambda context, message: context.reply(Receipt(1.0))).ask(Buy(), PATIENCE) == Receipt(
+            1.0
+        )
+        with pytest.raises(
+            motet.Error, match="the reply to contract.Buy: contract.Receipt is expected, not contract.Buy"
+        ) as caught:
             await system.spawn(lambda context, message: context.reply(message)).ask(Buy(), PATIENCE)
         assert caught.value.code is motet.Code.MISFIT
 

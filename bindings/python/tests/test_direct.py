@@ -107,7 +107,12 @@ def test_tell_takes_its_arguments_by_name_too():
         probe, other = Probe(system), Probe(system)
         probe.ref.tell(sender=other.ref, message=Note())
         assert await probe.expect(Note) and probe.sender == other.ref
-        for arguments, names in [((), {}), ((Note(), "a"), {}), ((Note(),), {"message": Note()}), ((Note(),), {"to": None})]:
+        for arguments, names in [
+            ((), {}),
+            ((Note(), "a"), {}),
+            ((Note(),), {"message": Note()}),
+            ((Note(),), {"to": None}),
+        ]:
             with pytest.raises(TypeError, match="sender"):
                 probe.ref.tell(*arguments, **names)
 
@@ -224,7 +229,11 @@ COPIED = [
     (Color, "red", Color.RED),
     (Tree, Tree(1.0, [Tree(2)]), Tree(1.0, [Tree(2.0)])),
     (Size, Size(-1), Size(1)),
-    (datetime.datetime, datetime.datetime.fromisoformat("2026-01-02T03:00+01:00"), datetime.datetime.fromisoformat("2026-01-02T02:00Z")),
+    (
+        datetime.datetime,
+        datetime.datetime.fromisoformat("2026-01-02T03:00+01:00"),
+        datetime.datetime.fromisoformat("2026-01-02T02:00Z"),
+    ),
     (str, "ä" * 512, "ä" * 512),
     (bytes, LARGE, LARGE),
     (list[int], [0] * 1024, [0] * 1024),
@@ -254,7 +263,11 @@ def test_large_and_converted_values_are_copied():
             assert system._node.scheduler.send(target._handle, message, None, None) is None, hint
             received = await arrives(target, seen, message)
             assert received is not message and repr(received.value) == repr(expected), hint
-        for message in (message_with(int, 1, "+json"), motet.Message("direct.Note", {}), message_with(motet.ActorRef, system.ref("/user"))):
+        for message in (
+            message_with(int, 1, "+json"),
+            motet.Message("direct.Note", {}),
+            message_with(motet.ActorRef, system.ref("/user")),
+        ):
             assert await arrives(target, seen, message) is not message
 
     run_local(main)
@@ -321,7 +334,9 @@ def test_mixed_messages_of_threads_stay_in_order(waits):
             running.pop()
 
         target = system.spawn(record, "target")
-        threads = [asyncio.create_task(asyncio.to_thread(send_mixed, system, target, word, 3000, word)) for word in "ab"]
+        threads = [
+            asyncio.create_task(asyncio.to_thread(send_mixed, system, target, word, 3000, word)) for word in "ab"
+        ]
         await asyncio.sleep(0)
         send_mixed(system, target, "c", 3000, "c")
         await asyncio.gather(*threads)
@@ -386,7 +401,11 @@ def test_messages_behind_the_end_are_dead_letters(end):
             sender.tell(target, message)
         for _ in "bc":
             letter = await letters.expect(motet.DeadLetter)
-            assert (letter.cause, letter.type, letter.target, letter.sender) == (Code.STOPPED, "direct.Note", *map(place, (target, sender.ref)))
+            assert (letter.cause, letter.type, letter.target, letter.sender) == (
+                Code.STOPPED,
+                "direct.Note",
+                *map(place, (target, sender.ref)),
+            )
         assert words(seen).removesuffix(" stop") == "a"
         await target.graceful_stop(PATIENCE)
         assert target.tell(Note()) is Code.STOPPED
@@ -436,7 +455,11 @@ def test_an_unhandled_message_is_a_dead_letter():
         with system.span("step", f"00-{'a' * 32}-{'b' * 16}-00"):
             target.tell(Note("unknown"))
         letter = await letters.expect(motet.DeadLetter)
-        assert (letter.cause, letter.type) == (Code.UNHANDLED, "direct.Note") and letter.size > 0 and "a" * 32 in letter.trace
+        assert (
+            (letter.cause, letter.type) == (Code.UNHANDLED, "direct.Note")
+            and letter.size > 0
+            and "a" * 32 in letter.trace
+        )
         await arrives(target, seen, Note("a"))
         assert words(seen) == "unknown a"
 
@@ -591,7 +614,9 @@ def test_a_handler_may_change_what_it_then_forwards():
         probe = Probe(system)
         for hint, make, change in MUTABLE:
             message = message_with(hint, make())
-            system.spawn(lambda context, own, change=change: (change(own.value), context.forward(probe.ref))).tell(message)
+            system.spawn(lambda context, own, change=change: (change(own.value), context.forward(probe.ref))).tell(
+                message
+            )
             assert repr((await probe.expect(type(message))).value) == repr(make())
 
     run_local(main)
@@ -611,7 +636,9 @@ def test_forward_and_stash_keep_the_message_as_it_came(count):
             context.forward(probe.ref)
 
         system.spawn(clear).tell(box)
-        assert [await probe.expect(Box), await probe.expect(Box), box] == [Box([7] * count)] * 3 and lengths == [count] * 2
+        assert [await probe.expect(Box), await probe.expect(Box), box] == [Box([7] * count)] * 3 and lengths == [
+            count
+        ] * 2
 
     run_local(main)
 
@@ -646,7 +673,13 @@ def test_small_messages_fill_a_mailbox_by_their_bytes():
 
 
 def message_memory(system):
-    return int(float(next(line for line in system.metrics().splitlines() if line.startswith("motet_message_memory_bytes")).split()[-1]))
+    return int(
+        float(
+            next(
+                line for line in system.metrics().splitlines() if line.startswith("motet_message_memory_bytes")
+            ).split()[-1]
+        )
+    )
 
 
 @pytest.mark.parametrize("end", ["handle", "restart", "stop", "close"])
@@ -680,7 +713,9 @@ def test_small_messages_are_bounded_in_the_whole_process(end):
     run_local(main)
 
 
-@pytest.mark.parametrize("backlog, padding", [(0, b""), (50_000, b""), (0, LARGE)], ids=["direct", "backlog", "encoded"])
+@pytest.mark.parametrize(
+    "backlog, padding", [(0, b""), (50_000, b""), (0, LARGE)], ids=["direct", "backlog", "encoded"]
+)
 def test_a_busy_pair_leaves_turns_to_other_tasks(backlog, padding):
     async def main(system):
         rally = [0]

@@ -103,8 +103,14 @@ def test_a_question_and_its_reply_are_values():
 
 def test_a_reply_gets_the_verdict_of_an_encoded_one():
     async def main(system):
-        for reply, expected in [(Note(padding=LARGE * 1000),) * 2, (Box((1,)), Box([1])), (motet.Message("direct.asks.Note", {}), Note())]:
-            assert await system.spawn(lambda context, _, reply=reply: context.reply(reply)).ask(NOTE, PATIENCE) == expected
+        for reply, expected in [
+            (Note(padding=LARGE * 1000),) * 2,
+            (Box((1,)), Box([1])),
+            (motet.Message("direct.asks.Note", {}), Note()),
+        ]:
+            assert (
+                await system.spawn(lambda context, _, reply=reply: context.reply(reply)).ask(NOTE, PATIENCE) == expected
+            )
         invalid = system.spawn(lambda context, _: context.reply(Box(["a"])))
         assert "items[0]" in str(await failure_of(invalid.ask(NOTE, PATIENCE)))
         with pytest.raises(ValueError, match="items"):
@@ -115,13 +121,17 @@ def test_a_reply_gets_the_verdict_of_an_encoded_one():
     run_local(main)
 
 
-@pytest.mark.parametrize("first, second", [(b"", b""), (b"", LARGE), (LARGE, b"")], ids=["direct", "large second", "large first"])
+@pytest.mark.parametrize(
+    "first, second", [(b"", b""), (b"", LARGE), (LARGE, b"")], ids=["direct", "large second", "large first"]
+)
 def test_a_second_reply_is_a_dead_letter(first, second):
     async def main(system):
         letters, codes = dead_letters(system), []
 
         def twice(context, message):
-            codes.extend([context.sender.tell(Note("first", padding=first)), context.sender.tell(Note("second", padding=second))])
+            codes.extend(
+                [context.sender.tell(Note("first", padding=first)), context.sender.tell(Note("second", padding=second))]
+            )
 
         assert (await system.spawn(twice).ask(NOTE, PATIENCE)).word == "first"
         letter = await letters.expect(motet.DeadLetter)
@@ -220,7 +230,9 @@ def test_a_forwarded_ask_outlives_the_first_actor():
 def test_asks_in_a_full_or_stopped_mailbox_fail():
     async def main(system):
         gate, begun = asyncio.Event(), []
-        target = system.spawn(motet.Props(lambda context, message: begun.append(1) or gate.wait()).with_mailbox(name="small"))
+        target = system.spawn(
+            motet.Props(lambda context, message: begun.append(1) or gate.wait()).with_mailbox(name="small")
+        )
         target.tell(NOTE)
         await until(lambda: begun, "the handler waits")
         asks = [asyncio.create_task(failure_of(target.ask(NOTE, PATIENCE))) for _ in range(6)]
@@ -246,7 +258,9 @@ def test_an_ask_times_out_while_it_waits_or_is_handled(other_loop):
 
         target = system.spawn(slow, "slow")
         for failure in await (asyncio.to_thread(asyncio.run, ask_twice()) if other_loop else ask_twice()):
-            assert failure.code is Code.TIMEOUT and "direct.asks.Note to " in str(failure) and "/user/slow" in str(failure)
+            assert (
+                failure.code is Code.TIMEOUT and "direct.asks.Note to " in str(failure) and "/user/slow" in str(failure)
+            )
             assert "no answer within 100 ms" in str(failure)
         gate.set()
         late_reply_or_not_begun, not_begun = [(await letters.expect(motet.DeadLetter)).cause for _ in range(2)]
@@ -307,12 +321,16 @@ def test_a_close_fails_the_asks_of_all_loops():
         await target.ask(Note("answer"), PATIENCE)
         asks = [asyncio.create_task(failure_of(target.ask(NOTE, PATIENCE)))]
         asks.append(asyncio.create_task(asyncio.to_thread(asyncio.run, failure_of(target.ask(NOTE, PATIENCE)))))
-        await until(lambda: len(kept) == 2 and len(system._node.asks.young) + len(system._node.asks.futures) == 2, "both asks")
+        await until(
+            lambda: len(kept) == 2 and len(system._node.asks.young) + len(system._node.asks.futures) == 2, "both asks"
+        )
         with pytest.raises(motet.TimeoutError):
             await system.close(0.05)
         assert [failure.code for failure in await asyncio.gather(*asks)] == [Code.CLOSED] * 2
         assert (await failure_of(target.ask(NOTE))).code is Code.CLOSED
-        assert all("/temp/" in sender.path and sender.tell(NOTE) is not Code.OK for sender in kept) and is_settled(system)
+        assert all("/temp/" in sender.path and sender.tell(NOTE) is not Code.OK for sender in kept) and is_settled(
+            system
+        )
 
     run_local(main)
 
@@ -329,7 +347,9 @@ def test_asks_and_tells_of_threads_stay_in_order():
         async def send(word):
             for number in range(0, 900, 3):
                 target.tell(Note(word, number, LARGE if number % 5 == 0 else b""))
-                ask = asyncio.create_task(target.ask(Note(word, number + 1, LARGE if number % 7 == 0 else b""), PATIENCE))
+                ask = asyncio.create_task(
+                    target.ask(Note(word, number + 1, LARGE if number % 7 == 0 else b""), PATIENCE)
+                )
                 await asyncio.sleep(0)
                 target.tell(Note(word, number + 2))
                 assert (await ask).number == number + 1
@@ -345,7 +365,9 @@ def test_asks_and_tells_of_threads_stay_in_order():
 def test_an_ask_carries_its_trace_and_leaves_the_scope_alone():
     async def main(system):
         traces = []
-        target = system.spawn(lambda context, message: traces.append(motet.current_traceparent()) or context.reply(message))
+        target = system.spawn(
+            lambda context, message: traces.append(motet.current_traceparent()) or context.reply(message)
+        )
         with system.span("step") as span:
             assert await is_direct(target)
             assert set(traces) == {span.traceparent} == {motet.current_traceparent()} != {None}

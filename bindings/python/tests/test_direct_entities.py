@@ -105,7 +105,11 @@ def test_a_message_without_a_key_is_a_dead_letter():
         for key in ("a", "1", "True", "None"):
             assert await log.is_direct(workers, Work(key))
         log.seen.clear()
-        for target, message in [(workers, Keyless()), (by_envelope, Work()), *((workers, Work(key)) for key in ("", None, True, 1.0, ["a"]))]:
+        for target, message in [
+            (workers, Keyless()),
+            (by_envelope, Work()),
+            *((workers, Work(key)) for key in ("", None, True, 1.0, ["a"])),
+        ]:
             with pytest.raises(motet.Error, match="key"):
                 await target.ask(message)
         assert not log.seen
@@ -123,7 +127,9 @@ def test_a_renamed_field_is_the_key():
 
         system, workers = await start(KINDS["entities"](record))
         fields = [("other", str), ("account", Annotated[str, motet.field(name="theKey")])]
-        message = motet.message(f"direct.Keyed{uuid.uuid4().hex}")(dataclasses.make_dataclass("Keyed", fields, frozen=True))("a", "b")
+        message = motet.message(f"direct.Keyed{uuid.uuid4().hex}")(
+            dataclasses.make_dataclass("Keyed", fields, frozen=True)
+        )("a", "b")
         for each in (Work("a"), message, message):
             workers.tell(each)
             await asyncio.sleep(5)
@@ -162,7 +168,14 @@ def test_mixed_messages_stay_in_order_through_moves(kind, seed):
 
         async def send(count):
             for _ in range(count):
-                sent.append(Work(chance.choice(keys), len(sent) + 1, chance.choice([0.0, 0.2]), LARGE if chance.random() < 0.2 else b""))
+                sent.append(
+                    Work(
+                        chance.choice(keys),
+                        len(sent) + 1,
+                        chance.choice([0.0, 0.2]),
+                        LARGE if chance.random() < 0.2 else b"",
+                    )
+                )
                 assert workers.tell(sent[-1]) is Code.OK
                 await asyncio.sleep(chance.random() * 0.02)
 
@@ -198,7 +211,10 @@ def test_the_successor_gets_the_messages_that_were_left_in_order():
         answered = {ask.result().number for ask in asks if not ask.exception()}  # the close has canceled the others
         assert log.numbers() == [number for number in range(1, 301) if number % 3 or number in answered]
         assert log.places[-1].path.startswith(second.address)
-        assert asks[0].result().number == 3 and {getattr(ask.exception(), "code", None) for ask in asks} == {None, Code.CLOSED}
+        assert asks[0].result().number == 3 and {getattr(ask.exception(), "code", None) for ask in asks} == {
+            None,
+            Code.CLOSED,
+        }
         await second.close()
 
     TestKit().run(story())

@@ -180,13 +180,27 @@ def test_all_messages_wait_for_the_commit():
         await probe.expect_none(5)
         assert len(kept) == 2
         kit.store_away(False)
-        for text in ("reply", "kept", "sender", "forward", None, "as other", "span", "task", "thread", "event", "topic"):
+        for text in (
+            "reply",
+            "kept",
+            "sender",
+            "forward",
+            None,
+            "as other",
+            "span",
+            "task",
+            "thread",
+            "event",
+            "topic",
+        ):
             await probe.expect(Note(text) if text else Run())
 
     simulate(story)
 
 
-@pytest.mark.parametrize("ask", [lambda ref: ref.ask(Get(), PATIENCE), lambda ref: anext(ref.stream(Get()))], ids=["ask", "stream"])
+@pytest.mark.parametrize(
+    "ask", [lambda ref: ref.ask(Get(), PATIENCE), lambda ref: anext(ref.stream(Get()))], ids=["ask", "stream"]
+)
 def test_an_ask_waits_only_for_earlier_steps(ask):
     async def story(kit, system, probe):
         async def run(context):
@@ -275,7 +289,18 @@ async def streams(context):
 
 @pytest.mark.parametrize(
     "end",
-    [raises, raises_misfit, raises_later, is_unhandled, times_out, hides_interruption, polls_its_caller, hides_cancel, hides_bad_reply, streams],
+    [
+        raises,
+        raises_misfit,
+        raises_later,
+        is_unhandled,
+        times_out,
+        hides_interruption,
+        polls_its_caller,
+        hides_cancel,
+        hides_bad_reply,
+        streams,
+    ],
 )
 def test_an_incomplete_step_has_no_effect(end):
     async def story(kit, system, probe):
@@ -306,7 +331,13 @@ def test_late_messages_wait_for_their_own_step_and_join_no_other(when, monkeypat
         kept, codes, end_turn = [], [], Cell._end_turn
 
         def send(context):
-            codes.extend([probe.ref.tell(Note("tell")), context.reply(Note("reply")), context.forward(probe.ref, Note("forward"))])
+            codes.extend(
+                [
+                    probe.ref.tell(Note("tell")),
+                    context.reply(Note("reply")),
+                    context.forward(probe.ref, Note("forward")),
+                ]
+            )
             try:
                 system.events.publish(Note("event"))
             except motet.Error as error:
@@ -393,7 +424,9 @@ def test_a_handler_that_is_cut_off_is_not_stored(cause):
 
         await first.cluster.wait_up(PATIENCE)
         systems = [first, motet.System(MEMBER), motet.System(MEMBER)]
-        refs = [system.spawn(motet.singleton(motet.durable(motet.Props(Counter, run))), "counter") for system in systems]
+        refs = [
+            system.spawn(motet.singleton(motet.durable(motet.Props(Counter, run))), "counter") for system in systems
+        ]
         for ref in refs:
             await ref.ask(Add(1), PATIENCE)
         await asyncio.sleep(5)
@@ -416,7 +449,12 @@ def test_a_kept_context_cannot_write_into_a_later_step():
 
     def run(context):
         for old in kept:
-            uses = [lambda c: c.state, lambda c: c.save(Total(1)), lambda c: c.delete_state(), lambda c: c.post(c.self, Add(1))]
+            uses = [
+                lambda c: c.state,
+                lambda c: c.save(Total(1)),
+                lambda c: c.delete_state(),
+                lambda c: c.post(c.self, Add(1)),
+            ]
             for use in [*uses, lambda c: c.remind("r", Add(1), after=0), lambda c: c.cancel_reminder("r")]:
                 try:
                     use(old)
@@ -654,4 +692,6 @@ run_local(main, **{"store.url": "sqlite:" + file})
         arguments=[str(tmp_path / "store.db")],
     )
     assert result.returncode == -signal.SIGKILL, result.stderr
-    assert run_local(lambda system: spawn(system).ask(Get(), PATIENCE), **{"store.url": f"sqlite:{tmp_path}/store.db"}) == Total(20)
+    assert run_local(
+        lambda system: spawn(system).ask(Get(), PATIENCE), **{"store.url": f"sqlite:{tmp_path}/store.db"}
+    ) == Total(20)

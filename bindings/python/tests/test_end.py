@@ -42,7 +42,13 @@ def check_ended(system, ref, why="event loop has ended"):
     assert system.closed and system.uid == 0
     assert ref.tell(Task()) in (motet.Code.STOPPED, motet.Code.CLOSED)
     assert ref.tell(motet.Message("test.New", 1)) in (motet.Code.STOPPED, motet.Code.CLOSED)
-    for call in (system.check_ready, system.cluster.state, system.metrics, lambda: system.spawn(echo), lambda: system.ref("/user/a")):
+    for call in (
+        system.check_ready,
+        system.cluster.state,
+        system.metrics,
+        lambda: system.spawn(echo),
+        lambda: system.ref("/user/a"),
+    ):
         with pytest.raises(motet.ClosedError, match=why):
             call()
     for question in (Task(1), motet.Message("test.Newer", 1)):

@@ -66,7 +66,9 @@ def test_a_blocked_event_loop_is_noticed():
 
 
 def test_metrics_have_a_point_in_every_locale(tmp_path, monkeypatch):
-    made = subprocess.run(["localedef", "-i", "de_DE", "-f", "UTF-8", tmp_path / "de_DE.UTF-8"], capture_output=True, text=True)
+    made = subprocess.run(
+        ["localedef", "-i", "de_DE", "-f", "UTF-8", tmp_path / "de_DE.UTF-8"], capture_output=True, text=True
+    )
     assert made.returncode == 0, made.stderr
     monkeypatch.setenv("LOCPATH", str(tmp_path))
     before = locale.setlocale(locale.LC_ALL)

@@ -100,7 +100,9 @@ def test_unaligned_elements_of_another_writer_are_copied(wire):
     packed = {"$type": "motet.Array", "dtype": "f32", "shape": [COUNT], "data": filled(3).tobytes()}
     for name in ("", "a", "ab", "abc"):
         payload = wire.codec.pack({"name": name, "values": [packed]})
-        (received,) = wire.codec.decode(wire.codec.number_of(Tensors), motet._native.join_payload([payload]), None).values
+        (received,) = wire.codec.decode(
+            wire.codec.number_of(Tensors), motet._native.join_payload([payload]), None
+        ).values
         assert received.flags.aligned and numpy.array_equal(received, filled(3))
 
 
@@ -188,7 +190,9 @@ def test_kept_arrays_never_change_and_more_than_the_pool_keep_their_order():
         assert all(numpy.array_equal(array, filled(turn, array.size)) for turn, array in enumerate(received))
         kept.clear()
         received.clear()
-        while not is_shared((await ref.ask(Tensors("", [filled(0)]), PATIENCE)).values[0]):  # when there are files again
+        while not is_shared(
+            (await ref.ask(Tensors("", [filled(0)]), PATIENCE)).values[0]
+        ):  # when there are files again
             pass
 
     with_echo(main)
@@ -227,7 +231,11 @@ def test_an_array_outlasts_the_crash_of_its_worker():
         os.kill(process, signal.SIGKILL)
         await until(lambda: not os.path.exists(f"/proc/{process}"), "the end of the worker")
         assert numpy.array_equal(kept, filled(5))
-        segments = {file.stat().st_ino for file in pathlib.Path("/proc/self/fd").iterdir() if "motet-segment" in os.path.realpath(file)}
+        segments = {
+            file.stat().st_ino
+            for file in pathlib.Path("/proc/self/fd").iterdir()
+            if "motet-segment" in os.path.realpath(file)
+        }
         assert segments and not any(f":{inode} " in pathlib.Path("/proc/locks").read_text() for inode in segments)
 
     run_local(main, **NETWORK)

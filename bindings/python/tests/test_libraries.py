@@ -85,12 +85,21 @@ def test_a_model_of_pydantic_keeps_its_aliases_and_its_values(wire):
     assert wire.send(order) == order.model_copy(update={"secret": ""})
     parts = [{"serial": 7, "tags": []}]
     assert wire.payload(order) == {"item": "tea", "count": 1, "attempts": 5, "within": 1_500_000_000, "parts": parts}
-    assert wire.read(Order, {"Item": "tea", "timeout": 1000}) == Order(item="tea", within=datetime.timedelta(microseconds=1))
+    assert wire.read(Order, {"Item": "tea", "timeout": 1000}) == Order(
+        item="tea", within=datetime.timedelta(microseconds=1)
+    )
 
 
 def test_a_strict_model_with_the_types_of_pydantic(wire):
     since = datetime.datetime(2026, 1, 2, tzinfo=datetime.timezone.utc)
-    fields = {"size": Size.SMALL, "pet": Dog(), "since": since, "home": "https://example.org/", "box": {"content": since.date()}, "rank": 1}
+    fields = {
+        "size": Size.SMALL,
+        "pet": Dog(),
+        "since": since,
+        "home": "https://example.org/",
+        "box": {"content": since.date()},
+        "rank": 1,
+    }
     profile = Profile(**fields)
     assert wire.send(profile) == profile
     payload = wire.payload(profile)
@@ -122,7 +131,11 @@ def test_classes_of_the_libraries_are_values_everywhere(wire):
     [
         (Order, {"item": "tea", "count": -5}, ".count: Input should be greater than 0"),
         (Order, {"item": "gold"}, ".item: Value error, it is not for sale"),
-        (Order, {"item": "tea", "count": "5"}, '.count: an integer from -2147483648 to 2147483647 is expected, not "5"'),
+        (
+            Order,
+            {"item": "tea", "count": "5"},
+            '.count: an integer from -2147483648 to 2147483647 is expected, not "5"',
+        ),
         (Order, {"item": "tea", "parts": [{"serial": -1}]}, ".parts[0]: ValueError: '_serial' must be >= 0: -1"),
         (Line, {"body": "a", "width": 81}, ".width: Expected `int` <= 80"),
         (Line, {"body": "a", "marks": [""]}, ".marks[0]: Expected `str` of length >= 1"),
@@ -199,7 +212,9 @@ def test_a_constructor_can_normalize_and_copy(wire):
         to: list[str]
         size: Size
         score: Annotated[float, pydantic.AfterValidator(lambda score: score + 0.0)] = math.nan
-        parts: Annotated[list[numpy.ndarray], pydantic.AfterValidator(lambda parts: [part.copy() for part in parts])] = []
+        parts: Annotated[
+            list[numpy.ndarray], pydantic.AfterValidator(lambda parts: [part.copy() for part in parts])
+        ] = []
 
     mail = Mail(to=["ada"], size=Size.SMALL, parts=[numpy.arange(3)])
     payload = wire.payload(register(Mail).model_validate(mail))

@@ -173,7 +173,9 @@ with motet.System({"remote.enabled": False, "log.failure-count": 2000}) as syste
                 pass
     system.run(fail())
     print("done", flush=True)"""
-    with subprocess.Popen([sys.executable, "-c", program], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as process:
+    with subprocess.Popen(
+        [sys.executable, "-c", program], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True
+    ) as process:
         try:
             assert process.wait(10 * PATIENCE) == 0
             assert process.stdout.readline() == "done\n"

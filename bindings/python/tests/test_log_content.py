@@ -133,10 +133,14 @@ def test_moves_of_partitions_are_logged_with_their_cause():
 
     other = re.escape(Kit(1).run(story()))
     first, given, back, *_ = lines.having("/user/accounts: this node")
-    assert first.endswith("gets 30 partitions (0, 1, 2, 3, 4, 5, 6, 7, ...), because it takes part; its part is 30 of 30")
+    assert first.endswith(
+        "gets 30 partitions (0, 1, 2, 3, 4, 5, 6, 7, ...), because it takes part; its part is 30 of 30"
+    )
     moved = re.search(rf"gives up (\d+ partitions .*) to {other}, because {other} takes part", given)
     assert moved, given
-    assert re.search(rf"gets {re.escape(moved[1])} from {other}, because {other} no longer takes part; its part is 30 of 30", back)
+    assert re.search(
+        rf"gets {re.escape(moved[1])} from {other}, because {other} no longer takes part; its part is 30 of 30", back
+    )
 
 
 def test_a_node_without_files_does_not_blame_its_seed():

@@ -32,7 +32,10 @@ def test_entries_are_put_read_and_removed():
         await shop.put("hours", motet.Message("test.Unknown", "9-17"))
         assert await system.replicated_map("shop").get("price/bread", Price) == Price(3)
         assert await shop.get("hours") == motet.Message("test.Unknown", "9-17")
-        assert list((await shop.entries("price/", Price)).items()) == [("price/apples", Price(2)), ("price/bread", Price(3))]
+        assert list((await shop.entries("price/", Price)).items()) == [
+            ("price/apples", Price(2)),
+            ("price/bread", Price(3)),
+        ]
         await shop.remove("price/bread")
         assert await shop.get("price/bread", Price) is None
         assert await shop.entries("", Price) == {"price/apples": Price(2)}
@@ -60,7 +63,9 @@ def test_values_with_one_key_are_separate():
         await paid.set(True)
         await note.set("")
         assert [await value.get() for value in values] == [-3, {"milk"}, True, ""]
-        assert await shop.data("a").get() == MergedData("a", {"a": -3, "a/below": 9}, {"a": ("milk",)}, ("a",), {"a": ""})
+        assert await shop.data("a").get() == MergedData(
+            "a", {"a": -3, "a/below": 9}, {"a": ("milk",)}, ("a",), {"a": ""}
+        )
         await shop.data("a").remove()
         assert [await value.get() for value in values] == [0, set(), False, None]
 

@@ -167,7 +167,11 @@ def test_an_unregistered_type_arrives_by_name():
         (motet.Message("test.Any", object()), ValueError, "cannot be part of a message"),
         (motet.Message("test.Any", {"a": [1, object()]}), ValueError, r"a\[1\]: .* cannot be part of a message"),
         (motet.Message("test.Any", {"a": "\ud83d"}), ValueError, "a: .*surrogates not allowed"),
-        (motet.Message("test.Any", functools.reduce(lambda deep, _: [deep], range(66))), ValueError, "nested deeper than 64"),
+        (
+            motet.Message("test.Any", functools.reduce(lambda deep, _: [deep], range(66))),
+            ValueError,
+            "nested deeper than 64",
+        ),
         (motet.Message("test.Any", {"a": datetime.timedelta(days=200_000)}), ValueError, "a: .*292 years"),
         (motet.Message("test.Any", 2**64), ValueError, "18446744073709551616 cannot be part of a message"),
         (motet.Message("", 1), ValueError, "message type ''"),
@@ -310,7 +314,13 @@ def test_payloads_that_their_codec_does_not_read_are_unhandled():
         system.events.subscribe(letters.ref, "dead-letters")
         ref = system.spawn(lambda context, message: context.reply(message))
         raw = system._node
-        for name in ("test.Job+json", "test.Line+utf8", "test.Any+json", "test.Backwards+reverse", "test.Any+unheard-of"):
+        for name in (
+            "test.Job+json",
+            "test.Line+utf8",
+            "test.Any+json",
+            "test.Backwards+reverse",
+            "test.Any+unheard-of",
+        ):
             assert _native.ref_tell(ref._handle, None, raw.codec.number(name), b"\xff[", None) == 0
             letter = await letters.expect(motet.DeadLetter)
             assert (letter.cause, letter.type) == (motet.Code.MISFIT, name)

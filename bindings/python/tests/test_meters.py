@@ -89,7 +89,9 @@ def test_code_that_blocks_the_loop_outside_of_handlers_is_logged_with_its_stack(
     async def blocking_main():
         logger = logging.Logger("meters")
         logger.addHandler(Lines())
-        async with motet.System({**LOCAL, **QUICK, "log.level": "warning", "actor.slow-handler-after": "3s"}, log=logger) as system:
+        async with motet.System(
+            {**LOCAL, **QUICK, "log.level": "warning", "actor.slow-handler-after": "3s"}, log=logger
+        ) as system:
             system.spawn(innocent, "innocent").tell(Work(0))
             waiting = system._node.scheduler.waiting
             await until(lambda: waiting, "the handler")
@@ -107,7 +109,9 @@ def test_the_probe_names_actors_only_to_readers_of_the_console():
 
     def reason(headers):
         with pytest.raises(urllib.error.HTTPError) as refused:
-            urllib.request.build_opener(urllib.request.ProxyHandler({})).open(urllib.request.Request(f"http://127.0.0.1:{port}/alive", None, headers))
+            urllib.request.build_opener(urllib.request.ProxyHandler({})).open(
+                urllib.request.Request(f"http://127.0.0.1:{port}/alive", None, headers)
+            )
         with refused.value as answer:
             return answer.read().decode()
 
@@ -136,7 +140,10 @@ def test_a_backlog_of_direct_messages_is_load():
             slow = system.spawn(hang)
             for number in range(1000):
                 slow.tell(Work(number))
-            while sum((await system.ref("/system/load").ask(motet.load.GetLoads("waiting"), PATIENCE)).values.values()) < 500:
+            while (
+                sum((await system.ref("/system/load").ask(motet.load.GetLoads("waiting"), PATIENCE)).values.values())
+                < 500
+            ):
                 await asyncio.sleep(0.02)
             assert seen == [True]
             released.set()

@@ -40,7 +40,10 @@ def simulate(story):
 
 def test_each_customer_has_an_entity_until_it_is_idle():
     async def story(system):
-        accounts = system.spawn(motet.partitions(Account, 1000, key="customer", entities=True, passivate_after=60, preferred=range(1000)), "accounts")
+        accounts = system.spawn(
+            motet.partitions(Account, 1000, key="customer", entities=True, passivate_after=60, preferred=range(1000)),
+            "accounts",
+        )
 
         async def pay(customer):
             return (await accounts.ask(Payment(customer, 1), timeout=60)).amount
@@ -84,7 +87,9 @@ def test_options_set_only_their_properties():
 
 
 def test_the_words_of_a_command_stay_apart():
-    worker = motet.worker_process(motet.Props.of_type("test.Worker"), [pathlib.Path("/my worker"), "it's", ""], environment={"A": "b"})
+    worker = motet.worker_process(
+        motet.Props.of_type("test.Worker"), [pathlib.Path("/my worker"), "it's", ""], environment={"A": "b"}
+    )
     assert shlex.split(worker.settings["process.command"]) == ["/my worker", "it's", ""]
     assert worker.settings["process.environment.A"] == "b"
 

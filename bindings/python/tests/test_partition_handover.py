@@ -258,7 +258,9 @@ def test_each_new_owner_has_a_higher_fencing_token():
         nodes = []
 
         def described(node):
-            return per_key(lambda context, _: context.reply(Work(str(node), nodes[node][0].cluster.quorum_lease().epoch)))
+            return per_key(
+                lambda context, _: context.reply(Work(str(node), nodes[node][0].cluster.quorum_lease().epoch))
+            )
 
         nodes.append(await start(described(0)))
         tokens = [(await nodes[0][1].ask(Work("a"), 60)).number]
@@ -352,7 +354,12 @@ class Hoarder(motet.Actor):
 @pytest.mark.parametrize("moves", [True, False])
 def test_stashed_content_of_envelopes_reaches_the_next_entity(moves):
     handled = {}
-    keys = {"ada": "ada", "a/b %41": "a/b %41", b"\xff\x00": "%FF%00", **{number: str(number) for number in range(-2, 20)}}
+    keys = {
+        "ada": "ada",
+        "a/b %41": "a/b %41",
+        b"\xff\x00": "%FF%00",
+        **{number: str(number) for number in range(-2, 20)},
+    }
 
     async def story():
         stashes = [True]

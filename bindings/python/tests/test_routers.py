@@ -159,7 +159,9 @@ def test_routers_by_configuration():
             router = system.spawn(Worker, name)
             assert {said.instance for said in await ask_each(router, "abcdef")} == instances
         router.stop()
-        await until(lambda: len(system._node.scheduler.cells) == 5, "nothing is kept of the group")  # 3, the pool, the member
+        await until(
+            lambda: len(system._node.scheduler.cells) == 5, "nothing is kept of the group"
+        )  # 3, the pool, the member
 
     run_local(
         main,

@@ -33,7 +33,9 @@ def describe(value):
         case motet.ReceiveTimeout():
             return describe({"timeout": round(value.timeout * 1e9)})
     # The sender is not in the payload.
-    return describe({field.name: getattr(value, field.name) for field in dataclasses.fields(value) if field.name != "ref"})
+    return describe(
+        {field.name: getattr(value, field.name) for field in dataclasses.fields(value) if field.name != "ref"}
+    )
 
 
 def test_all_vectors_are_decoded():

@@ -78,7 +78,9 @@ def test_another_loop_may_close_and_wait():
 
 def test_a_plain_thread_waits_for_an_ask():
     async def main(system):
-        echo = system.spawn(lambda context, message: context.reply(motet.Message("test.Trace", motet.current_traceparent())))
+        echo = system.spawn(
+            lambda context, message: context.reply(motet.Message("test.Trace", motet.current_traceparent()))
+        )
         with system.span("request") as span:
             reply = await asyncio.to_thread(lambda: system.run(echo.ask(motet.Message("test.Hello"), PATIENCE)))
         assert reply.value == span.traceparent

@@ -48,10 +48,16 @@ def test_expectations_give_messages():
 def test_unmet_expectations_tell_the_story():
     async def main(system):
         probe = Probe(system, "guest")
-        with pytest.raises(AssertionError, match=r"/user/guest expected Served within 0.01 s, but no message arrived; it has received 0 in all$"):
+        with pytest.raises(
+            AssertionError,
+            match=r"/user/guest expected Served within 0.01 s, but no message arrived; it has received 0 in all$",
+        ):
             await probe.expect(Served, within=0.01)
         probe.ref.tell(Order("tea"))
-        with pytest.raises(AssertionError, match=re.escape("expected Served, but it was Order(drink='tea'); it has received 1 in all: Order")):
+        with pytest.raises(
+            AssertionError,
+            match=re.escape("expected Served, but it was Order(drink='tea'); it has received 1 in all: Order"),
+        ):
             await probe.expect(Served)
         probe.tell(probe.ref, Served("tea"))
         with pytest.raises(AssertionError, match=r"expected Served\(drink='milk'\), but it was Served\(drink='tea'\)"):
@@ -146,7 +152,9 @@ def test_a_seed_is_an_order():
 
 def test_whole_nodes_under_faults():
     def start():
-        return motet.System({"system.name": "Kit", "log.level": "off", "cluster.seed-nodes": "motet.tcp://Kit@10.0.0.1:2551"})
+        return motet.System(
+            {"system.name": "Kit", "log.level": "off", "cluster.seed-nodes": "motet.tcp://Kit@10.0.0.1:2551"}
+        )
 
     async def story(kit):
         async with start() as one, start() as two, start() as three:

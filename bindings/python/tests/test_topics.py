@@ -44,7 +44,11 @@ def test_a_topic_reaches_subscribers_and_groups():
         publisher = system.spawn(lambda context, message: context.system.topic("news/eu").publish(message))
         publisher.tell(News("rain"))
         publisher.tell(News("sun"))
-        assert [await alone.expect(News), await alone.expect(News), alone.sender] == [News("rain"), News("sun"), publisher]
+        assert [await alone.expect(News), await alone.expect(News), alone.sender] == [
+            News("rain"),
+            News("sun"),
+            publisher,
+        ]
         assert {(await probe.expect(News)).text for probe in (first, second)} == {"rain", "sun"}
         await news.unsubscribe(alone.ref)
         assert set(await news.actors()) == {first.ref, second.ref}

@@ -198,7 +198,9 @@ def test_baggage_goes_down_but_not_up(tmp_path, ratio):
             await refs[2].ask(Hop(2))
             assert (system.baggage("plan"), system.baggage("left")) == ("gold", "")
 
-    run_local(main, **{"trace.sample-ratio": ratio, "trace.export": "file", "trace.file": str(tmp_path / "trace.jsonl")})
+    run_local(
+        main, **{"trace.sample-ratio": ratio, "trace.export": "file", "trace.file": str(tmp_path / "trace.jsonl")}
+    )
     assert seen == ["plan=gold", "plan=gold,left=2", "plan=gold,left=1"]
 
 

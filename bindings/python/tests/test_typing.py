@@ -19,7 +19,9 @@ WRONG = {number for number, line in enumerate(PROGRAM.read_text().splitlines(), 
 
 
 def output_of(*arguments, folder):
-    result = subprocess.run([sys.executable, "-m", *map(str, arguments)], capture_output=True, text=True, timeout=500, cwd=folder)
+    result = subprocess.run(
+        [sys.executable, "-m", *map(str, arguments)], capture_output=True, text=True, timeout=500, cwd=folder
+    )
     assert result.returncode == 1, result.stdout + result.stderr
     return result.stdout
 
@@ -28,13 +30,17 @@ def test_mypy_rejects_the_wrong_lines_and_nothing_in_the_package(tmp_path):
     (tmp_path / "motet").symlink_to(pathlib.Path(motet.__file__).parent)  # mypy hides the errors of installed packages
     (tmp_path / "mypy.ini").write_text("[mypy]\nstrict = True\n[mypy-msgpack.*]\nignore_missing_imports = True\n")
     output = output_of("mypy", "motet", PROGRAM, folder=tmp_path)
-    errors = {(pathlib.Path(file).name, int(line)) for file, line in re.findall(r"^(.*?):(\d+): error", output, re.MULTILINE)}
+    errors = {
+        (pathlib.Path(file).name, int(line)) for file, line in re.findall(r"^(.*?):(\d+): error", output, re.MULTILINE)
+    }
     assert errors == {(PROGRAM.name, line) for line in WRONG}, output
 
 
 def test_pyright_rejects_the_wrong_lines(tmp_path):
     output = output_of("pyright", "--outputjson", "--pythonpath", sys.executable, PROGRAM, folder=tmp_path)
-    assert {problem["range"]["start"]["line"] + 1 for problem in json.loads(output)["generalDiagnostics"]} == WRONG, output
+    assert {problem["range"]["start"]["line"] + 1 for problem in json.loads(output)["generalDiagnostics"]} == WRONG, (
+        output
+    )
 
 
 def test_the_hints_of_public_functions_can_be_evaluated():
@@ -42,10 +48,20 @@ def test_the_hints_of_public_functions_can_be_evaluated():
     modules = [motet, *(importlib.import_module(f"motet.{name}") for name in names)]
     public = [getattr(motet, name) for name in motet.__all__]
     for module in modules:
-        public += [each for name, each in vars(module).items() if name[0] != "_" and getattr(each, "__module__", "") == module.__name__]
-    members = [each for cls in public if inspect.isclass(cls) for name, each in inspect.getmembers(cls) if name[0] != "_"]
-    functions = [getattr(each, "fget", each) for each in [*public, *members, motet.System.__init__, motet.Props.__init__]]
-    hints = {each: typing.get_type_hints(each) for each in functions if inspect.isfunction(each) or inspect.ismethod(each)}
+        public += [
+            each
+            for name, each in vars(module).items()
+            if name[0] != "_" and getattr(each, "__module__", "") == module.__name__
+        ]
+    members = [
+        each for cls in public if inspect.isclass(cls) for name, each in inspect.getmembers(cls) if name[0] != "_"
+    ]
+    functions = [
+        getattr(each, "fget", each) for each in [*public, *members, motet.System.__init__, motet.Props.__init__]
+    ]
+    hints = {
+        each: typing.get_type_hints(each) for each in functions if inspect.isfunction(each) or inspect.ismethod(each)
+    }
     assert typing.get_origin(hints[motet.System.spawn]["return"]) is motet.ActorRef
 
 

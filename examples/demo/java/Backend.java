@@ -47,7 +47,9 @@ public final class Backend implements Actor {
         } else if (message instanceof MemberRemoved change) {
             print("removed", change.member());
         } else if (message instanceof ClusterState state) {
-            state.members().stream().filter(member -> member.status().equals("up")).forEach(member -> register(context, member));
+            state.members().stream()
+                    .filter(member -> member.status().equals("up"))
+                    .forEach(member -> register(context, member));
         } else {
             context.unhandled();
         }
@@ -74,7 +76,8 @@ public final class Backend implements Actor {
     }
 
     public static void main(String[] arguments) {
-        ActorSystem system = ActorSystem.start(new Config().loadEnvironment().loadArguments(arguments).register(Job.class));
+        ActorSystem system = ActorSystem.start(
+                new Config().loadEnvironment().loadArguments(arguments).register(Job.class));
         system.spawn(Props.of(Backend::new), "backend");
         system.cluster().awaitUp(Duration.ofSeconds(60));
         System.out.println("ready " + system.address());

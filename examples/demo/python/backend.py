@@ -42,9 +42,14 @@ class Backend(motet.Actor):
     def up(self, context: motet.Context, event: motet.cluster.MemberUp) -> None:
         self.register(context, event.member)
 
-    @motet.handles(motet.cluster.MemberUnreachable, motet.cluster.MemberDowned, motet.cluster.MemberRemoved)
+    @motet.handles(
+        motet.cluster.MemberUnreachable, motet.cluster.MemberDowned, motet.cluster.MemberRemoved
+    )
     def change(self, context: motet.Context, event: motet.cluster.MemberEvent) -> None:
-        print(f"cluster {type(event).__name__.removeprefix('Member').lower()} {event.member.address}", flush=True)
+        print(
+            f"cluster {type(event).__name__.removeprefix('Member').lower()} {event.member.address}",
+            flush=True,
+        )
 
     def register(self, context: motet.Context, member: motet.cluster.Member) -> None:
         if member.has_role("frontend"):

@@ -45,19 +45,26 @@ public final class Incidents {
                 Do question = new Do(order.other(), order.count() > 0 ? "ask" : "none", order.key(), order.count() - 1);
                 ACTORS.get("accounts").ask(question, Duration.ofMinutes(10)).join();
             }
-            default -> { }
+            default -> {}
         }
     }
 
     public static void main(String[] arguments) {
-        try (ActorSystem system = ActorSystem.start(new Config().loadEnvironment().register(Do.class))) {
+        try (ActorSystem system =
+                ActorSystem.start(new Config().loadEnvironment().register(Do.class))) {
             system.cluster().awaitUp(Duration.ofMinutes(1));
             Props plain = Props.of(() -> Incidents::handle);
-            Map.of("accounts", Props.partitions(plain, Partitions.of(10).key("key").entities()),
-                    "orphans", Props.partitions(plain, Partitions.of(2).key("key").role("nobody")),
-                    "front", plain,
-                    "back", plain,
-                    "small", plain.withMailbox(Mailbox.of().capacity(10)))
+            Map.of(
+                            "accounts",
+                            Props.partitions(plain, Partitions.of(10).key("key").entities()),
+                            "orphans",
+                            Props.partitions(plain, Partitions.of(2).key("key").role("nobody")),
+                            "front",
+                            plain,
+                            "back",
+                            plain,
+                            "small",
+                            plain.withMailbox(Mailbox.of().capacity(10)))
                     .forEach((name, props) -> ACTORS.put(name, system.spawn(props, name)));
             System.out.println(system.address());
             system.awaitClosed();

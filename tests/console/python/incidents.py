@@ -40,7 +40,9 @@ def handle(context, do):
         for _ in range(do.count):
             actors[do.key].tell(Do(do.key, do.other, "", 0))
     elif do.action == "ask":
-        return actors["accounts"].ask(Do(do.other, "ask" if do.count > 0 else "none", do.key, do.count - 1), timeout=600)
+        return actors["accounts"].ask(
+            Do(do.other, "ask" if do.count > 0 else "none", do.key, do.count - 1), timeout=600
+        )
 
 
 async def main():

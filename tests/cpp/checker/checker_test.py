@@ -1,8 +1,9 @@
 #!/usr/bin/python3
 """The compiler rejects each marked line of program.cpp with the expected text, and no other line.
 
-  checker_test.py COMPILER FLAG...
+checker_test.py COMPILER FLAG...
 """
+
 import os
 import pathlib
 import re
@@ -26,8 +27,17 @@ def errors_by_line(output):
 def main():
     lines = enumerate(PROGRAM.read_text().splitlines(), 1)
     expected = {number: line.partition("// error: ")[2] for number, line in lines if "// error: " in line}
-    command = [*sys.argv[1:], "-std=c++20", "-fsyntax-only", "-ftrack-macro-expansion=0", "-ftemplate-backtrace-limit=0", str(PROGRAM)]
-    errors = errors_by_line(subprocess.run(command, capture_output=True, text=True, env={**os.environ, "LC_ALL": "C"}).stderr)
+    command = [
+        *sys.argv[1:],
+        "-std=c++20",
+        "-fsyntax-only",
+        "-ftrack-macro-expansion=0",
+        "-ftemplate-backtrace-limit=0",
+        str(PROGRAM),
+    ]
+    errors = errors_by_line(
+        subprocess.run(command, capture_output=True, text=True, env={**os.environ, "LC_ALL": "C"}).stderr
+    )
     problems = [f"line {number} must compile: {found[0]}" for number, found in errors.items() if number not in expected]
     for number, text in expected.items():
         if not any(text in error for error in errors.get(number, [])):

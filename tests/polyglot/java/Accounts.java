@@ -22,7 +22,10 @@ public class Accounts {
     @MessageType("payments.Account")
     record Account(long balance, List<Long> entries, String writer) {
         Account with(long entry, long amount) {
-            return new Account(balance + amount, Stream.concat(entries.stream(), Stream.of(entry)).toList(), "java");
+            return new Account(
+                    balance + amount,
+                    Stream.concat(entries.stream(), Stream.of(entry)).toList(),
+                    "java");
         }
     }
 
@@ -39,10 +42,12 @@ public class Accounts {
     }
 
     public static void main(String[] arguments) {
-        try (Config config = new Config().loadEnvironment().register(Pay.class, Credit.class, Read.class, Account.class);
+        try (Config config =
+                        new Config().loadEnvironment().register(Pay.class, Credit.class, Read.class, Account.class);
                 ActorSystem system = ActorSystem.start(config)) {
             Props account = Props.durable(Props.of(() -> Accounts::receive), Durable.of());
-            system.spawn(Props.partitions(account, Partitions.of(12).key("account").entities()), "accounts");
+            system.spawn(
+                    Props.partitions(account, Partitions.of(12).key("account").entities()), "accounts");
             system.awaitClosed();
         }
     }

@@ -50,7 +50,13 @@ public final class Peer implements Actor {
 
     private static final Duration STEP_TIMEOUT = Duration.ofSeconds(50);
 
-    private enum Step { IDLE, TELL, ASK, SPAWN, WATCH }
+    private enum Step {
+        IDLE,
+        TELL,
+        ASK,
+        SPAWN,
+        WATCH
+    }
 
     private Step step = Step.IDLE;
     private ActorRef requester;
@@ -74,7 +80,9 @@ public final class Peer implements Actor {
         } else if (message instanceof Run run) {
             run(context, run);
         } else if (message instanceof Finish finish) {
-            context.system().ref("/system/tickets").tell(new FinishSpan(finish.ticket(), "", Map.of()), context.sender());
+            context.system()
+                    .ref("/system/tickets")
+                    .tell(new FinishSpan(finish.ticket(), "", Map.of()), context.sender());
         } else if (message instanceof Asked asked && step == Step.ASK) {
             asked(context, asked);
         } else if (message instanceof Spawned spawned && step == Step.SPAWN) {
@@ -112,7 +120,9 @@ public final class Peer implements Actor {
 
     private void asked(Context context, Asked asked) {
         if (asked.error() != null || !same(asked.value(), sample(context))) {
-            report(context, "ask: " + (asked.error() != null ? asked.error() : "another value came back: " + asked.value()));
+            report(
+                    context,
+                    "ask: " + (asked.error() != null ? asked.error() : "another value came back: " + asked.value()));
             return;
         }
         enter(context, Step.SPAWN);
@@ -169,8 +179,18 @@ public final class Peer implements Actor {
     }
 
     public static void main(String[] arguments) {
-        ActorSystem system = ActorSystem.start(new Config().loadEnvironment().loadArguments(arguments)
-                .register(Echo.class, Fail.class, Stop.class, Run.class, Spawn.class, Spawned.class, Finish.class, Asked.class));
+        ActorSystem system = ActorSystem.start(new Config()
+                .loadEnvironment()
+                .loadArguments(arguments)
+                .register(
+                        Echo.class,
+                        Fail.class,
+                        Stop.class,
+                        Run.class,
+                        Spawn.class,
+                        Spawned.class,
+                        Finish.class,
+                        Asked.class));
         ActorRef peer = system.spawn(Props.of(Peer::new), "peer");
         system.registerActor("peer.Peer", Object.class, made -> new Peer());
         ReplicatedMap board = system.replicatedMap("board");

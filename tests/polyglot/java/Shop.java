@@ -20,9 +20,18 @@ public class Shop {
     private static final Set<String> SEEN = ConcurrentHashMap.newKeySet();
     private static volatile boolean ended;
 
-    enum FirstColor { RED, @Fallback OTHER }
+    enum FirstColor {
+        RED,
+        @Fallback
+        OTHER
+    }
 
-    enum Color { RED, BLUE, @Fallback OTHER }
+    enum Color {
+        RED,
+        BLUE,
+        @Fallback
+        OTHER
+    }
 
     @MessageType("shop.Order")
     record First(String accountId, FirstColor color, long cents) {
@@ -33,7 +42,11 @@ public class Shop {
     }
 
     @MessageType("shop.Order")
-    record Second(String accountId, Color color, @Field(was = "amountCents") long cents, @Field(orElse = "1") int quantity) {
+    record Second(
+            String accountId,
+            Color color,
+            @Field(was = "amountCents") long cents,
+            @Field(orElse = "1") int quantity) {
         @Override
         public String toString() {
             return accountId + " " + color + " " + cents * quantity;
@@ -41,7 +54,11 @@ public class Shop {
     }
 
     @MessageType("shop.Order")
-    record Third(String accountId, Color color, @Field(was = "cents") long amountCents, @Field(orElse = "1") int quantity) {
+    record Third(
+            String accountId,
+            Color color,
+            @Field(was = "cents") long amountCents,
+            @Field(orElse = "1") int quantity) {
         @Override
         public String toString() {
             return accountId + " " + color + " " + amountCents * quantity;
@@ -49,7 +66,11 @@ public class Shop {
     }
 
     @MessageType("shop.Order")
-    record Fourth(long accountId, Color color, @Field(was = "cents") long amountCents, @Field(orElse = "1") int quantity) {}
+    record Fourth(
+            long accountId,
+            Color color,
+            @Field(was = "cents") long amountCents,
+            @Field(orElse = "1") int quantity) {}
 
     @MessageType("shop.Receipt")
     record Receipt(String text) {}
@@ -67,18 +88,26 @@ public class Shop {
 
     public static void main(String[] arguments) throws IOException {
         int release = Integer.parseInt(arguments[0]);
-        Object order = List.of(new First("a1", FirstColor.RED, 500), new Second("a1", Color.BLUE, 500, 1),
-                new Third("a1", Color.BLUE, 500, 2), new Fourth(1, Color.BLUE, 500, 2)).get(release - 1);
+        Object order = List.of(
+                        new First("a1", FirstColor.RED, 500),
+                        new Second("a1", Color.BLUE, 500, 1),
+                        new Third("a1", Color.BLUE, 500, 2),
+                        new Fourth(1, Color.BLUE, 500, 2))
+                .get(release - 1);
         try (Config config = new Config().loadEnvironment().register(order.getClass(), Receipt.class);
                 ActorSystem system = ActorSystem.start(config)) {
-            system.spawn(Props.of(() -> (context, message) ->
-                    context.reply(new Receipt("java " + release + " " + message.toString().toLowerCase(Locale.ROOT)))), "shop");
+            system.spawn(
+                    Props.of(() -> (context, message) -> context.reply(new Receipt(
+                            "java " + release + " " + message.toString().toLowerCase(Locale.ROOT)))),
+                    "shop");
             system.cluster().join(arguments[1]);
             system.cluster().awaitUp(PATIENCE);
             ActorRef shops = system.ref(arguments[1] + "/user/shops");
             System.in.read();
             List<CompletableFuture<Integer>> buyers = Stream.generate(() ->
-                    CompletableFuture.supplyAsync(() -> buy(shops, order), work -> new Thread(work).start())).limit(4).toList();
+                            CompletableFuture.supplyAsync(() -> buy(shops, order), work -> new Thread(work).start()))
+                    .limit(4)
+                    .toList();
             buyers.forEach(buyer -> buyer.exceptionally(failure -> {
                 failure.printStackTrace();
                 Runtime.getRuntime().halt(1);
@@ -86,7 +115,8 @@ public class Shop {
             }));
             System.in.readAllBytes();
             ended = true;
-            System.out.println("asks " + buyers.stream().mapToInt(CompletableFuture::join).sum());
+            System.out.println(
+                    "asks " + buyers.stream().mapToInt(CompletableFuture::join).sum());
         }
     }
 }

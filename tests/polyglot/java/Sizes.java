@@ -23,7 +23,9 @@ public class Sizes {
             for (int i = 0; i < data.length; i++) {
                 data[i] = (byte) (i % 251);
             }
-            if (Arrays.equals(data, target.ask(new Blob(1, data), PATIENCE, Blob.class).join().data())) {
+            if (Arrays.equals(
+                    data,
+                    target.ask(new Blob(1, data), PATIENCE, Blob.class).join().data())) {
                 System.out.println(path + " " + size);
             }
         }

@@ -16,10 +16,14 @@ public class Worker {
     public static void main(String[] arguments) {
         try (ActorSystem system = ActorSystem.start(new Config().register(Request.class, Reply.class))) {
             if (arguments[0].equals("parent")) {
-                ActorRef worker = system.spawn(Props.ofType("test.Worker", null).with("process.command", arguments[1]), "worker");
-                System.out.println(worker.ask(new Request(""), Duration.ofSeconds(60), Reply.class).join().text());
+                ActorRef worker =
+                        system.spawn(Props.ofType("test.Worker", null).with("process.command", arguments[1]), "worker");
+                System.out.println(worker.ask(new Request(""), Duration.ofSeconds(60), Reply.class)
+                        .join()
+                        .text());
             } else {
-                Reply reply = new Reply("java " + arguments[1], ProcessHandle.current().pid());
+                Reply reply = new Reply(
+                        "java " + arguments[1], ProcessHandle.current().pid());
                 system.registerActor("test.Worker", Object.class, unused -> (context, message) -> context.reply(reply));
                 system.awaitClosed();
             }

@@ -1,4 +1,5 @@
 """The Python node of tests/durable/payments_test.py, which describes it."""
+
 import asyncio
 
 import motet

@@ -1,7 +1,7 @@
 """The Python program of workers_test.py.
 
-  worker.py worker TEXT      registers test.Worker, whose replies contain TEXT
-  worker.py parent COMMAND   spawns test.Worker in a process of COMMAND, and prints its reply
+worker.py worker TEXT      registers test.Worker, whose replies contain TEXT
+worker.py parent COMMAND   spawns test.Worker in a process of COMMAND, and prints its reply
 """
 
 import asyncio

@@ -27,7 +27,8 @@ import org.springframework.web.bind.annotation.RestController;
 @SpringBootApplication
 public class Service {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final Tracer TRACER = SdkTracerProvider.builder().addSpanProcessor(new Printer()).build().get("shop");
+    private static final Tracer TRACER =
+            SdkTracerProvider.builder().addSpanProcessor(new Printer()).build().get("shop");
 
     private static String nextClerk;
 
@@ -38,7 +39,8 @@ public class Service {
 
     @Bean
     ActorSystem actorSystem() {
-        return ActorSystem.start(new Config().loadEnvironment().setCloseAtExit(false).setTraceBridge(new OpenTelemetryBridge()));
+        return ActorSystem.start(
+                new Config().loadEnvironment().setCloseAtExit(false).setTraceBridge(new OpenTelemetryBridge()));
     }
 
     @RestController
@@ -47,16 +49,26 @@ public class Service {
 
         Orders(ActorSystem system) {
             this.system = system;
-            var clerk = system.spawn(Props.of(() -> (context, order) -> context.reply(inSpan("java query", () -> nextClerk.isEmpty()
-                    ? new Message("shop.Receipt", Baggage.current().getEntryValue("customer"))
-                    : system.ref(nextClerk).ask(order, PATIENCE).join()))), "clerk");
+            var clerk = system.spawn(
+                    Props.of(() -> (context, order) -> context.reply(inSpan(
+                            "java query",
+                            () -> nextClerk.isEmpty()
+                                    ? new Message(
+                                            "shop.Receipt", Baggage.current().getEntryValue("customer"))
+                                    : system.ref(nextClerk).ask(order, PATIENCE).join()))),
+                    "clerk");
             System.out.println("clerk " + clerk.path());
         }
 
         @GetMapping("/order")
         String order(String customer) {
-            try (Scope scope = Baggage.builder().put("customer", customer).build().makeCurrent()) {
-                Object receipt = inSpan("java request", () -> system.ref("/user/clerk").ask(new Message("shop.Order", "tea"), PATIENCE).join());
+            try (Scope scope =
+                    Baggage.builder().put("customer", customer).build().makeCurrent()) {
+                Object receipt = inSpan(
+                        "java request",
+                        () -> system.ref("/user/clerk")
+                                .ask(new Message("shop.Order", "tea"), PATIENCE)
+                                .join());
                 return (String) ((Message) receipt).value();
             }
         }
@@ -89,8 +101,13 @@ public class Service {
 
         @Override
         public void onEnd(ReadableSpan span) {
-            System.out.println(String.join(" ", "span", span.getSpanContext().getTraceId(), span.getSpanContext().getSpanId(),
-                    span.getParentSpanContext().getSpanId(), span.getName()));
+            System.out.println(String.join(
+                    " ",
+                    "span",
+                    span.getSpanContext().getTraceId(),
+                    span.getSpanContext().getSpanId(),
+                    span.getParentSpanContext().getSpanId(),
+                    span.getName()));
         }
 
         @Override

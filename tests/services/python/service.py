@@ -1,4 +1,5 @@
 """A service with FastAPI and uvicorn. services_test.py describes what it does."""
+
 import contextlib
 import logging
 import sys

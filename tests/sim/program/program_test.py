@@ -1,7 +1,8 @@
 """The program of scripts/sim: its output and its exit codes.
 
-  program_test.py PROGRAM
+program_test.py PROGRAM
 """
+
 import pathlib
 import re
 import subprocess
@@ -59,10 +60,16 @@ class Program(unittest.TestCase):
 
     def test_a_crash_does_not_lose_the_plan(self):
         folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        with subprocess.Popen([sys.program, "--plans", "1", "--nodes", "50", "--keep", folder, "--log"], stdout=subprocess.PIPE) as program:
-            next(line for line in program.stdout if b" s node " in line)  # the plan runs, and stops when the pipe is full
+        with subprocess.Popen(
+            [sys.program, "--plans", "1", "--nodes", "50", "--keep", folder, "--log"], stdout=subprocess.PIPE
+        ) as program:
+            next(
+                line for line in program.stdout if b" s node " in line
+            )  # the plan runs, and stops when the pipe is full
             program.kill()
-        self.assertEqual((folder / "seed-1-of-50-nodes.running").read_text(), self.run_program(0, "--show", "1", "--nodes", "50"))
+        self.assertEqual(
+            (folder / "seed-1-of-50-nodes.running").read_text(), self.run_program(0, "--show", "1", "--nodes", "50")
+        )
 
     def test_what_is_wrong_is_named(self):
         self.assertIn('there is no option "--plan-all"', self.run_program(2, "--plan-all"))

@@ -1,4 +1,5 @@
 """Builds a program with the package, and runs it."""
+
 from conan import ConanFile
 from conan.tools.build import can_run
 from conan.tools.cmake import CMake, cmake_layout

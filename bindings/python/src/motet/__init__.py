@@ -28,7 +28,22 @@ from motet.context import Context
 from motet.discovery import Discovery
 from motet.errors import ClosedError, Error, FailedError, InvalidError, TimeoutError
 from motet.events import Events
-from motet.fields import ArrayOf, Fallback, Float32, Int8, Int16, Int32, Int64, LocalDateTime, Tag, UInt8, UInt16, UInt32, UInt64, field
+from motet.fields import (
+    ArrayOf,
+    Fallback,
+    Float32,
+    Int8,
+    Int16,
+    Int32,
+    Int64,
+    LocalDateTime,
+    Tag,
+    UInt8,
+    UInt16,
+    UInt32,
+    UInt64,
+    field,
+)
 from motet.keys import create_keys
 from motet.lease import Lease
 from motet.messages import Message, message, register_message

@@ -44,7 +44,9 @@ class Inbox:
     async def wait(self) -> None:
         """Waits for an entry, on any loop."""
         if self._arrival is not None:
-            raise make_error(Code.INVALID_STATE, "another task waits for the next item: read a stream in one task at a time")
+            raise make_error(
+                Code.INVALID_STATE, "another task waits for the next item: read a stream in one task at a time"
+            )
         self._arrival = arrival = asyncio.get_running_loop().create_future()
         try:
             if not self.entries:  # another thread can have added one in between
@@ -70,7 +72,9 @@ class Asks(_native.AsksBase):
         self._node = node
         self._inboxes: dict[int, Inbox] = {}
 
-    def ask_encoded(self, target: Any, message: Any, timeout: float, within: Any, trace: bytes | None) -> asyncio.Future[Any]:
+    def ask_encoded(
+        self, target: Any, message: Any, timeout: float, within: Any, trace: bytes | None
+    ) -> asyncio.Future[Any]:
         """Asks through the engine. Returns the future of the reply."""
         target, number, data = self._encode(target, message)
         call = self.call_of(within)
@@ -79,13 +83,17 @@ class Asks(_native.AsksBase):
     def graceful_stop(self, target: Any, message: Any, timeout: float) -> asyncio.Future[Any]:
         """Returns the future of the end of an actor."""
         target, number, data = self._encode(target, message)
-        return self._open(_native.dispatcher_graceful_stop, target, number, data, _milliseconds(timeout), self._node.trace())
+        return self._open(
+            _native.dispatcher_graceful_stop, target, number, data, _milliseconds(timeout), self._node.trace()
+        )
 
     def wait(self, call: Any, until: int) -> asyncio.Future[None]:
         """Returns the future of a change of a call, as motet_call_wait() does."""
         return self._open(_native.dispatcher_wait, call, until)
 
-    def stream(self, target: Any, message: Any, timeout: float, window: int, silence: float | None) -> tuple[int, Inbox]:
+    def stream(
+        self, target: Any, message: Any, timeout: float, window: int, silence: float | None
+    ) -> tuple[int, Inbox]:
         """Opens a stream. Returns its correlation number, and the place where its deliveries arrive."""
         node, scope = self._node, current.get()
         target, number, data = self._encode(target, message)

@@ -77,7 +77,9 @@ def _reply(members: list[Context], replies: Any) -> None:
         return
     if not isinstance(replies, list | tuple) or len(replies) != len(members):
         found = f"{len(replies)} entries" if isinstance(replies, list | tuple) else type(replies).__name__
-        raise TypeError(f"the handler of a batch of {len(members)} has returned {found}: return a list with an entry for each, or None")
+        raise TypeError(
+            f"the handler of a batch of {len(members)} has returned {found}: return a list with an entry for each, or None"
+        )
     for member, reply in zip(members, replies, strict=True):
         try:
             if isinstance(reply, BaseException):

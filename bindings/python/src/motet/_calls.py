@@ -93,7 +93,9 @@ async def produce(context: Context, items: AsyncIterator[Any]) -> None:
         if task is not None and task.cancelling():  # the instance of the actor has ended, which fails the call
             raise
         if not node.closed and not is_excused(context, error):
-            if isinstance(items, Stream) and isinstance(error, Error):  # this actor only relays the failure of another one
+            if isinstance(items, Stream) and isinstance(
+                error, Error
+            ):  # this actor only relays the failure of another one
                 text = error.message
             elif _native.log_admit_stack_trace(node.any_handle, text := describe(error)):
                 node.actor_log.error("a stream of %s failed: %s", context.self, text, exc_info=error)

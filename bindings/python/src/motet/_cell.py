@@ -204,7 +204,14 @@ class Cell(_native.CellBase):
         return False
 
     async def _finish(
-        self, scope: HandlerScope, context: Context, result: Awaitable[Any], deliveries: Sequence[Delivery], index: int, direct: bool, since: int
+        self,
+        scope: HandlerScope,
+        context: Context,
+        result: Awaitable[Any],
+        deliveries: Sequence[Delivery],
+        index: int,
+        direct: bool,
+        since: int,
     ) -> None:
         """Handles the rest of a turn, beginning with the handler that waits. since: see `record`."""
         current.set(scope)  # other handlers of the actor share the previous one
@@ -234,12 +241,17 @@ class Cell(_native.CellBase):
             context._step.drop(describe(error))
         return is_excused
 
-    def _note(self, context: Context, result: Any, index: int, direct: bool, variables: contextvars.Context | None = None) -> Error | None:
+    def _note(
+        self, context: Context, result: Any, index: int, direct: bool, variables: contextvars.Context | None = None
+    ) -> Error | None:
         """Starts a stream, or reports a message that was not handled. Returns an error if this makes the actor fail."""
         if result is not None and hasattr(result, "__anext__"):
             result = self._start_stream(context, result, variables)
         elif type(result) is Batch:
-            return Error(Code.INVALID_STATE, "an async handler has returned the start of a batch: call Actor.receive in a plain method")
+            return Error(
+                Code.INVALID_STATE,
+                "an async handler has returned the start of a batch: call Actor.receive in a plain method",
+            )
         if result is not UNHANDLED and type(result) is not _Unreadable:
             self.release_ask(context._sender)
             return None
@@ -250,7 +262,9 @@ class Cell(_native.CellBase):
         elif result is UNHANDLED and isinstance(context._message, Terminated):
             return Error(Code.UNHANDLED, f"Terminated of {context.sender} is not handled")
         else:  # the engine ignores signals without a reason
-            _native.dispatcher_unhandled(self.node.dispatcher, self.number, index, None if result is UNHANDLED else sayable(result))
+            _native.dispatcher_unhandled(
+                self.node.dispatcher, self.number, index, None if result is UNHANDLED else sayable(result)
+            )
         return None
 
     def _start_stream(self, context: Context, items: AsyncIterator[Any], variables: contextvars.Context | None) -> Any:
@@ -284,7 +298,16 @@ class Cell(_native.CellBase):
             node.actor_log.error("%s failed: %s", ActorRef(node, self), text, exc_info=error)
         if direct:
             self._end_turn()
-            _native.direct_fail(node.dispatcher, self.number, index, code, text, context._sender, *self.encode(context._message), context._trace)
+            _native.direct_fail(
+                node.dispatcher,
+                self.number,
+                index,
+                code,
+                text,
+                context._sender,
+                *self.encode(context._message),
+                context._trace,
+            )
         else:
             self.complete(index, code, text)
 

@@ -54,7 +54,10 @@ def own_annotations(cls: type) -> Mapping[str, Any]:
 def declared_fields(cls: Any) -> list[Declared]:
     """Raises TypeError for a class that cannot be made from its fields, and NameError for one that is not complete."""
     if is_typed_dict(cls):
-        return [Declared(key, key, key, REQUIRED if key in cls.__required_keys__ else COMPUTED) for key in own_annotations(cls)]
+        return [
+            Declared(key, key, key, REQUIRED if key in cls.__required_keys__ else COMPUTED)
+            for key in own_annotations(cls)
+        ]
     if hasattr(cls, "__pydantic_validator__"):
         return list(_of_pydantic(cls))
     if hasattr(cls, "__struct_fields__"):
@@ -76,7 +79,8 @@ def only_stores_fields(cls: Any) -> bool:
         dataclasses.is_dataclass(cls)
         and code is not None
         and code.co_filename == "<string>"  # dataclasses has written it
-        and set(code.co_varnames[1 : code.co_argcount + code.co_kwonlyargcount]) == {field.name for field in dataclasses.fields(cls)}
+        and set(code.co_varnames[1 : code.co_argcount + code.co_kwonlyargcount])
+        == {field.name for field in dataclasses.fields(cls)}
         and not hasattr(cls, "__post_init__")
         and (is_frozen or cls.__setattr__ is object.__setattr__)
         and not any(_has_setter(inspect.getattr_static(cls, field.name, None)) for field in dataclasses.fields(cls))
@@ -90,13 +94,18 @@ def _has_setter(attribute: Any) -> bool:
 def _of_dataclass(cls: Any) -> Iterator[Declared]:
     fields, parameters = dataclasses.fields(cls), inspect.signature(cls).parameters
     for name, parameter in parameters.items():
-        is_needed = parameter.default is parameter.empty and parameter.kind not in (parameter.VAR_KEYWORD, parameter.VAR_POSITIONAL)
+        is_needed = parameter.default is parameter.empty and parameter.kind not in (
+            parameter.VAR_KEYWORD,
+            parameter.VAR_POSITIONAL,
+        )
         if is_needed and all(field.name != name for field in fields):
             raise TypeError(f"the constructor needs {name}, which is not a field: make it one, or give it a default")
     takes_all = any(parameter.kind is parameter.VAR_KEYWORD for parameter in parameters.values())
     for field in fields:
         if field.init and field.name not in parameters and not takes_all:
-            raise TypeError(f"the constructor does not take the field {field.name}: add it, or use dataclasses.field(init=False)")
+            raise TypeError(
+                f"the constructor does not take the field {field.name}: add it, or use dataclasses.field(init=False)"
+            )
         default = field.default
         if default is dataclasses.MISSING:
             default = REQUIRED if field.init and field.default_factory is dataclasses.MISSING else COMPUTED
@@ -114,7 +123,13 @@ def _of_attrs(cls: Any) -> Iterator[Declared]:
         is_annotated = any(field.name in own_annotations(base) for base in cls.__mro__)
         if not is_annotated and field.type is None:
             raise TypeError(f"the field {field.name} has no hint: give it one, or typing.Any for every value")
-        yield Declared(field.name, field.alias, field.alias if field.init else None, default, ANNOTATED if is_annotated else field.type)
+        yield Declared(
+            field.name,
+            field.alias,
+            field.alias if field.init else None,
+            default,
+            ANNOTATED if is_annotated else field.type,
+        )
 
 
 def _of_msgspec(cls: Any) -> Iterator[Declared]:
@@ -143,7 +158,9 @@ def _of_pydantic(cls: Any) -> Iterator[Declared]:
         if not aliases:
             raise TypeError(f"the field {attribute} has only a path as its alias: set validate_by_name=True")
         default = REQUIRED if field.is_required() else field.default
-        if field.default_factory is not None or (default is not REQUIRED and (field.validate_default or config.get("validate_default"))):
+        if field.default_factory is not None or (
+            default is not REQUIRED and (field.validate_default or config.get("validate_default"))
+        ):
             default = COMPUTED
         hint = typing.cast(Any, Annotated)[field.annotation, *field.metadata] if field.metadata else field.annotation
         parameter = None if field.init is False and not is_model else aliases[0]

@@ -142,7 +142,9 @@ class Codec:
             data = bytes(data)
         if number < _FIRST_USER:
             value = self.unpack(data)
-            signal = read_signal(number, value, None if sender is None else ActorRef(self._node, sender), self._unwrapped)
+            signal = read_signal(
+                number, value, None if sender is None else ActorRef(self._node, sender), self._unwrapped
+            )
             return Message(self.name(number), value) if signal is None else signal
         decoder = self._decoders.get(number)
         if decoder is None:
@@ -257,7 +259,11 @@ class Codec:
             if arrays:
                 arrays.clear()
         size = len(packed)
-        if size > _MOST_DEPTH and most_levels > _MOST_DEPTH and (size > _COUNTED or len(packed.translate(None, _NO_HEADS)) > _MOST_DEPTH):
+        if (
+            size > _MOST_DEPTH
+            and most_levels > _MOST_DEPTH
+            and (size > _COUNTED or len(packed.translate(None, _NO_HEADS)) > _MOST_DEPTH)
+        ):
             try:
                 _native.msgpack_check(packed)  # it may be nested too deep
             except Error as error:
@@ -287,14 +293,18 @@ class Codec:
         try:
             return msgpack.unpackb(data, ext_hook=extension, strict_map_key=False)
         except TypeError:  # a key that Python cannot hash
-            return msgpack.unpackb(data, ext_hook=extension, strict_map_key=False, object_pairs_hook=_without_nested_keys)
+            return msgpack.unpackb(
+                data, ext_hook=extension, strict_map_key=False, object_pairs_hook=_without_nested_keys
+            )
 
     def _array_or_extension(self, arrays: dict[bytes, Any], code: int, data: bytes) -> Any:
         return arrays.get(data) or self._extension(code, data)
 
     def _extension(self, code: int, data: bytes) -> Any:
         try:
-            return self._node.ref(data.decode()) if code == _REF else Unreadable(f"the extension type {code} is not known")
+            return (
+                self._node.ref(data.decode()) if code == _REF else Unreadable(f"the extension type {code} is not known")
+            )
         except ValueError as error:
             return Unreadable(str(error))
 

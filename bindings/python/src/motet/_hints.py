@@ -19,7 +19,16 @@ from collections import abc
 from collections.abc import Callable, Iterator, Mapping
 from typing import Annotated, Any
 
-from motet._classes import ANNOTATED, COMPUTED, REQUIRED, Declared, declared_fields, is_record, is_typed_dict, own_annotations
+from motet._classes import (
+    ANNOTATED,
+    COMPUTED,
+    REQUIRED,
+    Declared,
+    declared_fields,
+    is_record,
+    is_typed_dict,
+    own_annotations,
+)
 from motet._types import ANY, WORDS, Arrays, AsText, Choice, Either, Entries, Fixed, Items, Kind, Optional, Refined
 from motet._records import Field, Record, Tagged, new_record
 from motet.arrays import DTYPES, HIGHEST_RANK, Array, dtype_of
@@ -79,7 +88,9 @@ class Hints:
     Its functions raise TypeError for a hint that messages cannot have, and NameError for one that is not defined yet.
     """
 
-    def __init__(self, tag_of: Callable[[type], str], local_names: Mapping[str, Any], any_for_variables: bool = False) -> None:
+    def __init__(
+        self, tag_of: Callable[[type], str], local_names: Mapping[str, Any], any_for_variables: bool = False
+    ) -> None:
         """local_names: those of the function in which the classes are defined."""
         self._tag_of, self._local_names, self._any_for_variables = tag_of, local_names, any_for_variables
         self._records: list[tuple[Record, tuple[Any, ...]]] = []
@@ -103,10 +114,16 @@ class Hints:
             **(self._local_names if "<locals>" in owner.__qualname__ else {}),
             owner.__name__: owner,
             **{variable.__name__: variable for variable in getattr(owner, "__type_params__", ())},
-            **{name: value for name, value in vars(owner).items() if isinstance(value, type) or typing.get_origin(value) or _is_alias(value)},
+            **{
+                name: value
+                for name, value in vars(owner).items()
+                if isinstance(value, type) or typing.get_origin(value) or _is_alias(value)
+            },
         }
         holder = type("Holder", (), {"__annotations__": {"hint": hint}, "__module__": owner.__module__})
-        return typing.get_type_hints(holder, getattr(sys.modules.get(owner.__module__), "__dict__", {}), names, include_extras=True)["hint"]
+        return typing.get_type_hints(
+            holder, getattr(sys.modules.get(owner.__module__), "__dict__", {}), names, include_extras=True
+        )["hint"]
 
     def _record(self, cls: type, arguments: tuple[Any, ...]) -> Record:
         for record, known in self._records:
@@ -135,7 +152,9 @@ class Hints:
                 fields.append(self._field(each, hint))
         present = {fold(field.name) for field in fields}
         return [
-            field._replace(was=(*field.was, *{fold(name): name for name in each.aliases if fold(name) not in present}.values()))
+            field._replace(
+                was=(*field.was, *{fold(name): name for name in each.aliases if fold(name) not in present}.values())
+            )
             for field, each in zip(fields, declared, strict=True)
         ]
 
@@ -150,7 +169,9 @@ class Hints:
 
     def _kind(self, hint: Any, depth: int) -> Kind:
         if depth > _DEEPEST:
-            raise TypeError("the hint contains itself: use a class with fields for the part that repeats, or typing.Any")
+            raise TypeError(
+                "the hint contains itself: use a class with fields for the part that repeats, or typing.Any"
+            )
         self.most_levels += 1
         return self._marked(*unwrap(hint), depth + 1)
 
@@ -160,7 +181,9 @@ class Hints:
             self.most_levels = math.inf
         for mark in marks:
             if isinstance(mark, Names):
-                raise TypeError("motet.field() applies to the whole hint, once: Annotated[int | None, motet.field(...)]")
+                raise TypeError(
+                    "motet.field() applies to the whole hint, once: Annotated[int | None, motet.field(...)]"
+                )
             if isinstance(mark, Exactly):
                 kind = WORDS[mark.word]
             elif isinstance(mark, (Fallback, Tag, ArrayOf)):
@@ -175,13 +198,18 @@ class Hints:
             kinds = [self._kind(each, depth) for each in arguments if each is not types.NoneType]
             return self._union(kinds, types.NoneType in arguments)
         if origin is typing.Literal:
-            if any(each is not None and type(each) not in (str, int) and not isinstance(each, enum.Enum) for each in arguments):
+            if any(
+                each is not None and type(each) not in (str, int) and not isinstance(each, enum.Enum)
+                for each in arguments
+            ):
                 raise TypeError(f"{hint} is not supported: a Literal has text, integers or members of an enum")
             return self._union([Choice([each]) for each in arguments if each is not None], None in arguments)
         if isinstance(origin, typing.TypeVar):
             if self._any_for_variables:
                 return ANY
-            raise TypeError(f"the type variable {origin} has no value: write Page[Item], or derive the message from that")
+            raise TypeError(
+                f"the type variable {origin} has no value: write Page[Item], or derive the message from that"
+            )
         if isinstance(origin, (typing.ForwardRef, str)):
             raise TypeError(f"{hint!r} cannot be resolved here: write it without quotes, or use a class with fields")
         if not isinstance(origin, type):
@@ -211,14 +239,21 @@ class Hints:
             return AsText("text", "a URL", cls)
         if issubclass(cls, enum.Enum):
             if issubclass(cls, enum.Flag) or not list(cls):
-                raise TypeError(f"{cls.__name__} is a Flag or has no members: use int, or a set of the members of an Enum")
+                raise TypeError(
+                    f"{cls.__name__} is a Flag or has no members: use int, or a set of the members of an Enum"
+                )
             if len(set(map(plain_member, cls))) != len(cls):
-                raise TypeError(f"the value of one member of {cls.__name__} is the name of another: give text to all members, or to none")
+                raise TypeError(
+                    f"the value of one member of {cls.__name__} is the name of another: give text to all members, or to none"
+                )
             return Choice(list(cls))
         if issubclass(cls, tuple) and hasattr(cls, "_make"):
             owner: Any = next(base for base in cls.__mro__ if "_fields" in vars(base))
             hints, bound = own_annotations(owner), bound_variables(cls, arguments)[owner]
-            kinds = [self._kind(substitute(self.resolve(hints.get(name, Any), owner), bound), depth) for name in owner._fields]
+            kinds = [
+                self._kind(substitute(self.resolve(hints.get(name, Any), owner), bound), depth)
+                for name in owner._fields
+            ]
             return Fixed(kinds, cls._make)
         if is_record(cls):
             return self._record(cls, arguments)
@@ -254,7 +289,9 @@ class Hints:
             records = {*one.members.values(), *other.members.values()}
             if len(members) == len(records) == len({record.cls for record in records}):
                 return Tagged(members, one.fallback or other.fallback)
-            raise TypeError(f"the members of the union need classes and tags of their own: use motet.Tag for {other.what}")
+            raise TypeError(
+                f"the members of the union need classes and tags of their own: use motet.Tag for {other.what}"
+            )
         raise TypeError(
             f"a receiver cannot tell {first.what} from {second.what}, because they have the same encoding: "
             "use two fields, or a union of two dataclasses"
@@ -269,15 +306,23 @@ class Hints:
         if isinstance(kind, Optional):
             return Optional(self._apply(mark, kind.inner))
         if isinstance(mark, ArrayOf):
-            if isinstance(kind, Arrays) and mark.dtype in (None, *DTYPES) and mark.rank in (None, *range(HIGHEST_RANK + 1)):
+            if (
+                isinstance(kind, Arrays)
+                and mark.dtype in (None, *DTYPES)
+                and mark.rank in (None, *range(HIGHEST_RANK + 1))
+            ):
                 return Arrays(kind.as_numpy, mark.dtype or kind.dtype, kind.rank if mark.rank is None else mark.rank)
-            raise TypeError(f"{mark} needs the hint of an array, one of {', '.join(DTYPES)}, and a rank up to {HIGHEST_RANK}")
+            raise TypeError(
+                f"{mark} needs the hint of an array, one of {', '.join(DTYPES)}, and a rank up to {HIGHEST_RANK}"
+            )
         tagged = self._tagged(kind)
         if isinstance(mark, Tag):
             if tagged is not None and isinstance(kind, Record):
                 return Tagged({mark.name: kind})
             raise TypeError(f"{mark} applies to one class with fields")
-        if isinstance(kind, Choice) and any(type(member) is type(mark.member) and member == mark.member for member in kind.members):
+        if isinstance(kind, Choice) and any(
+            type(member) is type(mark.member) and member == mark.member for member in kind.members
+        ):
             return Choice(kind.members, mark.member)
         for tag, record in tagged.members.items() if tagged else ():
             if tagged and record.cls is mark.member:
@@ -352,7 +397,9 @@ def _dtype(numpy: Any, cls: Any) -> str:
     if cls in numpy.sctypeDict.values():
         with contextlib.suppress(ValueError):
             return dtype_of(numpy.dtype(cls))
-    raise TypeError(f"{getattr(cls, '__name__', cls)} of NumPy is not supported: use a number of one width, such as numpy.float32")
+    raise TypeError(
+        f"{getattr(cls, '__name__', cls)} of NumPy is not supported: use a number of one width, such as numpy.float32"
+    )
 
 
 def _checked_by_msgspec(kind: Kind, cls: Any, meta: Any) -> Kind:

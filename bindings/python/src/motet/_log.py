@@ -75,7 +75,11 @@ class LogReader:
     def _write(self, line: Any) -> None:
         """The engine counts the line as written when this function has dropped it."""
         logger, number = self.logger, _native.log_line_level(line)
-        system, category, text = _native.log_line_system(line), _native.log_line_category(line), _native.log_line_text(line)
+        system, category, text = (
+            _native.log_line_system(line),
+            _native.log_line_category(line),
+            _native.log_line_text(line),
+        )
         own = self._records.pop(_native.log_line_tag(line), None)
         if not logger.hasHandlers() and sys.stderr is sys.__stderr__:
             # The program has not set up logging. The engine takes no lock for which the end of the program would wait.
@@ -85,7 +89,9 @@ class LogReader:
             if own is not None:
                 own[0].run(logger.handle, own[1])
                 return
-            record = logger.makeRecord(logger.name, _LEVELS[number], "", 0, "%s: %s", (system, text), None, extra={"category": category})
+            record = logger.makeRecord(
+                logger.name, _LEVELS[number], "", 0, "%s: %s", (system, text), None, extra={"category": category}
+            )
             logged = _native.log_line_time(line)
             record.created, record.msecs = logged / 1e9, logged // 1_000_000 % 1000
             logger.handle(record)

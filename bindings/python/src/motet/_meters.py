@@ -43,7 +43,9 @@ class HandlerWatch:
         node.loop.call_soon(self._answer, context=contextvars.Context())
         self._meters: dict[asyncio.Task[None], int] = {}  # 0: seen once
         ended = threading.Event()
-        threading.Thread(target=_watch, args=(weakref.ref(self), self._meters, ended), name="motet handlers", daemon=True).start()
+        threading.Thread(
+            target=_watch, args=(weakref.ref(self), self._meters, ended), name="motet handlers", daemon=True
+        ).start()
         node.at_end(ended.set)
 
     def _answer(self) -> None:
@@ -61,7 +63,9 @@ class HandlerWatch:
             return False
         _native.system_stall_time(node.any_handle, "polled")  # the engine measures from one call to the next
         if self._slow_after > 0 and looks == math.ceil(self._slow_after / _LOOK) and not self._runs_handler():
-            node.log.warning("the event loop has been blocked for %d s outside of all handlers\n%s", looks * _LOOK, self._stack(None))
+            node.log.warning(
+                "the event loop has been blocked for %d s outside of all handlers\n%s", looks * _LOOK, self._stack(None)
+            )
         return True
 
     def _runs_handler(self) -> bool:
@@ -74,7 +78,9 @@ class HandlerWatch:
         running = asyncio.current_task(self._node.loop)
         is_blocked = self._is_loop_blocked()
 
-        handlers = list(itertools.islice(scheduler.waiting.values(), _MOST_TASKS))  # in one step, under the interpreter lock
+        handlers = list(
+            itertools.islice(scheduler.waiting.values(), _MOST_TASKS)
+        )  # in one step, under the interpreter lock
         if is_blocked and running is not None:
             handlers += [each for each in list(scheduler.waiting.values())[_MOST_TASKS:] if each[0] is running]
         before = self._meters.copy()
@@ -87,7 +93,9 @@ class HandlerWatch:
             self._meters[task] = meter or 0
             if meter:
                 # The others are not to blame for a blocked loop.
-                scheduler.show_wait(meter, 0 if task is running else _awaited_by(task) or (_native.METER_WAITING if is_blocked else 0))
+                scheduler.show_wait(
+                    meter, 0 if task is running else _awaited_by(task) or (_native.METER_WAITING if is_blocked else 0)
+                )
                 self._describe(meter, None if task is running else task)
         for meter in before.values():
             _native.meter_close(meter)

@@ -38,10 +38,13 @@ if TYPE_CHECKING:
 
 _T = TypeVar("_T")
 
+
 class Node:
     """One running system. Handlers run on loop; everything else may be called from any thread."""
 
-    def __init__(self, system: System, config: Any, loop: asyncio.AbstractEventLoop, log: LogReader, bridge: TraceBridge | None) -> None:
+    def __init__(
+        self, system: System, config: Any, loop: asyncio.AbstractEventLoop, log: LogReader, bridge: TraceBridge | None
+    ) -> None:
         self.system = system
         self.loop = loop
         self.bridge = bridge
@@ -115,7 +118,11 @@ class Node:
         if self.bridge is not None:
             traceparent, baggage = self.bridge.current()
             try:
-                return (_native.trace_import(self.any_handle, traceparent, baggage) or None) if traceparent or baggage else None
+                return (
+                    (_native.trace_import(self.any_handle, traceparent, baggage) or None)
+                    if traceparent or baggage
+                    else None
+                )
             except Error:  # the system has closed, which the call with this trace reports
                 return None
         scope = current.get()

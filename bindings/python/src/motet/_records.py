@@ -52,7 +52,9 @@ class Record(Kind):
         self._unset = [field for field in fields if field.default is REQUIRED]
         self._renamed = [field for field in fields if field.parameter != field.name]
         self._readers = {field.name: (field.kind.as_it_is, field.kind.read) for field in fields}
-        self._writers = [(field.attribute, field.name, field.kind.written_as_it_is(), field.kind.write) for field in fields]
+        self._writers = [
+            (field.attribute, field.name, field.kind.written_as_it_is(), field.kind.write) for field in fields
+        ]
         self._can_change = not is_typed_dict(self.cls) and not only_stores_fields(self.cls)
 
     def read(self, value: Any) -> Any:
@@ -96,12 +98,15 @@ class Record(Kind):
         """A constructor may normalize a value. If it changes its own result too, it has changed what the sender had."""
         with contextlib.suppress(Exception):
             written = self.write(made)
-            _, again = self._make_and_compare({field.name: field.kind.read(copy.copy(written[field.name])) for field in self.fields})
+            _, again = self._make_and_compare(
+                {field.name: field.kind.read(copy.copy(written[field.name])) for field in self.fields}
+            )
             if again is None:
                 return
             changed = again
         raise Misfit(
-            f"{self.what} changes the value each time it is constructed: convert it before you construct the message", f".{changed.name}"
+            f"{self.what} changes the value each time it is constructed: convert it before you construct the message",
+            f".{changed.name}",
         )
 
     def _match(self, value: dict[Any, Any]) -> dict[str, Any]:
@@ -132,7 +137,9 @@ class Record(Kind):
 
     def attribute_of(self, name: str) -> str | None:
         """Returns the attribute of the field that the engine finds under this name in a payload."""
-        found = [field for field in self.fields if field.name == name] or [field for field in self.fields if fold(field.name) == fold(name)]
+        found = [field for field in self.fields if field.name == name] or [
+            field for field in self.fields if fold(field.name) == fold(name)
+        ]
         return sys.intern(found[0].attribute) if found else None
 
     def _make(self, value: dict[str, Any]) -> Any:

@@ -36,7 +36,9 @@ class ActorRunner:
         props = behavior if isinstance(behavior, Props) else Props(behavior)
         if props.behavior is None:
             arguments = self._node.codec.pack(props.args or props.kwargs) if props.args or props.kwargs else None
-            return ActorRef(self._node, self._create(_native.props_of_type(props.type_name, arguments), props, name, parent))
+            return ActorRef(
+                self._node, self._create(_native.props_of_type(props.type_name, arguments), props, name, parent)
+            )
         cell = Cell(self._node, next(self._node.numbers), behavior)
         self._cells[cell.number] = cell  # before the engine can deliver anything
         try:
@@ -72,7 +74,9 @@ class ActorRunner:
         told = self._node.codec.unpack(deliveries[0][2]) if deliveries[0][0] == _native.TYPE_PRE_START else {}
         router = self._cells.get(told.get("props", 0))
         if router is None and "type" not in told:
-            _native.dispatcher_complete(self._node.dispatcher, number, len(deliveries), Code.OK, None)  # it ends unbegun
+            _native.dispatcher_complete(
+                self._node.dispatcher, number, len(deliveries), Code.OK, None
+            )  # it ends unbegun
             return
         try:
             props = router.behavior if router is not None else self._props_of_type(**told)

@@ -23,7 +23,9 @@ class Scope(_native.ScopeBase):
 
     __slots__ = ()
 
-    def __init__(self, node: Node, self_handle: Any, trace: bytes | None, call: Any = None, step: Step | None = None) -> None:
+    def __init__(
+        self, node: Node, self_handle: Any, trace: bytes | None, call: Any = None, step: Step | None = None
+    ) -> None:
         self.node = node
         self.self_handle = self_handle
         self.trace = trace

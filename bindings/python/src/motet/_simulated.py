@@ -60,7 +60,9 @@ class _Selector(selectors.DefaultSelector):
             self._at_once += 1
             if self._at_once > MOST_AT_ONCE:
                 self._at_once = 0
-                raise RuntimeError(f"{MOST_AT_ONCE} things have happened without time passing: actors keep each other busy")
+                raise RuntimeError(
+                    f"{MOST_AT_ONCE} things have happened without time passing: actors keep each other busy"
+                )
             ready = super().select(0)
             left = end - _native.testkit_now(self._kit)
             if ready or left <= 0:

@@ -31,7 +31,18 @@ _T = TypeVar("_T")
 class Step:
     """It can be used from any thread."""
 
-    __slots__ = ("node", "message_id", "attempt", "_cell", "_lock", "_is_open", "_interruption", "_is_dropped", "_is_completed", "_kept")
+    __slots__ = (
+        "node",
+        "message_id",
+        "attempt",
+        "_cell",
+        "_lock",
+        "_is_open",
+        "_interruption",
+        "_is_dropped",
+        "_is_completed",
+        "_kept",
+    )
 
     def __init__(self, cell: Cell) -> None:
         self.node = cell.node
@@ -69,7 +80,9 @@ class Step:
 
     def _end(self, result: Any) -> Any:
         if type(result) is motet.actor.Batch:
-            raise make_error(Code.INVALID_STATE, "a durable actor handles one message in each step: remove batch= from its handler")
+            raise make_error(
+                Code.INVALID_STATE, "a durable actor handles one message in each step: remove batch= from its handler"
+            )
         if hasattr(result, "__anext__"):
             try:
                 self._kept = (self.state(object),)
@@ -97,7 +110,9 @@ class Step:
         with self._lock:
             if self._is_open:
                 return function(self._cell, *arguments)
-        raise make_error(Code.INVALID_STATE, "the step of this context has ended with its handler: tell the actor a message instead")
+        raise make_error(
+            Code.INVALID_STATE, "the step of this context has ended with its handler: tell the actor a message instead"
+        )
 
     def state(self, cls: type) -> Any:
         """Returns the state, which must be of this class; None if there is none."""
@@ -171,7 +186,12 @@ def _stored(cell: Cell) -> tuple[int, bytes]:
 
 
 def schedule(
-    after: float | timedelta | None, at: datetime | None, every: float | timedelta | None, cron: str | None, zone: object, on_start: bool
+    after: float | timedelta | None,
+    at: datetime | None,
+    every: float | timedelta | None,
+    cron: str | None,
+    zone: object,
+    on_start: bool,
 ) -> str:
     """Returns the schedule of a reminder, as motet_step_remind() takes it."""
     given = sum(value is not None for value in (after, at, every, cron)) + on_start
@@ -194,5 +214,7 @@ def _milliseconds(time: float | timedelta) -> int:
     """Rounds up, so that no reminder is early."""
     seconds = time.total_seconds() if isinstance(time, timedelta) else time
     if not math.isfinite(seconds):
-        raise make_error(Code.BAD_VALUE, f"the time of a reminder: {seconds} is not allowed; use a finite number of seconds")
+        raise make_error(
+            Code.BAD_VALUE, f"the time of a reminder: {seconds} is not allowed; use a finite number of seconds"
+        )
     return math.ceil(round(seconds * 1000, 3))

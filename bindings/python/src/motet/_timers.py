@@ -24,16 +24,27 @@ class Timers:
     def __init__(self, cell: Cell) -> None:
         self._cell = cell
         self._numbers: dict[object, int] = {}
-        self._timers: dict[int, tuple[object, Callable[[], Any], bool]] = {}  # key, source of its message, whether it comes once
+        self._timers: dict[
+            int, tuple[object, Callable[[], Any], bool]
+        ] = {}  # key, source of its message, whether it comes once
         self._last = 0
         #: In seconds; 0: none.
         self.receive_timeout = 0.0
 
-    def start(self, key: object, delay: float, message: Any, interval: float | None, fixed_rate: bool, trace: bytes | None) -> None:
+    def start(
+        self, key: object, delay: float, message: Any, interval: float | None, fixed_rate: bool, trace: bytes | None
+    ) -> None:
         number = self._numbers.get(key, self._last + 1)
         node = self._cell.node
         source = node.codec.snapshot(message)
-        timer = (node.dispatcher, self._cell.number, number, _nanoseconds(delay), _nanoseconds(interval or 0), node.tick_type)
+        timer = (
+            node.dispatcher,
+            self._cell.number,
+            number,
+            _nanoseconds(delay),
+            _nanoseconds(interval or 0),
+            node.tick_type,
+        )
         if fixed_rate:
             _native.dispatcher_timer_fixed_rate(*timer, number.to_bytes(8, "little"))
         else:

@@ -35,7 +35,18 @@ from msgpack import Timestamp
 from motet._native import has_entries, have_types, is_plain
 from motet.arrays import DTYPES, Array, borrow, is_packed_array, number_of, read_array, untyped, write_array
 from motet.refs import ActorRef
-from motet.values import Misfit, expected, fold, moment, plain_member, plain_moment, plain_span, span, within, within_key
+from motet.values import (
+    Misfit,
+    expected,
+    fold,
+    moment,
+    plain_member,
+    plain_moment,
+    plain_span,
+    span,
+    within,
+    within_key,
+)
 
 Shape = dict[type, Any]
 #: The part "records" of a schema.
@@ -320,13 +331,18 @@ class Choice(Kind):
 
     def __init__(self, members: Sequence[Any], fallback: Any = None) -> None:
         self.members, self.fallback = members, fallback
-        self._sent = {(type(member), member): plain_member(member) if isinstance(member, enum.Enum) else member for member in members}
+        self._sent = {
+            (type(member), member): plain_member(member) if isinstance(member, enum.Enum) else member
+            for member in members
+        }
         self._members = {sent: member for (_, member), sent in self._sent.items()}
         self.encodings = frozenset(map(type, self._members))
         self.what = f"one of {', '.join(map(str, self._members))}"
         self._folded = {fold(sent): member for sent, member in self._members.items() if type(sent) is str}
         # A model of pydantic can hold the values instead of the members.
-        self._sent |= {(type(m.value), m.value): plain_member(m) for m in members if type(getattr(m, "value", None)) in _KEYS}
+        self._sent |= {
+            (type(m.value), m.value): plain_member(m) for m in members if type(getattr(m, "value", None)) in _KEYS
+        }
 
     def read(self, value: Any) -> Any:
         member = None
@@ -345,7 +361,9 @@ class Choice(Kind):
             raise expected(self.what, value) from None
 
     def schema(self, records: Records) -> Any:
-        return {"enum": list(self._members)} | ({} if self.fallback is None else {"fallback": self.write(self.fallback)})
+        return {"enum": list(self._members)} | (
+            {} if self.fallback is None else {"fallback": self.write(self.fallback)}
+        )
 
     def shape(self) -> Shape:
         return {cls: frozenset(each for each in self.members if type(each) is cls) for cls in map(type, self.members)}
@@ -378,7 +396,9 @@ class Items(Kind):
 
     def write(self, value: Any) -> Any:
         if type(value) is not list:
-            if not isinstance(value, abc.Collection) or isinstance(value, (str, bytes, bytearray, memoryview, abc.Mapping)):
+            if not isinstance(value, abc.Collection) or isinstance(
+                value, (str, bytes, bytearray, memoryview, abc.Mapping)
+            ):
                 raise expected(self.what, value)
             value = list(value)
         items = self._each.write_all(value)
@@ -467,7 +487,9 @@ class Entries(Kind):
 
 
 def _convert_entries(
-    value: dict[Any, Any], convert_keys: Callable[[list[Any]], list[Any]], convert_items: Callable[[list[Any]], list[Any]]
+    value: dict[Any, Any],
+    convert_keys: Callable[[list[Any]], list[Any]],
+    convert_items: Callable[[list[Any]], list[Any]],
 ) -> dict[Any, Any]:
     keys, items = [*value], [*value.values()]
     try:
@@ -542,7 +564,9 @@ class Either(Kind):
             if own in self._readers:
                 self._readers.setdefault(other, self._readers[own])
         # A float takes an integer too, a list an array, and an array a number of NumPy.
-        self._writers = sorted(kinds, key=lambda kind: (isinstance(kind, Items), isinstance(kind, Arrays), float in kind.encodings))
+        self._writers = sorted(
+            kinds, key=lambda kind: (isinstance(kind, Items), isinstance(kind, Arrays), float in kind.encodings)
+        )
 
     def read(self, value: Any) -> Any:
         kind = self._readers.get(Array if is_packed_array(value) else type(value))

@@ -66,7 +66,9 @@ class Watchdog:
 
     def _handle(self, number: int, frame: object) -> None:
         if self._blocked:
-            raise SystemExit(f"{self._system!r} has ended, and its event loop is still blocked; use asyncio.to_thread for blocking work")
+            raise SystemExit(
+                f"{self._system!r} has ended, and its event loop is still blocked; use asyncio.to_thread for blocking work"
+            )
         if self._closing:
             signal.signal(number, signal.SIG_DFL)
             signal.raise_signal(number)

@@ -139,7 +139,9 @@ class Props(PropsOptions, Generic[P_co]):
     __slots__ = ("behavior", "args", "kwargs", "type_name")
 
     def __init__(self, behavior: type[Actor[P_co]] | Handler[P_co] | None, *args: Any, **kwargs: Any) -> None:
-        if behavior is not None and not (issubclass(behavior, Actor) if isinstance(behavior, type) else callable(behavior)):
+        if behavior is not None and not (
+            issubclass(behavior, Actor) if isinstance(behavior, type) else callable(behavior)
+        ):
             raise TypeError(f"{behavior!r} is not a behavior: give a subclass of motet.Actor or a function")
         if not isinstance(behavior, type) and (args or kwargs):
             raise TypeError(f"{behavior!r} is a function: arguments are for classes; use functools.partial")
@@ -158,7 +160,9 @@ class Props(PropsOptions, Generic[P_co]):
         name, but not both. They can have all types that messages can have.
         """
         if args and kwargs:
-            raise TypeError("an actor of a type is made with positional arguments or with arguments by name, not with both")
+            raise TypeError(
+                "an actor of a type is made with positional arguments or with arguments by name, not with both"
+            )
         made = cls.__new__(cls)
         made.behavior, made.args, made.kwargs, made.settings, made.type_name = None, args, kwargs, {}, type_name
         return made
@@ -205,7 +209,7 @@ def pool(routee: type[Actor[P]] | Handler[P] | Props[P], logic: Logic, size: int
 def group(logic: Logic, paths: Iterable[str]) -> Props:
     """Describes a group: a router that sends to existing actors on any node.
 
-        system.spawn(motet.group(motet.routing.Random(), ["/user/a", "motet.tcp://Other@host:2551/user/b"]))
+    system.spawn(motet.group(motet.routing.Random(), ["/user/a", "motet.tcp://Other@host:2551/user/b"]))
     """
     return _router(Props.of_type(""), f"{logic.name}-group", logic, {"router.paths": ",".join(paths)})
 

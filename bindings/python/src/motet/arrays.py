@@ -102,7 +102,9 @@ class Array:
             if hasattr(values, "mask"):
                 raise Misfit("a masked array would lose its mask: send its data and its mask as two arrays")
             dtype, shape = dtype_of(values.dtype), values.shape
-            data = (values if values.dtype.isnative else values.byteswap()).tobytes()  # the engine runs only little-endian
+            data = (
+                values if values.dtype.isnative else values.byteswap()
+            ).tobytes()  # the engine runs only little-endian
         elif hasattr(type(values), "__dlpack__"):
             code, bits, shape, data = _native.copy_dlpack(_export(values))
             if (code, bits) not in _BY_DLPACK:

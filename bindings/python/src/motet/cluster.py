@@ -162,8 +162,12 @@ class Cluster:
         lost = tuple(members[index].address for index in indices if not _native.cluster_state_reachable(state, index))
         roles = sorted({role for member in members for role in member.roles})
         leaders = {role: _native.cluster_state_role_leader(state, role) for role in roles}
-        return ClusterState(members, lost, _native.cluster_state_leader(state),
-                            {role: leader for role, leader in leaders.items() if leader is not None})
+        return ClusterState(
+            members,
+            lost,
+            _native.cluster_state_leader(state),
+            {role: leader for role, leader in leaders.items() if leader is not None},
+        )
 
     def set_data(self, key: str, value: bytes) -> None:
         """Shares a small value of this node with all members, such as the port of another service, or replaces it.

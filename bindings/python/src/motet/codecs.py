@@ -39,7 +39,9 @@ def codec_of(type_name: str) -> str:
     """The codec in the name of a type: "json" for "demo.Job+json", "msgpack" for "demo.Job"."""
     codec = _native.type_codec(type_name)
     if not _NAME.fullmatch(codec):
-        raise ValueError(f"message type {type_name!r}: behind the '+' a codec's name of a-z, 0-9, '.', '-' and '_' is expected")
+        raise ValueError(
+            f"message type {type_name!r}: behind the '+' a codec's name of a-z, 0-9, '.', '-' and '_' is expected"
+        )
     return codec
 
 

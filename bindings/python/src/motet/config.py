@@ -44,7 +44,11 @@ def setting_text(value: object) -> str:
     if isinstance(value, bool):
         return "on" if value else "off"
     if isinstance(value, timedelta):
-        return f"{value // timedelta(microseconds=1)}us" if value.microseconds % 1000 else f"{value // timedelta(milliseconds=1)}ms"
+        return (
+            f"{value // timedelta(microseconds=1)}us"
+            if value.microseconds % 1000
+            else f"{value // timedelta(milliseconds=1)}ms"
+        )
     if isinstance(value, (list, tuple, set, frozenset)):
         return ",".join(map(setting_text, value))
     return str(value)

@@ -138,7 +138,9 @@ class Context(_native.ContextBase, Generic[P_co]):
             self._cell.wake()  # a task can call this after its handler has ended
         return count
 
-    def spawn(self, behavior: type[motet.Actor[P]] | Handler[P] | motet.Props[P], name: str | None = None) -> ActorRef[P]:
+    def spawn(
+        self, behavior: type[motet.Actor[P]] | Handler[P] | motet.Props[P], name: str | None = None
+    ) -> ActorRef[P]:
         """Creates a child of this actor, which supervises it. behavior: as for `System.spawn`."""
         return self._cell.node.runner.spawn(behavior, name, parent=self._cell)
 

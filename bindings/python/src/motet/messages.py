@@ -75,7 +75,9 @@ class MessageType:
             if self.codec not in PLAIN:
                 described |= {"type": record.schema(records), "records": records}
             elif [field.kind.word for field in record.fields] != [PLAIN[self.codec]]:
-                raise TypeError(f"a class for {self.codec} has one field of {PLAIN[self.codec]}, whose value is the payload")
+                raise TypeError(
+                    f"a class for {self.codec} has one field of {PLAIN[self.codec]}, whose value is the payload"
+                )
             self.shapes = record.shape().get(self.cls) if self.codec == "msgpack" else None
         if issubclass(self.cls, Request):
             self.replies = self._replies(hints)
@@ -96,8 +98,12 @@ class MessageType:
         hint, _ = unwrap(hints.resolve(hint, self.cls))
         replies = typing.get_args(hint) if typing.get_origin(hint) in UNIONS else (object if hint is Any else hint,)
         for reply in replies:
-            if reply not in (object, self.cls, *_types) and not (isinstance(reply, type) and reply.__module__.startswith("motet.")):
-                raise TypeError(f"its reply {getattr(reply, '__name__', reply)} is not a message: register that class first")
+            if reply not in (object, self.cls, *_types) and not (
+                isinstance(reply, type) and reply.__module__.startswith("motet.")
+            ):
+                raise TypeError(
+                    f"its reply {getattr(reply, '__name__', reply)} is not a message: register that class first"
+                )
         return replies
 
 
@@ -139,12 +145,14 @@ def message(name: str, *, was: str | Iterable[str] = (), receive_only: bool = Fa
     return lambda cls: register(_with_fields(cls) if codec_of(name) in BUILT_IN else cls)
 
 
-def register_message(name: str, *, was: str | Iterable[str] = (), receive_only: bool = False) -> Callable[[_Class], _Class]:
+def register_message(
+    name: str, *, was: str | Iterable[str] = (), receive_only: bool = False
+) -> Callable[[_Class], _Class]:
     """Registers a dataclass, or a class of pydantic, attrs or msgspec, as it is. `message` describes arguments and errors.
 
-        @motet.register_message("demo.Job")
-        class Job(pydantic.BaseModel):
-            id: int
+    @motet.register_message("demo.Job")
+    class Job(pydantic.BaseModel):
+        id: int
     """
     names = (name, *names_of(was))
     for each in names:
@@ -155,7 +163,9 @@ def register_message(name: str, *, was: str | Iterable[str] = (), receive_only: 
 
     def register(cls: _Class) -> _Class:
         if codec_of(name) in BUILT_IN and not _has_fields(cls):
-            raise TypeError(f"{cls.__qualname__} is not a dataclass: use @motet.message, or put @dataclass below this decorator")
+            raise TypeError(
+                f"{cls.__qualname__} is not a dataclass: use @motet.message, or put @dataclass below this decorator"
+            )
         _add(MessageType(cls, name, names[1:], receive_only, _defining_frame(cls)))
         return cls
 
@@ -180,7 +190,9 @@ def _with_fields(cls: type) -> Any:
     if _has_fields(cls):
         return cls
     if "__init__" in vars(cls):
-        raise TypeError(f"{cls.__qualname__} has its own __init__: declare its fields with hints instead, or make it a dataclass")
+        raise TypeError(
+            f"{cls.__qualname__} has its own __init__: declare its fields with hints instead, or make it a dataclass"
+        )
     # Slots need a new class, in which super() and cached properties do not work.
     has_methods = any(hasattr(type(member), "__get__") for name, member in vars(cls).items() if name not in _NO_METHODS)
     of_base = getattr(cls, "__dataclass_params__", None)
@@ -191,10 +203,15 @@ def _add(new: MessageType) -> None:
     cls = new.cls
     with _lock:
         if cls in _types:
-            raise ValueError(f"{cls.__qualname__} is already the message type {_types[cls].name!r}: give former names with was=")
+            raise ValueError(
+                f"{cls.__qualname__} is already the message type {_types[cls].name!r}: give former names with was="
+            )
         for name in (new.name, *new.was):
             other = _by_name[name].cls if name in _by_name else cls
-            if (other.__module__, other.__qualname__) != (cls.__module__, cls.__qualname__):  # a notebook defines it again
+            if (other.__module__, other.__qualname__) != (
+                cls.__module__,
+                cls.__qualname__,
+            ):  # a notebook defines it again
                 raise ValueError(f"message type {name!r} is already the class {other.__module__}.{other.__qualname__}")
         with contextlib.suppress(NameError):
             _complete(new)
@@ -223,14 +240,18 @@ def _completed(known: MessageType) -> MessageType:
                 _complete(known)
                 known.has_failed = False
         except NameError as error:
-            raise TypeError(f"message type {known.name!r}: {error}; an import for type checkers alone is not enough") from None
+            raise TypeError(
+                f"message type {known.name!r}: {error}; an import for type checkers alone is not enough"
+            ) from None
     return known
 
 
 def all_types() -> list[MessageType]:
     """The types of this process. Raises TypeError if one is still incomplete."""
     with _lock:
-        return [_completed(known) for name, known in list(_by_name.items()) if name == known.name and not known.has_failed]
+        return [
+            _completed(known) for name, known in list(_by_name.items()) if name == known.name and not known.has_failed
+        ]
 
 
 def listen(listener: Listener, declared: list[MessageType]) -> None:

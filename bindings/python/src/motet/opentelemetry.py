@@ -21,7 +21,9 @@ class Bridge:
     def current(self) -> tuple[str, str]:
         span = trace.get_current_span().get_span_context()
         traceparent = f"00-{span.trace_id:032x}-{span.span_id:016x}-{span.trace_flags:02x}" if span.is_valid else ""
-        return traceparent, ",".join(f"{_escape(key)}={_escape(value)}" for key, value in otel_baggage.get_all().items())
+        return traceparent, ",".join(
+            f"{_escape(key)}={_escape(value)}" for key, value in otel_baggage.get_all().items()
+        )
 
     def enter(self, traceparent: str, baggage: str) -> Callable[[], object]:
         entered = otel_baggage.clear()

@@ -108,12 +108,21 @@ class ActorRef(_native.RefBase, Generic[P_co]):
         return reply
 
     @overload
-    def stream(self, message: Request[P_co, _R], timeout: float = ..., *, window: int = ..., silence: float | None = ...) -> Stream[_R]: ...
+    def stream(
+        self, message: Request[P_co, _R], timeout: float = ..., *, window: int = ..., silence: float | None = ...
+    ) -> Stream[_R]: ...
     @overload
     def stream(
-        self: ActorRef[NoProtocol], message: object, timeout: float = ..., *, window: int = ..., silence: float | None = ...
+        self: ActorRef[NoProtocol],
+        message: object,
+        timeout: float = ...,
+        *,
+        window: int = ...,
+        silence: float | None = ...,
     ) -> Stream[Any]: ...
-    def stream(self, message: Any, timeout: float = 60.0, *, window: int = _native.STREAM_WINDOW, silence: float | None = None) -> Stream[Any]:
+    def stream(
+        self, message: Any, timeout: float = 60.0, *, window: int = _native.STREAM_WINDOW, silence: float | None = None
+    ) -> Stream[Any]:
         """Sends a message as `ask` does, and returns the stream of its replies.
 
             async with model.stream(Generate("hi")) as tokens:
@@ -129,9 +138,13 @@ class ActorRef(_native.RefBase, Generic[P_co]):
         return Stream(self._node, message, *self._node.asks.stream(self._handle, message, timeout, window, silence))
 
     @overload
-    async def post(self, message: Command[P_co] | ConsistentHashableEnvelope, timeout: float = 5.0, *, id: str | None = None) -> None: ...
+    async def post(
+        self, message: Command[P_co] | ConsistentHashableEnvelope, timeout: float = 5.0, *, id: str | None = None
+    ) -> None: ...
     @overload
-    async def post(self: ActorRef[NoProtocol], message: object, timeout: float = 5.0, *, id: str | None = None) -> None: ...
+    async def post(
+        self: ActorRef[NoProtocol], message: object, timeout: float = 5.0, *, id: str | None = None
+    ) -> None: ...
     async def post(self, message: Any, timeout: float = 5.0, *, id: str | None = None) -> None:
         """Stores a message for a durable actor or a work queue, and waits until it is in the store.
 
@@ -189,7 +202,9 @@ class ActorRef(_native.RefBase, Generic[P_co]):
         return self
 
     def __reduce__(self) -> NoReturn:
-        raise TypeError(f"{self} cannot be pickled, as it belongs to a system: pickle ref.path, and use system.ref(path)")
+        raise TypeError(
+            f"{self} cannot be pickled, as it belongs to a system: pickle ref.path, and use system.ref(path)"
+        )
 
     def __eq__(self, other: object) -> bool:
         return isinstance(other, ActorRef) and _native.ref_equal(self._handle, other._handle) == 1

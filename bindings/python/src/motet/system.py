@@ -288,7 +288,11 @@ class System:
                 return asyncio.run(work)
             while self._thread is None and not concurrent.futures.wait([future], WATCH).done:
                 if not loop.is_running() and not future.done():
-                    raise self._node.closed_error() if self.closed else RuntimeError("system.run(): the event loop of the system does not run")
+                    raise (
+                        self._node.closed_error()
+                        if self.closed
+                        else RuntimeError("system.run(): the event loop of the system does not run")
+                    )
             return future.result()
         finally:
             if future is not None:
@@ -317,7 +321,9 @@ class System:
         after the end of the node is interrupted with SystemExit.
         """
         if threading.current_thread() is not threading.main_thread():
-            raise RuntimeError("only the main thread gets signals: call asyncio.run(system.run_until_terminated()) there")
+            raise RuntimeError(
+                "only the main thread gets signals: call asyncio.run(system.run_until_terminated()) there"
+            )
         with Watchdog(self) as watchdog:
             await watchdog.wait_for_end()
             await self.close()

@@ -251,7 +251,9 @@ class Probe:
         """Expects that the next message is of this class, or equal to this one; gives it."""
         message = await self._next(expected, within)
         if not (isinstance(message, expected) if isinstance(expected, type) else message == expected):
-            raise AssertionError(f"{_place(self.ref)} expected {_named(expected)}, but it was {message!r}{self._story()}")
+            raise AssertionError(
+                f"{_place(self.ref)} expected {_named(expected)}, but it was {message!r}{self._story()}"
+            )
         return message
 
     async def find(self, expected: type[_T], within: float = PATIENCE) -> _T:
@@ -266,7 +268,9 @@ class Probe:
         """Expects that the next message is the motet.Terminated of this actor. The probe must watch it."""
         terminated = await self.expect(Terminated, within)
         if terminated.ref != actor:
-            raise AssertionError(f"{_place(self.ref)} expected the end of {_place(actor)}, but it was {terminated!r}{self._story()}")
+            raise AssertionError(
+                f"{_place(self.ref)} expected the end of {_place(actor)}, but it was {terminated!r}{self._story()}"
+            )
 
     async def expect_none(self, during: float) -> None:
         """Expects that no message is waiting, and that none arrives during this time."""

@@ -146,11 +146,13 @@ public final class ActorRef {
     public Code awaitWritable(Object message, Duration timeout) {
         long size = system.types().outgoing(message).payload().length;
         Code[] code = new Code[1];
-        Wait.until(() -> {
-            int number = Motet.ref_wait_writable(handle(), size, 0);
-            code[0] = number == 0 ? Code.OK : Code.of(number);
-            return code[0] != Code.TIMEOUT;
-        }, timeout);
+        Wait.until(
+                () -> {
+                    int number = Motet.ref_wait_writable(handle(), size, 0);
+                    code[0] = number == 0 ? Code.OK : Code.of(number);
+                    return code[0] != Code.TIMEOUT;
+                },
+                timeout);
         Reference.reachabilityFence(this);
         return code[0];
     }
@@ -206,8 +208,7 @@ public final class ActorRef {
 
     @Override
     public boolean equals(Object other) {
-        boolean equal = this == other
-                || other instanceof ActorRef ref && Motet.ref_equal(handle(), ref.handle()) != 0;
+        boolean equal = this == other || other instanceof ActorRef ref && Motet.ref_equal(handle(), ref.handle()) != 0;
         Reference.reachabilityFence(this);
         Reference.reachabilityFence(other);
         return equal;
@@ -282,7 +283,8 @@ public final class ActorRef {
         if (step != null) {
             return step.tell(this, message, sender, trace);
         }
-        int code = Motet.ref_tell(handle(), sender == null ? 0 : sender.handle(), message.type(), message.payload(), trace);
+        int code = Motet.ref_tell(
+                handle(), sender == null ? 0 : sender.handle(), message.type(), message.payload(), trace);
         Reference.reachabilityFence(this);
         Reference.reachabilityFence(sender);
         return code == 0 ? Code.OK : Code.of(code);
@@ -324,7 +326,8 @@ public final class ActorRef {
 
     Code callStatus() {
         DirectAsk ask = directAsk();
-        Code status = ask != null && ask.isAwaited() ? Code.OK
+        Code status = ask != null && ask.isAwaited()
+                ? Code.OK
                 : ask != null && ask.hasDirectReply() ? Code.INVALID_STATE : Code.of(Motet.call_status(handle()));
         Reference.reachabilityFence(this);
         return status;
@@ -332,7 +335,9 @@ public final class ActorRef {
 
     long callNanosLeft() {
         DirectAsk ask = directAsk();
-        long left = ask != null && ask.isOpen() ? ask.nanosLeft() : ask != null && ask.hasDirectReply() ? -1 : Motet.call_time_left(handle());
+        long left = ask != null && ask.isOpen()
+                ? ask.nanosLeft()
+                : ask != null && ask.hasDirectReply() ? -1 : Motet.call_time_left(handle());
         Reference.reachabilityFence(this);
         return left;
     }

@@ -98,8 +98,11 @@ final class ActorRunner {
         return switch (dispatcher) {
             case "default" -> executor;
             case "blocking", "pinned" -> thread == null ? executor : Threads.BLOCKING;
-            default -> throw MotetException.of(Code.BAD_VALUE, "dispatcher \"" + dispatcher
-                    + "\": there are default, blocking and pinned for an actor in Java");
+            default ->
+                throw MotetException.of(
+                        Code.BAD_VALUE,
+                        "dispatcher \"" + dispatcher
+                                + "\": there are default, blocking and pinned for an actor in Java");
         };
     }
 
@@ -252,11 +255,20 @@ final class ActorRunner {
             return Motet.dispatcher_complete(dispatcher, actor, handled, Code.OK.number(), null);
         }
         if (!(failed.message() instanceof DirectMessage direct)) {
-            return Motet.dispatcher_complete(dispatcher, actor, handled, failed.code().number(), failed.text());
+            return Motet.dispatcher_complete(
+                    dispatcher, actor, handled, failed.code().number(), failed.text());
         }
         Types.Outgoing message = encodeLost(direct);
-        int result = Motet.direct_fail(dispatcher, actor, handled, failed.code().number(), failed.text(), direct.senderHandle(),
-                message.type(), message.payload(), direct.trace());
+        int result = Motet.direct_fail(
+                dispatcher,
+                actor,
+                handled,
+                failed.code().number(),
+                failed.text(),
+                direct.senderHandle(),
+                message.type(),
+                message.payload(),
+                direct.trace());
         Reference.reachabilityFence(direct);
         return result;
     }
@@ -264,7 +276,13 @@ final class ActorRunner {
     void deadLetter(ActorRef target, DirectMessage direct, Code cause) {
         Types.Outgoing message = encodeLost(direct);
         Motet.direct_dead_letter(
-                target.handle(), cause.number(), null, direct.senderHandle(), message.type(), message.payload(), direct.trace());
+                target.handle(),
+                cause.number(),
+                null,
+                direct.senderHandle(),
+                message.type(),
+                message.payload(),
+                direct.trace());
         Reference.reachabilityFence(target);
         Reference.reachabilityFence(direct);
     }
@@ -272,7 +290,13 @@ final class ActorRunner {
     /** Passes a message that a stopped actor has not handled to its successor, or makes it a dead letter. */
     void giveBack(ActorRef target, DirectMessage direct) {
         Types.Outgoing message = encodeLost(direct);
-        Motet.direct_return(target.handle(), direct.state, direct.senderHandle(), message.type(), message.payload(), direct.trace());
+        Motet.direct_return(
+                target.handle(),
+                direct.state,
+                direct.senderHandle(),
+                message.type(),
+                message.payload(),
+                direct.trace());
         Reference.reachabilityFence(target);
         Reference.reachabilityFence(direct);
     }
@@ -294,8 +318,10 @@ final class ActorRunner {
     /** Keeps a message for an actor, with the sender and the trace of the one that it handles. */
     void stash(long actor, ActorRef self, Incoming handled, Types.Outgoing message) {
         int code = handled instanceof DirectMessage
-                ? Motet.direct_stash(self.handle(), handled.senderHandle(), message.type(), message.payload(), handled.trace())
-                : Motet.dispatcher_stash(dispatcher, actor, handled.senderHandle(), message.type(), message.payload(), handled.trace());
+                ? Motet.direct_stash(
+                        self.handle(), handled.senderHandle(), message.type(), message.payload(), handled.trace())
+                : Motet.dispatcher_stash(
+                        dispatcher, actor, handled.senderHandle(), message.type(), message.payload(), handled.trace());
         Reference.reachabilityFence(handled);
         if (code < 0) {
             String what = "stashing " + system.types().name(message.type()) + ": ";
@@ -313,7 +339,13 @@ final class ActorRunner {
     }
 
     void startTimer(
-            long actor, long number, Duration delay, Duration interval, boolean fixedRate, byte[] payload, byte[] trace) {
+            long actor,
+            long number,
+            Duration delay,
+            Duration interval,
+            boolean fixedRate,
+            byte[] payload,
+            byte[] trace) {
         if (fixedRate) {
             Motet.dispatcher_timer_fixed_rate(
                     dispatcher, actor, number, nanos(delay), nanos(interval), tickType, payload);
@@ -353,7 +385,8 @@ final class ActorRunner {
     /** Ends when the system has closed. */
     private void poll() {
         PollLoan loan = executor instanceof Pool pool
-                ? new PollLoan(pool, ready, () -> handOutAll(batch.poll(dispatcher, BATCH_MAX, 0)), asks::tick) : null;
+                ? new PollLoan(pool, ready, () -> handOutAll(batch.poll(dispatcher, BATCH_MAX, 0)), asks::tick)
+                : null;
         while (!ended) {
             if (take(asks.tick()) && loan != null) {
                 loan.runReady();
@@ -396,7 +429,9 @@ final class ActorRunner {
         int next;
         for (int first = 0; first < count; first = next) {
             next = first + 1;
-            while (next < count && batch.kind(first) == Motet.DELIVERY_MESSAGE && batch.actor(next) == batch.actor(first)) {
+            while (next < count
+                    && batch.kind(first) == Motet.DELIVERY_MESSAGE
+                    && batch.actor(next) == batch.actor(first)) {
                 next++;
             }
             handOut(first, next);

@@ -51,7 +51,8 @@ public final class ActorSystem implements AutoCloseable {
         bridge = config.traceBridge();
         log = new LogReader(config);
         atExit = new Thread(config.closesAtExit() ? this::closeAtExit : log::beforeExit, "motet-exit");
-        actorLog = new BindingLog(log, config, "actor", thrown -> Motet.log_admit_stack_trace(handle(), Handler.describe(thrown)) != 0);
+        actorLog = new BindingLog(
+                log, config, "actor", thrown -> Motet.log_admit_stack_trace(handle(), Handler.describe(thrown)) != 0);
         systemLog = new BindingLog(log, config, "system", thrown -> true);
         handle = start(config, simulation, log);
         address = Buffers.text(buffer -> Motet.system_address(handle, buffer));
@@ -59,8 +60,9 @@ public final class ActorSystem implements AutoCloseable {
         types = new Types(handle, this::ref);
         config.declarations().forEach(types.declarations()::add);
         threads = executor == null && simulation == null ? new Threads(name) : null;
-        Executor handlers = simulation != null ? simulation : threads != null ? threads.handlers
-                : actor -> Threads.execute(executor, actor);
+        Executor handlers = simulation != null
+                ? simulation
+                : threads != null ? threads.handlers : actor -> Threads.execute(executor, actor);
         Executor answers = simulation != null ? Runnable::run : threads != null ? threads.answers : executor;
         runner = new ActorRunner(this, name, handlers, answers);
         if (simulation == null) {
@@ -153,15 +155,19 @@ public final class ActorSystem implements AutoCloseable {
     }
 
     /** Does the same for actors with another mailbox. A worker process sets the batch size of its actor in this way. */
-    public <T> ActorSystem registerActor(String type, Class<T> arguments, Function<T, ? extends Actor> factory, Mailbox mailbox) {
+    public <T> ActorSystem registerActor(
+            String type, Class<T> arguments, Function<T, ? extends Actor> factory, Mailbox mailbox) {
         Objects.requireNonNull(factory, "factory");
         try {
             Forms.of(arguments == null ? Object.class : arguments);
         } catch (Misfit misfit) {
             throw misfit.as(Code.INVALID, "the arguments of \"" + type + "\": ");
         }
-        runner.register(type, mailbox, payload -> factory.apply(
-                payload.length == 0 ? null : arguments.cast(Decoder.decode(payload, arguments, this::ref))));
+        runner.register(
+                type,
+                mailbox,
+                payload -> factory.apply(
+                        payload.length == 0 ? null : arguments.cast(Decoder.decode(payload, arguments, this::ref))));
         return this;
     }
 
@@ -216,7 +222,8 @@ public final class ActorSystem implements AutoCloseable {
         try {
             spawn(Props.ofType("", null).with("replicated-map", "on"), Objects.requireNonNull(name, "name"));
         } catch (MotetException refused) {
-            if (refused.code() != Code.ALREADY_EXISTS && refused.code() != Code.CLOSED) { // A closing system has its maps.
+            if (refused.code() != Code.ALREADY_EXISTS
+                    && refused.code() != Code.CLOSED) { // A closing system has its maps.
                 throw refused;
             }
         }
@@ -393,8 +400,10 @@ public final class ActorSystem implements AutoCloseable {
             runner.endExiting();
             shutDown(ShutdownReason.PROCESS_EXIT, null, EXIT_TIMEOUT.toMillis());
         } catch (MotetException failed) {
-            systemLog.write(System.Logger.Level.WARNING,
-                    () -> address + " was closed at the end of the JVM: " + failed.getMessage(), null);
+            systemLog.write(
+                    System.Logger.Level.WARNING,
+                    () -> address + " was closed at the end of the JVM: " + failed.getMessage(),
+                    null);
         }
     }
 

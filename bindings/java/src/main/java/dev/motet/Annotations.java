@@ -13,13 +13,18 @@ final class Annotations {
     private final List<Annotation> all;
 
     Annotations(AnnotatedElement... places) {
-        all = Stream.of(places).flatMap(place -> Stream.of(place.getAnnotations())).toList();
+        all = Stream.of(places)
+                .flatMap(place -> Stream.of(place.getAnnotations()))
+                .toList();
     }
 
     /** The target of an annotation decides where a compiler puts it. Kotlin prefers the parameter of the constructor. */
     static Annotations of(RecordComponent component, Parameter parameter) throws NoSuchFieldException {
         return new Annotations(
-                component, component.getAccessor(), component.getDeclaringRecord().getDeclaredField(component.getName()), parameter);
+                component,
+                component.getAccessor(),
+                component.getDeclaringRecord().getDeclaredField(component.getName()),
+                parameter);
     }
 
     static Annotations of(Enum<?> constant) {
@@ -42,19 +47,24 @@ final class Annotations {
     /** Returns the name in messages. */
     String name(String declared) {
         Field field = find(Field.class);
-        return field != null && !field.name().isEmpty() ? field.name()
+        return field != null && !field.name().isEmpty()
+                ? field.name()
                 : valueOf("JsonProperty") instanceof String name && !name.isEmpty() ? name : declared;
     }
 
     /** Returns the former names. */
     List<String> was() {
         Field field = find(Field.class);
-        return field != null && field.was().length > 0 ? List.of(field.was())
+        return field != null && field.was().length > 0
+                ? List.of(field.was())
                 : valueOf("JsonAlias") instanceof String[] aliases ? List.of(aliases) : List.of();
     }
 
     private Annotation named(String name) {
-        return all.stream().filter(each -> each.annotationType().getSimpleName().equals(name)).findFirst().orElse(null);
+        return all.stream()
+                .filter(each -> each.annotationType().getSimpleName().equals(name))
+                .findFirst()
+                .orElse(null);
     }
 
     private Object valueOf(String name) {

@@ -118,9 +118,11 @@ final class Answer<T> extends CompletableFuture<T> {
     private void refuseOwn() {
         Scope scope = Scope.current();
         if (!isDone() && scope != null && asked.equals(scope.self())) {
-            throw MotetException.of(Code.INVALID_STATE, asked
-                    + " waits for its own answer while it handles a message: it takes "
-                    + "the question only after that. Use thenAccept, or call the method that answers");
+            throw MotetException.of(
+                    Code.INVALID_STATE,
+                    asked
+                            + " waits for its own answer while it handles a message: it takes "
+                            + "the question only after that. Use thenAccept, or call the method that answers");
         }
     }
 }

@@ -39,7 +39,8 @@ final class ArrayForm extends Form {
     static NdArray fromMap(Map<?, ?> map) {
         DType dtype = DType.named(map.get("dtype"));
         if (dtype == null) {
-            throw Misfit.expected("one of " + Arrays.toString(DType.values()), map.get("dtype")).withinField("dtype");
+            throw Misfit.expected("one of " + Arrays.toString(DType.values()), map.get("dtype"))
+                    .withinField("dtype");
         }
         if (!(map.get("shape") instanceof List<?> lengths)) {
             throw Misfit.expected("a list", map.get("shape")).withinField("shape");
@@ -47,7 +48,9 @@ final class ArrayForm extends Form {
         if (!(map.get("data") instanceof byte[] bytes)) {
             throw Misfit.expected("a string of bytes", map.get("data")).withinField("data");
         }
-        long[] shape = lengths.stream().mapToLong(length -> length instanceof Long number ? number : -1).toArray();
+        long[] shape = lengths.stream()
+                .mapToLong(length -> length instanceof Long number ? number : -1)
+                .toArray();
         String problem = NdArray.problem(dtype, shape, bytes);
         if (problem != null) {
             throw new Misfit(problem);
@@ -83,7 +86,8 @@ final class ArrayForm extends Form {
     @Override
     Object copy(Object value, Budget budget) {
         return value instanceof NdArray array
-                ? budget.share(checked(array), (long) HEADER + Budget.NUMBER * array.rank() + array.bytes().length) : budget.refuse();
+                ? budget.share(checked(array), (long) HEADER + Budget.NUMBER * array.rank() + array.bytes().length)
+                : budget.refuse();
     }
 
     @Override

@@ -32,7 +32,8 @@ final class Asks {
     private final Map<Long, Ask> open = new ConcurrentHashMap<>();
     private final Map<Long, StreamReader<?>> streams = new ConcurrentHashMap<>();
     private final AtomicLong numbers = new AtomicLong();
-    private final Queue<Batch> batches = new ConcurrentLinkedQueue<>(); // One for each thread that may wait in the engine.
+    private final Queue<Batch> batches =
+            new ConcurrentLinkedQueue<>(); // One for each thread that may wait in the engine.
 
     private record Ask(CompletableFuture<Object> future, Origin origin) {}
 
@@ -46,7 +47,11 @@ final class Asks {
     record Origin(byte[] trace, ActorRef within, boolean hasItsDeadline, Step step) {
         static Origin of(byte[] trace, ActorRef within, long timeoutMillis, Step step) {
             long left = within == null ? -1 : within.callNanosLeft();
-            return new Origin(trace, left < 0 ? null : within, left >= 0 && TimeUnit.NANOSECONDS.toMillis(left) <= timeoutMillis, step);
+            return new Origin(
+                    trace,
+                    left < 0 ? null : within,
+                    left >= 0 && TimeUnit.NANOSECONDS.toMillis(left) <= timeoutMillis,
+                    step);
         }
 
         long withinHandle() {
@@ -54,7 +59,8 @@ final class Asks {
         }
 
         MotetException failure(Delivery delivery) {
-            MotetException failure = MotetException.of(Code.of(delivery.type()), new String(delivery.payload(), StandardCharsets.UTF_8));
+            MotetException failure =
+                    MotetException.of(Code.of(delivery.type()), new String(delivery.payload(), StandardCharsets.UTF_8));
             failure.endedCall = true;
             failure.deadlineOf = hasItsDeadline && failure.code() == Code.TIMEOUT ? within : null;
             return failure;
@@ -102,8 +108,18 @@ final class Asks {
         long number = numbers.incrementAndGet();
         Origin origin = Origin.of(trace, within, millis, step);
         future = expect(number, new Answer<>(target, this, number, null), origin);
-        int code = Step.ask(step, target, to ->
-                Motet.dispatcher_ask(dispatcher, to, number, outgoing.type(), outgoing.payload(), millis, origin.withinHandle(), trace));
+        int code = Step.ask(
+                step,
+                target,
+                to -> Motet.dispatcher_ask(
+                        dispatcher,
+                        to,
+                        number,
+                        outgoing.type(),
+                        outgoing.payload(),
+                        millis,
+                        origin.withinHandle(),
+                        trace));
         Reference.reachabilityFence(origin);
         if (code < 0) {
             String why = code == Code.INVALID.number()
@@ -120,22 +136,44 @@ final class Asks {
         Types.Outgoing outgoing = system.types().outgoing(message);
         Scope scope = Scope.current();
         long millis = millis(options.timeout);
-        long silence = options.silence.isZero() || options.silence.isNegative() ? millis(options.silence)
+        long silence = options.silence.isZero() || options.silence.isNegative()
+                ? millis(options.silence)
                 : Math.max(millis(options.silence), 1);
         Origin made = Origin.of(system.trace(scope), scope == null ? null : scope.asker(), millis, Step.of(scope));
         return subscriber -> {
             Step subscribing = Step.of(Scope.current());
-            Origin origin = subscribing == null ? made : new Origin(made.trace(), made.within(), made.hasItsDeadline(), subscribing);
+            Origin origin = subscribing == null
+                    ? made
+                    : new Origin(made.trace(), made.within(), made.hasItsDeadline(), subscribing);
             long number = numbers.incrementAndGet();
-            StreamReader<T> reader = new StreamReader<>(this, number, origin, check, Objects.requireNonNull(subscriber, "subscriber"));
+            StreamReader<T> reader =
+                    new StreamReader<>(this, number, origin, check, Objects.requireNonNull(subscriber, "subscriber"));
             streams.put(number, reader);
-            int code = Step.ask(origin.step(), target, to -> Motet.dispatcher_stream(dispatcher, to, number, outgoing.type(),
-                    outgoing.payload(), millis, options.window, silence, origin.withinHandle(), origin.trace()));
+            int code = Step.ask(
+                    origin.step(),
+                    target,
+                    to -> Motet.dispatcher_stream(
+                            dispatcher,
+                            to,
+                            number,
+                            outgoing.type(),
+                            outgoing.payload(),
+                            millis,
+                            options.window,
+                            silence,
+                            origin.withinHandle(),
+                            origin.trace()));
             if (code < 0) {
-                String why = code != Code.INVALID.number() ? Motet.code_text(code)
+                String why = code != Code.INVALID.number()
+                        ? Motet.code_text(code)
                         : "it needs a timeout of 1 ms or more, a window of 1 to " + Motet.STREAM_MAX_WINDOW
-                                + ", and a silence of 0 or more; they are " + options.timeout + ", " + options.window + " and " + options.silence;
-                fail(number, MotetException.of(Code.of(code), "stream of " + target + " with " + types().name(outgoing.type()) + ": " + why));
+                                + ", and a silence of 0 or more; they are " + options.timeout + ", " + options.window
+                                + " and " + options.silence;
+                fail(
+                        number,
+                        MotetException.of(
+                                Code.of(code),
+                                "stream of " + target + " with " + types().name(outgoing.type()) + ": " + why));
             }
             reader.start();
         };
@@ -163,7 +201,8 @@ final class Asks {
     /** Returns a future that completes as motet_call_wait() describes. until: Motet.CALL_*. */
     CompletableFuture<Object> when(ActorRef asker, int until) {
         long number = numbers.incrementAndGet();
-        CompletableFuture<Object> future = expect(number, new CompletableFuture<>(), new Origin(system.trace(), null, false, null));
+        CompletableFuture<Object> future =
+                expect(number, new CompletableFuture<>(), new Origin(system.trace(), null, false, null));
         int code = Motet.dispatcher_wait(dispatcher, asker.handle(), number, until);
         Reference.reachabilityFence(asker);
         if (code < 0) {
@@ -177,10 +216,14 @@ final class Asks {
     }
 
     /** Returns null if the ask must take the way of the engine. */
-    private CompletableFuture<Object> askDirectly(ActorRef target, Object message, long millis, byte[] trace, ActorRef within) {
-        boolean may = millis > YoungAsks.MARGIN_MILLIS && message != null && DirectAsk.nesting(within) < DirectAsk.MOST_NESTED;
+    private CompletableFuture<Object> askDirectly(
+            ActorRef target, Object message, long millis, byte[] trace, ActorRef within) {
+        boolean may = millis > YoungAsks.MARGIN_MILLIS
+                && message != null
+                && DirectAsk.nesting(within) < DirectAsk.MOST_NESTED;
         Cell cell = may ? target.receiver(message) : null;
-        DirectAsk ask = cell == null ? null : new DirectAsk(this, target, cell, message.getClass(), trace, within, millis);
+        DirectAsk ask =
+                cell == null ? null : new DirectAsk(this, target, cell, message.getClass(), trace, within, millis);
         if (ask == null || cell.tell(message, new ActorRef(system, ask), trace) == null) {
             return null;
         }
@@ -204,8 +247,15 @@ final class Asks {
         }
         long[] out = new long[1];
         try {
-            Motet.direct_ask(dispatcher, ask.receiver.self().handle(), number, types().register(ask.type), ask.timeoutMillis, elapsed,
-                    origin.withinHandle(), out);
+            Motet.direct_ask(
+                    dispatcher,
+                    ask.receiver.self().handle(),
+                    number,
+                    types().register(ask.type),
+                    ask.timeoutMillis,
+                    elapsed,
+                    origin.withinHandle(),
+                    out);
             Reference.reachabilityFence(ask);
         } catch (MotetException refused) {
             fail(number, refused.code() == Code.CLOSED ? closed() : refused);
@@ -252,7 +302,8 @@ final class Asks {
         CompletableFuture<Object> future = expect(number, new Answer<>(target, this, number, null), origin);
         try {
             int code = Step.ask(origin.step(), target, to -> {
-                Motet.dispatcher_graceful_stop(dispatcher, to, number, outgoing.type(), outgoing.payload(), millis, trace);
+                Motet.dispatcher_graceful_stop(
+                        dispatcher, to, number, outgoing.type(), outgoing.payload(), millis, trace);
                 return 0;
             });
             if (code < 0) {
@@ -326,13 +377,14 @@ final class Asks {
     /** Completes a future in the trace of its reply, or else in that of the ask. */
     void finish(CompletableFuture<Object> future, Origin origin, Incoming reply) {
         try {
-            new Origin(reply.trace() == null ? origin.trace() : reply.trace(), origin.within(), false, origin.step()).run(system, () -> {
-                if (reply instanceof Delivery delivery && delivery.kind() == Motet.DELIVERY_FAILURE) {
-                    future.completeExceptionally(origin.failure(delivery));
-                } else if (!future.complete(valueOf(reply))) {
-                    late(reply);
-                }
-            });
+            new Origin(reply.trace() == null ? origin.trace() : reply.trace(), origin.within(), false, origin.step())
+                    .run(system, () -> {
+                        if (reply instanceof Delivery delivery && delivery.kind() == Motet.DELIVERY_FAILURE) {
+                            future.completeExceptionally(origin.failure(delivery));
+                        } else if (!future.complete(valueOf(reply))) {
+                            late(reply);
+                        }
+                    });
         } catch (Throwable unreadable) {
             future.completeExceptionally(unreadable);
         }
@@ -340,7 +392,9 @@ final class Asks {
 
     private Object valueOf(Incoming reply) {
         if (reply instanceof Delivery delivery) {
-            return delivery.type() == 0 ? null : types().incoming(delivery.type(), delivery.payload(), delivery.sender());
+            return delivery.type() == 0
+                    ? null
+                    : types().incoming(delivery.type(), delivery.payload(), delivery.sender());
         }
         return ((DirectMessage) reply).message;
     }

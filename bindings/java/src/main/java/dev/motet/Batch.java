@@ -90,7 +90,9 @@ final class Batch {
     /** Returns whether a delivery is in the first 2 GiB, which Java can read. If the first one is not, it never will be. */
     boolean reaches(int number) {
         long size = size(number);
-        return number == 0 || size >= LARGE || records.getLong(number * stride + DATA_OFFSET) + size <= Integer.MAX_VALUE;
+        return number == 0
+                || size >= LARGE
+                || records.getLong(number * stride + DATA_OFFSET) + size <= Integer.MAX_VALUE;
     }
 
     /** Copies the first delivery of an actor, and further ones of this range up to the limit. */

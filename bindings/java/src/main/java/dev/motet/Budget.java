@@ -47,7 +47,9 @@ final class Budget {
             if (unit < 0x80) {
                 continue;
             }
-            if (Character.isHighSurrogate(unit) && i + 1 < text.length() && Character.isLowSurrogate(text.charAt(i + 1))) {
+            if (Character.isHighSurrogate(unit)
+                    && i + 1 < text.length()
+                    && Character.isLowSurrogate(text.charAt(i + 1))) {
                 i++;
             } else if (Character.isSurrogate(unit)) {
                 return refuse();
@@ -59,7 +61,9 @@ final class Budget {
 
     /** Returns a value that is sent as this reference. path() also tells an ask that the receiver can reply to it. */
     Object shareRef(Object value, ActorRef ref) {
-        return !ref.belongsTo(system) ? refuse() : ref.isJavaActor() ? share(value, PATH) : shareText(value, ref.path());
+        return !ref.belongsTo(system)
+                ? refuse()
+                : ref.isJavaActor() ? share(value, PATH) : shareText(value, ref.path());
     }
 
     /** Marks the message as one that must be encoded. */

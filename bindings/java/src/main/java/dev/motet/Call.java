@@ -55,7 +55,9 @@ public final class Call {
                     action.run();
                 }
             } catch (Throwable thrown) {
-                asker.system().actorLog().write(System.Logger.Level.ERROR, () -> "an action of onCancel has failed", thrown);
+                asker.system()
+                        .actorLog()
+                        .write(System.Logger.Level.ERROR, () -> "an action of onCancel has failed", thrown);
             }
         });
     }
@@ -89,8 +91,10 @@ public final class Call {
             if (cause instanceof MotetException ours && isGivenUp(ours.code())) {
                 return ours.deadlineOf == asker || isGivenUp(asker);
             }
-            if (cause instanceof CancellationException || cause instanceof InterruptedException
-                    || cause instanceof InterruptedIOException || cause instanceof ClosedByInterruptException) {
+            if (cause instanceof CancellationException
+                    || cause instanceof InterruptedException
+                    || cause instanceof InterruptedIOException
+                    || cause instanceof ClosedByInterruptException) {
                 return isGivenUp(asker);
             }
         }

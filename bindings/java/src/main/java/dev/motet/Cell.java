@@ -16,7 +16,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * until a direct message or a recall comes, or it waits for the next deliveries.
  */
 final class Cell implements Runnable {
-    private enum Next { CONTINUE, SCHEDULE, COMPLETE, IDLE, IDLE_AFTER_FIRST }
+    private enum Next {
+        CONTINUE,
+        SCHEDULE,
+        COMPLETE,
+        IDLE,
+        IDLE_AFTER_FIRST
+    }
 
     // The values of arrived besides deliveries.
     private static final Object WAITING = new Object();
@@ -101,7 +107,8 @@ final class Cell implements Runnable {
             return null;
         }
         int state = target.open();
-        DirectMessage direct = copy == message ? new DirectMessage(copy, sender, trace, state)
+        DirectMessage direct = copy == message
+                ? new DirectMessage(copy, sender, trace, state)
                 : new DirectMessage.Mutable(copy, sender, trace, state);
         DirectMailbox.Pushed pushed = target.push(direct, budget.spent());
         target.open(); // Again, or a system that has just begun to close would not wait for this message.
@@ -109,7 +116,8 @@ final class Cell implements Runnable {
         if (pushed == DirectMailbox.Pushed.WOKEN) {
             schedule();
         } else if (pushed == DirectMailbox.Pushed.FULL || pushed == DirectMailbox.Pushed.CROWDED) {
-            runner.deadLetter(context.self(), direct, pushed == DirectMailbox.Pushed.FULL ? Code.MAILBOX_FULL : Code.NO_MEMORY);
+            runner.deadLetter(
+                    context.self(), direct, pushed == DirectMailbox.Pushed.FULL ? Code.MAILBOX_FULL : Code.NO_MEMORY);
             return Code.MAILBOX_FULL;
         }
         return pushed == DirectMailbox.Pushed.CLOSED ? null : Code.OK;
@@ -328,14 +336,17 @@ final class Cell implements Runnable {
     private Next handleNext(Slice slice, Throwable rejection) {
         DirectMessage direct = slice.direct == null ? null : slice.direct.first();
         if (deliveries == null) {
-            return (slice.direct.state() & WANTS_TURN) != 0 ? Next.COMPLETE
+            return (slice.direct.state() & WANTS_TURN) != 0
+                    ? Next.COMPLETE
                     : direct == null ? Next.IDLE : handle(slice, direct, rejection);
         }
         if (Motet.ref_interrupted(context.self().handle()) != 0) {
             return Next.COMPLETE; // The other deliveries go back.
         }
         Delivery delivery = deliveries.get(handled);
-        return direct != null && direct.comesBefore(delivery) ? handle(slice, direct, rejection) : handle(slice, delivery, rejection);
+        return direct != null && direct.comesBefore(delivery)
+                ? handle(slice, direct, rejection)
+                : handle(slice, delivery, rejection);
     }
 
     private Next handle(Slice slice, DirectMessage direct, Throwable rejection) {
@@ -399,7 +410,9 @@ final class Cell implements Runnable {
         boolean idle = next == Next.IDLE ? mailbox.idle() : ended.direct.removeFirstAndIdle();
         mailbox.updateBacklog();
         // A recall or a close that came just before has found the actor busy.
-        return idle && !(((mailbox.state() & (WANTS_TURN | Motet.DIRECT_FULL)) != 0 || arrived == CLOSED) && mailbox.wake());
+        return idle
+                && !(((mailbox.state() & (WANTS_TURN | Motet.DIRECT_FULL)) != 0 || arrived == CLOSED)
+                        && mailbox.wake());
     }
 
     /** Returns the turn to the engine. The result is that of {@link #pause}. */
@@ -413,7 +426,9 @@ final class Cell implements Runnable {
         deliveries = null;
         handled = 0;
         failed = null;
-        int kept = step == null ? runner.complete(number, count, failure) : step.end(() -> runner.complete(number, count, failure));
+        int kept = step == null
+                ? runner.complete(number, count, failure)
+                : step.end(() -> runner.complete(number, count, failure));
         if (kept < 0) {
             end();
         } else if (kept == 0 && !ARRIVED.compareAndSet(this, null, WAITING)) {

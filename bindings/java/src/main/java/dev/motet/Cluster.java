@@ -120,7 +120,8 @@ public final class Cluster {
         try {
             whenTold(MemberRemoved.class, once);
         } catch (MotetException refused) {
-            if (!(refused instanceof MotetException.Closed) && refused.code() != Code.STOPPED) { // The system is closing.
+            if (!(refused instanceof MotetException.Closed)
+                    && refused.code() != Code.STOPPED) { // The system is closing.
                 throw refused;
             }
             once.run();
@@ -138,7 +139,8 @@ public final class Cluster {
 
             @Override
             public void receive(Context context, Object message) {
-                Member member = message instanceof MemberUp up ? up.member()
+                Member member = message instanceof MemberUp up
+                        ? up.member()
                         : message instanceof MemberRemoved removed ? removed.member() : null;
                 if (wanted.isInstance(message) && member.uid() == uid) {
                     context.stop();

@@ -37,7 +37,8 @@ final class Codecs {
     private static String single(Class<?> record, Class<?> component, String word) {
         Shape shape = Shape.of(record);
         if (shape.parts.length != 1 || shape.parts[0].getType() != component) {
-            throw new Misfit("a record for this codec has one component, a " + component.getSimpleName() + " with the payload");
+            throw new Misfit(
+                    "a record for this codec has one component, a " + component.getSimpleName() + " with the payload");
         }
         return word;
     }
@@ -45,8 +46,8 @@ final class Codecs {
     void register(String name, Codec codec) {
         Objects.requireNonNull(codec, "codec");
         if (!name.matches(NAME)) {
-            throw MotetException.of(Code.INVALID,
-                    "codec \"" + name + "\": a name of a-z, 0-9, '.', '-' and '_' is expected");
+            throw MotetException.of(
+                    Code.INVALID, "codec \"" + name + "\": a name of a-z, 0-9, '.', '-' and '_' is expected");
         }
         if (codecs.putIfAbsent(name, codec) != null) {
             throw MotetException.of(Code.INVALID, "codec \"" + name + "\": there is one of that name already");
@@ -79,7 +80,8 @@ final class Codecs {
         } catch (MotetException.Closed | Misfit refused) {
             throw refused;
         } catch (Exception refused) {
-            throw new Misfit("the payload cannot be decoded: " + (refused instanceof MotetException ? refused.getMessage() : refused));
+            throw new Misfit("the payload cannot be decoded: "
+                    + (refused instanceof MotetException ? refused.getMessage() : refused));
         }
     }
 
@@ -146,7 +148,12 @@ final class Codecs {
 
         @Override
         public Object decode(byte[] payload, Class<?> type) throws CharacterCodingException {
-            return wrap(StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(payload)).toString(), type);
+            return wrap(
+                    StandardCharsets.UTF_8
+                            .newDecoder()
+                            .decode(ByteBuffer.wrap(payload))
+                            .toString(),
+                    type);
         }
     }
 

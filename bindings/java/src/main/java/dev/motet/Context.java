@@ -159,7 +159,8 @@ public final class Context {
         if (message instanceof DirectMessage direct) {
             return target.tell(direct.message, direct.sender(), direct.trace(), null);
         }
-        return slice.isTick ? tell(target, slice.decoded)
+        return slice.isTick
+                ? tell(target, slice.decoded)
                 : target.send(message.encode(cell.runner().types()), message.sender(), message.trace(), message.step());
     }
 
@@ -178,7 +179,12 @@ public final class Context {
     public void stash() {
         Incoming message = current();
         Types types = cell.runner().types();
-        cell.runner().stash(cell.number(), self, message, slice.isTick ? types.outgoing(slice.decoded) : message.encode(types));
+        cell.runner()
+                .stash(
+                        cell.number(),
+                        self,
+                        message,
+                        slice.isTick ? types.outgoing(slice.decoded) : message.encode(types));
     }
 
     /** Puts all stashed messages back in front of the waiting ones, in their order. Returns their number. */
@@ -235,7 +241,10 @@ public final class Context {
             handles = new long[(int) count];
             count = Motet.ref_children(self.handle(), handles);
         }
-        return Arrays.stream(handles).limit(count).mapToObj(handle -> new ActorRef(system(), handle)).toList();
+        return Arrays.stream(handles)
+                .limit(count)
+                .mapToObj(handle -> new ActorRef(system(), handle))
+                .toList();
     }
 
     /**
@@ -246,8 +255,7 @@ public final class Context {
         current();
         behaviors = behaviors == null ? new ArrayDeque<>() : behaviors;
         if (behaviors.size() == MAX_HANDLERS) {
-            throw MotetException.of(Code.INVALID_STATE, "become: " + MAX_HANDLERS
-                    + " are stacked: unbecome first");
+            throw MotetException.of(Code.INVALID_STATE, "become: " + MAX_HANDLERS + " are stacked: unbecome first");
         }
         behaviors.push(Objects.requireNonNull(behavior, "behavior"));
     }
@@ -466,8 +474,9 @@ public final class Context {
     /** Returns the present slice if its handler has called {@code System.exit}; else null. */
     Slice exiting() {
         Slice running = slice;
-        boolean exits = running != null && Arrays.stream(running.thread.getStackTrace())
-                .anyMatch(frame -> frame.getClassName().equals("java.lang.Shutdown"));
+        boolean exits = running != null
+                && Arrays.stream(running.thread.getStackTrace())
+                        .anyMatch(frame -> frame.getClassName().equals("java.lang.Shutdown"));
         return exits && running == slice ? running : null;
     }
 
@@ -532,11 +541,14 @@ public final class Context {
 
     private Incoming current() {
         Slice running = slice;
-        if (running == null || running.thread != Thread.currentThread()) { // What another one reads may be of another message.
+        if (running == null
+                || running.thread != Thread.currentThread()) { // What another one reads may be of another message.
             throw outsideOfHandler();
         }
         // A thread that waits in a handler can run a function that an earlier step has chained to an ask.
-        if (running.current instanceof Delivery delivery && delivery.step() != null && delivery.step() != Step.of(Scope.current())) {
+        if (running.current instanceof Delivery delivery
+                && delivery.step() != null
+                && delivery.step() != Step.of(Scope.current())) {
             throw outsideOfHandler();
         }
         return running.current;
@@ -549,6 +561,7 @@ public final class Context {
     }
 
     private static IllegalStateException outsideOfHandler() {
-        return new IllegalStateException("a context can be used only inside the handler that was given it, on its thread");
+        return new IllegalStateException(
+                "a context can be used only inside the handler that was given it, on its thread");
     }
 }

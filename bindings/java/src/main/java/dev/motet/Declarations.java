@@ -4,7 +4,6 @@ import dev.motet.internal.ffi.Motet;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -60,8 +59,10 @@ final class Declarations {
         String present = known != null ? known.name : annotation != null ? annotation.value() : name;
         List<String> former = known != null ? known.was : annotation != null ? List.of(annotation.was()) : was;
         if (!present.equals(name) || !former.containsAll(was)) {
-            throw MotetException.of(Code.INVALID, type.getName() + " is the message type \"" + present + "\" already. A class has"
-                    + " one name for sending; list the names that it also reads with it: @MessageType(value = name, was = ...)");
+            throw MotetException.of(
+                    Code.INVALID,
+                    type.getName() + " is the message type \"" + present + "\" already. A class has"
+                            + " one name for sending; list the names that it also reads with it: @MessageType(value = name, was = ...)");
         }
         if (known == null) {
             Map<Class<?>, Declaration> planned = new LinkedHashMap<>();
@@ -73,14 +74,21 @@ final class Declarations {
     synchronized void add(Declaration declaration) {
         for (String name : declaration.names()) {
             if (byName.containsKey(name)) {
-                throw MotetException.of(Code.INVALID, "message type \"" + name + "\" is " + byName.get(name).type.getName()
-                        + " already, it cannot be " + declaration.type.getName() + " too");
+                throw MotetException.of(
+                        Code.INVALID,
+                        "message type \"" + name + "\" is "
+                                + byName.get(name).type.getName() + " already, it cannot be "
+                                + declaration.type.getName() + " too");
             }
         }
         String codec = Motet.type_codec(declaration.name);
-        List<Class<?>> members = codec.equals("msgpack") || codec.equals("json") ? Forms.taggedBySimpleName(declaration.type) : List.of();
-        members.stream().map(member -> member == declaration.type ? declaration : byClass.get(member))
-                .filter(Objects::nonNull).forEach(Declarations::checkTag);
+        List<Class<?>> members = codec.equals("msgpack") || codec.equals("json")
+                ? Forms.taggedBySimpleName(declaration.type)
+                : List.of();
+        members.stream()
+                .map(member -> member == declaration.type ? declaration : byClass.get(member))
+                .filter(Objects::nonNull)
+                .forEach(Declarations::checkTag);
         if (taggedBySimpleName.contains(declaration.type)) {
             checkTag(declaration);
         }
@@ -94,15 +102,22 @@ final class Declarations {
     private static void checkTag(Declaration member) {
         String name = UnionForm.withoutCodec(member.name);
         if (!name.equals(member.type.getSimpleName())) {
-            throw MotetException.of(Code.INVALID, member.type.getName() + " is the message type \"" + name + "\", but has the tag \""
-                    + member.type.getSimpleName() + "\" in a union; choose its tag with an annotation: @Tag(\"" + name + "\")");
+            throw MotetException.of(
+                    Code.INVALID,
+                    member.type.getName() + " is the message type \"" + name + "\", but has the tag \""
+                            + member.type.getSimpleName() + "\" in a union; choose its tag with an annotation: @Tag(\""
+                            + name + "\")");
         }
     }
 
     /** Returns the classes of all values of a type: the type itself, unless it is a sealed interface. */
     static List<Class<?>> membersOf(Class<?> type) {
-        return !Forms.isUnion(type) ? List.of(type)
-                : Stream.of(type.getPermittedSubclasses()).flatMap(member -> membersOf(member).stream()).distinct().toList();
+        return !Forms.isUnion(type)
+                ? List.of(type)
+                : Stream.of(type.getPermittedSubclasses())
+                        .flatMap(member -> membersOf(member).stream())
+                        .distinct()
+                        .toList();
     }
 
     /** Returns the class of the reply to a {@link Request}; Object for other messages. */
@@ -122,7 +137,9 @@ final class Declarations {
         }
         return Stream.concat(Stream.of(raw.getGenericInterfaces()), Stream.ofNullable(raw.getGenericSuperclass()))
                 .filter(parent -> Request.class.isAssignableFrom(Forms.erase(parent)))
-                .findFirst().map(parent -> findReply(parent, variables)).orElse(null);
+                .findFirst()
+                .map(parent -> findReply(parent, variables))
+                .orElse(null);
     }
 
     private void plan(Class<?> type, Map<Class<?>, Declaration> planned) {
@@ -131,8 +148,10 @@ final class Declarations {
         }
         MessageType annotation = type.getAnnotation(MessageType.class);
         if (annotation == null) {
-            throw MotetException.of(Code.INVALID, type.getName() + " has no message type: annotate the record with"
-                    + " @MessageType(name), register it under a name, or send a Message(type, value)");
+            throw MotetException.of(
+                    Code.INVALID,
+                    type.getName() + " has no message type: annotate the record with"
+                            + " @MessageType(name), register it under a name, or send a Message(type, value)");
         }
         plan(type, annotation.value(), List.of(annotation.was()), planned);
     }

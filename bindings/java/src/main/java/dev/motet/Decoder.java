@@ -141,7 +141,9 @@ final class Decoder {
             case 0xcc, 0xcd, 0xce -> unsigned(1 << format - 0xcc);
             case 0xcf -> {
                 long number = (long) Encoder.INT64.get(payload, advance(8));
-                yield number >= 0 ? (Object) number : BigInteger.valueOf(number & Long.MAX_VALUE).setBit(63);
+                yield number >= 0
+                        ? (Object) number
+                        : BigInteger.valueOf(number & Long.MAX_VALUE).setBit(63);
             }
             case 0xd0 -> (long) payload[advance(1)];
             case 0xd1 -> (long) (short) Encoder.INT16.get(payload, advance(2));
@@ -149,8 +151,9 @@ final class Decoder {
             case 0xd3 -> (long) Encoder.INT64.get(payload, advance(8));
             case 0xd4, 0xd5, 0xd6, 0xd7, 0xd8 -> readExtension(1 << format - 0xd4);
             case 0xd9, 0xda, 0xdb -> text(unsigned(1 << format - 0xd9));
-            default -> throw malformed("byte " + (position - 1) + " is 0x" + Integer.toHexString(format)
-                    + ", which begins no value");
+            default ->
+                throw malformed(
+                        "byte " + (position - 1) + " is 0x" + Integer.toHexString(format) + ", which begins no value");
         };
     }
 
@@ -234,8 +237,8 @@ final class Decoder {
             return block(length);
         }
         if (type != Encoder.EXTENSION_REF) {
-            throw new Misfit("extension type " + type + " is not known, only " + Encoder.EXTENSION_REF + " (a reference) and "
-                    + Encoder.EXTENSION_TIMESTAMP + " (a timestamp)");
+            throw new Misfit("extension type " + type + " is not known, only " + Encoder.EXTENSION_REF
+                    + " (a reference) and " + Encoder.EXTENSION_TIMESTAMP + " (a timestamp)");
         }
         try {
             return refs.apply(text(length));
@@ -258,7 +261,9 @@ final class Decoder {
             nanoseconds = unsigned(4);
             seconds = (long) Encoder.INT64.get(payload, advance(8));
         }
-        if (nanoseconds < 0 || nanoseconds > 999_999_999 || seconds < Instant.MIN.getEpochSecond()
+        if (nanoseconds < 0
+                || nanoseconds > 999_999_999
+                || seconds < Instant.MIN.getEpochSecond()
                 || seconds > Instant.MAX.getEpochSecond()) {
             throw new Misfit("the timestamp is not valid");
         }
@@ -272,8 +277,11 @@ final class Decoder {
     /** Reads an unsigned number of 1, 2 or 4 bytes. */
     private long unsigned(int bytes) {
         int start = advance(bytes);
-        return bytes == 1 ? payload[start] & 0xffL : bytes == 2 ? (short) Encoder.INT16.get(payload, start) & 0xffffL
-                : (int) Encoder.INT32.get(payload, start) & 0xffff_ffffL;
+        return bytes == 1
+                ? payload[start] & 0xffL
+                : bytes == 2
+                        ? (short) Encoder.INT16.get(payload, start) & 0xffffL
+                        : (int) Encoder.INT32.get(payload, start) & 0xffff_ffffL;
     }
 
     /** Passes this many bytes and returns their start. */
@@ -287,7 +295,8 @@ final class Decoder {
     /** Throws unless this many bytes remain. */
     private void check(long bytes) {
         if (bytes > payload.length - position) {
-            throw malformed("it has " + payload.length + " bytes, but needs at least " + bytes + " after the first " + position);
+            throw malformed("it has " + payload.length + " bytes, but needs at least " + bytes + " after the first "
+                    + position);
         }
     }
 }

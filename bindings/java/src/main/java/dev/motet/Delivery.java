@@ -18,8 +18,18 @@ import dev.motet.internal.ffi.Motet;
  * @param step null unless the actor is durable
  */
 record Delivery(
-        int kind, int type, long actor, long correlation, ActorRef sender, byte[] payload, int index, int arrival,
-        byte[] trace, boolean isAsk, Step step) implements Incoming {
+        int kind,
+        int type,
+        long actor,
+        long correlation,
+        ActorRef sender,
+        byte[] payload,
+        int index,
+        int arrival,
+        byte[] trace,
+        boolean isAsk,
+        Step step)
+        implements Incoming {
     @Override
     public ActorRef asker() {
         return isAsk ? sender : null;
@@ -31,7 +41,9 @@ record Delivery(
     }
 
     boolean isLifecycleSignal() {
-        return type == Motet.TYPE_PRE_START || type == Motet.TYPE_PRE_RESTART || type == Motet.TYPE_POST_RESTART
+        return type == Motet.TYPE_PRE_START
+                || type == Motet.TYPE_PRE_RESTART
+                || type == Motet.TYPE_POST_RESTART
                 || type == Motet.TYPE_POST_STOP;
     }
 }

@@ -34,7 +34,14 @@ final class DirectAsk implements Pool.Sequel {
     private Meter waiter; // That of a handler which waits for the future; null: none.
     private Thread passer; // The thread that passes the reply to the executor at this moment.
 
-    DirectAsk(Asks asks, ActorRef target, Cell receiver, Class<?> type, byte[] trace, ActorRef within, long timeoutMillis) {
+    DirectAsk(
+            Asks asks,
+            ActorRef target,
+            Cell receiver,
+            Class<?> type,
+            byte[] trace,
+            ActorRef within,
+            long timeoutMillis) {
         this.within = within;
         this.asks = asks;
         this.receiver = receiver;

@@ -17,22 +17,33 @@ import java.util.function.Consumer;
  * one atomic step removes it and makes the actor idle.
  */
 final class DirectMailbox {
-    enum Pushed { QUEUED, WOKEN, FULL, CROWDED, CLOSED } // CROWDED: the limit of the process is reached.
+    enum Pushed {
+        QUEUED,
+        WOKEN,
+        FULL,
+        CROWDED,
+        CLOSED
+    } // CROWDED: the limit of the process is reached.
 
     // The values of last while no message is queued.
     private static final DirectMessage IDLE = new DirectMessage(null, null, null, 0); // It has the turn, and no work.
     private static final DirectMessage BUSY = new DirectMessage(null, null, null, 0); // It runs, or waits for the turn.
     private static final DirectMessage CLOSED = new DirectMessage(null, null, null, 0);
 
-    private static final VarHandle LAST = Fields.of(MethodHandles.lookup(), DirectMailbox.class, "last", DirectMessage.class);
-    private static final VarHandle FIRST = Fields.of(MethodHandles.lookup(), DirectMailbox.class, "first", DirectMessage.class);
-    private static final VarHandle NEXT = Fields.of(MethodHandles.lookup(), DirectMessage.class, "next", DirectMessage.class);
+    private static final VarHandle LAST =
+            Fields.of(MethodHandles.lookup(), DirectMailbox.class, "last", DirectMessage.class);
+    private static final VarHandle FIRST =
+            Fields.of(MethodHandles.lookup(), DirectMailbox.class, "first", DirectMessage.class);
+    private static final VarHandle NEXT =
+            Fields.of(MethodHandles.lookup(), DirectMessage.class, "next", DirectMessage.class);
     private static final VarHandle STATE = MethodHandles.byteBufferViewVarHandle(int[].class, ByteOrder.nativeOrder());
     private static final int SPINS = 100;
-    private static final int LARGE = 1 << 15; // From this capacity on, senders see only from time to time how far the actor is.
+    private static final int LARGE =
+            1 << 15; // From this capacity on, senders see only from time to time how far the actor is.
 
     /** Java reads native memory only through buffers. One for each actor would double its size, so they share large ones. */
     private static final Map<Long, ByteBuffer> WINDOWS = new ConcurrentHashMap<>();
+
     private static final int WINDOW_SIZE = 1 << 30;
 
     /** Whether the actor is a singleton, a partition or an entity. */

@@ -28,6 +28,7 @@ final class Encoder {
 
     /** Access numbers of 16, 32 and 64 bits in a byte array, in the byte order of MessagePack. */
     static final VarHandle INT16 = MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.BIG_ENDIAN);
+
     static final VarHandle INT32 = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     static final VarHandle INT64 = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
@@ -136,13 +137,15 @@ final class Encoder {
                 throw new Misfit("JSON has no arrays with a shape; use a message type without +json, or a list");
             }
             write(ArrayForm.toMap(array), depth);
-        } else if (ScalarForm.of(value.getClass()) != null && value.getClass() != Object.class) { // All others are sent as text.
+        } else if (ScalarForm.of(value.getClass()) != null
+                && value.getClass() != Object.class) { // All others are sent as text.
             writeText(value.toString());
         } else if (value.getClass().isArray()) {
             writeList(ListForm.view(value), ScalarForm.ANY, depth);
         } else {
-            throw new Misfit("a value of " + value.getClass().getName() + " cannot be part of a message: use records, maps,"
-                    + " collections, text, numbers, booleans, byte[], times and ActorRef");
+            throw new Misfit(
+                    "a value of " + value.getClass().getName() + " cannot be part of a message: use records, maps,"
+                            + " collections, text, numbers, booleans, byte[], times and ActorRef");
         }
     }
 
@@ -156,7 +159,8 @@ final class Encoder {
 
     private void writeText(String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        boolean isLongAscii = bytes.length >= USUAL_BYTES && bytes.length == text.length()
+        boolean isLongAscii = bytes.length >= USUAL_BYTES
+                && bytes.length == text.length()
                 && text.equals(new String(bytes, StandardCharsets.ISO_8859_1)); // Much faster than a loop.
         if (!isLongAscii) {
             checkText(text);
@@ -229,7 +233,8 @@ final class Encoder {
         int size = map.size();
         writeMapSize(size);
         int written = 0;
-        Class<?> kind = null; // Only arrays, and keys of different classes such as 1 and 1L, can be sent as the same value.
+        Class<?> kind =
+                null; // Only arrays, and keys of different classes such as 1 and 1L, can be sent as the same value.
         boolean mixed = false;
         for (Map.Entry<?, ?> entry : map.entrySet()) {
             Object key = entry.getKey();
@@ -258,7 +263,11 @@ final class Encoder {
 
     /** Throws if two values that differ in Java have the same encoding. */
     static void checkDistinct(Collection<?> values, String what) {
-        if (values.stream().map(value -> ByteBuffer.wrap(encode(value))).distinct().count() < values.size()) {
+        if (values.stream()
+                        .map(value -> ByteBuffer.wrap(encode(value)))
+                        .distinct()
+                        .count()
+                < values.size()) {
             throw new Misfit("two " + what + " are sent as the same value");
         }
     }
@@ -294,11 +303,20 @@ final class Encoder {
         long seconds = moment.getEpochSecond();
         long nanoseconds = moment.getNano();
         if (seconds >>> 34 != 0) {
-            writeExtension(EXTENSION_TIMESTAMP, ByteBuffer.allocate(12).putInt((int) nanoseconds).putLong(seconds).array());
+            writeExtension(
+                    EXTENSION_TIMESTAMP,
+                    ByteBuffer.allocate(12)
+                            .putInt((int) nanoseconds)
+                            .putLong(seconds)
+                            .array());
         } else if (nanoseconds != 0 || seconds >>> 32 != 0) {
-            writeExtension(EXTENSION_TIMESTAMP, ByteBuffer.allocate(8).putLong(nanoseconds << 34 | seconds).array());
+            writeExtension(
+                    EXTENSION_TIMESTAMP,
+                    ByteBuffer.allocate(8).putLong(nanoseconds << 34 | seconds).array());
         } else {
-            writeExtension(EXTENSION_TIMESTAMP, ByteBuffer.allocate(4).putInt((int) seconds).array());
+            writeExtension(
+                    EXTENSION_TIMESTAMP,
+                    ByteBuffer.allocate(4).putInt((int) seconds).array());
         }
     }
 
@@ -345,7 +363,7 @@ final class Encoder {
         int start = grow(1 + size);
         out[start] = (byte) format;
         switch (size) {
-            case 0 -> { }
+            case 0 -> {}
             case 1 -> out[start + 1] = (byte) number;
             case 2 -> INT16.set(out, start + 1, (short) number);
             case 4 -> INT32.set(out, start + 1, (int) number);

@@ -21,7 +21,8 @@ final class EnumForm extends Form {
             names.add(texts[i], i);
             Field field = annotations.find(Field.class);
             if (field != null && (field.was().length > 0 || !field.orElse().isEmpty())) {
-                throw new Misfit("@Field gives the constant " + constant.name() + " only a name; remove was and orElse");
+                throw new Misfit(
+                        "@Field gives the constant " + constant.name() + " only a name; remove was and orElse");
             }
             if (annotations.find(Fallback.class) != null) {
                 if (fallback != null) {
@@ -55,6 +56,8 @@ final class EnumForm extends Form {
 
     @Override
     Object schema(Map<String, Object> records) {
-        return fallback == null ? Map.of("enum", List.of(texts)) : Map.of("enum", List.of(texts), "fallback", texts[fallback.ordinal()]);
+        return fallback == null
+                ? Map.of("enum", List.of(texts))
+                : Map.of("enum", List.of(texts), "fallback", texts[fallback.ordinal()]);
     }
 }

@@ -60,12 +60,14 @@ public final class Events {
         ActorRef sender = scope == null ? null : scope.self();
         long from = sender == null ? 0 : sender.handle();
         Step step = Step.of(scope);
-        long count = step != null ? step.publish(from, outgoing, system.trace())
+        long count = step != null
+                ? step.publish(from, outgoing, system.trace())
                 : Motet.system_publish(system.handle(), from, outgoing.type(), outgoing.payload(), system.trace());
         Reference.reachabilityFence(sender);
         if (count < 0) {
             Code code = Code.of((int) count);
-            throw MotetException.of(code, "publishing " + types.name(outgoing.type()) + ": " + Motet.code_text(code.number()));
+            throw MotetException.of(
+                    code, "publishing " + types.name(outgoing.type()) + ": " + Motet.code_text(code.number()));
         }
         return (int) count;
     }

@@ -35,8 +35,10 @@ abstract class Form {
     /** Throws unless the value is of this type. Unchecked casts can put any value into a collection. */
     final void check(Object value) {
         if (!type.isInstance(value)) {
-            throw new Misfit(value == null ? "null is not allowed; declare the type as an Optional, or with @Nullable"
-                    : name + " is expected, not " + value.getClass().getName());
+            throw new Misfit(
+                    value == null
+                            ? "null is not allowed; declare the type as an Optional, or with @Nullable"
+                            : name + " is expected, not " + value.getClass().getName());
         }
     }
 }

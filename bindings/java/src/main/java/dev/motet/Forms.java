@@ -66,13 +66,18 @@ final class Forms {
     static List<Class<?>> taggedBySimpleName(Class<?> record) {
         Forms forms = new Forms(false);
         forms.root(record);
-        return forms.made.values().stream().filter(UnionForm.class::isInstance)
+        return forms.made.values().stream()
+                .filter(UnionForm.class::isInstance)
                 .flatMap(union -> Declarations.membersOf(union.type).stream())
-                .filter(member -> !member.isAnnotationPresent(Tag.class) && !member.isAnnotationPresent(MessageType.class)).toList();
+                .filter(member ->
+                        !member.isAnnotationPresent(Tag.class) && !member.isAnnotationPresent(MessageType.class))
+                .toList();
     }
 
     private Form root(Class<?> type) {
-        Form form = type.isArray() && type != byte[].class ? new ListForm(type, root(type.getComponentType())) : of(type, null, null);
+        Form form = type.isArray() && type != byte[].class
+                ? new ListForm(type, root(type.getComponentType()))
+                : of(type, null, null);
         for (Form each : made.values()) {
             if (each instanceof RecordForm record) {
                 record.verify();
@@ -88,22 +93,31 @@ final class Forms {
         if (declared instanceof AnnotatedWildcardType wildcard) {
             form = of(wildcard.getAnnotatedUpperBounds()[0], variables, array);
         } else if (type instanceof TypeVariable<?>) {
-            form = variables.containsKey(type) ? variables.get(type)
-                    : unknown("the type " + type + " is not known; register a record whose component gives it, such as Page<Item>");
+            form = variables.containsKey(type)
+                    ? variables.get(type)
+                    : unknown("the type " + type
+                            + " is not known; register a record whose component gives it, such as Page<Item>");
         } else if (declared instanceof AnnotatedArrayType items && type != byte[].class) {
             Form item = of(items.getAnnotatedGenericComponentType(), variables, array);
-            boolean isGeneric = erase(type) != item.type.arrayType() && erase(type).isAssignableFrom(item.type.arrayType());
-            form = new ListForm(isGeneric ? item.type.arrayType() : erase(type), item); // The compiler casts a T[] to its argument.
+            boolean isGeneric =
+                    erase(type) != item.type.arrayType() && erase(type).isAssignableFrom(item.type.arrayType());
+            form = new ListForm(
+                    isGeneric ? item.type.arrayType() : erase(type), item); // The compiler casts a T[] to its argument.
         } else if (erase(type) == Ref.class) {
             form = ScalarForm.of(Ref.class);
         } else {
             List<Form> arguments = declared instanceof AnnotatedParameterizedType generic ? new ArrayList<>() : null;
             for (int i = 0; arguments != null && i < erase(type).getTypeParameters().length; i++) {
-                arguments.add(of(((AnnotatedParameterizedType) declared).getAnnotatedActualTypeArguments()[i], variables, array));
+                arguments.add(of(
+                        ((AnnotatedParameterizedType) declared).getAnnotatedActualTypeArguments()[i],
+                        variables,
+                        array));
             }
             form = of(erase(type), arguments, array);
         }
-        return new Annotations(declared).isNullable() && !erase(type).isPrimitive() ? OptionalForm.nullable(form) : form;
+        return new Annotations(declared).isNullable() && !erase(type).isPrimitive()
+                ? OptionalForm.nullable(form)
+                : form;
     }
 
     /** arguments: null if the type has none. */
@@ -112,7 +126,9 @@ final class Forms {
         if (scalar != null) {
             return scalar;
         } else if (type == NdArray.class) {
-            return array == null ? new ArrayForm(null, -1) : new ArrayForm(array.dtype().length == 0 ? null : array.dtype()[0], array.rank());
+            return array == null
+                    ? new ArrayForm(null, -1)
+                    : new ArrayForm(array.dtype().length == 0 ? null : array.dtype()[0], array.rank());
         } else if (type.isEnum()) {
             return new EnumForm(type);
         } else if (type.isRecord() || isUnion(type)) {
@@ -124,10 +140,17 @@ final class Forms {
         } else if (type != Optional.class && !LISTS.contains(type) && !MAPS.contains(type)) {
             throw new Misfit("a message cannot have a " + type.getName() + "; " + cure(type));
         }
-        List<Form> parts = arguments != null ? arguments
-                : Collections.nCopies(2, unknown("the raw type " + type.getSimpleName() + " needs type arguments; use Object for any value"));
-        return type == Optional.class ? OptionalForm.optional(parts.get(0))
-                : LISTS.contains(type) ? new ListForm(type, parts.get(0)) : new MapForm(type, parts.get(0), parts.get(1));
+        List<Form> parts = arguments != null
+                ? arguments
+                : Collections.nCopies(
+                        2,
+                        unknown("the raw type " + type.getSimpleName()
+                                + " needs type arguments; use Object for any value"));
+        return type == Optional.class
+                ? OptionalForm.optional(parts.get(0))
+                : LISTS.contains(type)
+                        ? new ListForm(type, parts.get(0))
+                        : new MapForm(type, parts.get(0), parts.get(1));
     }
 
     private Form unknown(String why) {
@@ -142,21 +165,35 @@ final class Forms {
     }
 
     private static String cure(Class<?> type) {
-        return Set.class.isAssignableFrom(type) ? "use a Set"
-                : Iterable.class.isAssignableFrom(type) && type.getPackageName().matches("java\\.(util|lang).*") ? "use a List"
-                : Map.class.isAssignableFrom(type) ? "use a Map"
-                : Buffer.class.isAssignableFrom(type) ? "use a byte[] or an NdArray"
-                : Date.class.isAssignableFrom(type) || Calendar.class.isAssignableFrom(type) || type == OffsetDateTime.class
-                        || ChronoZonedDateTime.class.isAssignableFrom(type) ? "use an Instant"
-                : type.getName().startsWith("java.util.Optional") ? "use an Optional"
-                : type.getName().startsWith("java.") ? "use a String, a number, a record, or another type of docs/values.md"
-                : type.isInterface() ? "make it a sealed interface of records" : "make it a record, in Kotlin with @JvmRecord";
+        return Set.class.isAssignableFrom(type)
+                ? "use a Set"
+                : Iterable.class.isAssignableFrom(type) && type.getPackageName().matches("java\\.(util|lang).*")
+                        ? "use a List"
+                        : Map.class.isAssignableFrom(type)
+                                ? "use a Map"
+                                : Buffer.class.isAssignableFrom(type)
+                                        ? "use a byte[] or an NdArray"
+                                        : Date.class.isAssignableFrom(type)
+                                                        || Calendar.class.isAssignableFrom(type)
+                                                        || type == OffsetDateTime.class
+                                                        || ChronoZonedDateTime.class.isAssignableFrom(type)
+                                                ? "use an Instant"
+                                                : type.getName().startsWith("java.util.Optional")
+                                                        ? "use an Optional"
+                                                        : type.getName().startsWith("java.")
+                                                                ? "use a String, a number, a record, or another type of docs/values.md"
+                                                                : type.isInterface()
+                                                                        ? "make it a sealed interface of records"
+                                                                        : "make it a record, in Kotlin with @JvmRecord";
     }
 
     private static String nameOf(Class<?> type, Map<Type, Form> variables) {
-        return type.getName() + (variables.isEmpty() ? "" : List.of(type.getTypeParameters()).stream()
-                .map(variable -> variables.containsKey(variable) ? variables.get(variable).name : "?")
-                .collect(Collectors.joining(", ", "<", ">")));
+        return type.getName()
+                + (variables.isEmpty()
+                        ? ""
+                        : List.of(type.getTypeParameters()).stream()
+                                .map(variable -> variables.containsKey(variable) ? variables.get(variable).name : "?")
+                                .collect(Collectors.joining(", ", "<", ">")));
     }
 
     private RecordForm record(Class<?> type, Map<Type, Form> variables) {
@@ -191,8 +228,11 @@ final class Forms {
             return OptionalForm.nullable(ScalarForm.of(ActorRef.class));
         }
         ArrayOf array = shape.annotations[index].find(ArrayOf.class);
-        if (array != null && (array.dtype().length > 1 || array.rank() < -1 || array.rank() > NdArray.RANK_MAX
-                || !component.getGenericType().getTypeName().contains(NdArray.class.getName()))) {
+        if (array != null
+                && (array.dtype().length > 1
+                        || array.rank() < -1
+                        || array.rank() > NdArray.RANK_MAX
+                        || !component.getGenericType().getTypeName().contains(NdArray.class.getName()))) {
             throw new Misfit("@ArrayOf needs an NdArray, at most one dtype, and a rank from 0 to " + NdArray.RANK_MAX);
         }
         Form form = of(component.getAnnotatedType(), variables, array);
@@ -204,7 +244,9 @@ final class Forms {
 
     private static byte[] defaultOf(Field field) {
         try {
-            return field == null || field.orElse().isEmpty() ? null : Codecs.fromJson(field.orElse().getBytes(StandardCharsets.UTF_8));
+            return field == null || field.orElse().isEmpty()
+                    ? null
+                    : Codecs.fromJson(field.orElse().getBytes(StandardCharsets.UTF_8));
         } catch (MotetException invalid) {
             throw new Misfit("orElse must be JSON, with text in quotes: " + invalid.getMessage());
         }
@@ -225,7 +267,8 @@ final class Forms {
             Map<Type, Form> inherited = new HashMap<>();
             for (Type parent : member.getGenericInterfaces()) {
                 Type[] arguments = parent instanceof ParameterizedType generic && generic.getRawType() == type
-                        ? generic.getActualTypeArguments() : new Type[0];
+                        ? generic.getActualTypeArguments()
+                        : new Type[0];
                 for (int i = 0; i < arguments.length; i++) {
                     if (arguments[i] instanceof TypeVariable<?> && variables.containsKey(type.getTypeParameters()[i])) {
                         inherited.put(arguments[i], variables.get(type.getTypeParameters()[i]));
@@ -237,15 +280,21 @@ final class Forms {
             } else if (isUnion(member)) {
                 addMembers(union, member, inherited);
             } else {
-                throw new Misfit(type.getName() + " permits " + member.getName() + "; make that a record or a sealed interface");
+                throw new Misfit(
+                        type.getName() + " permits " + member.getName() + "; make that a record or a sealed interface");
             }
         }
     }
 
     static Class<?> erase(Type type) {
-        return type instanceof ParameterizedType generic ? (Class<?>) generic.getRawType()
-                : type instanceof GenericArrayType array ? erase(array.getGenericComponentType()).arrayType()
-                : type instanceof TypeVariable<?> variable ? erase(variable.getBounds()[0])
-                : type instanceof WildcardType wildcard ? erase(wildcard.getUpperBounds()[0]) : (Class<?>) type;
+        return type instanceof ParameterizedType generic
+                ? (Class<?>) generic.getRawType()
+                : type instanceof GenericArrayType array
+                        ? erase(array.getGenericComponentType()).arrayType()
+                        : type instanceof TypeVariable<?> variable
+                                ? erase(variable.getBounds()[0])
+                                : type instanceof WildcardType wildcard
+                                        ? erase(wildcard.getUpperBounds()[0])
+                                        : (Class<?>) type;
     }
 }

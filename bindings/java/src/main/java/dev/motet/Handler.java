@@ -57,7 +57,8 @@ final class Handler {
     static String describe(Throwable failure) {
         String name = failure.getClass().getSimpleName();
         try {
-            return name + ": " + (failure.getMessage() == null ? "" : failure.getMessage().replace('\0', ' '));
+            return name + ": "
+                    + (failure.getMessage() == null ? "" : failure.getMessage().replace('\0', ' '));
         } catch (Throwable worse) {
             return name + ", whose message cannot be had: " + worse.getClass().getSimpleName();
         }
@@ -88,10 +89,14 @@ final class Handler {
     private static Failed failed(Context context, Slice slice, Incoming message, Throwable thrown) {
         String text = describe(thrown);
         try {
-            List<Incoming> all = slice.batch == null ? List.of(message) : slice.batch.stream().map(BatchMember::incoming).toList();
+            List<Incoming> all = slice.batch == null
+                    ? List.of(message)
+                    : slice.batch.stream().map(BatchMember::incoming).toList();
             boolean isExcused = all.stream().allMatch(each -> Call.isEndOf(each.asker(), thrown));
             for (Incoming each : all) {
-                if (isExcused || each instanceof Delivery member && !context.cell().isAt(member)) { // The engine fails that one.
+                if (isExcused
+                        || each instanceof Delivery member
+                                && !context.cell().isAt(member)) { // The engine fails that one.
                     context.self().failCall(each.asker(), new Failure(codeOf(thrown), text), each.trace());
                 }
             }
@@ -99,7 +104,9 @@ final class Handler {
                 abortStep(message, text);
                 return null;
             }
-            context.system().actorLog().write(System.Logger.Level.ERROR, () -> context.self() + " failed: " + text, thrown);
+            context.system()
+                    .actorLog()
+                    .write(System.Logger.Level.ERROR, () -> context.self() + " failed: " + text, thrown);
         } catch (Throwable worse) {
             // The supervisor must still decide.
         }
@@ -112,10 +119,14 @@ final class Handler {
             return Code.UNHANDLED;
         }
         Throwable origin = failure instanceof CompletionException || failure instanceof ExecutionException
-                ? failure.getCause() : failure;
-        return origin instanceof MotetException ours && ours.code().number() < 0
-                && ours.code() != Code.UNHANDLED && ours.code() != Code.MISFIT // With these two, the actor would not fail.
-                ? ours.code() : Code.FAILED;
+                ? failure.getCause()
+                : failure;
+        return origin instanceof MotetException ours
+                        && ours.code().number() < 0
+                        && ours.code() != Code.UNHANDLED
+                        && ours.code() != Code.MISFIT // With these two, the actor would not fail.
+                ? ours.code()
+                : Code.FAILED;
     }
 
     private static void receive(Context context, Slice slice, DirectMessage direct) throws Exception {

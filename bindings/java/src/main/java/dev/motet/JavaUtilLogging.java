@@ -14,7 +14,8 @@ final class JavaUtilLogging {
 
     /** Returns whether the program has chosen where the lines of the logger dev.motet go, or their form. */
     static boolean isSetUp() {
-        if (Stream.of("java.util.logging.config.file", "java.util.logging.config.class", FORMAT).anyMatch(key -> System.getProperty(key) != null)
+        if (Stream.of("java.util.logging.config.file", "java.util.logging.config.class", FORMAT)
+                        .anyMatch(key -> System.getProperty(key) != null)
                 || LogManager.getLogManager().getProperty(FORMAT) != null) {
             return true;
         }
@@ -25,7 +26,9 @@ final class JavaUtilLogging {
             }
         }
         java.util.logging.Handler[] handlers = logger.getHandlers();
-        return handlers.length != 1 || handlers[0].getClass() != ConsoleHandler.class || handlers[0].getFilter() != null
+        return handlers.length != 1
+                || handlers[0].getClass() != ConsoleHandler.class
+                || handlers[0].getFilter() != null
                 || handlers[0].getFormatter().getClass() != SimpleFormatter.class
                 || !java.util.logging.Level.INFO.equals(handlers[0].getLevel());
     }

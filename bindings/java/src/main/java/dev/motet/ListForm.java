@@ -32,7 +32,9 @@ final class ListForm extends Form {
         isSet = Set.class.isAssignableFrom(type);
         mayRepeat = isSet && (item == ScalarForm.ANY || item.type.isArray());
         component = type.getComponentType();
-        DType dtype = !isSet && item instanceof ScalarForm scalar && item.type != Code.class ? DType.named(scalar.word) : null;
+        DType dtype = !isSet && item instanceof ScalarForm scalar && item.type != Code.class
+                ? DType.named(scalar.word)
+                : null;
         numbers = dtype == null || dtype == DType.BOOL ? null : new ArrayForm(dtype, 1);
     }
 
@@ -82,7 +84,9 @@ final class ListForm extends Form {
             case F64 -> array.toDoubles();
             default -> array.toLongs();
         };
-        return type.isInstance(elements) ? elements : component != null ? toArray(view(elements)) : new ArrayList<>(view(elements));
+        return type.isInstance(elements)
+                ? elements
+                : component != null ? toArray(view(elements)) : new ArrayList<>(view(elements));
     }
 
     private Object toArray(Collection<?> items) {
@@ -121,13 +125,15 @@ final class ListForm extends Form {
 
     @Override
     Object copy(Object value, Budget budget) {
-        return !type.isInstance(value) || mayRepeat ? budget.refuse()
+        return !type.isInstance(value) || mayRepeat
+                ? budget.refuse()
                 : component == null ? copyCollection((Collection<?>) value, budget) : copyArray(value, budget);
     }
 
     private Object copyArray(Object value, Budget budget) {
         int length = Array.getLength(value);
-        if (component == char.class || !budget.spend(Budget.CONTAINER + (long) (component.isPrimitive() ? Budget.NUMBER : 1) * length)) {
+        if (component == char.class
+                || !budget.spend(Budget.CONTAINER + (long) (component.isPrimitive() ? Budget.NUMBER : 1) * length)) {
             return budget.refuse();
         }
         Object copy = Array.newInstance(component, length);

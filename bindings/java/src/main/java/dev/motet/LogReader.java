@@ -49,7 +49,13 @@ final class LogReader {
             }
         }
         waiting.remove(tag - MOST_EXCEPTIONS);
-        Motet.log_add(handle, LEVELS.indexOf(level), system, category, whole.toString().stripTrailing().replace('\0', ' '), tag);
+        Motet.log_add(
+                handle,
+                LEVELS.indexOf(level),
+                system,
+                category,
+                whole.toString().stripTrailing().replace('\0', ' '),
+                tag);
         Reference.reachabilityFence(this);
     }
 
@@ -89,7 +95,13 @@ final class LogReader {
         Own own = waiting.remove(Motet.log_line_tag(line));
         if (isDefault && isJavaUtilLogging() && !JavaUtilLogging.isSetUp()) { // Its lines would have no time zone.
             if (logger.isLoggable(level)) {
-                Motet.log_add(0, Motet.log_line_level(line), system, Motet.log_line_category(line), Motet.log_line_text(line), 0);
+                Motet.log_add(
+                        0,
+                        Motet.log_line_level(line),
+                        system,
+                        Motet.log_line_category(line),
+                        Motet.log_line_text(line),
+                        0);
             }
         } else if (own != null) {
             logger.log(level, own.text(), own.thrown());

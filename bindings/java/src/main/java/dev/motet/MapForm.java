@@ -36,7 +36,8 @@ final class MapForm extends Form {
             return budget.refuse();
         }
         Map<?, ?> map = (Map<?, ?>) value;
-        Map<Object, Object> copies = map.getClass() == MAP || map.getClass() == SHORT_MAP ? null : new LinkedHashMap<>();
+        Map<Object, Object> copies =
+                map.getClass() == MAP || map.getClass() == SHORT_MAP ? null : new LinkedHashMap<>();
         budget.spend(Budget.CONTAINER);
         int index = 0;
         for (Map.Entry<?, ?> entry : map.entrySet()) {

@@ -41,7 +41,8 @@ final class Meter {
     Meter(Meters owner, long address) {
         this.owner = owner;
         this.address = address;
-        bytes = (address == 0 ? ByteBuffer.allocateDirect(SIZE) : Motet.view_memory(address, SIZE)).order(ByteOrder.nativeOrder());
+        bytes = (address == 0 ? ByteBuffer.allocateDirect(SIZE) : Motet.view_memory(address, SIZE))
+                .order(ByteOrder.nativeOrder());
         words = bytes.asLongBuffer();
         steps = (int) (words.get(Motet.METER_STEP) >>> Integer.SIZE);
     }
@@ -64,7 +65,9 @@ final class Meter {
         if (trace != null || hasTrace) {
             showTrace(trace);
         }
-        int type = message instanceof DirectMessage direct ? typeOf(direct.message.getClass()) : ((Delivery) message).type();
+        int type = message instanceof DirectMessage direct
+                ? typeOf(direct.message.getClass())
+                : ((Delivery) message).type();
         words.put(Motet.METER_STEP, (long) ++steps << Integer.SIZE | Integer.toUnsignedLong(type));
         words.put(Motet.METER_ACTOR, actor);
     }

@@ -26,12 +26,17 @@ final class Misfit extends RuntimeException {
     }
 
     private static String describe(Object value) {
-        return value instanceof String text ? String.format("\"%.40s\"", text)
-                : value == null ? "nil"
-                : value instanceof Double ? "a float"
-                : value instanceof byte[] ? "bytes"
-                : value instanceof List ? "a list"
-                : value instanceof Map ? "a map" : value.toString();
+        return value instanceof String text
+                ? String.format("\"%.40s\"", text)
+                : value == null
+                        ? "nil"
+                        : value instanceof Double
+                                ? "a float"
+                                : value instanceof byte[]
+                                        ? "bytes"
+                                        : value instanceof List
+                                                ? "a list"
+                                                : value instanceof Map ? "a map" : value.toString();
     }
 
     /** The same with an outer place before its own. */

@@ -19,7 +19,7 @@ public class MotetException extends RuntimeException {
     public static MotetException of(Code code, String message) {
         return switch (code) {
             case INVALID, UNKNOWN_KEY, BAD_VALUE, BAD_NAME, BAD_ADDRESS, ALREADY_EXISTS, NOT_FOUND ->
-                    new Invalid(code, message);
+                new Invalid(code, message);
             case CLOSED, FORKED -> new Closed(code, message);
             case TIMEOUT -> new Timeout(message);
             case FAILED -> new Failed(message);

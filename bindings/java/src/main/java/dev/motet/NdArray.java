@@ -18,8 +18,21 @@ import java.util.Objects;
 public final class NdArray {
     static final int RANK_MAX = 32;
 
-    private static final Map<Class<?>, DType> PRIMITIVES = Map.of(boolean.class, DType.BOOL, byte.class, DType.I8,
-            short.class, DType.I16, int.class, DType.I32, long.class, DType.I64, float.class, DType.F32, double.class, DType.F64);
+    private static final Map<Class<?>, DType> PRIMITIVES = Map.of(
+            boolean.class,
+            DType.BOOL,
+            byte.class,
+            DType.I8,
+            short.class,
+            DType.I16,
+            int.class,
+            DType.I32,
+            long.class,
+            DType.I64,
+            float.class,
+            DType.F32,
+            double.class,
+            DType.F64);
 
     private final DType dtype;
     private final long[] shape;
@@ -106,7 +119,8 @@ public final class NdArray {
                 data.get(Math.toIntExact(from), bytes, element * dtype.bytes(), dtype.bytes());
             }
         } catch (ArithmeticException | IndexOutOfBoundsException outside) {
-            throw invalid("the strides " + Arrays.toString(strides) + " lead out of the " + data.limit() + " bytes of the buffer");
+            throw invalid("the strides " + Arrays.toString(strides) + " lead out of the " + data.limit()
+                    + " bytes of the buffer");
         }
         return checked(dtype, lengths, littleEndian(bytes, dtype, data.order()));
     }
@@ -200,7 +214,9 @@ public final class NdArray {
     /** Two arrays are equal if they have the same element type, shape and bits. */
     @Override
     public boolean equals(Object other) {
-        return other instanceof NdArray array && dtype == array.dtype && Arrays.equals(shape, array.shape)
+        return other instanceof NdArray array
+                && dtype == array.dtype
+                && Arrays.equals(shape, array.shape)
                 && Arrays.equals(bytes, array.bytes);
     }
 
@@ -284,7 +300,8 @@ public final class NdArray {
         }
         DType dtype = PRIMITIVES.get(type);
         if (dtype == null) {
-            throw invalid("arrays of primitive numbers or booleans are expected, not " + nested.getClass().getSimpleName());
+            throw invalid("arrays of primitive numbers or booleans are expected, not "
+                    + nested.getClass().getSimpleName());
         }
         byte[] bytes = allocate(dtype, shape);
         put(ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN), nested, shape, 0, dtype);
@@ -293,7 +310,8 @@ public final class NdArray {
 
     private static void put(ByteBuffer out, Object row, long[] shape, int axis, DType dtype) {
         if (row == null || Array.getLength(row) != shape[axis]) {
-            throw invalid("rows of length " + shape[axis] + " are expected, not " + (row == null ? null : Array.getLength(row)));
+            throw invalid("rows of length " + shape[axis] + " are expected, not "
+                    + (row == null ? null : Array.getLength(row)));
         }
         if (row instanceof Object[] rows) {
             for (Object inner : rows) {

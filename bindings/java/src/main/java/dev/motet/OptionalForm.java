@@ -9,7 +9,9 @@ final class OptionalForm extends Form {
     private final boolean wraps;
 
     private OptionalForm(Form content, boolean wraps) {
-        super(wraps ? Optional.class : content.type, wraps ? "Optional<" + content.name + ">" : "@Nullable " + content.name);
+        super(
+                wraps ? Optional.class : content.type,
+                wraps ? "Optional<" + content.name + ">" : "@Nullable " + content.name);
         this.content = content;
         this.wraps = wraps;
     }

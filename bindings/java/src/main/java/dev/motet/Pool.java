@@ -35,7 +35,8 @@ final class Pool implements Executor {
     private static final int OLDEST_EACH = 16;
     private static final int YIELDS = 20; // Before a thread without a task sleeps.
     private static final int PROBE_EACH = 8; // looks, while a thread seems to wait in the same task
-    private static final int FIRST_VIRTUAL_JDK = 24; // Before, one that waits in a synchronized block keeps its carrier.
+    private static final int FIRST_VIRTUAL_JDK =
+            24; // Before, one that waits in a synchronized block keeps its carrier.
 
     /** The short rest of the work of a task, which must not run inside it. */
     interface Sequel extends Runnable {
@@ -359,8 +360,10 @@ final class Pool implements Executor {
      */
     private Runnable poll() {
         taken++;
-        boolean isDue = tasks.isEmpty() || !yielded.isEmpty() && yielded.peekFirst().due() < taken;
-        Runnable task = isDue ? yielded.pollFirst().task()
+        boolean isDue =
+                tasks.isEmpty() || !yielded.isEmpty() && yielded.peekFirst().due() < taken;
+        Runnable task = isDue
+                ? yielded.pollFirst().task()
                 : waiting > 0 && taken % OLDEST_EACH != 0 ? tasks.pollLast() : tasks.pollFirst();
         noteWork();
         return task;
@@ -379,7 +382,9 @@ final class Pool implements Executor {
                 seen = taken;
                 observed = look();
             }
-            grow((int) Arrays.stream(observed).filter(Worker::isBlocked).count(), looks > 0 && looks % LOOKS_WITHOUT_PROGRESS == 0);
+            grow(
+                    (int) Arrays.stream(observed).filter(Worker::isBlocked).count(),
+                    looks > 0 && looks % LOOKS_WITHOUT_PROGRESS == 0);
             if (monitored) {
                 LockSupport.parkNanos(LOOK_MILLIS * 1_000_000L);
             } else {

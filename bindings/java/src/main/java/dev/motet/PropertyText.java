@@ -31,7 +31,9 @@ final class PropertyText {
 
     /** Quotes each word as for a shell. No words become one empty word, which the engine rejects as a program. */
     static String commandLine(String[] words) {
-        return Arrays.stream(words).map(word -> word.replace("'", "'\\''")).collect(Collectors.joining("' '", "'", "'"));
+        return Arrays.stream(words)
+                .map(word -> word.replace("'", "'\\''"))
+                .collect(Collectors.joining("' '", "'", "'"));
     }
 
     /** Returns a copy of properties with one more. */

@@ -155,7 +155,9 @@ public final class Props {
     }
 
     private static Props pool(Props routee, Routing.Logic logic, Map<String, String> size) {
-        return routee.with("router", logic.name() + "-pool").with(logic.settings()).with(size);
+        return routee.with("router", logic.name() + "-pool")
+                .with(logic.settings())
+                .with(size);
     }
 
     /**

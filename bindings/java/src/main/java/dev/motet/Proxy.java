@@ -40,7 +40,8 @@ final class Proxy {
         reader = reader != null ? reader : readers.computeIfAbsent(form, first -> first.reader(field));
         try {
             Object key = reader == null ? null : reader.apply(message);
-            boolean isKnown = key instanceof String || key instanceof Long || key instanceof Integer || key instanceof UUID;
+            boolean isKnown =
+                    key instanceof String || key instanceof Long || key instanceof Integer || key instanceof UUID;
             return isKnown ? key.toString().getBytes(StandardCharsets.UTF_8) : null;
         } catch (RuntimeException ofAccessor) { // The encoder reports it.
             return null;

@@ -45,8 +45,8 @@ public final class QuorumLease {
         Reference.reachabilityFence(this);
         if (wait < 0) {
             int code = (int) wait;
-            throw MotetException.of(Code.of(code),
-                    "takeover of " + Long.toUnsignedString(uid) + ": " + Motet.code_text(code));
+            throw MotetException.of(
+                    Code.of(code), "takeover of " + Long.toUnsignedString(uid) + ": " + Motet.code_text(code));
         }
         return Duration.ofMillis(wait);
     }

@@ -28,8 +28,10 @@ final class RecordForm extends Form {
         forms = new Form[count];
         defaults = new byte[count][];
         objects = IntStream.range(0, count)
-                .filter(i -> !shape.parts[i].getType().isPrimitive() || shape.parts[i].getType() == char.class).toArray();
-        fixedBytes = Budget.CONTAINER + Arrays.stream(shape.encodedKeys).mapToInt(key -> key.length).sum()
+                .filter(i -> !shape.parts[i].getType().isPrimitive() || shape.parts[i].getType() == char.class)
+                .toArray();
+        fixedBytes = Budget.CONTAINER
+                + Arrays.stream(shape.encodedKeys).mapToInt(key -> key.length).sum()
                 + Budget.NUMBER * (count - objects.length);
     }
 
@@ -61,7 +63,8 @@ final class RecordForm extends Form {
                     throw new Misfit("the default of " + component + " does not fit: " + misfit.getMessage());
                 }
             } else if (type.isAnnotationPresent(Fallback.class) && !(forms[i] instanceof OptionalForm)) {
-                throw new Misfit("a @Fallback has no required components; make " + component + " optional, or give it a default");
+                throw new Misfit("a @Fallback has no required components; make " + component
+                        + " optional, or give it a default");
             }
         }
     }

@@ -74,8 +74,10 @@ final class Requests {
         } else if (kind == Motet.DELIVERY_LEASE) {
             begin(delivery, () -> askLease(delivery));
         } else if (kind == Motet.DELIVERY_DISCOVERY) {
-            begin(delivery, () -> CompletableFuture.completedFuture(String.join(",",
-                    Objects.requireNonNull(discovery.lookup(), "lookup() of the discovery gave null"))));
+            begin(
+                    delivery,
+                    () -> CompletableFuture.completedFuture(String.join(
+                            ",", Objects.requireNonNull(discovery.lookup(), "lookup() of the discovery gave null"))));
         }
     }
 
@@ -83,9 +85,11 @@ final class Requests {
         Map<?, ?> asked = (Map<?, ?>) Decoder.decode(delivery.payload(), Object.class, system::ref);
         String name = (String) asked.get("name");
         String owner = (String) asked.get("owner");
-        boolean held = delivery.type() == Motet.LEASE_ACQUIRE ? lease.acquire(name, owner)
+        boolean held = delivery.type() == Motet.LEASE_ACQUIRE
+                ? lease.acquire(name, owner)
                 : delivery.type() == Motet.LEASE_CHECK ? lease.check(name, owner) : lease.release(name, owner);
-        return held ? CompletableFuture.completedFuture(null)
+        return held
+                ? CompletableFuture.completedFuture(null)
                 : CompletableFuture.failedFuture(MotetException.of(Code.REFUSED, "another one holds it"));
     }
 
@@ -111,7 +115,8 @@ final class Requests {
 
     /** Answers a request with its result or its failure. */
     void answer(long number, String text, Throwable failure) {
-        Throwable cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Throwable cause =
+                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         if (cause == null) {
             Motet.dispatcher_answer(dispatcher, number, Code.OK.number(), text);
         } else if (cause instanceof MotetException known && known.code() != Code.OK) {

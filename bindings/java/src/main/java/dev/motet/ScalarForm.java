@@ -40,14 +40,20 @@ class ScalarForm extends Form {
     };
 
     /** An id of the engine: 64 bits without a sign, in a long. */
-    static final ScalarForm ID = new ScalarForm(Long.class, "u64", "an integer of 64 bits without a sign",
-            value -> value instanceof BigInteger big ? (Object) big.longValue() : value instanceof Long id && id >= 0 ? id : null,
-            shared(Budget.NUMBER)) {
-        @Override
-        void write(Encoder out, Object value, int depth) {
-            out.write(new BigInteger(Long.toUnsignedString((Long) value)), depth);
-        }
-    };
+    static final ScalarForm ID =
+            new ScalarForm(
+                    Long.class,
+                    "u64",
+                    "an integer of 64 bits without a sign",
+                    value -> value instanceof BigInteger big
+                            ? (Object) big.longValue()
+                            : value instanceof Long id && id >= 0 ? id : null,
+                    shared(Budget.NUMBER)) {
+                @Override
+                void write(Encoder out, Object value, int depth) {
+                    out.write(new BigInteger(Long.toUnsignedString((Long) value)), depth);
+                }
+            };
 
     private static final ScalarForm TEXT = new ScalarForm(String.class, "text", "text", only(String.class), null) {
         @Override
@@ -57,45 +63,80 @@ class ScalarForm extends Form {
     };
 
     private static final Map<Class<?>, ScalarForm> ALL = Stream.of(
-            ANY,
-            TEXT,
-            new ScalarForm(Boolean.class, "bool", "a boolean", only(Boolean.class), shared(Budget.NUMBER)),
-            integer(Byte.class, "i8", Byte.MAX_VALUE, number -> (byte) number),
-            integer(Short.class, "i16", Short.MAX_VALUE, number -> (short) number),
-            integer(Integer.class, "i32", Integer.MAX_VALUE, number -> (int) number),
-            integer(Long.class, "i64", Long.MAX_VALUE, number -> number),
-            integer(Code.class, "i32", Integer.MAX_VALUE, number -> Code.of((int) number)),
-            new ScalarForm(BigInteger.class, "int", "an integer",
-                    value -> value instanceof Long whole ? BigInteger.valueOf(whole) : value instanceof BigInteger ? value : null,
-                    ScalarForm::refuse),
-            new ScalarForm(Float.class, "f32", "a float of 32 bits", ScalarForm::toFloat, shared(Budget.NUMBER)),
-            new ScalarForm(Double.class, "f64", "a float", value -> toReal(value, 53), shared(Budget.NUMBER)),
-            new ScalarForm(byte[].class, "bytes", "a string of bytes", only(byte[].class), ScalarForm::copyUntyped),
-            new ScalarForm(Instant.class, "time", "a point in time", only(Instant.class), shared(SHORT_TEXT)),
-            new ScalarForm(Duration.class, "duration", "a duration in nanoseconds",
-                    value -> value instanceof Long nanoseconds ? Duration.ofNanos(nanoseconds) : null,
-                    (value, budget) -> Math.abs(((Duration) value).toDays()) < MOST_DAYS ? budget.share(value, Budget.NUMBER)
-                            : budget.refuse()),
-            new ScalarForm(ActorRef.class, "ref", "a reference", only(ActorRef.class), ScalarForm::copyUntyped),
-            new ScalarForm(Ref.class, "ref", "a reference", value -> value instanceof ActorRef ref ? new Ref<>(ref) : null,
-                    (value, budget) -> budget.shareRef(value, ((Ref<?>) value).untyped())),
-            new ScalarForm(Character.class, "text", "one character",
-                    parsed(text -> text.length() == 1 ? text.charAt(0) : null), ScalarForm::refuse),
-            new ScalarForm(BigDecimal.class, "decimal", "a decimal", parsed(BigDecimal::new), ScalarForm::refuse),
-            new ScalarForm(LocalDate.class, "date", "a date", parsed(LocalDate::parse), shared(SHORT_TEXT)),
-            new ScalarForm(LocalTime.class, "localtime", "a time of day", parsed(LocalTime::parse), shared(SHORT_TEXT)),
-            new ScalarForm(LocalDateTime.class, "localdatetime", "a date and time", parsed(LocalDateTime::parse), shared(SHORT_TEXT)),
-            new ScalarForm(UUID.class, "uuid", "a UUID", parsed(ScalarForm::toUuid), shared(SHORT_TEXT)))
+                    ANY,
+                    TEXT,
+                    new ScalarForm(Boolean.class, "bool", "a boolean", only(Boolean.class), shared(Budget.NUMBER)),
+                    integer(Byte.class, "i8", Byte.MAX_VALUE, number -> (byte) number),
+                    integer(Short.class, "i16", Short.MAX_VALUE, number -> (short) number),
+                    integer(Integer.class, "i32", Integer.MAX_VALUE, number -> (int) number),
+                    integer(Long.class, "i64", Long.MAX_VALUE, number -> number),
+                    integer(Code.class, "i32", Integer.MAX_VALUE, number -> Code.of((int) number)),
+                    new ScalarForm(
+                            BigInteger.class,
+                            "int",
+                            "an integer",
+                            value -> value instanceof Long whole
+                                    ? BigInteger.valueOf(whole)
+                                    : value instanceof BigInteger ? value : null,
+                            ScalarForm::refuse),
+                    new ScalarForm(
+                            Float.class, "f32", "a float of 32 bits", ScalarForm::toFloat, shared(Budget.NUMBER)),
+                    new ScalarForm(Double.class, "f64", "a float", value -> toReal(value, 53), shared(Budget.NUMBER)),
+                    new ScalarForm(
+                            byte[].class, "bytes", "a string of bytes", only(byte[].class), ScalarForm::copyUntyped),
+                    new ScalarForm(Instant.class, "time", "a point in time", only(Instant.class), shared(SHORT_TEXT)),
+                    new ScalarForm(
+                            Duration.class,
+                            "duration",
+                            "a duration in nanoseconds",
+                            value -> value instanceof Long nanoseconds ? Duration.ofNanos(nanoseconds) : null,
+                            (value, budget) -> Math.abs(((Duration) value).toDays()) < MOST_DAYS
+                                    ? budget.share(value, Budget.NUMBER)
+                                    : budget.refuse()),
+                    new ScalarForm(ActorRef.class, "ref", "a reference", only(ActorRef.class), ScalarForm::copyUntyped),
+                    new ScalarForm(
+                            Ref.class,
+                            "ref",
+                            "a reference",
+                            value -> value instanceof ActorRef ref ? new Ref<>(ref) : null,
+                            (value, budget) -> budget.shareRef(value, ((Ref<?>) value).untyped())),
+                    new ScalarForm(
+                            Character.class,
+                            "text",
+                            "one character",
+                            parsed(text -> text.length() == 1 ? text.charAt(0) : null),
+                            ScalarForm::refuse),
+                    new ScalarForm(
+                            BigDecimal.class, "decimal", "a decimal", parsed(BigDecimal::new), ScalarForm::refuse),
+                    new ScalarForm(LocalDate.class, "date", "a date", parsed(LocalDate::parse), shared(SHORT_TEXT)),
+                    new ScalarForm(
+                            LocalTime.class,
+                            "localtime",
+                            "a time of day",
+                            parsed(LocalTime::parse),
+                            shared(SHORT_TEXT)),
+                    new ScalarForm(
+                            LocalDateTime.class,
+                            "localdatetime",
+                            "a date and time",
+                            parsed(LocalDateTime::parse),
+                            shared(SHORT_TEXT)),
+                    new ScalarForm(UUID.class, "uuid", "a UUID", parsed(ScalarForm::toUuid), shared(SHORT_TEXT)))
             .collect(Collectors.toUnmodifiableMap(form -> form.type, form -> form));
 
     /** The type in a schema. */
     final String word;
 
     private final String expected;
-    private final UnaryOperator<Object> conversion; // From a value without a type. It returns null if that does not fit.
+    private final UnaryOperator<Object>
+            conversion; // From a value without a type. It returns null if that does not fit.
     private final BiFunction<Object, Budget, Object> copier;
 
-    private ScalarForm(Class<?> type, String word, String expected, UnaryOperator<Object> conversion,
+    private ScalarForm(
+            Class<?> type,
+            String word,
+            String expected,
+            UnaryOperator<Object> conversion,
             BiFunction<Object, Budget, Object> copier) {
         super(type, type.getSimpleName());
         this.word = word;
@@ -141,7 +182,10 @@ class ScalarForm extends Form {
 
     private static ScalarForm integer(Class<?> type, String word, long most, LongFunction<Object> make) {
         long least = -most - 1;
-        return new ScalarForm(type, word, "an integer from " + least + " to " + most,
+        return new ScalarForm(
+                type,
+                word,
+                "an integer from " + least + " to " + most,
                 value -> value instanceof Long number && number >= least && number <= most ? make.apply(number) : null,
                 shared(Budget.NUMBER));
     }
@@ -164,7 +208,9 @@ class ScalarForm extends Form {
 
     private static Object toFloat(Object value) {
         Double real = toReal(value, 24);
-        return real == null || Float.isInfinite(real.floatValue()) && !real.isInfinite() ? null : (Object) real.floatValue();
+        return real == null || Float.isInfinite(real.floatValue()) && !real.isInfinite()
+                ? null
+                : (Object) real.floatValue();
     }
 
     /** An integer must be exact, with at most this many bits between the first and the last that is set. */
@@ -198,6 +244,7 @@ class ScalarForm extends Form {
             return budget.shareRef(ref, ref);
         }
         return value == null || value instanceof Long || value instanceof Double || value instanceof Boolean
-                ? budget.share(value, Budget.NUMBER) : budget.refuse();
+                ? budget.share(value, Budget.NUMBER)
+                : budget.refuse();
     }
 }

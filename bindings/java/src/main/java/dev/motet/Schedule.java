@@ -57,6 +57,7 @@ public final class Schedule {
     }
 
     private static String millis(Duration duration) {
-        return duration.plusNanos(duration.isNegative() ? -BELOW_MILLISECOND_NANOS : BELOW_MILLISECOND_NANOS).toMillis() + "ms";
+        return duration.plusNanos(duration.isNegative() ? -BELOW_MILLISECOND_NANOS : BELOW_MILLISECOND_NANOS)
+                        .toMillis() + "ms";
     }
 }

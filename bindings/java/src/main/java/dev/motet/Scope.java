@@ -45,7 +45,8 @@ final class Scope {
         for (Scope open = outer; open != null; open = open.outer) {
             open.outer = skipEnded(open.outer);
         }
-        Scope scope = outer == null ? new Scope(null, null, trace, null)
+        Scope scope = outer == null
+                ? new Scope(null, null, trace, null)
                 : new Scope(outer.system, outer.context, trace, outer.call, outer.step);
         scope.outer = outer;
         restore(scope);

@@ -34,8 +34,10 @@ final class Shape {
 
     private Shape(Class<?> type) {
         if (!type.isRecord()) {
-            throw MotetException.of(Code.INVALID, type.getName()
-                    + " is not a record: send a record (in Kotlin a @JvmRecord), or Message(type, value) with a map");
+            throw MotetException.of(
+                    Code.INVALID,
+                    type.getName()
+                            + " is not a record: send a record (in Kotlin a @JvmRecord), or Message(type, value) with a map");
         }
         this.type = type;
         signal = Signal.class.isAssignableFrom(type) || type == Member.class;
@@ -50,7 +52,9 @@ final class Shape {
             Class<?>[] raw = Arrays.stream(parts).map(RecordComponent::getType).toArray(Class<?>[]::new);
             Constructor<?> canonical = type.getDeclaredConstructor(raw);
             canonical.setAccessible(true);
-            constructor = MethodHandles.lookup().unreflectConstructor(canonical).asSpreader(Object[].class, raw.length)
+            constructor = MethodHandles.lookup()
+                    .unreflectConstructor(canonical)
+                    .asSpreader(Object[].class, raw.length)
                     .asType(MethodType.methodType(Object.class, Object[].class));
             for (int i = 0; i < parts.length; i++) {
                 String name = parts[i].getName();
@@ -59,12 +63,15 @@ final class Shape {
                 keys[i] = signal ? underscored(name) : annotations[i].name(name);
                 encodedKeys[i] = Encoder.encode(keys[i]);
                 parts[i].getAccessor().setAccessible(true);
-                accessors[i] = MethodHandles.lookup().unreflect(parts[i].getAccessor())
+                accessors[i] = MethodHandles.lookup()
+                        .unreflect(parts[i].getAccessor())
                         .asType(MethodType.methodType(Object.class, Object.class));
             }
         } catch (InaccessibleObjectException error) {
-            throw MotetException.of(Code.INVALID, type.getName() + " cannot be read: its module must open the package "
-                    + type.getPackageName() + " to dev.motet");
+            throw MotetException.of(
+                    Code.INVALID,
+                    type.getName() + " cannot be read: its module must open the package " + type.getPackageName()
+                            + " to dev.motet");
         } catch (ReflectiveOperationException error) {
             throw new IllegalStateException(error);
         }

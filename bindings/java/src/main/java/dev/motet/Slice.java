@@ -30,10 +30,12 @@ final class Slice {
     /** Adds an action that runs when the current handler has ended. */
     void afterHandler(Runnable action) {
         Runnable earlier = afterHandler;
-        afterHandler = earlier == null ? action : () -> {
-            earlier.run();
-            action.run();
-        };
+        afterHandler = earlier == null
+                ? action
+                : () -> {
+                    earlier.run();
+                    action.run();
+                };
     }
 
     void endHandler() {

@@ -27,12 +27,17 @@ final class Stacks {
 
     /** Leaves out the calls that lead to a handler. */
     private static List<String> calls(StackTraceElement[] stack, int most) {
-        return Arrays.stream(stack).takeWhile(call -> !call.getClassName().equals(Handler.class.getName())).limit(most)
-                .map(call -> call.getClassName() + "." + call.getMethodName() + " (" + placeOf(call) + ")").toList();
+        return Arrays.stream(stack)
+                .takeWhile(call -> !call.getClassName().equals(Handler.class.getName()))
+                .limit(most)
+                .map(call -> call.getClassName() + "." + call.getMethodName() + " (" + placeOf(call) + ")")
+                .toList();
     }
 
     private static String placeOf(StackTraceElement call) {
-        return call.isNativeMethod() ? "native" : call.getFileName() == null ? "no source" : call.getFileName() + ":" + call.getLineNumber();
+        return call.isNativeMethod()
+                ? "native"
+                : call.getFileName() == null ? "no source" : call.getFileName() + ":" + call.getLineNumber();
     }
 
     /** A class of its own, which is loaded only when it is used. */
@@ -44,11 +49,13 @@ final class Stacks {
         static List<String> ownerFor(Thread thread) {
             ThreadMXBean threads = ManagementFactory.getThreadMXBean();
             ThreadInfo waiting = threads.getThreadInfo(thread.getId());
-            ThreadInfo owner = waiting == null || waiting.getLockOwnerId() <= 0 ? null
+            ThreadInfo owner = waiting == null || waiting.getLockOwnerId() <= 0
+                    ? null
                     : threads.getThreadInfo(waiting.getLockOwnerId(), MOST_CALLS_OF_OWNER);
             List<String> lines = new ArrayList<>();
             if (owner != null) {
-                lines.add("It waits for the lock " + waiting.getLockName() + ". The thread " + owner.getThreadName() + " holds that, and is in:");
+                lines.add("It waits for the lock " + waiting.getLockName() + ". The thread " + owner.getThreadName()
+                        + " holds that, and is in:");
                 lines.addAll(calls(owner.getStackTrace(), MOST_CALLS_OF_OWNER));
             }
             return lines;

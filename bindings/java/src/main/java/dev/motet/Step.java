@@ -65,7 +65,8 @@ final class Step {
             if (dropped) {
                 code = Code.NOT_STORED.number();
             } else if (ended && target != null) {
-                code = behindEarlierSteps(target, held -> Motet.ref_tell(held, from, message.type(), message.payload(), trace));
+                code = behindEarlierSteps(
+                        target, held -> Motet.ref_tell(held, from, message.type(), message.payload(), trace));
             } else {
                 code = Motet.step_tell(actor.handle(), to, from, message.type(), message.payload(), trace);
             }
@@ -86,10 +87,13 @@ final class Step {
 
     synchronized int publish(long sender, Types.Outgoing event, byte[] trace) {
         if (ended && !dropped) { // The engine would add the event to another step, which can be dropped.
-            throw MotetException.of(Code.INVALID_STATE,
+            throw MotetException.of(
+                    Code.INVALID_STATE,
                     "a durable actor can publish an event only inside the handler: tell the actor a message instead");
         }
-        return dropped ? Code.NOT_STORED.number() : Motet.step_publish(actor.handle(), sender, event.type(), event.payload(), trace);
+        return dropped
+                ? Code.NOT_STORED.number()
+                : Motet.step_publish(actor.handle(), sender, event.type(), event.payload(), trace);
     }
 
     private int behindEarlierSteps(ActorRef target, LongToIntFunction send) {

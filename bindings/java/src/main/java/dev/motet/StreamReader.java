@@ -22,12 +22,18 @@ final class StreamReader<T> implements Flow.Subscription, Runnable {
     private final Function<Object, T> check;
     private final Queue<Delivery> items = new ConcurrentLinkedQueue<>();
     private final AtomicLong demand = new AtomicLong();
-    private final AtomicInteger changes = new AtomicInteger(1); // Above 0 while one thread calls the subscriber, or will.
+    private final AtomicInteger changes =
+            new AtomicInteger(1); // Above 0 while one thread calls the subscriber, or will.
     private volatile Flow.Subscriber<? super T> subscriber; // Null when it must get nothing more.
     private volatile Object end; // COMPLETE or a Throwable, behind the items.
     private volatile Throwable misuse; // Before the items.
 
-    StreamReader(Asks asks, long number, Asks.Origin origin, Function<Object, T> check, Flow.Subscriber<? super T> subscriber) {
+    StreamReader(
+            Asks asks,
+            long number,
+            Asks.Origin origin,
+            Function<Object, T> check,
+            Flow.Subscriber<? super T> subscriber) {
         this.asks = asks;
         this.number = number;
         this.origin = origin;
@@ -141,6 +147,8 @@ final class StreamReader<T> implements Flow.Subscription, Runnable {
     /** A subscriber must not throw. One that does gets nothing more. */
     private void abandon(Throwable thrown) {
         cancel();
-        asks.system().actorLog().write(System.Logger.Level.ERROR, () -> "the subscriber of a stream has failed", thrown);
+        asks.system()
+                .actorLog()
+                .write(System.Logger.Level.ERROR, () -> "the subscriber of a stream has failed", thrown);
     }
 }

@@ -105,7 +105,8 @@ final class StreamWriter implements Flow.Subscriber<Object> {
     }
 
     private void send(Types.Outgoing item) {
-        Code code = Code.of(Motet.call_send(asker.handle(), self.handle(), item.type(), item.payload(), origin.trace()));
+        Code code =
+                Code.of(Motet.call_send(asker.handle(), self.handle(), item.type(), item.payload(), origin.trace()));
         if (code == Code.QUEUE_FULL) {
             asker.whenCall(Motet.CALL_WRITABLE).thenRun(() -> later(() -> send(item)));
         } else if (code == Code.OK) {
@@ -172,7 +173,12 @@ final class StreamWriter implements Flow.Subscriber<Object> {
         }
         Failure failure = new Failure(Handler.codeOf(thrown), Handler.describe(thrown));
         if (!Call.isEndOf(asker, thrown)) {
-            self.system().actorLog().write(System.Logger.Level.ERROR, () -> "a stream of " + self + " failed: " + failure.error(), thrown);
+            self.system()
+                    .actorLog()
+                    .write(
+                            System.Logger.Level.ERROR,
+                            () -> "a stream of " + self + " failed: " + failure.error(),
+                            thrown);
         }
         self.failCall(asker, failure, origin.trace());
     }

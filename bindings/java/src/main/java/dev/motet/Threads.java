@@ -70,7 +70,13 @@ final class Threads {
                 return tryTransfer(task); // Only to an idle thread; else the pool starts another one.
             }
         };
-        return new ThreadPoolExecutor(0, Pool.MOST, KEEP_SECONDS, TimeUnit.SECONDS, queue,
-                task -> daemon(task, "motet-blocking"), (task, pool) -> queue.put(task));
+        return new ThreadPoolExecutor(
+                0,
+                Pool.MOST,
+                KEEP_SECONDS,
+                TimeUnit.SECONDS,
+                queue,
+                task -> daemon(task, "motet-blocking"),
+                (task, pool) -> queue.put(task));
     }
 }

@@ -72,7 +72,9 @@ final class Timers {
 
     /** The message of a tick; null when it is of no timer. */
     Object take(byte[] payload) {
-        Timer timer = payload.length == Long.BYTES ? timers.get(ByteBuffer.wrap(payload).getLong()) : null;
+        Timer timer = payload.length == Long.BYTES
+                ? timers.get(ByteBuffer.wrap(payload).getLong())
+                : null;
         if (timer == null) {
             return null;
         }

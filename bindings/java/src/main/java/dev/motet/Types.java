@@ -73,7 +73,8 @@ final class Types {
         }
         Integer number = numbersOfRecords.get(record);
         if (number == null) {
-            throw MotetException.of(Code.INVALID, record.getName() + " is not one message type: name one of its records");
+            throw MotetException.of(
+                    Code.INVALID, record.getName() + " is not one message type: name one of its records");
         }
         return number;
     }
@@ -81,7 +82,9 @@ final class Types {
     /** Registers the annotated records of a type that an ask expects. */
     void expect(Class<?> reply) {
         if (!replies.contains(reply)) {
-            Declarations.membersOf(reply).stream().filter(member -> member.isAnnotationPresent(MessageType.class)).forEach(declarations::add);
+            Declarations.membersOf(reply).stream()
+                    .filter(member -> member.isAnnotationPresent(MessageType.class))
+                    .forEach(declarations::add);
             replies.add(reply);
         }
     }
@@ -109,7 +112,9 @@ final class Types {
     /** Returns a source of messages with the present value of this one. An object without a message type stays as it is. */
     Supplier<Object> snapshot(Object message) {
         Class<?> type = message == null ? Object.class : message.getClass();
-        if (type == Message.class || numbersOfRecords.containsKey(type) || type.isAnnotationPresent(MessageType.class)) {
+        if (type == Message.class
+                || numbersOfRecords.containsKey(type)
+                || type.isAnnotationPresent(MessageType.class)) {
             Outgoing sent = outgoing(message);
             incoming(sent.type(), sent.payload().clone(), null);
             return () -> incoming(sent.type(), sent.payload().clone(), null);
@@ -193,8 +198,9 @@ final class Types {
     private static <T> T field(Object encoded, String name, Class<T> type) {
         Object value = encoded instanceof Map<?, ?> fields ? fields.get(name) : null;
         if (!type.isInstance(value)) {
-            throw MotetException.of(Code.MISFIT, "the payload cannot be read: the field " + name + " of an entry is not a "
-                    + type.getSimpleName());
+            throw MotetException.of(
+                    Code.MISFIT,
+                    "the payload cannot be read: the field " + name + " of an entry is not a " + type.getSimpleName());
         }
         return type.cast(value);
     }
@@ -232,12 +238,14 @@ final class Types {
             return new Entries(entries.stream().map(this::entry).toList());
         }
         Declaration record = records.get(type);
-        Signal signal = record == null && SignalTypes.reserved(type) ? SignalTypes.read(type, payload, sender, refs) : null;
+        Signal signal =
+                record == null && SignalTypes.reserved(type) ? SignalTypes.read(type, payload, sender, refs) : null;
         if (signal != null) {
             return signal;
         }
         try {
-            return record != null ? Codecs.decode(codec(type), payload, record.type())
+            return record != null
+                    ? Codecs.decode(codec(type), payload, record.type())
                     : new Message(name(type), Codecs.decode(codec(type), payload, null));
         } catch (Misfit misfit) {
             throw explain(record, payload, misfit.within(name(type)).as(Code.MISFIT, ""));
@@ -284,9 +292,12 @@ final class Types {
         int number = Motet.system_type(system, name);
         if (number < 0) {
             Code code = Code.of(number);
-            throw MotetException.of(code, code == Code.CLOSED ? "the system is closed"
-                    : "\"" + name + "\" is not a name for a message type: 1 to 255 printable ASCII characters,"
-                            + " not starting with \"motet.\"");
+            throw MotetException.of(
+                    code,
+                    code == Code.CLOSED
+                            ? "the system is closed"
+                            : "\"" + name + "\" is not a name for a message type: 1 to 255 printable ASCII characters,"
+                                    + " not starting with \"motet.\"");
         }
         names.put(number, name);
         numbers.put(name, number);

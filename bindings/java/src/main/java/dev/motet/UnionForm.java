@@ -25,7 +25,8 @@ final class UnionForm extends Form {
         Alternative alternative = new Alternative(tagOf(member.type), member);
         RecordForm other = byTag.put(alternative.tag, member);
         if (other != null) {
-            throw new Misfit(other.name + " and " + member.name + " have the tag \"" + alternative.tag + "\"; give one another @Tag");
+            throw new Misfit(other.name + " and " + member.name + " have the tag \"" + alternative.tag
+                    + "\"; give one another @Tag");
         }
         byClass.put(member.type, alternative);
         if (member.type.isAnnotationPresent(Fallback.class)) {
@@ -53,7 +54,8 @@ final class UnionForm extends Form {
         in.seek(start);
         RecordForm member = byTag.get(tag);
         if (member == null && (fallback == null || !(tag instanceof String))) {
-            throw Misfit.expected("one of " + String.join(", ", byTag.keySet()), tag).withinField(KEY);
+            throw Misfit.expected("one of " + String.join(", ", byTag.keySet()), tag)
+                    .withinField(KEY);
         }
         return (member != null ? member : fallback.form).read(in, depth);
     }

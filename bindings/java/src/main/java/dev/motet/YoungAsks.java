@@ -12,7 +12,8 @@ import java.util.concurrent.atomic.AtomicReference;
 final class YoungAsks {
     private static final long TICK_MILLIS = 10;
     private static final long OLD_MILLIS = 1000;
-    private static final long NESTED_OLD_MILLIS = 50; // Only the engine ends an ask together with the call that it inherits.
+    private static final long NESTED_OLD_MILLIS =
+            50; // Only the engine ends an ask together with the call that it inherits.
 
     /** An ask with a longer timeout is handed over in time, even if the poll thread is seconds late. */
     static final long SAFE_MILLIS = 4 * OLD_MILLIS;

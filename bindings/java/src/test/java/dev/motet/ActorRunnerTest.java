@@ -65,14 +65,15 @@ class ActorRunnerTest {
                 case "other" -> context.become((other, next) -> receive(other, next, "other:"));
                 case "same" -> context.unbecome();
                 case "end" -> context.stop();
-                default -> { }
+                default -> {}
             }
         }
     }
 
     @Test
     void scenarios() throws Exception {
-        try (ActorSystem system = ActorSystem.start(new Config().set("remote.enabled", "off").set("log.level", "off"))) {
+        try (ActorSystem system =
+                ActorSystem.start(new Config().set("remote.enabled", "off").set("log.level", "off"))) {
             for (String line : Files.readAllLines(FILE)) {
                 if (line.startsWith("#")) {
                     continue;

@@ -88,7 +88,10 @@ class ActorTest {
     void anAnswerOfAnotherTypeIsNamed() {
         ActorRef echo = spawn(ECHO);
         MotetException told = failure(echo.ask(new Number(7), LONG, Text.class));
-        assertTrue(told.getMessage().contains("Number[value=7]") && told.getMessage().contains("Text"), told::getMessage);
+        assertTrue(
+                told.getMessage().contains("Number[value=7]")
+                        && told.getMessage().contains("Text"),
+                told::getMessage);
     }
 
     @Test
@@ -103,27 +106,30 @@ class ActorTest {
 
     @Test
     void aGracefulStopEndsWhenTheActorHasStopped() throws Exception {
-        ActorRef door = system.spawn(Props.of(() -> new Actor() {
-            @Override
-            public void receive(Context context, Object message) {
-                if (message.equals(new Number(2))) {
-                    context.stop();
-                }
-            }
+        ActorRef door = system.spawn(
+                Props.of(() -> new Actor() {
+                    @Override
+                    public void receive(Context context, Object message) {
+                        if (message.equals(new Number(2))) {
+                            context.stop();
+                        }
+                    }
 
-            @Override
-            public void postStop(Context context) {
-                probe.ref().tell(new Text("end"));
-            }
-        }), "door");
+                    @Override
+                    public void postStop(Context context) {
+                        probe.ref().tell(new Text("end"));
+                    }
+                }),
+                "door");
         MotetException told = failure(door.gracefulStop(Duration.ofMillis(20), new Number(1)));
         assertInstanceOf(MotetException.Timeout.class, told);
         assertTrue(told.getMessage().contains("/user/door had not stopped"), told::getMessage);
         door.gracefulStop(LONG, new Number(2)).get(60, TimeUnit.SECONDS);
         assertEquals(Code.STOPPED, door.tell(new Number(1)));
         probe.expect(new Text("end"));
-        door.gracefulStop(LONG).get(60, TimeUnit.SECONDS);  // There is no actor.
-        assertInstanceOf(MotetException.Invalid.class, failure(system.ref("/user/*").gracefulStop(LONG)));
+        door.gracefulStop(LONG).get(60, TimeUnit.SECONDS); // There is no actor.
+        assertInstanceOf(
+                MotetException.Invalid.class, failure(system.ref("/user/*").gracefulStop(LONG)));
     }
 
     @Test
@@ -148,8 +154,11 @@ class ActorTest {
         system.register(Picky.class);
         ActorRef careless = spawn((context, message) -> context.reply(new Message("test.Picky", Map.of("text", ""))));
         CompletableFuture<Object> answer = careless.ask(new Number(7), LONG);
-        Throwable told = assertThrows(ExecutionException.class, () -> answer.get(60, TimeUnit.SECONDS)).getCause();
-        assertEquals("a text is missing", assertInstanceOf(AssertionError.class, told).getMessage());
+        Throwable told = assertThrows(ExecutionException.class, () -> answer.get(60, TimeUnit.SECONDS))
+                .getCause();
+        assertEquals(
+                "a text is missing",
+                assertInstanceOf(AssertionError.class, told).getMessage());
     }
 
     private static final class Unsayable extends RuntimeException {
@@ -170,7 +179,9 @@ class ActorTest {
             context.reply(message);
         });
         MotetException told = failure(failing.ask(new Number(7), LONG));
-        assertTrue(told.getMessage().contains("Unsayable, whose message cannot be had: IllegalStateException"), told::getMessage);
+        assertTrue(
+                told.getMessage().contains("Unsayable, whose message cannot be had: IllegalStateException"),
+                told::getMessage);
         assertEquals(new Number(8), failing.ask(new Number(8), LONG).join());
     }
 
@@ -225,7 +236,9 @@ class ActorTest {
         ActorRef parent = spawn((context, message) -> {
             List<ActorRef> none = context.children();
             context.spawn(Props.of(() -> (inner, event) -> probe.ref().tell(event, inner.sender())), "ear");
-            if (none.isEmpty() && context.children().equals(List.of(context.child("ear"))) && context.child("eye") == null) {
+            if (none.isEmpty()
+                    && context.children().equals(List.of(context.child("ear")))
+                    && context.child("eye") == null) {
                 system.events().subscribe(context.child("ear"), Text.class);
             }
             context.reply(new Number(system.events().publish(new Text("bell"))));
@@ -266,7 +279,8 @@ class ActorTest {
         spawn((context, message) -> context.unhandled()).tell(new Text("what?"));
         assertEquals(Code.UNHANDLED, probe.expect(DeadLetter.class).cause());
         system.events().unsubscribe(probe.ref(), DeadLetter.class);
-        CodecTest.assertTells(() -> system.events().subscribe(probe.ref(), Terminated.class), Code.INVALID, "motet.Terminated");
+        CodecTest.assertTells(
+                () -> system.events().subscribe(probe.ref(), Terminated.class), Code.INVALID, "motet.Terminated");
     }
 
     @Test
@@ -354,7 +368,9 @@ class ActorTest {
             assertTrue(told.getMessage().contains((String) end.get(1)), told::getMessage);
             assertEquals(new Text("reply"), actor.ask(new Text("reply"), LONG).join());
         });
-        assertEquals(Code.TIMEOUT, failure(actor.ask(new Text("nothing"), Duration.ofMillis(20))).code());
+        assertEquals(
+                Code.TIMEOUT,
+                failure(actor.ask(new Text("nothing"), Duration.ofMillis(20))).code());
         assertEquals(Code.STOPPED, failure(actor.ask(new Text("stop"), LONG)).code());
     }
 
@@ -368,15 +384,18 @@ class ActorTest {
         Config remote = new Config().set("log.level", "off");
         try (ActorSystem here = ActorSystem.start(remote).register(Text.class);
                 ActorSystem there = ActorSystem.start(remote).register(Text.class)) {
-            expectEnds(here.ref(there.spawn(Props.of(() -> ActorTest::replyAsAsked)).path()));
+            expectEnds(here.ref(
+                    there.spawn(Props.of(() -> ActorTest::replyAsAsked)).path()));
         }
     }
 
     @Test
     void anActorThatWaitsForItselfIsRefused() {
-        ActorRef actor = spawn((context, message) -> context.reply(context.self().ask(message, LONG).join()));
+        ActorRef actor = spawn((context, message) ->
+                context.reply(context.self().ask(message, LONG).join()));
         MotetException told = failure(actor.ask(new Text("self"), LONG));
-        assertTrue(told.code() == Code.INVALID_STATE && told.getMessage().contains("waits for its own answer"),
+        assertTrue(
+                told.code() == Code.INVALID_STATE && told.getMessage().contains("waits for its own answer"),
                 told::getMessage);
     }
 
@@ -436,10 +455,13 @@ class ActorTest {
 
     @Test
     void aChildEnvelopeReachesANewChild() throws Exception {
-        Actor child = (context, message) -> context.reply(new Text(context.self().name()));
+        Actor child =
+                (context, message) -> context.reply(new Text(context.self().name()));
         ActorRef parent = spawn((context, message) -> context.spawn(Props.of(() -> child), "cart"));
         parent.tell(new Text("spawn"));
-        assertEquals(new Text("cart"), parent.ask(new ChildEnvelope(7, "cart", new Text("name")), LONG).get());
+        assertEquals(
+                new Text("cart"),
+                parent.ask(new ChildEnvelope(7, "cart", new Text("name")), LONG).get());
     }
 
     @Test
@@ -489,25 +511,32 @@ class ActorTest {
     void theTraceGoesOnInTheAnswerOfAnAsk() {
         ActorRef echo = spawn(ECHO);
         String parent = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
-        ActorRef asker = spawn((context, message) -> echo.ask(message, LONG).thenAccept(answer -> probe.ref().tell(answer)));
+        ActorRef asker = spawn((context, message) ->
+                echo.ask(message, LONG).thenAccept(answer -> probe.ref().tell(answer)));
         try (Span span = system.span("start", parent)) {
             assertTrue(span.traceparent().startsWith("00-4bf92f3577b34da6a3ce929d0e0e4736-"), span::traceparent);
             asker.tell(new Text("ask"));
         }
-        assertEquals("4bf92f3577b34da6a3ce929d0e0e4736", probe.next().traceparent().substring(3, 35));
+        assertEquals(
+                "4bf92f3577b34da6a3ce929d0e0e4736", probe.next().traceparent().substring(3, 35));
     }
 
     @Test
     void handlersAndFuturesRunOnTheExecutorThatWasGiven() throws Exception {
         Executor executor = task -> new Thread(task, "own").start();
-        try (ActorSystem other = ActorSystem.start(new Config().set("remote.enabled", "off").set("log.level", "off"), executor)) {
+        try (ActorSystem other =
+                ActorSystem.start(new Config().set("remote.enabled", "off").set("log.level", "off"), executor)) {
             other.register(Text.class);
-            ActorRef namer = other.spawn(Props.of(
-                    () -> (context, message) -> context.reply(new Text(Thread.currentThread().getName()))));
+            ActorRef namer = other.spawn(Props.of(() -> (context, message) ->
+                    context.reply(new Text(Thread.currentThread().getName()))));
             CompletableFuture<String> completed = namer.ask(new Text(""), LONG, Text.class)
-                    .thenApply(text -> text.text() + " " + Thread.currentThread().getName());
+                    .thenApply(
+                            text -> text.text() + " " + Thread.currentThread().getName());
             String threads = completed.get(60, TimeUnit.SECONDS);
-            assertTrue(threads.equals("own own") || threads.equals("own " + Thread.currentThread().getName()), threads);
+            assertTrue(
+                    threads.equals("own own")
+                            || threads.equals("own " + Thread.currentThread().getName()),
+                    threads);
         }
     }
 
@@ -521,15 +550,18 @@ class ActorTest {
             }
             running.incrementAndGet();
             new Thread(() -> {
-                task.run();
-                running.decrementAndGet();
-            }).start();
+                        task.run();
+                        running.decrementAndGet();
+                    })
+                    .start();
         };
-        try (ActorSystem other = ActorSystem.start(new Config().set("remote.enabled", "off").set("log.level", "off"), executor)) {
+        try (ActorSystem other =
+                ActorSystem.start(new Config().set("remote.enabled", "off").set("log.level", "off"), executor)) {
             other.register(Number.class);
             ActorRef echo = other.spawn(Props.of(() -> ECHO));
             assertEquals(new Number(1), echo.ask(new Number(1), LONG).get(60, TimeUnit.SECONDS));
-            Soon.await(() -> running.get() == 0, "an idle actor"); // A task that still runs would take the next message.
+            Soon.await(
+                    () -> running.get() == 0, "an idle actor"); // A task that still runs would take the next message.
             full.set(true);
             MotetException told = failure(echo.ask(new Number(2), LONG));
             assertTrue(told.getMessage().contains("IllegalStateException: no room"), told::getMessage);
@@ -546,14 +578,16 @@ class ActorTest {
                 probe.ref().tell(message);
                 never.await();
             });
-            system.spawn(i % 2 == 0 ? waiting.blocking() : waiting.with("dispatcher", "pinned")).tell(new Number(i));
+            system.spawn(i % 2 == 0 ? waiting.blocking() : waiting.with("dispatcher", "pinned"))
+                    .tell(new Number(i));
         }
         for (int i = 0; i < many; i++) {
             probe.expect(Number.class);
         }
         assertEquals(new Number(7), spawn(ECHO).ask(new Number(7), LONG).join());
         never.countDown();
-        CodecTest.assertTells(() -> system.spawn(Props.of(() -> ECHO).with("dispatcher", "internal")), Code.BAD_VALUE, "internal");
+        CodecTest.assertTells(
+                () -> system.spawn(Props.of(() -> ECHO).with("dispatcher", "internal")), Code.BAD_VALUE, "internal");
     }
 
     @Test
@@ -561,7 +595,8 @@ class ActorTest {
         ActorRef echo = spawn(ECHO);
         int many = 8 * Runtime.getRuntime().availableProcessors();
         for (int i = 0; i < many; i++) {
-            spawn((context, message) -> probe.ref().tell(echo.ask(message, LONG).join())).tell(new Number(i));
+            spawn((context, message) -> probe.ref().tell(echo.ask(message, LONG).join()))
+                    .tell(new Number(i));
         }
         for (int i = 0; i < many; i++) {
             probe.expect(Number.class);
@@ -578,9 +613,11 @@ class ActorTest {
         assertEquals(named, system.ref(named.path()));
         named.tell(new Identify("who"), probe.ref());
         assertEquals(new ActorIdentity(named, "who"), probe.next().message());
-        assertEquals(named, system.resolve("/user/by-name", Duration.ofSeconds(60)).join());
+        assertEquals(
+                named, system.resolve("/user/by-name", Duration.ofSeconds(60)).join());
         CompletionException nobody = assertThrows(
-                CompletionException.class, () -> system.resolve("/user/nobody", Duration.ofSeconds(60)).join());
+                CompletionException.class,
+                () -> system.resolve("/user/nobody", Duration.ofSeconds(60)).join());
         assertEquals(Code.NOT_FOUND, ((MotetException) nobody.getCause()).code());
         CodecTest.assertTells(() -> system.ref("no path"), Code.BAD_NAME, "no path");
     }
@@ -590,7 +627,8 @@ class ActorTest {
         system.spawn(Props.of(() -> ECHO), "taken");
         CodecTest.assertTells(() -> system.spawn(Props.of(() -> ECHO), "taken"), Code.ALREADY_EXISTS, "taken");
         CodecTest.assertTells(() -> system.spawn(Props.of(() -> ECHO), "ein/Name"), Code.BAD_NAME, "ein/Name");
-        CodecTest.assertTells(() -> system.spawn(Props.of(() -> ECHO).with("colour", "red")), Code.UNKNOWN_KEY, "colour");
+        CodecTest.assertTells(
+                () -> system.spawn(Props.of(() -> ECHO).with("colour", "red")), Code.UNKNOWN_KEY, "colour");
     }
 
     /** Returns the error of an ask. */

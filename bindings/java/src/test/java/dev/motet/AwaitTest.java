@@ -100,7 +100,10 @@ class AwaitTest {
             Probe probe = new Probe(system);
             probe.tell(probe.ref(), new Identify(null));
             probe.expect(ActorIdentity.class, timeout);
-            system.resolve(probe.ref().path(), timeout).join().gracefulStop(timeout).join();
+            system.resolve(probe.ref().path(), timeout)
+                    .join()
+                    .gracefulStop(timeout)
+                    .join();
             system.close(timeout);
             system.shutdown().run(ShutdownReason.ACTOR_SYSTEM_TERMINATE, timeout);
             assertTrue(system.awaitClosed(timeout));

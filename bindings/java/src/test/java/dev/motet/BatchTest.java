@@ -21,7 +21,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Handlers that take several messages at once. */
 class BatchTest {
     private static List<CompletableFuture<Note>> embed(Site site, String... texts) {
-        return Stream.of(texts).map(text -> site.model.ask(new Embed(1, text), LONG, Note.class)).toList();
+        return Stream.of(texts)
+                .map(text -> site.model.ask(new Embed(1, text), LONG, Note.class))
+                .toList();
     }
 
     private static List<String> texts(List<CompletableFuture<Note>> replies) {
@@ -33,13 +35,15 @@ class BatchTest {
     @EnumSource(names = {"NODE", "ROUTER", "ENTITY", "PROCESS"})
     void waitingMessagesAreOneBatch(Place place) {
         try (Site site = new Site(place, 3)) {
-            Soon.await(() -> {
-                CompletableFuture<Note> held = site.hold();
-                List<CompletableFuture<Note>> replies = embed(site, "a", "b", "c", "d");
-                held.cancel(false);
-                site.expect("canceled: true");
-                return texts(replies).equals(List.of("a of 3", "b of 3", "c of 3", "d of 1"));
-            }, "a full batch");
+            Soon.await(
+                    () -> {
+                        CompletableFuture<Note> held = site.hold();
+                        List<CompletableFuture<Note>> replies = embed(site, "a", "b", "c", "d");
+                        held.cancel(false);
+                        site.expect("canceled: true");
+                        return texts(replies).equals(List.of("a of 3", "b of 3", "c of 3", "d of 1"));
+                    },
+                    "a full batch");
         }
     }
 
@@ -54,7 +58,9 @@ class BatchTest {
             List<CompletableFuture<Note>> third = embed(site, "c");
             first.get(1).cancel(false);
             held.cancel(false);
-            assertEquals(List.of("a of 3", "b of 3", "2", "c of 1"), texts(List.of(first.get(0), second.get(0), between, third.get(0))));
+            assertEquals(
+                    List.of("a of 3", "b of 3", "2", "c of 1"),
+                    texts(List.of(first.get(0), second.get(0), between, third.get(0))));
             assertTrue(failure(first.get(2)).getMessage().contains("bad text"));
             assertEquals(Code.MISFIT, failure(misfit).code());
         }
@@ -87,8 +93,13 @@ class BatchTest {
     @Test
     void theAsksOfABatchInheritNoCall() {
         try (Site site = new Site(Place.DIRECT, 1)) {
-            Actor asks = (context, message) -> context.batch(Note.class).get(0).reply(site.ask("time", Model.NEVER).join());
-            Note left = site.system.spawn(Props.of(() -> asks).withMailbox(Mailbox.of().batchSize(2))).ask(new Note(""), LONG, Note.class).join();
+            Actor asks = (context, message) -> context.batch(Note.class)
+                    .get(0)
+                    .reply(site.ask("time", Model.NEVER).join());
+            Note left = site.system
+                    .spawn(Props.of(() -> asks).withMailbox(Mailbox.of().batchSize(2)))
+                    .ask(new Note(""), LONG, Note.class)
+                    .join();
             assertTrue(Duration.parse(left.text()).compareTo(LONG) > 0, left::text);
         }
     }

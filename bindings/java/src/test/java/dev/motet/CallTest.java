@@ -38,8 +38,11 @@ class CallTest {
             Duration left = Duration.parse(site.ask("time", NEVER).join().text());
             assertTrue(left.compareTo(NEVER) <= 0 && left.compareTo(NEVER.minus(LONG)) > 0, left::toString);
             CompletableFuture<Note> held = site.hold();
-            List<CompletableFuture<Note>> waiting = Stream.generate(() -> site.ask("count", NEVER)).limit(20).toList();
-            assertEquals(Code.TIMEOUT, failure(site.ask("count", Duration.ofMillis(50))).code());
+            List<CompletableFuture<Note>> waiting =
+                    Stream.generate(() -> site.ask("count", NEVER)).limit(20).toList();
+            assertEquals(
+                    Code.TIMEOUT,
+                    failure(site.ask("count", Duration.ofMillis(50))).code());
             waiting.forEach(future -> assertTrue(future.cancel(false)));
             held.cancel(false);
             site.expect("canceled: true");
@@ -54,18 +57,25 @@ class CallTest {
             AtomicInteger instances = new AtomicInteger();
             ActorRef front = site.system.spawn(Props.of(() -> {
                 instances.incrementAndGet();
-                return (context, message) -> context.reply(site.model.ask(message, NEVER).join());
+                return (context, message) ->
+                        context.reply(site.model.ask(message, NEVER).join());
             }));
             CompletableFuture<Object> outer = front.ask(new Job(1, "hold", site.probe.ref()), NEVER);
             site.expect("holds");
             outer.cancel(false);
             site.expect("canceled: true");
-            Note left = front.ask(new Job(1, "time", site.probe.ref()), LONG, Note.class).join();
+            Note left = front.ask(new Job(1, "time", site.probe.ref()), LONG, Note.class)
+                    .join();
             assertTrue(Duration.parse(left.text()).compareTo(LONG) <= 0, left::text);
             CompletableFuture<Note> held = site.hold();
-            assertEquals(Code.TIMEOUT, failure(front.ask(new Job(1, "count", site.probe.ref()), Duration.ofMillis(100))).code());
+            assertEquals(
+                    Code.TIMEOUT,
+                    failure(front.ask(new Job(1, "count", site.probe.ref()), Duration.ofMillis(100)))
+                            .code());
             held.cancel(false);
-            assertEquals(new Note("2"), front.ask(new Job(1, "count", site.probe.ref()), LONG).join());
+            assertEquals(
+                    new Note("2"),
+                    front.ask(new Job(1, "count", site.probe.ref()), LONG).join());
             assertEquals(1, instances.get());
         }
     }
@@ -73,12 +83,18 @@ class CallTest {
     @Test
     void chainedAsksInheritButDetachedAsksAndTellsDoNot() {
         try (Site site = new Site(Place.DIRECT, 1)) {
-            ActorRef told = spawn(site, (context, message) -> site.probe.ref().tell(new Note("" + context.call().timeLeft())));
+            ActorRef told = spawn(
+                    site,
+                    (context, message) ->
+                            site.probe.ref().tell(new Note("" + context.call().timeLeft())));
             CompletableFuture<Note> held = site.hold();
             ActorRef front = spawn(site, (context, message) -> {
                 ActorRef asker = context.sender();
-                site.ask("count", NEVER).thenCompose(first -> site.ask("time", NEVER)
-                        .thenCombine(Call.detached(() -> site.ask("time", NEVER)), (one, other) -> new Note(one.text() + " " + other.text())))
+                site.ask("count", NEVER)
+                        .thenCompose(first -> site.ask("time", NEVER)
+                                .thenCombine(
+                                        Call.detached(() -> site.ask("time", NEVER)),
+                                        (one, other) -> new Note(one.text() + " " + other.text())))
                         .thenAccept(asker::tell);
                 told.tell(message);
             });
@@ -95,15 +111,22 @@ class CallTest {
     void nestedAsksStayDirectAndCanBeDeep() {
         try (Site site = new Site(Place.DIRECT, 1)) {
             ActorRef echo = spawn(site, (context, message) -> context.reply(message));
-            ActorRef front = spawn(site, (context, message) -> context.reply(echo.ask(message, LONG).join()));
+            ActorRef front = spawn(
+                    site,
+                    (context, message) -> context.reply(echo.ask(message, LONG).join()));
             Note note = new Note("same");
             Soon.await(() -> front.ask(note, LONG).join() == note, "a direct reply");
             ActorRef deep = spawn(site, (context, message) -> {
                 ActorRef asker = context.sender();
                 int depth = ((Model.Embed) message).key();
-                (depth == 0 ? site.ask("time", NEVER) : context.self().ask(new Model.Embed(depth - 1, ""), NEVER)).thenAccept(asker::tell);
+                (depth == 0 ? site.ask("time", NEVER) : context.self().ask(new Model.Embed(depth - 1, ""), NEVER))
+                        .thenAccept(asker::tell);
             });
-            assertTrue(Duration.parse(deep.ask(new Model.Embed(5000, ""), LONG, Note.class).join().text()).compareTo(LONG) <= 0);
+            assertTrue(Duration.parse(deep.ask(new Model.Embed(5000, ""), LONG, Note.class)
+                                    .join()
+                                    .text())
+                            .compareTo(LONG)
+                    <= 0);
         }
     }
 
@@ -141,7 +164,8 @@ class CallTest {
     void anotherTimeoutIsStillAFailure() {
         try (Site site = new Site(Place.DIRECT, 1)) {
             ActorRef silent = spawn(site, (context, message) -> {});
-            Actor waits = (context, message) -> silent.ask(message, Duration.ofMillis(1)).join();
+            Actor waits = (context, message) ->
+                    silent.ask(message, Duration.ofMillis(1)).join();
             ActorRef front = site.system.spawn(Props.of(() -> waits).with("supervision.directive", "stop"));
             site.probe.watch(front);
             assertEquals(Code.TIMEOUT, failure(front.ask(new Note(""), NEVER)).code());
@@ -156,7 +180,13 @@ class CallTest {
                 Probe probe = new Probe(system);
                 ActorRef actor = system.spawn(Props.of(() -> (context, message) -> {
                     context.call().onCancel(() -> probe.ref().tell(new Note("canceled")));
-                    probe.ref().tell(new Note("" + context.call().timeLeft().orElseThrow().plusSeconds(1).toMinutes()));
+                    probe.ref()
+                            .tell(new Note(""
+                                    + context.call()
+                                            .timeLeft()
+                                            .orElseThrow()
+                                            .plusSeconds(1)
+                                            .toMinutes()));
                 }));
                 actor.ask(new Note(""), Duration.ofMinutes(5));
                 probe.expect(new Note("5"));

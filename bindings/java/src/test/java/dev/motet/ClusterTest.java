@@ -31,13 +31,15 @@ class ClusterTest {
     private static final Duration LONG = Duration.ofSeconds(60);
 
     private static ActorSystem node(String role) {
-        Config config = new Config().set("system.name", "Pair").set("log.level", "off").set("cluster.roles", role);
+        Config config =
+                new Config().set("system.name", "Pair").set("log.level", "off").set("cluster.roles", role);
         return ActorSystem.start(config).register(ActorTest.Text.class, ActorTest.Refs.class);
     }
 
     @Test
     void nodesJoinWorkTogetherAndLeave() throws Exception {
-        try (ActorSystem one = node("front"); ActorSystem two = node("back")) {
+        try (ActorSystem one = node("front");
+                ActorSystem two = node("back")) {
             Probe events = new Probe(one);
             one.cluster().subscribe(events.ref());
             events.find(ClusterState.class);
@@ -58,7 +60,8 @@ class ClusterTest {
             assertTrue(member.hasRole("back"));
             ClusterState state = one.cluster().state();
             assertEquals(2, state.members().size());
-            assertTrue(state.members().stream().anyMatch(m -> m.address().equals(two.address()) && m.uid() == two.uid()));
+            assertTrue(
+                    state.members().stream().anyMatch(m -> m.address().equals(two.address()) && m.uid() == two.uid()));
 
             workAcross(one, two);
 
@@ -67,8 +70,7 @@ class ClusterTest {
             assertEquals(two.address(), removed.address());
             assertTrue(lease.takeoverWait(removed.uid()).compareTo(Duration.ofSeconds(7)) < 0);
             assertTrue(lease.epoch() >= epoch);
-            MotetException refused =
-                    assertThrows(MotetException.class, () -> lease.takeoverWait(one.uid()));
+            MotetException refused = assertThrows(MotetException.class, () -> lease.takeoverWait(one.uid()));
             assertEquals(Code.INVALID_STATE, refused.code());
         }
     }
@@ -102,7 +104,9 @@ class ClusterTest {
             assertTrue(one.cluster().stateJson().contains(one.address()));
             one.checkAlive();
             one.reportHealth("catalogue", "is being loaded");
-            assertEquals(Code.INVALID_STATE, assertThrows(MotetException.class, one::checkReady).code());
+            assertEquals(
+                    Code.INVALID_STATE,
+                    assertThrows(MotetException.class, one::checkReady).code());
             one.reportHealth("catalogue", null);
             one.checkReady();
             assertTrue(one.metrics().contains("\nmotet_cluster_members{status=\"up\"} 1\n"));
@@ -143,18 +147,15 @@ class ClusterTest {
             one.cluster().awaitUp(LONG);
             Probe events = new Probe(one);
             one.cluster().subscribe(events.ref(), InitialState.AS_EVENTS);
-            assertEquals(
-                    one.uid(), events.expect(MemberUp.class).member().uid());
+            assertEquals(one.uid(), events.expect(MemberUp.class).member().uid());
             assertEquals(one.address(), events.expect(LeaderChanged.class).leader());
         }
     }
 
     @Test
     void peersAndWritable() throws Exception {
-        Config config = new Config()
-                .set("system.name", "Pair")
-                .set("log.level", "off")
-                .set("remote.max-message-size", "1MiB");
+        Config config =
+                new Config().set("system.name", "Pair").set("log.level", "off").set("remote.max-message-size", "1MiB");
         try (ActorSystem one = node("front");
                 ActorSystem two = ActorSystem.start(config).register(ActorTest.Text.class)) {
             assertEquals(List.of(), two.peers());
@@ -218,7 +219,8 @@ class ClusterTest {
                 second.cluster().awaitUp(LONG);
                 spawnSingleton(first, "first");
                 till = spawnSingleton(second, "second");
-                assertEquals(new ActorTest.Text("first"), till.ask(question, LONG).get(60, TimeUnit.SECONDS));
+                assertEquals(
+                        new ActorTest.Text("first"), till.ask(question, LONG).get(60, TimeUnit.SECONDS));
             }
             assertEquals(new ActorTest.Text("second"), till.ask(question, LONG).get(60, TimeUnit.SECONDS));
         }
@@ -233,7 +235,8 @@ class ClusterTest {
     void handlerIsInterruptedWhenItsNodeMayNoLongerAct() throws Exception {
         Config config = new Config()
                 .set("log.level", "off")
-                .set("cluster.quorum-lease.duration", "500ms").set("cluster.gossip-interval", "40ms")
+                .set("cluster.quorum-lease.duration", "500ms")
+                .set("cluster.gossip-interval", "40ms")
                 .set("cluster.leader-interval", "40ms")
                 .set("shutdown.when-downed", "off");
         BlockingQueue<String> told = new LinkedBlockingQueue<>();
@@ -298,10 +301,11 @@ class ClusterTest {
     private static ActorRef openAccounts(ActorSystem system) {
         Props account = Props.of(() -> {
             AtomicInteger told = new AtomicInteger();
-            return (context, message) -> context.reply(new ActorTest.Text(
-                    told.incrementAndGet() + "\t" + system.address() + "\t" + context.self().name()));
+            return (context, message) -> context.reply(new ActorTest.Text(told.incrementAndGet() + "\t"
+                    + system.address() + "\t" + context.self().name()));
         });
-        return system.spawn(Props.partitions(account, Partitions.of(20).key("text").entities()), "accounts");
+        return system.spawn(
+                Props.partitions(account, Partitions.of(20).key("text").entities()), "accounts");
     }
 
     record Greeting(String words, String mark) {}
@@ -337,12 +341,15 @@ class ClusterTest {
                     () -> here.registerActor("motet.Greeter", Greeting.class, ClusterTest::greeter));
             assertThrows(MotetException.class, () -> here.spawn(Props.ofType("test.Nothing", null)));
 
-            Props plain = Props.ofType("test.Greeter", null).supervised(Supervision.of().directive(Directive.STOP));
-            Props marked = Props.ofType("test.Greeter", new Greeting("hi", "?")).supervised(Supervision.of().directive(Directive.STOP));
+            Props plain = Props.ofType("test.Greeter", null)
+                    .supervised(Supervision.of().directive(Directive.STOP));
+            Props marked = Props.ofType("test.Greeter", new Greeting("hi", "?"))
+                    .supervised(Supervision.of().directive(Directive.STOP));
             ActorRef near = here.spawn(plain);
             ActorRef far = here.spawn(marked.onNode(there.address()));
             ActorRef secret = here.spawn(Props.ofType("test.Secret", null).onNode(there.address()));
-            ActorRef wrong = here.spawn(Props.ofType("test.Greeter", 5).supervised(Supervision.of().directive(Directive.STOP)));
+            ActorRef wrong = here.spawn(
+                    Props.ofType("test.Greeter", 5).supervised(Supervision.of().directive(Directive.STOP)));
             ActorTest.Text you = new ActorTest.Text("you");
             assertEquals(new ActorTest.Text("hello you!"), near.ask(you, LONG).get(60, TimeUnit.SECONDS));
             assertEquals(new ActorTest.Text("hi you?"), far.ask(you, LONG).get(60, TimeUnit.SECONDS));

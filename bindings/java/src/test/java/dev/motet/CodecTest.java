@@ -42,14 +42,35 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CodecTest {
     private static final Duration LONG = Duration.ofSeconds(60);
 
-    enum Colour { RED, GREEN }
+    enum Colour {
+        RED,
+        GREEN
+    }
 
     record Point(int x, double y) {}
 
     record Everything(
-            byte small, short two, int four, long eight, @Nullable Integer boxed, float single, double twice, boolean truth, char letter,
-            String text, byte[] bytes, List<Point> points, Map<String, List<Integer>> table, Set<String> set, Colour colour,
-            Optional<Point> maybe, Optional<Point> none, int[] array, Point inner, Object any, BigInteger big) {}
+            byte small,
+            short two,
+            int four,
+            long eight,
+            @Nullable Integer boxed,
+            float single,
+            double twice,
+            boolean truth,
+            char letter,
+            String text,
+            byte[] bytes,
+            List<Point> points,
+            Map<String, List<Integer>> table,
+            Set<String> set,
+            Colour colour,
+            Optional<Point> maybe,
+            Optional<Point> none,
+            int[] array,
+            Point inner,
+            Object any,
+            BigInteger big) {}
 
     record Small(byte value) {}
 
@@ -63,9 +84,26 @@ class CodecTest {
 
     static Stream<Object> plainValues() {
         return Stream.of(
-                true, 0L, -1L, 127L, 128L, -129L, 65536L, Long.MAX_VALUE, Long.MIN_VALUE, new BigInteger("18446744073709551615"),
-                0.0, -1e300, Double.POSITIVE_INFINITY, "", "Straße Ωμέγα 漢字 🎵", "a\0b", List.of(), Map.of(),
-                List.of(1L, List.of("x", Map.of("k", 2L))), Map.of(7L, "int keys", "s", List.of(false)));
+                true,
+                0L,
+                -1L,
+                127L,
+                128L,
+                -129L,
+                65536L,
+                Long.MAX_VALUE,
+                Long.MIN_VALUE,
+                new BigInteger("18446744073709551615"),
+                0.0,
+                -1e300,
+                Double.POSITIVE_INFINITY,
+                "",
+                "Straße Ωμέγα 漢字 🎵",
+                "a\0b",
+                List.of(),
+                Map.of(),
+                List.of(1L, List.of("x", Map.of("k", 2L))),
+                Map.of(7L, "int keys", "s", List.of(false)));
     }
 
     @ParameterizedTest
@@ -120,10 +158,28 @@ class CodecTest {
 
     @Test
     void recordsComeBack() {
-        Everything sent = new Everything((byte) -5, (short) 300, 70_000, 1L << 40, null, 1.5f, 2.25, true, 'ß', "é",
-                new byte[] {1, 2}, List.of(new Point(1, 2), new Point(3, 4)), Map.of("a", List.of(1, 2)), Set.of("one"),
+        Everything sent = new Everything(
+                (byte) -5,
+                (short) 300,
+                70_000,
+                1L << 40,
+                null,
+                1.5f,
+                2.25,
+                true,
+                'ß',
+                "é",
+                new byte[] {1, 2},
+                List.of(new Point(1, 2), new Point(3, 4)),
+                Map.of("a", List.of(1, 2)),
+                Set.of("one"),
                 Colour.GREEN,
-                Optional.of(new Point(5, 6)), Optional.empty(), new int[] {7, 8}, new Point(9, 10), "anything", BigInteger.TEN);
+                Optional.of(new Point(5, 6)),
+                Optional.empty(),
+                new int[] {7, 8},
+                new Point(9, 10),
+                "anything",
+                BigInteger.TEN);
         Everything got = (Everything) decode(Encoder.encode(sent), Everything.class);
         assertArrayEquals(sent.bytes(), got.bytes());
         assertArrayEquals(sent.array(), got.array());
@@ -135,56 +191,122 @@ class CodecTest {
     @Test
     void collectionsMayBeDeclaredByTheirClasses() {
         Point point = new Point(1, 2);
-        Declared sent = new Declared(new ArrayList<>(List.of(point)), new HashMap<>(Map.of("a", point)),
-                new HashSet<>(Set.of(point)), List.of(point));
+        Declared sent = new Declared(
+                new ArrayList<>(List.of(point)),
+                new HashMap<>(Map.of("a", point)),
+                new HashSet<>(Set.of(point)),
+                List.of(point));
         assertEquals(sent, decode(Encoder.encode(sent), Declared.class));
     }
 
-    record Texts(BigDecimal price, Instant when, Duration within, UUID id, LocalDate day, LocalTime at, LocalDateTime local) {}
+    record Texts(
+            BigDecimal price,
+            Instant when,
+            Duration within,
+            UUID id,
+            LocalDate day,
+            LocalTime at,
+            LocalDateTime local) {}
 
     @Test
     void timesAndDecimalsComeBack() {
-        Texts sent = new Texts(new BigDecimal("12.50"), Instant.parse("1969-01-02T03:04:05.000006007Z"), Duration.ofMillis(-1500),
-                new UUID(1, 2), LocalDate.of(2026, 1, 2), LocalTime.of(3, 4), LocalDateTime.of(2026, 1, 2, 3, 4, 5, 6));
+        Texts sent = new Texts(
+                new BigDecimal("12.50"),
+                Instant.parse("1969-01-02T03:04:05.000006007Z"),
+                Duration.ofMillis(-1500),
+                new UUID(1, 2),
+                LocalDate.of(2026, 1, 2),
+                LocalTime.of(3, 4),
+                LocalDateTime.of(2026, 1, 2, 3, 4, 5, 6));
         byte[] payload = Encoder.encode(sent);
         assertEquals(sent, decode(payload, Texts.class));
-        assertEquals(Map.of("price", "12.50", "when", sent.when(), "within", -1_500_000_000L, "id",
-                "00000000-0000-0001-0000-000000000002", "day", "2026-01-02", "at", "03:04", "local",
-                "2026-01-02T03:04:05.000000006"), decode(payload, Object.class));
-        assertTells(() -> decode(Encoder.encode(Map.of("price", 2.5)), Texts.class), Code.MISFIT, "price: a decimal is expected");
-        assertTells(() -> decode(Encoder.encode(Map.of("when", "soon")), Texts.class), Code.MISFIT, "when: a point in time", "soon");
+        assertEquals(
+                Map.of(
+                        "price",
+                        "12.50",
+                        "when",
+                        sent.when(),
+                        "within",
+                        -1_500_000_000L,
+                        "id",
+                        "00000000-0000-0001-0000-000000000002",
+                        "day",
+                        "2026-01-02",
+                        "at",
+                        "03:04",
+                        "local",
+                        "2026-01-02T03:04:05.000000006"),
+                decode(payload, Object.class));
+        assertTells(
+                () -> decode(Encoder.encode(Map.of("price", 2.5)), Texts.class),
+                Code.MISFIT,
+                "price: a decimal is expected");
+        assertTells(
+                () -> decode(Encoder.encode(Map.of("when", "soon")), Texts.class),
+                Code.MISFIT,
+                "when: a point in time",
+                "soon");
         assertTells(() -> decode(Encoder.encode(Map.of("id", "1-1-1-1-1")), Texts.class), Code.MISFIT, "id", "UUID");
     }
 
     private static Everything withoutArrays(Everything e) {
-        return new Everything(e.small, e.two, e.four, e.eight, e.boxed, e.single, e.twice, e.truth, e.letter, e.text,
-                null, e.points, e.table, e.set, e.colour, e.maybe, e.none, null, e.inner, e.any, e.big);
+        return new Everything(
+                e.small, e.two, e.four, e.eight, e.boxed, e.single, e.twice, e.truth, e.letter, e.text, null, e.points,
+                e.table, e.set, e.colour, e.maybe, e.none, null, e.inner, e.any, e.big);
     }
 
     @Test
     void aValueThatDoesNotFitIsNamed() {
-        assertTells(() -> decode(Encoder.encode(Map.of("value", 300)), Small.class), Code.MISFIT, "value", "-128 to 127", "300");
-        assertTells(() -> decode(Encoder.encode(Map.of("deep", List.of(Map.of("k", Map.of("x", "no"))))), Inner.class),
-                Code.MISFIT, "deep[0][\"k\"].x", "integer", "no");
+        assertTells(
+                () -> decode(Encoder.encode(Map.of("value", 300)), Small.class),
+                Code.MISFIT,
+                "value",
+                "-128 to 127",
+                "300");
+        assertTells(
+                () -> decode(Encoder.encode(Map.of("deep", List.of(Map.of("k", Map.of("x", "no"))))), Inner.class),
+                Code.MISFIT,
+                "deep[0][\"k\"].x",
+                "integer",
+                "no");
         assertTells(() -> decode(Encoder.encode("text"), Point.class), Code.MISFIT, "a map is expected", "text");
-        assertTells(() -> decode(Encoder.encode(Map.of("x", "a\0b" + "c".repeat(1000))), Point.class), Code.MISFIT,
+        assertTells(
+                () -> decode(Encoder.encode(Map.of("x", "a\0b" + "c".repeat(1000))), Point.class),
+                Code.MISFIT,
                 "x: an integer from -2147483648 to 2147483647 is expected, not \"a b" + "c".repeat(37) + "\"");
-        assertTells(() -> decode(Encoder.encode(Map.of("colour", "BLUE")), Everything.class), Code.MISFIT, "colour", "BLUE");
+        assertTells(
+                () -> decode(Encoder.encode(Map.of("colour", "BLUE")), Everything.class),
+                Code.MISFIT,
+                "colour",
+                "BLUE");
     }
 
     @Test
     void aNumberIsNeitherRoundedNorMadeOfNothing() {
-        assertEquals(new Point(0, 1e19), decode(Encoder.encode(Map.of("x", 0, "y", BigInteger.TEN.pow(19))), Point.class));
+        assertEquals(
+                new Point(0, 1e19), decode(Encoder.encode(Map.of("x", 0, "y", BigInteger.TEN.pow(19))), Point.class));
         assertTells(() -> decode(Encoder.encode(Map.of("y", (1L << 53) + 1)), Point.class), Code.MISFIT, "y: a float");
-        assertTells(() -> decode(Encoder.encode(Map.of("single", 1e300)), Everything.class), Code.MISFIT, "single", "float");
-        assertTells(() -> decode(Encoder.encode(Collections.singletonMap("x", null)), Point.class), Code.MISFIT, "x", "int");
-        assertTells(() -> decode(Encoder.encode(Map.of("array", Arrays.asList(1, null))), Everything.class), Code.MISFIT,
-                "array[1]", "int");
+        assertTells(
+                () -> decode(Encoder.encode(Map.of("single", 1e300)), Everything.class),
+                Code.MISFIT,
+                "single",
+                "float");
+        assertTells(
+                () -> decode(Encoder.encode(Collections.singletonMap("x", null)), Point.class),
+                Code.MISFIT,
+                "x",
+                "int");
+        assertTells(
+                () -> decode(Encoder.encode(Map.of("array", Arrays.asList(1, null))), Everything.class),
+                Code.MISFIT,
+                "array[1]",
+                "int");
     }
 
     @Test
     void whatCannotBeSentIsNamed() {
-        assertTells(() -> Encoder.encode(Map.of("a", List.of("x", "caf\ud83d"))), Code.INVALID, "[\"a\"][1]", "surrogate");
+        assertTells(
+                () -> Encoder.encode(Map.of("a", List.of("x", "caf\ud83d"))), Code.INVALID, "[\"a\"][1]", "surrogate");
         assertTells(() -> Encoder.encode(Map.of("a", Duration.ofDays(200_000))), Code.INVALID, "[\"a\"]:", "292 years");
         assertTells(() -> Encoder.encode(Map.of(1, "a", 1L, "b")), Code.INVALID, "same value");
         assertTells(() -> Encoder.encode(new Object[] {Thread.currentThread()}), Code.INVALID, "java.lang.Thread");
@@ -342,7 +464,11 @@ class CodecTest {
             system.events().subscribe(letters.ref(), "dead-letters");
             ActorRef echo = system.spawn(Props.of(() -> (context, message) -> context.reply(message)));
             for (String name : List.of(
-                    "test.Job+json", "test.Line+utf8", "test.Any+json", "test.Backwards+reverse", "test.Any+unheard-of")) {
+                    "test.Job+json",
+                    "test.Line+utf8",
+                    "test.Any+json",
+                    "test.Backwards+reverse",
+                    "test.Any+unheard-of")) {
                 echo.send(new Types.Outgoing(system.types().number(name), new byte[] {-1, '['}), null, null, null);
                 DeadLetter letter = letters.expect(DeadLetter.class);
                 assertEquals(name, letter.type());

@@ -39,7 +39,8 @@ class ConfigTest {
     void mistakesAreNamed() {
         try (Config config = new Config()) {
             CodecTest.assertTells(() -> config.set("remote.prot", "1"), Code.UNKNOWN_KEY, "remote.prot");
-            CodecTest.assertTells(() -> config.set("remote.port", "ſiebzig🎵"), Code.BAD_VALUE, "remote.port", "ſiebzig🎵");
+            CodecTest.assertTells(
+                    () -> config.set("remote.port", "ſiebzig🎵"), Code.BAD_VALUE, "remote.port", "ſiebzig🎵");
             CodecTest.assertTells(() -> config.loadArguments("remote.port=1"), Code.BAD_VALUE, "remote.port=1");
             assertThrows(IllegalArgumentException.class, () -> config.set("remote.host", "a\0b"));
         }

@@ -29,9 +29,22 @@ class ContractTest {
             @Field(orElse = "3") int retries,
             Optional<String> note) {}
 
-    enum Color { @Field(name = "red") RED, @Field(name = "green") GREEN }
+    enum Color {
+        @Field(name = "red")
+        RED,
+        @Field(name = "green")
+        GREEN
+    }
 
-    enum Finish { @Field(name = "matte") MATTE, @Field(name = "high_gloss") GLOSS, @Fallback @Field(name = "other") OTHER }
+    enum Finish {
+        @Field(name = "matte")
+        MATTE,
+        @Field(name = "high_gloss")
+        GLOSS,
+        @Fallback
+        @Field(name = "other")
+        OTHER
+    }
 
     @MessageType("contract.Paint")
     record Paint(Color color, Finish finish) {}
@@ -66,9 +79,21 @@ class ContractTest {
     @MessageType("contract.Tensor")
     record Tensor(NdArray values) {}
 
-    private static final Map<String, Class<?>> TYPES = Map.of("contract.Transfer", Transfer.class, "contract.Paint", Paint.class,
-            "contract.Booking", Booking.class, "contract.Audit", Audit.class, "contract.Basket", Basket.class,
-            "contract.Image", Image.class, "contract.Tensor", Tensor.class);
+    private static final Map<String, Class<?>> TYPES = Map.of(
+            "contract.Transfer",
+            Transfer.class,
+            "contract.Paint",
+            Paint.class,
+            "contract.Booking",
+            Booking.class,
+            "contract.Audit",
+            Audit.class,
+            "contract.Basket",
+            Basket.class,
+            "contract.Image",
+            Image.class,
+            "contract.Tensor",
+            Tensor.class);
 
     static Config local() {
         return new Config().set("remote.enabled", "off").set("log.level", "off");
@@ -76,7 +101,9 @@ class ContractTest {
 
     private static List<String[]> rows(String file) throws IOException {
         return Files.readAllLines(Path.of("../../tests/vectors", file)).stream()
-                .filter(line -> !line.startsWith("#")).map(line -> line.split("\t")).toList();
+                .filter(line -> !line.startsWith("#"))
+                .map(line -> line.split("\t"))
+                .toList();
     }
 
     private static ActorSystem start() {
@@ -96,12 +123,20 @@ class ContractTest {
                     Object message = types.incoming(type, payload, null);
                     Object direct = types.copy(message, types.budget());
                     assertNotNull(direct, row[1]);
-                    assertEquals(row[4], HexFormat.of().formatHex(types.outgoing(message).payload()), row[1]);
-                    assertEquals(row[4], HexFormat.of().formatHex(types.outgoing(direct).payload()), row[1]);
+                    assertEquals(
+                            row[4],
+                            HexFormat.of().formatHex(types.outgoing(message).payload()),
+                            row[1]);
+                    assertEquals(
+                            row[4],
+                            HexFormat.of().formatHex(types.outgoing(direct).payload()),
+                            row[1]);
                 } else {
-                    String place = row[4].substring(row[0].length(), row[4].indexOf(':')).replaceFirst("^\\.", "");
+                    String place = row[4].substring(row[0].length(), row[4].indexOf(':'))
+                            .replaceFirst("^\\.", "");
                     assertTells(() -> CodecTest.decode(payload, TYPES.get(row[0])), Code.MISFIT, place);
-                    MotetException misfit = assertThrows(MotetException.class, () -> types.incoming(type, payload, null), row[1]);
+                    MotetException misfit =
+                            assertThrows(MotetException.class, () -> types.incoming(type, payload, null), row[1]);
                     assertEquals(List.of(Code.MISFIT, row[4]), List.of(misfit.code(), misfit.getMessage()));
                 }
             }
@@ -122,7 +157,11 @@ class ContractTest {
     }
 
     @MessageType("contract.Transfer")
-    record InJavaStyle(String accountId, @Field(was = "cents") long amountCents, @Field(orElse = "3") int retries, @Nullable String note) {}
+    record InJavaStyle(
+            String accountId,
+            @Field(was = "cents") long amountCents,
+            @Field(orElse = "3") int retries,
+            @Nullable String note) {}
 
     @Test
     void theStyleOfNamesDoesNotChangeASchema() throws Exception {
@@ -140,11 +179,18 @@ class ContractTest {
             ActorSystem system = ActorSystem.start(local().register(Query.class));
             assertFalse(system.schemas().contains("contract.Paint"));
             system.spawn(Props.of(() -> (context, message) -> {})).tell(new Paint(Color.RED, Finish.MATTE));
-            Map<?, ?> file = (Map<?, ?>) CodecTest.decode(Codecs.fromJson(system.schemas().getBytes(StandardCharsets.UTF_8)), Object.class);
-            List<Map<?, ?>> types = ((List<?>) file.get("types")).stream().<Map<?, ?>>map(type -> (Map<?, ?>) type).toList();
-            assertEquals(List.of("contract.Paint", "contract.Query", "contract.Transfer"), types.stream().map(type -> type.get("name")).toList());
-            assertEquals(List.of(List.of("contract.Question"), "contract.Transfer", "java", true),
-                    List.of("was", "reply", "language", "receive-only").stream().map(types.get(1)::get).toList());
+            Map<?, ?> file = (Map<?, ?>)
+                    CodecTest.decode(Codecs.fromJson(system.schemas().getBytes(StandardCharsets.UTF_8)), Object.class);
+            List<Map<?, ?>> types = ((List<?>) file.get("types"))
+                    .stream().<Map<?, ?>>map(type -> (Map<?, ?>) type).toList();
+            assertEquals(
+                    List.of("contract.Paint", "contract.Query", "contract.Transfer"),
+                    types.stream().map(type -> type.get("name")).toList());
+            assertEquals(
+                    List.of(List.of("contract.Question"), "contract.Transfer", "java", true),
+                    List.of("was", "reply", "language", "receive-only").stream()
+                            .map(types.get(1)::get)
+                            .toList());
         });
     }
 
@@ -160,7 +206,10 @@ class ContractTest {
                 for (Object request : List.of(invalid, new Message("contract.Other", null))) {
                     MotetException misfit = ActorTest.failure(actor.ask(request, Duration.ofSeconds(60)));
                     assertEquals(Code.MISFIT, misfit.code());
-                    assertTrue(misfit.getMessage().matches("(?s).*contract.Transfer.*account_?[iI]d: text is expected, not 5.*"), misfit::getMessage);
+                    assertTrue(
+                            misfit.getMessage()
+                                    .matches("(?s).*contract.Transfer.*account_?[iI]d: text is expected, not 5.*"),
+                            misfit::getMessage);
                 }
             }
         }

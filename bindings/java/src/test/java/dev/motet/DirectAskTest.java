@@ -77,7 +77,10 @@ class DirectAskTest {
             member.cluster().join(member.address());
             Job job = new Job(1);
             Props echo = Props.of(() -> ECHO);
-            for (Props props : List.of(echo, echo.blocking(), Props.partitions(echo, Partitions.of(2).key("number").entities()))) {
+            for (Props props : List.of(
+                    echo,
+                    echo.blocking(),
+                    Props.partitions(echo, Partitions.of(2).key("number").entities()))) {
                 ActorRef actor = member.spawn(props);
                 Soon.await(() -> actor.ask(job, LONG).join() == job, "a direct reply");
             }
@@ -164,7 +167,9 @@ class DirectAskTest {
         CompletableFuture<Object> beforeStop = actor.ask(new Job(1), LONG);
         actor.tell(new PoisonPill());
         CompletableFuture<Object> afterStop = actor.ask(new Job(1), LONG);
-        assertEquals(List.of(Code.STOPPED, Code.STOPPED), List.of(failure(beforeStop).code(), failure(afterStop).code()));
+        assertEquals(
+                List.of(Code.STOPPED, Code.STOPPED),
+                List.of(failure(beforeStop).code(), failure(afterStop).code()));
     }
 
     @Test
@@ -172,7 +177,10 @@ class DirectAskTest {
         ActorRef actor = spawn(this::block);
         for (int millis : new int[] {100, 31, 5}) {
             MotetException timeout = failure(actor.ask(new Job(1), Duration.ofMillis(millis)));
-            assertTrue(timeout.getMessage().matches(".*ask of ask.Job to .*/user/.*: no answer within " + millis + " ms(; its message is at .*)?"),
+            assertTrue(
+                    timeout.getMessage()
+                            .matches(".*ask of ask.Job to .*/user/.*: no answer within " + millis
+                                    + " ms(; its message is at .*)?"),
                     timeout::getMessage);
         }
         assertEquals(Code.STOPPED, ((ActorRef) next()).tell(new Job(1)));
@@ -185,7 +193,8 @@ class DirectAskTest {
         actor.ask(new Job(1), LONG).join(); // It has started then.
         for (int round = 0; round < 2; round++) {
             assertEquals(-1, young.tick());
-            DirectAsk ask = new DirectAsk(system.runner().asks(), actor, actor.receiver(new Job(1)), Job.class, null, null, 50);
+            DirectAsk ask =
+                    new DirectAsk(system.runner().asks(), actor, actor.receiver(new Job(1)), Job.class, null, null, 50);
             young.add(ask);
             assertEquals("woken", seen.poll());
             Soon.await(() -> young.tick() < 0, "the last tick");
@@ -237,7 +246,9 @@ class DirectAskTest {
             seen.add(message);
         });
         Semaphore blocked = new Semaphore(0);
-        for (int number = 0; number < Pool.MOST + 8; number++) { // One after the other, so each begins on a thread for handlers.
+        for (int number = 0;
+                number < Pool.MOST + 8;
+                number++) { // One after the other, so each begins on a thread for handlers.
             actor.ask(new Job(number), NEVER).thenRun(() -> {
                 blocked.release();
                 Wait.until(() -> gate.getCount() == 0, NEVER);
@@ -255,11 +266,12 @@ class DirectAskTest {
             for (ActorSystem each : List.of(system, inline)) {
                 CountDownLatch chained = new CountDownLatch(1);
                 ActorRef actor = each.spawn(Props.of(() -> (context, message) -> {
-                    chained.await();
-                    inside.set(true);
-                    context.reply(message);
-                    inside.set(false);
-                }).blocking());
+                            chained.await();
+                            inside.set(true);
+                            context.reply(message);
+                            inside.set(false);
+                        })
+                        .blocking());
                 actor.ask(new Job(1), LONG).thenRun(() -> seen.add(inside.get()));
                 chained.countDown();
                 assertEquals(false, next());
@@ -303,16 +315,22 @@ class DirectAskTest {
             gate.await();
             context.reply(message);
         });
-        List<CompletableFuture<Object>> open = IntStream.range(0, 64_000).mapToObj(number -> actor.ask(new Job(number), LONG)).toList();
+        List<CompletableFuture<Object>> open = IntStream.range(0, 64_000)
+                .mapToObj(number -> actor.ask(new Job(number), LONG))
+                .toList();
         gate.countDown();
-        IntStream.range(0, open.size()).forEach(number -> assertEquals(new Job(number), open.get(number).join()));
+        IntStream.range(0, open.size())
+                .forEach(
+                        number -> assertEquals(new Job(number), open.get(number).join()));
     }
 
     @Test
     void aTestKitTimesOutInItsOwnTime() throws Exception {
         TestKit.run(1, kit -> {
             Job job = new Job(1);
-            CompletableFuture<Object> future = ActorSystem.start(config()).spawn(Props.of(() -> (context, message) -> seen.add(message))).ask(job, LONG);
+            CompletableFuture<Object> future = ActorSystem.start(config())
+                    .spawn(Props.of(() -> (context, message) -> seen.add(message)))
+                    .ask(job, LONG);
             kit.advance(LONG.minusMillis(1));
             assertSame(job, seen.poll());
             assertFalse(future.isDone());

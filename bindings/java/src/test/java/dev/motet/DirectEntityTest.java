@@ -33,7 +33,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DirectEntityTest {
     private static final Duration LONG = Duration.ofSeconds(60);
     private static final String LARGE = "x".repeat(2000);
-    private static final Partitions ENTITIES = Partitions.of(4).key("account_id").entities();
+    private static final Partitions ENTITIES =
+            Partitions.of(4).key("account_id").entities();
 
     @MessageType("entity.Order")
     record Order(String accountId, int number, String note) {}
@@ -54,7 +55,8 @@ class DirectEntityTest {
     private final List<ActorSystem> systems = new ArrayList<>();
 
     private static ActorSystem node(Config config) {
-        return ActorSystem.start(config.set("log.level", "off").register(Order.class, Numbered.class, Identified.class, Renamed.class));
+        return ActorSystem.start(
+                config.set("log.level", "off").register(Order.class, Numbered.class, Identified.class, Renamed.class));
     }
 
     private ActorSystem start(Config config) {
@@ -76,7 +78,7 @@ class DirectEntityTest {
 
     /** Sends a message until it arrives as the same object. Returns its receiver. */
     private ActorRef awaitDirect(ActorRef target, Object message) throws InterruptedException {
-        for (long end = System.nanoTime() + LONG.toNanos(); System.nanoTime() < end;) {
+        for (long end = System.nanoTime() + LONG.toNanos(); System.nanoTime() < end; ) {
             target.tell(message);
             Seen last = (Seen) next();
             assertEquals(message, last.message());
@@ -102,11 +104,14 @@ class DirectEntityTest {
     @Test
     void bothWaysReachTheSameActor() throws Exception {
         ActorSystem system = start(new Config());
-        for (Props props : List.of(Props.partitions(recorder(), ENTITIES), Props.singleton(recorder(), Singleton.of()),
+        for (Props props : List.of(
+                Props.partitions(recorder(), ENTITIES),
+                Props.singleton(recorder(), Singleton.of()),
                 Props.partitions(recorder(), Partitions.of(16).key("AccountID")))) {
             ActorRef target = system.spawn(props);
             UUID id = UUID.randomUUID();
-            Map<String, Object> keys = Map.of("ä/😀", new Order("ä/😀", 0, ""), "-7", new Numbered(-7), id.toString(), new Identified(id));
+            Map<String, Object> keys =
+                    Map.of("ä/😀", new Order("ä/😀", 0, ""), "-7", new Numbered(-7), id.toString(), new Identified(id));
             for (Map.Entry<String, Object> each : keys.entrySet()) {
                 target.tell(new Order(each.getKey(), 0, LARGE));
                 assertEquals(((Seen) next()).by(), awaitDirect(target, each.getValue()));
@@ -119,8 +124,12 @@ class DirectEntityTest {
         ActorSystem system = start(new Config());
         ActorRef accounts = system.spawn(Props.partitions(recorder(), ENTITIES), "accounts");
         awaitDirect(accounts, new Order("c17", 0, ""));
-        String error = accounts.ask(new Order("c17", -1, ""), Duration.ofMillis(300)).handle((reply, failure) -> "" + failure).get();
-        assertTrue(error.contains(system.address() + "/user/accounts key c17") || error.contains("/c17: not begun"), error);
+        String error = accounts.ask(new Order("c17", -1, ""), Duration.ofMillis(300))
+                .handle((reply, failure) -> "" + failure)
+                .get();
+        assertTrue(
+                error.contains(system.address() + "/user/accounts key c17") || error.contains("/c17: not begun"),
+                error);
     }
 
     @Test
@@ -132,7 +141,9 @@ class DirectEntityTest {
         keyless.tell(new ConsistentHashableEnvelope("a", new Order("a", 0, "")));
         next();
         for (int i = 0; i < 100; i++) {
-            assertEquals(Code.INVALID, ActorTest.failure(keyed.ask(new Renamed("a"), LONG)).code());
+            assertEquals(
+                    Code.INVALID,
+                    ActorTest.failure(keyed.ask(new Renamed("a"), LONG)).code());
             keyless.tell(new Order("a", 0, ""));
         }
         keyless.tell(new ConsistentHashableEnvelope("a", new Order("a", 1, "")));
@@ -142,7 +153,8 @@ class DirectEntityTest {
     @Test
     void theOwnReferenceOfAnEntityTakesTheWayOfTheEngine() throws Exception {
         Order order = new Order("a", 0, "");
-        awaitDirect(start(new Config()).spawn(Props.partitions(recorder(), ENTITIES)), order).tell(order);
+        awaitDirect(start(new Config()).spawn(Props.partitions(recorder(), ENTITIES)), order)
+                .tell(order);
         assertNotSame(order, ((Seen) next()).message());
     }
 
@@ -207,7 +219,8 @@ class DirectEntityTest {
         Random random = new Random(1);
         int[] number = {ledger.send(target, 0, random)};
         start(new Config()).spawn(props, "accounts");
-        Soon.await(() -> (number[0] = ledger.send(target, number[0], random)) > 0 && ledger.nodes.size() == 2, "a move");
+        Soon.await(
+                () -> (number[0] = ledger.send(target, number[0], random)) > 0 && ledger.nodes.size() == 2, "a move");
         ledger.send(target, number[0], random);
         assertNull(seen.poll());
     }
@@ -219,7 +232,8 @@ class DirectEntityTest {
             ActorSystem system = node(new Config());
             system.cluster().join(system.address());
             Ledger ledger = new Ledger();
-            ActorRef target = system.spawn(Props.partitions(Props.of(ledger.entity), ENTITIES.passivateAfter(Duration.ofSeconds(1))));
+            ActorRef target = system.spawn(
+                    Props.partitions(Props.of(ledger.entity), ENTITIES.passivateAfter(Duration.ofSeconds(1))));
             Random random = new Random(seed);
             int number = 0;
             for (int round = 0; round < 10; round++) {
@@ -239,19 +253,26 @@ class DirectEntityTest {
     @Test
     void stashedMessagesMoveWithTheirEntity() throws Exception {
         ActorSystem system = start(new Config());
-        ActorRef target = system.spawn(Props.partitions(Props.of(() -> (context, message) -> {
-            if (((Order) message).number() > 0) {
-                context.stash();
-            }
-            record(context, message);
-        }), Partitions.of(1).key("accountId").entities()), "accounts");
+        ActorRef target = system.spawn(
+                Props.partitions(
+                        Props.of(() -> (context, message) -> {
+                            if (((Order) message).number() > 0) {
+                                context.stash();
+                            }
+                            record(context, message);
+                        }),
+                        Partitions.of(1).key("accountId").entities()),
+                "accounts");
         awaitDirect(target, new Order("a", 0, ""));
         for (int number = 1; number <= 3; number++) {
             target.tell(new Order("a", number, ""));
             next();
         }
         ActorSystem other = start(new Config());
-        other.spawn(Props.partitions(recorder(), Partitions.of(1).key("accountId").entities().preferred(0)), "accounts");
+        other.spawn(
+                Props.partitions(
+                        recorder(), Partitions.of(1).key("accountId").entities().preferred(0)),
+                "accounts");
         for (int number = 1; number <= 3; number++) {
             Seen moved = (Seen) next();
             assertEquals(new Order("a", number, ""), moved.message());
@@ -279,22 +300,25 @@ class DirectEntityTest {
 
     @Test
     void aNodeThatMayNotActHandlesNoDirectMessage() throws Exception {
-        ActorSystem system = start(new Config().set("cluster.quorum-lease.duration", "500ms").set("shutdown.when-downed", "off"));
-        ActorRef target = system.spawn(Props.singleton(Props.of(() -> new Actor() {
-            @Override
-            public void receive(Context context, Object message) {
-                try {
-                    record(context, message);
-                } catch (InterruptedException cancelled) {
-                    seen.add("interrupted");
-                }
-            }
+        ActorSystem system =
+                start(new Config().set("cluster.quorum-lease.duration", "500ms").set("shutdown.when-downed", "off"));
+        ActorRef target = system.spawn(Props.singleton(
+                Props.of(() -> new Actor() {
+                    @Override
+                    public void receive(Context context, Object message) {
+                        try {
+                            record(context, message);
+                        } catch (InterruptedException cancelled) {
+                            seen.add("interrupted");
+                        }
+                    }
 
-            @Override
-            public void postStop(Context context) {
-                seen.add(Thread.currentThread().isInterrupted() ? "the hook is interrupted" : "stopped");
-            }
-        }), Singleton.of()));
+                    @Override
+                    public void postStop(Context context) {
+                        seen.add(Thread.currentThread().isInterrupted() ? "the hook is interrupted" : "stopped");
+                    }
+                }),
+                Singleton.of()));
         awaitDirect(target, new Order("a", 0, ""));
         target.tell(new Order("a", -1, ""));
         next();

@@ -47,7 +47,11 @@ class DirectTest {
     }
 
     @MessageType("direct.Values")
-    record Values(@Nullable List<String> texts, @Nullable Map<String, Item> items, Optional<Duration> time, Object any,
+    record Values(
+            @Nullable List<String> texts,
+            @Nullable Map<String, Item> items,
+            Optional<Duration> time,
+            Object any,
             @Nullable ActorRef ref) {}
 
     private final ActorSystem system = start(new Config());
@@ -55,7 +59,8 @@ class DirectTest {
     private final CountDownLatch gate = new CountDownLatch(1);
 
     private static ActorSystem start(Config config) {
-        return ActorSystem.start(config.set("log.level", "off").set("remote.enabled", "off")).register(Item.class, Values.class);
+        return ActorSystem.start(config.set("log.level", "off").set("remote.enabled", "off"))
+                .register(Item.class, Values.class);
     }
 
     @AfterEach
@@ -113,15 +118,21 @@ class DirectTest {
     @Test
     void whatIsLargeOrWouldBeConvertedIsEncoded() throws Exception {
         ActorRef actor = recorder();
-        for (Object message : List.of(new Item(0, 0, LARGE), new Values(List.of("x".repeat(1024)), null, Optional.empty(), null, null),
+        for (Object message : List.of(
+                new Item(0, 0, LARGE),
+                new Values(List.of("x".repeat(1024)), null, Optional.empty(), null, null),
                 new Values(null, null, Optional.empty(), 1, null))) {
             actor.tell(message);
             assertNotSame(message, assertInstanceOf(message.getClass(), next()));
         }
-        for (Values invalid : List.of(new Values(List.of("\ud83d"), null, Optional.empty(), null, null),
+        for (Values invalid : List.of(
+                new Values(List.of("\ud83d"), null, Optional.empty(), null, null),
                 new Values(List.of("x".repeat(2000) + "\ud83d"), null, Optional.empty(), null, null),
                 new Values(null, null, Optional.empty(), new Object(), null))) {
-            assertEquals(Code.INVALID, assertThrows(MotetException.class, () -> actor.tell(invalid)).code());
+            assertEquals(
+                    Code.INVALID,
+                    assertThrows(MotetException.class, () -> actor.tell(invalid))
+                            .code());
         }
     }
 
@@ -131,16 +142,18 @@ class DirectTest {
         int each = 20_000;
         int[] expected = new int[senders];
         AtomicInteger inside = new AtomicInteger();
-        ActorRef actor = system.spawn(Props.of(() -> (context, message) -> {
-            Item item = (Item) message;
-            if (inside.getAndIncrement() != 0 || item.number() != expected[item.sender()]++) {
-                seen.add("out of order: " + item);
-            }
-            inside.decrementAndGet();
-            if (item.number() % 5000 == 4999) {
-                throw new IllegalStateException("a restart keeps both mailboxes");
-            }
-        }), "ordered");
+        ActorRef actor = system.spawn(
+                Props.of(() -> (context, message) -> {
+                    Item item = (Item) message;
+                    if (inside.getAndIncrement() != 0 || item.number() != expected[item.sender()]++) {
+                        seen.add("out of order: " + item);
+                    }
+                    inside.decrementAndGet();
+                    if (item.number() % 5000 == 4999) {
+                        throw new IllegalStateException("a restart keeps both mailboxes");
+                    }
+                }),
+                "ordered");
         ActorRef selection = system.ref("/user/order*");
         ActorRef watcher = system.spawn(Props.of(() -> (context, message) -> {
             if (((Item) message).number() % 2 == 0) {
@@ -149,20 +162,25 @@ class DirectTest {
                 context.unwatch(actor);
             }
         }));
-        IntStream.range(0, senders).mapToObj(sender -> CompletableFuture.runAsync(() -> {
-            Random random = new Random(sender);
-            for (int number = 0; number < each; number++) {
-                switch (random.nextInt(number / 1000 % 2 == 0 ? 6 : 600)) {
-                    case 0 -> actor.tell(new Item(sender, number, LARGE));
-                    case 1 -> selection.tell(new Item(sender, number, SMALL));
-                    case 2 -> actor.ask(new Item(sender, number, SMALL), LONG);
-                    default -> actor.tell(new Item(sender, number, SMALL));
-                }
-                if (number % 100 == 0) {
-                    watcher.tell(new Item(number / 100));
-                }
-            }
-        }, task -> new Thread(task).start())).toList().forEach(CompletableFuture::join);
+        IntStream.range(0, senders)
+                .mapToObj(sender -> CompletableFuture.runAsync(
+                        () -> {
+                            Random random = new Random(sender);
+                            for (int number = 0; number < each; number++) {
+                                switch (random.nextInt(number / 1000 % 2 == 0 ? 6 : 600)) {
+                                    case 0 -> actor.tell(new Item(sender, number, LARGE));
+                                    case 1 -> selection.tell(new Item(sender, number, SMALL));
+                                    case 2 -> actor.ask(new Item(sender, number, SMALL), LONG);
+                                    default -> actor.tell(new Item(sender, number, SMALL));
+                                }
+                                if (number % 100 == 0) {
+                                    watcher.tell(new Item(number / 100));
+                                }
+                            }
+                        },
+                        task -> new Thread(task).start()))
+                .toList()
+                .forEach(CompletableFuture::join);
         actor.gracefulStop(LONG).join();
         assertNull(seen.poll());
         assertTrue(IntStream.of(expected).allMatch(count -> count == each));
@@ -176,13 +194,14 @@ class DirectTest {
                 context.stop();
             }));
             system.spawn(Props.of(() -> (context, message) -> {
-                if (context.sender() == null) {
-                    context.watch(subject);
-                    context.tell(subject, message);
-                } else {
-                    seen.add(message);
-                }
-            })).tell(new Item(0));
+                        if (context.sender() == null) {
+                            context.watch(subject);
+                            context.tell(subject, message);
+                        } else {
+                            seen.add(message);
+                        }
+                    }))
+                    .tell(new Item(0));
             expectNumbers(0, 1, 2);
             assertInstanceOf(Terminated.class, next());
         }
@@ -244,7 +263,9 @@ class DirectTest {
     @ParameterizedTest
     @ValueSource(strings = {"off", "file"})
     void aMessageKeepsItsTrace(String export, @TempDir Path directory) throws Exception {
-        Config config = new Config().set("trace.export", export).set("trace.file", directory.resolve("spans").toString());
+        Config config = new Config()
+                .set("trace.export", export)
+                .set("trace.file", directory.resolve("spans").toString());
         try (ActorSystem traced = start(config)) {
             Probe probe = new Probe(traced);
             for (String flags : List.of("-00", "-01")) {
@@ -253,7 +274,9 @@ class DirectTest {
                     probe.ref().tell(item);
                     Probe.Received received = probe.next();
                     boolean isRecorded = export.equals("file") && flags.equals("-01");
-                    assertEquals(span.traceparent().substring(0, 35), received.traceparent().substring(0, 35));
+                    assertEquals(
+                            span.traceparent().substring(0, 35),
+                            received.traceparent().substring(0, 35));
                     assertEquals(isRecorded, !span.traceparent().equals(received.traceparent()));
                     assertEquals(isRecorded, received.message() != item);
                 }
@@ -277,7 +300,9 @@ class DirectTest {
         try (ActorSystem small = start(new Config().set("actor.mailbox-size", "64KiB"))) {
             ActorRef actor = blocked(small, (context, message) -> seen.add(message));
             Item item = new Item(0, 0, new byte[900]);
-            long accepted = IntStream.range(0, 1000).filter(unused -> actor.tell(item) == Code.OK).count();
+            long accepted = IntStream.range(0, 1000)
+                    .filter(unused -> actor.tell(item) == Code.OK)
+                    .count();
             gate.countDown();
             assertTrue(accepted >= 64 && accepted <= 73, () -> accepted + " were accepted");
             expectNumbers(new int[(int) accepted]);
@@ -286,7 +311,11 @@ class DirectTest {
     }
 
     private long messageMemory() {
-        String line = system.metrics().lines().filter(each -> each.startsWith("motet_message_memory_bytes")).findFirst().orElseThrow();
+        String line = system.metrics()
+                .lines()
+                .filter(each -> each.startsWith("motet_message_memory_bytes"))
+                .findFirst()
+                .orElseThrow();
         return (long) Double.parseDouble(line.substring(line.lastIndexOf(' ')));
     }
 
@@ -311,10 +340,17 @@ class DirectTest {
             }));
             other.tell(item);
             assertEquals("waits", next());
-            long many = IntStream.range(0, 20_000).takeWhile(unused -> flooded.tell(item) == Code.OK).count();
-            blocked(system, (context, message) -> {}).tell(new Item(0, 0, new byte[1 << 20])); // So no error of the count makes room.
-            long few = IntStream.range(0, 20_000).takeWhile(unused -> other.tell(item) == Code.OK).count();
-            assertTrue(many >= 5000 && many <= 10_000 && few >= 45 && few <= 60, () -> many + " and " + few + " were accepted");
+            long many = IntStream.range(0, 20_000)
+                    .takeWhile(unused -> flooded.tell(item) == Code.OK)
+                    .count();
+            blocked(system, (context, message) -> {})
+                    .tell(new Item(0, 0, new byte[1 << 20])); // So no error of the count makes room.
+            long few = IntStream.range(0, 20_000)
+                    .takeWhile(unused -> other.tell(item) == Code.OK)
+                    .count();
+            assertTrue(
+                    many >= 5000 && many <= 10_000 && few >= 45 && few <= 60,
+                    () -> many + " and " + few + " were accepted");
             assertEquals(Code.MAILBOX_FULL, other.tell(item));
             assertEquals(Code.TIMEOUT, other.awaitWritable(item, Duration.ZERO));
             if (end.equals("stop")) {
@@ -360,11 +396,12 @@ class DirectTest {
         opens.tell(new Item(0));
         expectNumbers(0);
         system.spawn(Props.of(() -> (context, message) -> {
-            context.tell(opens, message);
-            while (gate.getCount() > 0) {
-                Thread.onSpinWait();
-            }
-        })).tell(new Item(1));
+                    context.tell(opens, message);
+                    while (gate.getCount() > 0) {
+                        Thread.onSpinWait();
+                    }
+                }))
+                .tell(new Item(1));
         expectNumbers(1);
     }
 
@@ -373,12 +410,14 @@ class DirectTest {
         AtomicBoolean rejects = new AtomicBoolean();
         Config config = new Config().set("log.level", "off").set("remote.enabled", "off");
         try (ActorSystem own = ActorSystem.start(config, task -> {
-            if (rejects.get()) {
-                throw new RejectedExecutionException("full");
-            }
-            new Thread(task).start();
-        }).register(Item.class)) {
-            ActorRef actor = own.spawn(Props.of(() -> (context, message) -> seen.add(message)).supervised(Supervision.of().directive(Directive.STOP)));
+                    if (rejects.get()) {
+                        throw new RejectedExecutionException("full");
+                    }
+                    new Thread(task).start();
+                })
+                .register(Item.class)) {
+            ActorRef actor = own.spawn(Props.of(() -> (context, message) -> seen.add(message))
+                    .supervised(Supervision.of().directive(Directive.STOP)));
             actor.tell(new Item(0));
             expectNumbers(0);
             rejects.set(true);
@@ -436,7 +475,8 @@ class DirectTest {
         TestKit.run(seed, kit -> {
             ActorSystem simulated = start(new Config());
             List<ActorRef> actors = IntStream.range(0, 8)
-                    .mapToObj(index -> simulated.spawn(Props.of(() -> (context, message) -> order.add(index)))).toList();
+                    .mapToObj(index -> simulated.spawn(Props.of(() -> (context, message) -> order.add(index))))
+                    .toList();
             for (int round = 0; round < 2; round++) {
                 order.clear();
                 actors.forEach(actor -> actor.tell(new Item(0)));

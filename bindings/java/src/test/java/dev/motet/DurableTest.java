@@ -47,7 +47,9 @@ class DurableTest {
     record Note(String text) {}
 
     @MessageType(value = "test.Sum", was = "test.OldSum")
-    record Sum(@Field(was = "cents") long amount, @Field(orElse = "3") int scale) {}
+    record Sum(
+            @Field(was = "cents") long amount,
+            @Field(orElse = "3") int scale) {}
 
     private interface Script {
         void run(Context context) throws Exception;
@@ -60,15 +62,18 @@ class DurableTest {
     private volatile Script script; // What a counter does for a Run.
 
     private Props counter() {
-        return Props.durable(Props.of(() -> (context, message) -> {
-            if (message instanceof Add add) {
-                Total total = new Total(context.state(Total.class).map(Total::amount).orElse(0L) + add.amount());
-                context.save(total);
-                context.reply(total);
-            } else if (message instanceof Run) {
-                script.run(context);
-            }
-        }), Durable.of());
+        return Props.durable(
+                Props.of(() -> (context, message) -> {
+                    if (message instanceof Add add) {
+                        Total total = new Total(
+                                context.state(Total.class).map(Total::amount).orElse(0L) + add.amount());
+                        context.save(total);
+                        context.reply(total);
+                    } else if (message instanceof Run) {
+                        script.run(context);
+                    }
+                }),
+                Durable.of());
     }
 
     private static Config config() {
@@ -84,7 +89,8 @@ class DurableTest {
     private void startMember() {
         system = ActorSystem.start(config());
         system.cluster().join(system.address());
-        counter = system.spawn(Props.partitions(counter(), Partitions.of(4).key("key").entities()), "counters");
+        counter = system.spawn(
+                Props.partitions(counter(), Partitions.of(4).key("key").entities()), "counters");
     }
 
     private void inKit(Runnable test) throws Exception {
@@ -111,9 +117,10 @@ class DurableTest {
 
     private void run(Script handler) {
         begin(context -> {
-            handler.run(context);
-            context.reply(new Note("done"));
-        }).join();
+                    handler.run(context);
+                    context.reply(new Note("done"));
+                })
+                .join();
     }
 
     private static String failureOf(CompletableFuture<?> future) {
@@ -225,7 +232,9 @@ class DurableTest {
                     context -> context.reply(new Note(null)),
                     context -> context.replyStream(Stream.of(new Note(""))),
                     Context::unhandled,
-                    context -> system.spawn(Props.of(() -> (silent, message) -> {})).ask(new Note(""), LONG.plus(LONG)).join())) {
+                    context -> system.spawn(Props.of(() -> (silent, message) -> {}))
+                            .ask(new Note(""), LONG.plus(LONG))
+                            .join())) {
                 failureOf(begin(context -> {
                     context.save(new Total(100));
                     context.post(counter, new Add("a", 10));
@@ -245,14 +254,16 @@ class DurableTest {
     void aChainedFunctionIsNotPartOfALaterStep() throws Exception {
         inKit(() -> {
             List<CompletableFuture<Void>> chained = new ArrayList<>();
-            script = context -> chained.add(probe.ref().ask(new Note("asked"), LONG).thenRun(() -> {
-                context.tell(probe.ref(), new Note("chained"));
-                context.save(new Total(100));
-            }));
+            script = context ->
+                    chained.add(probe.ref().ask(new Note("asked"), LONG).thenRun(() -> {
+                        context.tell(probe.ref(), new Note("chained"));
+                        context.save(new Total(100));
+                    }));
             counter.tell(new Run("a"));
             probe.expect(new Note("asked"));
             CompletableFuture<Object> later = begin(context -> {
-                CompletableFuture.runAsync(() -> probe.reply(new Note("")), Threads.BLOCKING).join();
+                CompletableFuture.runAsync(() -> probe.reply(new Note("")), Threads.BLOCKING)
+                        .join();
                 chained.get(0).join();
             });
             assertTrue(failureOf(later).contains("only inside the handler"), failureOf(later));
@@ -265,12 +276,14 @@ class DurableTest {
     void aLateEventIsRefused() throws Exception {
         inKit(() -> {
             List<CompletableFuture<Void>> chained = new ArrayList<>();
-            script = context -> chained.add(probe.ref().ask(new Note("asked"), LONG).thenAccept(system.events()::publish));
+            script = context ->
+                    chained.add(probe.ref().ask(new Note("asked"), LONG).thenAccept(system.events()::publish));
             counter.tell(new Run("a"));
             probe.expect(new Note("asked"));
             assertEquals(0, add(0));
             probe.reply(new Note("event"));
-            Throwable refusal = assertThrows(CompletionException.class, chained.get(0)::join).getCause();
+            Throwable refusal = assertThrows(CompletionException.class, chained.get(0)::join)
+                    .getCause();
             assertEquals(Code.INVALID_STATE, ((MotetException) refusal).code());
         });
     }
@@ -334,7 +347,8 @@ class DurableTest {
             crashAndStart();
             kit.advance(Duration.ofSeconds(100));
             assertEquals(1211, add(0));
-            run(context -> context.remind("every", new Add("a", -1211), Schedule.cron("* * * * *", ZoneId.of("Europe/Berlin"))));
+            run(context -> context.remind(
+                    "every", new Add("a", -1211), Schedule.cron("* * * * *", ZoneId.of("Europe/Berlin"))));
             kit.advance(Duration.ofSeconds(62));
             assertEquals(0, add(0));
         });
@@ -345,7 +359,8 @@ class DurableTest {
         inKit(() -> {
             run(context -> {
                 assertTells(() -> context.remind("a", new Note(""), Schedule.every(Duration.ZERO)), Code.BAD_VALUE);
-                assertTells(() -> context.remind("a", new Note(""), Schedule.after(Duration.ofNanos(-1))), Code.BAD_VALUE);
+                assertTells(
+                        () -> context.remind("a", new Note(""), Schedule.after(Duration.ofNanos(-1))), Code.BAD_VALUE);
                 assertTells(() -> context.save(new Message("test.Holder", counter)), Code.INVALID);
                 assertTells(() -> context.post(probe.ref(), new Note("")), Code.NOT_FOUND);
             });
@@ -358,23 +373,29 @@ class DurableTest {
     @Test
     void hooksAndStreamsSeeTheState() throws Exception {
         inKit(() -> {
-            ActorRef starts = system.spawn(Props.durable(Props.of(() -> new Actor() {
-                @Override
-                public void preStart(Context context) {
-                    context.save(new Total(7));
-                }
+            ActorRef starts = system.spawn(
+                    Props.durable(
+                            Props.of(() -> new Actor() {
+                                @Override
+                                public void preStart(Context context) {
+                                    context.save(new Total(7));
+                                }
 
-                @Override
-                public void receive(Context context, Object message) {
-                    assertTells(context::deleteState, Code.INVALID_STATE);
-                    context.replyStream(context.state(Total.class).stream());
-                }
+                                @Override
+                                public void receive(Context context, Object message) {
+                                    assertTells(context::deleteState, Code.INVALID_STATE);
+                                    context.replyStream(context.state(Total.class).stream());
+                                }
 
-                @Override
-                public void postStop(Context context) {
-                    context.tell(probe.ref(), context.state(Total.class).orElseThrow());
-                }
-            }), Durable.of()), "starts");
+                                @Override
+                                public void postStop(Context context) {
+                                    context.tell(
+                                            probe.ref(),
+                                            context.state(Total.class).orElseThrow());
+                                }
+                            }),
+                            Durable.of()),
+                    "starts");
             Collector<Total> items = new Collector<>(starts.stream(new Note(""), LONG, Total.class), 2);
             assertEquals(new Total(7), items.await(0));
             assertEquals(Collector.COMPLETE, items.await(1));
@@ -393,7 +414,8 @@ class DurableTest {
                 ActorRef singleton = system.spawn(Props.singleton(counter(), Singleton.of()), "single");
                 for (int i = 0; i < posts; i++) {
                     singleton.post(new Run(""), "id" + i, LONG).join();
-                    counter.post(new ConsistentHashableEnvelope("k" + i % 3, new Run("")), "id" + i, LONG).join();
+                    counter.post(new ConsistentHashableEnvelope("k" + i % 3, new Run("")), "id" + i, LONG)
+                            .join();
                 }
                 if (posts < 30) {
                     faulty.crash(1);
@@ -408,9 +430,11 @@ class DurableTest {
     void aWorkQueuePostsEachResultOnce() throws Exception {
         TestKit.run(1, made -> {
             startMember();
-            Props queue = Props.singleton(Props.workQueue(WorkQueue.of("echoes").results("/user/counters")), Singleton.of());
+            Props queue =
+                    Props.singleton(Props.workQueue(WorkQueue.of("echoes").results("/user/counters")), Singleton.of());
             ActorRef jobs = system.spawn(queue, "jobs");
-            IntStream.rangeClosed(1, 4).forEach(amount -> jobs.post(new Add("a", amount), "").join());
+            IntStream.rangeClosed(1, 4)
+                    .forEach(amount -> jobs.post(new Add("a", amount), "").join());
             made.crash(1);
             startMember();
             system.spawn(queue, "jobs");
@@ -425,16 +449,25 @@ class DurableTest {
         String url = "sqlite:" + folder.resolve("motet.db");
         start(config().set("store.url", url));
         try {
-            IntStream.range(0, 200).mapToObj(i -> counter.post(new Add("a", 1), "id" + i % 100, LONG)).toList().forEach(CompletableFuture::join);
+            IntStream.range(0, 200)
+                    .mapToObj(i -> counter.post(new Add("a", 1), "id" + i % 100, LONG))
+                    .toList()
+                    .forEach(CompletableFuture::join);
             Await.until(() -> add(0) == 100, LONG);
-            run(context -> assertInstanceOf(IllegalStateException.class, assertThrows(CompletionException.class,
-                    CompletableFuture.runAsync(() -> context.tell(probe.ref(), new Note("")), Threads.BLOCKING)::join).getCause()));
+            run(context -> assertInstanceOf(
+                    IllegalStateException.class,
+                    assertThrows(
+                                    CompletionException.class,
+                                    CompletableFuture.runAsync(
+                                            () -> context.tell(probe.ref(), new Note("")), Threads.BLOCKING)::join)
+                            .getCause()));
             cancelWhile(context -> new Semaphore(0).acquire());
             cancelWhile(context -> assertThrows(InterruptedException.class, new Semaphore(0)::acquire));
             assertTrue(failureOf(begin(context -> {
-                context.save(new Total(-1));
-                Thread.currentThread().interrupt();
-            })).contains("interrupted"));
+                        context.save(new Total(-1));
+                        Thread.currentThread().interrupt();
+                    }))
+                    .contains("interrupted"));
         } finally {
             system.close();
         }

@@ -44,7 +44,9 @@ class ExitTest {
 
         public static void main(String[] arguments) throws InterruptedException {
             busy();
-            ActorTest.newSystem().spawn(Props.of(() -> (context, message) -> System.exit(0))).tell(new ActorTest.Number(1));
+            ActorTest.newSystem()
+                    .spawn(Props.of(() -> (context, message) -> System.exit(0)))
+                    .tell(new ActorTest.Number(1));
             Thread.sleep(60_000);
             System.out.println("did not exit");
         }
@@ -57,9 +59,11 @@ class ExitTest {
         public static void main(String[] arguments) {
             ActorSystem system = ActorTest.newSystem();
             system.spawn(Props.of(() -> (context, message) -> {
-                context.reply(message);
-                new Semaphore(0).acquireUninterruptibly();
-            })).ask(new ActorTest.Number(1), Duration.ofSeconds(60)).join();
+                        context.reply(message);
+                        new Semaphore(0).acquireUninterruptibly();
+                    }))
+                    .ask(new ActorTest.Number(1), Duration.ofSeconds(60))
+                    .join();
             try {
                 system.close(Duration.ofMillis(100));
             } catch (MotetException.Timeout cutOff) {
@@ -113,7 +117,9 @@ class ExitTest {
 
     @Test
     void aFrameworkMayCloseTheSystemInItsOwnHook() throws Exception {
-        assertEquals(List.of("closed by itself: false", "ACTOR_SYSTEM_TERMINATE"), Jvm.run(directory, true, Framework.class));
+        assertEquals(
+                List.of("closed by itself: false", "ACTOR_SYSTEM_TERMINATE"),
+                Jvm.run(directory, true, Framework.class));
     }
 
     private static Config member() {

@@ -51,10 +51,14 @@ class FairnessTest {
                     }
                     ticks.countDown();
                 }));
-                assertEquals(new ActorTest.Number(1), other.ask(new ActorTest.Number(1), LONG).get(60, TimeUnit.SECONDS));
+                assertEquals(
+                        new ActorTest.Number(1),
+                        other.ask(new ActorTest.Number(1), LONG).get(60, TimeUnit.SECONDS));
                 assertTrue(ticks.await(60, TimeUnit.SECONDS));
-                ExecutionException unanswered = assertThrows(ExecutionException.class,
-                        () -> other.ask(new ActorTest.Number(3), Duration.ofMillis(20)).get(60, TimeUnit.SECONDS));
+                ExecutionException unanswered = assertThrows(
+                        ExecutionException.class,
+                        () -> other.ask(new ActorTest.Number(3), Duration.ofMillis(20))
+                                .get(60, TimeUnit.SECONDS));
                 assertInstanceOf(MotetException.Timeout.class, unanswered.getCause());
             } finally {
                 plays.set(false);
@@ -72,13 +76,14 @@ class FairnessTest {
                 CountDownLatch rally = new CountDownLatch(1000);
                 CountDownLatch gate = new CountDownLatch(1);
                 system.spawn(Props.of(() -> (context, message) -> {
-                    rally.countDown();
-                    if (rally.getCount() == 0) {
-                        gate.await();
-                    } else {
-                        echo.tell(message);
-                    }
-                })).tell(large);
+                            rally.countDown();
+                            if (rally.getCount() == 0) {
+                                gate.await();
+                            } else {
+                                echo.tell(message);
+                            }
+                        }))
+                        .tell(large);
                 try {
                     assertTrue(rally.await(60, TimeUnit.SECONDS));
                     assertEquals(large, echo.ask(large, LONG).get(60, TimeUnit.SECONDS));
@@ -108,7 +113,8 @@ class FairnessTest {
                         if (reading.incrementAndGet() == many) {
                             all.countDown();
                         }
-                        assertThrows(IOException.class, () -> socket.getInputStream().read());
+                        assertThrows(
+                                IOException.class, () -> socket.getInputStream().read());
                         reading.decrementAndGet();
                         if (all.getCount() > 0) {
                             pool.execute(this);

@@ -20,7 +20,10 @@ final class Jvm {
             throws IOException, InterruptedException {
         List<String> command = command(program, options);
         Path output = directory.resolve("output");
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile()).start();
+        Process process = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
         int code = process.waitFor();
         List<String> lines = Files.readAllLines(output, StandardCharsets.UTF_8);
         assertEquals(well, code == 0, lines::toString);
@@ -28,10 +31,14 @@ final class Jvm {
     }
 
     static List<String> command(Class<?> program, String... options) {
-        String path = String.join(File.pathSeparator,
-                System.getProperty("jdk.module.path", ""), System.getProperty("java.class.path"),
-                place(Config.class).toString(), place(Config.class).resolveSibling("test-classes").toString());
-        List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
+        String path = String.join(
+                File.pathSeparator,
+                System.getProperty("jdk.module.path", ""),
+                System.getProperty("java.class.path"),
+                place(Config.class).toString(),
+                place(Config.class).resolveSibling("test-classes").toString());
+        List<String> command = new ArrayList<>(
+                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
         command.addAll(Arrays.asList(options));
         command.addAll(List.of("-Xcheck:jni", "--enable-native-access=ALL-UNNAMED", "-cp", path, program.getName()));
         return command;

@@ -15,7 +15,8 @@ final class KeysTest {
         Path secret = directory.resolve("node.key");
         Keys.create(secret);
         assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(secret)));
-        assertEquals(64, Files.readString(directory.resolve("node.key.pub")).strip().length());
+        assertEquals(
+                64, Files.readString(directory.resolve("node.key.pub")).strip().length());
         CodecTest.assertTells(() -> Keys.create(secret), Code.ALREADY_EXISTS, "node.key");
     }
 
@@ -25,7 +26,8 @@ final class KeysTest {
         Keys.create(secret);
         Path peers = Files.createFile(directory.resolve("peers"));
         Files.setPosixFilePermissions(peers, PosixFilePermissions.fromString("rw-r--r--"));
-        Files.writeString(peers, Files.readString(directory.resolve("node.key.pub")).strip() + " *\n");
+        Files.writeString(
+                peers, Files.readString(directory.resolve("node.key.pub")).strip() + " *\n");
         Config keyed = new Config()
                 .set("log.level", "off")
                 .set("remote.curve.enabled", "on")

@@ -92,9 +92,13 @@ class LifeTest {
     void aFailedActorIsRestartedAsAFreshInstance() {
         ActorRef living = system.spawn(Props.of(Living::new));
         List.of("a", "fail", "b").forEach(told -> living.tell(text(told)));
-        for (String expected : List.of("1 pre-start", "1 a", "1 fail",
+        for (String expected : List.of(
+                "1 pre-start",
+                "1 a",
+                "1 fail",
                 "1 pre-restart IllegalArgumentException: Größe 7 is wrong",
-                "2 post-restart IllegalArgumentException: Größe 7 is wrong", "2 b")) {
+                "2 post-restart IllegalArgumentException: Größe 7 is wrong",
+                "2 b")) {
             probe.expect(text(expected));
         }
     }
@@ -124,7 +128,8 @@ class LifeTest {
 
     @Test
     void supervisionDecidesAndTheWatcherIsTold() {
-        ActorRef living = system.spawn(Props.of(Living::new).supervised(Supervision.of().directive(Directive.STOP)));
+        ActorRef living =
+                system.spawn(Props.of(Living::new).supervised(Supervision.of().directive(Directive.STOP)));
         CountDownLatch watching = new CountDownLatch(1);
         ActorRef watcher = system.spawn(Props.of(() -> new Actor() {
             @Override
@@ -153,18 +158,19 @@ class LifeTest {
     void supervisionCanDecideByTheCode() {
         ActorRef silent = system.spawn(Props.of(() -> (context, message) -> {}));
         ActorRef counter = system.spawn(Props.of(() -> new Actor() {
-            private int count;
+                    private int count;
 
-            @Override
-            public void receive(Context context, Object message) {
-                context.reply(text("" + ++count));
-                if (message.equals(text("ask"))) {
-                    silent.ask(message, Duration.ofMillis(1)).join();
-                } else if (message.equals(text("fail"))) {
-                    throw new IllegalStateException();
-                }
-            }
-        }).supervised(Supervision.of().on(Code.TIMEOUT, Directive.RESUME)));
+                    @Override
+                    public void receive(Context context, Object message) {
+                        context.reply(text("" + ++count));
+                        if (message.equals(text("ask"))) {
+                            silent.ask(message, Duration.ofMillis(1)).join();
+                        } else if (message.equals(text("fail"))) {
+                            throw new IllegalStateException();
+                        }
+                    }
+                })
+                .supervised(Supervision.of().on(Code.TIMEOUT, Directive.RESUME)));
         for (String told : List.of("ask", "ask", "fail", "ask")) {
             counter.tell(text(told), probe.ref());
         }
@@ -231,35 +237,40 @@ class LifeTest {
     @Test
     void childrenEndBeforeTheirParent() {
         AtomicReference<ActorRef> parentOfChild = new AtomicReference<>();
-        ActorRef parent = system.spawn(Props.of(() -> new Actor() {
-            @Override
-            public void preStart(Context context) {
-                context.spawn(Props.of(() -> new Actor() {
+        ActorRef parent = system.spawn(
+                Props.of(() -> new Actor() {
                     @Override
-                    public void preStart(Context child) {
-                        parentOfChild.set(child.parent());
+                    public void preStart(Context context) {
+                        context.spawn(
+                                Props.of(() -> new Actor() {
+                                    @Override
+                                    public void preStart(Context child) {
+                                        parentOfChild.set(child.parent());
+                                    }
+
+                                    @Override
+                                    public void receive(Context child, Object message) {}
+
+                                    @Override
+                                    public void postStop(Context child) {
+                                        probe.ref().tell(text("child"));
+                                    }
+                                }),
+                                "child");
                     }
 
                     @Override
-                    public void receive(Context child, Object message) {}
+                    public void receive(Context context, Object message) {}
 
                     @Override
-                    public void postStop(Context child) {
-                        probe.ref().tell(text("child"));
+                    public void postStop(Context context) {
+                        probe.ref().tell(text("parent"));
                     }
-                }), "child");
-            }
-
-            @Override
-            public void receive(Context context, Object message) {}
-
-            @Override
-            public void postStop(Context context) {
-                probe.ref().tell(text("parent"));
-            }
-        }), "parent");
+                }),
+                "parent");
         Soon.await(() -> parentOfChild.get() != null, "the child");
-        assertEquals(parent.path().replaceAll("#.*", ""), parentOfChild.get().path().replaceAll("#.*", ""));
+        assertEquals(
+                parent.path().replaceAll("#.*", ""), parentOfChild.get().path().replaceAll("#.*", ""));
         parent.stop();
         probe.expect(text("child"));
         probe.expect(text("parent"));
@@ -277,8 +288,10 @@ class LifeTest {
                 context.cancelTimer("never");
                 context.startTimer("replaced", "never", Duration.ofMillis(1));
                 context.startTimer("replaced", "replaced", Duration.ofMillis(30));
-                CodecTest.assertTells(() -> context.startTimer("bad", "", Duration.ofMillis(-1)), Code.INVALID, "-1000000 ns");
-                CodecTest.assertTells(() -> context.startPeriodicTimer("bad", "", Duration.ZERO), Code.INVALID, "above 0");
+                CodecTest.assertTells(
+                        () -> context.startTimer("bad", "", Duration.ofMillis(-1)), Code.INVALID, "-1000000 ns");
+                CodecTest.assertTells(
+                        () -> context.startPeriodicTimer("bad", "", Duration.ZERO), Code.INVALID, "above 0");
             }
 
             @Override
@@ -315,22 +328,24 @@ class LifeTest {
                 context.reply(text("open"));
             }
         }));
-        for (String[] step : new String[][] {{"turn", "closed"}, {"turn", "open"}, {"turn", "closed"}, {"fail", "open"}}) {
+        for (String[] step :
+                new String[][] {{"turn", "closed"}, {"turn", "open"}, {"turn", "closed"}, {"fail", "open"}}) {
             door.tell(text(step[0]));
             door.tell(text("which"), probe.ref());
             probe.expect(text(step[1]));
         }
         system.spawn(Props.of(() -> (context, message) -> {
-            for (int i = 0; i < 1000; i++) {
-                context.become(closed);
-            }
-            CodecTest.assertTells(() -> context.become(closed), Code.INVALID_STATE, "1000");
-            for (int i = 0; i < 1000; i++) {
-                context.unbecome();
-            }
-            CodecTest.assertTells(context::unbecome, Code.INVALID_STATE, "without a become");
-            context.reply(text("done"));
-        })).tell(text("go"), probe.ref());
+                    for (int i = 0; i < 1000; i++) {
+                        context.become(closed);
+                    }
+                    CodecTest.assertTells(() -> context.become(closed), Code.INVALID_STATE, "1000");
+                    for (int i = 0; i < 1000; i++) {
+                        context.unbecome();
+                    }
+                    CodecTest.assertTells(context::unbecome, Code.INVALID_STATE, "without a become");
+                    context.reply(text("done"));
+                }))
+                .tell(text("go"), probe.ref());
         probe.expect(text("done"));
     }
 
@@ -364,26 +379,33 @@ class LifeTest {
     void aContextIsOnlyForItsHandler() {
         AtomicReference<Context> kept = new AtomicReference<>();
         system.spawn(Props.of(() -> (context, message) -> {
-            kept.set(context);
-            probe.ref().tell(message);
-        })).tell(text("x"));
+                    kept.set(context);
+                    probe.ref().tell(message);
+                }))
+                .tell(text("x"));
         probe.expect(text("x"));
-        Soon.await(() -> {
-            try {
-                kept.get().sender();
-                return false;
-            } catch (IllegalStateException expected) {
-                return true;
-            }
-        }, "the end of the handler");
+        Soon.await(
+                () -> {
+                    try {
+                        kept.get().sender();
+                        return false;
+                    } catch (IllegalStateException expected) {
+                        return true;
+                    }
+                },
+                "the end of the handler");
     }
 
     @Test
     void aContextIsOnlyForTheThreadOfItsHandler() {
         system.spawn(Props.of(() -> (context, message) -> {
-            CompletableFuture<Code> elsewhere = CompletableFuture.supplyAsync(() -> context.reply(message));
-            probe.ref().tell(text(elsewhere.handle((code, error) -> String.valueOf(error)).join()));
-        })).tell(text("x"), probe.ref());
+                    CompletableFuture<Code> elsewhere = CompletableFuture.supplyAsync(() -> context.reply(message));
+                    probe.ref()
+                            .tell(text(elsewhere
+                                    .handle((code, error) -> String.valueOf(error))
+                                    .join()));
+                }))
+                .tell(text("x"), probe.ref());
         String told = probe.expect(ActorTest.Text.class).text();
         assertTrue(told.contains("IllegalStateException") && told.contains("on its thread"), told);
     }
@@ -391,20 +413,21 @@ class LifeTest {
     @Test
     void whatIsStashedComesNextAndKeepsItsSender() {
         ActorRef shop = system.spawn(Props.of(() -> new Actor() {
-            private boolean open;
+                    private boolean open;
 
-            @Override
-            public void receive(Context context, Object message) {
-                if (message.equals(text("open"))) {
-                    open = true;
-                    assertEquals(2, context.unstashAll());
-                } else if (open) {
-                    context.reply(message);
-                } else {
-                    context.stash();
-                }
-            }
-        }).withMailbox(Mailbox.of().stashCapacity(2)));
+                    @Override
+                    public void receive(Context context, Object message) {
+                        if (message.equals(text("open"))) {
+                            open = true;
+                            assertEquals(2, context.unstashAll());
+                        } else if (open) {
+                            context.reply(message);
+                        } else {
+                            context.stash();
+                        }
+                    }
+                })
+                .withMailbox(Mailbox.of().stashCapacity(2)));
         for (String word : List.of("first", "second", "open", "third")) {
             shop.tell(text(word), probe.ref());
         }
@@ -415,7 +438,8 @@ class LifeTest {
 
     @Test
     void aFullStashFailsTheActor() {
-        ActorRef hoarder = system.spawn(Props.of(() -> (context, message) -> context.stash()).withMailbox(Mailbox.of().stashCapacity(1)));
+        ActorRef hoarder = system.spawn(Props.of(() -> (context, message) -> context.stash())
+                .withMailbox(Mailbox.of().stashCapacity(1)));
         hoarder.tell(text("first"));
         Throwable failure = ActorTest.failure(hoarder.ask(text("second"), LONG));
         assertTrue(failure.getMessage().contains("mailbox"), failure.getMessage());
@@ -442,7 +466,8 @@ class LifeTest {
     @Test
     void anAskEndsWithTheSystemThoughItsExecutorHasEndedBefore() throws InterruptedException {
         ExecutorService executor = Executors.newSingleThreadExecutor();
-        ActorSystem other = ActorSystem.start(new Config().set("remote.enabled", "off").set("log.level", "off"), executor);
+        ActorSystem other =
+                ActorSystem.start(new Config().set("remote.enabled", "off").set("log.level", "off"), executor);
         other.register(ActorTest.Text.class);
         CountDownLatch handled = new CountDownLatch(1);
         ActorRef silent = other.spawn(Props.of(() -> (context, message) -> handled.countDown()));
@@ -471,7 +496,8 @@ class LifeTest {
 
     @Test
     void aHandlerMayCloseItsSystem() {
-        system.spawn(Props.of(() -> (context, message) -> context.system().close())).tell(text("close"));
+        system.spawn(Props.of(() -> (context, message) -> context.system().close()))
+                .tell(text("close"));
         assertTrue(system.awaitClosed(LONG));
     }
 
@@ -488,11 +514,14 @@ class LifeTest {
                     while (echo.tell(text("busy")) != Code.CLOSED && echo.tell(text("busy")) != Code.STOPPED) {
                         open.add(echo.ask(text("question"), LONG));
                         if (open.size() % 100 == 0) { // So the close has few messages to handle.
-                            open.get(open.size() - 1).handle((answer, error) -> null).join();
+                            open.get(open.size() - 1)
+                                    .handle((answer, error) -> null)
+                                    .join();
                         }
                         working.countDown();
                     }
-                    open.forEach(future -> future.handle((answer, error) -> null).join());
+                    open.forEach(
+                            future -> future.handle((answer, error) -> null).join());
                 });
                 threads.add(thread);
                 thread.start();
@@ -514,9 +543,11 @@ class LifeTest {
         }
         assertTrue(Handles.held() >= refs.size());
         refs.clear();
-        Soon.await(() -> {
-            System.gc();
-            return Handles.held() < 5_000;
-        }, "freeing");
+        Soon.await(
+                () -> {
+                    System.gc();
+                    return Handles.held() < 5_000;
+                },
+                "freeing");
     }
 }

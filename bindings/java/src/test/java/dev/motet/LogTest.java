@@ -47,7 +47,10 @@ class LogTest {
     @Test
     void aLoggerGetsWhatTheEngineSays() throws Exception {
         Kept logger = new Kept();
-        Config config = new Config().set("system.name", "shop").set("remote.enabled", "off").setLogger(logger);
+        Config config = new Config()
+                .set("system.name", "shop")
+                .set("remote.enabled", "off")
+                .setLogger(logger);
         try (ActorSystem system = ActorSystem.start(config)) {
             Actor clerk = (context, message) -> {
                 throw new IllegalStateException("the till is {0} empty");
@@ -60,21 +63,29 @@ class LogTest {
             assertTrue(line.endsWith("is restarted: IllegalStateException: the till is {0} empty"), line);
         }
         Config wrong = new Config().set("remote.host", "192.0.2.1").setLogger(logger);
-        assertEquals(Code.BAD_ADDRESS, assertThrows(MotetException.class, () -> ActorSystem.start(wrong)).code());
+        assertEquals(
+                Code.BAD_ADDRESS,
+                assertThrows(MotetException.class, () -> ActorSystem.start(wrong))
+                        .code());
     }
 
     /** Lets one handler fail in each of several systems. The message of the exception has the settings. */
     static final class Failing {
         public static void main(String[] arguments) {
-            for (String settings : List.of("--log.level=off", "--log.category.actor=off", "--log.level=error",
+            for (String settings : List.of(
+                    "--log.level=off",
+                    "--log.category.actor=off",
+                    "--log.level=error",
                     "--log.level=off --log.category.actor=error")) {
                 Config config = new Config().set("remote.enabled", "off").loadArguments(settings.split(" "));
                 try (ActorSystem system = ActorSystem.start(config)) {
                     Actor clerk = (context, message) -> {
                         throw new IllegalStateException(settings);
                     };
-                    system.spawn(Props.of(() -> clerk)).ask(new ActorTest.Text("money"), Duration.ofSeconds(60))
-                            .exceptionally(failure -> null).join();
+                    system.spawn(Props.of(() -> clerk))
+                            .ask(new ActorTest.Text("money"), Duration.ofSeconds(60))
+                            .exceptionally(failure -> null)
+                            .join();
                 }
             }
         }
@@ -98,8 +109,10 @@ class LogTest {
                     throw new IllegalStateException("no stock");
                 };
                 for (int i = 0; i < 100; i++) {
-                    failed += system.spawn(Props.of(() -> clerk)).ask(new ActorTest.Text("money"), Duration.ofSeconds(60))
-                            .handle((reply, failure) -> failure instanceof MotetException.Timeout ? 0 : 1).join();
+                    failed += system.spawn(Props.of(() -> clerk))
+                            .ask(new ActorTest.Text("money"), Duration.ofSeconds(60))
+                            .handle((reply, failure) -> failure instanceof MotetException.Timeout ? 0 : 1)
+                            .join();
                 }
             }
             System.out.println(failed + " have failed");
@@ -111,19 +124,26 @@ class LogTest {
     void aBlockedLoggerStopsNothingAndHidesNoError(@TempDir Path directory) throws Exception {
         List<String> lines = Jvm.run(directory, true, Blocked.class);
         assertTrue(lines.contains("100 have failed"), lines::toString);
-        assertEquals(100, lines.stream().filter("java.lang.IllegalStateException: no stock"::equals).count());
+        assertEquals(
+                100,
+                lines.stream()
+                        .filter("java.lang.IllegalStateException: no stock"::equals)
+                        .count());
     }
 
     /** Lets an actor fail many times, in a program that has not set up logging. */
     static final class Storm {
         public static void main(String[] arguments) {
-            try (ActorSystem system = ActorSystem.start(new Config().set("remote.enabled", "off").set("log.format", "json"))) {
+            try (ActorSystem system =
+                    ActorSystem.start(new Config().set("remote.enabled", "off").set("log.format", "json"))) {
                 Actor store = (context, message) -> {
                     throw new IllegalStateException("the database is down");
                 };
                 ActorRef orders = system.spawn(Props.of(() -> store));
                 for (int i = 0; i < 100; i++) {
-                    orders.ask(new ActorTest.Text("money"), Duration.ofSeconds(60)).exceptionally(failure -> null).join();
+                    orders.ask(new ActorTest.Text("money"), Duration.ofSeconds(60))
+                            .exceptionally(failure -> null)
+                            .join();
                 }
             }
         }
@@ -131,10 +151,21 @@ class LogTest {
 
     @Test
     void equalFailuresAreCountedInJson(@TempDir Path directory) throws Exception {
-        List<String> lines = Jvm.run(directory, true, Storm.class).stream().filter(line -> line.contains("database is down")).toList();
-        assertTrue(lines.stream().allMatch(line -> line.matches("\\{\"time\":\"[^\"]+Z\",\"level\":\"error\".*\\}")), lines::toString);
-        assertEquals(10, lines.stream().filter(line -> line.contains("LogTest$Storm")).count());
-        assertEquals(1, lines.stream().filter(line -> line.contains("90 more stack traces were not logged")).count(), lines::toString);
+        List<String> lines = Jvm.run(directory, true, Storm.class).stream()
+                .filter(line -> line.contains("database is down"))
+                .toList();
+        assertTrue(
+                lines.stream().allMatch(line -> line.matches("\\{\"time\":\"[^\"]+Z\",\"level\":\"error\".*\\}")),
+                lines::toString);
+        assertEquals(
+                10,
+                lines.stream().filter(line -> line.contains("LogTest$Storm")).count());
+        assertEquals(
+                1,
+                lines.stream()
+                        .filter(line -> line.contains("90 more stack traces were not logged"))
+                        .count(),
+                lines::toString);
     }
 
     /** Ends while its system is open. A task of the shutdown fails after java.util.logging may have ended. */
@@ -158,6 +189,8 @@ class LogTest {
         String head = "java.lang.IllegalStateException: ";
         assertEquals(
                 List.of(head + "--log.level=error", head + "--log.level=off --log.category.actor=error"),
-                Jvm.run(directory, true, Failing.class).stream().filter(line -> line.startsWith(head)).toList());
+                Jvm.run(directory, true, Failing.class).stream()
+                        .filter(line -> line.startsWith(head))
+                        .toList());
     }
 }

@@ -35,11 +35,14 @@ class MapTest {
     record Price(long amount) {}
 
     private static ActorSystem startAlone() {
-        return ActorSystem.start(new Config().set("remote.enabled", "off").set("log.level", "off")).register(Price.class);
+        return ActorSystem.start(new Config().set("remote.enabled", "off").set("log.level", "off"))
+                .register(Price.class);
     }
 
     private static ActorSystem startMember() {
-        return ActorSystem.start(new Config().set("log.level", "off").set("system.name", "Kit")
+        return ActorSystem.start(new Config()
+                .set("log.level", "off")
+                .set("system.name", "Kit")
                 .set("cluster.seed-nodes", "motet.tcp://Kit@10.0.0.1:2551"));
     }
 
@@ -59,8 +62,11 @@ class MapTest {
             shop.put("price/bread", new Price(3)).join();
             shop.put("price/apples", new Price(2)).join();
             shop.put("hours", new Message("test.Hours", "9-17")).join();
-            assertEquals(Optional.of(new Price(3)), shop.get("price/bread", Price.class).join());
-            assertEquals(List.of(Map.entry("price/apples", new Price(2)), Map.entry("price/bread", new Price(3))),
+            assertEquals(
+                    Optional.of(new Price(3)),
+                    shop.get("price/bread", Price.class).join());
+            assertEquals(
+                    List.of(Map.entry("price/apples", new Price(2)), Map.entry("price/bread", new Price(3))),
                     List.copyOf(shop.entries("price/", Price.class).join().entrySet()));
             shop.remove("price/bread").join();
             assertEquals(Optional.empty(), shop.get("price/bread", Price.class).join());
@@ -80,12 +86,17 @@ class MapTest {
             shop.set("a").remove("tea", Consistency.ALL).join();
             shop.flag("a").set(true).join();
             shop.lwwRegister("a").set("ring").join();
-            assertEquals(List.of(-3L, Set.of("milk"), true, Optional.of("ring")),
+            assertEquals(
+                    List.of(-3L, Set.of("milk"), true, Optional.of("ring")),
                     values.stream().map(value -> value.get().join()).toList());
-            assertEquals(new MergedData("", Map.of("a", -3L), Map.of("a", List.of("milk")), List.of("a"), Map.of("a", "ring")),
+            assertEquals(
+                    new MergedData(
+                            "", Map.of("a", -3L), Map.of("a", List.of("milk")), List.of("a"), Map.of("a", "ring")),
                     shop.data("").get().join());
             shop.data("a").remove().join();
-            assertEquals(List.of(0L, Set.of(), false, Optional.empty()), values.stream().map(value -> value.get().join()).toList());
+            assertEquals(
+                    List.of(0L, Set.of(), false, Optional.empty()),
+                    values.stream().map(value -> value.get().join()).toList());
         });
     }
 
@@ -95,8 +106,12 @@ class MapTest {
             Message apples = new Message("test.Price", Map.of("amount", "two"));
             shop.put("price/apples", apples).join();
             shop.put("price/bread", new Price(3)).join();
-            assertEquals(Map.of("price/apples", apples, "price/bread", new Price(3)), shop.entries("price/", Object.class).join());
-            assertEquals(Map.of("price/bread", new Price(3)), shop.entries("price/", Price.class).join());
+            assertEquals(
+                    Map.of("price/apples", apples, "price/bread", new Price(3)),
+                    shop.entries("price/", Object.class).join());
+            assertEquals(
+                    Map.of("price/bread", new Price(3)),
+                    shop.entries("price/", Price.class).join());
             MotetException told = ActorTest.failure(shop.get("price/apples", Price.class));
             assertTrue(told.getMessage().contains("price/apples"), told::getMessage);
             Collector<Entry> subscriber = new Collector<>(shop.changes("price/"), 2);
@@ -110,8 +125,11 @@ class MapTest {
         byte[] payload = {(byte) 0xc1};
         try (ActorSystem system = startAlone()) {
             for (String type : List.of("test.Price", "test.Price+unknown")) {
-                Entry entry = (Entry) system.types().incoming(
-                        Motet.TYPE_ENTRY, Encoder.encode(Map.of("key", "a", "type", type, "payload", payload)), null);
+                Entry entry = (Entry) system.types()
+                        .incoming(
+                                Motet.TYPE_ENTRY,
+                                Encoder.encode(Map.of("key", "a", "type", type, "payload", payload)),
+                                null);
                 assertEquals(type, ((Message) entry.value()).type());
                 assertArrayEquals(payload, (byte[]) ((Message) entry.value()).value());
             }
@@ -155,7 +173,11 @@ class MapTest {
             assertEquals(List.of(0L, 100L, Collector.COMPLETE), visits.signals);
             assertEquals(List.of(0L), leaving.signals);
             prices.subscription.request(5);
-            assertEquals(List.of(new Entry("price/bread", new Price(1)), new Entry("price/bread", new Price(100)), Collector.COMPLETE),
+            assertEquals(
+                    List.of(
+                            new Entry("price/bread", new Price(1)),
+                            new Entry("price/bread", new Price(100)),
+                            Collector.COMPLETE),
                     prices.signals);
         });
     }
@@ -164,12 +186,16 @@ class MapTest {
     void changesEndWithTheReason() {
         ActorSystem system = startAlone();
         ReplicatedMap shop = system.replicatedMap("shop");
-        assertEquals(Code.INVALID, new Collector<>(shop.counter("slash/").changes(), 1).failure().code());
+        assertEquals(
+                Code.INVALID,
+                new Collector<>(shop.counter("slash/").changes(), 1).failure().code());
         assertInstanceOf(IllegalArgumentException.class, new Collector<>(shop.changes(""), 0).await(0));
         Collector<Boolean> stopped = new Collector<>(shop.flag("open").changes(), 1);
         assertEquals(false, stopped.await(0));
         shop.ref().stop();
-        assertEquals(Code.STOPPED, assertInstanceOf(MotetException.class, stopped.await(1)).code());
+        assertEquals(
+                Code.STOPPED,
+                assertInstanceOf(MotetException.class, stopped.await(1)).code());
         system.close();
         assertEquals(Code.CLOSED, new Collector<>(shop.changes(""), 1).failure().code());
     }
@@ -198,10 +224,13 @@ class MapTest {
             second.cluster().awaitUp(Duration.ofSeconds(60));
             kit.advance(Duration.ofSeconds(5));
             second.replicatedMap("shop").putEphemeral("till", new Price(1)).join();
-            assertEquals(Optional.of(new Price(1)), shop.get("till", Price.class).join());
+            assertEquals(
+                    Optional.of(new Price(1)), shop.get("till", Price.class).join());
             kit.block(1, 2);
             assertEquals(1, visits.get().join());
-            assertEquals(Code.TIMEOUT, codeOf(shop.withTimeout(MOMENT).counter("visits").get(Consistency.MAJORITY)));
+            assertEquals(
+                    Code.TIMEOUT,
+                    codeOf(shop.withTimeout(MOMENT).counter("visits").get(Consistency.MAJORITY)));
             kit.heal(1, 2);
             second.close();
             kit.advance(Duration.ofSeconds(10));

@@ -25,18 +25,19 @@ class MemoryTest {
             ActorRef echo = system.spawn(Props.of(() -> (context, message) -> context.reply(message)));
             byte[] large = new byte[40 << 20];
             try {
-                echo.ask(new Message("test.Large+raw", large), Duration.ofSeconds(60)).get(60, TimeUnit.SECONDS);
+                echo.ask(new Message("test.Large+raw", large), Duration.ofSeconds(60))
+                        .get(60, TimeUnit.SECONDS);
             } catch (ExecutionException failed) {
                 System.out.println(failed.getCause().getMessage().replaceAll(".*(OutOfMemoryError).*", "$1"));
             }
             Reference.reachabilityFence(large);
-            System.out.println(echo.ask(new ActorTest.Number(1), Duration.ofSeconds(60)).get(60, TimeUnit.SECONDS));
+            System.out.println(
+                    echo.ask(new ActorTest.Number(1), Duration.ofSeconds(60)).get(60, TimeUnit.SECONDS));
         }
     }
 
     @Test
     void itFailsItsActorAndTheOthersGoOn() throws Exception {
-        assertEquals(List.of("OutOfMemoryError", "Number[value=1]"),
-                Jvm.run(directory, true, Small.class, "-Xmx64m"));
+        assertEquals(List.of("OutOfMemoryError", "Number[value=1]"), Jvm.run(directory, true, Small.class, "-Xmx64m"));
     }
 }

@@ -39,7 +39,9 @@ class MeterTest {
     /** Returns a figure of a group from the snapshot of the console, which can be two seconds old; -1 if there is none. */
     private static double figure(ActorSystem system, String group, String name) {
         String snapshot = Buffers.text(buffer -> Motet.console_snapshot(system.handle(), null, buffer));
-        Matcher found = Pattern.compile("\\{(?=[^{}]*\"name\":\"" + Pattern.quote(group) + "\")[^{}]*\"" + name + "\":([^,}]+)").matcher(snapshot);
+        Matcher found = Pattern.compile(
+                        "\\{(?=[^{}]*\"name\":\"" + Pattern.quote(group) + "\")[^{}]*\"" + name + "\":([^,}]+)")
+                .matcher(snapshot);
         return found.find() ? Double.parseDouble(found.group(1)) : -1;
     }
 
@@ -57,14 +59,21 @@ class MeterTest {
     }
 
     private Config impatient() {
-        return new Config().set("actor.slow-handler-after", "1s").set("health.stalled-after", "1s").set("cluster.leader-interval", "40ms")
-                .setLogger(log).register(Embed.class, Note.class);
+        return new Config()
+                .set("actor.slow-handler-after", "1s")
+                .set("health.stalled-after", "1s")
+                .set("cluster.leader-interval", "40ms")
+                .setLogger(log)
+                .register(Embed.class, Note.class);
     }
 
     /** Waits for a line with the first text, and checks that it has the others. */
     private String logged(String first, String... others) {
         await(() -> log.lines.stream().anyMatch(line -> line.contains(first)));
-        String found = log.lines.stream().filter(line -> line.contains(first)).findFirst().orElseThrow();
+        String found = log.lines.stream()
+                .filter(line -> line.contains(first))
+                .findFirst()
+                .orElseThrow();
         List.of(others).forEach(part -> assertTrue(found.contains(part), () -> part + " is not in: " + found));
         return found;
     }
@@ -81,7 +90,9 @@ class MeterTest {
         for (int batchSize : new int[] {1, 4}) {
             try (Site site = new Site(place, batchSize)) {
                 CompletableFuture<Note> held = site.hold();
-                List<CompletableFuture<Object>> replies = IntStream.range(0, 10).mapToObj(i -> site.model.ask(new Embed(1, ""), LONG)).toList();
+                List<CompletableFuture<Object>> replies = IntStream.range(0, 10)
+                        .mapToObj(i -> site.model.ask(new Embed(1, ""), LONG))
+                        .toList();
                 held.cancel(false);
                 replies.forEach(CompletableFuture::join);
                 ActorSystem host = site.other != null ? site.other : site.system;
@@ -102,7 +113,10 @@ class MeterTest {
                 together.await();
             };
             for (int i = 0; i < actors; i++) {
-                system.spawn(Props.of(() -> guest).with("dispatcher", i % 10 == 0 ? "default" : "blocking"), "guest-" + i).tell(new Note(""));
+                system.spawn(
+                                Props.of(() -> guest).with("dispatcher", i % 10 == 0 ? "default" : "blocking"),
+                                "guest-" + i)
+                        .tell(new Note(""));
             }
             await(() -> together.getCount() == 0 && meters.count() < actors);
             await(() -> figure(system, "/user/guest-*", "messages") == actors);
@@ -121,7 +135,11 @@ class MeterTest {
                     context.reply(message);
                 }
             };
-            ActorRef accounts = system.spawn(Props.partitions(Props.of(() -> account), Partitions.of(2).key("text").entities()), "accounts");
+            ActorRef accounts = system.spawn(
+                    Props.partitions(
+                            Props.of(() -> account),
+                            Partitions.of(2).key("text").entities()),
+                    "accounts");
             ActorRef plain = system.spawn(Props.of(() -> account), "plain");
             accounts.ask(new Note("c17"), LONG).join();
             plain.ask(new Embed(1, ""), LONG).join();
@@ -130,10 +148,15 @@ class MeterTest {
                     assertTrue(span.traceparent().contains(TRACE_ID));
                     accounts.tell(new Note("c17"));
                 }
-                List.of(new Note(""), new Embed(1, ""), new Embed(1, ""), new Embed(1, "")).forEach(plain::tell);
+                List.of(new Note(""), new Embed(1, ""), new Embed(1, ""), new Embed(1, ""))
+                        .forEach(plain::tell);
                 system.spawn(Props.of(() -> account), "loose").tell(new Message("test.Loose", 1));
                 String owner = "The thread " + Thread.currentThread().getName() + " holds that";
-                String line = logged("/user/accounts key c17 has handled model.Note", TRACE_ID, "MeterTest.lockLedger (MeterTest.java:", owner);
+                String line = logged(
+                        "/user/accounts key c17 has handled model.Note",
+                        TRACE_ID,
+                        "MeterTest.lockLedger (MeterTest.java:",
+                        owner);
                 assertFalse(line.contains("Cell.run"), line);
                 line = logged("/user/plain has handled model.Note", "3 messages wait");
                 assertFalse(line.contains("awaits") || line.contains(TRACE_ID), line);
@@ -147,12 +170,16 @@ class MeterTest {
     /** Its only thread is virtual if the JDK has these. */
     @Test
     void theExecutorOfAProgramIsWatchedWhileItIsBlocked() throws Exception {
-        ExecutorService threads = Runtime.version().feature() < 21 ? Executors.newSingleThreadExecutor()
-                : (ExecutorService) Executors.class.getMethod("newVirtualThreadPerTaskExecutor").invoke(null);
+        ExecutorService threads = Runtime.version().feature() < 21
+                ? Executors.newSingleThreadExecutor()
+                : (ExecutorService) Executors.class
+                        .getMethod("newVirtualThreadPerTaskExecutor")
+                        .invoke(null);
         Semaphore gate = new Semaphore(0);
         try (ActorSystem system = ActorSystem.start(impatient(), (Executor) threads)) {
             try {
-                system.spawn(Props.of(() -> (context, message) -> gate.acquire()), "clerk").tell(new Note(""));
+                system.spawn(Props.of(() -> (context, message) -> gate.acquire()), "clerk")
+                        .tell(new Note(""));
                 logged("/user/clerk has handled model.Note", "Semaphore.acquire", "MeterTest.java:");
             } finally {
                 gate.release();
@@ -166,22 +193,26 @@ class MeterTest {
     void handlersThatWaitInMotetLeaveTheNodeAlive() {
         CompletableFuture<Object> end = new CompletableFuture<>();
         try (ActorSystem system = ActorSystem.start(impatient())) {
-            ActorRef silent = system.spawn(Props.of(() -> (context, message) -> { }));
+            ActorRef silent = system.spawn(Props.of(() -> (context, message) -> {}));
             Props blocking = Props.of(() -> (context, message) -> end.join()).with("dispatcher", "blocking");
             ActorRef full = system.spawn(blocking.withMailbox(Mailbox.of().capacity(1)), "full");
             Map<String, Actor> ways = Map.of(
                     "direct", (context, message) -> silent.ask(message, NEVER).join(),
                     "engine", (context, message) -> silent.ask(LARGE, NEVER).get(),
-                    "limited", (context, message) -> silent.ask(message, NEVER, Note.class).get(1, TimeUnit.DAYS),
-                    "room", (context, message) -> {
-                        while (!end.isDone()) {
-                            if (full.tell(LARGE) != Code.OK) {
-                                full.awaitWritable(LARGE, NEVER);
-                            }
-                        }
-                    });
+                    "limited",
+                            (context, message) ->
+                                    silent.ask(message, NEVER, Note.class).get(1, TimeUnit.DAYS),
+                    "room",
+                            (context, message) -> {
+                                while (!end.isDone()) {
+                                    if (full.tell(LARGE) != Code.OK) {
+                                        full.awaitWritable(LARGE, NEVER);
+                                    }
+                                }
+                            });
             try {
-                ways.forEach((name, way) -> system.spawn(Props.of(() -> way), name).tell(new Note("")));
+                ways.forEach(
+                        (name, way) -> system.spawn(Props.of(() -> way), name).tell(new Note("")));
                 ways.keySet().forEach(name -> logged("/user/" + name + " has handled", "awaits"));
                 logged("/user/full has handled", "awaits");
                 system.checkAlive();

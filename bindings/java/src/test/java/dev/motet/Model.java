@@ -30,7 +30,14 @@ final class Model implements Actor {
     @MessageType("model.Note")
     record Note(String text) {}
 
-    enum Place { DIRECT, ENGINE, NODE, ROUTER, ENTITY, PROCESS }
+    enum Place {
+        DIRECT,
+        ENGINE,
+        NODE,
+        ROUTER,
+        ENTITY,
+        PROCESS
+    }
 
     /** A model in some place, and a system that calls it. */
     static final class Site implements AutoCloseable {
@@ -49,12 +56,20 @@ final class Model implements Actor {
             }
             model = switch (place) {
                 case DIRECT -> system.spawn(props, "models");
-                case ENGINE -> system.spawn(props.withMailbox(Mailbox.of().capacity(1000)).with("mailbox.overflow", "drop-oldest"), "models");
+                case ENGINE ->
+                    system.spawn(
+                            props.withMailbox(Mailbox.of().capacity(1000)).with("mailbox.overflow", "drop-oldest"),
+                            "models");
                 case NODE -> system.ref(other.spawn(props, "models").path());
                 case ROUTER -> system.spawn(Props.pool(props, new Routing.RoundRobin(), 1), "models");
-                case ENTITY -> system.spawn(Props.partitions(props, Partitions.of(2).key("key").entities()), "models");
-                case PROCESS -> system.spawn(Props.workerProcess(Props.ofType("model.Model", null), WorkerProcess.of(
-                        Jvm.command(Model.class, "-XX:TieredStopAtLevel=1", "-Dbatch=" + batchSize).toArray(String[]::new))));
+                case ENTITY ->
+                    system.spawn(
+                            Props.partitions(props, Partitions.of(2).key("key").entities()), "models");
+                case PROCESS ->
+                    system.spawn(Props.workerProcess(
+                            Props.ofType("model.Model", null),
+                            WorkerProcess.of(Jvm.command(Model.class, "-XX:TieredStopAtLevel=1", "-Dbatch=" + batchSize)
+                                    .toArray(String[]::new))));
             };
             assertEquals(new Note("1"), ask("count", LONG).join());
         }
@@ -86,13 +101,19 @@ final class Model implements Actor {
     private int count;
 
     static ActorSystem start(boolean remote) {
-        return ActorSystem.start(new Config().set("log.level", "off").set("remote.enabled", remote ? "on" : "off")
+        return ActorSystem.start(new Config()
+                .set("log.level", "off")
+                .set("remote.enabled", remote ? "on" : "off")
                 .register(Job.class, Embed.class, Generate.class, Note.class));
     }
 
     public static void main(String[] arguments) {
         try (ActorSystem system = start(true)) {
-            system.registerActor("model.Model", Object.class, unused -> new Model(), Mailbox.of().batchSize(Integer.getInteger("batch")));
+            system.registerActor(
+                    "model.Model",
+                    Object.class,
+                    unused -> new Model(),
+                    Mailbox.of().batchSize(Integer.getInteger("batch")));
             system.awaitClosed();
         }
     }
@@ -114,7 +135,8 @@ final class Model implements Actor {
     private void work(Context context, Job job) throws InterruptedException {
         switch (job.name()) {
             case "count" -> context.reply(new Note(Integer.toString(++count)));
-            case "time" -> context.reply(new Note(context.call().timeLeft().orElseThrow().toString()));
+            case "time" ->
+                context.reply(new Note(context.call().timeLeft().orElseThrow().toString()));
             case "hold" -> {
                 context.interruptOnCancel();
                 job.probe().tell(new Note("holds"));

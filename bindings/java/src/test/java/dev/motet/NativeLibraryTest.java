@@ -24,7 +24,8 @@ class NativeLibraryTest {
     Path directory;
 
     private static Path built() {
-        try (Stream<Path> platforms = Files.list(Path.of(Config.class.getResource("/META-INF/native").toURI()))) {
+        try (Stream<Path> platforms =
+                Files.list(Path.of(Config.class.getResource("/META-INF/native").toURI()))) {
             return platforms.findFirst().orElseThrow();
         } catch (IOException | URISyntaxException error) {
             throw new AssertionError(error);
@@ -48,7 +49,8 @@ class NativeLibraryTest {
     @Test
     void fromTheJarAndNothingStaysBehind() throws Exception {
         Path extracted = Files.createDirectory(directory.resolve("extracted"));
-        assertEquals(List.of("name motet"), Jvm.run(directory, true, Program.class, "-Dmotet.extract.path=" + extracted));
+        assertEquals(
+                List.of("name motet"), Jvm.run(directory, true, Program.class, "-Dmotet.extract.path=" + extracted));
         try (Stream<Path> left = Files.list(extracted)) {
             assertEquals(List.of(), left.toList());
         }
@@ -82,14 +84,18 @@ class NativeLibraryTest {
     void theErrorNamesCauseAndCure() throws Exception {
         assertRefuses("there is no /no/such/place/libmotet_java.so", "-Dmotet.library.path=/no/such/place");
         assertRefuses("cannot be copied to /no/such/place", "-Dmotet.extract.path=/no/such/place");
-        assertRefuses("the jar has none for mac os x-aarch64; build Motet there", "-Dos.name=Mac OS X", "-Dos.arch=aarch64");
+        assertRefuses(
+                "the jar has none for mac os x-aarch64; build Motet there", "-Dos.name=Mac OS X", "-Dos.arch=aarch64");
         Files.writeString(directory.resolve("libmotet_java.so"), "not a library");
         assertRefuses("it needs glibc 2.28 or later", "-Dmotet.library.path=" + directory);
     }
 
     private void assertRefuses(String why, String... options) throws Exception {
         List<String> lines = Jvm.run(directory, false, Program.class, options);
-        assertTrue(lines.stream().anyMatch(line -> line.contains("cannot load the native library of Motet") && line.contains(why)),
+        assertTrue(
+                lines.stream()
+                        .anyMatch(
+                                line -> line.contains("cannot load the native library of Motet") && line.contains(why)),
                 lines::toString);
     }
 }

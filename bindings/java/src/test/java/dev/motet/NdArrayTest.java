@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
 
 /** Arrays with a shape and an element type. */
 class NdArrayTest {
-    private static final NdArray MATRIX = NdArray.of(new short[] {1, 2, 3, 4, 5, 6}).reshape(2, 3);
+    private static final NdArray MATRIX =
+            NdArray.of(new short[] {1, 2, 3, 4, 5, 6}).reshape(2, 3);
 
     @Test
     void allLayoutsGiveTheSameArray() {
@@ -29,12 +30,16 @@ class NdArrayTest {
         assertEquals(ByteBuffer.wrap(little), MATRIX.data());
         assertEquals(MATRIX, NdArray.of(new short[][] {{1, 2, 3}, {4, 5, 6}}));
         assertEquals(MATRIX, NdArray.of(DType.I16, ByteBuffer.wrap(little).order(ByteOrder.LITTLE_ENDIAN), 2, 3));
-        ByteBuffer big = ByteBuffer.wrap(HexFormat.of().parseHex("ff000100020003000400050006")).position(1);
+        ByteBuffer big = ByteBuffer.wrap(HexFormat.of().parseHex("ff000100020003000400050006"))
+                .position(1);
         assertEquals(MATRIX, NdArray.of(DType.I16, big, 2, 3));
         assertEquals(1, big.position());
         ByteBuffer columns = ByteBuffer.wrap(HexFormat.of().parseHex("000100040002000500030006"));
         assertEquals(MATRIX, NdArray.strided(DType.I16, columns, new long[] {2, 3}, new long[] {2, 4}));
-        assertArrayEquals(new short[] {6, 5}, NdArray.strided(DType.I16, columns.position(10), new long[] {2}, new long[] {-4}).toShorts());
+        assertArrayEquals(
+                new short[] {6, 5},
+                NdArray.strided(DType.I16, columns.position(10), new long[] {2}, new long[] {-4})
+                        .toShorts());
         assertNotEquals(MATRIX, MATRIX.reshape(3, 2));
     }
 
@@ -55,11 +60,16 @@ class NdArrayTest {
         assertTrue(array.data().isReadOnly());
         assertArrayEquals(new long[] {2}, array.shape());
         assertArrayEquals(new float[] {1.5f, -0f}, array.toFloats());
-        assertArrayEquals(new boolean[] {true, false}, NdArray.of(new boolean[][] {{true}, {false}}).toBooleans());
-        assertArrayEquals(new byte[] {-1, 2}, NdArray.of(new byte[][] {{-1}, {2}}).toBytes());
+        assertArrayEquals(
+                new boolean[] {true, false},
+                NdArray.of(new boolean[][] {{true}, {false}}).toBooleans());
+        assertArrayEquals(
+                new byte[] {-1, 2}, NdArray.of(new byte[][] {{-1}, {2}}).toBytes());
         assertArrayEquals(new int[] {-2}, NdArray.of(new int[] {-2}).toInts());
-        assertArrayEquals(new long[] {1L << 40}, NdArray.of(new long[] {1L << 40}).toLongs());
-        assertArrayEquals(new double[] {0.1}, NdArray.of(new double[] {0.1}).reshape().toDoubles());
+        assertArrayEquals(
+                new long[] {1L << 40}, NdArray.of(new long[] {1L << 40}).toLongs());
+        assertArrayEquals(
+                new double[] {0.1}, NdArray.of(new double[] {0.1}).reshape().toDoubles());
         assertArrayEquals(new long[] {0, 0}, NdArray.of(new int[0][5]).shape());
         assertEquals(0, NdArray.of(new int[0]).reshape(1L << 62, 1L << 62, 0).size());
     }
@@ -72,11 +82,20 @@ class NdArrayTest {
         assertTells(() -> NdArray.of(new int[][] {{1}, {2, 3}}), Code.INVALID, "rows of length 1");
         assertTells(() -> NdArray.of(new String[] {"a"}), Code.INVALID, "String[]");
         assertTells(() -> NdArray.of(DType.BOOL, ByteBuffer.wrap(new byte[] {2})), Code.INVALID, "0 or 1");
-        assertTells(() -> NdArray.strided(DType.I16, MATRIX.data(), new long[] {2}, new long[] {11}), Code.INVALID, "lead out");
-        assertTells(() -> NdArray.strided(DType.I16, MATRIX.data(), new long[] {1L << 31}, new long[] {0}), Code.INVALID, "2 GiB");
+        assertTells(
+                () -> NdArray.strided(DType.I16, MATRIX.data(), new long[] {2}, new long[] {11}),
+                Code.INVALID,
+                "lead out");
+        assertTells(
+                () -> NdArray.strided(DType.I16, MATRIX.data(), new long[] {1L << 31}, new long[] {0}),
+                Code.INVALID,
+                "2 GiB");
     }
 
-    record Lists(@Nullable float[] floats, @Nullable List<Long> longs, @Nullable Set<Long> set) {}
+    record Lists(
+            @Nullable float[] floats,
+            @Nullable List<Long> longs,
+            @Nullable Set<Long> set) {}
 
     private static Lists lists(String field, NdArray array) {
         return (Lists) decode(Encoder.encode(Map.of(field, array)), Lists.class);
@@ -84,9 +103,15 @@ class NdArrayTest {
 
     @Test
     void listsOfNumbersReadArraysOfRankOne() {
-        assertArrayEquals(new float[] {1, 2}, lists("floats", NdArray.of(new float[] {1, 2})).floats());
-        assertEquals(List.of(1L, 2L), lists("longs", NdArray.of(new long[] {1, 2})).longs());
-        assertTells(() -> lists("floats", NdArray.of(new double[] {1})), Code.MISFIT, "floats: an array of f32 is expected, not one of f64");
+        assertArrayEquals(
+                new float[] {1, 2},
+                lists("floats", NdArray.of(new float[] {1, 2})).floats());
+        assertEquals(
+                List.of(1L, 2L), lists("longs", NdArray.of(new long[] {1, 2})).longs());
+        assertTells(
+                () -> lists("floats", NdArray.of(new double[] {1})),
+                Code.MISFIT,
+                "floats: an array of f32 is expected, not one of f64");
         assertTells(() -> lists("floats", NdArray.of(new float[][] {{1}})), Code.MISFIT, "floats: an array of rank 1");
         assertTells(() -> lists("set", NdArray.of(new long[] {1})), Code.MISFIT, "set: a list is expected");
     }
@@ -106,9 +131,18 @@ class NdArrayTest {
             Frames large = new Frames(List.of(NdArray.of(pixels).reshape(1024, 1024)), List.of(MATRIX));
             ActorRef echo = system.spawn(Props.of(() -> (context, message) -> context.reply(message)));
             assertEquals(large, echo.ask(large, Duration.ofSeconds(60)).join());
-            assertTells(() -> echo.tell(new Frames(List.of(MATRIX.reshape(6)), null)), Code.INVALID, "frames[0]: an array of rank 2");
-            assertTells(() -> echo.tell(new Frames(List.of(NdArray.of(new int[1][1])), null)), Code.INVALID, "frames[0]: an array of i16");
-            assertTells(() -> echo.tell(new Message("array.Any+json", Map.of("a", MATRIX))), Code.INVALID, "[\"a\"]: JSON has no arrays");
+            assertTells(
+                    () -> echo.tell(new Frames(List.of(MATRIX.reshape(6)), null)),
+                    Code.INVALID,
+                    "frames[0]: an array of rank 2");
+            assertTells(
+                    () -> echo.tell(new Frames(List.of(NdArray.of(new int[1][1])), null)),
+                    Code.INVALID,
+                    "frames[0]: an array of i16");
+            assertTells(
+                    () -> echo.tell(new Message("array.Any+json", Map.of("a", MATRIX))),
+                    Code.INVALID,
+                    "[\"a\"]: JSON has no arrays");
         }
     }
 }

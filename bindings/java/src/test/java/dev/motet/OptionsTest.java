@@ -17,9 +17,19 @@ class OptionsTest {
                 .withBackoff(Backoff.of(Duration.ofMillis(2)).random(0.25))
                 .withMailbox(Mailbox.of().overflow(Overflow.DROP_OLDEST));
         assertEquals(
-                Map.of("supervision.on.NOT_FOUND", "resume", "supervision.max-retries", "0",
-                        "supervision.strategy", "all-for-one", "supervision.backoff.min", "2000000ns",
-                        "supervision.backoff.random", "0.25", "mailbox.overflow", "drop-oldest"),
+                Map.of(
+                        "supervision.on.NOT_FOUND",
+                        "resume",
+                        "supervision.max-retries",
+                        "0",
+                        "supervision.strategy",
+                        "all-for-one",
+                        "supervision.backoff.min",
+                        "2000000ns",
+                        "supervision.backoff.random",
+                        "0.25",
+                        "mailbox.overflow",
+                        "drop-oldest"),
                 props.settings);
         assertEquals(Map.of("supervision.on.NOT_FOUND", "resume"), shared.settings);
     }
@@ -43,16 +53,22 @@ class OptionsTest {
         try (ActorSystem system = ActorSystem.start(ContractTest.local())) {
             system.spawn(Props.pool(idle.blocking(), new Routing.RoundRobin(), 2));
             system.registerActor("test.Idle", null, none -> (context, message) -> {});
-            CodecTest.assertTells(() -> system.spawn(Props.ofType("test.Idle", null).blocking()), Code.BAD_VALUE, "dispatcher has no effect");
+            CodecTest.assertTells(
+                    () -> system.spawn(Props.ofType("test.Idle", null).blocking()),
+                    Code.BAD_VALUE,
+                    "dispatcher has no effect");
         }
     }
 
     @Test
     void aWrongOptionFailsTheSpawn() {
         try (ActorSystem system = ActorSystem.start(new Config().set("log.level", "off"))) {
-            CodecTest.assertTells(() -> system.spawn(Props.partitions(idle, Partitions.of(0))), Code.BAD_VALUE, "1 to 10000");
             CodecTest.assertTells(
-                    () -> system.spawn(Props.partitions(idle, Partitions.of(5).entities())), Code.BAD_VALUE, "set partitions.key");
+                    () -> system.spawn(Props.partitions(idle, Partitions.of(0))), Code.BAD_VALUE, "1 to 10000");
+            CodecTest.assertTells(
+                    () -> system.spawn(Props.partitions(idle, Partitions.of(5).entities())),
+                    Code.BAD_VALUE,
+                    "set partitions.key");
             Props worker = Props.workerProcess(Props.ofType("test.Worker", null), WorkerProcess.of());
             CodecTest.assertTells(() -> system.spawn(worker), Code.NOT_FOUND, "process.command");
         }

@@ -68,7 +68,9 @@ class RecordTest {
     @Test
     void anArrayOfATypeVariableHasItsArgument() {
         Batches sent = new Batches(new Batch<>(new String[] {"a"}));
-        for (Object arrived : List.of(read(sent, Batches.class), Forms.of(Batches.class).copy(sent, system.types().budget()))) {
+        for (Object arrived : List.of(
+                read(sent, Batches.class),
+                Forms.of(Batches.class).copy(sent, system.types().budget()))) {
             String[] names = ((Batches) arrived).names().items();
             assertEquals(List.of("a"), List.of(names));
         }
@@ -81,8 +83,12 @@ class RecordTest {
     void equalArraysAreDuplicates() {
         ActorRef idle = system.spawn(Props.of(() -> (context, received) -> {}));
         assertEquals(Code.OK, idle.tell(new Digests(Set.of(new byte[1], new byte[2]), Map.of(new byte[1], 1L))));
-        assertTells(() -> idle.tell(new Digests(Set.of(new byte[1], new byte[1]), Map.of())), Code.INVALID, "two items");
-        assertTells(() -> idle.tell(new Digests(Set.of(), Map.of(new byte[1], 1L, new byte[1], 2L))), Code.INVALID, "two keys");
+        assertTells(
+                () -> idle.tell(new Digests(Set.of(new byte[1], new byte[1]), Map.of())), Code.INVALID, "two items");
+        assertTells(
+                () -> idle.tell(new Digests(Set.of(), Map.of(new byte[1], 1L, new byte[1], 2L))),
+                Code.INVALID,
+                "two keys");
     }
 
     @Test
@@ -98,7 +104,8 @@ class RecordTest {
     void anErrorOfJsonNamesItsField() {
         ActorRef idle = system.spawn(Props.of(() -> (context, received) -> {}));
         assertTells(() -> idle.tell(new Gauge(List.of(1.0, Double.NaN), Map.of())), Code.INVALID, "levels[1]");
-        for (Map<Object, Object> extras : List.<Map<Object, Object>>of(Map.of("$ref", 1), Map.of(1, 1), Map.of("a", new byte[1]))) {
+        for (Map<Object, Object> extras :
+                List.<Map<Object, Object>>of(Map.of("$ref", 1), Map.of(1, 1), Map.of("a", new byte[1]))) {
             assertTells(() -> idle.tell(new Gauge(List.of(), extras)), Code.INVALID, ".extras");
         }
     }
@@ -117,7 +124,8 @@ class RecordTest {
     void aRegisteredNameDoesNotDifferFromATagUnnoticed() {
         String cure = "@Tag(\"fleet.Bike\")";
         assertTells(() -> new Config().register("fleet.Bike", Bike.class).register(Rental.class), Code.INVALID, cure);
-        assertTells(() -> new Config().register(Rental.class).register("fleet.Bike+json", Bike.class), Code.INVALID, cure);
+        assertTells(
+                () -> new Config().register(Rental.class).register("fleet.Bike+json", Bike.class), Code.INVALID, cure);
         new Config().register(Rental.class).register("Bike", Bike.class).register("other.Van", Van.class);
     }
 
@@ -152,23 +160,42 @@ class RecordTest {
         }
     }
 
-    enum Level { @Library.JsonProperty("lo") LOW, @Fallback UNKNOWN }
+    enum Level {
+        @Library.JsonProperty("lo")
+        LOW,
+        @Fallback
+        UNKNOWN
+    }
 
     @MessageType("record.Foreign")
     record Foreign(
-            @Library.JsonProperty("user") @Library.JsonAlias("login") String name,
+            @Library.JsonProperty("user") @Library.JsonAlias("login")
+            String name,
+
             @Library.JsonProperty Level level,
             @Library.Nullable String first,
-            @OnlyInClassFile.NotNullable(nested = @Target(ElementType.TYPE), number = 1L << 40) @OnlyInClassFile.Nullable Long second,
-            @OnlyInClassFile.NotNullable(nested = {}, number = 0) List<@Library.Nullable String> items) {}
+
+            @OnlyInClassFile.NotNullable(nested = @Target(ElementType.TYPE), number = 1L << 40)
+            @OnlyInClassFile.Nullable
+            Long second,
+
+            @OnlyInClassFile.NotNullable(
+                    nested = {},
+                    number = 0)
+            List<@Library.Nullable String> items) {}
 
     @Test
     void annotationsOfOtherLibrariesApply() {
         Foreign foreign = new Foreign("a", Level.LOW, null, null, Arrays.asList("b", null));
         assertArrives(foreign);
-        assertEquals("{user=a, level=lo, first=null, second=null, items=[b, null]}", read(foreign, Object.class).toString());
+        assertEquals(
+                "{user=a, level=lo, first=null, second=null, items=[b, null]}",
+                read(foreign, Object.class).toString());
         assertEquals(foreign, read(Map.of("login", "a", "level", "LO", "items", foreign.items()), Foreign.class));
-        assertTells(() -> probe.ref().tell(new Foreign("a", Level.LOW, null, null, null)), Code.INVALID, "record.Foreign.items: null");
+        assertTells(
+                () -> probe.ref().tell(new Foreign("a", Level.LOW, null, null, null)),
+                Code.INVALID,
+                "record.Foreign.items: null");
     }
 
     record Inner(String text) {}
@@ -182,14 +209,21 @@ class RecordTest {
         return Stream.of(
                 Arguments.of(new Strict(null, List.of(), Map.of(), Level.LOW, one), "text: null is not allowed"),
                 Arguments.of(new Strict("", null, Map.of(), Level.LOW, one), "list: null"),
-                Arguments.of(new Strict("", Arrays.asList(new Inner(""), null), Map.of(), Level.LOW, one), "list[1]: null"),
+                Arguments.of(
+                        new Strict("", Arrays.asList(new Inner(""), null), Map.of(), Level.LOW, one), "list[1]: null"),
                 Arguments.of(new Strict("", List.of(new Inner(null)), Map.of(), Level.LOW, one), "list[0].text: null"),
-                Arguments.of(new Strict("", List.of(), Collections.singletonMap("a", null), Level.LOW, one), "map[\"a\"]: null"),
-                Arguments.of(new Strict("", List.of(), Collections.singletonMap(null, 1L), Level.LOW, one), "map[nil]: null"),
-                Arguments.of(new Strict("", List.of(), (Map<String, Long>) (Object) Map.of("a", "b"), Level.LOW, one),
+                Arguments.of(
+                        new Strict("", List.of(), Collections.singletonMap("a", null), Level.LOW, one),
+                        "map[\"a\"]: null"),
+                Arguments.of(
+                        new Strict("", List.of(), Collections.singletonMap(null, 1L), Level.LOW, one),
+                        "map[nil]: null"),
+                Arguments.of(
+                        new Strict("", List.of(), (Map<String, Long>) (Object) Map.of("a", "b"), Level.LOW, one),
                         "map[\"a\"]: Long is expected, not java.lang.String"),
                 Arguments.of(new Strict("", List.of(), Map.of(), null, one), "level: null"),
-                Arguments.of(new Strict("", List.of(), Map.of(), Level.LOW, new Sum(one, null)), "expression.right: null"));
+                Arguments.of(
+                        new Strict("", List.of(), Map.of(), Level.LOW, new Sum(one, null)), "expression.right: null"));
     }
 
     @ParameterizedTest
@@ -201,9 +235,11 @@ class RecordTest {
         assertTells(() -> probe.ref().ask(message, LONG), Code.INVALID, sentence);
         assertTells(() -> system.ref("/user/*").tell(message), Code.INVALID, sentence);
         assertTells(() -> system.types().outgoing(new Broadcast(message)), Code.INVALID, sentence);
-        for (Actor actor : List.<Actor>of((context, unused) -> context.reply(message),
+        for (Actor actor : List.<Actor>of(
+                (context, unused) -> context.reply(message),
                 (context, unused) -> context.startTimer("timer", message, LONG))) {
-            MotetException failure = ActorTest.failure(system.spawn(Props.of(() -> actor)).ask(new Message("record.Go", null), LONG));
+            MotetException failure =
+                    ActorTest.failure(system.spawn(Props.of(() -> actor)).ask(new Message("record.Go", null), LONG));
             assertTrue(failure.getMessage().contains(sentence), failure::getMessage);
         }
     }
@@ -214,8 +250,13 @@ class RecordTest {
     void valuesThatWouldChangeAreNotSent() {
         Twice seven = new Twice(Optional.of(Optional.of(7L)), Set.of(1L, 2L));
         assertEquals(seven, read(seven, Twice.class));
-        assertTells(() -> Encoder.encode(new Twice(Optional.of(Optional.empty()), Set.of())), Code.INVALID, "twice", "Optional");
-        assertTells(() -> Encoder.encode(new Twice(Optional.empty(), Set.of(1, 1L))), Code.INVALID, "set", "same value");
+        assertTells(
+                () -> Encoder.encode(new Twice(Optional.of(Optional.empty()), Set.of())),
+                Code.INVALID,
+                "twice",
+                "Optional");
+        assertTells(
+                () -> Encoder.encode(new Twice(Optional.empty(), Set.of(1, 1L))), Code.INVALID, "set", "same value");
     }
 
     @MessageType("record.Defaults")
@@ -223,20 +264,27 @@ class RecordTest {
             @Field(orElse = "[1]") List<Long> list,
             @Field(orElse = "\"lo\"") Level level,
             @Field(orElse = "{\"text\": \"a\"}") Inner inner,
-            @Field(orElse = "{\"$date\": \"1970-01-01T00:00:01Z\"}") Instant time,
+
+            @Field(orElse = "{\"$date\": \"1970-01-01T00:00:01Z\"}")
+            Instant time,
+
             @Field(orElse = "5", was = "count") Optional<Long> number) {}
 
     @Test
     void eachMessageGetsDefaultsOfItsOwn() {
         system.register(Defaults.class);
         Defaults first = (Defaults) decode(new byte[0], Defaults.class);
-        assertEquals(new Defaults(List.of(1L), Level.LOW, new Inner("a"), Instant.ofEpochSecond(1), Optional.of(5L)), first);
+        assertEquals(
+                new Defaults(List.of(1L), Level.LOW, new Inner("a"), Instant.ofEpochSecond(1), Optional.of(5L)), first);
         assertNotSame(first.list(), ((Defaults) read(null, Defaults.class)).list());
-        assertEquals(Optional.empty(), ((Defaults) read(Collections.singletonMap("number", null), Defaults.class)).number());
+        assertEquals(
+                Optional.empty(), ((Defaults) read(Collections.singletonMap("number", null), Defaults.class)).number());
     }
 
     @MessageType("record.Blobs")
-    record Blobs(@Field(orElse = "\"\"") byte[] empty, @Field(orElse = "\"ab\"") byte[] two) {}
+    record Blobs(
+            @Field(orElse = "\"\"") byte[] empty,
+            @Field(orElse = "\"ab\"") byte[] two) {}
 
     @Test
     void aTextIsTheDefaultOfBytes() {
@@ -254,7 +302,8 @@ class RecordTest {
 
     @Test
     void unknownFieldsOfInnerRecordsAreSkipped() {
-        byte[] payload = HexFormat.of().parseHex("81a5696e6e657282a17891d54d6162a474657874a162"); // inner: {x: [extension 77], text: "b"}
+        byte[] payload = HexFormat.of()
+                .parseHex("81a5696e6e657282a17891d54d6162a474657874a162"); // inner: {x: [extension 77], text: "b"}
         assertEquals(new Inner("b"), ((Defaults) decode(payload, Defaults.class)).inner());
     }
 
@@ -263,7 +312,10 @@ class RecordTest {
     @Test
     void unknownMembersOfASetBecomeOneFallback() {
         assertEquals(new Levels(Set.of(Level.UNKNOWN)), read(Map.of("levels", List.of("a", "b")), Levels.class));
-        assertTells(() -> read(Map.of("levels", List.of("a", "a")), Levels.class), Code.MISFIT, "levels[1]: the item is there twice");
+        assertTells(
+                () -> read(Map.of("levels", List.of("a", "a")), Levels.class),
+                Code.MISFIT,
+                "levels[1]: the item is there twice");
     }
 
     sealed interface Expression {}
@@ -285,7 +337,8 @@ class RecordTest {
     void aSealedInterfaceIsAUnionWithTags() {
         Formula formula = new Formula(new Sum(new Value(1), new Negation(new Value(2))));
         assertArrives(formula);
-        assertEquals("{expression={$type=record.Sum, left={$type=value, number=1}, right={$type=Negation, inner={$type=value, number=2}}}}",
+        assertEquals(
+                "{expression={$type=record.Sum, left={$type=value, number=1}, right={$type=Negation, inner={$type=value, number=2}}}}",
                 read(formula, Object.class).toString());
         Expression deep = new Value(0);
         for (int i = 0; i < 63; i++) {
@@ -304,13 +357,15 @@ class RecordTest {
     record Refused<V, E>(E error) implements Result<V, E> {}
 
     @MessageType("record.Pages")
-    record Pages(Page<Inner> inners, Page<Integer> numbers, Result<Inner, Level> result, Collection<? extends Inner> some) {}
+    record Pages(
+            Page<Inner> inners, Page<Integer> numbers, Result<Inner, Level> result, Collection<? extends Inner> some) {}
 
     record Rows(Page<Inner>[] pages) {}
 
     @Test
     void genericRecordsGetTheirTypeArguments() {
-        Page<Inner> inners = new Page<>(List.of(new Inner("a")), Optional.of(new Page<>(List.of(new Inner("b")), Optional.empty())));
+        Page<Inner> inners =
+                new Page<>(List.of(new Inner("a")), Optional.of(new Page<>(List.of(new Inner("b")), Optional.empty())));
         Page<Integer> numbers = new Page<>(new ArrayList<>(List.of(1)), Optional.empty());
         assertArrives(new Pages(inners, numbers, new Ok<>(new Inner("c")), List.of(new Inner("d"))));
         assertArrives(new Pages(inners, numbers, new Refused<>(Level.LOW), List.of()));
@@ -335,14 +390,19 @@ class RecordTest {
         Message invalid = new Message("record.Checked", Map.of("counts", List.of(Map.of("count", -1))));
         MotetException misfit = ActorTest.failure(probe.ref().ask(invalid, LONG));
         assertEquals(Code.MISFIT, misfit.code());
-        assertTrue(misfit.getMessage().matches("(?s).*record.Checked.counts\\[0]: .*not positive.*"), misfit::getMessage);
+        assertTrue(
+                misfit.getMessage().matches("(?s).*record.Checked.counts\\[0]: .*not positive.*"), misfit::getMessage);
     }
 
     @Test
     void aHandlerFailsIfItThrowsTheMisfitOfItsOwnAsk() {
         system.register(Checked.class);
-        Props props = Props.of(() -> (context, message) -> probe.ref().ask(new Message("record.Checked", null), LONG).join());
-        assertEquals(Code.FAILED, ActorTest.failure(system.spawn(props).ask(new Message("record.Go", null), LONG)).code());
+        Props props = Props.of(() -> (context, message) ->
+                probe.ref().ask(new Message("record.Checked", null), LONG).join());
+        assertEquals(
+                Code.FAILED,
+                ActorTest.failure(system.spawn(props).ask(new Message("record.Go", null), LONG))
+                        .code());
     }
 
     interface Open {}
@@ -363,9 +423,17 @@ class RecordTest {
         record Other(String text) implements Demanding {}
     }
 
-    enum Alike { HIGH_GLOSS, HIGHGLOSS }
+    enum Alike {
+        HIGH_GLOSS,
+        HIGHGLOSS
+    }
 
-    enum TwoFallbacks { @Fallback A, @Fallback B }
+    enum TwoFallbacks {
+        @Fallback
+        A,
+        @Fallback
+        B
+    }
 
     record Growing<T>(Optional<Growing<List<T>>> next) {}
 
@@ -432,7 +500,8 @@ class RecordTest {
 
     @Test
     void aClassHasOneNameForSending() {
-        assertTells(() -> system.register("record.Other", Placed.class), Code.INVALID, "\"record.Placed\" already", "was");
+        assertTells(
+                () -> system.register("record.Other", Placed.class), Code.INVALID, "\"record.Placed\" already", "was");
         system.register(Placed.class, Placed.class).register("record.Placed", Placed.class);
         system.register("record.Inner", Inner.class, "record.Old");
         assertTells(() -> system.register("record.Second", Inner.class), Code.INVALID, "\"record.Inner\" already");
@@ -441,7 +510,9 @@ class RecordTest {
         probe.expect(new Placed(1));
         probe.ref().tell(new Message("record.Old", Map.of("text", "a")));
         probe.expect(new Inner("a"));
-        assertEquals("record.Placed", system.types().name(system.types().outgoing(new Placed(1)).type()));
+        assertEquals(
+                "record.Placed",
+                system.types().name(system.types().outgoing(new Placed(1)).type()));
     }
 
     @Test

@@ -62,13 +62,30 @@ class RefTest {
     /** Returns the numbers of the lines with errors. */
     private static List<Integer> compile(Path folder, String program) throws Exception {
         Path source = Files.writeString(folder.resolve("Program.java"), program);
-        String library = Path.of(Ref.class.getProtectionDomain().getCodeSource().getLocation().toURI()).toString();
-        Process javac = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "javac").toString(),
-                "-J-XX:TieredStopAtLevel=1", "-XDrawDiagnostics", "-Xlint:unchecked", "-Werror", "-cp", library, source.toString())
-                .redirectErrorStream(true).start();
+        String library = Path.of(Ref.class
+                        .getProtectionDomain()
+                        .getCodeSource()
+                        .getLocation()
+                        .toURI())
+                .toString();
+        Process javac = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "javac").toString(),
+                        "-J-XX:TieredStopAtLevel=1",
+                        "-XDrawDiagnostics",
+                        "-Xlint:unchecked",
+                        "-Werror",
+                        "-cp",
+                        library,
+                        source.toString())
+                .redirectErrorStream(true)
+                .start();
         String output = new String(javac.getInputStream().readAllBytes());
-        List<Integer> lines = Pattern.compile("Program.java:(\\d+):\\d+: compiler.err").matcher(output).results()
-                .map(match -> Integer.valueOf(match.group(1))).distinct().toList();
+        List<Integer> lines = Pattern.compile("Program.java:(\\d+):\\d+: compiler.err")
+                .matcher(output)
+                .results()
+                .map(match -> Integer.valueOf(match.group(1)))
+                .distinct()
+                .toList();
         assertEquals(lines.isEmpty(), javac.waitFor() == 0, output);
         return lines;
     }
@@ -76,7 +93,10 @@ class RefTest {
     @Test
     void theCompilerRejectsWrongMessagesAndReplies(@TempDir Path folder) throws Exception {
         List<String> lines = PROGRAM.lines().toList();
-        List<Integer> wrong = IntStream.rangeClosed(1, lines.size()).filter(line -> lines.get(line - 1).endsWith("wrong")).boxed().toList();
+        List<Integer> wrong = IntStream.rangeClosed(1, lines.size())
+                .filter(line -> lines.get(line - 1).endsWith("wrong"))
+                .boxed()
+                .toList();
         assertEquals(9, wrong.size());
         assertEquals(wrong, compile(folder, PROGRAM));
         assertEquals(List.of(), compile(folder, PROGRAM.replaceAll(".*// wrong", "")));
@@ -105,9 +125,14 @@ class RefTest {
 
     /** Replies without records, as a program in another language does. */
     private static void sell(Context context, Object message) {
-        context.reply(message instanceof Locate ? new Message("ref.Location", Map.of("shop", context.self()))
-                : message.equals(new Buy("tea")) ? new Message("ref.Bought", Map.of("price", 3))
-                : message.equals(new Buy("milk")) ? new Message("ref.SoldOut", null) : new Message("ref.Other", null));
+        context.reply(
+                message instanceof Locate
+                        ? new Message("ref.Location", Map.of("shop", context.self()))
+                        : message.equals(new Buy("tea"))
+                                ? new Message("ref.Bought", Map.of("price", 3))
+                                : message.equals(new Buy("milk"))
+                                        ? new Message("ref.SoldOut", null)
+                                        : new Message("ref.Other", null));
     }
 
     @Test
@@ -118,10 +143,14 @@ class RefTest {
             shop.tell(new Buy("milk"), probe.ref());
             probe.expect(new SoldOut());
             assertEquals(new Bought(3), shop.ask(new Buy("tea"), LONG).join());
-            assertEquals(Code.MISFIT, ActorTest.failure(shop.ask(new Buy("salt"), LONG)).code());
+            assertEquals(
+                    Code.MISFIT,
+                    ActorTest.failure(shop.ask(new Buy("salt"), LONG)).code());
             Location location = shop.ask(new Locate(), LONG).join();
             assertEquals(shop, location.shop());
-            assertEquals(Map.of("shop", shop.untyped()), Decoder.decode(Encoder.encode(location), Object.class, system::ref));
+            assertEquals(
+                    Map.of("shop", shop.untyped()),
+                    Decoder.decode(Encoder.encode(location), Object.class, system::ref));
             probe.ref().tell(location);
             assertSame(location, probe.expect(Location.class));
         }
@@ -135,7 +164,11 @@ class RefTest {
 
     @Test
     void aReplyMustBeAMessage() {
-        assertTells(() -> new Config().register(Name.class), Code.INVALID, "the reply to \"ref.Name\"", "String has no message type");
+        assertTells(
+                () -> new Config().register(Name.class),
+                Code.INVALID,
+                "the reply to \"ref.Name\"",
+                "String has no message type");
         assertEquals(1, new Config().register(Again.class).declarations().size());
     }
 }

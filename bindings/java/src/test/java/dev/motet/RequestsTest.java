@@ -22,7 +22,10 @@ class RequestsTest {
     private static final Duration LONG = Duration.ofSeconds(60);
 
     private static Config fast() {
-        return new Config().set("log.level", "off").set("cluster.gossip-interval", "50ms").set("cluster.leader-interval", "50ms");
+        return new Config()
+                .set("log.level", "off")
+                .set("cluster.gossip-interval", "50ms")
+                .set("cluster.leader-interval", "50ms");
     }
 
     private static ActorSystem member() {
@@ -93,29 +96,40 @@ class RequestsTest {
         try (ActorSystem first = loseTheOther(kit, lease)) {
             await(kit, () -> lease.asked.size() == operations.length);
             String what = " the-lease " + first.address() + "#" + Long.toUnsignedString(first.uid());
-            assertEquals(Stream.of(operations).map(operation -> operation + what).toList(), lease.asked);
+            assertEquals(
+                    Stream.of(operations).map(operation -> operation + what).toList(), lease.asked);
             assertEquals(1, first.cluster().state().members().size());
         }
     }
 
     private static void asksAgainAfter(TestKit kit, Callable<Boolean> answer) throws Exception {
         Queue<Callable<Boolean>> answers = new ArrayDeque<>(List.of(answer));
-        stays(kit, () -> {
-            Callable<Boolean> first = answers.poll();
-            return first == null || first.call();
-        }, "acquire", "acquire", "check", "release");
+        stays(
+                kit,
+                () -> {
+                    Callable<Boolean> first = answers.poll();
+                    return first == null || first.call();
+                },
+                "acquire",
+                "acquire",
+                "check",
+                "release");
     }
 
     @Test
     void theNodeStaysThatIsGrantedTheLease() throws Exception {
         TestKit.run(1, kit -> stays(kit, () -> true, "acquire", "check", "release"));
-        TestKit.run(1, kit -> asksAgainAfter(kit, () -> {
-            throw new IOException("the register is gone");
-        }));
-        TestKit.run(1, kit -> asksAgainAfter(kit, () -> {
-            kit.advance(Duration.ofSeconds(6)); // Longer than cluster.downing.lease-timeout.
-            return true;
-        }));
+        TestKit.run(
+                1,
+                kit -> asksAgainAfter(kit, () -> {
+                    throw new IOException("the register is gone");
+                }));
+        TestKit.run(
+                1,
+                kit -> asksAgainAfter(kit, () -> {
+                    kit.advance(Duration.ofSeconds(6)); // Longer than cluster.downing.lease-timeout.
+                    return true;
+                }));
     }
 
     @Test
@@ -124,7 +138,9 @@ class RequestsTest {
             Keeper lease = new Keeper(() -> false);
             try (ActorSystem first = loseTheOther(kit, lease)) {
                 assertTrue(first.awaitClosed(LONG));
-                assertEquals(Code.UNREACHABLE, assertThrows(MotetException.class, first::awaitClosed).code());
+                assertEquals(
+                        Code.UNREACHABLE,
+                        assertThrows(MotetException.class, first::awaitClosed).code());
                 assertEquals(ShutdownReason.CLUSTER_DOWNING, first.shutdown().reason());
                 assertEquals(1, lease.asked.size(), lease.asked.toString());
             }
@@ -134,7 +150,7 @@ class RequestsTest {
     @Test
     void nodesFindEachOther() throws Exception {
         List<String> addresses = new CopyOnWriteArrayList<>();
-        Queue<List<String>> bad = new ArrayDeque<>(List.of(List.of(), List.of("nonsense")));  // The first answers.
+        Queue<List<String>> bad = new ArrayDeque<>(List.of(List.of(), List.of("nonsense"))); // The first answers.
         Discovery register = () -> {
             synchronized (bad) {
                 Collection<String> first = bad.poll();

@@ -76,10 +76,11 @@ class RouterTest {
     /** Handlers wait in these tests, so each needs a thread. */
     private static ActorSystem start(Config config) {
         return ActorSystem.start(config.set("log.level", "off"), task -> {
-            Thread thread = new Thread(task);
-            thread.setDaemon(true);
-            thread.start();
-        }).register(Job.class, Done.class);
+                    Thread thread = new Thread(task);
+                    thread.setDaemon(true);
+                    thread.start();
+                })
+                .register(Job.class, Done.class);
     }
 
     @AfterEach
@@ -155,7 +156,7 @@ class RouterTest {
         askEach(pool, 3);
         pool.tell(new Job("fail"));
         Soon.await(() -> made.get() == 6, "three new ones");
-        awaitRoutees(pool, 3);  // Now all have started before the pool sends to them.
+        awaitRoutees(pool, 3); // Now all have started before the pool sends to them.
         assertEquals(Set.of(4, 5, 6), new HashSet<>(askEach(pool, 3)));
     }
 
@@ -218,10 +219,12 @@ class RouterTest {
 
     @Test
     void aGroupOverPathsHereAndOnAnotherNode() throws Exception {
-        try (ActorSystem here = start(new Config()); ActorSystem there = start(new Config())) {
+        try (ActorSystem here = start(new Config());
+                ActorSystem there = start(new Config())) {
             here.spawn(worker(), "near");
             ActorRef far = there.spawn(worker(), "far");
-            ActorRef group = here.spawn(Props.group(new Routing.RoundRobin(), List.of("/user/near", far.path())), "group");
+            ActorRef group =
+                    here.spawn(Props.group(new Routing.RoundRobin(), List.of("/user/near", far.path())), "group");
             assertEquals(Set.of(1, 2), new HashSet<>(askEach(group, 6)));
             assertTrue(routeesOf(there.ref(group.path())).contains(far));
         }
@@ -229,7 +232,8 @@ class RouterTest {
 
     @Test
     void theRouteesOfAPoolAreSpreadOverNodes() throws Exception {
-        try (ActorSystem here = start(new Config()); ActorSystem there = start(new Config())) {
+        try (ActorSystem here = start(new Config());
+                ActorSystem there = start(new Config())) {
             AtomicInteger far = new AtomicInteger();
             here.registerActor("test.Worker", Object.class, nothing -> new Worker());
             there.registerActor("test.Worker", Object.class, nothing -> {
@@ -249,8 +253,8 @@ class RouterTest {
     void allGetABroadcast() {
         Probe probe = new Probe(system);
         Props telling = Props.of(() -> (context, message) -> probe.ref().tell(message));
-        Map<Routing.Logic, Object> broadcasts = Map.of(
-                new Routing.Broadcast(), new Job("all"), new Routing.Random(), new Broadcast(new Job("all")));
+        Map<Routing.Logic, Object> broadcasts =
+                Map.of(new Routing.Broadcast(), new Job("all"), new Routing.Random(), new Broadcast(new Job("all")));
         broadcasts.forEach((logic, message) -> {
             ActorRef pool = system.spawn(Props.pool(telling, logic, 3));
             pool.tell(message);
@@ -283,8 +287,8 @@ class RouterTest {
 
     @Test
     void theFirstAnswerCounts() throws Exception {
-        for (Routing.Logic logic : List.of(
-                new Routing.ScatterGather(LONG), new Routing.TailChopping(LONG, Duration.ofMillis(1)))) {
+        for (Routing.Logic logic :
+                List.of(new Routing.ScatterGather(LONG), new Routing.TailChopping(LONG, Duration.ofMillis(1)))) {
             ActorRef pool = system.spawn(Props.pool(worker(), logic, 3));
             routeesOf(pool).get(0).tell(new Job("wait"));
             askEach(pool, 1);
@@ -317,12 +321,19 @@ class RouterTest {
     void aPoolOfAsManyAsItTakes() {
         Routing.Pressure pressure = new Routing.Pressure(1, 4, 0, 1, 0.3, 0.1, 1);
         ActorRef pool = system.spawn(Props.pool(worker(), new Routing.SmallestMailbox(), pressure));
-        Soon.await(() -> {
-            pool.tell(new Job("wait"));
-            return routeesOf(pool).size() > 1;
-        }, "growing");
-        Routing.Resizer exploring = new Routing.OptimalSizeExploring(2, 3).withActionInterval(Duration.ofMinutes(1)).withDownsizeRatio(1e-4);
+        Soon.await(
+                () -> {
+                    pool.tell(new Job("wait"));
+                    return routeesOf(pool).size() > 1;
+                },
+                "growing");
+        Routing.Resizer exploring = new Routing.OptimalSizeExploring(2, 3)
+                .withActionInterval(Duration.ofMinutes(1))
+                .withDownsizeRatio(1e-4);
         assertEquals("1.0E-4", exploring.settings().get("router.resizer.downsize-ratio"));
-        assertEquals(2, routeesOf(system.spawn(Props.pool(worker(), new Routing.RoundRobin(), exploring))).size());
+        assertEquals(
+                2,
+                routeesOf(system.spawn(Props.pool(worker(), new Routing.RoundRobin(), exploring)))
+                        .size());
     }
 }

@@ -31,7 +31,8 @@ class ShutdownTest {
     void tasksRunInTheOrderOfTheirPhases() {
         ActorSystem system = ActorSystem.start(local());
         system.shutdown().add("service-stop", "second", () -> said.add("second"));
-        system.shutdown().addAsync("service-unbind", "first", () -> CompletableFuture.runAsync(() -> said.add("first")));
+        system.shutdown()
+                .addAsync("service-unbind", "first", () -> CompletableFuture.runAsync(() -> said.add("first")));
         ShutdownTask never = system.shutdown().add("service-stop", "never", () -> said.add("never"));
         assertTrue(never.cancel());
         assertFalse(never.cancel());
@@ -49,7 +50,9 @@ class ShutdownTest {
         system.shutdown().add("service-stop", "one", met::await);
         system.shutdown().add("service-stop", "other", () -> {
             met.await();
-            said.add(echo.ask(new ActorTest.Text("hello"), LONG, ActorTest.Text.class).get().text());
+            said.add(echo.ask(new ActorTest.Text("hello"), LONG, ActorTest.Text.class)
+                    .get()
+                    .text());
         });
         system.close(LONG);
         assertEquals(List.of("hello"), said);
@@ -60,8 +63,8 @@ class ShutdownTest {
         ActorSystem system = ActorSystem.start(local());
         system.shutdown().add("service-unbind", "first", () -> said.add("first"));
         system.shutdown().add("service-stop", "second", () -> said.add("second"));
-        MotetException refused = assertThrows(MotetException.Invalid.class,
-                () -> system.shutdown().run(ShutdownReason.UNKNOWN, "nowhere", LONG));
+        MotetException refused = assertThrows(
+                MotetException.Invalid.class, () -> system.shutdown().run(ShutdownReason.UNKNOWN, "nowhere", LONG));
         assertEquals(Code.NOT_FOUND, refused.code());
         system.shutdown().run(ShutdownReason.PROCESS_EXIT, "service-stop", LONG);
         assertEquals(List.of("second"), said);
@@ -83,7 +86,9 @@ class ShutdownTest {
                 });
             }
             MotetException failed = assertThrows(MotetException.Failed.class, () -> system.close(LONG));
-            assertTrue(failed.getMessage().contains("task \"flush\" failed: IOException: the disk is full"), failed.getMessage());
+            assertTrue(
+                    failed.getMessage().contains("task \"flush\" failed: IOException: the disk is full"),
+                    failed.getMessage());
             system.close();
         }
     }
@@ -103,9 +108,10 @@ class ShutdownTest {
         CountDownLatch begun = new CountDownLatch(1);
         CountDownLatch never = new CountDownLatch(1);
         system.spawn(Props.of(() -> (context, message) -> {
-            begun.countDown();
-            never.await();
-        })).tell(new ActorTest.Text("wait"));
+                    begun.countDown();
+                    never.await();
+                }))
+                .tell(new ActorTest.Text("wait"));
         begun.await();
         Executor threads = task -> new Thread(task).start();
         CompletableFuture<Void> first = CompletableFuture.runAsync(() -> system.close(Duration.ofHours(1)), threads);

@@ -66,7 +66,8 @@ class SignalsTest {
                 continue;
             }
             count++;
-            Signal signal = SignalTypes.read(Integer.parseInt(columns[0]), HexFormat.of().parseHex(columns[2]), null, path -> null);
+            Signal signal = SignalTypes.read(
+                    Integer.parseInt(columns[0]), HexFormat.of().parseHex(columns[2]), null, path -> null);
             assertEquals(columns[1] + " " + columns[3], signal.getClass().getSimpleName() + " " + describe(signal));
         }
         assertTrue(count >= 60, "only " + count + " vectors");

@@ -58,14 +58,21 @@ class SimulationTest {
                 // While a handler waits for a reply, other actors run.
                 ActorRef waiter = system.spawn(Props.of(() -> (context, message) ->
                         context.reply(slow.ask(message, Duration.ofHours(1)).join())));
-                assertEquals(new Served("tea"), waiter.ask(new Order("tea"), Duration.ofHours(1), Served.class).get());
+                assertEquals(
+                        new Served("tea"),
+                        waiter.ask(new Order("tea"), Duration.ofHours(1), Served.class)
+                                .get());
                 assertEquals(600, kit.now().toSeconds());
                 CompletableFuture<Object> milk = slow.ask(new Order("milk"), Duration.ofHours(1));
-                assertEquals(new Served("milk"), milk.thenCombine(milk, (one, other) -> other).join());
+                assertEquals(
+                        new Served("milk"),
+                        milk.thenCombine(milk, (one, other) -> other).join());
                 assertEquals(900, kit.now().toSeconds());
                 ActorRef silent = system.spawn(Props.of(() -> (context, message) -> {}));
-                CompletionException late = assertThrows(CompletionException.class,
-                        () -> silent.ask(new Order("nothing"), Duration.ofMinutes(1)).join());
+                CompletionException late = assertThrows(
+                        CompletionException.class,
+                        () -> silent.ask(new Order("nothing"), Duration.ofMinutes(1))
+                                .join());
                 assertTrue(late.getCause() instanceof MotetException.Timeout, late.toString());
                 kit.advance(Duration.ofMinutes(1));
                 assertEquals(1020, kit.now().toSeconds());
@@ -79,7 +86,9 @@ class SimulationTest {
             try (ActorSystem system = start("remote.enabled", "off")) {
                 Probe guest = new Probe(system);
                 for (String drink : List.of("a", "b", "c", "d", "e")) {
-                    guest.tell(system.spawn(Props.of(() -> (context, message) -> context.reply(message))), new Order(drink));
+                    guest.tell(
+                            system.spawn(Props.of(() -> (context, message) -> context.reply(message))),
+                            new Order(drink));
                 }
                 for (int i = 0; i < 5; i++) {
                     story.append(guest.expect(Order.class).drink());
@@ -108,13 +117,19 @@ class SimulationTest {
     void wholeNodesUnderFaults() throws Exception {
         for (long seed = 0; seed < 3; seed++) {
             TestKit.run(seed, kit -> {
-                try (ActorSystem one = startMember(); ActorSystem two = startMember(); ActorSystem three = startMember()) {
+                try (ActorSystem one = startMember();
+                        ActorSystem two = startMember();
+                        ActorSystem three = startMember()) {
                     three.cluster().awaitUp(Duration.ofMinutes(1));
-                    ActorRef echo = one.ref(two.spawn(Props.of(() -> (context, message) -> context.reply(message)), "echo").path());
+                    ActorRef echo =
+                            one.ref(two.spawn(Props.of(() -> (context, message) -> context.reply(message)), "echo")
+                                    .path());
                     Order tea = new Order("tea");
                     assertEquals(tea, echo.ask(tea, Duration.ofSeconds(5)).join());
                     kit.block(1, 2);
-                    assertThrows(CompletionException.class, () -> echo.ask(tea, Duration.ofMillis(500)).join());
+                    assertThrows(
+                            CompletionException.class,
+                            () -> echo.ask(tea, Duration.ofMillis(500)).join());
                     kit.heal(1, 2);
                     kit.delay(1, 2, Duration.ofMillis(100));
                     kit.drop(1, 3, 0.2);
@@ -139,11 +154,15 @@ class SimulationTest {
 
     @Test
     void whatDoesNotEndDoesNotHang() {
-        assertThrows(IllegalStateException.class, () -> TestKit.run(1, kit -> {
-            ActorSystem system = start("remote.enabled", "off");
-            system.spawn(Props.of(() -> (context, message) -> context.self().tell(message))).tell(new Order("more"));
-            kit.advance(Duration.ofSeconds(1));
-        }));
+        assertThrows(
+                IllegalStateException.class,
+                () -> TestKit.run(1, kit -> {
+                    ActorSystem system = start("remote.enabled", "off");
+                    system.spawn(Props.of(
+                                    () -> (context, message) -> context.self().tell(message)))
+                            .tell(new Order("more"));
+                    kit.advance(Duration.ofSeconds(1));
+                }));
     }
 
     @Test
@@ -151,7 +170,8 @@ class SimulationTest {
         TestKit.run(1, kit -> {
             try (ActorSystem first = start("cluster.compatibility.value.schema", "1")) {
                 first.cluster().join(first.address());
-                ActorSystem other = start("cluster.compatibility.value.schema", "2", "cluster.seed-nodes", first.address());
+                ActorSystem other =
+                        start("cluster.compatibility.value.schema", "2", "cluster.seed-nodes", first.address());
                 assertTrue(other.awaitClosed(Duration.ofMinutes(1)));
                 CodecTest.assertTells(() -> other.cluster().awaitUp(Duration.ZERO), Code.JOIN_REFUSED, "schema");
                 other.close();

@@ -30,11 +30,13 @@ class StreamTest {
     private static final StreamOptions NARROW = StreamOptions.of(NEVER).window(4);
 
     private static Collector<Token> read(Site site, int count, StreamOptions options, long demand) {
-        return new Collector<>(site.model.as(Model.class).stream(new Generate(1, count, site.probe.ref()), options), demand);
+        return new Collector<>(
+                site.model.as(Model.class).stream(new Generate(1, count, site.probe.ref()), options), demand);
     }
 
     private static Collector<Token> read(Site site, Actor actor, StreamOptions options, long demand) {
-        return new Collector<>(site.system.spawn(Props.of(() -> actor)).stream(new Note(""), options, Token.class), demand);
+        return new Collector<>(
+                site.system.spawn(Props.of(() -> actor)).stream(new Note(""), options, Token.class), demand);
     }
 
     /** Returns the failure of a stream, which must come behind so many items. */
@@ -90,12 +92,16 @@ class StreamTest {
     @Test
     void theEndOfAPublisherWaitsBehindItsItems() {
         try (Site site = new Site(Place.DIRECT, 1)) {
-            Collector<Token> reader = read(site, (context, message) -> {
-                try (SubmissionPublisher<Token> tokens = new SubmissionPublisher<>(Runnable::run, 8)) {
-                    context.replyStream(tokens);
-                    IntStream.range(0, 3).forEach(number -> tokens.submit(new Token(number)));
-                }
-            }, NARROW.window(1), 1);
+            Collector<Token> reader = read(
+                    site,
+                    (context, message) -> {
+                        try (SubmissionPublisher<Token> tokens = new SubmissionPublisher<>(Runnable::run, 8)) {
+                            context.replyStream(tokens);
+                            IntStream.range(0, 3).forEach(number -> tokens.submit(new Token(number)));
+                        }
+                    },
+                    NARROW.window(1),
+                    1);
             reader.await(0);
             reader.subscription.request(2);
             assertEquals(Collector.COMPLETE, reader.await(3));
@@ -106,11 +112,14 @@ class StreamTest {
     @Test
     void errorsComeBehindTheItems() {
         try (Site site = new Site(Place.DIRECT, 1)) {
-            Actor divides = (context, message) -> context.replyStream(Stream.of(1, 0).map(number -> new Token(1 / number)));
+            Actor divides =
+                    (context, message) -> context.replyStream(Stream.of(1, 0).map(number -> new Token(1 / number)));
             assertTrue(failureAt(read(site, divides, NARROW, 9), 1).getMessage().contains("ArithmeticException"));
             Actor invalid = (context, message) -> context.replyStream(Stream.of(new Token(1), new Note(null)));
-            assertEquals(Code.INVALID, failureAt(read(site, invalid, NARROW, 9), 1).code());
-            Actor other = (context, message) -> context.replyStream(Stream.of(new Token(1), new Note(""), new Token(2)));
+            assertEquals(
+                    Code.INVALID, failureAt(read(site, invalid, NARROW, 9), 1).code());
+            Actor other =
+                    (context, message) -> context.replyStream(Stream.of(new Token(1), new Note(""), new Token(2)));
             assertEquals(Code.MISFIT, failureAt(read(site, other, NARROW, 9), 1).code());
         }
     }
@@ -120,14 +129,17 @@ class StreamTest {
         LogTest.Kept log = new LogTest.Kept();
         Config config = new Config().set("remote.enabled", "off").setLogger(log).register(Note.class, Token.class);
         try (ActorSystem system = ActorSystem.start(config)) {
-            ActorRef inner = system.spawn(Props.of(() -> (context, message) -> context.reply(new Failure(Code.STOPPED, "no model"))));
-            ActorRef relay = system.spawn(Props.of(() -> (context, message) -> context.replyStream(inner.stream(message, LONG, Token.class))));
+            ActorRef inner = system.spawn(
+                    Props.of(() -> (context, message) -> context.reply(new Failure(Code.STOPPED, "no model"))));
+            ActorRef relay = system.spawn(Props.of(
+                    () -> (context, message) -> context.replyStream(inner.stream(message, LONG, Token.class))));
             MotetException relayed = new Collector<>(relay.stream(new Note(""), LONG, Token.class), 1).failure();
             assertEquals(Code.STOPPED, relayed.code());
             assertEquals("no model", relayed.getMessage());
             assertEquals(MotetException.class, relayed.getClass());
 
-            Actor divides = (context, message) -> context.replyStream(Stream.of(0).map(number -> new Token(1 / number)));
+            Actor divides =
+                    (context, message) -> context.replyStream(Stream.of(0).map(number -> new Token(1 / number)));
             new Collector<>(system.spawn(Props.of(() -> divides)).stream(new Note(""), LONG, Token.class), 1).failure();
             String first;
             do {
@@ -141,12 +153,17 @@ class StreamTest {
     void misuseIsReported() {
         try (Site site = new Site(Place.DIRECT, 1)) {
             assertTrue(read(site, 1, NARROW.window(0), 1).failure().getMessage().contains("a window of 1 to 65536"));
-            assertEquals(Code.INVALID_STATE, failure(site.model.ask(new Generate(1, -1, site.probe.ref()), LONG)).code());
+            assertEquals(
+                    Code.INVALID_STATE,
+                    failure(site.model.ask(new Generate(1, -1, site.probe.ref()), LONG))
+                            .code());
             assertEquals(1, made(site));
             site.model.tell(new Generate(1, -1, site.probe.ref()));
             assertEquals(0, made(site));
-            assertInstanceOf(IllegalArgumentException.class, read(site, -1, NARROW, 0).await(0));
-            Collector<Note> single = new Collector<>(site.model.stream(new Job(1, "count", site.probe.ref()), LONG, Note.class), 1);
+            assertInstanceOf(
+                    IllegalArgumentException.class, read(site, -1, NARROW, 0).await(0));
+            Collector<Note> single =
+                    new Collector<>(site.model.stream(new Job(1, "count", site.probe.ref()), LONG, Note.class), 1);
             assertEquals(Collector.COMPLETE, single.await(1));
             assertEquals(new Note("2"), single.await(0));
         }
@@ -156,7 +173,8 @@ class StreamTest {
     void aStreamEndsWithTheCallOfItsHandler() {
         try (Site site = new Site(Place.DIRECT, 1)) {
             CompletableFuture<Collector<Token>> inner = new CompletableFuture<>();
-            ActorRef front = site.system.spawn(Props.of(() -> (context, message) -> inner.complete(read(site, -1, NARROW, 1))));
+            ActorRef front =
+                    site.system.spawn(Props.of(() -> (context, message) -> inner.complete(read(site, -1, NARROW, 1))));
             CompletableFuture<Object> outer = front.ask(new Note(""), NEVER);
             inner.join().await(0);
             outer.cancel(false);
@@ -171,11 +189,17 @@ class StreamTest {
             try (ActorSystem system = Model.start(false)) {
                 ActorRef model = system.spawn(Props.of(Model::new));
                 ActorRef probe = new Probe(system).ref();
-                assertEquals(Collector.COMPLETE, new Collector<>(model.stream(new Generate(1, 99, probe), NARROW, Token.class), 100).await(99));
+                assertEquals(
+                        Collector.COMPLETE,
+                        new Collector<>(model.stream(new Generate(1, 99, probe), NARROW, Token.class), 100).await(99));
                 SubmissionPublisher<Token> tokens = new SubmissionPublisher<>(Runnable::run, 8);
                 ActorRef silent = system.spawn(Props.of(() -> (context, message) -> context.replyStream(tokens)));
                 StreamOptions options = NARROW.silence(Duration.ofSeconds(20));
-                assertEquals(Code.TIMEOUT, new Collector<>(silent.stream(new Note(""), options, Token.class), 1).failure().code());
+                assertEquals(
+                        Code.TIMEOUT,
+                        new Collector<>(silent.stream(new Note(""), options, Token.class), 1)
+                                .failure()
+                                .code());
                 kit.advance(Duration.ofSeconds(1));
                 assertEquals(0, tokens.getNumberOfSubscribers());
             }

@@ -28,7 +28,8 @@ class TestkitTest {
         system = ActorSystem.start(new Config().set("remote.enabled", "off").set("log.level", "off"))
                 .register(Order.class, Served.class);
         barkeeper = system.spawn(
-                Props.of(() -> (context, message) -> context.reply(new Served(((Order) message).drink()))), "barkeeper");
+                Props.of(() -> (context, message) -> context.reply(new Served(((Order) message).drink()))),
+                "barkeeper");
         guest = new Probe(system, "guest");
     }
 
@@ -57,16 +58,21 @@ class TestkitTest {
 
     @Test
     void unmetExpectationsTellTheStory() {
-        assertStory("/user/guest has no sender to reply to; it has received 0 in all", () -> guest.reply(new Order("tea")));
-        assertStory("/user/guest expected Served within 10 ms, but no message arrived; it has received 0 in all",
+        assertStory(
+                "/user/guest has no sender to reply to; it has received 0 in all", () -> guest.reply(new Order("tea")));
+        assertStory(
+                "/user/guest expected Served within 10 ms, but no message arrived; it has received 0 in all",
                 () -> guest.expect(Served.class, Duration.ofMillis(10)));
         guest.tell(guest.ref(), new Order("tea"));
-        assertStory("expected Served, but it was Order[drink=tea]; it has received 1 in all: Order[drink=tea] from motet://motet/user/guest",
+        assertStory(
+                "expected Served, but it was Order[drink=tea]; it has received 1 in all: Order[drink=tea] from motet://motet/user/guest",
                 () -> guest.expect(Served.class));
         guest.ref().tell(new Order("tea"));
         assertStory("expected Order[drink=milk], but it was Order[drink=tea]", () -> guest.expect(new Order("milk")));
         guest.ref().tell(new Order("milk"));
-        assertStory("expected nothing for 30000 ms, but there was Order[drink=milk]", () -> guest.expectNone(Probe.PATIENCE));
+        assertStory(
+                "expected nothing for 30000 ms, but there was Order[drink=milk]",
+                () -> guest.expectNone(Probe.PATIENCE));
     }
 
     @Test
@@ -80,6 +86,7 @@ class TestkitTest {
         barkeeper.stop();
         guest.expectTerminated(barkeeper);
         guest.watch(barkeeper);
-        assertStory("expected the end of motet://motet/user/guest, but it was", () -> guest.expectTerminated(guest.ref()));
+        assertStory(
+                "expected the end of motet://motet/user/guest, but it was", () -> guest.expectTerminated(guest.ref()));
     }
 }

@@ -21,7 +21,8 @@ class TopicTest {
     record News(String text) {}
 
     private static ActorSystem startAlone() {
-        return ActorSystem.start(new Config().set("remote.enabled", "off").set("log.level", "off")).register(News.class);
+        return ActorSystem.start(new Config().set("remote.enabled", "off").set("log.level", "off"))
+                .register(News.class);
     }
 
     @Test
@@ -35,7 +36,8 @@ class TopicTest {
             echoes.add(echo).join();
             assertEquals(List.of(echo), listings.await(1));
             assertEquals(List.of(echo), echoes.actors().join());
-            assertEquals(new News("rain"), echoes.ref().ask(new News("rain"), LONG).join());
+            assertEquals(
+                    new News("rain"), echoes.ref().ask(new News("rain"), LONG).join());
             echoes.remove(echo).join();
             assertEquals(List.of(), listings.await(2));
         }
@@ -54,7 +56,12 @@ class TopicTest {
             news.publish(new News("sun"));
             alone.expect(new News("rain"));
             alone.expect(new News("sun"));
-            assertEquals(List.of("rain", "sun"), readers.stream().map(reader -> reader.expect(News.class).text()).sorted().toList());
+            assertEquals(
+                    List.of("rain", "sun"),
+                    readers.stream()
+                            .map(reader -> reader.expect(News.class).text())
+                            .sorted()
+                            .toList());
             readers.forEach(reader -> news.unsubscribe(reader.ref()).join());
             assertEquals(List.of(alone.ref()), news.actors().join());
             assertEquals(Code.OK, system.topic("empty").publish(new News("lost")));
@@ -64,12 +71,15 @@ class TopicTest {
 
     @Test
     void figureOfTheProgramCanBeRead() throws Exception {
-        try (ActorSystem system = ActorSystem.start(new Config().set("cluster.load.interval", "1s").set("log.level", "off"))) {
+        try (ActorSystem system = ActorSystem.start(
+                new Config().set("cluster.load.interval", "1s").set("log.level", "off"))) {
             system.cluster().join(system.address());
             system.cluster().awaitUp(LONG);
             ActorRef load = system.ref("/system/load");
             load.tell(new SetLoad("gpu", 70));
-            assertEquals(new Loads("gpu", Map.of(system.address(), 70L)), load.ask(new GetLoads("gpu"), LONG).get());
+            assertEquals(
+                    new Loads("gpu", Map.of(system.address(), 70L)),
+                    load.ask(new GetLoads("gpu"), LONG).get());
         }
     }
 }

@@ -39,7 +39,10 @@ class TraceBridgeTest {
     private final BlockingQueue<Object> seen = new LinkedBlockingQueue<>();
 
     private ActorSystem start() {
-        return ActorSystem.start(new Config().set("remote.enabled", "off").set("log.level", "off").setTraceBridge(library))
+        return ActorSystem.start(new Config()
+                        .set("remote.enabled", "off")
+                        .set("log.level", "off")
+                        .setTraceBridge(library))
                 .register(ActorTest.Number.class);
     }
 
@@ -54,16 +57,18 @@ class TraceBridgeTest {
                 seen.add(library.current());
                 context.reply(message);
             }));
-            for (Headers sent : List.of(new Headers(RECORDED, "a=1"), new Headers(UNSAMPLED, "a=2"), new Headers("", "a=3"), NONE)) {
+            for (Headers sent : List.of(
+                    new Headers(RECORDED, "a=1"), new Headers(UNSAMPLED, "a=2"), new Headers("", "a=3"), NONE)) {
                 library.enter(sent);
                 last.ask(ORDER, PATIENCE).join();
                 last.tell(ORDER);
                 assertEquals(List.of(sent, sent, sent), List.of(next(), next(), library.current()));
             }
             system.spawn(Props.of(() -> (context, message) -> {
-                library.enter(new Headers(UNSAMPLED, "b=1,flag"));
-                last.tell(message, null);
-            })).tell(ORDER);
+                        library.enter(new Headers(UNSAMPLED, "b=1,flag"));
+                        last.tell(message, null);
+                    }))
+                    .tell(ORDER);
             assertEquals(new Headers(UNSAMPLED, "b=1"), next());
         }
     }

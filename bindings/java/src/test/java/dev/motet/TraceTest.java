@@ -62,7 +62,8 @@ class TraceTest {
         assertFalse(finished.orphaned());
         assertFalse(finished.duration().plus(finished.uncertainty()).isZero());
         ExecutionException second = assertThrows(
-                ExecutionException.class, () -> tickets.ask(new FinishSpan(ticket), LONG).get());
+                ExecutionException.class,
+                () -> tickets.ask(new FinishSpan(ticket), LONG).get());
         assertEquals(Code.INVALID_STATE, ((MotetException) second.getCause()).code());
     }
 
@@ -70,7 +71,10 @@ class TraceTest {
     void theTicketAloneFinishesASpan() {
         try (Span span = system.span("ship")) {
             FinishSpan finish = new FinishSpan(span.handOff());
-            assertFalse(system.ref("/system/tickets").ask(finish, LONG, SpanFinished.class).join().orphaned());
+            assertFalse(system.ref("/system/tickets")
+                    .ask(finish, LONG, SpanFinished.class)
+                    .join()
+                    .orphaned());
         }
     }
 
@@ -78,7 +82,9 @@ class TraceTest {
     void aFailedSpanCannotBeHandedOff() {
         try (Span span = system.span("ship")) {
             span.fail(new IllegalArgumentException("no door"));
-            assertTrue(assertThrows(IllegalStateException.class, span::handOff).getMessage().contains("no door"));
+            assertTrue(assertThrows(IllegalStateException.class, span::handOff)
+                    .getMessage()
+                    .contains("no door"));
         }
     }
 
@@ -123,10 +129,13 @@ class TraceTest {
         try (Span outer = system.span("outer")) {
             outer.setBaggage("user", "Ada");
             Span inner = system.span("inner").setBaggage("user", "Bob");
-            assertNull(CompletableFuture.supplyAsync(() -> {
-                inner.close();
-                return system.trace();
-            }, task -> new Thread(task).start()).join());
+            assertNull(CompletableFuture.supplyAsync(
+                            () -> {
+                                inner.close();
+                                return system.trace();
+                            },
+                            task -> new Thread(task).start())
+                    .join());
             assertEquals("Ada", system.baggage("user"));
         }
     }

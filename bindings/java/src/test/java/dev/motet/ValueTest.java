@@ -26,8 +26,13 @@ class ValueTest {
     record Rows(int number, List<Integer> rows) {}
 
     @MessageType("value.Parts")
-    record Parts(Set<String> set, Map<String, List<Integer>> map, Map<String, Rows> fixedMap, List<Rows> fixedList,
-            List<Integer> view, Optional<Rows> optional) {}
+    record Parts(
+            Set<String> set,
+            Map<String, List<Integer>> map,
+            Map<String, Rows> fixedMap,
+            List<Rows> fixedList,
+            List<Integer> view,
+            Optional<Rows> optional) {}
 
     @MessageType("value.Arrays")
     record Blocks(byte[] bytes, int[] numbers, Rows[] records, Object any) {}
@@ -46,8 +51,13 @@ class ValueTest {
 
     private static Parts parts(Rows rows, Set<String> set, Map<String, List<Integer>> map) {
         map.put("a", rows.rows());
-        return new Parts(set, map, Map.of("a", new Rows(0, List.of()), "b", rows), List.of(new Rows(0, List.of()), rows),
-                Collections.unmodifiableList(rows.rows()), Optional.of(rows));
+        return new Parts(
+                set,
+                map,
+                Map.of("a", new Rows(0, List.of()), "b", rows),
+                List.of(new Rows(0, List.of()), rows),
+                Collections.unmodifiableList(rows.rows()),
+                Optional.of(rows));
     }
 
     private Object direct(Object message) {
@@ -76,7 +86,8 @@ class ValueTest {
         sent.records()[0].rows().clear();
         sent.records()[0] = null;
         ((byte[]) sent.any())[0] = 0;
-        assertArrayEquals(new Object[] {new byte[] {1}, new int[] {2}, new Rows[] {rows(2)}, new byte[] {3}},
+        assertArrayEquals(
+                new Object[] {new byte[] {1}, new int[] {2}, new Rows[] {rows(2)}, new byte[] {3}},
                 new Object[] {copy.bytes(), copy.numbers(), copy.records(), copy.any()});
     }
 
@@ -101,13 +112,14 @@ class ValueTest {
         int[] calls = {0};
         Rows sent = rows(count);
         system.spawn(Props.of(() -> (context, message) -> {
-            ((Rows) message).rows().clear();
-            if (calls[0]++ == 0) {
-                context.stash();
-                context.unstashAll();
-            }
-            context.forward(probe.ref());
-        })).tell(sent);
+                    ((Rows) message).rows().clear();
+                    if (calls[0]++ == 0) {
+                        context.stash();
+                        context.unstashAll();
+                    }
+                    context.forward(probe.ref());
+                }))
+                .tell(sent);
         assertEquals(List.of(rows(count), rows(count)), List.of(probe.expect(Rows.class), probe.expect(Rows.class)));
         assertEquals(rows(count), sent);
     }
@@ -115,14 +127,15 @@ class ValueTest {
     @Test
     void eachTickHasTheValueOfTheStart() {
         system.spawn(Props.of(() -> (context, message) -> {
-            Rows rows = (Rows) message;
-            if (context.sender() == null) {
-                context.startPeriodicTimer("tick", rows, Duration.ofMillis(1));
-            } else {
-                context.tell(probe.ref(), rows);
-            }
-            rows.rows().clear();
-        })).tell(rows(2));
+                    Rows rows = (Rows) message;
+                    if (context.sender() == null) {
+                        context.startPeriodicTimer("tick", rows, Duration.ofMillis(1));
+                    } else {
+                        context.tell(probe.ref(), rows);
+                    }
+                    rows.rows().clear();
+                }))
+                .tell(rows(2));
         assertEquals(List.of(rows(2), rows(2)), List.of(probe.expect(Rows.class), probe.expect(Rows.class)));
     }
 }

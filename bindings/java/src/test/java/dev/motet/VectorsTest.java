@@ -28,13 +28,29 @@ class VectorsTest {
 
     @MessageType("vector.Sample")
     record Sample(
-            boolean flag, int small, BigInteger large, double ratio, String text, List<Long> numbers, Inner inner,
-            @Nullable Inner nothing, Map<String, Long> pages, ActorRef who) {}
+            boolean flag,
+            int small,
+            BigInteger large,
+            double ratio,
+            String text,
+            List<Long> numbers,
+            Inner inner,
+            @Nullable Inner nothing,
+            Map<String, Long> pages,
+            ActorRef who) {}
 
     @MessageType("vector.Sample+json")
     record SampleJson(
-            boolean flag, int small, BigInteger large, double ratio, String text, List<Long> numbers, Inner inner,
-            @Nullable Inner nothing, Map<String, Long> pages, ActorRef who) {}
+            boolean flag,
+            int small,
+            BigInteger large,
+            double ratio,
+            String text,
+            List<Long> numbers,
+            Inner inner,
+            @Nullable Inner nothing,
+            Map<String, Long> pages,
+            ActorRef who) {}
 
     @MessageType("vector.Line+utf8")
     record Line(String text) {}
@@ -42,7 +58,10 @@ class VectorsTest {
     @MessageType("vector.Blob+raw")
     record Blob(byte[] data) {}
 
-    enum Color { RED, GREEN }
+    enum Color {
+        RED,
+        GREEN
+    }
 
     @MessageType("vector.Int8")
     record Int8Holder(byte content) {}
@@ -104,9 +123,11 @@ class VectorsTest {
         }
         if (value instanceof Float || value instanceof Double) {
             double number = ((Number) value).doubleValue();
-            return Double.isNaN(number) ? "nan"
-                    : Double.isInfinite(number) ? (number < 0 ? "-inf" : "inf")
-                    : String.format(Locale.ROOT, "%.4f", number);
+            return Double.isNaN(number)
+                    ? "nan"
+                    : Double.isInfinite(number)
+                            ? (number < 0 ? "-inf" : "inf")
+                            : String.format(Locale.ROOT, "%.4f", number);
         }
         if (value instanceof Instant moment) {
             return String.format("@%d.%09d", moment.getEpochSecond(), moment.getNano());
@@ -145,15 +166,33 @@ class VectorsTest {
 
     @Test
     void everyPayloadIsReadAndWrittenAlike() throws Exception {
-        List<String> lines = Files.readAllLines(FILE).stream().filter(line -> !line.startsWith("#")).toList();
+        List<String> lines = Files.readAllLines(FILE).stream()
+                .filter(line -> !line.startsWith("#"))
+                .toList();
         assertTrue(lines.size() > 160);
-        Config config = new Config().set("system.name", "vectors").set("remote.enabled", "off").set("log.level", "off");
+        Config config = new Config()
+                .set("system.name", "vectors")
+                .set("remote.enabled", "off")
+                .set("log.level", "off");
         try (ActorSystem system = ActorSystem.start(config)
                 .register(Sample.class, SampleJson.class, Line.class, Blob.class)
-                .register(Int8Holder.class, Int32Holder.class, Int64Holder.class, Uint64Holder.class,
-                        Float32Holder.class, Float64Holder.class, TextHolder.class, BytesHolder.class,
-                        ListHolder.class, MapHolder.class, NamesHolder.class, TimeHolder.class,
-                        DurationHolder.class, IdHolder.class, DecimalHolder.class, MaybeHolder.class,
+                .register(
+                        Int8Holder.class,
+                        Int32Holder.class,
+                        Int64Holder.class,
+                        Uint64Holder.class,
+                        Float32Holder.class,
+                        Float64Holder.class,
+                        TextHolder.class,
+                        BytesHolder.class,
+                        ListHolder.class,
+                        MapHolder.class,
+                        NamesHolder.class,
+                        TimeHolder.class,
+                        DurationHolder.class,
+                        IdHolder.class,
+                        DecimalHolder.class,
+                        MaybeHolder.class,
                         ColorHolder.class)) {
             for (String line : lines) {
                 String[] parts = line.split("\t");
@@ -161,10 +200,13 @@ class VectorsTest {
                 int type = system.types().number(parts[0]);
                 byte[] payload = HexFormat.of().parseHex(parts[1]);
                 if (notes.contains("java")) {
-                    MotetException refusal = assertThrows(MotetException.class,
-                            () -> system.types().incoming(type, payload, null), parts[2]);
+                    MotetException refusal = assertThrows(
+                            MotetException.class, () -> system.types().incoming(type, payload, null), parts[2]);
                     assertEquals(Code.MISFIT, refusal.code());
-                    assertTrue(parts[0].equals("vector.Any") || refusal.getMessage().contains("content"), refusal.getMessage());
+                    assertTrue(
+                            parts[0].equals("vector.Any")
+                                    || refusal.getMessage().contains("content"),
+                            refusal.getMessage());
                     continue;
                 }
                 Object message = system.types().incoming(type, payload, null);

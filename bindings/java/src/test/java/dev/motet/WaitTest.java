@@ -35,17 +35,23 @@ class WaitTest {
             }
         });
         thread.start();
-        Soon.await(() -> Stream.of(Thread.State.WAITING, Thread.State.TIMED_WAITING).anyMatch(thread.getState()::equals), "wait");
+        Soon.await(
+                () -> Stream.of(Thread.State.WAITING, Thread.State.TIMED_WAITING)
+                        .anyMatch(thread.getState()::equals),
+                "wait");
         thread.interrupt();
         return thrown.join();
     }
 
     @Test
     void anInterruptEndsAWait() throws InterruptedException {
-        try (ActorSystem system = ActorSystem.start(new Config().set("log.level", "off").set("remote.host", "127.0.0.1"))) {
+        try (ActorSystem system =
+                ActorSystem.start(new Config().set("log.level", "off").set("remote.host", "127.0.0.1"))) {
             assertInstanceOf(CancellationException.class, interrupted(system::awaitClosed));
             assertInstanceOf(CancellationException.class, interrupted(() -> system.awaitClosed(LONG)));
-            assertInstanceOf(CancellationException.class, interrupted(() -> system.cluster().awaitUp(LONG)));
+            assertInstanceOf(
+                    CancellationException.class,
+                    interrupted(() -> system.cluster().awaitUp(LONG)));
         }
     }
 
@@ -80,8 +86,9 @@ class WaitTest {
                 }));
             }
             int before = threads();
-            List<CompletableFuture<Object>> answers =
-                    IntStream.range(0, questions).mapToObj(i -> actors[i].ask(new ActorTest.Number(i), LONG)).toList();
+            List<CompletableFuture<Object>> answers = IntStream.range(0, questions)
+                    .mapToObj(i -> actors[i].ask(new ActorTest.Number(i), LONG))
+                    .toList();
             answers.forEach(CompletableFuture::join);
             int more = most.get() - before;
             assertTrue(more <= Pool.MOST, () -> more + " threads");
@@ -95,9 +102,10 @@ class WaitTest {
             CountDownLatch all = new CountDownLatch(many);
             for (int i = 0; i < many; i++) {
                 system.spawn(Props.of(() -> (context, message) -> {
-                    all.countDown();
-                    all.await();  // Until the handlers of all others have started.
-                })).tell(new ActorTest.Number(i));
+                            all.countDown();
+                            all.await(); // Until the handlers of all others have started.
+                        }))
+                        .tell(new ActorTest.Number(i));
             }
             assertTrue(all.await(60, TimeUnit.SECONDS));
         }

@@ -43,7 +43,8 @@ public record Changes<M, T>(
         Unread<T> unread = new Unread<>(Objects.requireNonNull(subscriber, "subscriber"), key);
         try {
             ActorRef actor = source.system().spawn(Props.of(() -> new Reader<>(this, unread)));
-            Runnable end = atEnd.apply(source.system(), () -> unread.end(null)); // An actor that is cut off has no hook.
+            Runnable end =
+                    atEnd.apply(source.system(), () -> unread.end(null)); // An actor that is cut off has no hook.
             unread.begin(() -> {
                 end.run();
                 stop(actor);

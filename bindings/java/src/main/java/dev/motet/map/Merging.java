@@ -32,8 +32,12 @@ public abstract sealed class Merging<T> permits Counter, ReplicatedSet, Flag, Lw
 
     /** Publishes the present value, and then each new one, as {@link ReplicatedMap#changes} does for entries. */
     public Flow.Publisher<T> changes() {
-        return new Changes<>(target, context -> ReplicatedMap.subscribe(context, target.ref(), new SubscribeData(key)),
-                MergedData.class, this::read, null);
+        return new Changes<>(
+                target,
+                context -> ReplicatedMap.subscribe(context, target.ref(), new SubscribeData(key)),
+                MergedData.class,
+                this::read,
+                null);
     }
 
     abstract T read(MergedData data);

@@ -98,8 +98,8 @@ public final class ReplicatedMap {
      */
     public Flow.Publisher<Entry> changes(String prefix) {
         SubscribeEntries request = new SubscribeEntries(Objects.requireNonNull(prefix, "prefix"));
-        return new Changes<>(target, context -> subscribe(context, ref(), request),
-                Entry.class, entry -> entry, Entry::key);
+        return new Changes<>(
+                target, context -> subscribe(context, ref(), request), Entry.class, entry -> entry, Entry::key);
     }
 
     /** Returns the counter at a key: 1 to 1,024 bytes, without a slash at the end. */
@@ -140,8 +140,10 @@ public final class ReplicatedMap {
 
     private static <T> T value(Entry entry, Class<T> type) {
         if (entry.value() != null && !type.isInstance(entry.value())) {
-            throw MotetException.of(Code.MISFIT, "the value of \"" + entry.key() + "\" is a "
-                    + entry.value().getClass().getName() + ", not a " + type.getName());
+            throw MotetException.of(
+                    Code.MISFIT,
+                    "the value of \"" + entry.key() + "\" is a "
+                            + entry.value().getClass().getName() + ", not a " + type.getName());
         }
         return type.cast(entry.value());
     }

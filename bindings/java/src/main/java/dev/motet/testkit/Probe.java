@@ -99,7 +99,8 @@ public final class Probe {
     public <T> T expect(Class<T> type, Duration within) {
         Object message = next(type.getSimpleName(), within).message();
         if (!type.isInstance(message)) {
-            throw new AssertionError(place(ref) + " expected " + type.getSimpleName() + ", but it was " + message + story());
+            throw new AssertionError(
+                    place(ref) + " expected " + type.getSimpleName() + ", but it was " + message + story());
         }
         return type.cast(message);
     }
@@ -117,7 +118,8 @@ public final class Probe {
         long end = System.nanoTime() + PATIENCE.toNanos();
         Object message;
         do {
-            message = next(type.getSimpleName(), Duration.ofNanos(end - System.nanoTime())).message();
+            message = next(type.getSimpleName(), Duration.ofNanos(end - System.nanoTime()))
+                    .message();
         } while (!type.isInstance(message));
         return type.cast(message);
     }
@@ -126,7 +128,8 @@ public final class Probe {
     public void expectTerminated(ActorRef actor) {
         Terminated terminated = expect(Terminated.class);
         if (!terminated.ref().equals(actor)) {
-            throw new AssertionError(place(ref) + " expected the end of " + place(actor) + ", but it was " + terminated + story());
+            throw new AssertionError(
+                    place(ref) + " expected the end of " + place(actor) + ", but it was " + terminated + story());
         }
     }
 
@@ -144,8 +147,8 @@ public final class Probe {
         Received message = poll(within);
         if (message == null) {
             long millis = TimeUnit.MILLISECONDS.convert(within);
-            throw new AssertionError(
-                    place(ref) + " expected " + expected + " within " + millis + " ms, but no message arrived" + story());
+            throw new AssertionError(place(ref) + " expected " + expected + " within " + millis
+                    + " ms, but no message arrived" + story());
         }
         taken.add(message);
         return message;

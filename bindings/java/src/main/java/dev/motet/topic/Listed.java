@@ -30,7 +30,11 @@ public abstract sealed class Listed permits Topic, Service {
      * like a handler, or in its own call of {@code request}. A subscription completes with the system.
      */
     public Flow.Publisher<List<ActorRef>> changes() {
-        return new Changes<>(target, context -> context.tell(ref(), new WatchListing(context.self())),
-                Listing.class, listing -> List.copyOf(listing.actors()), null);
+        return new Changes<>(
+                target,
+                context -> context.tell(ref(), new WatchListing(context.self())),
+                Listing.class,
+                listing -> List.copyOf(listing.actors()),
+                null);
     }
 }
