@@ -6,7 +6,7 @@
 #include "capi/src/future.h"
 #include "capi/src/gate.h"
 #include "core/base/thread.h"
-#include "core/local/actor/continuations.h"
+#include "core/local/actor/ask/continuations.h"
 
 using motet::Code;
 using motet::Envelope;

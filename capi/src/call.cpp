@@ -3,7 +3,7 @@
 #include "capi/src/behavior.h"
 #include "capi/src/future.h"
 #include "capi/src/gate.h"
-#include "core/local/actor/stream.h"
+#include "core/local/actor/ask/stream.h"
 #include "core/local/actor/turn.h"
 
 using motet::Call;

@@ -4,8 +4,8 @@
 
 #include "capi/src/objects.h"
 #include "core/local/actor/actor_timers.h"
+#include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/cell.h"
-#include "core/local/actor/open_asks.h"
 
 using motet::Code;
 using motet::Delivery;

@@ -8,7 +8,7 @@
 #include <optional>
 
 #include "capi/src/objects.h"
-#include "core/local/actor/future.h"
+#include "core/local/actor/ask/future.h"
 
 struct motet_future : motet::capi::OfProcess {
     const motet::Ptr<motet::Future> future;

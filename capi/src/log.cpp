@@ -5,7 +5,7 @@
 #include "capi/src/objects.h"
 #include "core/base/log_queue.h"
 #include "core/base/standard_error.h"
-#include "core/local/actor/failure_log.h"
+#include "core/local/actor/lifecycle/failure_log.h"
 
 using motet::Result;
 using motet::Status;

@@ -12,7 +12,7 @@
 #include "capi/src/guard.h"
 #include "capi/src/handle.h"
 #include "capi/src/handler.h"
-#include "core/local/actor/ask.h"
+#include "core/local/actor/ask/ask.h"
 #include "core/local/actor/cell.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/polled/polled_dispatcher.h"

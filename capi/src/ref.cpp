@@ -5,7 +5,7 @@
 
 #include "capi/src/gate.h"
 #include "capi/src/objects.h"
-#include "core/local/actor/local_writable.h"
+#include "core/local/actor/mailbox/local_writable.h"
 #include "core/local/actor/monitor/meter.h"
 #include "core/local/actor/path.h"
 #include "core/local/message/signals.h"

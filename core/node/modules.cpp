@@ -8,7 +8,7 @@
 #include "core/features/ticket/tickets.h"
 #include "core/features/topic/topics.h"
 #include "core/features/worker/properties.h"
-#include "core/local/actor/properties.h"
+#include "core/local/actor/spawn/properties.h"
 #include "core/remote/peer/placement.h"
 
 namespace motet {

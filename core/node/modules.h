@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "core/local/actor/modules.h"
+#include "core/local/actor/spawn/modules.h"
 
 namespace motet {
 

@@ -3,7 +3,7 @@
 
 #include <msgpack.hpp>
 
-#include "core/local/actor/ask.h"
+#include "core/local/actor/ask/ask.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/inner_message.h"
 #include "core/local/message/body.h"

@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "core/features/partition/entities.h"
-#include "core/local/actor/ask.h"
+#include "core/local/actor/ask/ask.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/stash.h"
 #include "core/local/message/fields.h"

@@ -5,7 +5,7 @@
 #include <deque>
 #include <set>
 
-#include "core/local/actor/ask.h"
+#include "core/local/actor/ask/ask.h"
 #include "core/local/actor/context.h"
 #include "core/local/message/type_table.h"
 #include "tests/sim/seeds.h"

@@ -4,7 +4,7 @@
 #include <msgpack.hpp>
 
 #include "core/features/ticket/tickets.h"
-#include "core/local/actor/ask.h"
+#include "core/local/actor/ask/ask.h"
 #include "core/local/message/fields.h"
 #include "tests/sim/seeds.h"
 #include "tests/sim/troubled_cluster.h"

@@ -3,7 +3,7 @@
 
 #include <msgpack.hpp>
 
-#include "core/local/actor/ask.h"
+#include "core/local/actor/ask/ask.h"
 #include "core/local/message/body.h"
 #include "core/local/message/fields.h"
 #include "tests/sim/seeds.h"

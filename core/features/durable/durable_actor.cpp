@@ -6,8 +6,8 @@
 #include "core/base/text.h"
 #include "core/features/durable/schedule.h"
 #include "core/features/durable/stored_message.h"
-#include "core/local/actor/call.h"
-#include "core/local/actor/lifecycle_driver.h"
+#include "core/local/actor/ask/call.h"
+#include "core/local/actor/lifecycle/lifecycle_driver.h"
 #include "core/local/actor/next_message.h"
 
 namespace motet::durable {

@@ -5,7 +5,7 @@
 #include "core/features/durable/durable_actor.h"
 #include "core/features/durable/schedule.h"
 #include "core/features/durable/stored_message.h"
-#include "core/local/actor/call.h"
+#include "core/local/actor/ask/call.h"
 #include "core/local/actor/path.h"
 
 namespace motet::durable {

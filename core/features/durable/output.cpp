@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "core/base/patience.h"
-#include "core/local/actor/open_asks.h"
+#include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/system.h"
 #include "core/local/message/signals.h"
 

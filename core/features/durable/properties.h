@@ -3,7 +3,7 @@
 #pragma once
 
 #include "core/features/durable/layout.h"
-#include "core/local/actor/modules.h"
+#include "core/local/actor/spawn/modules.h"
 
 namespace motet::durable {
 

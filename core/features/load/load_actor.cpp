@@ -9,7 +9,7 @@
 #include "core/features/load/load_table.h"
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/context.h"
-#include "core/local/actor/mailbox_load.h"
+#include "core/local/actor/mailbox/mailbox_load.h"
 #include "core/local/actor/path.h"
 #include "core/local/message/fields.h"
 

@@ -5,7 +5,7 @@
 
 #include <string_view>
 
-#include "core/local/actor/modules.h"
+#include "core/local/actor/spawn/modules.h"
 
 namespace motet {
 

@@ -3,7 +3,7 @@
 #include "core/features/map/maps.h"
 #include "core/features/map/replicated_map.h"
 #include "core/local/actor/context.h"
-#include "core/local/actor/properties.h"
+#include "core/local/actor/spawn/properties.h"
 #include "core/local/actor/system.h"
 
 namespace motet {

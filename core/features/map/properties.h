@@ -2,7 +2,7 @@
 // Knows: its property. Must never know: the messages of a map.
 #pragma once
 
-#include "core/local/actor/modules.h"
+#include "core/local/actor/spawn/modules.h"
 
 namespace motet {
 

@@ -7,7 +7,7 @@
 
 #include "core/features/partition/allocation_strategy.h"
 #include "core/features/partition/share.h"
-#include "core/local/actor/modules.h"
+#include "core/local/actor/spawn/modules.h"
 
 namespace motet {
 

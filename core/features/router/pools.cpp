@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "core/features/router/router.h"
-#include "core/local/actor/mailbox_load.h"
+#include "core/local/actor/mailbox/mailbox_load.h"
 #include "core/local/actor/monitor/monitor.h"
 
 namespace motet {

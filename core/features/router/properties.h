@@ -4,7 +4,7 @@
 // Knows: which keys belong to routers. Must never know: actors.
 #pragma once
 
-#include "core/local/actor/modules.h"
+#include "core/local/actor/spawn/modules.h"
 
 namespace motet {
 

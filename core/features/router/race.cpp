@@ -1,6 +1,6 @@
 #include "core/features/router/race.h"
 
-#include "core/local/actor/ask.h"
+#include "core/local/actor/ask/ask.h"
 #include "core/local/message/signals.h"
 
 namespace motet {

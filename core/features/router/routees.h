@@ -9,7 +9,7 @@
 
 #include "core/features/router/hash_ring.h"
 #include "core/local/actor/cell.h"
-#include "core/local/actor/mailbox_load.h"
+#include "core/local/actor/mailbox/mailbox_load.h"
 #include "core/local/message/actor_ref.h"
 
 namespace motet {

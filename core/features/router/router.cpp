@@ -5,8 +5,8 @@
 #include "core/base/random.h"
 #include "core/features/router/protocol.h"
 #include "core/features/router/race.h"
-#include "core/local/actor/ask.h"
-#include "core/local/actor/mailbox_load.h"
+#include "core/local/actor/ask/ask.h"
+#include "core/local/actor/mailbox/mailbox_load.h"
 #include "core/local/actor/system.h"
 
 namespace motet {

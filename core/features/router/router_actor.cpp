@@ -6,8 +6,8 @@
 #include "core/features/router/pools.h"
 #include "core/features/router/protocol.h"
 #include "core/local/actor/actor_timers.h"
+#include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/context.h"
-#include "core/local/actor/open_asks.h"
 #include "core/local/actor/system.h"
 
 namespace motet {

@@ -8,7 +8,7 @@
 #include "core/features/router/router_actor.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/polled/polled_dispatcher.h"
-#include "core/local/actor/properties.h"
+#include "core/local/actor/spawn/properties.h"
 #include "core/local/actor/system.h"
 #include "core/remote/peer/placement.h"
 

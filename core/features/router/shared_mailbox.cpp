@@ -4,7 +4,7 @@
 #include <mutex>
 #include <thread>
 
-#include "core/local/actor/call.h"
+#include "core/local/actor/ask/call.h"
 #include "core/local/actor/system.h"
 
 namespace motet {

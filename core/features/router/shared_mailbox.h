@@ -15,9 +15,9 @@
 
 #include "core/base/lock_check.h"
 #include "core/base/spin_lock.h"
-#include "core/local/actor/backlog.h"
 #include "core/local/actor/cell.h"
-#include "core/local/actor/mailbox_load.h"
+#include "core/local/actor/mailbox/backlog.h"
+#include "core/local/actor/mailbox/mailbox_load.h"
 
 namespace motet {
 

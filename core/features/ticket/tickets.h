@@ -11,7 +11,7 @@
 #include "core/features/ticket/protocol.h"
 #include "core/features/ticket/ticket_table.h"
 #include "core/local/actor/cell.h"
-#include "core/local/actor/modules.h"
+#include "core/local/actor/spawn/modules.h"
 
 namespace motet {
 

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "core/base/lock_check.h"
-#include "core/local/actor/ask.h"
+#include "core/local/actor/ask/ask.h"
 
 namespace motet {
 

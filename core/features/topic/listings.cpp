@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "core/local/actor/cell.h"
-#include "core/local/actor/mailbox_load.h"
+#include "core/local/actor/mailbox/mailbox_load.h"
 #include "core/local/actor/system.h"
 
 namespace motet {

@@ -5,7 +5,7 @@
 #pragma once
 
 #include "core/features/topic/report.h"
-#include "core/local/actor/modules.h"
+#include "core/local/actor/spawn/modules.h"
 
 namespace motet {
 

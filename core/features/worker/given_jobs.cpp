@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "core/local/actor/ask.h"
-#include "core/local/actor/call.h"
+#include "core/local/actor/ask/ask.h"
+#include "core/local/actor/ask/call.h"
 #include "core/local/actor/system.h"
 
 namespace motet {

@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "core/features/worker/given_jobs.h"
-#include "core/local/actor/call.h"
-#include "core/local/actor/lifecycle_driver.h"
-#include "core/local/actor/mailbox_load.h"
+#include "core/local/actor/ask/call.h"
+#include "core/local/actor/lifecycle/lifecycle_driver.h"
+#include "core/local/actor/mailbox/mailbox_load.h"
 #include "core/local/actor/system.h"
 
 namespace motet {

@@ -7,7 +7,7 @@
 #include "core/features/worker/worker_processes.h"
 #include "core/features/worker/worker_proxy.h"
 #include "core/local/actor/cell.h"
-#include "core/local/actor/mailbox_load.h"
+#include "core/local/actor/mailbox/mailbox_load.h"
 #include "core/local/actor/system.h"
 
 namespace motet {

@@ -2,7 +2,7 @@
 // Knows: the properties and their valid combinations. Must never know: running processes.
 #pragma once
 
-#include "core/local/actor/modules.h"
+#include "core/local/actor/spawn/modules.h"
 
 namespace motet {
 

@@ -1,8 +1,8 @@
 #include "core/features/worker/worker_proxy.h"
 
+#include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/context.h"
-#include "core/local/actor/lifecycle_driver.h"
-#include "core/local/actor/open_asks.h"
+#include "core/local/actor/lifecycle/lifecycle_driver.h"
 
 #include "core/local/message/type_table.h"
 

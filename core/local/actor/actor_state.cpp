@@ -1,7 +1,7 @@
 #include "core/local/actor/actor_state.h"
 
 #include "core/local/actor/actor_timers.h"
-#include "core/local/actor/continuations.h"
+#include "core/local/actor/ask/continuations.h"
 #include "core/local/actor/stash.h"
 #include "core/local/actor/system.h"
 

@@ -8,12 +8,12 @@
 #include <string_view>
 #include <vector>
 
-#include "core/local/actor/actor_lifecycle.h"
-#include "core/local/actor/backlog.h"
 #include "core/local/actor/gate.h"
+#include "core/local/actor/lifecycle/actor_lifecycle.h"
+#include "core/local/actor/lifecycle/supervisor.h"
+#include "core/local/actor/mailbox/backlog.h"
 #include "core/local/actor/monitor/place.h"
 #include "core/local/actor/props.h"
-#include "core/local/actor/supervisor.h"
 #include "core/local/dispatch/timers.h"
 #include "core/local/message/actor_ref.h"
 

@@ -3,10 +3,10 @@
 #include <algorithm>
 
 #include "core/local/actor/actor_timers.h"
+#include "core/local/actor/ask/continuations.h"
+#include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/context.h"
-#include "core/local/actor/continuations.h"
-#include "core/local/actor/mailbox_load.h"
-#include "core/local/actor/open_asks.h"
+#include "core/local/actor/mailbox/mailbox_load.h"
 #include "core/local/actor/proxy.h"
 #include "core/local/actor/stash.h"
 #include "core/local/actor/system.h"

@@ -17,11 +17,11 @@
 
 #include "core/base/ref_bank.h"
 #include "core/local/actor/actor_state.h"
-#include "core/local/actor/inbox.h"
+#include "core/local/actor/lifecycle/tree_node.h"
+#include "core/local/actor/lifecycle/watches.h"
+#include "core/local/actor/mailbox/inbox.h"
 #include "core/local/actor/polled/polled_actor.h"
 #include "core/local/actor/props.h"
-#include "core/local/actor/tree_node.h"
-#include "core/local/actor/watches.h"
 #include "core/local/dispatch/dispatcher.h"
 #include "core/local/message/actor_ref.h"
 

@@ -3,7 +3,7 @@
 #include <msgpack.hpp>
 
 #include "core/base/text.h"
-#include "core/local/actor/open_asks.h"
+#include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/path.h"
 #include "core/local/actor/system.h"
 #include "core/local/message/body.h"

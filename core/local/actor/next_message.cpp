@@ -3,16 +3,16 @@
 #include <algorithm>
 
 #include "core/local/actor/actor_timers.h"
-#include "core/local/actor/call.h"
-#include "core/local/actor/catch_up.h"
+#include "core/local/actor/ask/call.h"
+#include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/inner_message.h"
-#include "core/local/actor/lifecycle_driver.h"
-#include "core/local/actor/open_asks.h"
+#include "core/local/actor/lifecycle/catch_up.h"
+#include "core/local/actor/lifecycle/lifecycle_driver.h"
+#include "core/local/actor/lifecycle/supervise.h"
+#include "core/local/actor/lifecycle/terminate.h"
 #include "core/local/actor/polled/polled_claim.h"
 #include "core/local/actor/stash.h"
-#include "core/local/actor/supervise.h"
 #include "core/local/actor/system.h"
-#include "core/local/actor/terminate.h"
 #include "core/local/message/signals.h"
 
 namespace motet {

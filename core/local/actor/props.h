@@ -12,9 +12,9 @@
 #include "core/base/clock.h"
 #include "core/base/ref_counted.h"
 #include "core/base/status.h"
-#include "core/local/actor/property.h"
-#include "core/local/actor/spawn_strategy.h"
-#include "core/local/actor/supervisor.h"
+#include "core/local/actor/lifecycle/supervisor.h"
+#include "core/local/actor/spawn/property.h"
+#include "core/local/actor/spawn/spawn_strategy.h"
 #include "core/local/message/message.h"
 
 namespace motet {

@@ -1,8 +1,8 @@
 #include "core/local/actor/stash.h"
 
+#include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/cell.h"
-#include "core/local/actor/mailbox_load.h"
-#include "core/local/actor/open_asks.h"
+#include "core/local/actor/mailbox/mailbox_load.h"
 #include "core/local/actor/polled/polled_claim.h"
 #include "core/local/actor/system.h"
 

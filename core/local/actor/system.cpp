@@ -6,10 +6,10 @@
 #include "core/base/log_queue.h"
 #include "core/base/random.h"
 #include "core/base/thread.h"
+#include "core/local/actor/ask/wait_graph.h"
 #include "core/local/actor/cell.h"
 #include "core/local/actor/path_provider.h"
 #include "core/local/actor/selection.h"
-#include "core/local/actor/wait_graph.h"
 
 namespace motet {
 

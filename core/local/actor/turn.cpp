@@ -1,16 +1,16 @@
 #include "core/local/actor/turn.h"
 
 #include "core/local/actor/actor_timers.h"
-#include "core/local/actor/ask.h"
+#include "core/local/actor/ask/ask.h"
+#include "core/local/actor/ask/continuations.h"
+#include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/context.h"
-#include "core/local/actor/continuations.h"
-#include "core/local/actor/lifecycle_driver.h"
+#include "core/local/actor/lifecycle/lifecycle_driver.h"
+#include "core/local/actor/lifecycle/terminate.h"
 #include "core/local/actor/monitor/metered.h"
 #include "core/local/actor/next_message.h"
-#include "core/local/actor/open_asks.h"
 #include "core/local/actor/process_span.h"
 #include "core/local/actor/system.h"
-#include "core/local/actor/terminate.h"
 
 namespace motet {
 

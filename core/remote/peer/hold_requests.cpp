@@ -1,7 +1,7 @@
 #include "core/remote/peer/hold_requests.h"
 
 #include "core/local/actor/cell.h"
-#include "core/local/actor/mailbox_load.h"
+#include "core/local/actor/mailbox/mailbox_load.h"
 #include "core/remote/peer/peer.h"
 
 namespace motet {

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "core/local/actor/actor_types.h"
 #include "core/local/actor/context.h"
+#include "core/local/actor/spawn/actor_types.h"
 #include "core/local/message/fields.h"
 #include "core/remote/peer/deployment_messages.h"
 #include "core/remote/peer/peer.h"

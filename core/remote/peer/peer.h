@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "core/local/actor/ask.h"
+#include "core/local/actor/ask/ask.h"
 #include "core/local/actor/system.h"
 #include "core/remote/peer/association.h"
 #include "core/remote/peer/peer_activity.h"

@@ -1,7 +1,7 @@
 #include "core/remote/peer/placement.h"
 
 #include "core/local/actor/cell.h"
-#include "core/local/actor/properties.h"
+#include "core/local/actor/spawn/properties.h"
 #include "core/remote/peer/remoting.h"
 
 namespace motet {

@@ -2,7 +2,7 @@
 // Knows: the address of that node. Must never know: how the actor is created there; that is RemoteDeployment.
 #pragma once
 
-#include "core/local/actor/modules.h"
+#include "core/local/actor/spawn/modules.h"
 #include "core/local/message/address.h"
 
 namespace motet {

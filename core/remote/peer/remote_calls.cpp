@@ -4,8 +4,8 @@
 #include <memory>
 #include <vector>
 
-#include "core/local/actor/ask.h"
-#include "core/local/actor/wait_graph.h"
+#include "core/local/actor/ask/ask.h"
+#include "core/local/actor/ask/wait_graph.h"
 #include "core/remote/peer/remote_ref.h"
 
 namespace motet {

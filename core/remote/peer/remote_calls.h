@@ -14,7 +14,7 @@
 #include "core/base/lock_check.h"
 #include "core/base/pool_allocator.h"
 #include "core/base/recent_set.h"
-#include "core/local/actor/call_place.h"
+#include "core/local/actor/ask/call_place.h"
 #include "core/local/message/actor_ref.h"
 #include "core/local/message/wire.h"
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/local/actor/ask.h"
+#include "core/local/actor/ask/ask.h"
 #include "core/remote/peer/remoting_node.h"
 
 namespace motet {

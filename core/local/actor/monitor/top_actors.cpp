@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "core/base/patience.h"
-#include "core/local/actor/mailbox_load.h"
+#include "core/local/actor/mailbox/mailbox_load.h"
 
 namespace motet {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <new>
 
-#include "core/local/actor/call.h"
+#include "core/local/actor/ask/call.h"
 #include "core/local/actor/polled/polled_claim.h"
 #include "core/local/actor/polled/polled_dispatcher.h"
 #include "core/local/actor/process_span.h"

@@ -8,7 +8,7 @@
 
 #include "core/base/block_pool.h"
 #include "core/base/ref_counted.h"
-#include "core/local/actor/inbox.h"
+#include "core/local/actor/mailbox/inbox.h"
 #include "core/local/actor/polled/direct_state.h"
 #include "core/local/dispatch/dispatcher.h"
 

@@ -3,10 +3,10 @@
 #include <algorithm>
 
 #include "core/local/actor/actor_timers.h"
-#include "core/local/actor/call.h"
+#include "core/local/actor/ask/call.h"
+#include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/cell.h"
-#include "core/local/actor/lifecycle_driver.h"
-#include "core/local/actor/open_asks.h"
+#include "core/local/actor/lifecycle/lifecycle_driver.h"
 #include "core/local/actor/polled/polled_claim.h"
 #include "core/local/actor/polled/polled_turn.h"
 #include "core/local/actor/stash.h"

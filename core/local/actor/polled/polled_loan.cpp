@@ -1,8 +1,8 @@
 // The part of PolledDispatcher for direct messages: it lends the turn of an actor to its language, and takes the
 // messages that need the engine after all.
-#include "core/local/actor/ask.h"
+#include "core/local/actor/ask/ask.h"
+#include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/cell.h"
-#include "core/local/actor/open_asks.h"
 #include "core/local/actor/polled/polled_dispatcher.h"
 #include "core/local/actor/stash.h"
 #include "core/local/actor/system.h"

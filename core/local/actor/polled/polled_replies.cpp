@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/local/actor/ask.h"
+#include "core/local/actor/ask/ask.h"
 #include "core/local/actor/system.h"
 
 namespace motet {

@@ -12,7 +12,7 @@
 
 #include "core/base/lock_check.h"
 #include "core/base/pool_allocator.h"
-#include "core/local/actor/call.h"
+#include "core/local/actor/ask/call.h"
 #include "core/local/actor/polled/batch.h"
 #include "core/local/dispatch/polled_queue.h"
 

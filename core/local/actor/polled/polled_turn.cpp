@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "core/local/actor/actor_timers.h"
-#include "core/local/actor/lifecycle_driver.h"
+#include "core/local/actor/ask/open_asks.h"
+#include "core/local/actor/lifecycle/lifecycle_driver.h"
 #include "core/local/actor/next_message.h"
-#include "core/local/actor/open_asks.h"
 #include "core/local/actor/polled/polled_claim.h"
 #include "core/local/actor/system.h"
 #include "core/local/actor/turn.h"

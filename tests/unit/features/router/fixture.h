@@ -9,7 +9,7 @@
 #include "core/features/router/protocol.h"
 #include "core/features/router/router.h"
 #include "core/features/router/router_strategy.h"
-#include "core/local/actor/ask.h"
+#include "core/local/actor/ask/ask.h"
 #include "core/local/actor/context.h"
 #include "core/local/message/fields.h"
 #include "core/node/modules.h"

@@ -4,7 +4,7 @@
 #include <map>
 
 #include "core/base/hash.h"
-#include "core/local/actor/mailbox_load.h"
+#include "core/local/actor/mailbox/mailbox_load.h"
 #include "fixture.h"
 
 namespace motet {

@@ -1,7 +1,7 @@
 // Whole routers: their choice of routees, and the lifecycle of pools and groups.
 #include "core/features/router/router.h"
 
-#include "core/local/actor/future.h"
+#include "core/local/actor/ask/future.h"
 #include "fixture.h"
 
 namespace motet {

@@ -1,6 +1,6 @@
 // A pool whose routees fail at their first start. Time is simulated.
 #include "core/features/router/router.h"
-#include "core/local/actor/future.h"
+#include "core/local/actor/ask/future.h"
 #include "core/node/modules.h"
 #include "tests/unit/local/actor/simulated.h"
 

@@ -1,4 +1,4 @@
-#include "core/local/actor/actor_lifecycle.h"
+#include "core/local/actor/lifecycle/actor_lifecycle.h"
 
 #include <gtest/gtest.h>
 

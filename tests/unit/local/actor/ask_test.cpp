@@ -1,6 +1,6 @@
 // An ask ends as soon as its result is known. Time is simulated: all results that need no time are known when pass()
 // returns.
-#include "core/local/actor/future.h"
+#include "core/local/actor/ask/future.h"
 #include "tests/unit/local/actor/simulated.h"
 
 namespace motet {

@@ -1,4 +1,4 @@
-#include "core/local/actor/backlog.h"
+#include "core/local/actor/mailbox/backlog.h"
 
 #include <gtest/gtest.h>
 

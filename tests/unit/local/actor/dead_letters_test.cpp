@@ -9,7 +9,7 @@
 #include <sstream>
 #include <thread>
 
-#include "core/local/actor/ask.h"
+#include "core/local/actor/ask/ask.h"
 #include "tests/unit/local/actor/fixture.h"
 
 namespace motet {

@@ -1,4 +1,4 @@
-#include "core/local/actor/deployment.h"
+#include "core/local/actor/spawn/deployment.h"
 
 #include <gtest/gtest.h>
 

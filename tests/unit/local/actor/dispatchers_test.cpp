@@ -1,4 +1,4 @@
-#include "core/local/actor/dispatchers.h"
+#include "core/local/actor/spawn/dispatchers.h"
 
 #include <future>
 

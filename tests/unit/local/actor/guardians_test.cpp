@@ -1,4 +1,4 @@
-#include "core/local/actor/guardians.h"
+#include "core/local/actor/lifecycle/guardians.h"
 
 #include <future>
 

@@ -4,7 +4,7 @@
 #include <thread>
 
 #include "core/base/block_pool.h"
-#include "core/local/actor/mailbox_load.h"
+#include "core/local/actor/mailbox/mailbox_load.h"
 #include "core/local/actor/polled/polled_dispatcher.h"
 #include "core/local/actor/stash.h"
 #include "tests/unit/local/actor/fixture.h"

@@ -1,4 +1,4 @@
-#include "core/local/actor/ask.h"
+#include "core/local/actor/ask/ask.h"
 #include "core/local/actor/selection.h"
 #include "fixture.h"
 

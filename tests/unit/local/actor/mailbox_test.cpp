@@ -1,4 +1,4 @@
-#include "core/local/actor/mailbox.h"
+#include "core/local/actor/mailbox/mailbox.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "core/local/actor/supervisor.h"
+#include "core/local/actor/lifecycle/supervisor.h"
 
 #include <gtest/gtest.h>
 

@@ -4,7 +4,7 @@
 #include <future>
 #include <map>
 
-#include "core/local/actor/ask.h"
+#include "core/local/actor/ask/ask.h"
 #include "core/local/actor/context.h"
 #include "core/node/modules.h"
 #include "core/remote/peer/remoting.h"

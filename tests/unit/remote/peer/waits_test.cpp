@@ -1,5 +1,5 @@
 // Handlers that wait for each other: cycles of asks, the text of a timeout, and the count of timeouts.
-#include "core/local/actor/future.h"
+#include "core/local/actor/ask/future.h"
 #include "core/local/actor/monitor/monitor.h"
 #include "core/local/actor/polled/polled_dispatcher.h"
 #include "tests/unit/remote/peer/loopback_node.h"

@@ -2,7 +2,7 @@
 #include <cinttypes>
 #include <fstream>
 
-#include "core/local/actor/future.h"
+#include "core/local/actor/ask/future.h"
 #include "core/remote/transport/unix_wire.h"
 #include "tests/soon.h"
 #include "tests/unit/remote/keys/key_files.h"

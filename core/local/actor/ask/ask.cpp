@@ -1,0 +1,370 @@
+#include "core/local/actor/ask/ask.h"
+
+#include <algorithm>
+
+#include "core/local/actor/ask/open_asks.h"
+#include "core/local/actor/mailbox/mailbox_load.h"
+#include "core/local/actor/name.h"
+#include "core/local/actor/path.h"
+#include "core/local/message/signals.h"
+
+namespace motet {
+
+Ask::Ask(System &system, Kind kind, const ActorRef &target, TypeId type, Nanos start, Nanos deadline, Credit credit)
+    : Call(*this, system.clock(), start, deadline, credit, &target), system_(&system),
+      incarnation_(system.secret_number()), name_(system.asks().next_name()), kind_(kind), type_(type),
+      target_(hold(&target)) {
+    if (kind == Kind::question) {
+        await_answer();
+    }
+}
+
+Ptr<Ask> Ask::make(System &system, Kind kind, const ActorRef &target, TypeId type, const AskOptions &options,
+                   Nanos elapsed, AskDone done) {
+    const Call *outer = Call::of(options.within);
+    const bool follows = outer && outer->status() != kReplied;
+    const Nanos left = follows ? outer->time_left() : 0;
+    const Nanos inherited = left > 0 ? left : kMaxDelay;  // without time, follow() ends it with the right code
+    const Nanos now = system.clock().mono();              // later, so that the outer call times out first
+    const Nanos own = std::clamp<Nanos>(options.timeout, 0, kMaxDelay) - elapsed;
+    auto reader =
+        !options.on_item
+            ? nullptr
+            : std::make_unique<Reader>(Reader{StreamWindow(static_cast<uint64_t>(options.window)),
+                                              std::make_shared<const std::function<void(Envelope *)>>(options.on_item),
+                                              options.silence, now});
+    auto ask = Ptr<Ask>::adopt(new Ask(system, kind, target, type, now - elapsed, now + std::min(own, inherited),
+                                       reader ? reader->window.granted() : Credit()));
+    ask->inherits_deadline_ = inherited < own;
+    ask->is_counted_ = kind == Kind::question && options.has_caller;
+    const std::lock_guard lock(ask->mutex_);
+    ask->done_ = std::move(done);
+    ask->reader_ = std::move(reader);
+    ask->within_ = hold(follows ? options.within : nullptr);
+    return ask;
+}
+
+Result<Ptr<Ask>> Ask::send(System &system, ActorRef &target, TypeId type, Bytes payload, const AskOptions &options,
+                           const TraceContext &trace, AskDone done) {
+    Ptr<Ask> ask = make(system, Kind::question, target, type, options, 0, std::move(done));
+    Envelope *question = Envelope::make(type, payload, ask.get(), trace);
+    return post(std::move(ask), options, question);
+}
+
+Result<Ptr<Ask>> Ask::send(System &system, ActorRef &target, Message &message, const AskOptions &options,
+                           const TraceContext &trace, AskDone done) {
+    Ptr<Ask> ask = make(system, Kind::question, target, message.type(), options, 0, std::move(done));
+    Envelope *question = Envelope::share(message, ask.get(), trace);
+    return post(std::move(ask), options, question);
+}
+
+Result<Ptr<Ask>> Ask::adopt(System &system, ActorRef &target, TypeId type, const AskOptions &options, Nanos elapsed,
+                            AskDone done) {
+    Ptr<Ask> ask = make(system, Kind::question, target, type, options, elapsed, std::move(done));
+    ask->add_holder();
+    if (Status refused = ask->open(options); !refused.ok()) {
+        return refused;
+    }
+    ask->follow(Until::ended);
+    if (elapsed >= options.timeout) {  // a late reply must not overtake the timer
+        ask->on_timer();
+    }
+    return ask;
+}
+
+Result<Ptr<Ask>> Ask::stop(System &system, ActorRef &target, TypeId type, Bytes payload, Nanos timeout,
+                           const TraceContext &trace, AskDone done) {
+    Result<ActorPath> path = ActorPath::parse(target.path());
+    if (path.ok() && !path.value().exact()) {
+        return Status(Code::INVALID, "path " + target.path() + " may mean several actors: name one to be stopped");
+    }
+    Ptr<Ask> ask = make(system, Kind::stop, target, type, timeout, 0, std::move(done));
+    return post(std::move(ask), timeout, Envelope::make(type, payload, nullptr, trace));
+}
+
+Result<Ptr<Ask>> Ask::wait_for(const ActorRef &call, Until until, AskDone done) {
+    if (!Call::of(&call)) {
+        return Status(Code::INVALID_STATE, call.path() + " is not the sender of an ask");
+    }
+    const AskOptions options(kMaxDelay, &call);
+    Ptr<Ask> ask = make(call.system(), Kind::wait, call, 0, options, 0, std::move(done));
+    {
+        const std::lock_guard lock(ask->mutex_);
+        ask->within_ = hold(&call);  // also if it has its answer
+    }
+    if (Status refused = ask->open(options); !refused.ok()) {
+        return refused;
+    }
+    ask->follow(until);
+    return ask;
+}
+
+bool Ask::fail(const ActorRef *asker, const TraceContext &trace, Code code, std::string_view text, const ActorRef *by) {
+    if (!asker || !asker->is_ask()) {
+        return false;
+    }
+    if (Envelope *failure = Envelope::make(types::failure, encode_failure(code, text), by, trace)) {
+        hold(asker)->deliver(failure);
+    }
+    return true;
+}
+
+// Makes the ask known to its system, and starts its timer.
+Status Ask::open(const AskOptions &options) {
+    if (options.timeout <= 0 || options.timeout > kMaxDelay) {
+        return Status(Code::INVALID, "the timeout of an ask is above 0 and at most " + std::to_string(kMaxDelay) +
+                                         " ns (146 years), not " + std::to_string(options.timeout) + " ns");
+    }
+    if (options.on_item && (options.window < 1 || options.window > StreamWindow::kMostItems || options.silence < 0)) {
+        return Status(Code::INVALID, "a stream has a window of 1 to " + std::to_string(StreamWindow::kMostItems) +
+                                         " items, not " + std::to_string(options.window) +
+                                         ", and a limit for silence of 0 or more");
+    }
+    if (Status refused = system_->asks().add(*this); !refused.ok()) {
+        return refused;
+    }
+    const std::lock_guard lock(mutex_);
+    set_timer(start());
+    return {};
+}
+
+// Makes the ask end with the call within which it was made, or for which it waits.
+void Ask::follow(Until until) {
+    std::unique_lock lock(mutex_);
+    const Ref outer = within_;
+    lock.unlock();
+    if (!outer) {
+        return;
+    }
+    const auto changed = [self = Ptr<Ask>(this), until](Code state) {
+        if (state == Code::TIMEOUT) {
+            self->close(state,
+                        self->time_out("no answer before the deadline that it has inherited, after",
+                                       self->system_->clock().mono() - self->start()),
+                        nullptr);
+        } else if (state == Code::CANCELED) {
+            self->cancel();
+        } else if (self->kind_ == Kind::wait) {
+            self->close(kReplied, Status(until == Until::ended ? Code::OK : state), nullptr);
+        }
+    };
+    patiently([&] { outer->call()->wait(incarnation_, until, changed); });
+    if (ended()) {
+        outer->call()->forget(incarnation_);
+    }
+}
+
+// Sends the message. It is nullptr if there was no memory for it.
+Result<Ptr<Ask>> Ask::post(Ptr<Ask> ask, const AskOptions &options, Envelope *question) {
+    if (!question) {
+        return Status(Code::NO_MEMORY, "memory for an ask of " + ask->target_->path());
+    }
+    std::unique_ptr<Envelope, void (*)(Envelope *)> held(question, [](Envelope *left) { left->destroy(); });
+    if (Status refused = ask->open(options); !refused.ok()) {
+        return refused;
+    }
+    Ref target = ask->target_;
+    if (ask->kind_ == Kind::stop) {
+        ask->watch(SystemKind::watch, question->trace());
+    } else if (options.within) {
+        ask->follow(Until::ended);
+    }
+    // A stopped actor, the outer call or the timer may have ended it.
+    if ((ask->kind_ == Kind::stop || options.within) && ask->ended()) {
+        if (ask->kind_ == Kind::question) {
+            ask->system_->dead_letters().take(held.release(), ask->status(), *target, 0, "not sent: its ask has ended");
+        }
+        return ask;
+    }
+    Code sent = target->deliver(held.release());
+    if (sent != Code::OK) {
+        std::string text;
+        (void)if_memory_allows([&] { text = "ask to " + target->path() + ": " + code_text(sent); });
+        ask->close(kReplied, Status(sent, std::move(text)), nullptr);
+    }
+    return ask;
+}
+
+bool Ask::ended() {
+    std::lock_guard lock(mutex_);
+    return !done_;
+}
+
+// state: of the call from now on.
+AskDone Ask::take_done(Code state) {
+    std::unique_lock lock(mutex_);
+    AskDone done = std::exchange(done_, nullptr);
+    if (!done) {
+        return done;
+    }
+    system_->timers().cancel(timer_);
+    const Ref outer = std::move(within_);
+    const std::vector<Sent> holders = std::exchange(sent_, {});
+    const std::unique_ptr<Reader> reader = std::move(reader_);
+    const Due due = end(state);
+    lock.unlock();
+    if (kind_ == Kind::question) {
+        answered();
+    }
+    if (is_given_up(state) && !holders.empty()) {
+        system_->asks().note_given_up(incarnation_, is_stream(), system_->clock().mono());
+        for (const Sent &holder : holders) {
+            const auto action = state == Code::TIMEOUT ? wire::CallAction::timeout : wire::CallAction::cancel;
+            (void)if_memory_allows([&] { holder.node->update_call({action, incarnation_}); });
+        }
+    }
+    system_->asks().remove(*this);
+    if (outer) {
+        outer->call()->forget(incarnation_);
+    }
+    due.notify();
+    return done;
+}
+
+// Starts or ends the watch of the actor that must stop.
+void Ask::watch(SystemKind change, const TraceContext &trace) {
+    target_->deliver_system(SystemMessage::certain({.kind = change, .subject = hold(this), .trace = trace}));
+}
+
+void Ask::close(Code state, Status status, Envelope *envelope) {
+    AskDone done = take_done(state);
+    if (done) {
+        if (kind_ == Kind::stop && !envelope) {
+            watch(SystemKind::unwatch);
+        }
+        if (is_counted_ && state == Code::TIMEOUT) {
+            system_->asks().count_timeout();
+        }
+        done(std::move(status), envelope);
+    } else if (envelope) {
+        envelope->destroy();  // a late notice of an end is not a lost message
+    }
+}
+
+void Ask::sent_to(AskHolder &node, uint64_t time, SharedIo *input) {
+    std::lock_guard lock(mutex_);
+    if (done_) {
+        sent_.push_back({Ptr<AskHolder>(&node), time, input, Sent::Role::holder});
+    }
+}
+
+bool Ask::held_by(AskHolder &node, uint64_t time) {
+    std::lock_guard lock(mutex_);
+    if (done_ && std::ranges::none_of(sent_, [&](const Sent &sent) { return sent.node.get() == &node; })) {
+        sent_.push_back(
+            {Ptr<AskHolder>(&node), time, sent_.empty() ? nullptr : sent_.back().input, Sent::Role::forward});
+    }
+    return done_ != nullptr;
+}
+
+Ptr<SharedIo> Ask::input() {
+    std::lock_guard lock(mutex_);
+    return Ptr<SharedIo>(sent_.empty() ? nullptr : sent_.back().input);
+}
+
+void Ask::node_lost(const RefCounted &node, uint64_t time, const std::string &reason) {
+    size_t holders = 0;
+    bool is_over = false;
+    {
+        std::lock_guard lock(mutex_);
+        std::erase_if(sent_, [&](const Sent &sent) {
+            const bool is_lost = sent.node.get() == &node && sent.time <= time;
+            holders += is_lost && sent.role == Sent::Role::holder ? 1 : 0;
+            is_over = is_over || (is_lost && sent.role == Sent::Role::producer);
+            return is_lost;
+        });
+    }
+    if (is_over && holders > 0) {  // the parent of a worker process ends its streams, and knows the cause
+        const CallPlace::Seen last = place().seen();
+        const Cell *parent = Cell::from(last.actor.get());
+        is_over = !parent || !MailboxLoad(*parent).delegate();
+    }
+    for (; holders > 0 && !is_over; --holders) {
+        is_over = remove_holder() == 0;
+    }
+    if (is_over) {
+        std::string text;
+        (void)if_memory_allows([&] { text = "ask to " + target_->path() + ": " + reason; });
+        close(Code::CANCELED, Status(Code::UNREACHABLE, std::move(text)), nullptr);
+    }
+}
+
+void Ask::cancel() {
+    std::string text;
+    (void)if_memory_allows([&] { text = code_text(Code::CANCELED); });
+    close(Code::CANCELED, Status(Code::CANCELED, std::move(text)), nullptr);
+}
+
+void Ask::drop() { (void)take_done(kReplied); }
+
+static Status closed() { return Status(Code::CLOSED, "the system was closed before an answer came"); }
+
+// An overloaded actor can refuse an ask before its deadline. If that is inherited, the outer call times out first, as
+// it would have at the deadline. So its handler does not fail by this error.
+void Ask::end_outer() {
+    std::unique_lock lock(mutex_);
+    const Ref outer = within_;
+    lock.unlock();
+    if (outer) {
+        outer->call()->forget(incarnation_);
+        outer->call()->end(Code::TIMEOUT).notify();
+    }
+}
+
+Code Ask::deliver(Envelope *envelope) {
+    if (is_stream() && envelope->type() != types::failure) {
+        return end_stream(envelope);
+    }
+    // If a later actor has skipped the message, it was too late for those that have passed it on.
+    const bool is_late = envelope->type() == types::failure &&
+                         was_too_late(patiently([&] { return decode_failure(envelope->payload()); }));
+    if (is_late && inherits_deadline_) {
+        end_outer();
+    }
+    AskDone done = kind_ == Kind::question ? take_done(is_late ? Code::TIMEOUT : kReplied) : nullptr;
+    if (!done) {
+        return system_->dead_letters().take(envelope, Code::STOPPED, *this);
+    }
+    if (envelope->type() == types::failure) {
+        Status failure = patiently([&] { return decode_failure(envelope->payload()); });
+        if (failure.code() == Code::STOPPED && system_->guardians().closing()) {
+            failure = patiently(closed);
+        } else if (failure.code() == Code::TIMEOUT) {
+            system_->asks().count_timeout();
+        }
+        envelope->destroy();
+        done(std::move(failure), nullptr);
+    } else {
+        done({}, envelope);
+    }
+    return Code::OK;
+}
+
+static uint64_t key_of_watcher(const ActorRef &watcher) { return std::hash<std::string>()(watcher.full_path()); }
+
+void Ask::deliver_system(SystemMessage *message) {
+    if (message->kind == SystemKind::stop) {  // the system closes
+        close(Code::CANCELED, patiently(closed), nullptr);
+    } else if (message->kind == SystemKind::terminated && kind_ == Kind::stop) {
+        Envelope *stopped = patiently([&] {
+            return Envelope::certain(types::stopped,
+                                     encode_terminated(message->existence_confirmed, message->address_terminated),
+                                     message->subject.get(), message->trace);
+        });
+        close(kReplied, Status(), stopped);
+    } else if (message->kind == SystemKind::watch) {
+        const auto notify = [self = hold(this), watcher = message->subject](Code) {
+            watcher->deliver_system(SystemMessage::certain({SystemKind::terminated, self}));
+        };
+        patiently([&] { wait(key_of_watcher(*message->subject), Until::ended, notify); });
+    } else if (message->kind == SystemKind::unwatch) {
+        patiently([&] { forget(key_of_watcher(*message->subject)); });
+    }
+    delete message;
+}
+
+std::string Ask::local_path() const { return "/temp/" + generated_name(name_); }
+
+std::string Ask::path() const { return system_->address().text() + local_path(); }
+
+}  // namespace motet

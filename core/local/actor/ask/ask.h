@@ -1,0 +1,195 @@
+// Ask is a temporary ref that waits for one answer or a stream of them. It can also wait for the end of an actor that
+// was asked to stop, or for a change of a call.
+// Knows: the callback, its deadline. Must never know: what the answer means.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <typeinfo>
+#include <vector>
+
+#include "core/base/lock_check.h"
+#include "core/local/actor/ask/call.h"
+#include "core/local/actor/ask/stream_window.h"
+#include "core/local/actor/system.h"
+#include "core/local/dispatch/shared_io.h"
+#include "core/local/dispatch/timers.h"
+#include "core/local/message/actor_ref.h"
+#include "core/local/message/wire.h"
+
+namespace motet {
+
+// Gets the result of an ask: an envelope, which it takes, or a status with the reason why there is none. A stream and a
+// wait end well without an envelope.
+using AskDone = std::function<void(Status, Envelope *)>;
+
+struct AskOptions {
+    AskOptions(Nanos its_timeout, const ActorRef *outer = nullptr) : timeout(its_timeout), within(outer) {}
+
+    Nanos timeout;
+    const ActorRef *within;  // if it is an open call, the ask inherits its deadline and its cancellation
+    bool has_caller = true;  // false: it only stands for a direct ask that has ended, so its timeout is not counted
+
+    // For a stream; see motet_ref_stream(). on_item takes each item, on any thread, and rarely one after the end.
+    std::function<void(Envelope *)> on_item;
+    int64_t window = 0;
+    Nanos silence = 0;
+};
+
+// Another node, which has the message of an ask.
+class AskHolder : public RefCounted {
+  public:
+    virtual const std::string &name() const = 0;  // its address
+
+    // Send a record about an ask of this node. It can be lost.
+    virtual void update_call(const wire::CallUpdate &update) MOTET_OUTWARD = 0;
+    virtual void send_place(const wire::AskPlace &place) MOTET_OUTWARD = 0;
+    virtual void send_trail(const wire::Trail &trail) MOTET_OUTWARD = 0;
+};
+
+class Ask final : public ActorRef, public Call, public Pooled {
+  public:
+    // Sends a message with a new ask as its sender. done is called exactly once, on any thread, unless drop() comes
+    // first. Errors: INVALID, CLOSED; done is not called then.
+    static Result<Ptr<Ask>> send(System &system, ActorRef &target, TypeId type, Bytes payload,
+                                 const AskOptions &options, const TraceContext &trace, AskDone done) MOTET_OUTWARD;
+
+    // Does the same with a message that can have other holders.
+    static Result<Ptr<Ask>> send(System &system, ActorRef &target, Message &message, const AskOptions &options,
+                                 const TraceContext &trace, AskDone done) MOTET_OUTWARD;
+
+    // Creates the ask for a direct message that was sent some time ago. That message is its first holder.
+    static Result<Ptr<Ask>> adopt(System &system, ActorRef &target, TypeId type, const AskOptions &options,
+                                  Nanos elapsed, AskDone done);
+
+    // Watches the target, and sends it a message that makes it stop, without a sender. The answer has the type stopped.
+    // Errors: those of send(), and INVALID if the target can stand for several actors.
+    static Result<Ptr<Ask>> stop(System &system, ActorRef &target, TypeId type, Bytes payload, Nanos timeout,
+                                 const TraceContext &trace, AskDone done) MOTET_OUTWARD;
+
+    // Waits for a change of a call; see motet_call_wait(). Errors: INVALID_STATE (it is not a call), CLOSED.
+    static Result<Ptr<Ask>> wait_for(const ActorRef &call, Until until, AskDone done) MOTET_OUTWARD;
+
+    // Ends an ask of this or another node, with the reason why there is no answer. by: the actor that should have
+    // answered, if it is known. Returns false if asker is not an ask.
+    static bool fail(const ActorRef *asker, const TraceContext &trace, Code code, std::string_view text,
+                     const ActorRef *by) MOTET_OUTWARD;
+    static bool fail(const Envelope &question, Code code, std::string_view text, const ActorRef *by) MOTET_OUTWARD {
+        return fail(question.sender(), question.trace(), code, text, by);
+    }
+
+    // Returns nullptr if the ref is not an ask.
+    static Ask *from(const ActorRef *ref) {
+        return ref && typeid(*ref) == typeid(Ask) ? static_cast<Ask *>(const_cast<ActorRef *>(ref)) : nullptr;
+    }
+
+    std::string local_path() const;  // without the address and the incarnation
+
+    // Notes that the message goes to another node. node: an object that stands for it. time: how often it was lost
+    // before. input: on which its answer arrives, valid as long as node; may be nullptr.
+    void sent_to(AskHolder &node, uint64_t time, SharedIo *input);
+
+    // Notes that another node has forwarded the message to this one. Returns false if the ask has ended.
+    bool held_by(AskHolder &node, uint64_t time);
+
+    // The nodes that have received the message, each once, the latest last.
+    struct Holder {
+        Ptr<AskHolder> node;
+        std::string place;  // as the node has reported it shortly before a timeout; else empty
+    };
+    std::vector<Holder> holders() const;
+
+    // Keeps the report of a node, if that has received the message.
+    void report_place(const AskHolder &node, std::string_view place);
+
+    // Returns the input on which the answer is expected; nullptr: none.
+    Ptr<SharedIo> input();
+
+    // Notes that a node is lost, with the same arguments. It cannot answer what was sent to it until then.
+    void node_lost(const RefCounted &node, uint64_t time, const std::string &reason);
+
+    // Ends the ask with CANCELED, also for its receivers. A later answer is a dead letter.
+    void cancel() MOTET_OUTWARD;
+
+    // Ends the ask without calling done, because its answer is not needed. Its receivers still handle the message.
+    void drop() MOTET_OUTWARD;
+
+    // Takes a message of another node for a stream: an item or the end.
+    void receive(Envelope *envelope, AskHolder &node, uint64_t time, SharedIo *input) MOTET_OUTWARD;
+
+    // Notes that the reader of a stream has taken some items, and sends credit for them.
+    void read(uint64_t count) MOTET_OUTWARD;
+
+    Code deliver(Envelope *envelope) MOTET_OUTWARD override;
+    void deliver_system(SystemMessage *message) MOTET_OUTWARD override;
+    System &system() const override { return *system_; }
+    std::string path() const override;
+    uint64_t incarnation() const override { return incarnation_; }
+    Call *call() const override { return const_cast<Ask *>(this); }
+
+  private:
+    friend class AskTable;
+    enum class Kind : uint8_t { question, stop, wait };
+
+    // A node that has the message.
+    struct Sent {
+        enum class Role : uint8_t {
+            holder,    // counted as one
+            forward,   // not counted: another node has forwarded it
+            producer,  // of the items of the stream, which fails without it
+        };
+        Ptr<AskHolder> node;
+        uint64_t time;
+        SharedIo *input;
+        Role role;
+        std::string place = {};  // see Holder
+    };
+
+    struct Reader {
+        StreamWindow window;
+        std::shared_ptr<const std::function<void(Envelope *)>> on_item;
+        Nanos silence;
+        Nanos active_at;  // of the last item, or of the last read
+    };
+
+    static Ptr<Ask> make(System &system, Kind kind, const ActorRef &target, TypeId type, const AskOptions &options,
+                         Nanos elapsed, AskDone done);
+    Ask(System &system, Kind kind, const ActorRef &target, TypeId type, Nanos start, Nanos deadline, Credit credit);
+    static Result<Ptr<Ask>> post(Ptr<Ask> ask, const AskOptions &options, Envelope *question);
+    Status open(const AskOptions &options);
+    void follow(Until until);
+    void close(Code state, Status status, Envelope *envelope) MOTET_OUTWARD;
+    void watch(SystemKind change, const TraceContext &trace = {});
+    void end_outer() MOTET_OUTWARD;
+    bool ended();
+    AskDone take_done(Code state) MOTET_OUTWARD;
+
+    // For timeouts.
+    void set_timer(Nanos now) MOTET_REQUIRES(mutex_);
+    void on_timer();
+    Status time_out(std::string_view what, Nanos time);
+
+    // For streams.
+    Code deliver_item(Envelope *item) MOTET_OUTWARD override;
+    Code end_stream(Envelope *envelope) MOTET_OUTWARD;
+    void send_credit(Credit credit) MOTET_OUTWARD;
+
+    Ptr<System> system_;
+    const uint64_t incarnation_;
+    const uint64_t name_;
+    const Kind kind_;
+    bool inherits_deadline_ = false;
+    bool is_counted_ = false;  // its timeout
+    const TypeId type_;
+    const Ref target_;
+    mutable std::mutex mutex_;
+    AskDone done_ MOTET_GUARDED_BY(mutex_);  // empty once it has ended
+    Ref within_ MOTET_GUARDED_BY(mutex_);    // the call that it follows, until then
+    Timer timer_ MOTET_GUARDED_BY(mutex_);
+    std::vector<Sent> sent_ MOTET_GUARDED_BY(mutex_);
+    std::unique_ptr<Reader> reader_ MOTET_GUARDED_BY(mutex_);  // of a stream, until its end
+};
+
+}  // namespace motet

@@ -1,0 +1,73 @@
+#include "core/local/actor/ask/ask_table.h"
+
+#include "core/local/actor/ask/ask.h"
+
+namespace motet {
+
+Status AskTable::add(const ActorRef &ask) {
+    std::lock_guard lock(mutex_);
+    if (closed_) {
+        return Status(Code::CLOSED, "the system is closed");
+    }
+    asks_.emplace(ask.incarnation(), hold(&ask));
+    return {};
+}
+
+void AskTable::remove(const ActorRef &ask) {
+    Ref removed;  // freed after the lock is released
+    std::lock_guard lock(mutex_);
+    auto found = asks_.find(ask.incarnation());
+    if (found != asks_.end()) {
+        removed = std::move(found->second);
+        asks_.erase(found);
+    }
+}
+
+Ref AskTable::find(uint64_t incarnation) const {
+    std::lock_guard lock(mutex_);
+    auto found = asks_.find(incarnation);
+    return found == asks_.end() ? Ref() : found->second;
+}
+
+void AskTable::note_given_up(uint64_t incarnation, bool is_stream, Nanos now) {
+    (void)if_memory_allows([&] {
+        const std::lock_guard lock(mutex_);
+        given_up_.add({incarnation, is_stream}, now);
+    });
+}
+
+bool AskTable::was_given_up(uint64_t incarnation, bool only_stream, Nanos now) {
+    const std::lock_guard lock(mutex_);
+    return given_up_.contains({incarnation, true}, now) ||
+           (!only_stream && given_up_.contains({incarnation, false}, now));
+}
+
+std::vector<Ref> AskTable::all() const {
+    std::lock_guard lock(mutex_);
+    std::vector<Ref> asks;
+    asks.reserve(asks_.size());
+    for (const auto &[incarnation, ask] : asks_) {
+        asks.push_back(ask);
+    }
+    return asks;
+}
+
+void AskTable::node_lost(const RefCounted &node, uint64_t time, const std::string &reason) const {
+    for (const Ref &ask : patiently([this] { return all(); })) {
+        static_cast<Ask &>(*ask).node_lost(node, time, reason);
+    }
+}
+
+std::vector<Ref> AskTable::close() {
+    std::lock_guard lock(mutex_);
+    closed_ = true;
+    std::vector<Ref> waiting;
+    waiting.reserve(asks_.size());
+    for (auto &[incarnation, ask] : asks_) {
+        waiting.push_back(std::move(ask));
+    }
+    asks_.clear();
+    return waiting;
+}
+
+}  // namespace motet

@@ -1,0 +1,53 @@
+// AskTable holds the asks that wait, so that an answer from another node can find its ask.
+// Knows: incarnations. Must never know: what an ask does with its answer.
+#pragma once
+
+#include <array>
+#include <atomic>
+#include <mutex>
+#include <vector>
+
+#include "core/base/lock_check.h"
+#include "core/base/pool_allocator.h"
+#include "core/base/recent_set.h"
+#include "core/local/actor/ask/margin.h"
+#include "core/local/message/actor_ref.h"
+
+namespace motet {
+
+class AskTable {
+  public:
+    Status add(const ActorRef &ask);
+    void remove(const ActorRef &ask);
+    Ref find(uint64_t incarnation) const;
+    void node_lost(const RefCounted &node, uint64_t time, const std::string &reason) const;  // see Ask
+    std::vector<Ref> close();  // returns the waiting asks, and refuses further ones
+
+    // Returns a number for the name of a new ask. It is predictable, so a name alone does not reach an ask.
+    uint64_t next_name() { return last_name_.fetch_add(1, std::memory_order_relaxed); }
+
+    // Remember for a while that the caller has given up an ask that went to another node. only_stream: other asks do
+    // not count.
+    void note_given_up(uint64_t incarnation, bool is_stream, Nanos now);
+    bool was_given_up(uint64_t incarnation, bool only_stream, Nanos now);
+
+    // Returns how many asks and streams of this node have ended with TIMEOUT since its start.
+    uint64_t timeouts() const { return timeouts_.load(std::memory_order_relaxed); }
+    void count_timeout() { timeouts_.fetch_add(1, std::memory_order_relaxed); }
+
+    // Returns the margin of an actor for a type.
+    Margin &margin(uint64_t what) { return margins_[(what ^ what >> 32) % margins_.size()]; }
+
+  private:
+    std::vector<Ref> all() const;
+
+    mutable std::mutex mutex_;
+    PooledMap<Ref> asks_ MOTET_GUARDED_BY(mutex_);
+    bool closed_ MOTET_GUARDED_BY(mutex_) = false;
+    RecentSet<std::pair<uint64_t, bool>> given_up_ MOTET_GUARDED_BY(mutex_);
+    std::atomic<uint64_t> last_name_{0};
+    std::atomic<uint64_t> timeouts_{0};
+    std::array<Margin, 256> margins_;
+};
+
+}  // namespace motet

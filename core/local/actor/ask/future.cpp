@@ -1,0 +1,157 @@
+#include "core/local/actor/ask/future.h"
+
+#include "core/local/actor/monitor/meter.h"
+#include "core/local/message/signals.h"
+
+namespace motet {
+
+template <typename Send>
+Result<Ptr<Future>> Future::begin(System &system, const TraceContext &trace, Nanos timeout, const Send &send) {
+    auto future = Ptr<Future>::adopt(new Future(system, trace, timeout));
+    Result<Ptr<Ask>> sent =
+        send([future](Status status, Envelope *reply) { future->complete(std::move(status), reply); });
+    if (!sent.ok()) {
+        return std::move(sent.status());
+    }
+    future->ask_ = std::move(sent.value());
+    return future;
+}
+
+Result<Ptr<Future>> Future::ask(ActorRef &target, TypeId type, Bytes payload, const AskOptions &options,
+                                const TraceContext &trace) {
+    return begin(target.system(), trace, options.timeout, [&](AskDone done) {
+        return Ask::send(target.system(), target, type, payload, options, trace, std::move(done));
+    });
+}
+
+Result<Ptr<Future>> Future::stop(ActorRef &target, TypeId type, Bytes payload, Nanos timeout,
+                                 const TraceContext &trace) {
+    return begin(target.system(), trace, timeout, [&](AskDone done) {
+        return Ask::stop(target.system(), target, type, payload, timeout, trace, std::move(done));
+    });
+}
+
+Result<Ptr<Future>> Future::change_of(const ActorRef &call, Call::Until until) {
+    const Call *open = Call::of(&call);
+    return begin(call.system(), {}, open ? open->time_left() : 0,
+                 [&](AskDone done) { return Ask::wait_for(call, until, std::move(done)); });
+}
+
+Future::~Future() {
+    if (reply_) {
+        reply_->destroy();
+    }
+}
+
+void Future::complete(Status status, Envelope *reply) {
+    Use use;
+    {
+        std::lock_guard lock(mutex_);
+        if (!cancelled_) {
+            status_ = std::move(status);
+            reply_ = std::exchange(reply, nullptr);
+            done_ = true;
+            use = std::exchange(use_, nullptr);
+            reader_.notify();
+        }
+    }
+    if (reply) {  // it was cancelled while the answer arrived
+        system_->dead_letters().take(reply, Code::STOPPED, *ask_);
+        return;
+    }
+    changed_.notify_all();
+    if (use) {
+        use(*this);
+    }
+}
+
+bool Future::done() const {
+    std::lock_guard lock(mutex_);
+    return done_;
+}
+
+Status Future::check_wait() const {
+    if (done() || system_->dispatchers().may_wait()) {
+        return {};
+    }
+    return {Code::INVALID_STATE,
+            "a handler must not wait on the dispatcher \"default\", whose threads the answer may need: go on when the "
+            "answer is there (co_await in C++, motet_context_then() in C), or run the actor on the dispatcher "
+            "\"blocking\""};
+}
+
+Status Future::wait() {
+    if (Status may = check_wait(); !may.ok()) {
+        return may;
+    }
+    const auto done = [this]() MOTET_REQUIRES(mutex_) { return done_; };
+    const Meter::Waiting waiting(ask_->incarnation());
+    const Ptr<SharedIo> input = ask_->input();
+    std::unique_lock lock(mutex_);
+    const Nanos left = reader_.read_until(lock, input, timeout_, done);
+    if (!system_->await(lock, changed_, left, done) && !system_->await(lock, changed_, -1, done)) {
+        return {Code::INVALID_STATE, "the ask cannot be answered: no thread runs the system"};
+    }
+    return outcome();
+}
+
+Status Future::wait_for(Nanos timeout) {
+    if (Status may = check_wait(); !may.ok()) {
+        return may;
+    }
+    const auto done = [this]() MOTET_REQUIRES(mutex_) { return done_; };
+    const Meter::Waiting waiting(ask_->incarnation());
+    const Ptr<SharedIo> input = ask_->input();
+    std::unique_lock lock(mutex_);
+    if (!system_->await(lock, changed_, reader_.read_until(lock, input, timeout, done), done)) {
+        return {Code::TIMEOUT, "the future was not complete after " + std::to_string(timeout / kMillisecond) + " ms"};
+    }
+    return outcome();
+}
+
+void Future::then(Use use) {
+    {
+        std::lock_guard lock(mutex_);
+        if (!done_) {
+            use_ = std::move(use);
+            return;
+        }
+    }
+    use(*this);
+}
+
+// Returns the result as a message.
+Envelope *Future::copy_for(const ActorRef *sender) const {
+    if (!reply_) {
+        return Envelope::make(types::failure,
+                              status_.ok() ? encode_failure(Code::CLOSED, "the stream or the wait has ended")
+                                           : encode_failure(status_.code(), status_.message()),
+                              sender, trace_);
+    }
+    return Envelope::share(reply_->message(), sender ? sender : reply_->sender(), reply_->trace());
+}
+
+void Future::pipe(Ref target, Ref sender) {
+    then([target = std::move(target), sender = std::move(sender)](Future &future) {
+        if (Envelope *message = future.copy_for(sender.get())) {
+            target->deliver(message);
+        } else {
+            target->system().dead_letters().count(Code::NO_MEMORY, 1);
+        }
+    });
+}
+
+void Future::cancel() {
+    Use unused;  // freed after the lock is released
+    {
+        std::lock_guard lock(mutex_);
+        if (done_) {
+            return;
+        }
+        cancelled_ = true;
+        unused = std::exchange(use_, nullptr);
+    }
+    ask_->cancel();
+}
+
+}  // namespace motet

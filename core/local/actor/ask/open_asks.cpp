@@ -1,0 +1,129 @@
+#include "core/local/actor/ask/open_asks.h"
+
+#include <algorithm>
+
+#include "core/local/actor/ask/ask.h"
+#include "core/local/actor/cell.h"
+#include "core/local/actor/system.h"
+
+namespace motet {
+
+constexpr std::string_view kTooLate = "not begun: it has waited too long for its deadline";
+
+// Returns false if the sender is not an ask.
+static bool fail_unanswered(Cell &cell, const ActorRef *sender, const TraceContext &trace) {
+    const bool stopped = cell.state().lifecycle().state() == ActorLifecycle::State::terminated;
+    bool is_ask = false;
+    (void)if_memory_allows([&] {
+        std::string text = cell.full_path() + (stopped ? " has stopped" : " was restarted") + " before it had answered";
+        text += cell.end_reason().empty() ? "" : ": " + std::string(cell.end_reason());
+        is_ask = Ask::fail(sender, trace, stopped ? Code::STOPPED : Code::FAILED, text, &cell);
+    });
+    return is_ask;
+}
+
+void note_place(const Cell &cell, const ActorRef *sender, CallPlace::Stage stage) {
+    if (Call *call = Call::of(sender)) {
+        call->place().note(cell, stage);
+    }
+}
+
+static void keep_ask(Cell &cell, const ActorRef &ask) {
+    constexpr size_t kMost = 10'000;  // further asks end by their timeouts
+    constexpr size_t kFew = 64;
+    std::vector<Ref> &open = cell.state().cold().open_asks;
+    if (open.size() >= kFew && open.size() == open.capacity()) {
+        std::erase_if(open, [](const Ref &each) { return !each->awaits_answer(); });
+    }
+    ask.add_holder();
+    if (Call *call = ask.call()) {  // an actor that has forwarded the message can release it after its receiver
+        call->place().note(CallPlace::Stage::unanswered);
+    }
+    if (open.size() < kMost) {
+        (void)if_memory_allows([&] { open.push_back(hold(&ask)); });
+    }
+}
+
+Code begin_ask(const Cell &cell, const ActorRef *sender, TypeId type) {
+    Call *call = type >= types::first_user ? Call::of(sender) : nullptr;
+    if (!call) {
+        return Code::OK;
+    }
+    call->place().note(cell, CallPlace::Stage::queued);  // it can come from the stash, or from a shared mailbox
+    return call->begin(cell.incarnation() << 32 | static_cast<uint32_t>(type));
+}
+
+void skip_ask(Cell &cell, Envelope *message, Code cause) {
+    cell.system().dead_letters().take(message, cause, cell, 0,
+                                      cause == Code::TIMEOUT ? kTooLate
+                                                             : "not begun: its caller has canceled it, or was lost");
+}
+
+bool was_too_late(const Status &failure) {
+    return failure.code() == Code::TIMEOUT && std::string_view(failure.message()).ends_with(kTooLate);
+}
+
+Code excuse(const Cell &cell, const ActorRef *sender, Code code) {
+    const Call *call = is_given_up(code) ? Call::of(sender) : nullptr;
+    if (!call || !is_given_up(call->status())) {
+        return code;
+    }
+    if (Gate *gate = cell.gate()) {
+        gate->abort(code, {});
+    }
+    return Code::OK;
+}
+
+void release_ask(Cell &cell, const ActorRef &ask) {
+    if (ask.remove_holder() == 0) {
+        keep_ask(cell, ask);
+    }
+}
+
+void release_handled(Cell &cell, Envelope *message) {
+    if (is_open_ask(*message)) {
+        release_ask(cell, *message->sender());
+    }
+    message->destroy();
+}
+
+// {"s": true}
+constexpr uint8_t kPatientPayload[] = {0x81, 0xa1, 's', 0xc3};
+
+Envelope *make_patient_pill(const ActorRef *sender) {
+    return Envelope::make(types::poison_pill, kPatientPayload, sender, {});
+}
+
+bool is_patient_pill(const Envelope &pill) { return std::ranges::equal(pill.payload(), kPatientPayload); }
+
+bool delay_pill_for_stream(Cell &cell) {
+    const auto ended = [self = Ptr<Cell>(&cell)](const Status &, Envelope *) {
+        if (!self->stopped()) {
+            self->deliver_unbounded(
+                patiently([] { return Envelope::certain(types::poison_pill, kPatientPayload, nullptr, {}); }));
+        }
+    };
+    return patiently([&] {
+        return std::ranges::any_of(cell.state().cold().open_asks, [&](const Ref &ask) {
+            return is_stream(ask.get()) && ask->call()->status() == Code::OK &&
+                   Ask::wait_for(*ask, Call::Until::ended, ended).ok();
+        });
+    });
+}
+
+void fail_open_asks(Cell &cell) {
+    for (const Ref &ask : std::exchange(cell.state().cold().open_asks, {})) {
+        if (ask->remove_holder() == 0) {
+            (void)fail_unanswered(cell, ask.get(), cell.state().cause());
+        }
+    }
+}
+
+void abandon_handling(Cell &cell, const Envelope &message) {
+    const bool is_ask = fail_unanswered(cell, message.sender(), message.trace());
+    if (Envelope *letter = is_ask || is_signal(message.type()) ? nullptr : message.copy()) {
+        cell.system().dead_letters().take(letter, Code::STOPPED, cell);
+    }
+}
+
+}  // namespace motet

@@ -1,0 +1,60 @@
+// An ask ends as soon as no actor is left that can answer it. These functions count an actor as a holder of the ask,
+// from the arrival of its message until the answer, or until the instance ends.
+// Knows: asks, instances. Must never know: what is asked.
+#pragma once
+
+#include "core/local/actor/ask/call_place.h"
+#include "core/local/message/actor_ref.h"
+
+namespace motet {
+
+class Cell;
+
+// Counts a message that starts to wait as a holder, if its sender is an ask.
+inline void hold_ask(Envelope &message) {
+    if (message.sender() && message.sender()->is_ask() && !message.question) [[unlikely]] {
+        message.question = true;
+        message.sender()->add_holder();
+    }
+}
+
+// Notes where the message of an ask is, for the text of a timeout. Has no effect for other senders.
+void note_place(const Cell &cell, const ActorRef *sender, CallPlace::Stage stage = CallPlace::Stage::queued);
+
+// Returns whether an ask still waits for an answer to this message.
+inline bool is_open_ask(const Envelope &message) { return message.question && message.sender()->awaits_answer(); }
+
+// Returns OK if an actor begins a message of this sender, and otherwise TIMEOUT or CANCELED; see Call::begin().
+// Requests to the engine are always begun.
+Code begin_ask(const Cell &cell, const ActorRef *sender, TypeId type);
+
+// Makes a dead letter of a message that begin_ask() has refused.
+void skip_ask(Cell &cell, Envelope *message, Code cause);
+
+// Returns whether an ask has failed because an actor of any node has skipped it for lack of time.
+bool was_too_late(const Status &failure);
+
+// Returns OK instead of the failure of a handler that only follows from a caller that has given up. Its step
+// still fails.
+Code excuse(const Cell &cell, const ActorRef *sender, Code code);
+
+// Destroys a message that was handled. If it has no answer yet and was not forwarded, the instance can answer later.
+void release_handled(Cell &cell, Envelope *message);
+
+// Does the same for a direct message, which has no envelope.
+void release_ask(Cell &cell, const ActorRef &ask);
+
+// Returns a PoisonPill that lets the streams of its receiver end first; nullptr without memory.
+Envelope *make_patient_pill(const ActorRef *sender);
+bool is_patient_pill(const Envelope &pill);
+
+// Returns true if the actor has an open stream. It then gets such a pill when that has ended.
+bool delay_pill_for_stream(Cell &cell);
+
+// Fails the asks that the instance has not answered, because it ends.
+void fail_open_asks(Cell &cell);
+
+// The instance ends before its handler for this message has. An ask fails, and any other message is a dead letter.
+void abandon_handling(Cell &cell, const Envelope &message);
+
+}  // namespace motet

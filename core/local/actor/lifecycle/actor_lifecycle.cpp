@@ -1,0 +1,128 @@
+#include "core/local/actor/lifecycle/actor_lifecycle.h"
+
+#include <utility>
+
+namespace motet {
+
+LifecycleEffects ActorLifecycle::replace_signal(Signal signal) {
+    const Signal before = std::exchange(signal_, signal);
+    return {.drop_signal = before != Signal::none, .queue_signal = signal != Signal::none};
+}
+
+LifecycleEffects ActorLifecycle::signal_handled(Signal signal, bool ok) {
+    switch (signal) {
+    case Signal::pre_start:
+        return ok ? LifecycleEffects() : fail(FailedAt::start);
+    case Signal::post_restart:
+        return ok ? LifecycleEffects() : fail(FailedAt::restart);
+    case Signal::pre_restart:
+        return {.stop_children = state_ == State::restarting};
+    case Signal::post_stop:
+        state_ = State::stopped;
+        break;
+    case Signal::none:
+        break;
+    }
+    return {};
+}
+
+LifecycleEffects ActorLifecycle::start() {
+    if (state_ != State::fresh) {
+        return {};
+    }
+    state_ = State::starting;
+    return {.create_instance = true};
+}
+
+LifecycleEffects ActorLifecycle::created() {
+    has_instance_ = true;
+    const bool is_first = std::exchange(state_, State::running) == State::starting;
+    return replace_signal(is_first ? Signal::pre_start : Signal::post_restart);
+}
+
+LifecycleEffects ActorLifecycle::creation_failed() {
+    const bool is_first = std::exchange(state_, State::running) == State::starting;
+    return fail(is_first ? FailedAt::start : FailedAt::restart);
+}
+
+LifecycleEffects ActorLifecycle::fail(FailedAt at) {
+    if (state_ == State::running) {
+        state_ = State::failed;
+        failed_at_ = at;
+        return {.suspend_children = true, .notify_supervisor = true};
+    }
+    // The handlers that still wait cannot rely on an instance that has failed.
+    LifecycleEffects effects = state_ == State::finishing ? stop() : LifecycleEffects();
+    effects.log_late_failure = true;
+    return effects;
+}
+
+LifecycleEffects ActorLifecycle::suspend() {
+    ++suspensions_;
+    return {.suspend_children = true};
+}
+
+LifecycleEffects ActorLifecycle::resume() {
+    if (suspensions_ > 0) {
+        --suspensions_;
+        return {.resume_children = true};
+    }
+    if (state_ != State::failed) {
+        return {};
+    }
+    if (failed_at_ != FailedAt::work) {
+        return restart();
+    }
+    state_ = State::running;
+    return {.drop_failed_message = true, .resume_children = true};
+}
+
+LifecycleEffects ActorLifecycle::restart() {
+    if (state_ != State::failed && (state_ != State::running || signal_ != Signal::none)) {
+        return {};
+    }
+    state_ = State::restarting;
+    LifecycleEffects effects = replace_signal(Signal::pre_restart);
+    effects.drop_failed_message = true;
+    effects.refuse_children = true;
+    return effects;
+}
+
+LifecycleEffects ActorLifecycle::stop() {
+    if (is_ending()) {
+        return {};
+    }
+    state_ = State::stopping;
+    has_instance_ = always_post_stop_ || (has_instance_ && signal_ != Signal::pre_start);
+    LifecycleEffects effects = replace_signal(Signal::none);
+    effects.drop_instance = !has_instance_;
+    effects.refuse_children = true;
+    effects.stop_children = true;
+    return effects;
+}
+
+LifecycleEffects ActorLifecycle::children_stopped() {
+    if (signal_ != Signal::none) {
+        return {};
+    }
+    if (state_ == State::restarting) {
+        return recreate();
+    }
+    if (state_ == State::stopping && has_instance_) {
+        return replace_signal(Signal::post_stop);
+    }
+    if (state_ == State::stopping) {
+        state_ = State::stopped;
+    }
+    return {};
+}
+
+// An actor that has never started gets pre-start again, instead of post-restart.
+LifecycleEffects ActorLifecycle::recreate() {
+    state_ = std::exchange(failed_at_, FailedAt::work) == FailedAt::start ? State::starting : State::recreating;
+    has_instance_ = false;
+    suspensions_ = 0;
+    return {.drop_instance = true, .unstash_all = true, .accept_children = true, .create_instance = true};
+}
+
+}  // namespace motet

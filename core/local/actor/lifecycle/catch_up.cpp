@@ -1,0 +1,103 @@
+#include "core/local/actor/lifecycle/catch_up.h"
+
+#include <algorithm>
+
+#include "core/local/actor/mailbox/mailbox_load.h"
+#include "core/local/actor/system.h"
+#include "core/local/message/signals.h"
+
+namespace motet {
+
+void CatchUp::begin(System &system, Ptr<Cell> root, Blocked blocked, std::function<void()> done) {
+    const auto all =
+        patiently([&] { return Ptr<CatchUp>::adopt(new CatchUp(system, std::move(root), blocked, std::move(done))); });
+    all->next_round();
+}
+
+Code CatchUp::deliver(Envelope *envelope) {
+    envelope->destroy();
+    return Code::STOPPED;
+}
+
+std::string CatchUp::path() const { return system_.address().text() + "/system/catch-up"; }
+
+// Returns the number of messages that wait for the actor or one of its siblings.
+static int64_t shared_waiting(const Cell &cell) {
+    const Routing *routing = cell.parent() ? cell.parent()->routing() : nullptr;
+    return routing ? routing->waiting() : 0;
+}
+
+static void add_busy(const Ptr<Cell> &cell, CatchUp::Blocked blocked, std::vector<Ptr<Cell>> &busy) {
+    for (const Ptr<Cell> &child : cell->children().all()) {
+        add_busy(child, blocked, busy);
+    }
+    // An idle actor has handled all messages that it may handle, unless it may have got direct ones since the last
+    // round.
+    const bool was_open = cell->polled() && cell->polled()->direct().clear(DirectState::kOpen) &&
+                          (blocked == CatchUp::Blocked::awaited || cell->may_act());
+    const MailboxLoad load(*cell);
+    const bool opens_soon = cell->gate() && cell->may_act() && !cell->gate()->is_stuck();
+    const bool is_awaited = ((blocked == CatchUp::Blocked::awaited || opens_soon) && load.waiting() > 0) ||
+                            (load.delegate() && shared_waiting(*cell) > 0);
+    if ((was_open || !load.is_idle() || is_awaited) && !cell->stopped()) {
+        busy.push_back(cell);
+    }
+}
+
+std::vector<Ptr<Cell>> CatchUp::busy_actors() const {
+    std::vector<Ptr<Cell>> busy;
+    if (root_ && !system_.guardians().closing() && round_ < kRounds) {
+        add_busy(root_, blocked_, busy);
+    }
+    return busy;
+}
+
+void CatchUp::next_round() {
+    const std::vector<Ptr<Cell>> busy = patiently([&] { return busy_actors(); });
+    if (busy.empty()) {
+        root_ = nullptr;
+        std::exchange(done_, nullptr)();
+        return;
+    }
+    // A mark is not behind the messages of a shared mailbox. So rounds do not count while those become fewer.
+    int64_t shared = 0;
+    for (const Ptr<Cell> &cell : busy) {
+        shared = std::max(shared, shared_waiting(*cell));
+    }
+    round_ = shared > 0 && shared < least_shared_ ? 1 : round_ + 1;
+    least_shared_ = shared > 0 ? std::min(least_shared_, shared) : least_shared_;
+    {
+        const std::lock_guard lock(mutex_);
+        patiently([&]() MOTET_REQUIRES(mutex_) {
+            for (const Ptr<Cell> &cell : busy) {
+                behind_.insert(cell.get());
+            }
+        });
+    }
+    for (const Ptr<Cell> &cell : busy) {
+        if (Delegate *delegate = MailboxLoad(*cell).delegate()) {
+            delegate->catch_up();
+        }
+        cell->deliver_system(SystemMessage::certain({SystemKind::watch, hold(this)}));  // it may stop before the mark
+        cell->deliver_unbounded(patiently([&] { return Envelope::certain(types::terminated, {}, this, {}); }));
+    }
+}
+
+// An actor has reached the mark, or has stopped.
+void CatchUp::deliver_system(SystemMessage *message) {
+    const Ref actor = std::move(message->subject);
+    const bool reached = message->kind == SystemKind::unwatch;
+    delete message;
+    if (reached) {
+        actor->deliver_system(SystemMessage::certain({SystemKind::unwatch, hold(this)}));
+    }
+    {
+        const std::lock_guard lock(mutex_);
+        if (behind_.erase(actor.get()) == 0 || !behind_.empty()) {
+            return;
+        }
+    }
+    next_round();
+}
+
+}  // namespace motet

@@ -1,0 +1,283 @@
+#include "core/local/actor/lifecycle/lifecycle_driver.h"
+
+#include "core/base/random.h"
+#include "core/local/actor/actor_timers.h"
+#include "core/local/actor/ask/continuations.h"
+#include "core/local/actor/ask/open_asks.h"
+#include "core/local/actor/context.h"
+#include "core/local/actor/lifecycle/failure_log.h"
+#include "core/local/actor/stash.h"
+#include "core/local/actor/system.h"
+#include "core/local/message/signals.h"
+
+namespace motet {
+
+namespace {
+
+ActorLifecycle::Signal signal_of(TypeId type) {
+    switch (type) {
+    case types::pre_start:
+        return ActorLifecycle::Signal::pre_start;
+    case types::pre_restart:
+        return ActorLifecycle::Signal::pre_restart;
+    case types::post_restart:
+        return ActorLifecycle::Signal::post_restart;
+    default:
+        return ActorLifecycle::Signal::post_stop;
+    }
+}
+
+// Another language must know what to create if the engine has spawned the actor.
+ByteVector pre_start_body(const Props &props) {
+    if (!props.run_elsewhere() || (props.type.empty() && props.polled_props == 0)) {
+        return {};
+    }
+    return props.polled_props != 0 ? encode_pre_start(props.polled_props)
+                                   : encode_pre_start(props.type, props.arguments ? Bytes(*props.arguments) : Bytes());
+}
+
+ByteVector pre_restart_body(const ColdState &cold, const TypeTable &types) {
+    const Envelope *failed = cold.failed_message;
+    const char *type = failed ? types.name(failed->type()) : nullptr;
+    return encode_pre_restart(cold.restart_reason.code(), cold.restart_reason.message(), type ? type : "",
+                              failed ? failed->payload() : Bytes());
+}
+
+// Describes the first failure of an escalation.
+std::string describe_origin(const SystemMessage &failure, const TypeTable &types) {
+    const char *type = types.name(failure.type);
+    return failure.origin->full_path() + " failed with " + code_name(failure.code) +
+           (type ? std::string(" at ") + type : "") + ": " + failure.text;
+}
+
+}  // namespace
+
+void LifecycleDriver::start(const TraceContext &creation) {
+    creation_ = creation;
+    apply(lifecycle_.start());
+}
+
+void LifecycleDriver::restart(const SystemMessage &directive) {
+    state_.set_cause(directive.trace);
+    const LifecycleEffects effects = lifecycle_.restart();
+    if (effects != LifecycleEffects()) {
+        patiently([&] { state_.cold().restart_reason = {directive.code, directive.text}; });
+    }
+    apply(effects);
+}
+
+void LifecycleDriver::stop(const TraceContext &cause) {
+    if (!lifecycle_.is_ending()) {
+        state_.set_cause(cause);
+        apply(lifecycle_.stop());
+    }
+}
+
+void LifecycleDriver::child_terminated() {
+    if (cell_.children().empty()) {
+        apply(lifecycle_.children_stopped());
+    } else {
+        send_to(patiently([&] { return cell_.tree().family().take_last_to_stop(); }), SystemKind::stop);
+    }
+}
+
+void LifecycleDriver::fail(Code code, std::string_view text, FailedAt at, const SystemMessage *escalated) {
+    start({});  // a child can fail before the first turn of this actor
+    if (!escalated) {
+        cell_.system().monitor().note_failure(cell_, text);
+    }
+    const Failure failure{code, text, escalated};
+    apply(lifecycle_.fail(at), &failure);
+}
+
+void LifecycleDriver::poison(const TraceContext &cause) {
+    const ColdState *cold = state_.cold_if_any();
+    if (cold && cold->continuations && !cold->continuations->empty()) {
+        state_.set_cause(cause);
+        lifecycle_.finish();
+    } else {
+        stop(cause);
+    }
+}
+
+Envelope *LifecycleDriver::take_signal() {
+    lifecycle_.signal_taken();
+    return cell_.inbox().set_aside().pop_front();
+}
+
+void LifecycleDriver::return_signal(Envelope *signal) {
+    lifecycle_.signal_returned(signal_of(signal->type()));
+    cell_.inbox().set_aside().push_front(signal);
+}
+
+void LifecycleDriver::signal_handled(const Envelope &signal, Code code, std::string_view text) {
+    const TypeId type = signal.type();
+    if (code == Code::OK || is_declined(code)) {
+        apply(lifecycle_.signal_handled(signal_of(type), true));
+        return;
+    }
+    const Failure failure{code, text.empty() ? code_text(code) : text};
+    cell_.system().monitor().note_failure(cell_, failure.text);
+    if (type == types::pre_restart || type == types::post_stop) {
+        const char *hook = type == types::post_stop ? ": post-stop failed" : ": pre-restart failed";
+        log_failure(cell_.system(), LogLevel::warning, failure.text, [&] { return cell_.full_path() + hook; });
+    } else if (!lifecycle_.is_ending()) {
+        state_.set_cause(signal.trace());
+    }
+    apply(lifecycle_.signal_handled(signal_of(type), false), &failure);
+}
+
+void LifecycleDriver::apply(LifecycleEffects effects, const Failure *failure) {
+    if (effects.log_late_failure) {
+        log_failure(cell_.system(), LogLevel::warning, failure->text,
+                    [&] { return cell_.full_path() + " failed while it was stopping or restarting"; });
+    }
+    if (effects.drop_instance) {
+        drop_instance();
+    }
+    if (effects.drop_signal) {
+        cell_.inbox().set_aside().pop_front()->destroy();
+    }
+    if (effects.queue_signal) {
+        queue_signal();
+    }
+    if (effects.drop_failed_message) {
+        state_.cold().drop_failed_message();
+    }
+    if (effects.unstash_all && state_.cold().stash) {
+        (void)cell_.stash().unstash_all();
+    }
+    if (effects.refuse_children || effects.accept_children) {
+        cell_.tree().accept_children(effects.accept_children);
+    }
+    if (effects.suspend_children) {
+        send_to_children(SystemKind::suspend,
+                         failure && failure->escalated ? failure->escalated->subject.get() : nullptr);
+    }
+    if (effects.resume_children) {
+        send_to_children(SystemKind::resume);
+    }
+    if (effects.notify_supervisor) {
+        notify_supervisor(*failure);
+    }
+    if (effects.stop_children) {
+        send_to_children(SystemKind::stop);
+        child_terminated();
+    }
+    if (effects.create_instance) {
+        create_instance();
+    }
+}
+
+void LifecycleDriver::drop_instance() {
+    if (ColdState *cold = state_.cold_if_any()) {
+        if (cold->timers) {
+            cold->timers->cancel_all();
+        }
+        if (cold->continuations) {
+            cold->continuations->cancel_all();  // before the behavior ends, because they use it
+        }
+        cold->handler_observer.reset();
+        fail_open_asks(cell_);
+    }
+    state_.set_behavior(nullptr);
+}
+
+void LifecycleDriver::create_instance() {
+    const Props &props = cell_.props();
+    Gate *const gate = cell_.gate();
+    if (gate) {
+        gate->begin(nullptr);
+    }
+    if (props.make_behavior) {
+        const CurrentGate current_gate(gate);
+        const TraceContext trace = cause();
+        Context context(cell_, nullptr, trace);
+        CurrentTrace current(trace);
+        Result<std::unique_ptr<Behavior>> made = Status(Code::NO_MEMORY);
+        (void)if_memory_allows([&] { made = props.make_behavior(context); });
+        (void)state_.take_explanation();  // the status has it too
+        if (!made.ok()) {
+            const Failure failure{made.status().code(), made.status().message()};
+            if (gate) {
+                gate->end(failure.code, failure.text);
+            }
+            apply(lifecycle_.creation_failed(), &failure);
+            return;
+        }
+        state_.set_behavior(std::move(made.value()));
+    }
+    if (props.make_handler_observer) {
+        state_.cold().handler_observer = patiently([&] { return props.make_handler_observer(cell_); });
+    }
+    apply(lifecycle_.created());
+}
+
+void LifecycleDriver::queue_signal() {
+    const auto make = [&](TypeId type, Bytes body) { return Envelope::certain(type, body, nullptr, cause()); };
+    cell_.inbox().set_aside().push_front(patiently([&] {
+        switch (lifecycle_.signal()) {
+        case ActorLifecycle::Signal::pre_start:
+            return make(types::pre_start, pre_start_body(cell_.props()));
+        case ActorLifecycle::Signal::pre_restart:
+            return make(types::pre_restart, pre_restart_body(state_.cold(), cell_.system().types()));
+        case ActorLifecycle::Signal::post_restart: {
+            const Status &reason = state_.cold().restart_reason;
+            return make(types::post_restart, encode_failure(reason.code(), reason.message()));
+        }
+        default:
+            return make(types::post_stop, {});
+        }
+    }));
+}
+
+void LifecycleDriver::send_to_children(SystemKind kind, const ActorRef *except) {
+    if (cell_.children().empty()) {
+        return;
+    }
+    const Family &family = cell_.children();
+    send_to(patiently([&] { return kind == SystemKind::stop ? family.first_to_stop() : family.all(); }), kind, except);
+}
+
+void LifecycleDriver::send_to(const std::vector<Ptr<Cell>> &children, SystemKind kind, const ActorRef *except) {
+    for (const Ptr<Cell> &child : children) {
+        if (child.get() != except) {
+            child->deliver_system(SystemMessage::certain({.kind = kind, .subject = {}, .trace = cause()}));
+        }
+    }
+}
+
+void LifecycleDriver::notify_supervisor(const Failure &failure) {
+    if (cell_.props().on_failure) {
+        patiently([&] { cell_.props().on_failure(lifecycle_.failed_at(), failure.text); });
+    }
+    const Envelope *failed = state_.cold().failed_message;
+    auto *message = SystemMessage::certain({SystemKind::failed, hold(&cell_), failure.code});
+    patiently([&] { message->text = failure.text; });
+    message->at = lifecycle_.failed_at();
+    message->delay = count_failure();
+    message->props = Ptr<const Props>(&cell_.props());
+    message->trace = cause();
+    message->origin = failure.escalated ? failure.escalated->origin : message->subject;
+    message->type = failure.escalated ? failure.escalated->type : failed ? failed->type() : 0;
+    if (Cell *parent = cell_.parent()) {
+        parent->deliver_system(message);
+        return;
+    }
+    System &system = cell_.system();
+    patiently([&] {
+        system.log().error("closing: a failure was escalated to the root: " +
+                           describe_origin(*message, system.types()));
+    });
+    system.guardians().on_root_failed();
+    delete message;
+}
+
+// Returns the pause before the restart.
+Nanos LifecycleDriver::count_failure() {
+    const Nanos now = cell_.system().clock().now().mono;
+    const double chance = Random::keyed(cell_.incarnation(), static_cast<uint64_t>(now)).unit();
+    return Supervisor(cell_.props().supervision).count_failure(state_.cold().failures, now, chance);
+}
+
+}  // namespace motet

@@ -1,0 +1,153 @@
+#include "core/local/actor/lifecycle/terminate.h"
+
+#include "core/local/actor/actor_timers.h"
+#include "core/local/actor/ask/continuations.h"
+#include "core/local/actor/lifecycle/lifecycle_driver.h"
+#include "core/local/actor/polled/polled_claim.h"
+#include "core/local/actor/proxy.h"
+#include "core/local/actor/stash.h"
+#include "core/local/actor/system.h"
+
+namespace motet {
+
+namespace {
+
+// Moves direct messages between the others, into the order in which they were sent.
+void merge_direct_messages(EnvelopeList &direct, EnvelopeList &others) {
+    EnvelopeList merged;
+    while (const Envelope *first = direct.front()) {
+        const bool is_next = others.empty() || DirectState::comes_before(first->arrival(), others.front()->arrival());
+        merged.push_back((is_next ? direct : others).pop_front());
+    }
+    while (Envelope *other = others.pop_front()) {
+        merged.push_back(other);
+    }
+    std::swap(merged, others);
+}
+
+// Closes the mailbox, and sets aside all messages that the actor has not handled.
+void close_mailbox(Cell &cell) {
+    Inbox &inbox = cell.inbox();
+    if (cell.state().lifecycle().signal() != ActorLifecycle::Signal::none) {
+        LifecycleDriver(cell).take_signal()->destroy();
+    }
+    if (ColdState *cold = cell.state().cold_if_any()) {
+        cold->drop_failed_message();
+        if (cold->stash) {
+            (void)cold->stash->unstash_all();
+        }
+    }
+    if (PolledClaim *claim = open_claim(cell)) {
+        (void)claim->end(0, claim->begun_at());
+    }
+    if (Backlog *backlog = cell.backlog()) {
+        (void)inbox.set_aside_all();
+        backlog->close(inbox.set_aside());
+    }
+    do {
+        (void)inbox.set_aside_all();
+    } while (!inbox.mailbox().close());
+    if (ColdState *cold = cell.state().cold_if_any()) {
+        merge_direct_messages(cold->left_direct, inbox.set_aside());
+    }
+}
+
+// See Cell::hand_over().
+void return_messages(Cell &cell) {
+    auto messages = patiently([] { return std::make_unique<ReturnedMessages>(); });
+    while (Envelope *left = cell.inbox().set_aside().pop_front()) {
+        if (left->type() == types::poison_pill) {
+            left->destroy();  // the actor has ended without it
+        } else if (is_signal(left->type()) || !cell.parent()->has_forwarded(*left)) {
+            discard_late_message(cell, left);
+        } else {
+            patiently([&] { messages->list.push_back(left); });
+        }
+    }
+    if (!messages->list.empty()) {
+        auto *returned = SystemMessage::certain({SystemKind::returned, hold(&cell)});
+        returned->messages = std::move(messages);
+        cell.parent()->deliver_system(returned);
+    }
+}
+
+// From now on, a new watcher gets Terminated at once. So the mailbox must be closed and the name free before.
+void end_watches(Cell &cell) {
+    for (SystemMessage *message = cell.inbox().close_system_messages(); message;) {
+        if (message->kind == SystemKind::watch || message->kind == SystemKind::unwatch) {
+            cell.watches().update_watchers(*message);
+        }
+        delete std::exchange(message, message->next);
+    }
+    Watches *watches = cell.watches().close();
+    if (!watches) {
+        return;
+    }
+    for (Watches::Target &target : watches->close()) {
+        target.ref->deliver_system(SystemMessage::certain({SystemKind::unwatch, hold(&cell)}));
+    }
+    for (Ref &watcher : watches->take_watchers()) {
+        watcher->deliver_system(SystemMessage::certain(
+            {.kind = SystemKind::terminated, .subject = hold(&cell), .trace = cell.state().cause()}));
+    }
+}
+
+}  // namespace
+
+void terminate_actor(Cell &cell) {
+    cell.state().lifecycle().terminate();
+    LifecycleDriver(cell).drop_instance();
+    if (ColdState *cold = cell.state().cold_if_any()) {
+        cold->timers.reset();
+        cold->continuations.reset();
+        if (cold->routing) {
+            patiently([&] { cold->routing->close(cell); });
+        }
+    }
+    cell.tree().accept_children(false);
+    close_mailbox(cell);
+    if (Gate *gate = cell.gate()) {
+        gate->close();
+    }
+    if (cell.inbox().returns_messages() && !cell.inbox().set_aside().empty()) {
+        return_messages(cell);
+    }
+    while (Envelope *left = cell.inbox().set_aside().pop_front()) {
+        discard_late_message(cell, left);
+    }
+    cell.system().events().forget(cell);
+
+    Cell *parent = cell.parent();
+    bool is_awaited = false;
+    const Ptr<Cell> self = parent ? parent->tree().family().remove(cell, is_awaited) : Ptr<Cell>(&cell);
+    end_watches(cell);
+    if (is_awaited) {
+        parent->deliver_system(SystemMessage::certain({SystemKind::child_terminated, hold(&cell)}));
+    }
+    cell.system().cell_terminated(cell);
+    cell.release_props();
+}
+
+void abandon_actor(Cell &cell) {
+    if (lends_turns(cell)) {
+        close_proxy(cell);
+    }
+    for (const Ptr<Cell> &child : cell.children().all()) {
+        abandon_actor(*child);
+    }
+    if (cell.state().lifecycle().state() != ActorLifecycle::State::terminated) {
+        (void)cell.inbox().mailbox().seize();
+        cell.inbox().set_returns_messages(false);  // no actor follows it
+        terminate_actor(cell);
+    }
+}
+
+void discard_late_message(Cell &cell, Envelope *message) {
+    if (is_owed(message->type()) || is_event(message->type())) {
+        message->destroy();
+    } else {
+        cell.system().dead_letters().take(message, Code::STOPPED, cell, 0, cell.end_reason());
+    }
+}
+
+}  // namespace motet

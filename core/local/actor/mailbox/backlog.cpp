@@ -1,0 +1,139 @@
+#include "core/local/actor/mailbox/backlog.h"
+
+#include <mutex>
+
+#include "core/local/message/type_table.h"
+
+namespace motet {
+
+Backlog::Backlog(MailboxSettings settings) : settings_(std::move(settings)) {
+    levels_[0];
+    for (const auto &[type, level] : settings_.priorities) {
+        levels_[level];
+    }
+}
+
+Backlog::~Backlog() {
+    EnvelopeList left;
+    close(left);
+    while (Envelope *envelope = left.pop_front()) {
+        envelope->destroy();
+    }
+}
+
+static int64_t bytes_of(const Envelope &envelope) { return static_cast<int64_t>(envelope.payload().size()); }
+
+EnvelopeList &Backlog::level_of(const Envelope &envelope) {
+    auto found = settings_.priorities.find(envelope.type());
+    if (found != settings_.priorities.end()) {
+        return levels_.find(found->second)->second;
+    }
+    // Terminated comes after all messages of its subject, whatever their priority.
+    return envelope.type() == types::terminated ? levels_.rbegin()->second : levels_.find(0)->second;
+}
+
+bool Backlog::is_writable(size_t size) const {
+    const std::lock_guard lock(lock_);
+    return settings_.overflow == Overflow::drop_oldest || fits(size);
+}
+
+bool Backlog::has_bytes_for(size_t size) const {
+    return bytes_ < settings_.size || passes_heavy_messages(size, waiting_, settings_.size);
+}
+
+bool Backlog::fits(size_t size) const {
+    const bool full = settings_.capacity > 0 && waiting_ >= settings_.capacity;
+    return !full && has_bytes_for(size);
+}
+
+Backlog::Pushed Backlog::push(Envelope *envelope) {
+    std::lock_guard lock(lock_);
+    Pushed result;
+    if (closed_) {
+        result.code = Code::STOPPED;
+        return result;
+    }
+    const size_t size = envelope->payload().size();
+    for (bool full = !fits(size); full; full = !has_bytes_for(size)) {
+        if (settings_.overflow != Overflow::drop_oldest) {
+            result.code = Code::MAILBOX_FULL;
+            return result;
+        }
+        Envelope *oldest = pop_from(false);
+        if (is_owed(oldest->type())) {
+            put(oldest);  // it must not be dropped
+            break;
+        }
+        result.dropped.push_back(oldest);
+    }
+    put(envelope);
+    if (settings_.high_watermark > 0 && waiting_ >= settings_.high_watermark) {
+        result.high_watermark = !std::exchange(is_high_, true);
+    }
+    return result;
+}
+
+void Backlog::append(Envelope *envelope) {
+    std::lock_guard lock(lock_);
+    if (closed_) {
+        envelope->destroy();
+        return;
+    }
+    put(envelope);
+}
+
+void Backlog::put(Envelope *envelope) {
+    level_of(*envelope).push_back(envelope);
+    ++waiting_;
+    bytes_ += bytes_of(*envelope);
+}
+
+// Takes the oldest message of the highest priority (first), or of the lowest.
+Envelope *Backlog::pop_from(bool first) {
+    auto step = [this](auto begin, auto end) MOTET_REQUIRES(lock_) -> Envelope * {
+        for (auto level = begin; level != end; ++level) {
+            if (Envelope *envelope = level->second.pop_front()) {
+                --waiting_;
+                bytes_ -= bytes_of(*envelope);
+                return envelope;
+            }
+        }
+        return nullptr;
+    };
+    return first ? step(levels_.begin(), levels_.end()) : step(levels_.rbegin(), levels_.rend());
+}
+
+Envelope *Backlog::pop() {
+    std::lock_guard lock(lock_);
+    Envelope *envelope = pop_from(true);
+    taken_ += envelope ? 1 : 0;
+    if (waiting_ < settings_.high_watermark / 2) {
+        is_high_ = false;
+    }
+    return envelope;
+}
+
+void Backlog::close(EnvelopeList &left) {
+    std::lock_guard lock(lock_);
+    closed_ = true;
+    while (Envelope *envelope = pop_from(true)) {
+        left.push_back(envelope);
+    }
+}
+
+int64_t Backlog::bytes() const {
+    std::lock_guard lock(lock_);
+    return bytes_;
+}
+
+int64_t Backlog::waiting() const {
+    std::lock_guard lock(lock_);
+    return waiting_;
+}
+
+int64_t Backlog::taken() const {
+    std::lock_guard lock(lock_);
+    return taken_;
+}
+
+}  // namespace motet
