@@ -52,7 +52,7 @@ struct Become {
 
 class CBehavior final : public Behavior {
   public:
-    static constexpr size_t kMostHandlers = 1000;  // that can be stacked
+    static constexpr size_t kMaxHandlers = 1000;  // that can be stacked
 
     CBehavior(const Handler &handler, void *state) : handler_(&handler), state_(state) {}
     ~CBehavior() override {
@@ -81,7 +81,7 @@ class CBehavior final : public Behavior {
         if (!handlers_) {
             handlers_ = std::make_unique<Handlers>();
         }
-        if (handlers_->current.size() + handlers_->over.size() >= kMostHandlers) {
+        if (handlers_->current.size() + handlers_->over.size() >= kMaxHandlers) {
             return Code::INVALID_STATE;
         }
         handlers_->current.push_back(handler);

@@ -11,7 +11,7 @@ using motet::Code;
 using motet::Status;
 using namespace motet::capi;
 
-static_assert(MOTET_STREAM_MAX_WINDOW == motet::StreamWindow::kMostItems &&
+static_assert(MOTET_STREAM_MAX_WINDOW == motet::StreamWindow::kMaxItems &&
               MOTET_CALL_ENDED == static_cast<int>(Call::Until::ended) &&
               MOTET_CALL_WRITABLE == static_cast<int>(Call::Until::writable));
 

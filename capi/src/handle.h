@@ -24,7 +24,7 @@ template <typename Object, typename Handle> class HandleTable {
         uint32_t index;
         if (free_.empty()) {
             index = static_cast<uint32_t>(slots_.size());
-            if (index > kMostSlots) {
+            if (index > kMaxSlots) {
                 throw std::length_error("too many handles");
             }
             slots_.emplace_back();
@@ -71,7 +71,7 @@ template <typename Object, typename Handle> class HandleTable {
 
     // 32 bits of generation, 8 of the number of forks, 23 of the index, and the lowest bit. This bit is set, so a
     // handle is never equal to the address of an object.
-    static constexpr uint32_t kMostSlots = (1U << 23) - 1;
+    static constexpr uint32_t kMaxSlots = (1U << 23) - 1;
     static constexpr int kDepthShift = 24;
     static constexpr uintptr_t kDepthMask = 0xff;
 
@@ -89,7 +89,7 @@ template <typename Object, typename Handle> class HandleTable {
         if (inherited(handle)) [[unlikely]] {
             throw Forked();
         }
-        return {static_cast<uint32_t>(bits >> 1) & kMostSlots, static_cast<uint32_t>(bits >> 32)};
+        return {static_cast<uint32_t>(bits >> 1) & kMaxSlots, static_cast<uint32_t>(bits >> 32)};
     }
 
     mutable std::mutex mutex_;

@@ -11,16 +11,16 @@ namespace motet {
 namespace {
 
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
-constexpr size_t kMostKept = 0;  // so that sanitizers detect each use after the end of a buffer
+constexpr size_t kMaxKept = 0;  // so that sanitizers detect each use after the end of a buffer
 #else
-constexpr size_t kMostKept = 32;
+constexpr size_t kMaxKept = 32;
 #endif
 constexpr size_t kSmallestKept = 32 * 1024;
 constexpr size_t kLargestKept = 256 * 1024;
 
 struct Kept {
     SpinLock lock;
-    std::array<ByteBuffer, kMostKept> buffers MOTET_GUARDED_BY(lock);  // the first count
+    std::array<ByteBuffer, kMaxKept> buffers MOTET_GUARDED_BY(lock);  // the first count
     size_t count = 0;
 };
 
@@ -43,7 +43,7 @@ void ByteBuffer::recycle(ByteBuffer buffer) {
         buffer.clear();
         Kept &kept = motet::kept();
         const std::lock_guard lock(kept.lock);
-        if (kept.count < kMostKept) {
+        if (kept.count < kMaxKept) {
             kept.buffers[kept.count++] = std::move(buffer);
         }
     }

@@ -24,7 +24,7 @@ bool LogQueue::add(LogLevel level, std::string_view system, std::string_view cat
     if (closed_) {
         return false;
     }
-    const bool is_full = lines_.size() >= kMost || size_ >= kMostLogBytes;
+    const bool is_full = lines_.size() >= kMax || size_ >= kMaxLogBytes;
     const bool is_warning = level >= LogLevel::warning;
     const bool had_memory = if_memory_allows([&]() MOTET_REQUIRES(mutex_) {
         if (!is_full) {

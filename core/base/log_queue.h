@@ -23,7 +23,7 @@
 
 namespace motet {
 
-constexpr size_t kMostLogBytes = size_t{4} << 20;  // of the lines that wait for one destination
+constexpr size_t kMaxLogBytes = size_t{4} << 20;  // of the lines that wait for one destination
 
 // The number of lines that this process has dropped, because their destination did not take them in time.
 void count_dropped_log_line();
@@ -71,7 +71,7 @@ class LogQueue {
         Steady::time_point due;
     };
 
-    static constexpr size_t kMost = 10'000;  // lines that wait
+    static constexpr size_t kMax = 10'000;  // lines that wait
 
     void watch(const std::shared_ptr<LogLine> &line) MOTET_REQUIRES(mutex_);
     void run_watcher();

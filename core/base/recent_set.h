@@ -14,7 +14,7 @@ namespace motet {
 template <typename Key> class RecentSet {
   public:
     static constexpr Nanos kPeriod = 60 * kSecond;
-    static constexpr size_t kMost = 32'768;  // of a generation
+    static constexpr size_t kMax = 32'768;  // of a generation
 
     void add(const Key &key, Nanos now) {
         age(now);
@@ -31,7 +31,7 @@ template <typename Key> class RecentSet {
 
   private:
     void age(Nanos now) {
-        if (now - since_ >= kPeriod || young_.size() >= kMost) {
+        if (now - since_ >= kPeriod || young_.size() >= kMax) {
             old_ = std::exchange(young_, {});
             since_ = now;
         }

@@ -51,8 +51,8 @@ class RefBank {
     };
 
     static constexpr size_t kAccounts = 64;
-    static constexpr uint32_t kLoan = 64;         // references taken at a time
-    static constexpr uint32_t kMostCredit = 256;  // of one object
+    static constexpr uint32_t kLoan = 64;        // references taken at a time
+    static constexpr uint32_t kMaxCredit = 256;  // of one object
 
     // Neighboring objects have separate accounts. An actor is several cache lines long.
     Account &account(const RefCounted &object) {
@@ -70,7 +70,7 @@ class RefBank {
 
     void deposit(const RefCounted &object) {
         Account &account = this->account(object);
-        if (account.object == &object && account.credit < kMostCredit) [[likely]] {
+        if (account.object == &object && account.credit < kMaxCredit) [[likely]] {
             ++account.credit;
         } else {
             settle(account, object);

@@ -29,9 +29,9 @@ namespace motet {
 
 namespace {
 
-constexpr int kMostSegmentFiles = 64;
-constexpr size_t kMostFreeSegments = 32;
-constexpr size_t kMostFreeBytes = size_t{128} << 20;
+constexpr int kMaxSegmentFiles = 64;
+constexpr size_t kMaxFreeSegments = 32;
+constexpr size_t kMaxFreeBytes = size_t{128} << 20;
 constexpr size_t kSecretSize = sizeof(SegmentName::secret);
 constexpr int kSealFutureWrite = 0x10;  // since Linux 5.1; glibc 2.28 has no name for it
 constexpr int kSegmentSeals = F_SEAL_SHRINK | F_SEAL_GROW | kSealFutureWrite;
@@ -77,7 +77,7 @@ class Segment {
 
     // Replaces the pages by those of a file, if the process can spare one. Throws std::bad_alloc.
     void share() {
-        if (has_file_pages_ || segment_files.load(std::memory_order_relaxed) >= kMostSegmentFiles ||
+        if (has_file_pages_ || segment_files.load(std::memory_order_relaxed) >= kMaxSegmentFiles ||
             capacity_ > soft_limit(RLIMIT_FSIZE)) {
             return;
         }
@@ -193,7 +193,7 @@ class SegmentPool {
         size_t bytes = 0;
         for (auto next = free_.begin(); next != free_.end();) {
             const auto segment = next++;
-            if (segment->epoch == epoch_ && count < kMostFreeSegments && bytes + segment->capacity() <= most_free_) {
+            if (segment->epoch == epoch_ && count < kMaxFreeSegments && bytes + segment->capacity() <= most_free_) {
                 ++count;
                 bytes += segment->capacity();
             } else {
@@ -224,7 +224,7 @@ class SegmentPool {
     }
 
     const SystemClock clock_{};
-    const size_t most_free_ = std::min(kMostFreeBytes, memory_limit() / 16);
+    const size_t most_free_ = std::min(kMaxFreeBytes, memory_limit() / 16);
     std::mutex mutex_;
     uint64_t epoch_ MOTET_GUARDED_BY(mutex_) = 1;
     List free_ MOTET_GUARDED_BY(mutex_);                             // the newest first

@@ -53,7 +53,7 @@ class ErrorWriter {
 
     void add(std::string line) {
         const std::lock_guard lock(mutex_);
-        if (size_ >= kMostLogBytes) {
+        if (size_ >= kMaxLogBytes) {
             ++lines_.back().dropped_after;
             count_dropped_log_line();
             return;

@@ -331,8 +331,8 @@ Status Node::wait_and_end() {
 
 // Each step can use half of the remaining time, so that the later ones have some too.
 Status Node::end(Nanos deadline) {
-    constexpr Nanos kMostFlushing = 5 * kSecond;   // for messages to other nodes
-    constexpr Nanos kMostExporting = 1 * kSecond;  // for the last spans
+    constexpr Nanos kMaxFlushing = 5 * kSecond;   // for messages to other nodes
+    constexpr Nanos kMaxExporting = 1 * kSecond;  // for the last spans
     constexpr Nanos kLeastExporting = 100 * kMillisecond;
     const auto left = [&] { return std::max<Nanos>(deadline - system_->clock().now().mono, 0); };
     termination_.stop();
@@ -355,11 +355,11 @@ Status Node::end(Nanos deadline) {
     }
     system_->extensions().close(system_->clock(), deadline - left() / 2);
     if (remoting_) {
-        remoting_->stop(std::min(left() / 2, kMostFlushing));
+        remoting_->stop(std::min(left() / 2, kMaxFlushing));
     }
     Status ended = system_->shut_down(left());
     if (exporter_) {
-        exporter_->finish(std::clamp(left(), kLeastExporting, kMostExporting));
+        exporter_->finish(std::clamp(left(), kLeastExporting, kMaxExporting));
         exporter_.reset();
     }
     flush_standard_error();

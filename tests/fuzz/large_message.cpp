@@ -6,10 +6,10 @@
 MOTET_FUZZER(large_message, data, size) {
     using namespace motet;
     using fuzz::require;
-    constexpr size_t kMost = 10'000;
+    constexpr size_t kMax = 10'000;
     constexpr size_t kBuffered = 25'000;
     constexpr Now kNow{1, 1};
-    LargeReceiver receiver({kMost, kBuffered});
+    LargeReceiver receiver({kMax, kBuffered});
     const auto end = [](const LargeReceiver::Arrived &message) { message.envelope->destroy(); };
     wire::RecordReader reader({data, size});
     for (wire::Record record; reader.next(record);) {
@@ -28,7 +28,7 @@ MOTET_FUZZER(large_message, data, size) {
         }
         require(receiver.buffered() <= kBuffered, "what is not whole, or waits, is bounded");
         while (const std::optional<LargeReceiver::Arrived> message = receiver.next(kNow, 50)) {
-            require(message->envelope->payload().size() <= kMost, "a message is bounded");
+            require(message->envelope->payload().size() <= kMax, "a message is bounded");
             end(*message);
         }
     }

@@ -18,16 +18,16 @@ Nanos most_lateness(const Fault &fault, const Plan &plan) {
     case Verb::duplicate:
         return fault.by;
     case Verb::loss:
-        return plan.in_order ? SimulatedNetwork::kMostResending : 0;
+        return plan.in_order ? SimulatedNetwork::kMaxResending : 0;
     case Verb::burst:
-        return plan.in_order ? fault.by + SimulatedNetwork::kMostResending : 0;
+        return plan.in_order ? fault.by + SimulatedNetwork::kMaxResending : 0;
     case Verb::split:
     case Verb::mute:
     case Verb::deafen:
     case Verb::cut:
     case Verb::block:
     case Verb::flap:
-        return plan.in_order ? std::min(fault.duration, SimulatedNetwork::kMostResending) : 0;
+        return plan.in_order ? std::min(fault.duration, SimulatedNetwork::kMaxResending) : 0;
     default:
         return 0;
     }

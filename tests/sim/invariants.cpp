@@ -10,7 +10,7 @@ namespace motet {
 
 namespace {
 
-constexpr size_t kMostViolations = 10;
+constexpr size_t kMaxViolations = 10;
 
 std::pair<uint64_t, uint64_t> key(const Id128 &id) { return {id.high, id.low}; }
 
@@ -45,7 +45,7 @@ bool may_follow(MemberStatus before, MemberStatus after) {
 std::string Violation::text() const { return invariant + " at " + std::to_string(at / kMillisecond) + " ms: " + what; }
 
 void Invariants::fail(const std::string &invariant, const std::string &what) {
-    if (violations_.size() < kMostViolations) {
+    if (violations_.size() < kMaxViolations) {
         violations_.push_back({invariant, simulation_.scheduler.now().mono, what + "\n" + simulation_.picture()});
     }
 }

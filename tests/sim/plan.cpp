@@ -23,7 +23,7 @@ constexpr std::array<std::pair<const char *, DowningStrategy>, 5> kStrategies = 
      {"down-all", DowningStrategy::down_all},
      {"lease-majority", DowningStrategy::lease_majority}}};
 
-constexpr uint32_t kMostNodes = 5000;
+constexpr uint32_t kMaxNodes = 5000;
 
 std::string text_of(Nanos time) {
     return time % kMillisecond == 0 ? std::to_string(time / kMillisecond) + "ms" : std::to_string(time) + "ns";
@@ -79,7 +79,7 @@ std::optional<std::vector<uint32_t>> nodes_of(std::string_view text) {
         const size_t dash = item.find('-');
         const auto first = number<uint32_t>(item.substr(0, dash));
         const auto last = dash == std::string_view::npos ? first : number<uint32_t>(item.substr(dash + 1));
-        if (!first || !last || *last >= kMostNodes) {
+        if (!first || !last || *last >= kMaxNodes) {
             return std::nullopt;
         }
         for (uint32_t node = *first; node <= *last; ++node) {
@@ -140,8 +140,7 @@ bool read_setting(Plan &plan, const std::string &key, const std::string &value) 
         plan.downing = found == kStrategies.end() ? plan.downing : found->second;
         return found != kStrategies.end();
     }
-    return (key == "nodes" && set(plan.nodes, number<uint32_t>(value)) && plan.nodes >= 1 &&
-            plan.nodes <= kMostNodes) ||
+    return (key == "nodes" && set(plan.nodes, number<uint32_t>(value)) && plan.nodes >= 1 && plan.nodes <= kMaxNodes) ||
            (key == "seed" && set(plan.seed, number<uint64_t>(value))) ||
            (key == "stable-after" && set(plan.stable_after, time_of(value))) ||
            (key == "grace" && set(plan.grace, time_of(value))) ||

@@ -44,9 +44,9 @@ class Run {
         if (by_hand_) {
             invariants_.allow_two_sides();
         }
-        constexpr double kMostDrift = 0.02;
+        constexpr double kMaxDrift = 0.02;
         if (std::any_of(plan.faults.begin(), plan.faults.end(), [](const Fault &fault) {
-                return fault.verb == Verb::drift && std::abs(fault.share) > kMostDrift;
+                return fault.verb == Verb::drift && std::abs(fault.share) > kMaxDrift;
             })) {
             invariants_.allow_overlap();
         }

@@ -10,7 +10,7 @@ namespace motet::stress {
 
 namespace {
 
-constexpr int kMostDepth = 3;
+constexpr int kMaxDepth = 3;
 constexpr int64_t kKeys = 2;  // keys of timers
 
 // The action that a message requests.
@@ -149,7 +149,7 @@ void set_timer(motet_context_t *context, Instance &self, const Work &work) {
 }
 
 void put_on_top(motet_context_t *context, Instance &self) {
-    if (self.body.depth >= kMostDepth) {
+    if (self.body.depth >= kMaxDepth) {
         return;
     }
     auto *layer = new Layer{self, self.body.depth + 1};

@@ -11,7 +11,7 @@ namespace motet::stress {
 
 namespace {
 
-constexpr int kMostHops = 3;
+constexpr int kMaxHops = 3;
 
 // Watches all actors and never stops. The threads that spawn actors also start the watches.
 int32_t observe(motet_context_t *, const motet_message_t *message, void *state) {
@@ -99,7 +99,7 @@ void drive(Cast &cast, Sender &sender, Random &random) {
         cast.spawn(kinds()[random.below(kinds().size())], to.ref, slot + 1);
     } else {
         for (uint64_t burst = act < 15 ? 8 : 1; burst > 0; --burst) {
-            cast.tell(nullptr, sender, to, random, kMostHops);
+            cast.tell(nullptr, sender, to, random, kMaxHops);
         }
     }
 }

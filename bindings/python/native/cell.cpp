@@ -166,7 +166,7 @@ Object CellBase::variables_of_ask(PyObject *ask) {
 // A copy of the variables of an earlier message is faster than new ones. Keeping them takes time too, so that is done
 // only now and then. A busy actor soon gets its turn.
 Object CellBase::variables_for(PyObject *trace, PyObject *within) {
-    constexpr Py_ssize_t kMostKept = 256;
+    constexpr Py_ssize_t kMaxKept = 256;
     constexpr uint32_t kKeptOneIn = 31;
     SchedulerBase &owner = *SchedulerBase::from(scheduler);
     if (trace == Py_None && within != Py_None) {
@@ -177,7 +177,7 @@ Object CellBase::variables_for(PyObject *trace, PyObject *within) {
         if (trace != Py_None || ++owner.misses % kKeptOneIn != 0) {
             return make_variables(trace, within);
         }
-        if (PyDict_Size(owner.variables) >= kMostKept) {
+        if (PyDict_Size(owner.variables) >= kMaxKept) {
             PyDict_Clear(owner.variables);
         }
         if (!(first = make_variables(trace, within)) || PyDict_SetItem(owner.variables, object(), first.get()) < 0) {

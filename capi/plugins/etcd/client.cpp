@@ -13,8 +13,8 @@ using nlohmann::json;
 
 namespace {
 
-constexpr size_t kMostAnswer = 64 * 1024;  // bytes
-constexpr long kOk = 200;                  // of HTTP
+constexpr size_t kMaxAnswer = 64 * 1024;  // bytes
+constexpr long kOk = 200;                 // of HTTP
 constexpr long kBadRequest = 400;
 constexpr long kUnauthorized = 401;
 
@@ -94,7 +94,7 @@ std::optional<Entry> entry_of(const json &range) {
 
 size_t take_bytes(char *bytes, size_t one, size_t count, void *into) {
     auto &answer = *static_cast<std::string *>(into);
-    if (answer.size() + count * one > kMostAnswer) {
+    if (answer.size() + count * one > kMaxAnswer) {
         return 0;  // ends the request
     }
     answer.append(bytes, count * one);

@@ -15,7 +15,7 @@
 namespace motet::etcd {
 namespace {
 
-constexpr size_t kMostWaiting = 64;
+constexpr size_t kMaxWaiting = 64;
 constexpr std::chrono::seconds kRetryWithoutMemory(1);
 
 // A keeper with a thread, which answers the requests of the cluster.
@@ -44,7 +44,7 @@ class Service {
   private:
     int32_t add(motet_lease_request_t *request) {
         const std::lock_guard lock(mutex_);
-        if (stopping_ || waiting_.size() >= kMostWaiting) {
+        if (stopping_ || waiting_.size() >= kMaxWaiting) {
             return stopping_ ? MOTET_E_CLOSED : MOTET_E_QUEUE_FULL;
         }
         waiting_.push_back(request);

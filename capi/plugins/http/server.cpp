@@ -17,8 +17,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr unsigned kMostConnections = 256;
-constexpr unsigned kMostOfAddress = 16;
+constexpr unsigned kMaxConnections = 256;
+constexpr unsigned kMaxOfAddress = 16;
 constexpr size_t kConnectionMemory = 1 << 14;        // for a request
 constexpr std::chrono::seconds kPatience = 10s;      // for a request to arrive, and its answer to be read
 constexpr std::chrono::milliseconds kLook = 1s;      // between checks of the time while there are connections
@@ -82,8 +82,8 @@ std::unique_ptr<Server> Server::start(int socket, Answering answering) {
 bool Server::begin(int socket) {
     wake_ = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     daemon_ = MHD_start_daemon(MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME, 0, nullptr, nullptr, serve, this,
-                               MHD_OPTION_LISTEN_SOCKET, socket, MHD_OPTION_CONNECTION_LIMIT, kMostConnections,
-                               MHD_OPTION_PER_IP_CONNECTION_LIMIT, kMostOfAddress, MHD_OPTION_CONNECTION_MEMORY_LIMIT,
+                               MHD_OPTION_LISTEN_SOCKET, socket, MHD_OPTION_CONNECTION_LIMIT, kMaxConnections,
+                               MHD_OPTION_PER_IP_CONNECTION_LIMIT, kMaxOfAddress, MHD_OPTION_CONNECTION_MEMORY_LIMIT,
                                kConnectionMemory, MHD_OPTION_NOTIFY_CONNECTION, connected, this,
                                MHD_OPTION_NOTIFY_COMPLETED, answered, this, MHD_OPTION_END);
     if (daemon_ == nullptr || wake_ < 0) {

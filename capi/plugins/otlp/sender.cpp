@@ -20,11 +20,11 @@ constexpr milliseconds kLook(20);  // between checks of the time
 // Returns whether a status can change soon. All others except success are final.
 bool is_passing(long status) { return status == 429 || status == 502 || status == 503 || status == 504; }
 
-constexpr size_t kMostAnswer = 1 << 16;  // bytes that are kept
+constexpr size_t kMaxAnswer = 1 << 16;  // bytes that are kept
 
 size_t keep(char *data, size_t one, size_t count, void *answer) {
     auto &kept = *static_cast<std::string *>(answer);
-    kept.append(data, std::min(one * count, kMostAnswer - kept.size()));
+    kept.append(data, std::min(one * count, kMaxAnswer - kept.size()));
     return one * count;
 }
 

@@ -10,7 +10,7 @@ namespace motet {
 
 namespace {
 
-constexpr size_t kMostExact = 20;
+constexpr size_t kMaxExact = 20;
 
 std::vector<uint64_t> youngest_first(const std::vector<BadLink> &links, const Members &members) {
     std::set<uint64_t> touched;
@@ -109,7 +109,7 @@ std::vector<BadLink> bad_links(const Members &members, const std::set<uint64_t> 
 
 std::set<uint64_t> minimum_cover(const std::vector<BadLink> &links, const Members &members) {
     const std::vector<uint64_t> order = youngest_first(links, members);
-    return order.size() <= kMostExact ? exact_cover(links, order) : greedy_cover(links, order);
+    return order.size() <= kMaxExact ? exact_cover(links, order) : greedy_cover(links, order);
 }
 
 }  // namespace motet

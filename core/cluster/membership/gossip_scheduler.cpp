@@ -105,7 +105,7 @@ void GossipScheduler::send_to_unreachable(const Body &delta) {
 }
 
 void GossipScheduler::receive(Now now, const Packet &packet, const Address &from, const Gossip &gossip) {
-    const Repair allowed{now.mono >= next_request_ || gossip.welcome, differences_sent_ < kMostDifferencesTold};
+    const Repair allowed{now.mono >= next_request_ || gossip.welcome, differences_sent_ < kMaxDifferencesTold};
     GossipOutcome outcome = receive_gossip(node_.state(), gossip, packet.from, now.mono, allowed);
     if (!outcome.malformed.empty()) {
         node_.ignore(now, IgnoredPackets::Reason::malformed, from, outcome.malformed);

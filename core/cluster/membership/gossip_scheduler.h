@@ -35,7 +35,7 @@ class GossipScheduler {
     static constexpr Nanos kUrgency = 4;  // how much faster urgent rounds are
     // Differences are repaired at a limited rate, as each costs several full packets: one request per gossip interval,
     // and a few replies.
-    static constexpr size_t kMostDifferencesTold = 4;
+    static constexpr size_t kMaxDifferencesTold = 4;
 
     LocalNode &node_;
     Nanos last_round_ = 0;

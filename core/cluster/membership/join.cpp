@@ -9,7 +9,7 @@ namespace motet {
 namespace {
 
 constexpr Nanos kPatience = 10 * kSecond;
-constexpr size_t kMostAskers = 1'000;  // nodes notified when a cluster is founded; others ask again
+constexpr size_t kMaxAskers = 1'000;  // nodes notified when a cluster is founded; others ask again
 constexpr Nanos kBetweenComplaints = 60 * kSecond;
 constexpr Nanos kFailureAge = 30 * kSecond;  // a failure that lasts is repeated within this time
 
@@ -145,7 +145,7 @@ bool JoinProcess::is_contact(const Address &address) const {
 }
 
 void JoinProcess::asked(const Address &by) {
-    if (phase_ == Phase::looking && may_found_ && asked_by_.size() < kMostAskers) {
+    if (phase_ == Phase::looking && may_found_ && asked_by_.size() < kMaxAskers) {
         asked_by_.insert(by);
     }
 }

@@ -282,8 +282,8 @@ bool is_for_members_only(PacketKind kind) {
 }
 
 PacketBytes encode(uint64_t from, uint64_t to, const Body &body) {
-    constexpr size_t kMostPackets = 256;  // most packets are not longer
-    msgpack::sbuffer buffer(kMostPackets);
+    constexpr size_t kMaxPackets = 256;  // most packets are not longer
+    msgpack::sbuffer buffer(kMaxPackets);
     Packer packer(buffer);
     std::visit(PacketPacker{packer, from, to, kind_of(body)}, body);
     if (buffer.size() > kMaxPacket) {

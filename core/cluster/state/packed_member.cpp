@@ -114,8 +114,8 @@ Member read_fields(MapReader &map) {
 }  // namespace
 
 PackedMember pack(const Member &member) {
-    constexpr size_t kMostMembers = 128;  // most members are not longer
-    msgpack::sbuffer buffer(kMostMembers);
+    constexpr size_t kUsualSize = 128;  // most members are not longer
+    msgpack::sbuffer buffer(kUsualSize);
     msgpack::packer<msgpack::sbuffer> packer(buffer);
     packer.pack_map(11u + (member.dead ? 1 : 0) + (member.heir != 0 ? 1 : 0) + (member.inactive ? 1 : 0) +
                     (member.decision_ms != kUsualDecisionMs ? 1 : 0));

@@ -229,7 +229,7 @@ void Exchange::fetch(Nanos now) {
 
 // Nodes with one digest can have declared their types in different orders. So a download starts again with each source.
 void Exchange::request(Nanos now, const Key &key, const std::vector<UniqueAddress> &sources) {
-    constexpr int kMostDoublings = 6;
+    constexpr int kMaxDoublings = 6;
     constexpr int kQuietTimeouts = 3;
     const Summary summary{key.first, key.second};
     Release &release = releases_.try_emplace(key, summary).first->second;
@@ -249,7 +249,7 @@ void Exchange::request(Nanos now, const Key &key, const std::vector<UniqueAddres
     } else if (release.retry_at && !timed_out) {
         return;
     }
-    release.retry_at = now + (kSecond << std::min(release.timeouts, kMostDoublings));
+    release.retry_at = now + (kSecond << std::min(release.timeouts, kMaxDoublings));
     effects_.sends.push_back({source.address, types::contract_request, encode(release.download.request())});
 }
 

@@ -108,15 +108,15 @@ class PayloadComparison {
     };
 
     void spend(size_t steps) {
-        constexpr size_t kMostSteps = 200'000;
-        if ((steps_ += steps) > kMostSteps) {
+        constexpr size_t kMaxSteps = 200'000;
+        if ((steps_ += steps) > kMaxSteps) {
             throw TooMuchWork();
         }
     }
 
     template <class Text> void add(Verdict verdict, const std::string &place, const Text &text) {
-        constexpr size_t kMostOfVerdict = 20;
-        if (verdict != Verdict::same && counts_[static_cast<size_t>(verdict)]++ < kMostOfVerdict) {
+        constexpr size_t kMaxOfVerdict = 20;
+        if (verdict != Verdict::same && counts_[static_cast<size_t>(verdict)]++ < kMaxOfVerdict) {
             differences_.push_back({verdict, place + ": " + text()});
         }
     }

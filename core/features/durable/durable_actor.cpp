@@ -169,7 +169,7 @@ void DurableActor::begin(const Envelope *message) {
 
 // Applies a step that has succeeded. Of one that has failed, only the attempt of its stored message is left.
 void DurableActor::conclude(Held &held) {
-    constexpr size_t kMostError = 1000;
+    constexpr size_t kMaxError = 1000;
     Step &step = *held.step;
     if (failure_.ok()) {
         state_ = step.save.value_or(state_);
@@ -186,7 +186,7 @@ void DurableActor::conclude(Held &held) {
             step.handled = patiently([&] { return std::make_unique<store::Message>(first); });
         }
         if (step.handled) {
-            step.error = patiently([&] { return printable(text.substr(0, kMostError)); });
+            step.error = patiently([&] { return printable(text.substr(0, kMaxError)); });
             step.parks = step.handled->attempts + 1 >= partition->layout->settings.attempts;
             if (step.parks && !step.handled->schedule.empty()) {  // only this time is given up
                 (void)patiently([&] { return repeat_reminder(step, wall_time(cell_.system())); });

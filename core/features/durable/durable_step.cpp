@@ -41,7 +41,7 @@ Ref DurableActor::ask_target(ActorRef &target) {
 }
 
 Code DurableActor::send_outside(const ActorRef *target, OwnedEnvelope &message) {
-    if (output_.bytes() >= Output::kMostBytes) {
+    if (output_.bytes() >= Output::kMaxBytes) {
         return Code::QUEUE_FULL;
     }
     HeldList held(1);
@@ -63,7 +63,7 @@ Code DurableActor::send(const ActorRef *target, Envelope *envelope) {
     }
     if (const std::lock_guard lock(mutex_); !open_.empty()) {
         Held &held = open_.front();
-        if (held.bytes >= Output::kMostBytes && !held.sends.empty()) {
+        if (held.bytes >= Output::kMaxBytes && !held.sends.empty()) {
             return Code::QUEUE_FULL;
         }
         held.add(target, std::move(message));
@@ -82,7 +82,7 @@ Result<Step *> DurableActor::writable_step(size_t more) {
         return Status(Code::INVALID_STATE,
                       id.path + ": the handler of a stream can only read; use an ask for a change");
     }
-    if (held.step->bytes + more > Step::kMostBytes) {
+    if (held.step->bytes + more > Step::kMaxBytes) {
         return Status(Code::TOO_LARGE, id.path + ": this step would store " + std::to_string(held.step->bytes + more) +
                                            " bytes, but at most 16 MiB are accepted");
     }
@@ -213,8 +213,8 @@ Status DurableActor::accept_post(const Envelope &post) {
 }
 
 Status DurableActor::change_reminder(std::string_view name, store::Reminder change) {
-    if (name.empty() || name.size() > kMostNameSize || printable(name) != name) {
-        return {Code::INVALID, "the name of a reminder has 1 to " + std::to_string(kMostNameSize) +
+    if (name.empty() || name.size() > kMaxStoredNameSize || printable(name) != name) {
+        return {Code::INVALID, "the name of a reminder has 1 to " + std::to_string(kMaxStoredNameSize) +
                                    " bytes of printable text, and is not " + excerpt(name)};
     }
     change.message.actor = id;

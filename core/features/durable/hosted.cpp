@@ -120,13 +120,13 @@ store::Read::Partition Hosted::begin_read(int32_t most, Nanos now) {
     }
     const bool is_single_and_busy = !parent && !busy_.empty();
     const int32_t free =
-        std::min(partition->most_busy.load() - working, Partition::kMostBusy - static_cast<int32_t>(busy_.size()));
+        std::min(partition->most_busy.load() - working, Partition::kMaxBusy - static_cast<int32_t>(busy_.size()));
     read.most = is_single_and_busy ? 0 : std::clamp(free, 0, most);
     return read;
 }
 
 void Hosted::deliver(std::vector<store::Message> messages, Nanos now) {
-    constexpr size_t kMostOfKey = size_t{1} << 20;
+    constexpr size_t kMaxOfKey = size_t{1} << 20;
     constexpr Nanos kStartWait = kSecond;
     reads_.erase(reads_.begin(), reads_.upper_bound(now));
     std::vector<std::map<std::string, Busy>::iterator> added;
@@ -135,7 +135,7 @@ void Hosted::deliver(std::vector<store::Message> messages, Nanos now) {
         if (is_new) {
             added.push_back(entry);
         }
-        if (Busy &busy = entry->second; busy.bytes < kMostOfKey) {
+        if (Busy &busy = entry->second; busy.bytes < kMaxOfKey) {
             busy.bytes += size_of(message);
             bytes_ += size_of(message);
             busy.waiting.push_back(std::move(message));

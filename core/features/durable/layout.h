@@ -51,11 +51,10 @@ struct Layout {
 using PartitionId = std::pair<std::string, int32_t>;  // path and number
 
 struct Partition {
-    static constexpr int32_t kMostBusy = 1000;
+    static constexpr int32_t kMaxBusy = 1000;
 
     Partition(std::shared_ptr<const Layout> of, int32_t number)
-        : layout(std::move(of)), id(layout->path, number), most_busy(layout->settings.is_work_queue() ? 0 : kMostBusy) {
-    }
+        : layout(std::move(of)), id(layout->path, number), most_busy(layout->settings.is_work_queue() ? 0 : kMaxBusy) {}
 
     const std::shared_ptr<const Layout> layout;
     const PartitionId id;

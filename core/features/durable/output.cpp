@@ -143,7 +143,7 @@ bool Output::await_empty() {
 
 bool Output::await_capacity() {
     const std::lock_guard lock(mutex_);
-    is_awaited_ = held_.size() >= kMostSteps || bytes_ >= kPauseAt;
+    is_awaited_ = held_.size() >= kMaxSteps || bytes_ >= kPauseAt;
     return !is_awaited_;
 }
 

@@ -43,7 +43,7 @@ using HeldList = std::list<Held, PoolAllocator<Held>>;
 // Any thread can use it.
 class Output {
   public:
-    static constexpr size_t kMostBytes = size_t{64} << 20;
+    static constexpr size_t kMaxBytes = size_t{64} << 20;
 
     Output(Cell &actor, WriterQueue &queue) : actor_(actor), queue_(queue) {}
 
@@ -68,7 +68,7 @@ class Output {
     std::vector<std::shared_ptr<const Step>> unconfirmed() const;
 
   private:
-    static constexpr size_t kMostSteps = 64;
+    static constexpr size_t kMaxSteps = 64;
     static constexpr size_t kPauseAt = size_t{1} << 20;
 
     HeldList::iterator first_unconfirmed() MOTET_REQUIRES(mutex_);

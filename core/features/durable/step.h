@@ -11,7 +11,7 @@
 namespace motet::durable {
 
 struct Step {
-    static constexpr size_t kMostBytes = size_t{16} << 20;
+    static constexpr size_t kMaxBytes = size_t{16} << 20;
 
     uint32_t load = 0;                                        // how often its actor had lost its state before
     std::optional<std::shared_ptr<const store::State>> save;  // nullptr deletes the state

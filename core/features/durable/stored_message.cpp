@@ -40,7 +40,7 @@ Result<store::Message> make_row(TypeId type, Bytes payload) {
     }
     store::Message row;
     row.type = name;
-    if (payload.size() > Step::kMostBytes) {
+    if (payload.size() > Step::kMaxBytes) {
         return Status(Code::TOO_LARGE, row.type + " has " + std::to_string(payload.size()) +
                                            " bytes, but a step can store at most 16 MiB");
     }
@@ -86,9 +86,9 @@ Result<store::Post> open_post(System &system, const Layout &layout, const std::s
     TypeId type = post.type();
     Bytes payload = post.payload();
     const Field id = find_folded_field(payload, "id");
-    if (!id.is_optional(Field::Kind::text) || id.bytes.size() > kMostNameSize || !open_wrapper(type, payload)) {
+    if (!id.is_optional(Field::Kind::text) || id.bytes.size() > kMaxStoredNameSize || !open_wrapper(type, payload)) {
         return Status(Code::MALFORMED,
-                      "a Post needs a message, and an id of at most " + std::to_string(kMostNameSize) + " bytes");
+                      "a Post needs a message, and an id of at most " + std::to_string(kMaxStoredNameSize) + " bytes");
     }
     Result<store::Message> row = make_post(system, layout, key, type, payload, post.trace());
     Status fits =

@@ -8,7 +8,7 @@
 
 namespace motet::durable {
 
-constexpr size_t kMostNameSize = 256;  // of a reminder, and of the id of a post
+constexpr size_t kMaxStoredNameSize = 256;  // of a reminder, and of the id of a post
 
 inline Bytes view_of(std::string_view data) { return {reinterpret_cast<const uint8_t *>(data.data()), data.size()}; }
 

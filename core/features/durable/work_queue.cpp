@@ -157,7 +157,7 @@ class WorkQueue final : public Behavior {
         case types::listing:
             partition_->most_busy = static_cast<int32_t>(
                 std::min<int64_t>(workers_->update(context.system(), payload) * settings_of(context).jobs_per_worker,
-                                  Partition::kMostBusy));
+                                  Partition::kMaxBusy));
             durables_.queue().wake(partition_->id);
             return Code::OK;
         case types::durable_start:  // it comes again if the child of the last attempt has not ended yet

@@ -199,7 +199,7 @@ Status Writer::claim() {
 }
 
 Status Writer::load() {
-    constexpr size_t kMostStates = 1000;
+    constexpr size_t kMaxStates = 1000;
     const auto waits = [](const auto &entry) { return entry.second.claim && !entry.second.unloaded.empty(); };
     const auto partitions = static_cast<size_t>(std::ranges::count_if(hosted_, waits));
     if (partitions == 0) {
@@ -208,7 +208,7 @@ Status Writer::load() {
     std::vector<store::ActorId> ids;
     std::vector<Hosted *> owners;
     for (auto &[id, hosted] : hosted_) {
-        for (size_t i = 0; hosted.claim && i < std::min(hosted.unloaded.size(), kMostStates / partitions + 1); ++i) {
+        for (size_t i = 0; hosted.claim && i < std::min(hosted.unloaded.size(), kMaxStates / partitions + 1); ++i) {
             ids.push_back(DurableActor::of(hosted.unloaded[i].get())->id);
             owners.push_back(&hosted);
         }
@@ -222,9 +222,9 @@ Status Writer::load() {
 }
 
 Status Writer::read() {
-    constexpr int64_t kMostInMemory = int64_t{64} << 20;
-    constexpr int64_t kMostBytes = int64_t{4} << 20;
-    constexpr size_t kMostMessages = 4096;
+    constexpr int64_t kMaxInMemory = int64_t{64} << 20;
+    constexpr int64_t kMaxBytes = int64_t{4} << 20;
+    constexpr size_t kMaxMessages = 4096;
     std::vector<Hosted *> due;
     int64_t in_memory = 0;
     for (auto &[id, hosted] : hosted_) {
@@ -238,9 +238,9 @@ Status Writer::read() {
     }
     // The store fills the first ones first.
     std::rotate(due.begin(), due.begin() + static_cast<ptrdiff_t>(system_.secret_number() % due.size()), due.end());
-    const bool only_checks = in_memory >= kMostInMemory || system_.guardians().closing();
-    const auto most = static_cast<int32_t>(only_checks ? 0 : kMostMessages / due.size() + 1);
-    store::Read request{{}, wall_time(system_), kMostBytes};
+    const bool only_checks = in_memory >= kMaxInMemory || system_.guardians().closing();
+    const auto most = static_cast<int32_t>(only_checks ? 0 : kMaxMessages / due.size() + 1);
+    store::Read request{{}, wall_time(system_), kMaxBytes};
     for (Hosted *hosted : due) {
         request.partitions.push_back(hosted->begin_read(most, now_));
     }
@@ -256,7 +256,7 @@ Status Writer::read() {
             bytes += std::ssize(message.data);
             note_lag(message, request.now);
         }
-        const bool has_more = bytes >= kMostBytes || (asked.most > 0 && std::ssize(result.messages) >= asked.most);
+        const bool has_more = bytes >= kMaxBytes || (asked.most > 0 && std::ssize(result.messages) >= asked.most);
         due[i]->deliver(std::move(result.messages), now_);
         if (has_more) {
             due[i]->read_at(0);

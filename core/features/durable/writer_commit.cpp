@@ -26,8 +26,8 @@ Status Writer::commit() {
 
 // A batch is what has gathered while the last one ran.
 void Writer::build_batch() {
-    constexpr size_t kMostSteps = 4096;
-    constexpr size_t kMostBytes = size_t{4} << 20;
+    constexpr size_t kMaxSteps = 4096;
+    constexpr size_t kMaxBytes = size_t{4} << 20;
     std::erase_if(steps_, [](const Request &each) {
         return DurableActor::of(each.cell.get())->is_void(*each.step) || each.cell->stopped();
     });
@@ -37,7 +37,7 @@ void Writer::build_batch() {
     BatchBuilder builder;
     std::set<const Partition *> touched;
     size_t bytes = 0;
-    for (batch_size_ = 0; batch_size_ < std::min(steps_.size(), kMostSteps) && bytes < kMostBytes; ++batch_size_) {
+    for (batch_size_ = 0; batch_size_ < std::min(steps_.size(), kMaxSteps) && bytes < kMaxBytes; ++batch_size_) {
         const Request &next = steps_[batch_size_];
         const DurableActor &actor = *DurableActor::of(next.cell.get());
         builder.add(actor.id, actor.partition->id.second, *next.step);

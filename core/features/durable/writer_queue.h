@@ -28,7 +28,7 @@ struct Request {
 class WriterQueue {
   public:
     // Of all actors of the node. Above it, none takes a message.
-    static constexpr int64_t kMostUnconfirmed = int64_t{64} << 20;
+    static constexpr int64_t kMaxUnconfirmed = int64_t{64} << 20;
 
     // notify is called when the queue is no longer empty.
     explicit WriterQueue(std::function<void()> notify) : notify_(std::move(notify)) {}
@@ -48,7 +48,7 @@ class WriterQueue {
     std::shared_ptr<const Layout> find_layout(std::string_view path) const;  // nullptr: there is none
 
     void add_unconfirmed(int64_t bytes) { unconfirmed_.fetch_add(bytes, std::memory_order_relaxed); }
-    bool is_full() const { return unconfirmed_.load(std::memory_order_relaxed) >= kMostUnconfirmed; }
+    bool is_full() const { return unconfirmed_.load(std::memory_order_relaxed) >= kMaxUnconfirmed; }
 
     StoreReport report() const;
     void set_report(const StoreReport &report);

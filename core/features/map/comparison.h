@@ -9,7 +9,7 @@
 
 namespace motet {
 
-constexpr int kMostWaits = 2;  // ticks for the answer of a peer
+constexpr int kMaxWaits = 2;  // ticks for the answer of a peer
 
 class Comparison {
   public:
@@ -36,7 +36,7 @@ class Comparison {
     // Returns whether the next peer must be asked at once, because this copy is incomplete.
     bool is_urgent(const Peers &peers) const { return !complete_ && !running_ && !covers(peers); }
     // Counts a tick. Returns whether it is time for the next peer.
-    bool tick() { return !running_ || ++waits_ > kMostWaits; }
+    bool tick() { return !running_ || ++waits_ > kMaxWaits; }
 
     bool complete() const { return complete_; }
     // No copies exist except those of the peers.

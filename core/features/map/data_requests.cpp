@@ -10,7 +10,7 @@ namespace motet {
 
 namespace {
 
-constexpr size_t kMostQuorums = 10'000;  // requests that wait for other copies; each holds a key and a few names
+constexpr size_t kMaxQuorums = 10'000;  // requests that wait for other copies; each holds a key and a few names
 
 // Returns a field of a request, which must have a kind.
 Result<Field> field_of(Bytes body, std::string_view name, Field::Kind kind, const char *kind_name) {
@@ -136,7 +136,7 @@ Result<DataRequests::Consistency> DataRequests::read_consistency(Bytes body) con
         return Status(Code::INVALID_STATE,
                       "a client of a cluster does not know all copies; use local, or ask the map of a member");
     }
-    if (askers_.size() >= kMostQuorums) {
+    if (askers_.size() >= kMaxQuorums) {
         return Status(Code::QUEUE_FULL, std::to_string(askers_.size()) + " requests wait for other copies");
     }
     return text == "all" ? Consistency::all : Consistency::majority;
@@ -153,7 +153,7 @@ Status DataRequests::check(const DataChange &change) const {
                       "a text of " + std::to_string(change.text.size()) + " bytes; accepted are up to " +
                           std::to_string(most) + " of UTF-8");
     }
-    const size_t size = change.key.size() + change.text.size() + Part::kMostAdded + Part::kType.size();
+    const size_t size = change.key.size() + change.text.size() + Part::kMaxAdded + Part::kType.size();
     if (size + kMaxAround > replica_.max_exchange()) {
         return Status(Code::TOO_LARGE, "to send it to other nodes takes " + std::to_string(size + kMaxAround) +
                                            " bytes; remote.max-message-size is " +
@@ -205,7 +205,7 @@ void DataRequests::reply(const Asker &asker) {
 void DataRequests::report_timeout(const Asker &asker, const Quorums::Outcome &outcome) {
     fail(asker, Code::TIMEOUT,
          std::to_string(outcome.answered) + " of the " + std::to_string(outcome.needed) +
-             " needed copies have answered within " + std::to_string(Quorums::kMostTicks) + " s" +
+             " needed copies have answered within " + std::to_string(Quorums::kMaxTicks) + " s" +
              (is_read(asker.type) ? "" : "; the change is not undone, and still spreads"));
 }
 

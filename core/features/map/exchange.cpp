@@ -85,7 +85,7 @@ void append_entry(ByteVector &entries, std::string_view key, const Entry &entry)
 
 std::optional<std::vector<std::pair<std::string, Entry>>> decode_entries(Bytes entries) {
     constexpr size_t kMaxDepth = 2;
-    const msgpack::unpack_limit limit(kEntryElements + 1, 0, 2 * kMaxKey + Part::kMostAdded, kMaxValue, 0, kMaxDepth);
+    const msgpack::unpack_limit limit(kEntryElements + 1, 0, 2 * kMaxKey + Part::kMaxAdded, kMaxValue, 0, kMaxDepth);
     std::vector<std::pair<std::string, Entry>> read;
     try {
         for (size_t at = 0; at < entries.size();) {

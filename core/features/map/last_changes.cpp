@@ -38,7 +38,7 @@ LastChanges::LastChanges(const Replica &replica, uint64_t self, bool is_client, 
         const auto next = std::partition_point(
             items_.begin(), items_.end(), [&](const Item &item) { return item.time <= replica.confirmed_by(node); });
         peers_[node] = {.has = static_cast<size_t>(next - items_.begin()),
-                        .silent_ticks = others.reachable.contains(node) ? 0 : kMostSilentTicks};
+                        .silent_ticks = others.reachable.contains(node) ? 0 : kMaxSilentTicks};
     }
 }
 
@@ -58,14 +58,14 @@ void LastChanges::receive(uint64_t from, Bytes bytes) {
 
 void LastChanges::tick() {
     for (auto &[node, peer] : peers_) {
-        peer.is_due = ++peer.silent_ticks % kMostWaits == 0;
+        peer.is_due = ++peer.silent_ticks % kMaxWaits == 0;
     }
 }
 
 std::vector<Replica::Sending> LastChanges::take_sendings() {
     std::vector<Replica::Sending> sendings;
     for (auto &[node, peer] : peers_) {
-        if (!std::exchange(peer.is_due, false) || peer.has == items_.size() || peer.silent_ticks >= kMostSilentTicks) {
+        if (!std::exchange(peer.is_due, false) || peer.has == items_.size() || peer.silent_ticks >= kMaxSilentTicks) {
             continue;
         }
         ByteVector entries;
@@ -81,7 +81,7 @@ std::vector<Replica::Sending> LastChanges::take_sendings() {
 // It waits for all peers, because the first one that has confirmed may be closing too.
 bool LastChanges::is_done() const {
     const auto has_all = [this](const auto &peer) { return peer.second.has == items_.size(); };
-    const int patience = std::any_of(peers_.begin(), peers_.end(), has_all) ? kSilentTicks : kMostSilentTicks;
+    const int patience = std::any_of(peers_.begin(), peers_.end(), has_all) ? kSilentTicks : kMaxSilentTicks;
     return std::all_of(peers_.begin(), peers_.end(),
                        [&](const auto &peer) { return has_all(peer) || peer.second.silent_ticks >= patience; });
 }

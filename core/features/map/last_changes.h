@@ -11,8 +11,8 @@ namespace motet {
 
 class LastChanges {
   public:
-    static constexpr int kSilentTicks = 3;      // for a silent peer, if another one has all entries
-    static constexpr int kMostSilentTicks = 8;  // if none has
+    static constexpr int kSilentTicks = 3;     // for a silent peer, if another one has all entries
+    static constexpr int kMaxSilentTicks = 8;  // if none has
 
     struct Others {
         std::set<uint64_t> reachable;    // nodes with a copy
@@ -28,7 +28,7 @@ class LastChanges {
 
     // The copy of a peer has ended; or nothing reaches the peer, although its copy may exist.
     void ended(uint64_t peer) { peers_.erase(peer); }
-    void give_up(uint64_t peer) { peers_.at(peer).silent_ticks = kMostSilentTicks; }
+    void give_up(uint64_t peer) { peers_.at(peer).silent_ticks = kMaxSilentTicks; }
 
     // Called every second.
     void tick();

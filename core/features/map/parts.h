@@ -23,7 +23,7 @@ struct Part {
     enum class Kind { generation, summary, share, flag, text, element };
     static constexpr std::string_view kType = "part";  // of its entry
     static constexpr size_t kNumberSize = 8;
-    static constexpr size_t kMostAdded = 4 + 2 * kNumberSize;  // bytes of a name, without its key and element
+    static constexpr size_t kMaxAdded = 4 + 2 * kNumberSize;  // bytes of a name, without its key and element
 
     Kind kind = Kind::text;
     std::string_view key = {};

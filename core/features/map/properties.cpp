@@ -17,7 +17,7 @@ class MapStrategy final : public SpawnStrategy {
             return Status(idle.code(), "actor \"" + name.text() + "\": " + idle.message());
         }
         const Ptr<Props> map = props.for_maker();
-        map->stash_capacity = kMostWaitingForMap;
+        map->stash_capacity = kMaxWaitingForMap;
         map->stops_last = true;
         map->metering.is_metered = true;
         map->make_behavior = [](Context &context) -> Result<std::unique_ptr<Behavior>> {

@@ -24,7 +24,7 @@ void Quorums::ask_peers(uint64_t number, Running &running) {
     for (const uint64_t peer : replica_.peers()) {
         const auto [found, is_new] = running.steps.try_emplace(peer, Step{running.request.prefix});
         Step &step = found->second;
-        if (is_new || (step.question != 0 && ++step.waits >= kMostWaits)) {
+        if (is_new || (step.question != 0 && ++step.waits >= kMaxWaits)) {
             ask(number, running.request, peer, step);
         }
     }
@@ -52,11 +52,11 @@ void Quorums::ask(uint64_t number, const Request &request, uint64_t peer, Step &
 }
 
 Quorums::Page Quorums::page(const Entries::Known &known, std::string_view prefix, std::string_view from) const {
-    constexpr size_t kMostPartsInPage = 1024;
+    constexpr size_t kMaxPartsInPage = 1024;
     Page found;
     size_t count = 0;
-    for (const auto &[name, part] : replica_.entries().parts_for(known, prefix, from, kMostPartsInPage + 1)) {
-        if (++count > kMostPartsInPage || !replica_.append(found.entries, name, *part)) {
+    for (const auto &[name, part] : replica_.entries().parts_for(known, prefix, from, kMaxPartsInPage + 1)) {
+        if (++count > kMaxPartsInPage || !replica_.append(found.entries, name, *part)) {
             found.next = name;
             break;
         }
@@ -144,7 +144,7 @@ std::vector<Quorums::Outcome> Quorums::take_outcomes(size_t copies) {
         });
         const Outcome outcome{number, 1 + static_cast<size_t>(others),
                               running.request.needs_all ? copies : copies / 2 + 1};
-        if (outcome.answered >= outcome.needed || running.ticks > kMostTicks) {
+        if (outcome.answered >= outcome.needed || running.ticks > kMaxTicks) {
             for (const auto &[peer, step] : running.steps) {
                 questions_.erase(step.question);
             }

@@ -14,7 +14,7 @@ namespace motet {
 
 class Quorums {
   public:
-    static constexpr int kMostTicks = 10;  // until a request fails
+    static constexpr int kMaxTicks = 10;  // until a request fails
 
     explicit Quorums(Replica &replica) : replica_(replica) {}
 

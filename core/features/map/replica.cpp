@@ -6,11 +6,11 @@ namespace motet {
 
 namespace {
 
-constexpr size_t kMostGone = 1000;  // removed nodes that are remembered
+constexpr size_t kMaxGone = 1000;  // removed nodes that are remembered
 constexpr uint64_t kKeepRemoved = 600 * kSecond;
-constexpr int64_t kCatchUp = 120;                     // ticks in which nodes that were unreachable receive removals
-constexpr uint64_t kMostAway = 300 * kSecond;         // of a client: half of the remaining time to receive removals
-constexpr uint64_t kMostAhead = 24 * 3600 * kSecond;  // of a clock: otherwise such an entry would never be replaced
+constexpr int64_t kCatchUp = 120;                    // ticks in which nodes that were unreachable receive removals
+constexpr uint64_t kMaxAway = 300 * kSecond;         // of a client: half of the remaining time to receive removals
+constexpr uint64_t kMaxAhead = 24 * 3600 * kSecond;  // of a clock: otherwise such an entry would never be replaced
 
 // Removes the value of an entry whose node is gone. All nodes create the same version. The node itself writes only at
 // even times, so it has written nothing at this time.
@@ -63,7 +63,7 @@ Result<std::string> Replica::take_all(Bytes entries, ByteVector &answer) {
         return malformed("its entries are not well formed");
     }
     for (const auto &[key, entry] : *read) {
-        if (entry.version.time > wall_ + kMostAhead) {
+        if (entry.version.time > wall_ + kMaxAhead) {
             answer = encode_exchange({.kind = Exchange::Kind::ahead});
             return malformed("it has an entry that was put more than a day from now: a clock is wrong, there or here");
         }
@@ -77,7 +77,7 @@ Result<std::string> Replica::take_all(Bytes entries, ByteVector &answer) {
 // If the clock of this node was far ahead and is corrected, others refuse its earlier entries. They would also refuse
 // all later ones. So this node writes them again. Ephemeral entries are written again by their own node.
 void Replica::put_again() {
-    const uint64_t most = wall_ + kMostAhead;
+    const uint64_t most = wall_ + kMaxAhead;
     if (clock_ <= most) {
         return;
     }
@@ -173,7 +173,7 @@ void Replica::node_removed(uint64_t node) {
     progress_.erase(node);
     peers_.erase(node);
     gone_.push_back(node);
-    if (gone_.size() > kMostGone) {
+    if (gone_.size() > kMaxGone) {
         gone_.pop_front();
     }
     std::vector<std::pair<std::string, Entry>> left;
@@ -193,11 +193,11 @@ void Replica::node_removed(uint64_t node) {
 void Replica::tick(Nanos wall, bool all_there) {
     wall_ = static_cast<uint64_t>(wall);
     remember_ = all_there ? std::max<int64_t>(remember_ - 1, 0) : kCatchUp;
-    stale_ = stale_ || (is_client_ && answered_at_ + kMostAway < wall_);
+    stale_ = stale_ || (is_client_ && answered_at_ + kMaxAway < wall_);
     forget_removed();
     for (const uint64_t peer : peers_) {
         Progress &progress = progress_[peer];
-        if (progress.waits > 0 && ++progress.waits > kMostWaits) {
+        if (progress.waits > 0 && ++progress.waits > kMaxWaits) {
             progress.waits = 0;
         }
     }

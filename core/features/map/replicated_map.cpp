@@ -376,7 +376,7 @@ Result<Entry> ReplicatedMap::read_value(Bytes body) const {
     if (Status room = replica_.entries().check_room(payload.bytes.size()); !room.ok()) {
         return room;
     }
-    if (askers_.size() >= kMostWaitingForMap) {
+    if (askers_.size() >= kMaxWaitingForMap) {
         return Status(Code::QUEUE_FULL, std::to_string(askers_.size()) + " entries are being sent to other nodes");
     }
     if (ephemeral.integer != 0 && copies_.is_client()) {

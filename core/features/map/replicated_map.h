@@ -9,7 +9,7 @@
 namespace motet {
 
 // Messages until the map is complete, or writes until all nodes have them.
-constexpr int64_t kMostWaitingForMap = 100'000;
+constexpr int64_t kMaxWaitingForMap = 100'000;
 
 std::unique_ptr<Behavior> make_replicated_map(Cell &self);
 

@@ -32,7 +32,7 @@ Result<Subscribers::Subscriber *> Subscribers::find_or_add(const Ref &subscriber
 Status Subscribers::check_space(const std::string &remote) const {
     const auto own = static_cast<size_t>(std::ranges::count(all_, remote, &Subscriber::remote));
     const size_t of_others = all_.size() - static_cast<size_t>(std::ranges::count(all_, "", &Subscriber::remote));
-    if (remote.empty() ? own < kMostSubscriptions : own < kFewSubscriptions || own + of_others < kMostSubscriptions) {
+    if (remote.empty() ? own < kMaxSubscriptions : own < kFewSubscriptions || own + of_others < kMaxSubscriptions) {
         return {};
     }
     return Status(Code::QUEUE_FULL, "this copy has " + std::to_string(own) + " subscriptions of " +

@@ -15,8 +15,8 @@ namespace motet {
 
 class Subscribers {
   public:
-    static constexpr size_t kMostSubscriptions = 10'000;  // of this node, and of all others together
-    static constexpr size_t kFewSubscriptions = 8;        // that each other node can have, however many there are
+    static constexpr size_t kMaxSubscriptions = 10'000;  // of this node, and of all others together
+    static constexpr size_t kFewSubscriptions = 8;       // that each other node can have, however many there are
 
     // self: the sender of the messages to subscribers.
     explicit Subscribers(const ActorRef &self) : self_(self) {}

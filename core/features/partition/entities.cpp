@@ -56,7 +56,7 @@ class Entities final : public Behavior {
     static constexpr int64_t kLook = 2;
     static constexpr Nanos kOften = 250 * kMillisecond;
     static constexpr Nanos kPatience = 5 * kSecond;  // for actors that must end, before the others move without them
-    static constexpr size_t kMostLeft = 100;         // if more actors remain, the whole partition waits for them
+    static constexpr size_t kMaxLeft = 100;          // if more actors remain, the whole partition waits for them
 
     struct Entity {
         Ptr<Cell> actor;
@@ -350,7 +350,7 @@ void Entities::leave_behind(Context &context) {
                                            " s: messages for its key wait" + *more);
         }
     }
-    if (names.size() <= kMostLeft) {
+    if (names.size() <= kMaxLeft) {
         partition_->leave(std::move(names));
     }
 }

@@ -107,10 +107,10 @@ bool Share::prefers(size_t partition) const {
 }
 
 Status Share::set_preferred(std::string_view text) {
-    constexpr size_t kMostShown = 100;
+    constexpr size_t kMaxShown = 100;
     std::optional<std::vector<Range>> ranges = parse_ranges(text);
     if (!ranges) {
-        return Status(Code::BAD_VALUE, "partitions.preferred: \"" + std::string(text.substr(0, kMostShown)) +
+        return Status(Code::BAD_VALUE, "partitions.preferred: \"" + std::string(text.substr(0, kMaxShown)) +
                                            "\" is not allowed; use at most " + std::to_string(kMaxRanges) +
                                            " numbers or ranges with commas, such as \"0-9, 17\"");
     }

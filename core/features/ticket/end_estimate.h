@@ -28,7 +28,7 @@ class EndEstimate {
         earliest_ = std::max(earliest_, elapsed - answered - drift);
         latest_ = std::max(earliest_, std::min({latest_, elapsed, elapsed - asked + drift}));
         last_answer_ = answered;
-        is_settled_ = ++answers_ == kMostAnswers || answered - asked <= kFastAnswer;
+        is_settled_ = ++answers_ == kMaxAnswers || answered - asked <= kFastAnswer;
         return true;
     }
 
@@ -40,7 +40,7 @@ class EndEstimate {
     Nanos uncertainty() const { return latest_ - duration(); }
 
   private:
-    static constexpr int kMostAnswers = 3;
+    static constexpr int kMaxAnswers = 3;
     static constexpr Nanos kFastAnswer = 5 * kMillisecond;
 
     Nanos earliest_ = 0;

@@ -28,10 +28,10 @@ struct FinishFields {
 };
 
 std::optional<FinishFields> unpack_finish(Bytes body) {
-    constexpr size_t kMostDepth = 3;
+    constexpr size_t kMaxNesting = 3;
     const size_t size = body.size();
     try {
-        const msgpack::unpack_limit limit(0, Span::kMaxAttributes, size, size, 0, kMostDepth);
+        const msgpack::unpack_limit limit(0, Span::kMaxAttributes, size, size, 0, kMaxNesting);
         return msgpack::unpack(reinterpret_cast<const char *>(body.data()), size, nullptr, nullptr, limit)
             ->as<FinishFields>();
     } catch (const msgpack::unpack_error &) {

@@ -23,7 +23,7 @@ class TicketActor final : public Behavior {
     static constexpr int64_t kTick = 1;  // a timer
     static constexpr Nanos kFirstPause = kSecond;
     static constexpr Nanos kLongestPause = 16 * kSecond;
-    static constexpr size_t kMostBytes = size_t{4} << 20;  // of the waiting finishes, which share the control lane
+    static constexpr size_t kMaxBytes = size_t{4} << 20;  // of the waiting finishes, which share the control lane
     static constexpr size_t kEntrySize = 512;
 
     // One FinishSpan that waits for the home.
@@ -95,10 +95,10 @@ Status TicketActor::begin(const Envelope &envelope, const TraceContext &trace) {
     if (!request.ok()) {
         return std::move(request.status());
     }
-    if (bytes_ + size_of(body) > kMostBytes) {
+    if (bytes_ + size_of(body) > kMaxBytes) {
         return Status(Code::QUEUE_FULL, "FinishSpan: " + std::to_string(finishes_.size()) +
                                             " others wait for the nodes that started their spans; they can take " +
-                                            std::to_string(kMostBytes) + " bytes");
+                                            std::to_string(kMaxBytes) + " bytes");
     }
     Result<Ref> home = system.resolve(request.value().ticket.home);
     if (!home.ok()) {

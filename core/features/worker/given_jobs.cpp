@@ -79,7 +79,7 @@ void GivenJobs::on_report(JobReport report) {
     const ActorRef *ask = job.mapped().message->sender();
     if (is_stream(ask)) {
         --unfinished_streams_;
-        if (report.kind == JobReport::Kind::kept && producing_.size() < kMostKept) {
+        if (report.kind == JobReport::Kind::kept && producing_.size() < kMaxKept) {
             producing_.insert(report.number);
         }
     }
@@ -88,14 +88,14 @@ void GivenJobs::on_report(JobReport report) {
     }
     if (report.kind == JobReport::Kind::ended) {
         note_answered(hold(ask));
-    } else if (kept_.size() < kMostKept) {
+    } else if (kept_.size() < kMaxKept) {
         kept_.emplace(report.number, hold(ask));
     }
 }
 
 void GivenJobs::note_answered(Ref ask) {
     answered_.push_back(std::move(ask));
-    while (!answered_.empty() && (answered_.size() > kMostAnswered || !is_waiting_ask(answered_.front().get()))) {
+    while (!answered_.empty() && (answered_.size() > kMaxAnswered || !is_waiting_ask(answered_.front().get()))) {
         answered_.pop_front();
     }
 }

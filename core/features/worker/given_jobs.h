@@ -58,8 +58,8 @@ class GivenJobs {
 
   private:
     // A reply to another node does not pass this one, and can be lost with the process after it was reported.
-    static constexpr size_t kMostAnswered = 1024;
-    static constexpr size_t kMostKept = 100'000;  // further asks end by their timeouts
+    static constexpr size_t kMaxAnswered = 1024;
+    static constexpr size_t kMaxKept = 100'000;  // further asks end by their timeouts
 
     struct Destroy {
         void operator()(Envelope *envelope) const { envelope->destroy(); }

@@ -185,7 +185,7 @@ void JobReports::report_end(int64_t number, const Envelope &message) {
     }
     send(JobReport::Kind::kept, number);  // first, because a heartbeat can report the answer at once
     std::unique_lock lock(mutex_);
-    if (kept_.size() >= kMostKept) {
+    if (kept_.size() >= kMaxKept) {
         lock.unlock();
         return send(JobReport::Kind::answered, number);
     }

@@ -41,7 +41,7 @@ class JobReports final : public RefCounted {
     class Observer;
     class Intake;
 
-    static constexpr size_t kMostKept = 100'000;  // further asks count as answered
+    static constexpr size_t kMaxKept = 100'000;  // further asks count as answered
 
     void send(JobReport::Kind kind, int64_t number);
     void report_end(int64_t number, const Envelope &message);

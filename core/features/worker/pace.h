@@ -13,12 +13,12 @@ namespace motet {
 class Pace {
   public:
     static constexpr Nanos kPeriod = 2 * kMillisecond;
-    static constexpr int64_t kMost = 1000;
+    static constexpr int64_t kMax = 1000;
 
     // finished: since the start of the process. Returns at least 1.
     int64_t update(Nanos now, int64_t finished) {
         if (now - since_ >= kPeriod) {
-            jobs_ = std::clamp<int64_t>((finished - finished_) * kPeriod / (now - since_), 1, kMost);
+            jobs_ = std::clamp<int64_t>((finished - finished_) * kPeriod / (now - since_), 1, kMax);
             since_ = now;
             finished_ = finished;
         }

@@ -12,7 +12,7 @@ Channel::Packet pack_problems(const std::vector<Problem> &problems) {
     constexpr size_t kLongestWord = 4096;
     Channel::Packet packet = {"problems"};
     for (const Problem &each : problems) {
-        if (is_of_handlers(each.kind) && packet.size() / kWordsOfProblem < kMostWorkerProblems) {
+        if (is_of_handlers(each.kind) && packet.size() / kWordsOfProblem < kMaxWorkerProblems) {
             for (const auto &word :
                  {each.kind, each.text, std::to_string(each.age), each.type, each.trace, each.stack}) {
                 packet.push_back(word.substr(0, kLongestWord));

@@ -37,7 +37,7 @@ void WorkerProcesses::add_problems(std::vector<Problem> &problems) const {
     std::ranges::sort(all, std::greater(), &Problem::age);
     std::map<std::pair<std::string, std::string>, size_t> named;
     for (Problem &problem : all) {
-        if (++named[{problem.kind, problem.actor.group}] <= kMostWorkerProblems) {
+        if (++named[{problem.kind, problem.actor.group}] <= kMaxWorkerProblems) {
             problems.push_back(std::move(problem));
         }
     }

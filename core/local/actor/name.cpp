@@ -7,7 +7,7 @@
 namespace motet {
 
 static constexpr std::string_view kDigits = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789+~";
-static constexpr size_t kMostDigits = 10;  // of a number of 60 bits
+static constexpr size_t kMaxDigits = 10;  // of a number of 60 bits
 
 std::string generated_name(uint64_t number) {
     std::string name = "$";
@@ -19,7 +19,7 @@ std::string generated_name(uint64_t number) {
 }
 
 ActorName ActorName::of(std::string_view text) {
-    if (text.starts_with('$') && text.size() <= 1 + kMostDigits) {
+    if (text.starts_with('$') && text.size() <= 1 + kMaxDigits) {
         uint64_t number = 0;
         for (size_t i = text.size() - 1; i > 0; --i) {
             number = number * kDigits.size() + kDigits.find(text[i]);

@@ -7,7 +7,7 @@ namespace motet {
 constinit thread_local ReadyBatch *ReadyBatch::current_ __attribute__((tls_model("initial-exec"))) = nullptr;
 
 bool ReadyBatch::add(ThreadPool &pool, Runnable *runnable) {
-    if (gathered_ == kMost) {
+    if (gathered_ == kMax) {
         flush();
     }
     for (Ready &ready : ready_) {

@@ -34,7 +34,7 @@ class ReadyBatch {
 
   private:
     static constexpr size_t kPools = 4;
-    static constexpr uint32_t kMost = 64;  // so that the first one does not wait for long
+    static constexpr uint32_t kMax = 64;  // so that the first one does not wait for long
 
     struct Ready {
         ThreadPool *pool = nullptr;

@@ -15,7 +15,7 @@ namespace {
 constexpr int kSlotTurns = 16;               // consecutive slices from the slot before one from the queue
 constexpr int kFlushTurns = 2 * kSlotTurns;  // the most slices between two flushes
 constexpr int kSearchRounds = 8;             // searches of a worker before it sleeps
-constexpr uint32_t kMostStolen = 16;         // at a time
+constexpr uint32_t kMaxStolen = 16;          // at a time
 constexpr Nanos kLongestEnd = 3600 * kSecond;
 constexpr auto kBusySleep = std::chrono::milliseconds(1);
 
@@ -323,7 +323,7 @@ Runnable *ThreadPool::steal_half(Worker &thief, Worker &victim) {
     }
     Runnable *first = all.pop_front();
     ReadyList others;
-    const uint32_t most = std::min((count + 1) / 2, kMostStolen);
+    const uint32_t most = std::min((count + 1) / 2, kMaxStolen);
     for (uint32_t taken = 1; taken < most; ++taken) {
         others.push_back(all.pop_front());
     }

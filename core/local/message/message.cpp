@@ -156,7 +156,7 @@ void Envelope::pass(const Ptr<const Hop> &by) {
         } catch (const std::bad_alloc &) {  // the hop is then only counted
         }
     }
-    passed_ += passed_ < kMostPassed ? 1 : 0;
+    passed_ += passed_ < kMaxPassed ? 1 : 0;
 }
 
 void Envelope::pass_own(Ptr<const Hop> own) {
@@ -164,14 +164,14 @@ void Envelope::pass_own(Ptr<const Hop> own) {
     if (const Hop *before = std::exchange(hops_, own.get())) {
         before->release();
     }
-    passed_ += passed_ < kMostPassed ? 1 : 0;
+    passed_ += passed_ < kMaxPassed ? 1 : 0;
 }
 
 void Envelope::set_hops(Hops hops) {
     for (std::string &who : hops.first) {
         pass(make_counted<Hop>(std::move(who)));
     }
-    passed_ = std::clamp<uint16_t>(hops.all, passed_, kMostPassed);
+    passed_ = std::clamp<uint16_t>(hops.all, passed_, kMaxPassed);
 }
 
 Hops Envelope::hops() const {

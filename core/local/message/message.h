@@ -153,7 +153,7 @@ class Envelope : public QueueNode {
     bool question : 1 = false;  // the message of an ask: the ask, which is the sender, counts this envelope as a holder
 
   private:
-    static constexpr uint16_t kMostPassed = INT16_MAX;
+    static constexpr uint16_t kMaxPassed = INT16_MAX;
     uint16_t passed_ : 15 = 0;  // the number of hops
 
   public:

@@ -101,12 +101,12 @@ Json to_json(const Problem &problem) {
 }
 
 void add_actors(const MonitorReport &report, Json &part) {
-    constexpr size_t kMostOfNode = 20;
+    constexpr size_t kMaxOfNode = 20;
     std::vector<Json> problems;
     for (const Problem &problem : report.problems) {
         problems.push_back(to_json(problem));
     }
-    keep_most_serious(problems, kMostOfNode);
+    keep_most_serious(problems, kMaxOfNode);
     part["problems"] = std::move(problems);
     for (const GroupReport &group : report.groups) {
         part["groups"].push_back({{"name", group.name},
@@ -211,9 +211,9 @@ std::optional<std::string> check_part(std::string_view received) {
 
 std::string encode_snapshot(const std::string &system, const std::string &own_address, int64_t time_ms,
                             const std::vector<MemberPart> &members, std::string_view key) {
-    constexpr size_t kMostProblems = 100;
-    constexpr size_t kMostDetails = size_t{4} * 1024 * 1024;  // bytes; further members have only their numbers
-    std::string nodes;                                        // as text, which takes far less memory
+    constexpr size_t kMaxProblems = 100;
+    constexpr size_t kMaxDetails = size_t{4} * 1024 * 1024;  // bytes; further members have only their numbers
+    std::string nodes;                                       // as text, which takes far less memory
     std::vector<Json> problems;
     std::map<std::string, Json> places;
     for (const MemberPart &member : members) {
@@ -225,11 +225,11 @@ std::string encode_snapshot(const std::string &system, const std::string &own_ad
                 problems.push_back(std::move(problem));  // all members count the same parked messages
             }
         }
-        keep_most_serious(problems, kMostProblems);
+        keep_most_serious(problems, kMaxProblems);
         if (!key.empty()) {
             add_places(node, member, key, places);
         }
-        if (nodes.size() > kMostDetails && !member.part.empty()) {
+        if (nodes.size() > kMaxDetails && !member.part.empty()) {
             node = conform(node, part_shape(), 0);
         }
         node.erase("problems");

@@ -6,8 +6,8 @@ namespace motet {
 
 namespace {
 
-constexpr size_t kMostProblems = 100;
-constexpr size_t kMostNamed = 3;
+constexpr size_t kMaxProblems = 100;
+constexpr size_t kMaxNamed = 3;
 constexpr size_t kMaxPart = 64;
 constexpr size_t kMaxProblem = 1024;
 
@@ -25,10 +25,10 @@ std::string name_blocking(System &system, const std::string &dispatcher) {
         }
     }
     std::string text;
-    for (size_t i = 0; i < std::min(actors.size(), kMostNamed); ++i) {
+    for (size_t i = 0; i < std::min(actors.size(), kMaxNamed); ++i) {
         text += (i == 0 ? ": " : ", ") + actors[i];
     }
-    return actors.size() <= kMostNamed ? text : text + " and " + std::to_string(actors.size() - kMostNamed) + " more";
+    return actors.size() <= kMaxNamed ? text : text + " and " + std::to_string(actors.size() - kMaxNamed) + " more";
 }
 
 }  // namespace
@@ -82,11 +82,11 @@ Status Health::report(const std::string &part, const std::string &problem) {
     const std::lock_guard lock(mutex_);
     if (problem.empty()) {
         problems_.erase(part);
-    } else if (problems_.size() < kMostProblems || problems_.contains(part)) {
+    } else if (problems_.size() < kMaxProblems || problems_.contains(part)) {
         problems_[part] = problem;
     } else {
         return {Code::QUEUE_FULL,
-                "health: " + std::to_string(kMostProblems) + " parts have a problem already; no more are kept"};
+                "health: " + std::to_string(kMaxProblems) + " parts have a problem already; no more are kept"};
     }
     return {};
 }

@@ -306,7 +306,7 @@ std::map<std::string, PeerFigures> figures_by_peer(const std::vector<PeerReport>
                                                    const std::vector<Member> &members, const Address &self) {
     std::map<std::string, PeerFigures> named = {{"other", {}}};
     for (const Member &member : members) {
-        if (member.node.address != self && named.size() <= kMostNamedPeers) {
+        if (member.node.address != self && named.size() <= kMaxNamedPeers) {
             named.try_emplace(member.node.address.text());
         }
     }

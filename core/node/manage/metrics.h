@@ -16,7 +16,7 @@
 namespace motet {
 
 // The members with their own value of the label "peer". All further nodes share the value "other".
-constexpr size_t kMostNamedPeers = 100;
+constexpr size_t kMaxNamedPeers = 100;
 
 struct PeerFigures {
     size_t queued = 0;  // bytes; of several peers: the sum

@@ -17,7 +17,7 @@ Nanos up_to(Random &random, Nanos most) {
 Nanos resent_after(Random &random, double loss) {
     Nanos wait = 200 * kMillisecond;
     Nanos total = wait;
-    while (total < SimulatedNetwork::kMostResending && random.unit() < loss) {
+    while (total < SimulatedNetwork::kMaxResending && random.unit() < loss) {
         wait *= 2;
         total += wait;
     }
@@ -65,7 +65,7 @@ void SimulatedNetwork::resume() {
             stalled.resuming = true;
             Random random = Random::keyed(seed_ ^ stream.from, ++sent_[stream.from]);
             const Nanos now = scheduler_.now().mono;
-            const Nanos time = now + up_to(random, std::min(now - stalled.since, kMostResending));
+            const Nanos time = now + up_to(random, std::min(now - stalled.since, kMaxResending));
             latest_arrival_ = std::max(latest_arrival_, time);
             scheduler_.at(time, [this, resumed = stream] { flush(resumed); });
         }

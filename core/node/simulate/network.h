@@ -73,7 +73,7 @@ class SimulatedNetwork {
     Nanos latest_arrival() const { return latest_arrival_; }
 
     // The longest time in which a connection delivers a lost packet and those after it.
-    static constexpr Nanos kMostResending = 51 * kSecond;
+    static constexpr Nanos kMaxResending = 51 * kSecond;
 
     NetworkSettings &settings() { return settings_; }
 

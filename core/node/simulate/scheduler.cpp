@@ -53,7 +53,7 @@ bool Scheduler::run_until(Nanos time, const std::function<bool()> &condition) {
         step();
         at_once = now_ == present ? at_once + 1 : 0;
         present = now_;
-        if (at_once >= kMostAtOnce) {
+        if (at_once >= kMaxAtOnce) {
             return false;
         }
     }

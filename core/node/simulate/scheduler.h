@@ -14,7 +14,7 @@ namespace motet {
 
 class Scheduler final : public Clock {
   public:
-    static constexpr uint64_t kMostAtOnce = 10'000'000;
+    static constexpr uint64_t kMaxAtOnce = 10'000'000;
 
     Now now() const override { return {now_, kEpoch + now_}; }
 
@@ -37,11 +37,11 @@ class Scheduler final : public Clock {
     // Drops all future events, and accepts no further ones.
     void close();
 
-    // Runs all events up to a time, which becomes the present; see kMostAtOnce.
+    // Runs all events up to a time, which becomes the present; see kMaxAtOnce.
     void run_until(Nanos time);
     void run_for(Nanos duration) { run_until(now_ + duration); }
 
-    // Runs events until a condition holds, the time is reached, or kMostAtOnce events have run without passing time.
+    // Runs events until a condition holds, the time is reached, or kMaxAtOnce events have run without passing time.
     // Returns whether the condition holds.
     bool run_until(Nanos time, const std::function<bool()> &condition);
 

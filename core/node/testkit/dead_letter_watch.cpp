@@ -6,7 +6,7 @@ namespace motet {
 
 namespace {
 
-constexpr size_t kMostUntakenLetters = 100'000;
+constexpr size_t kMaxUntakenLetters = 100'000;
 constexpr size_t kTold = 50;  // dead letters in an error message
 
 bool fits(const DeadLetterWatch::Filter &filter, const DeadLetterBody &body) {
@@ -33,7 +33,7 @@ Code DeadLetterWatch::deliver(Envelope *envelope) {
     Result<DeadLetterBody> body = decode_dead_letter(envelope->payload());
     if (envelope->type() == types::dead_letter && body.ok()) {
         std::lock_guard lock(mutex_);
-        if (untaken_.size() < kMostUntakenLetters) {
+        if (untaken_.size() < kMaxUntakenLetters) {
             untaken_.push_back(std::move(body.value()));
         } else {
             ++dropped_;

@@ -52,7 +52,7 @@ bool is_closed_by_peer(int socket) {
 Result<std::unique_ptr<Relay>> Relay::open(size_t count) {
     std::unique_ptr<Relay> relay(new Relay());
     relay->wake_ = Descriptor(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
-    constexpr int kMostAttempts = 100;  // to find ports that are free at both hosts
+    constexpr int kMaxAttempts = 100;  // to find ports that are free at both hosts
     for (int failed = 0; relay->listeners_.size() < count;) {
         const size_t node = relay->listeners_.size() + 1;
         Descriptor socket = new_relay_socket();
@@ -64,7 +64,7 @@ Result<std::unique_ptr<Relay>> Relay::open(size_t count) {
         }
         Descriptor reserved = reserve_node_port(ntohs(place.sin_port));
         if (const int error = errno; reserved.get() < 0) {
-            if (++failed == kMostAttempts) {
+            if (++failed == kMaxAttempts) {
                 return io_error("cannot reserve a port for node " + std::to_string(node), error);
             }
             continue;

@@ -9,12 +9,12 @@ static bool is_set(const Ref &sender) { return static_cast<bool>(sender); }
 // Numbers are defined in order, unless definitions were lost. So a table has few empty entries.
 template <typename T>
 InboundLane::Defined InboundLane::define(Table<T> &table, uint32_t number, T meaning, size_t size) {
-    constexpr size_t kMostLost = 256;
+    constexpr size_t kMaxLost = 256;
     if (number < table.meanings.size() && is_set(table.meanings[number])) {
         return Defined::before;
     }
     const size_t names_size = names_.size() + memory_for(size);
-    if (number > table.known + kMostLost || !names_.admits(names_size)) {
+    if (number > table.known + kMaxLost || !names_.admits(names_size)) {
         has_run_short_ = true;
         return Defined::refused;
     }

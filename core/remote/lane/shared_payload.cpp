@@ -12,7 +12,7 @@ namespace motet {
 
 namespace {
 
-constexpr size_t kMostBesideArrays = size_t{1} << 20;  // bytes; the thread of the transport reads them at once
+constexpr size_t kMaxBesideArrays = size_t{1} << 20;  // bytes; the thread of the transport reads them at once
 
 // Returns whether the arrays are large, in order, and nearly all of a payload of this size.
 bool fill_payload(const std::vector<Extent> &arrays, size_t size) {
@@ -25,7 +25,7 @@ bool fill_payload(const std::vector<Extent> &arrays, size_t size) {
         end = array.end();
         elements += array.size;
     }
-    return size - elements <= kMostBesideArrays;
+    return size - elements <= kMaxBesideArrays;
 }
 
 bool copy_around(const ForeignSegment &from, const std::vector<Extent> &arrays, uint8_t *segment, size_t size) {
@@ -49,7 +49,7 @@ bool can_share(TypeId type, std::string_view name) {
 std::optional<wire::Offer> offer_payload(const Message &message) {
     wire::Offer offer;
     if (message.size() >= kLargePayload) {
-        (void)if_memory_allows([&] { offer.arrays = find_large_arrays(message.payload(), kMostBesideArrays); });
+        (void)if_memory_allows([&] { offer.arrays = find_large_arrays(message.payload(), kMaxBesideArrays); });
     }
     if (offer.arrays.empty() || offer.arrays.size() > wire::Offer::kMaxArrays) {
         return std::nullopt;
@@ -68,7 +68,7 @@ Message *take_payload(int process, const wire::Offer &offer, TypeId type, size_t
                                                        : std::nullopt;
         segment = from ? from->make_empty() : nullptr;
         taken = segment != nullptr && copy_around(*from, offer.arrays, segment, size) &&
-                find_large_arrays({segment, size}, kMostBesideArrays) == offer.arrays &&
+                find_large_arrays({segment, size}, kMaxBesideArrays) == offer.arrays &&
                 std::ranges::all_of(offer.arrays, [&](const Extent &array) {
                     const Extent pages = whole_pages(array);
                     return pages.size == 0 || from->map(pages, segment);

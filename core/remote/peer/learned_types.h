@@ -28,7 +28,7 @@ class LearnedTypes {
             return type;
         }
         held_.push_back(type.value());
-        if (held_.size() > kMost) {
+        if (held_.size() > kMax) {
             table_.release(held_.front());
             held_.pop_front();
         }
@@ -44,7 +44,7 @@ class LearnedTypes {
     }
 
   private:
-    static constexpr size_t kMost = 128;
+    static constexpr size_t kMax = 128;
 
     TypeTable &table_;
     std::deque<TypeId> held_;  // the oldest first

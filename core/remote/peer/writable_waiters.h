@@ -27,7 +27,7 @@ class WritableWaiters {
     // Returns false if too many wait already.
     bool add(const Waiter &waiter) {
         const std::lock_guard lock(mutex_);
-        if (waiters_.size() >= kMost) {
+        if (waiters_.size() >= kMax) {
             return false;
         }
         waiters_.push_back(waiter);
@@ -63,7 +63,7 @@ class WritableWaiters {
     }
 
   private:
-    static constexpr size_t kMost = 100'000;
+    static constexpr size_t kMax = 100'000;
 
     std::mutex mutex_;
     std::vector<Waiter> waiters_ MOTET_GUARDED_BY(mutex_);

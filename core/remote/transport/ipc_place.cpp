@@ -33,10 +33,10 @@ Result<IpcPlace> IpcPlace::take(const std::string &directory, const std::string 
         return checked;
     }
     const std::string path = directory + "/" + name;
-    constexpr size_t kMost = sizeof(sockaddr_un::sun_path) - 1;
-    if (path.size() > kMost) {
+    constexpr size_t kMax = sizeof(sockaddr_un::sun_path) - 1;
+    if (path.size() > kMax) {
         return Status(Code::BAD_VALUE, "remote.ipc.directory: the path of a local socket has at most " +
-                                           std::to_string(kMost) + " bytes, and \"" + path + "\" has " +
+                                           std::to_string(kMax) + " bytes, and \"" + path + "\" has " +
                                            std::to_string(path.size()));
     }
     IpcPlace place(::open((path + ".lock").c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));

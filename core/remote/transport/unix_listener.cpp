@@ -102,7 +102,7 @@ int UnixListener::process_of(InboundId inbound) const {
 }
 
 void UnixListener::drain() {
-    constexpr int kMostReads = 4;  // for the megabyte that a socket holds; a peer that runs may send without an end
+    constexpr int kMaxReads = 4;  // for the megabyte that a socket holds; a peer that runs may send without an end
     std::vector<InboundId> moved;
     for (const auto &[inbound, connection] : connections_) {
         if (connection.has_moved) {
@@ -110,7 +110,7 @@ void UnixListener::drain() {
         }
     }
     for (const InboundId inbound : moved) {
-        for (int i = 0; i < kMostReads && read(inbound); ++i) {
+        for (int i = 0; i < kMaxReads && read(inbound); ++i) {
         }
     }
 }

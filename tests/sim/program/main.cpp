@@ -283,9 +283,9 @@ void run_all(uint64_t count, unsigned jobs, const std::function<void(uint64_t)> 
 // little.
 void print_failure(const Failure &failed) {
     constexpr double kPatience = 300;  // seconds
-    constexpr double kMostRuns = 400;
+    constexpr double kMaxRuns = 400;
     std::cout << "\nFAILED " << failed.plan.name << ": " << failed.violation.text() << std::endl;
-    const auto runs = static_cast<size_t>(std::min(kMostRuns, kPatience / std::max(failed.seconds, 1e-3)));
+    const auto runs = static_cast<size_t>(std::min(kMaxRuns, kPatience / std::max(failed.seconds, 1e-3)));
     const Plan shortest = shrink(
         failed.plan.plan,
         [&](const Plan &candidate) {

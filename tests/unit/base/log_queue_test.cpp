@@ -11,7 +11,7 @@
 namespace motet {
 namespace {
 
-constexpr size_t kMost = 10'000;  // lines that can wait
+constexpr size_t kMax = 10'000;  // lines that can wait
 
 void add(LogQueue &queue, size_t count) {
     for (size_t i = 0; i < count; ++i) {
@@ -26,12 +26,12 @@ std::string take(LogQueue &queue) {
 
 TEST(LogQueue, ReportsTheNumberOfDroppedLines) {
     LogQueue queue;
-    add(queue, kMost + 3);
+    add(queue, kMax + 3);
     EXPECT_EQ("0", take(queue));
     add(queue, 1);  // dropped too, because the line about dropped lines takes the free place
     EXPECT_EQ("1", take(queue));
     add(queue, 1);
-    for (size_t i = 2; i < kMost; ++i) {
+    for (size_t i = 2; i < kMax; ++i) {
         EXPECT_EQ(std::to_string(i), take(queue));
     }
     const auto lost = queue.take(0);
@@ -46,7 +46,7 @@ TEST(LogQueue, IsBoundedInBytes) {
     LogQueue queue;
     const uint64_t before = dropped_log_lines();
     for (int i = 0; i < 10; ++i) {
-        ASSERT_TRUE(queue.add(LogLevel::info, "shop", "actor", std::string(kMostLogBytes / 4, 'x')));
+        ASSERT_TRUE(queue.add(LogLevel::info, "shop", "actor", std::string(kMaxLogBytes / 4, 'x')));
     }
     EXPECT_EQ(dropped_log_lines() - before, 6u);
 }
@@ -102,7 +102,7 @@ TEST(LogQueue, FlushPrintsOnlyUnwrittenWarnings) {
 
 TEST(LogQueue, FullQueueReturnsWarningsToTheCaller) {
     LogQueue queue;
-    add(queue, kMost);
+    add(queue, kMax);
     EXPECT_FALSE(queue.add(LogLevel::warning, "shop", "actor", "no space"));
 }
 

@@ -115,8 +115,8 @@ Status Ask::open(const AskOptions &options) {
         return Status(Code::INVALID, "the timeout of an ask is above 0 and at most " + std::to_string(kMaxDelay) +
                                          " ns (146 years), not " + std::to_string(options.timeout) + " ns");
     }
-    if (options.on_item && (options.window < 1 || options.window > StreamWindow::kMostItems || options.silence < 0)) {
-        return Status(Code::INVALID, "a stream has a window of 1 to " + std::to_string(StreamWindow::kMostItems) +
+    if (options.on_item && (options.window < 1 || options.window > StreamWindow::kMaxItems || options.silence < 0)) {
+        return Status(Code::INVALID, "a stream has a window of 1 to " + std::to_string(StreamWindow::kMaxItems) +
                                          " items, not " + std::to_string(options.window) +
                                          ", and a limit for silence of 0 or more");
     }

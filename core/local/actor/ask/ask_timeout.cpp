@@ -94,10 +94,10 @@ Status Ask::time_out(std::string_view what, Nanos time) {
 }
 
 std::vector<Ask::Holder> Ask::holders() const {
-    constexpr size_t kMost = 4;  // a broadcast can have many more
+    constexpr size_t kMax = 4;  // a broadcast can have many more
     std::vector<Holder> nodes;
     const std::lock_guard lock(mutex_);
-    for (auto sent = sent_.rbegin(); sent != sent_.rend() && nodes.size() < kMost; ++sent) {
+    for (auto sent = sent_.rbegin(); sent != sent_.rend() && nodes.size() < kMax; ++sent) {
         if (std::ranges::none_of(nodes, [&](const Holder &each) { return each.node.get() == sent->node.get(); })) {
             nodes.insert(nodes.begin(), {sent->node, sent->place});
         }

@@ -38,7 +38,7 @@ Code Continuations::add(const Ptr<Future> &future, const Context &context,
     if (!handled) {
         return Code::INVALID_STATE;
     }
-    if (entries_.size() >= kMost) {
+    if (entries_.size() >= kMax) {
         return Code::QUEUE_FULL;
     }
     const uint64_t number = ++last_;

@@ -29,7 +29,7 @@ class Continuation {
 // Only turns of the actor use it.
 class Continuations {
   public:
-    static constexpr size_t kMost = 100'000;  // that wait at a time
+    static constexpr size_t kMax = 100'000;  // that wait at a time
 
     struct Entry {
         Ptr<Future> future;

@@ -29,7 +29,7 @@ void note_place(const Cell &cell, const ActorRef *sender, CallPlace::Stage stage
 }
 
 static void keep_ask(Cell &cell, const ActorRef &ask) {
-    constexpr size_t kMost = 10'000;  // further asks end by their timeouts
+    constexpr size_t kMax = 10'000;  // further asks end by their timeouts
     constexpr size_t kFew = 64;
     std::vector<Ref> &open = cell.state().cold().open_asks;
     if (open.size() >= kFew && open.size() == open.capacity()) {
@@ -39,7 +39,7 @@ static void keep_ask(Cell &cell, const ActorRef &ask) {
     if (Call *call = ask.call()) {  // an actor that has forwarded the message can release it after its receiver
         call->place().note(CallPlace::Stage::unanswered);
     }
-    if (open.size() < kMost) {
+    if (open.size() < kMax) {
         (void)if_memory_allows([&] { open.push_back(hold(&ask)); });
     }
 }

@@ -12,7 +12,7 @@ namespace motet {
 
 class StreamWindow {
   public:
-    static constexpr int64_t kMostItems = 65'536;
+    static constexpr int64_t kMaxItems = 65'536;
     static constexpr uint64_t kBytes = uint64_t{1} << 20;
     static constexpr uint64_t kFirstBytes = uint64_t{64} << 10;  // so that a stream that is never read costs little
 

@@ -15,8 +15,8 @@ namespace motet {
 
 namespace {
 
-constexpr size_t kMostInCycles = 1024;    // actors
-constexpr size_t kMostCycleProblems = 5;  // they must not hide all other problems
+constexpr size_t kMaxInCycles = 1024;    // actors
+constexpr size_t kMaxCycleProblems = 5;  // they must not hide all other problems
 constexpr int kDeepestWait = 2;
 constexpr Nanos kCycleIsShown = 15 * kSecond;  // its asks can time out, and begin again
 constexpr Nanos kCycleIsFresh = 3 * kSecond;
@@ -176,7 +176,7 @@ void WaitGraph::tick(std::vector<Problem> &problems) {
     std::erase_if(cycles_, [now](const auto &each) { return now - each.second.confirmed > kCycleIsShown; });
     size_t shown = 0;
     for (const auto &[actor, cycle] : cycles_) {
-        if (cycle.is_first && shown++ < kMostCycleProblems) {
+        if (cycle.is_first && shown++ < kMaxCycleProblems) {
             problems.push_back({"cycle", cycle.text, cycle.actor, now - cycle.found});
         }
     }
@@ -230,7 +230,7 @@ void WaitGraph::note_cycle(const Cell &actor, std::vector<std::string> names) {
             known->second.confirmed = now;
             return;
         }
-        if (known == cycles_.end() && cycles_.size() == kMostInCycles) {
+        if (known == cycles_.end() && cycles_.size() == kMaxInCycles) {
             return;
         }
         cycles_[actor.incarnation()] = cycle;

@@ -5,10 +5,10 @@
 
 namespace motet {
 
-static constexpr int kMostDoublings = 62;
+static constexpr int kMaxDoublings = 62;
 
 Nanos Backoff::delay(int failures, double chance) const {
-    const double grown = static_cast<double>(least) * std::exp2(std::min(failures, kMostDoublings));
+    const double grown = static_cast<double>(least) * std::exp2(std::min(failures, kMaxDoublings));
     const double bounded = std::min(grown, static_cast<double>(std::max(least, most)));
     return static_cast<Nanos>(bounded * (1 + random * chance));
 }
@@ -57,7 +57,7 @@ Nanos Supervisor::count_failure(FailureHistory &history, Nanos now, double chanc
         history.failures = 0;
     }
     const Nanos pause = backoff.delay(history.failures, chance);
-    history.failures = std::min(history.failures + 1, kMostDoublings);
+    history.failures = std::min(history.failures + 1, kMaxDoublings);
     history.pause_end = now + pause;
     return pause;
 }

@@ -23,11 +23,11 @@ std::string describe_handler(const HandlerReport &handler) {
 
 // A handler that blocks is a cause, and one that awaits is mostly a victim. So those come first.
 static void find_stuck(MonitorReport &report, Nanos slow_after) {
-    constexpr int kMostOfGroup = 3;
+    constexpr int kMaxOfGroup = 3;
     std::map<std::string, int> named;
     for (const bool waits : {false, true}) {
         for (const HandlerReport &handler : report.handlers) {
-            if (handler.waits == waits && handler.age >= slow_after && ++named[handler.id.group] <= kMostOfGroup) {
+            if (handler.waits == waits && handler.age >= slow_after && ++named[handler.id.group] <= kMaxOfGroup) {
                 report.problems.push_back({"stuck", handler.id.text() + " " + describe_handler(handler), handler.id,
                                            handler.age, handler.type, handler.trace, handler.stack});
             }

@@ -37,14 +37,14 @@ void Faults::add_failure(ActorId actor, std::string_view text, Now now) {
 }
 
 void Faults::add_lost(Code cause, std::string_view target, const std::string &type, Now now) {
-    constexpr size_t kMostKinds = 32;
+    constexpr size_t kMaxKinds = 32;
     constexpr size_t kLongestTarget = 300;
     target = target.substr(0, kLongestTarget);
     const auto key = std::tuple(cause, target_pattern(target), type);
     const int64_t now_ms = now.wall / kMillisecond;
     const std::lock_guard lock(mutex_);
     ++all_lost_;
-    if (lost_.size() == kMostKinds && !lost_.contains(key)) {  // forget the least that has happened lately
+    if (lost_.size() == kMaxKinds && !lost_.contains(key)) {  // forget the least that has happened lately
         const auto weight = [&now](const Burst &burst) {
             return std::pair(now.mono - burst.last < Burst::kQuiet ? burst.count : 0, burst.last);
         };

@@ -23,8 +23,8 @@ std::string name_pattern(std::string_view name);
 
 class Groups {
   public:
-    static constexpr size_t kMost = 100;        // with a name of their own
-    static constexpr Group kOther = kMost + 1;  // all further ones
+    static constexpr size_t kMax = 100;        // with a name of their own
+    static constexpr Group kOther = kMax + 1;  // all further ones
 
     // Returns the group with this name.
     Group named(const std::string &name);

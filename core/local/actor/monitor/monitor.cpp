@@ -173,8 +173,8 @@ void ActorMonitor::add_rates(MonitorReport &report) {
 }
 
 void ActorMonitor::add_handlers(const Meters::Look &look, Findings &findings) {
-    constexpr size_t kMostOfKind = 50;  // that block, and that await
-    constexpr size_t kMostAwaiting = 1000;
+    constexpr size_t kMaxOfKind = 50;  // that block, and that await
+    constexpr size_t kMaxAwaiting = 1000;
     std::array<size_t, 2> listed = {};
     for (const Meters::Running &running : look.running) {
         const bool waits = running.waits != 0;
@@ -186,12 +186,12 @@ void ActorMonitor::add_handlers(const Meters::Look &look, Findings &findings) {
         if (!waits && dispatcher != "blocking" && dispatcher != "pinned") {
             findings.hang_time = std::max(findings.hang_time, std::min(running.age, time_ - progress_at_));
         }
-        if (waits && running.waits != Meter::kWaiting && findings.awaiting.size() < kMostAwaiting) {
+        if (waits && running.waits != Meter::kWaiting && findings.awaiting.size() < kMaxAwaiting) {
             findings.awaiting.push_back({running.actor, running.dispatcher, running.waits, running.age});
         }
         GroupReport &group = findings.report.groups[running.actor->state().place().group];
         group.oldest_handler = std::max(group.oldest_handler, running.age);
-        if (++listed[waits] <= kMostOfKind) {
+        if (++listed[waits] <= kMaxOfKind) {
             const char *type = system_.types().name(static_cast<TypeId>(running.step));
             findings.report.handlers.push_back({id_of(*running.actor), type ? type : "a message", running.trace,
                                                 dispatcher, running.age, top_actors_.waiting(*running.actor), waits,
@@ -201,7 +201,7 @@ void ActorMonitor::add_handlers(const Meters::Look &look, Findings &findings) {
 }
 
 void ActorMonitor::add_actors(const Meters::Look &look, Nanos elapsed, MonitorReport &report) {
-    constexpr size_t kMostActors = 20;
+    constexpr size_t kMaxActors = 20;
     std::vector<TopActors::Entry> entries = top_actors_.take(elapsed);
     const auto count_waiting = [&report](const Cell &actor, int64_t waiting) {
         if (const Group number = actor.state().place().group; number < report.groups.size()) {
@@ -223,9 +223,9 @@ void ActorMonitor::add_actors(const Meters::Look &look, Nanos elapsed, MonitorRe
     // The first half has the longest backlogs, and the second the busiest of the others.
     std::sort(entries.begin(), entries.end(),
               [](const auto &a, const auto &b) { return std::pair(a.waiting, a.busy) > std::pair(b.waiting, b.busy); });
-    std::sort(entries.begin() + static_cast<ptrdiff_t>(std::min(entries.size(), kMostActors / 2)), entries.end(),
+    std::sort(entries.begin() + static_cast<ptrdiff_t>(std::min(entries.size(), kMaxActors / 2)), entries.end(),
               [](const auto &a, const auto &b) { return a.busy > b.busy; });
-    keep_first(entries, kMostActors);
+    keep_first(entries, kMaxActors);
     for (const TopActors::Entry &entry : entries) {
         const Group group = entry.actor->state().place().group;
         const bool is_pool = entry.actor->routing() && group < report.groups.size();  // its routees do the work

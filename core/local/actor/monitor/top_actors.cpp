@@ -19,7 +19,7 @@ void TopActors::record(Cell &actor, Nanos duration, uint64_t messages) {
     Ptr<Cell> former;  // freed after the lock is released
     const std::lock_guard lock(mutex_);
     const Nanos busy = duration * static_cast<Nanos>(messages);
-    Bucket &bucket = buckets_[actor.incarnation() % kMost];
+    Bucket &bucket = buckets_[actor.incarnation() % kMax];
     if (bucket.entry.actor.get() != &actor) {
         if (bucket.lead > busy || is_closed_) {
             bucket.lead -= busy;
@@ -34,7 +34,7 @@ void TopActors::record(Cell &actor, Nanos duration, uint64_t messages) {
 
 TopActors::Backlog *TopActors::backlog_of(Cell &actor) {
     auto found = backlogs_.find(&actor);
-    if (found == backlogs_.end() && backlogs_.size() < kMost && !is_closed_) {
+    if (found == backlogs_.end() && backlogs_.size() < kMax && !is_closed_) {
         (void)if_memory_allows(
             [&]() MOTET_REQUIRES(mutex_) { found = backlogs_.emplace(&actor, Backlog{Ptr<Cell>(&actor)}).first; });
     }
@@ -106,7 +106,7 @@ std::vector<TopActors::Entry> TopActors::take(Nanos elapsed) {
 
 void TopActors::close() {
     std::map<const Cell *, Backlog> backlogs;  // these are freed after the lock is released
-    std::array<Bucket, kMost> buckets;
+    std::array<Bucket, kMax> buckets;
     const std::lock_guard lock(mutex_);
     is_closed_ = true;
     backlogs.swap(backlogs_);

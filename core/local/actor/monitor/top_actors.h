@@ -61,12 +61,12 @@ class TopActors {
         int64_t direct = 0;
         Nanos age = 0;
     };
-    static constexpr size_t kMost = 256;  // of both
+    static constexpr size_t kMax = 256;  // of both
 
     Backlog *backlog_of(Cell &actor) MOTET_REQUIRES(mutex_);
 
     mutable std::mutex mutex_;
-    std::array<Bucket, kMost> buckets_ MOTET_GUARDED_BY(mutex_);
+    std::array<Bucket, kMax> buckets_ MOTET_GUARDED_BY(mutex_);
     std::map<const Cell *, Backlog> backlogs_ MOTET_GUARDED_BY(mutex_);
     bool is_closed_ MOTET_GUARDED_BY(mutex_) = false;
 };

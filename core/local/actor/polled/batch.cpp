@@ -15,7 +15,7 @@ Batch::~Batch() = default;
 
 void Batch::clear() {
     records_.clear();
-    if (arena_.capacity() > 2 * kMostBytes) {
+    if (arena_.capacity() > 2 * kMaxBytes) {
         arena_ = std::vector<uint8_t>();  // a batch is reused, and such large messages are rare
     }
     arena_.clear();

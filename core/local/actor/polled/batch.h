@@ -71,7 +71,7 @@ class Batch {
 
   private:
     friend class PolledDispatcher;
-    static constexpr size_t kMostBytes = size_t{4} * 1024 * 1024;  // of payloads, apart from those of the last actor
+    static constexpr size_t kMaxBytes = size_t{4} * 1024 * 1024;  // of payloads, apart from those of the last actor
 
     void clear();
     Delivery &add(DeliveryKind kind, TypeId type, Bytes payload);

@@ -42,7 +42,7 @@ Envelope *PolledClaim::take_last() {
 std::vector<Envelope *> PolledClaim::end(size_t ended, Nanos now) {
     constexpr Nanos kSoon = 5 * kMillisecond;  // the thread that runs the handlers must have time for other actors
     const Nanos each = (now - begun_at_) / std::max(Nanos{1}, static_cast<Nanos>(ended)) + 1;
-    limit_ = std::clamp<size_t>(kSoon / each, 1, std::min(2 * limit_, kMost));
+    limit_ = std::clamp<size_t>(kSoon / each, 1, std::min(2 * limit_, kMax));
 
     Inbox &inbox = owner_.inbox();
     if (ended == 0 && !messages_.empty()) {

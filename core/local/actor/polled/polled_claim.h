@@ -11,7 +11,7 @@ namespace motet {
 
 class PolledClaim final : public Pooled {
   public:
-    static constexpr size_t kMost = 64;  // messages
+    static constexpr size_t kMax = 64;  // messages
 
     // limit: that of the last claim of the actor.
     PolledClaim(Cell &owner, size_t limit) : owner_(owner), limit_(limit) {}

@@ -93,7 +93,7 @@ static PolledActor::Access access_of(const Props &props, const Cell &parent, Mai
 
 std::unique_ptr<PolledActor> PolledDispatcher::make_actor(Ptr<const Props> &props, const Cell &parent,
                                                           const MailboxSettings &mailbox) {
-    constexpr size_t kMostShared = 16;
+    constexpr size_t kMaxShared = 16;
     auto actor = std::make_unique<PolledActor>(*this, props->polled_number != 0 ? props->polled_number : next_number(),
                                                access_of(*props, parent, mailbox));
     const Ptr<const Props> own = props;  // freed after the lock is released
@@ -104,7 +104,7 @@ std::unique_ptr<PolledActor> PolledDispatcher::make_actor(Ptr<const Props> &prop
         props = *equal;
     } else if (!closed_ && own->differ_only_in_number(*own)) {  // false for props that cannot be compared
         shared_props_.insert(shared_props_.begin(), own);
-        shared_props_.resize(std::min(shared_props_.size(), kMostShared));
+        shared_props_.resize(std::min(shared_props_.size(), kMaxShared));
     }
     return actor;
 }
@@ -149,7 +149,7 @@ int64_t PolledDispatcher::poll(Batch &batch, int64_t max, Nanos timeout) {
         if (queue_.closed()) {
             return static_cast<int64_t>(Code::CLOSED);
         }
-        while (batch.records_.size() < most && batch.arena_.size() + batch.large_size_ < Batch::kMostBytes) {
+        while (batch.records_.size() < most && batch.arena_.size() + batch.large_size_ < Batch::kMaxBytes) {
             Runnable *ready = queue_.take(batch.records_.empty());
             if (!ready) {
                 break;
@@ -157,8 +157,7 @@ int64_t PolledDispatcher::poll(Batch &batch, int64_t max, Nanos timeout) {
             if (ready == &replies_) {
                 add_replies(batch);
             } else {
-                add_turn(batch, static_cast<Cell &>(*ready),
-                         std::min(PolledClaim::kMost, most - batch.records_.size()));
+                add_turn(batch, static_cast<Cell &>(*ready), std::min(PolledClaim::kMax, most - batch.records_.size()));
             }
         }
         if (!batch.records_.empty()) {

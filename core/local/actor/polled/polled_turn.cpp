@@ -66,7 +66,7 @@ static void fill_batch(Cell &cell, const std::vector<Envelope *> &claimed) {
 }
 
 bool begin_polled_turn(Cell &cell, size_t most) {
-    constexpr size_t kMostBytes = size_t{1024} * 1024;  // that are copied at a time, apart from the last message
+    constexpr size_t kMaxBytes = size_t{1024} * 1024;  // that are copied at a time, apart from the last message
     PolledClaim &claim = cell.polled()->begin_claim(cell);
     cell.polled()->direct().clear(DirectState::kInterrupted);
     most = claim.begin(most, cell.system().clock().mono());
@@ -77,7 +77,7 @@ bool begin_polled_turn(Cell &cell, size_t most) {
             break;
         }
         bytes += message->payload().size();
-        if (claim.messages().size() >= most || bytes >= kMostBytes || comes_last(cell, *message) ||
+        if (claim.messages().size() >= most || bytes >= kMaxBytes || comes_last(cell, *message) ||
             next_comes_alone(cell)) {
             break;
         }

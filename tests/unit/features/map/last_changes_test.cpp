@@ -49,7 +49,7 @@ TEST(LastChanges, AreLostOnlyIfAnotherCopyRemains) {
     put_notes(mesh[1].replica, 5);
     LastChanges changes(mesh[1].replica, 1, false, {{2}, {}});
     changes.receive(2, encode_exchange({Exchange::Kind::taken, 6, {}}));  // more than it has sent
-    for (int ticks = 0; ticks < LastChanges::kMostSilentTicks; ++ticks) {
+    for (int ticks = 0; ticks < LastChanges::kMaxSilentTicks; ++ticks) {
         EXPECT_FALSE(changes.is_done());
         changes.tick();
     }

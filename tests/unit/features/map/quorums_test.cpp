@@ -8,7 +8,7 @@ namespace {
 
 // Ticks until the only request of a node ends. Returns whether enough copies have answered.
 bool succeeds(Mesh &mesh, uint64_t node, size_t copies) {
-    for (int i = 0; i <= Quorums::kMostTicks + 1; ++i) {
+    for (int i = 0; i <= Quorums::kMaxTicks + 1; ++i) {
         mesh.deliver_quorums();
         if (const auto outcomes = mesh[node].quorums.take_outcomes(copies); !outcomes.empty()) {
             return outcomes.at(0).answered >= outcomes.at(0).needed;

@@ -241,10 +241,10 @@ TEST(Replica, EntryIsEverywhereOnlyIfNoCopyIsOlder) {
 }
 
 TEST(Replica, MessageStaysWithinTheSizeLimit) {
-    constexpr size_t kMost = 4096;
+    constexpr size_t kMax = 4096;
     Copies copies(0);
-    copies.nodes.emplace(1, Replica(1, copies.now, kMost));
-    copies.nodes.emplace(2, Replica(2, copies.now, kMost));
+    copies.nodes.emplace(1, Replica(1, copies.now, kMax));
+    copies.nodes.emplace(2, Replica(2, copies.now, kMax));
     copies.connect();
     std::vector<std::string> keys;  // all in the same bucket
     for (int i = 0; keys.size() < 20; ++i) {
@@ -254,13 +254,13 @@ TEST(Replica, MessageStaysWithinTheSizeLimit) {
         }
     }
     copies.deliver();
-    copies.nodes.emplace(3, Replica(3, copies.now, kMost));
+    copies.nodes.emplace(3, Replica(3, copies.now, kMax));
     copies.nodes.erase(1);  // otherwise it would send its entries
     copies.connect();
     copies.deliver();
     EXPECT_TRUE(copies.equal());
     EXPECT_EQ(copies.get(3, keys.back()), copies.get(2, keys.back()));
-    EXPECT_LE(copies.largest, kMost);
+    EXPECT_LE(copies.largest, kMax);
     EXPECT_EQ(copies.refused, 0);
 }
 

@@ -53,7 +53,7 @@ TEST_F(SubscribersTest, SubscriptionsHaveALimit) {
     const Entries entries;
     Subscribers subscribers(*self);
     EXPECT_EQ(subscribers.add(subscriber, std::string(kMaxKey + 1, 'k'), entries).code(), Code::INVALID);
-    for (size_t i = 0; i < Subscribers::kMostSubscriptions; ++i) {
+    for (size_t i = 0; i < Subscribers::kMaxSubscriptions; ++i) {
         ASSERT_TRUE(subscribers.add_to_data(subscriber, std::to_string(i)).ok());
     }
     EXPECT_EQ(subscribers.add_to_data(subscriber, "more").code(), Code::QUEUE_FULL);
@@ -79,7 +79,7 @@ TEST_F(SubscribersTest, NoNodeTakesTheSubscriptionsOfOthers) {
         EXPECT_GE(accepted, Subscribers::kFewSubscriptions);
         all += accepted;
     }
-    EXPECT_LE(all, Subscribers::kMostSubscriptions + 20 * Subscribers::kFewSubscriptions);
+    EXPECT_LE(all, Subscribers::kMaxSubscriptions + 20 * Subscribers::kFewSubscriptions);
     EXPECT_TRUE(subscribers.add_to_data(self, "own").ok());
     stop(self);
     wait_stopped(self);

@@ -123,7 +123,7 @@ TEST(Pace, FollowsTheJobsThatFinish) {
     EXPECT_EQ(pace.update(kSecond, 0), 1);
     EXPECT_EQ(pace.update(kSecond + Pace::kPeriod / 2, 20), 1);
     EXPECT_EQ(pace.update(kSecond + Pace::kPeriod, 40), 40);
-    EXPECT_EQ(pace.update(kSecond + 2 * Pace::kPeriod, 1'000'000), Pace::kMost);
+    EXPECT_EQ(pace.update(kSecond + 2 * Pace::kPeriod, 1'000'000), Pace::kMax);
     EXPECT_EQ(pace.update(2 * kSecond, 1'000'200), 1);  // each has taken 5 ms
     EXPECT_EQ(pace.update(3 * kSecond, 0), 1);          // another process
 }
@@ -196,7 +196,7 @@ TEST(WorkerProblems, ManyLargeOnesFitIntoTheChannel) {
     ASSERT_TRUE(Channel::open(parent, worker).ok());
     ASSERT_TRUE(
         worker.send(pack_problems(std::vector<Problem>(10, {"stuck", large, {}, kSecond, large, large, large}))));
-    EXPECT_EQ(unpack_problems(parent.receive().value(), {}).size(), kMostWorkerProblems);
+    EXPECT_EQ(unpack_problems(parent.receive().value(), {}).size(), kMaxWorkerProblems);
 }
 
 TEST(WorkerProblems, OtherKindsAndIncompleteOnesAreLeftOut) {

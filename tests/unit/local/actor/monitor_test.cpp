@@ -27,7 +27,7 @@ TEST(Groups, NumbersAndIdsAreLeftOutOfNames) {
 
 TEST(Groups, FurtherOnesShareOneName) {
     const auto groups = std::make_unique<Groups>();
-    for (size_t i = 1; i <= Groups::kMost; ++i) {
+    for (size_t i = 1; i <= Groups::kMax; ++i) {
         ASSERT_EQ(groups->named(std::string(i, 'a')), i);
     }
     for (int i = 0; i < 1000; ++i) {
@@ -35,7 +35,7 @@ TEST(Groups, FurtherOnesShareOneName) {
     }
     EXPECT_EQ(groups->named("aa"), 2);
     EXPECT_EQ(groups->below(2, ActorName::generated(1)), Groups::kOther);
-    EXPECT_EQ(groups->report().size(), Groups::kMost + 2);
+    EXPECT_EQ(groups->report().size(), Groups::kMax + 2);
     EXPECT_EQ(groups->name(Groups::kOther), "other");
 }
 

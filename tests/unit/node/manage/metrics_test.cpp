@@ -78,7 +78,7 @@ TEST(Metrics, TextEscapesAnyLabelValue) {
 
 TEST(Metrics, PeersBeyondTheLimitShareASeries) {
     const Address self = Simulation::address(1, "Sim");
-    std::vector<Member> members(kMostNamedPeers + 4);
+    std::vector<Member> members(kMaxNamedPeers + 4);
     std::vector<PeerReport> peers;
     for (size_t i = 0; i < members.size(); ++i) {
         members[i].node.address = Simulation::address(static_cast<uint8_t>(i + 1), "Sim");
@@ -87,7 +87,7 @@ TEST(Metrics, PeersBeyondTheLimitShareASeries) {
         }
     }
     const std::map<std::string, PeerFigures> figures = figures_by_peer(peers, members, self);
-    EXPECT_EQ(figures.size(), kMostNamedPeers + 1);
+    EXPECT_EQ(figures.size(), kMaxNamedPeers + 1);
     EXPECT_EQ(figures.at(peers[0].address.text()).queued, 10u);
     EXPECT_EQ(figures.at("other").queued, 30u);
     EXPECT_EQ(figures.at("other").phi, 2);
