@@ -37,7 +37,7 @@ enum motet_constants {
     MOTET_E_ASSERTION_FAILED = (-31),
     MOTET_E_UNTRUSTED = (-33),
     MOTET_E_INCOMPATIBLE = (-34),
-    MOTET_E_MISFIT = (-35),
+    MOTET_E_TYPE_MISMATCH = (-35),
     MOTET_E_CANCELED = (-36),
     MOTET_E_NOT_BEGUN = (-37),
     MOTET_E_NOT_STORED = (-38),

@@ -39,7 +39,7 @@ func TestTellAskAndReply(t *testing.T) {
 		t.Fatalf("%v, %v", loose, err)
 	}
 	_, err = Ask[number](ctx, upper, text{Value: "x"})
-	wantCode(t, err, ErrMisfit)
+	wantCode(t, err, ErrTypeMismatch)
 	if !strings.Contains(err.Error(), "motet.text") || !strings.Contains(err.Error(), "motet.number") {
 		t.Errorf("the error does not name both types: %v", err)
 	}

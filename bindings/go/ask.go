@@ -118,7 +118,7 @@ func (a *asks) close() {
 }
 
 // Ask sends a message and returns the reply. Reply is the type of the reply: a registered type, a pointer to one,
-// Message, or any. Another reply is ErrMisfit.
+// Message, or any. Another reply is ErrTypeMismatch.
 //
 // Ask waits until the deadline of ctx, or for DefaultAskTimeout if it has none. A timeout is both ErrTimeout and
 // context.DeadlineExceeded. If the reply is an *Error, Ask returns it as the error. In a handler, Ask blocks only
@@ -148,9 +148,9 @@ func replyAs[Reply any](target *Ref, value any) (Reply, error) {
 		if reply, ok := loose.Value.(Reply); ok {
 			return reply, nil
 		}
-		return none, &Error{Code: CodeMisfit, Message: fmt.Sprintf("%s replied %q, wanted was %T", target, loose.Type, none)}
+		return none, &Error{Code: CodeTypeMismatch, Message: fmt.Sprintf("%s replied %q, wanted was %T", target, loose.Type, none)}
 	}
-	return none, &Error{Code: CodeMisfit, Message: fmt.Sprintf("%s replied %T, wanted was %T", target, value, none)}
+	return none, &Error{Code: CodeTypeMismatch, Message: fmt.Sprintf("%s replied %T, wanted was %T", target, value, none)}
 }
 
 func (r *Ref) request(ctx context.Context, message any) (any, error) {

@@ -41,9 +41,9 @@ func TestBadMemberDoesNotEndTheOthers(t *testing.T) {
 		return nil
 	})
 	canceled, cancel := forAnHour(t)
-	misfit := Message{Type: "test.Number", Value: "x"}
+	mismatch := Message{Type: "test.Number", Value: "x"}
 	var results []chan any
-	for _, message := range []any{misfit, number{1}, misfit, number{2}, number{3}, number{4}, misfit, text{"other"}} {
+	for _, message := range []any{mismatch, number{1}, mismatch, number{2}, number{3}, number{4}, mismatch, text{"other"}} {
 		ctx := within(t)
 		if message == (number{2}) {
 			ctx = canceled
@@ -58,7 +58,7 @@ func TestBadMemberDoesNotEndTheOthers(t *testing.T) {
 	wantFailure(t, results[4], ErrNotFound, "as told")
 	wantNext(t, results[5], number{4})
 	for _, i := range []int{0, 2, 6} {
-		wantFailure(t, results[i], ErrMisfit, "")
+		wantFailure(t, results[i], ErrTypeMismatch, "")
 	}
 }
 

@@ -97,24 +97,24 @@ func (s *System) decodeMessagePack(data []byte, target reflect.Value, entry *mes
 	}
 	defer func() {
 		if reason := recover(); reason != nil { // in a method by which a type of the program decodes itself
-			err = entry.misfit(fmt.Errorf("%v", reason))
+			err = entry.mismatch(fmt.Errorf("%v", reason))
 		}
 	}()
 	if err = value.Decode(data, target.Elem(), (*resolver)(s)); err == nil {
 		return nil
 	}
-	if entry != nil { // The engine explains a misfit in the same words in all languages.
+	if entry != nil { // The engine explains a type mismatch in the same words in all languages.
 		if explained := takeError(raw.Schema_check(entry.draft, data)); explained != nil {
 			return explained
 		}
 	}
-	return entry.misfit(err)
+	return entry.mismatch(err)
 }
 
-// misfit returns the error for a payload that cannot be read as this type, which may be nil.
-func (t *messageType) misfit(reason error) error {
+// mismatch returns the error for a payload that cannot be read as this type, which may be nil.
+func (t *messageType) mismatch(reason error) error {
 	if t == nil {
-		return &Error{Code: CodeMisfit, Message: "the payload cannot be read: " + reason.Error()}
+		return &Error{Code: CodeTypeMismatch, Message: "the payload cannot be read: " + reason.Error()}
 	}
-	return &Error{Code: CodeMisfit, Message: value.InMessage(t.name, reason).Error()}
+	return &Error{Code: CodeTypeMismatch, Message: value.InMessage(t.name, reason).Error()}
 }

@@ -118,7 +118,7 @@ func TestCodecsByName(t *testing.T) {
 	}
 }
 
-func TestPayloadsThatTheirCodecDoesNotReadAreMisfits(t *testing.T) {
+func TestPayloadsThatTheirCodecDoesNotReadAreTypeMismatches(t *testing.T) {
 	system := local(t)
 	letters := make(chan DeadLetter, 1)
 	told := mustSpawn(t, system, "letters", func(_ *Context, message any) error {
@@ -137,7 +137,7 @@ func TestPayloadsThatTheirCodecDoesNotReadAreMisfits(t *testing.T) {
 		if code := raw.Ref_tell(echo.handle, 0, number, []byte("\xff["), nil); code != 0 {
 			t.Fatal(code)
 		}
-		if letter := <-letters; letter.Type != name || letter.Cause != CodeMisfit {
+		if letter := <-letters; letter.Type != name || letter.Cause != CodeTypeMismatch {
 			t.Errorf("%+v", letter)
 		}
 	}
@@ -206,7 +206,7 @@ func TestMessagesThatTheirTypeCannotHold(t *testing.T) {
 		{"test.Narrow", map[string]any{"n": 0, "u": 256, "f": 0, "inner": []any{}, "bytes": []byte{}}},
 	} {
 		tell(t, within(t), actor, wrong)
-		if letter := expect[DeadLetter](t, received); letter.Type != wrong.Type || letter.Cause != CodeMisfit {
+		if letter := expect[DeadLetter](t, received); letter.Type != wrong.Type || letter.Cause != CodeTypeMismatch {
 			t.Errorf("%+v", letter)
 		}
 	}

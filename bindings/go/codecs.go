@@ -113,13 +113,13 @@ func (s *System) decodeWith(codec string, data []byte, target reflect.Value, ent
 		}
 		var made uintptr
 		if err := takeError(raw.Json_to_msgpack(data, &made)); err != nil {
-			return entry.misfit(errors.New(err.(*Error).Message))
+			return entry.mismatch(errors.New(err.(*Error).Message))
 		}
 		takeBytes(made, func(data []byte) { err = s.decodeMessagePack(data, target, entry) })
 		return err
 	case "utf8":
 		if !utf8.Valid(data) {
-			return entry.misfit(errors.New("the text is not UTF-8"))
+			return entry.mismatch(errors.New("the text is not UTF-8"))
 		}
 		into.Set(reflect.ValueOf(string(data)).Convert(into.Type()))
 		return nil
@@ -129,10 +129,10 @@ func (s *System) decodeWith(codec string, data []byte, target reflect.Value, ent
 	}
 	registered, ok := codecs.Load(codec)
 	if !ok {
-		return entry.misfit(fmt.Errorf("the codec %q is not registered: motet.RegisterCodec", codec))
+		return entry.mismatch(fmt.Errorf("the codec %q is not registered: motet.RegisterCodec", codec))
 	}
 	if err := registered.(Codec).Decode(data, target.Interface()); err != nil {
-		return entry.misfit(err)
+		return entry.mismatch(err)
 	}
 	return nil
 }

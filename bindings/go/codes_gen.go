@@ -41,7 +41,7 @@ const (
 	CodeAssertionFailed Code = -31 // an expectation of a test was not met
 	CodeUntrusted       Code = -33 // only members may do this; the sender is a client, by its key or remote.untrusted-mode
 	CodeIncompatible    Code = -34 // the configuration does not match that of the cluster
-	CodeMisfit          Code = -35 // the payload does not fit the type that the receiver has declared
+	CodeTypeMismatch    Code = -35 // the payload does not fit the type that the receiver has declared
 	CodeCanceled        Code = -36 // the caller has canceled the ask
 	CodeNotBegun        Code = -37 // the worker process ended before it had begun to handle the message
 	CodeNotStored       Code = -38 // the step of a durable actor was not stored, and has no effect
@@ -83,7 +83,7 @@ var (
 	ErrAssertionFailed = &Error{Code: CodeAssertionFailed, Message: "an expectation of a test was not met"}
 	ErrUntrusted       = &Error{Code: CodeUntrusted, Message: "only members may do this; the sender is a client, by its key or remote.untrusted-mode"}
 	ErrIncompatible    = &Error{Code: CodeIncompatible, Message: "the configuration does not match that of the cluster"}
-	ErrMisfit          = &Error{Code: CodeMisfit, Message: "the payload does not fit the type that the receiver has declared"}
+	ErrTypeMismatch    = &Error{Code: CodeTypeMismatch, Message: "the payload does not fit the type that the receiver has declared"}
 	ErrCanceled        = &Error{Code: CodeCanceled, Message: "the caller has canceled the ask"}
 	ErrNotBegun        = &Error{Code: CodeNotBegun, Message: "the worker process ended before it had begun to handle the message"}
 	ErrNotStored       = &Error{Code: CodeNotStored, Message: "the step of a durable actor was not stored, and has no effect"}
@@ -134,7 +134,7 @@ var codeNames = map[Code]string{
 	CodeAssertionFailed: "ASSERTION_FAILED",
 	CodeUntrusted:       "UNTRUSTED",
 	CodeIncompatible:    "INCOMPATIBLE",
-	CodeMisfit:          "MISFIT",
+	CodeTypeMismatch:    "TYPE_MISMATCH",
 	CodeCanceled:        "CANCELED",
 	CodeNotBegun:        "NOT_BEGUN",
 	CodeNotStored:       "NOT_STORED",

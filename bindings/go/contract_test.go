@@ -130,8 +130,8 @@ func TestContractVectors(t *testing.T) {
 	system := local(t)
 	for _, row := range vectorRows(t, "contracts.tsv") {
 		message, err := system.decode(mustNumber(t, system, row[0]), nil, mustHex(t, row[2]))
-		if row[3] == "misfit" {
-			if want := (&Error{CodeMisfit, row[4]}); !reflect.DeepEqual(err, want) {
+		if row[3] == "mismatch" {
+			if want := (&Error{CodeTypeMismatch, row[4]}); !reflect.DeepEqual(err, want) {
 				t.Errorf("%s: %v, not %v", row[1], err, want)
 			}
 			continue

@@ -12,7 +12,7 @@ import (
 // returns the zero value. So State[*Balance] returns nil then. T is a registered type, a pointer to one, an interface, or
 // Message for a type that is not registered.
 //
-// It returns ErrMisfit if the state does not fit its type, has another type, or has a higher version. The actor then cannot
+// It returns ErrTypeMismatch if the state does not fit its type, has another type, or has a higher version. The actor then cannot
 // overwrite or delete it. To convert a state of an older type, use State[any] and a type switch.
 //
 // State and the other functions of a step return ErrInvalidState if the actor is not durable, or the handler has returned.
@@ -49,7 +49,7 @@ func State[T any](ctx *Context) (state T, err error) {
 // Save replaces the state of a durable actor by the value that it has now. It does not wait: the step is stored after the
 // handler has succeeded, and only then do its replies and other messages leave.
 //
-// A state is a message without a Ref. Errors: ErrInvalid, ErrTooLarge if the step would store more than 16 MiB, and ErrMisfit
+// A state is a message without a Ref. Errors: ErrInvalid, ErrTooLarge if the step would store more than 16 MiB, and ErrTypeMismatch
 // if the stored state cannot be read, or has another type and was never read. See State for their effect.
 func (c *Context) Save(state any) error {
 	return c.step.store("Save", state, func(actor uintptr, number int, data *payload) error {
@@ -57,7 +57,7 @@ func (c *Context) Save(state any) error {
 	})
 }
 
-// DeleteState deletes the state of a durable actor. Its posts and reminders stay. It returns ErrMisfit if the stored state
+// DeleteState deletes the state of a durable actor. Its posts and reminders stay. It returns ErrTypeMismatch if the stored state
 // cannot be read.
 func (c *Context) DeleteState() error {
 	return c.step.use("DeleteState", func(actor uintptr) error { return takeError(raw.Step_delete_state(actor)) })

@@ -59,13 +59,13 @@ func codeError(code int, doing func() string) error {
 }
 
 // failureOf returns the code and the message of an error for other languages. For an error that is not Motet's, the
-// message is "Type: text". So it is for UNHANDLED and MISFIT, which the engine would not take as a failure.
+// message is "Type: text". So it is for UNHANDLED and TYPE_MISMATCH, which the engine would not take as a failure.
 func failureOf(err error) (Code, string) {
 	if err == nil {
 		return CodeOk, ""
 	}
 	var ours *Error
-	if errors.As(err, &ours) && ours.Code < 0 && ours.Code != CodeUnhandled && ours.Code != CodeMisfit {
+	if errors.As(err, &ours) && ours.Code < 0 && ours.Code != CodeUnhandled && ours.Code != CodeTypeMismatch {
 		if err == error(ours) {
 			return ours.Code, ours.Message
 		}

@@ -168,9 +168,9 @@ func TestAnUnhandledMessageIsADeadLetter(t *testing.T) {
 	if letter.Cause != CodeUnhandled || letter.Type != "test.Text" || !strings.Contains(letter.Target, "/user/picky") || letter.Size == 0 {
 		t.Errorf("%+v", letter)
 	}
-	// A payload that does not fit its type is a misfit; the actor continues.
+	// A payload that does not fit its type is a type mismatch; the actor continues.
 	tell(t, ctx, picky, Message{Type: "test.Number", Value: "not a map"})
-	if letter := expect[DeadLetter](t, letters); letter.Cause != CodeMisfit || letter.Type != "test.Number" {
+	if letter := expect[DeadLetter](t, letters); letter.Cause != CodeTypeMismatch || letter.Type != "test.Number" {
 		t.Errorf("%+v", letter)
 	}
 	// A request that only routers understand is unhandled.
@@ -299,7 +299,7 @@ func TestAnAskEndsWithItsReason(t *testing.T) {
 			{text{"failure"}, ErrFailed, "not today"},
 			{text{"error"}, ErrFailed, "not today"},
 			{text{"unhandled"}, ErrUnhandled, "does not handle"},
-			{Message{Type: "test.Text", Value: map[string]any{"value": []int{1}}}, ErrMisfit, "value"},
+			{Message{Type: "test.Text", Value: map[string]any{"value": []int{1}}}, ErrTypeMismatch, "value"},
 			{text{"stop"}, ErrStopped, "stopped"},
 		} {
 			_, err := Ask[text](ctx, actor, end.question)

@@ -76,7 +76,7 @@ func TestEntriesArePutReadAndRemoved(t *testing.T) {
 		t.Fatal(found, err)
 	}
 	_, err = shop.Get(ctx, "hours", &bread)
-	wantCode(t, err, ErrMisfit)
+	wantCode(t, err, ErrTypeMismatch)
 	_, err = shop.Get(ctx, "hours", bread)
 	wantCode(t, err, ErrInvalid)
 	wantCode(t, shop.Put(ctx, "", price{3}), ErrInvalid)

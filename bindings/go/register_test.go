@@ -276,20 +276,20 @@ func inHandler(t *testing.T, system *System, run func(*Context) []error) []error
 	return next(t, results).([]error)
 }
 
-func TestMisfitsOfRequestsAndRepliesHaveOneSentence(t *testing.T) {
+func TestTypeMismatchesOfRequestsAndRepliesHaveOneSentence(t *testing.T) {
 	system, wrong := local(t), Message{"contract.Paint", map[string]any{"color": "blue", "finish": "matte"}}
 	const sentence = `contract.Paint.color: one of red, green is expected, not "blue"`
 	_, err := Ask[paint](within(t), echoOf(t, system), wrong)
-	wantError(t, err, ErrMisfit, sentence)
+	wantError(t, err, ErrTypeMismatch, sentence)
 	_, err = Ask[paint](within(t), mustSpawn(t, system, "", func(ctx *Context, _ any) error { return ctx.Reply(wrong) }), text{})
-	wantError(t, err, ErrMisfit, sentence)
+	wantError(t, err, ErrTypeMismatch, sentence)
 	_, err = Ask[paint](within(t), echoOf(t, system), text{})
-	wantError(t, err, ErrMisfit, "replied motet.text")
+	wantError(t, err, ErrTypeMismatch, "replied motet.text")
 	_, err = Ask[any](within(t), echoOf(t, system), Message{"vector.Id", map[string]any{"content": "00"}})
-	wantError(t, err, ErrMisfit, "vector.Id.content: a UUID has 16 bytes")
+	wantError(t, err, ErrTypeMismatch, "vector.Id.content: a UUID has 16 bytes")
 }
 
-func TestHandlerThatReturnsAMisfitFails(t *testing.T) {
+func TestHandlerThatReturnsATypeMismatchFails(t *testing.T) {
 	system := local(t)
 	echo := echoOf(t, system)
 	asker := mustSpawn(t, system, "", func(ctx *Context, message any) error {
@@ -297,7 +297,7 @@ func TestHandlerThatReturnsAMisfitFails(t *testing.T) {
 		return err
 	})
 	_, err := Ask[any](within(t), asker, text{})
-	wantError(t, err, ErrFailed, "MISFIT")
+	wantError(t, err, ErrFailed, "TYPE_MISMATCH")
 }
 
 func TestMessagesArriveAsRegistered(t *testing.T) {
@@ -339,7 +339,7 @@ func TestSlicesOfNumbersReadArraysOfRankOne(t *testing.T) {
 		"a map is expected, not an array":             {"test.Settings", floats},
 	} {
 		_, err := Ask[any](within(t), echo, message)
-		wantError(t, err, ErrMisfit, reason)
+		wantError(t, err, ErrTypeMismatch, reason)
 	}
 }
 

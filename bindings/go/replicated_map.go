@@ -59,7 +59,7 @@ func (m ReplicatedMap) Remove(ctx context.Context, key string) error {
 }
 
 // Get stores the value of an entry of this copy in the variable that into points to. It returns false if there is no
-// such entry. A value that cannot be assigned to the variable is ErrMisfit.
+// such entry. A value that cannot be assigned to the variable is ErrTypeMismatch.
 func (m ReplicatedMap) Get(ctx context.Context, key string, into any) (bool, error) {
 	pointer := reflect.ValueOf(into)
 	if pointer.Kind() != reflect.Pointer || pointer.IsNil() {
@@ -71,7 +71,7 @@ func (m ReplicatedMap) Get(ctx context.Context, key string, into any) (bool, err
 	}
 	value, variable := reflect.ValueOf(convert(entry.Value, pointer.Type().Elem())), pointer.Elem()
 	if !value.Type().AssignableTo(variable.Type()) {
-		return false, &Error{Code: CodeMisfit, Message: fmt.Sprintf("the value of %q is a %s, not a %s", key, value.Type(), variable.Type())}
+		return false, &Error{Code: CodeTypeMismatch, Message: fmt.Sprintf("the value of %q is a %s, not a %s", key, value.Type(), variable.Type())}
 	}
 	variable.Set(value)
 	return true, nil

@@ -56,7 +56,7 @@ type Items[Item any] struct {
 }
 
 // Next waits for the next item. It returns false after the last one, and after an error. If the producer has failed, the
-// items that have arrived come first. An item of another type ends the stream with ErrMisfit.
+// items that have arrived come first. An item of another type ends the stream with ErrTypeMismatch.
 func (i *Items[Item]) Next() bool {
 	if i.ended {
 		return false

@@ -168,7 +168,7 @@ func TestVectors(t *testing.T) {
 		message, err := system.decode(number, nil, payload)
 		if refused := strings.Contains(notes, " go "); refused || err != nil {
 			named := name == "vector.Any" || err != nil && strings.Contains(err.Error(), "content")
-			if !refused || !errors.Is(err, ErrMisfit) || !named {
+			if !refused || !errors.Is(err, ErrTypeMismatch) || !named {
 				t.Errorf("%s %s: %v", name, meaning, err)
 			}
 			continue

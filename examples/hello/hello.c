@@ -49,11 +49,12 @@ static int32_t greet(motet_context_t *context, const motet_message_t *message, v
     if (motet_message_type(message) != motet_system_type(system, "hello.Greet")) {
         return MOTET_E_UNHANDLED;
     }
-    motet_error_t *misfit = motet_schema_check(greet_schema, motet_message_data(message), motet_message_size(message));
-    if (misfit != NULL) {
-        motet_context_fail(context, MOTET_E_MISFIT, motet_error_message(misfit));
-        motet_error_free(misfit);
-        return MOTET_E_MISFIT;
+    motet_error_t *mismatch =
+        motet_schema_check(greet_schema, motet_message_data(message), motet_message_size(message));
+    if (mismatch != NULL) {
+        motet_context_fail(context, MOTET_E_TYPE_MISMATCH, motet_error_message(mismatch));
+        motet_error_free(mismatch);
+        return MOTET_E_TYPE_MISMATCH;
     }
     msgpack_unpacked request;
     msgpack_sbuffer reply;

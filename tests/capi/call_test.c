@@ -288,7 +288,7 @@ static void polled_actor_gets_a_batch(void) {
 
 static int32_t collect(motet_context_t *context, const motet_message_t *message, void *state) {
     (void)state;
-    return motet_message_size(message) == 0 ? motet_context_fail(context, MOTET_E_MISFIT, "it is empty")
+    return motet_message_size(message) == 0 ? motet_context_fail(context, MOTET_E_TYPE_MISMATCH, "it is empty")
                                             : motet_context_reply(context, motet_message_type(message), NULL, 0);
 }
 
@@ -321,7 +321,7 @@ static void take_batches(route_t *route, const char *router) {
     }
     for (int i = 0; i < JOBS; i++) {
         if (i == BAD) {
-            CHECK_ERROR(MOTET_E_MISFIT, "it is empty", motet_future_wait(futures[i]));
+            CHECK_ERROR(MOTET_E_TYPE_MISMATCH, "it is empty", motet_future_wait(futures[i]));
         } else {
             CHECK_OK(motet_future_wait(futures[i]));
         }

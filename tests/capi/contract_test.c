@@ -42,7 +42,7 @@ static motet_error_t *check_hex(const char *schema, const char *hex) {
 static void expect_verdict(const char *schema, const char *hex, const char *sentence) {
     motet_error_t *error = check_hex(schema, hex);
     CHECK_TEXT(sentence == NULL ? "fits" : sentence, error == NULL ? "fits" : motet_error_message(error));
-    CHECK(error == NULL || motet_error_code(error) == MOTET_E_MISFIT);
+    CHECK(error == NULL || motet_error_code(error) == MOTET_E_TYPE_MISMATCH);
     motet_error_free(error);
 }
 
@@ -60,7 +60,7 @@ static const char *schema_of_vector(const char *name) {
 static void vectors(void) {
     FILE *file = fopen("tests/vectors/contracts.tsv", "r");
     CHECK(file != NULL);
-    int fits = 0, misfits = 0;
+    int fits = 0, mismatches = 0;
     for (char line[2048]; fgets(line, sizeof line, file) != NULL;) {
         if (line[0] == '#') {
             continue;
@@ -71,10 +71,10 @@ static void vectors(void) {
         }
         const bool fit = strcmp(cells[3], "fits") == 0;
         expect_verdict(schema_of_vector(cells[0]), cells[2], fit ? NULL : cells[4]);
-        ++*(fit ? &fits : &misfits);
+        ++*(fit ? &fits : &mismatches);
     }
     fclose(file);
-    CHECK(fits > 30 && misfits > 30);
+    CHECK(fits > 30 && mismatches > 30);
 }
 
 static void each_type_has_its_values(void) {

@@ -136,7 +136,7 @@ static void unhandled_deliveries_become_dead_letters(void) {
     const motet_delivery_t *failure = next(&polled);
     CHECK_CODE(MOTET_DELIVERY_FAILURE, failure->kind);
     CHECK(failure->correlation == 42);
-    CHECK_CODE(MOTET_E_MISFIT, failure->type);
+    CHECK_CODE(MOTET_E_TYPE_MISMATCH, failure->type);
 
     CHECK_CODE(MOTET_OK, motet_dispatcher_late_reply(polled.dispatcher, ref, polled.type, (const uint8_t *)"x", 1));
     CHECK_CODE(MOTET_E_STOPPED, record_number(probe_expect(letters, 2), "cause"));

@@ -103,15 +103,15 @@ static void state_outlives_its_actor(void) { in_kit(outliving, NULL); }
 
 static void find_unreadable(const world_t *world, const motet_ref_t *self) {
     motet_bytes_t *state = NULL;
-    CHECK_CODE(MOTET_E_MISFIT, motet_step_state_type(self));
-    CHECK_ERROR(MOTET_E_MISFIT, "account", motet_step_state(self, &state));
-    CHECK_ERROR(MOTET_E_MISFIT, "account", motet_step_save(self, world->word, TEXT("2")));
-    CHECK_ERROR(MOTET_E_MISFIT, "account", motet_step_delete_state(self));
+    CHECK_CODE(MOTET_E_TYPE_MISMATCH, motet_step_state_type(self));
+    CHECK_ERROR(MOTET_E_TYPE_MISMATCH, "account", motet_step_state(self, &state));
+    CHECK_ERROR(MOTET_E_TYPE_MISMATCH, "account", motet_step_save(self, world->word, TEXT("2")));
+    CHECK_ERROR(MOTET_E_TYPE_MISMATCH, "account", motet_step_delete_state(self));
 }
 
 static void reject(const world_t *world, const motet_ref_t *self) {
-    CHECK_ERROR(MOTET_E_MISFIT, "test.Word", motet_step_save(self, world->other, TEXT("2")));
-    CHECK_ERROR(MOTET_E_MISFIT, "too odd", motet_step_reject_state(self, "too odd"));
+    CHECK_ERROR(MOTET_E_TYPE_MISMATCH, "test.Word", motet_step_save(self, world->other, TEXT("2")));
+    CHECK_ERROR(MOTET_E_TYPE_MISMATCH, "too odd", motet_step_reject_state(self, "too odd"));
     find_unreadable(world, self);
 }
 

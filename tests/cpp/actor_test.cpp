@@ -155,12 +155,12 @@ TEST(CppActor, PayloadThatDoesNotFitIsADeadLetter) {
     motet::router::Broadcast newer(Text{"six"});
     newer.type = "test.Number";
     system.tell(router, newer);
-    EXPECT_EQ(letters->take(1)[0].cause, motet::Code::misfit);
+    EXPECT_EQ(letters->take(1)[0].cause, motet::Code::type_mismatch);
     try {
         (void)system.ask<Number>(router, newer, patience).get();
         FAIL() << "answered";
     } catch (const motet::Error &error) {
-        EXPECT_EQ(error.code(), motet::Code::misfit);
+        EXPECT_EQ(error.code(), motet::Code::type_mismatch);
         EXPECT_NE(std::string(error.what()).find("test.Number"), std::string::npos) << error.what();
     }
     EXPECT_EQ(system.ask<Number>(sum, Number{5}, patience).get().number, 10) << "it was not restarted";

@@ -415,7 +415,7 @@ TEST_F(CppCall, StreamChecksItsUse) {
     auto first = stream.next();
     EXPECT_TRUE(error_of([&] { return stream.next(); }).starts_with("INVALID_STATE"));
     EXPECT_TRUE(contains(error_of([&] { return first.get(); }), "no item of the stream for 3000 ms"));
-    EXPECT_EQ(code_of(system.stream<Number>(local().model, Count{1}, patience).next()), Code::misfit);
+    EXPECT_EQ(code_of(system.stream<Number>(local().model, Count{1}, patience).next()), Code::type_mismatch);
 }
 
 TEST_F(CppCall, StopOfTheProducerFailsTheStream) {
@@ -438,19 +438,19 @@ TEST_F(CppCall, BatchLeavesOutBadAndCanceledMembers) {
     const Caller caller = local();
     motet::DeadLetterWatch letters(system);
     const std::uint8_t number = 7;
-    const auto tell_misfit = [&] {
+    const auto tell_mismatch = [&] {
         motet_ref_tell(caller.model.get(), nullptr, motet_system_type(system.get(), "calls.Square"), &number, 1,
                        nullptr, 0);
     };
-    tell_misfit();
+    tell_mismatch();
     auto first = system.ask(caller.model, Square{2}, patience);
-    tell_misfit();
+    tell_mismatch();
     (void)system.ask(caller.model, Square{3}, patience);
     auto last = system.ask(caller.model, Square{4}, patience);
     EXPECT_EQ(first.get().number, 4);
     EXPECT_EQ(last.get().number, 16);
     EXPECT_EQ(caller.done().batches, std::vector<std::size_t>{2});
-    letters.expect<Square>(Code::misfit, 2);
+    letters.expect<Square>(Code::type_mismatch, 2);
 }
 
 TEST_F(CppCall, FailedBatchFailsItsAsksAndTheActorOnce) {

@@ -77,7 +77,7 @@ template <class Value> std::string refusal(const Payload &payload) {
     try {
         decoded<Value>(payload);
     } catch (const motet::Error &error) {
-        EXPECT_EQ(error.code(), motet::Code::misfit);
+        EXPECT_EQ(error.code(), motet::Code::type_mismatch);
         return error.what();
     }
     return "accepted";

@@ -199,9 +199,9 @@ template <class T> bool check_row(const Row &row) {
     if (row[3] == "fits") {
         EXPECT_EQ(written(read<T>(row[2])), row[4]);
     } else {
-        EXPECT_TRUE(error_of([&] { return read<T>(row[2]); }).starts_with("MISFIT"));
+        EXPECT_TRUE(error_of([&] { return read<T>(row[2]); }).starts_with("TYPE_MISMATCH"));
         EXPECT_EQ(error_of([&] { return motet::detail::decode_message<T>(nullptr, bytes_of(row[2])); }),
-                  "MISFIT: " + row[4]);
+                  "TYPE_MISMATCH: " + row[4]);
     }
     return true;
 }
@@ -301,7 +301,7 @@ TEST(CppContracts, VariantsAreToldApartByEncoding) {
     EXPECT_EQ(written(Choice(Pay{5})), "82a52474797065ac636f6e74726163742e506179a563656e747305");
     EXPECT_EQ(std::get<Pay>(read<Choice>(written(Choice(Pay{5})))).cents, 5);
     EXPECT_EQ(error_of([] { return read<Choice>("c3"); }),
-              "MISFIT: test: a member of the variant is expected, not a boolean");
+              "TYPE_MISMATCH: test: a member of the variant is expected, not a boolean");
 
     using Single = decltype(Kinds::single);
     EXPECT_EQ(written(Single(Item{"tea"})), written(Item{"tea"})) << "one struct needs no tag";
@@ -356,15 +356,15 @@ TEST(CppArrays, MistakesAreNamed) {
               }),
               "INVALID: the shape does not fit 8 bytes of f32");
     EXPECT_EQ(error_of([&] { return motet::Array<float, 2>(row); }),
-              "MISFIT: an array of rank 2 is expected, not one of rank 1");
+              "TYPE_MISMATCH: an array of rank 2 is expected, not one of rank 1");
     EXPECT_EQ(error_of([&] { return motet::Array<double>(row); }),
-              "MISFIT: an array of f64 is expected, not one of f32");
+              "TYPE_MISMATCH: an array of f64 is expected, not one of f32");
     EXPECT_EQ(error_of([&] { return row(-1); }), "INVALID: axis 0 has the length 2, and no index -1");
     EXPECT_EQ(error_of([] { return written(Image{}, true); }),
               "INVALID: a message cannot be sent: test.pixels: JSON has no arrays; remove +json from the name of the "
               "message");
     EXPECT_EQ(error_of([&] { return read<OtherEvent>(written(row)); }),
-              "MISFIT: test: a map is expected, not an array");
+              "TYPE_MISMATCH: test: a map is expected, not an array");
 }
 
 TEST(CppArrays, ListsOfNumbersReadRankOne) {
@@ -373,11 +373,11 @@ TEST(CppArrays, ListsOfNumbersReadRankOne) {
     EXPECT_EQ(read<std::deque<std::int16_t>>(row).back(), -7);
     EXPECT_EQ((read<std::array<std::int16_t, 2>>(row)[1]), -7);
     EXPECT_EQ(error_of([&] { return read<std::array<std::int16_t, 1>>(row); }),
-              "MISFIT: test: 1 items are expected, not 2");
+              "TYPE_MISMATCH: test: 1 items are expected, not 2");
     EXPECT_EQ(error_of([&] { return read<std::vector<std::int32_t>>(row); }),
-              "MISFIT: test: an array of i32 is expected, not one of i16");
+              "TYPE_MISMATCH: test: an array of i32 is expected, not one of i16");
     EXPECT_EQ(error_of([] { return read<std::vector<float>>(written(motet::Array<float, 2>())); }),
-              "MISFIT: test: an array of rank 1 is expected, not one of rank 2");
+              "TYPE_MISMATCH: test: an array of rank 1 is expected, not one of rank 2");
 }
 
 TEST(CppArrays, LargeArrayArrivesAligned) {

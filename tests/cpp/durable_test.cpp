@@ -194,9 +194,9 @@ TEST_F(CppDurable, StoppedCoroutineHasNoEffect) {
 TEST_F(CppDurable, UnreadableStateIsNotOverwritten) {
     leave_state("test.Number", "81a66e756d626572a178");  // {"number": "x"}
     EXPECT_EQ("no error", run([](Context &context) {
-                  EXPECT_PRED2(contains, error_of([&] { return context.state<Number>(); }), "MISFIT");
-                  EXPECT_PRED2(contains, error_of([&] { context.save(Number{}); }), "MISFIT");
-                  EXPECT_PRED2(contains, error_of([&] { context.delete_state(); }), "MISFIT");
+                  EXPECT_PRED2(contains, error_of([&] { return context.state<Number>(); }), "TYPE_MISMATCH");
+                  EXPECT_PRED2(contains, error_of([&] { context.save(Number{}); }), "TYPE_MISMATCH");
+                  EXPECT_PRED2(contains, error_of([&] { context.delete_state(); }), "TYPE_MISMATCH");
               }));
     crash_and_start();
     EXPECT_PRED2(contains, error_of([&] { add(1); }), "number");

@@ -49,7 +49,7 @@ TEST(CppMap, EntryThatDoesNotFitHidesNoOther) {
     map.put("b", Text{"fits"}).get();
     const auto all = map.entries().get();
     ASSERT_EQ(all.size(), 2u);
-    EXPECT_EQ(error_of([&] { return all[0].value<Text>(); }), "MISFIT: test.Text.text: the field is missing");
+    EXPECT_EQ(error_of([&] { return all[0].value<Text>(); }), "TYPE_MISMATCH: test.Text.text: the field is missing");
     EXPECT_EQ(all[0].payload, newer.payload);
     EXPECT_EQ(all[1].value<Text>(), Text{"fits"});
     system.close(patience);

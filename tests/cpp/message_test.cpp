@@ -67,7 +67,7 @@ std::string refusal(std::initializer_list<std::uint8_t> payload) {
     try {
         motet::detail::decode<Text>(nullptr, motet::Bytes(payload.begin(), payload.size()), "test.Text");
     } catch (const motet::Error &error) {
-        EXPECT_EQ(error.code(), motet::Code::misfit);
+        EXPECT_EQ(error.code(), motet::Code::type_mismatch);
         return error.what();
     }
     return "accepted";
@@ -103,7 +103,7 @@ TEST(CppMessage, PayloadThatDoesNotFitIsADeadLetter) {
     std::uint8_t seven = 7;
     EXPECT_EQ(motet_ref_tell(ref.get(), nullptr, type, &seven, 1, nullptr, 0), MOTET_OK);
     const motet::DeadLetter letter = letters->take(1)[0];
-    EXPECT_EQ(letter.cause, motet::Code::misfit);
+    EXPECT_EQ(letter.cause, motet::Code::type_mismatch);
     EXPECT_EQ(letter.type, "test.Text");
     EXPECT_EQ(system.ask<Text>(ref, Text{}, patience).get().text, "2");
     system.close(patience);

@@ -207,7 +207,7 @@ TEST(CppTask, AnErrorIsThrownWhereItWaits) {
         auto wrong = visit(world.host.ref());
         (void)world.host.expect<Greet>(patience);
         world.host.reply(Number{7});
-        EXPECT_EQ(wrong.get().text, "MISFIT: a message of type test.Number is not a test.Greeting");
+        EXPECT_EQ(wrong.get().text, "TYPE_MISMATCH: a message of type test.Number is not a test.Greeting");
         EXPECT_EQ(world.system.ask<Text>(guest, Ping{}, patience).get().text,
                   "timeout_ms -1000: the timeout of an ask is above 0 ms and at most 146 years");
     });

@@ -20,7 +20,8 @@ MOTET_FUZZER(schema, data, size) {
     require(first.value().json.find('\n') == std::string::npos, "a schema is one line");
     require(Schema::parse(first.value().json).value().canonical == first.value().canonical, "peers read the same");
     const Status checked = check_payload(first.value(), {data + rest, size - rest});
-    require(checked.ok() || (checked.code() == Code::MISFIT && is_utf8(checked.message())), "a misfit has a reason");
+    require(checked.ok() || (checked.code() == Code::TYPE_MISMATCH && is_utf8(checked.message())),
+            "a mismatch has a reason");
 
     Catalog own;
     Catalog theirs;

@@ -153,7 +153,7 @@ class Polyglot(unittest.IsolatedAsyncioTestCase):
             child = (await peer.ask(Spawn(), timeout=PATIENCE)).ref
             for question, code in (
                 (unhandled, "UNHANDLED"),
-                (unfit, "MISFIT"),
+                (unfit, "TYPE_MISMATCH"),
                 (Stop(), "STOPPED"),
                 (Echo(1), "STOPPED"),
             ):

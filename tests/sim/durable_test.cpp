@@ -338,7 +338,7 @@ TEST(Durable, NewerStateIsNeverOverwritten) {
     notes.properties["durable.version"] = "1";
     notes.script = [](Turn &turn) { return turn.text == "start" ? Code::OK : turn.actor.save(note_type(), {}).code(); };
     notes.restart_all();
-    EXPECT_EQ(notes.add("a", "2"), "MISFIT");
+    EXPECT_EQ(notes.add("a", "2"), "TYPE_MISMATCH");
     notes.properties["durable.version"] = "2";
     notes.script = nullptr;
     notes.restart_all();

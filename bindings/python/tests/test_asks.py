@@ -80,7 +80,7 @@ def test_an_answer_that_cannot_be_read_fails_its_ask_alone():
         echo = system.spawn(lambda context, message: context.reply(message))
         question = motet.Message("test.Question", 7)
         answers = await asyncio.gather(picky.ask(question), echo.ask(question), return_exceptions=True)
-        assert answers[0].code is motet.Code.MISFIT and "test.Picky: Unsayable" in str(answers[0])
+        assert answers[0].code is motet.Code.TYPE_MISMATCH and "test.Picky: Unsayable" in str(answers[0])
         assert answers[1] == question
 
     run_local(main)
@@ -209,7 +209,7 @@ ENDS = {
     "raise": (Way("raise"), motet.Code.FAILED, "ValueError: not today"),
     "unhandled": (Way("unhandled"), motet.Code.UNHANDLED, "does not handle"),
     "unknown type": (motet.Message("test.Unknown", 1), motet.Code.UNHANDLED, "does not handle"),
-    "unfit payload": (motet.Message("test.Way", {}), motet.Code.MISFIT, "name"),
+    "unfit payload": (motet.Message("test.Way", {}), motet.Code.TYPE_MISMATCH, "name"),
     "stop": (Way("stop"), motet.Code.STOPPED, "stopped"),
     "no answer": (Way("silence"), motet.Code.TIMEOUT, "no answer"),
 }

@@ -552,7 +552,7 @@ def test_misuse_of_a_stream_is_reported():
         ref, probe = system.spawn(numbers), Probe(system)
         with pytest.raises(motet.InvalidError, match="1 to 65536"):
             ref.stream(Typed(), window=0)
-        assert await code_of(values(ref.stream(Typed()))) == Code.MISFIT
+        assert await code_of(values(ref.stream(Typed()))) == Code.TYPE_MISMATCH
         with pytest.raises(motet.FailedError, match="TypeError"):
             await values(ref.stream(Number(1)))
         system.events.subscribe(probe.ref, motet.DeadLetter)
@@ -596,10 +596,10 @@ async def batch_behind_a_handler(system, ref, messages, canceled=()):
 @pytest.mark.parametrize("path", ["direct", "router", *SIMULATED])
 def test_a_batch_answers_each_member(path):
     async def story(system, ref):
-        misfit = motet.Message("calls.Embed", {"number": "three", "key": "a"})
-        messages = [Embed(1), Embed(-2), misfit, Embed(4), Embed(5), Embed(6), Embed(7), Job("work", 8), Embed(9)]
+        mismatch = motet.Message("calls.Embed", {"number": "three", "key": "a"})
+        messages = [Embed(1), Embed(-2), mismatch, Embed(4), Embed(5), Embed(6), Embed(7), Job("work", 8), Embed(9)]
         results = await batch_behind_a_handler(system, ref, messages, canceled=[5])
-        assert results == [2, Code.FAILED, Code.MISFIT, 8, 10, asyncio.CancelledError, 14, 8, 18]
+        assert results == [2, Code.FAILED, Code.TYPE_MISMATCH, 8, 10, asyncio.CancelledError, 14, 8, 18]
         assert (await log_of(ref))[1:] == ["batch [1, -2, 4]", "batch [5, 7]", "work 8", "batch [9]"]
 
     run_on(path, story, Batcher)

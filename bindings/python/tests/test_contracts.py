@@ -213,7 +213,7 @@ def fits(check, *arguments):
     return True
 
 
-def test_a_misfit_has_one_code_and_one_sentence_for_tells_asks_and_replies():
+def test_a_mismatch_has_one_code_and_one_sentence_for_tells_asks_and_replies():
     wrong = motet.Message("contract.Paint", {"color": "blue", "finish": "matte"})
     sentence = 'contract.Paint.color: one of red, green is expected, not "blue"'
 
@@ -223,11 +223,11 @@ def test_a_misfit_has_one_code_and_one_sentence_for_tells_asks_and_replies():
         painter = system.spawn(lambda context, message: context.reply(wrong))
         painter.tell(wrong)
         letter = await letters.expect(motet.DeadLetter)
-        assert letter.cause is motet.Code.MISFIT
+        assert letter.cause is motet.Code.TYPE_MISMATCH
         for request in (wrong, Paint(Color.RED, Finish.MATTE)):
             with pytest.raises(motet.Error) as caught:
                 await painter.ask(request, PATIENCE)
-            assert caught.value.code is motet.Code.MISFIT and caught.value.message.endswith(sentence)
+            assert caught.value.code is motet.Code.TYPE_MISMATCH and caught.value.message.endswith(sentence)
 
     run_local(main)
 
@@ -324,7 +324,7 @@ def test_a_request_gets_only_its_reply():
             motet.Error, match="the reply to contract.Buy: contract.Receipt is expected, not contract.Buy"
         ) as caught:
             await system.spawn(lambda context, message: context.reply(message)).ask(Buy(), PATIENCE)
-        assert caught.value.code is motet.Code.MISFIT
+        assert caught.value.code is motet.Code.TYPE_MISMATCH
 
     run_local(main)
     with pytest.raises(TypeError, match="its reply Item is not a message"):

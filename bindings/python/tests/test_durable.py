@@ -244,8 +244,8 @@ def raises(context):
     raise RuntimeError("broken")
 
 
-def raises_misfit(context):
-    raise motet.Error(Code.MISFIT, "the reply of another actor")
+def raises_mismatch(context):
+    raise motet.Error(Code.TYPE_MISMATCH, "the reply of another actor")
 
 
 async def raises_later(context):
@@ -291,7 +291,7 @@ async def streams(context):
     "end",
     [
         raises,
-        raises_misfit,
+        raises_mismatch,
         raises_later,
         is_unhandled,
         times_out,
@@ -509,7 +509,7 @@ def test_an_unreadable_state_is_never_overwritten(state, version, reason):
             await counter.ask(Add(1))
         probe.tell(counter, Run())
         for _ in range(3):
-            await probe.expect(Note("MISFIT"))
+            await probe.expect(Note("TYPE_MISMATCH"))
         assert await spawn(await restart(kit, system), compare, version=version).ask(Run()) == Note("True")
 
     simulate(story)

@@ -111,7 +111,7 @@ def test_a_shape_that_does_not_fit_fails_only_its_ask():
         packed = {"$type": "motet.Array", "dtype": "f32", "shape": [COUNT + 1], "data": filled(0).tobytes()}
         with pytest.raises(motet.Error, match="the shape does not fit 400000 bytes of f32") as caught:
             await ref.ask(motet.Message("large.Tensors", {"name": "", "values": [packed]}), PATIENCE)
-        assert caught.value.code is motet.Code.MISFIT
+        assert caught.value.code is motet.Code.TYPE_MISMATCH
         assert (await ref.ask(Tensors("next", [filled(1)]), PATIENCE)).name == "next"
 
     with_echo(main)

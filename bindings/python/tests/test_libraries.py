@@ -202,7 +202,7 @@ class Doubled:
         (register(Doubled), 1),
     ],
 )
-def test_a_value_that_the_constructor_would_change_again_is_a_misfit(wire, cls, value):
+def test_a_value_that_the_constructor_would_change_again_is_a_mismatch(wire, cls, value):
     error = wire.rejects(cls, wire.payload(cls(value=value)))
     assert error.startswith(f".value: {cls.__name__} changes the value each time it is constructed")
 

@@ -42,7 +42,7 @@ def test_entries_are_put_read_and_removed():
         assert list(await shop.entries()) == ["hours", "price/apples"]
         with pytest.raises(motet.Error, match="'hours' is a Message, not a Price"):
             await shop.get("hours", Price)
-        assert await code_of(shop.get("hours", Price)) is motet.Code.MISFIT
+        assert await code_of(shop.get("hours", Price)) is motet.Code.TYPE_MISMATCH
         assert await code_of(shop.put("", Price(3))) is motet.Code.INVALID
         assert await code_of(shop.put("hours", None)) is motet.Code.INVALID
         with pytest.raises(motet.Error, match="a/b"):

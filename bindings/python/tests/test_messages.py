@@ -208,7 +208,7 @@ def test_a_malformed_payload_is_a_dead_letter_and_no_failure():
         from conftest import until
 
         await until(lambda: len(letters) == 4, "four dead letters")
-        assert {letter.cause for letter in letters} == {motet.Code.MISFIT}
+        assert {letter.cause for letter in letters} == {motet.Code.TYPE_MISMATCH}
         assert {letter.type for letter in letters} == {"test.Outer"}
 
     run_local(main)
@@ -268,7 +268,7 @@ def test_a_malformed_signal_does_not_fail_its_receiver(name, value):
         ref = system.spawn(lambda context, message: context.reply(message))
         ref.tell(motet.Message(name, value))
         letter = await letters.expect(motet.DeadLetter)
-        assert (letter.cause, letter.type) == (motet.Code.MISFIT, name)
+        assert (letter.cause, letter.type) == (motet.Code.TYPE_MISMATCH, name)
 
     run_local(main)
 
@@ -323,7 +323,7 @@ def test_payloads_that_their_codec_does_not_read_are_unhandled():
         ):
             assert _native.ref_tell(ref._handle, None, raw.codec.number(name), b"\xff[", None) == 0
             letter = await letters.expect(motet.DeadLetter)
-            assert (letter.cause, letter.type) == (motet.Code.MISFIT, name)
+            assert (letter.cause, letter.type) == (motet.Code.TYPE_MISMATCH, name)
 
     run_local(main)
 

@@ -54,8 +54,8 @@ typedef struct motet_context motet_context_t;
  *   MOTET_OK                if the message was handled
  *   MOTET_E_UNHANDLED       if the actor does not handle messages of this type. The message becomes a dead letter with
  *                           this cause
- *   MOTET_E_MISFIT          if the payload does not fit its type. The message becomes a dead letter with this cause
- *   another MOTET_E_* code  if the actor failed. Its supervisor decides what happens: see motet_props_set().
+ *   MOTET_E_TYPE_MISMATCH          if the payload does not fit its type. The message becomes a dead letter with this
+ * cause another MOTET_E_* code  if the actor failed. Its supervisor decides what happens: see motet_props_set().
  *                           motet_context_fail() adds a message to the failure
  */
 typedef int32_t (*motet_receive_fn)(motet_context_t *context, const motet_message_t *message, void *state);
@@ -371,8 +371,8 @@ MOTET_API int32_t motet_context_unbecome(motet_context_t *context);
  *
  *     return motet_context_fail(context, MOTET_E_FAILED, "the disk is full");
  *
- * With MOTET_E_UNHANDLED or MOTET_E_MISFIT, the message says why the actor declines this message, and the actor does
- * not fail. If the sender asked, it receives the message. Since 0.1.
+ * With MOTET_E_UNHANDLED or MOTET_E_TYPE_MISMATCH, the message says why the actor declines this message, and the actor
+ * does not fail. If the sender asked, it receives the message. Since 0.1.
  */
 MOTET_API int32_t motet_context_fail(motet_context_t *context, int32_t code, const char *message);
 

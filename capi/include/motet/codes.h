@@ -40,7 +40,7 @@
 #define MOTET_E_ASSERTION_FAILED (-31) /* an expectation of a test was not met */
 #define MOTET_E_UNTRUSTED (-33)        /* only members may do this; the sender is a client, by its key or remote.untrusted-mode */
 #define MOTET_E_INCOMPATIBLE (-34)     /* the configuration does not match that of the cluster */
-#define MOTET_E_MISFIT (-35)           /* the payload does not fit the type that the receiver has declared */
+#define MOTET_E_TYPE_MISMATCH (-35)    /* the payload does not fit the type that the receiver has declared */
 #define MOTET_E_CANCELED (-36)         /* the caller has canceled the ask */
 #define MOTET_E_NOT_BEGUN (-37)        /* the worker process ended before it had begun to handle the message */
 #define MOTET_E_NOT_STORED (-38)       /* the step of a durable actor was not stored, and has no effect */

@@ -29,7 +29,7 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_schema_verify(const ch
 /* Checks that a payload fits a schema. The payload is MessagePack; convert JSON with motet_json_to_msgpack() first.
  * Each call parses the schema, so a fast reader calls it only to explain a payload that it has rejected.
  *
- * Errors: INVALID (the schema), MISFIT. The message of MISFIT is the same in all languages, such as
+ * Errors: INVALID (the schema), TYPE_MISMATCH. The message of TYPE_MISMATCH is the same in all languages, such as
  * `shop.Order.item: text is expected, not nil`. Since 0.1.
  */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_schema_check(const char *schema,

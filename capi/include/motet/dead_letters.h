@@ -23,7 +23,7 @@
  *                 or restarted while it waited for a reply that it needed to handle the message. A reply has no
  *                 receiver. A router has no routees.
  *   UNHANDLED     The target does not handle messages of this type.
- *   MISFIT        The payload does not fit the type that the target has declared. The reason names the field.
+ *   TYPE_MISMATCH        The payload does not fit the type that the target has declared. The reason names the field.
  *   TIMEOUT       The message is an ask that was not begun: its deadline had passed, or was too near for an actor that
  *                 is overloaded.
  *   CANCELED      The message is an ask that was not begun: its caller had canceled it, or was lost.

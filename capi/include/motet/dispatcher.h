@@ -168,8 +168,8 @@ MOTET_API int32_t motet_call_begin(MOTET_NULLABLE const motet_ref_t *actor, MOTE
                                    motet_type_t type);
 
 /* Reports that an actor does not handle a delivery, before the actor is completed. The message becomes a dead letter
- * with the cause UNHANDLED, or with MISFIT if there is a reason. A signal does so only if there is a reason. After
- * motet_call_begin() has refused it, that result is the cause.
+ * with the cause UNHANDLED, or with TYPE_MISMATCH if there is a reason. A signal does so only if there is a reason.
+ * After motet_call_begin() has refused it, that result is the cause.
  *
  *   index   the index of the delivery
  *   reason  why the payload does not fit its type, for the log and for an ask. NULL or empty: there is no handler

@@ -37,24 +37,25 @@ MOTET_API motet_type_t motet_step_state_type(const motet_ref_t *actor);
 
 /* Returns the payload of the last save, also of one in this step. Free it with motet_bytes_free().
  *
- * Errors: NOT_FOUND (it has no state), MISFIT (the state has a higher durable.version, or was rejected). Since 0.1.
+ * Errors: NOT_FOUND (it has no state), TYPE_MISMATCH (the state has a higher durable.version, or was rejected). Since
+ * 0.1.
  */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_state(const motet_ref_t *actor,
                                                                      MOTET_OWNED motet_bytes_t **out);
 
 /* Notes that the program cannot decode the state. The actor then cannot overwrite or delete it, until it has restarted.
- * Returns MISFIT with the actor, the type and the reason, for the failure of the handler. Since 0.1. */
+ * Returns TYPE_MISMATCH with the actor, the type and the reason, for the failure of the handler. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_reject_state(const motet_ref_t *actor,
                                                                             const char *reason);
 
 /* Replaces the state. It copies the payload, and returns at once.
  *
- * Errors: MISFIT if the stored state cannot be read, or has another type and was never read. Since 0.1.
+ * Errors: TYPE_MISMATCH if the stored state cannot be read, or has another type and was never read. Since 0.1.
  */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_save(const motet_ref_t *actor, motet_type_t type,
                                                                     MOTET_NULLABLE const uint8_t *data, size_t size);
 
-/* Deletes the state. Posts and reminders stay. Errors: MISFIT if the stored state cannot be read. Since 0.1. */
+/* Deletes the state. Posts and reminders stay. Errors: TYPE_MISMATCH if the stored state cannot be read. Since 0.1. */
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_step_delete_state(const motet_ref_t *actor);
 
 /* Stores a message for a durable actor or a work queue. It counts once there, in the order of this sender.

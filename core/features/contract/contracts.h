@@ -36,7 +36,7 @@ class Contracts final : public Extension {
     // Returns the declared types.
     contract::Catalog catalog() const;
 
-    // Checks a payload, if its type is declared and is MessagePack. Errors: MISFIT.
+    // Checks a payload, if its type is declared and is MessagePack. Errors: TYPE_MISMATCH.
     Status check(std::string_view type, Bytes payload) const;
 
     // See ClusterHooks::vet.

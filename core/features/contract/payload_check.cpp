@@ -21,7 +21,7 @@ namespace {
 using Value = msgpack::object;
 namespace form = msgpack::type;
 
-struct Misfit {
+struct TypeMismatch {
     std::string why;
     std::string place = {};  // grows while the exception leaves the outer values
 };
@@ -130,8 +130,8 @@ std::string expectation(const Type &type) {
     }
 }
 
-[[noreturn]] void misfit(const std::string &expected, const std::string &found, std::string place = {}) {
-    throw Misfit{expected + (expected == "bytes" ? " are" : " is") + " expected, not " + found, std::move(place)};
+[[noreturn]] void throw_mismatch(const std::string &expected, const std::string &found, std::string place = {}) {
+    throw TypeMismatch{expected + (expected == "bytes" ? " are" : " is") + " expected, not " + found, std::move(place)};
 }
 
 bool is_in(Range range, const Value &value) {
@@ -165,7 +165,7 @@ bool is_value_of(const Type &type, const Value &value) {
 const Value &required_entry(const Value &map, std::string_view key) {
     const Value *found = find_entry(map, key);
     if (!found) {
-        throw Misfit{"the field is missing", '.' + std::string(key)};
+        throw TypeMismatch{"the field is missing", '.' + std::string(key)};
     }
     return *found;
 }
@@ -187,31 +187,33 @@ void check_array(const Value &value, std::string_view wanted_dtype, std::optiona
     const Value &name = required_entry(value, "dtype");
     const Dtype *dtype = find_dtype(text_in(name));
     if (!dtype) {
-        misfit("one of " + all_dtypes(), shown(name), ".dtype");
+        throw_mismatch("one of " + all_dtypes(), shown(name), ".dtype");
     }
     const Value &shape = required_entry(value, "shape");
     if (shape.type != form::ARRAY) {
-        misfit("a list", shown(shape), ".shape");
+        throw_mismatch("a list", shown(shape), ".shape");
     }
     const Value &data = required_entry(value, "data");
     if (data.type != form::BIN) {
-        misfit("bytes", shown(data), ".data");
+        throw_mismatch("bytes", shown(data), ".data");
     }
     if (!wanted_dtype.empty() && dtype->name != wanted_dtype) {
-        misfit("an array of " + std::string(wanted_dtype), "one of " + std::string(dtype->name));
+        throw_mismatch("an array of " + std::string(wanted_dtype), "one of " + std::string(dtype->name));
     }
     if (const uint64_t rank = shape.via.array.size; wanted_rank ? rank != *wanted_rank : rank > kMaxRank) {
-        misfit("an array of rank " + std::to_string(wanted_rank.value_or(kMaxRank)) + (wanted_rank ? "" : " or less"),
-               "one of rank " + std::to_string(rank));
+        throw_mismatch("an array of rank " + std::to_string(wanted_rank.value_or(kMaxRank)) +
+                           (wanted_rank ? "" : " or less"),
+                       "one of rank " + std::to_string(rank));
     }
     const std::string_view bytes(data.via.bin.ptr, data.via.bin.size);
     if (!shape_fits(shape, dtype->size, bytes.size())) {
-        throw Misfit{"the shape does not fit " + std::to_string(bytes.size()) + " bytes of " +
-                     std::string(dtype->name)};
+        throw TypeMismatch{"the shape does not fit " + std::to_string(bytes.size()) + " bytes of " +
+                           std::string(dtype->name)};
     }
     if (const size_t other = dtype->name == "bool" ? bytes.find_first_not_of({"\0\1", 2}) : bytes.npos;
         other != bytes.npos) {
-        throw Misfit{"booleans of 0 or 1 are expected, not " + std::to_string(static_cast<uint8_t>(bytes[other]))};
+        throw TypeMismatch{"booleans of 0 or 1 are expected, not " +
+                           std::to_string(static_cast<uint8_t>(bytes[other]))};
     }
 }
 
@@ -229,7 +231,7 @@ class PayloadChecker {
         } else if (wanted == Encoding::real) {
             check_float(type.kind, value, found);
         } else if (found != wanted || !is_value_of(type, value)) {
-            misfit(expectation(type), shown(value));
+            throw_mismatch(expectation(type), shown(value));
         } else if (found == Encoding::array) {
             check_array(value, type.dtype, type.rank);
         } else if (found == Encoding::list) {
@@ -252,7 +254,7 @@ class PayloadChecker {
             for (size_t index = 0; index < fields.size() && entry.key.type == form::STR; ++index) {
                 const Field &field = fields[index];
                 if (field.key == key && std::exchange(present[index], &entry.val)) {
-                    throw Misfit{"the field is there twice", '.' + field.name};
+                    throw TypeMismatch{"the field is there twice", '.' + field.name};
                 }
                 if (!former[index] && std::binary_search(field.was.begin(), field.was.end(), key)) {
                     former[index] = &entry.val;
@@ -264,7 +266,7 @@ class PayloadChecker {
             if (const Value *value = present[index] ? present[index] : former[index]) {
                 check_at(field.type, *value, [&] { return '.' + field.name; });
             } else if (field.required) {
-                throw Misfit{"the field is missing", '.' + field.name};
+                throw TypeMismatch{"the field is missing", '.' + field.name};
             }
         }
     }
@@ -273,7 +275,7 @@ class PayloadChecker {
     template <class Place> void check_at(const Type &type, const Value &value, const Place &place) const {
         try {
             check(type, value);
-        } catch (Misfit &inner) {
+        } catch (TypeMismatch &inner) {
             inner.place.insert(0, place());
             throw;
         }
@@ -284,7 +286,7 @@ class PayloadChecker {
         if (type.kind == Kind::either) {
             const Type *alternative = alternative_for(type, found);
             if (!alternative) {
-                misfit(expectation(type), shown(value));
+                throw_mismatch(expectation(type), shown(value));
             }
             check(*alternative, value);
         } else if (type.kind == Kind::opaque || value.is_nil()) {
@@ -298,27 +300,27 @@ class PayloadChecker {
         } else if (found == Encoding::array) {
             check_array(value, {}, std::nullopt);
         } else if (found == Encoding::other) {
-            misfit(noun_of(found), shown(value));
+            throw_mismatch(noun_of(found), shown(value));
         }
     }
 
     static void check_float(Kind kind, const Value &value, Encoding found) {
         if (found == Encoding::integer) {
             if (!is_exact(kind, value)) {
-                throw Misfit{"a float cannot hold " + shown(value) + " exactly"};
+                throw TypeMismatch{"a float cannot hold " + shown(value) + " exactly"};
             }
         } else if (found != Encoding::real) {
-            misfit("a float", shown(value));
+            throw_mismatch("a float", shown(value));
         } else if (kind == Kind::f32 && std::isfinite(value.via.f64) && std::abs(value.via.f64) >= 0x1.ffffffp127) {
-            misfit("a float of 32 bits", "a larger one");  // it would be rounded to infinity
+            throw_mismatch("a float of 32 bits", "a larger one");  // it would be rounded to infinity
         }
     }
 
     void check_list(const Type &type, const Value &list) const {
         const std::span<const Value> items = items_in(list);
         if (type.kind == Kind::tuple && items.size() != type.parts.size()) {
-            misfit("a list of " + std::to_string(type.parts.size()) + " items",
-                   "one of " + std::to_string(items.size()));
+            throw_mismatch("a list of " + std::to_string(type.parts.size()) + " items",
+                           "one of " + std::to_string(items.size()));
         }
         std::set<std::string> seen;
         for (size_t index = 0; index < items.size(); ++index) {
@@ -328,7 +330,7 @@ class PayloadChecker {
                 msgpack::sbuffer packed(0);
                 msgpack::pack(packed, items[index]);
                 if (!seen.emplace(packed.data(), packed.size()).second) {
-                    throw Misfit{"the item is there twice", place()};
+                    throw TypeMismatch{"the item is there twice", place()};
                 }
             }
         }
@@ -348,7 +350,7 @@ class PayloadChecker {
             member = type.fallback;
         }
         if (!member) {
-            misfit("one of " + listed(type.names), shown(tag), ".$type");
+            throw_mismatch("one of " + listed(type.names), shown(tag), ".$type");
         }
         check_record(type.parts[*member], map);
     }
@@ -366,7 +368,7 @@ Status check_payload(const Schema &schema, Bytes payload) {
     if (!payload.empty()) {
         // After this check, the depth is limited, and each length that the payload claims is true.
         if (const Status valid = check_value(payload); !valid.ok()) {
-            return Status(Code::MISFIT, schema.name + ": " + printable(valid.message()));
+            return Status(Code::TYPE_MISMATCH, schema.name + ": " + printable(valid.message()));
         }
         root = msgpack::unpack(reinterpret_cast<const char *>(payload.data()), payload.size(),
                                [](form::object_type, size_t, void *) { return true; });  // copies no text
@@ -378,8 +380,8 @@ Status check_payload(const Schema &schema, Bytes payload) {
             checker.check(schema.type, root.get());
         }
         return {};
-    } catch (const Misfit &found) {
-        return Status(Code::MISFIT, schema.name + found.place + ": " + found.why);
+    } catch (const TypeMismatch &found) {
+        return Status(Code::TYPE_MISMATCH, schema.name + found.place + ": " + found.why);
     }
 }
 

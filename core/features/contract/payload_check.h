@@ -8,7 +8,8 @@
 
 namespace motet::contract {
 
-// payload: MessagePack; no bytes stand for nil. Errors: MISFIT, with the field, what is expected, and what was found.
+// payload: MessagePack; no bytes stand for nil. Errors: TYPE_MISMATCH, with the field, what is expected, and what was
+// found.
 Status check_payload(const Schema &schema, Bytes payload);
 
 }  // namespace motet::contract

@@ -11,9 +11,9 @@
 namespace motet::durable {
 
 static Status unreadable_state(const store::ActorId &id, const store::State &state, std::string_view reason) {
-    return {Code::MISFIT, "the stored " + printable(state.type) + " of " + id.path +
-                              (id.key.empty() ? "" : " with the key " + excerpt(id.key)) +
-                              " cannot be read, and stays as it is: " + std::string(reason)};
+    return {Code::TYPE_MISMATCH, "the stored " + printable(state.type) + " of " + id.path +
+                                     (id.key.empty() ? "" : " with the key " + excerpt(id.key)) +
+                                     " cannot be read, and stays as it is: " + std::string(reason)};
 }
 
 // Stands for the target of an ask while earlier steps are unconfirmed.
@@ -139,7 +139,7 @@ Status DurableActor::save(std::optional<TypeId> type, Bytes payload) {
     if (unread) {  // no reader has had the chance to reject it
         lock.unlock();
         const Status fits = next && next->type != unread->type
-                                ? Status(Code::MISFIT, "read it before a " + next->type + " replaces it")
+                                ? Status(Code::TYPE_MISMATCH, "read it before a " + next->type + " replaces it")
                                 : Contracts::of(cell_.system()).check(unread->type, view_of(unread->data));
         if (!fits.ok()) {
             return unreadable_state(id, *unread, fits.message());

@@ -27,7 +27,7 @@ Result<store::Message> make_row(TypeId type, Bytes payload);
 Result<store::Message> make_post(System &system, const Layout &layout, std::optional<std::string> key, TypeId type,
                                  Bytes payload, const TraceContext &trace);
 
-// Returns what a motet.Post stores for its receiver. Errors: those of make_post(), MALFORMED, MISFIT.
+// Returns what a motet.Post stores for its receiver. Errors: those of make_post(), MALFORMED, TYPE_MISMATCH.
 Result<store::Post> open_post(System &system, const Layout &layout, const std::string &key, const Envelope &post);
 
 // Returns the message of a row, without a sender. Its type is 0 if this process can learn no further names. Throws

@@ -20,12 +20,12 @@ class System;
 
 // The causes of dead letters. motet/dead_letters.h explains them.
 constexpr Code kDeadLetterCauses[] = {
-    Code::STOPPED,    Code::UNHANDLED, Code::MAILBOX_FULL, Code::INVALID,     Code::MALFORMED, Code::TOO_LARGE,
-    Code::QUEUE_FULL, Code::GATED,     Code::QUARANTINED,  Code::UNREACHABLE, Code::TRANSPORT, Code::CLOSED,
-    Code::NO_MEMORY,  Code::UNTRUSTED, Code::MISFIT,       Code::TIMEOUT,     Code::CANCELED};
+    Code::STOPPED,    Code::UNHANDLED, Code::MAILBOX_FULL,  Code::INVALID,     Code::MALFORMED, Code::TOO_LARGE,
+    Code::QUEUE_FULL, Code::GATED,     Code::QUARANTINED,   Code::UNREACHABLE, Code::TRANSPORT, Code::CLOSED,
+    Code::NO_MEMORY,  Code::UNTRUSTED, Code::TYPE_MISMATCH, Code::TIMEOUT,     Code::CANCELED};
 
 // Returns whether a handler that returned this code has declined its message. The actor has not failed.
-constexpr bool is_declined(Code code) { return code == Code::UNHANDLED || code == Code::MISFIT; }
+constexpr bool is_declined(Code code) { return code == Code::UNHANDLED || code == Code::TYPE_MISMATCH; }
 
 class DeadLetters {
   public:

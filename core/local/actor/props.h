@@ -31,7 +31,7 @@ class Behavior : public Pooled {
   public:
     virtual ~Behavior() = default;
 
-    // OK: handled. UNHANDLED: not known here. MISFIT: not readable. Anything else: failed.
+    // OK: handled. UNHANDLED: not known here. TYPE_MISMATCH: not readable. Anything else: failed.
     virtual Code receive(Context &context, const Envelope &envelope) = 0;
 
     // Returns whether it handles a PoisonPill and a ChildEnvelope itself, because it is a proxy for another actor.

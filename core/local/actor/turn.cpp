@@ -188,7 +188,7 @@ int64_t collect_batch(Cell &cell, TypeId type, const std::function<Code(Context 
         }
         const Code code = run_observed(cell, *message, [&](Context &context) {
             const Code result = collect(context);
-            return result == Code::OK || is_declined(result) ? result : Code::MISFIT;
+            return result == Code::OK || is_declined(result) ? result : Code::TYPE_MISMATCH;
         });
         accepted += code == Code::OK ? 1 : 0;
         apply_outcome(cell, message, code, cell.state().take_explanation());

@@ -227,13 +227,13 @@ template <class T, int Rank = any_rank> class Array : public AnyArray {
     Array(const Shape &shape, const T *first, const std::vector<std::ptrdiff_t> &strides)
         : Array(shape, gather(shape, first, strides)) {}
 
-    // Shares the elements of another array. Throws Code::misfit if it has another element type or rank.
-    explicit Array(const AnyArray &other) : AnyArray(other) { expect_type(Code::misfit); }
+    // Shares the elements of another array. Throws Code::type_mismatch if it has another element type or rank.
+    explicit Array(const AnyArray &other) : AnyArray(other) { expect_type(Code::type_mismatch); }
 
     // The elements in C order. Valid as long as this array or a copy exists.
     [[nodiscard]] std::span<const T> values() const {
         if (!is<T>()) {
-            expect_type(Code::misfit);  // it was assigned through a reference to AnyArray
+            expect_type(Code::type_mismatch);  // it was assigned through a reference to AnyArray
         }
         return {static_cast<const T *>(address()), bytes().size() / sizeof(T)};
     }

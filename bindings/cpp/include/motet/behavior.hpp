@@ -114,7 +114,7 @@ template <class M> Batch<M> read_batch(motet_context_t *context, const Message &
                 {read_message<M>(Message(motet_context_system(raw), member)), Call(raw)});
             return std::int32_t{MOTET_OK};
         } catch (const Unreadable &unreadable) {
-            return motet_context_fail(raw, MOTET_E_MISFIT, unreadable.reason.c_str());
+            return motet_context_fail(raw, MOTET_E_TYPE_MISMATCH, unreadable.reason.c_str());
         } catch (...) {
             return fail_with_current_exception(raw);
         }
@@ -221,7 +221,7 @@ std::int32_t receive(ThisInstance &instance, motet_context_t *raw, const motet_m
         Message view(motet_context_system(raw), message);
         return instance.receive(context, view, keep) ? MOTET_OK : MOTET_E_UNHANDLED;
     } catch (const Unreadable &unreadable) {
-        return motet_context_fail(raw, MOTET_E_MISFIT, unreadable.reason.c_str());
+        return motet_context_fail(raw, MOTET_E_TYPE_MISMATCH, unreadable.reason.c_str());
     } catch (...) {
         return fail_with_current_exception(raw);
     }

@@ -41,7 +41,7 @@ enum class Code : std::int32_t {
     assertion_failed = -31,  // an expectation of a test was not met
     untrusted = -33,         // only members may do this; the sender is a client, by its key or remote.untrusted-mode
     incompatible = -34,      // the configuration does not match that of the cluster
-    misfit = -35,            // the payload does not fit the type that the receiver has declared
+    type_mismatch = -35,     // the payload does not fit the type that the receiver has declared
     canceled = -36,          // the caller has canceled the ask
     not_begun = -37,         // the worker process ended before it had begun to handle the message
     not_stored = -38,        // the step of a durable actor was not stored, and has no effect

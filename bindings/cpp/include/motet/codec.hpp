@@ -23,8 +23,8 @@ template <class Value, class Use> auto encode(const Value &value, const char *na
     buffer.clear();
     try {
         Writer(buffer, for_json).write(value);
-    } catch (const Misfit &misfit) {
-        throw Error(Code::invalid, "a message cannot be sent: " + misfit.text(name));
+    } catch (const TypeMismatch &mismatch) {
+        throw Error(Code::invalid, "a message cannot be sent: " + mismatch.text(name));
     }
     auto result = use(buffer.bytes());
     if (buffer.size() > max_kept_buffer) {
@@ -34,11 +34,11 @@ template <class Value, class Use> auto encode(const Value &value, const char *na
 }
 
 [[noreturn, gnu::noinline]] inline void refuse_payload(const char *name, std::string_view reason) {
-    throw Error(Code::misfit, name + (": " + std::string(reason)));
+    throw Error(Code::type_mismatch, name + (": " + std::string(reason)));
 }
 
-// Decodes a payload, or throws Code::misfit. name: the name of the message type. No length in the payload can be larger
-// than the payload itself, so a few bytes cannot cause a large allocation.
+// Decodes a payload, or throws Code::type_mismatch. name: the name of the message type. No length in the payload can be
+// larger than the payload itself, so a few bytes cannot cause a large allocation.
 template <class Value> Value decode(motet_system_t *system, Bytes payload, const char *name) {
     static constexpr std::uint8_t empty_map[] = {0x80};
     static constexpr std::uint8_t nil[] = {0xc0};
@@ -57,8 +57,8 @@ template <class Value> Value decode(motet_system_t *system, Bytes payload, const
         }
     } catch (const msgpack::unpack_error &error) {
         refuse_payload(name, std::string("the payload is not MessagePack: ") + error.what());
-    } catch (const Misfit &misfit) {
-        throw Error(Code::misfit, misfit.text(name));
+    } catch (const TypeMismatch &mismatch) {
+        throw Error(Code::type_mismatch, mismatch.text(name));
     }
     return value;
 }

@@ -228,8 +228,8 @@ class Context {
     // the store throw Code::invalid_state. Handlers of PreRestart, PostStop and streams can only read. A value that is
     // stored must have no Ref (Code::invalid), and a step stores at most 16 MiB (Code::too_large).
 
-    // Returns a copy of the last save, also of one in this step; empty if there is no state. Throws Code::misfit if the
-    // state has another type or a higher version, or does not fit. The actor then cannot overwrite or delete it.
+    // Returns a copy of the last save, also of one in this step; empty if there is no state. Throws Code::type_mismatch
+    // if the state has another type or a higher version, or does not fit. The actor then cannot overwrite or delete it.
     template <Sendable T> [[nodiscard]] std::optional<T> state() const {
         return detail::read_state<T>(motet_context_system(context_), motet_context_self(context_));
     }
@@ -241,15 +241,15 @@ class Context {
         return detail::is_state_type<T>(motet_context_system(context_), type);
     }
 
-    // Replaces the state. Does not wait. Throws Code::misfit if the stored state cannot be read, or has another type
-    // and was never read.
+    // Replaces the state. Does not wait. Throws Code::type_mismatch if the stored state cannot be read, or has another
+    // type and was never read.
     template <Sendable T> void save(const T &value) {
         add_to_step(value, [&](motet_type_t type, Bytes bytes) {
             return motet_step_save(motet_context_self(context_), type, bytes.data(), bytes.size());
         });
     }
 
-    // Deletes the state. Posts and reminders stay. Throws Code::misfit if the stored state cannot be read.
+    // Deletes the state. Posts and reminders stay. Throws Code::type_mismatch if the stored state cannot be read.
     void delete_state() { detail::check(motet_step_delete_state(motet_context_self(context_))); }
 
     // Stores a message with this step. It counts once at its receiver, in the order of this sender. target: this actor,

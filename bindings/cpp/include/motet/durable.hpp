@@ -127,7 +127,7 @@ template <Sendable T> std::optional<T> read_state(motet_system_t *system, const 
         reason = current_exception_text();
     }
     check(motet_step_reject_state(actor, reason.c_str()));
-    throw Error(Code::misfit, reason);  // not reached: the rejection always throws
+    throw Error(Code::type_mismatch, reason);  // not reached: the rejection always throws
 }
 
 }  // namespace detail

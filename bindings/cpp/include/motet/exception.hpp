@@ -42,7 +42,7 @@ inline std::int32_t current_exception_code() noexcept {
     try {
         throw;
     } catch (const Error &error) {
-        return error.code() >= Code::ok || error.code() == Code::unhandled || error.code() == Code::misfit
+        return error.code() >= Code::ok || error.code() == Code::unhandled || error.code() == Code::type_mismatch
                    ? MOTET_E_FAILED
                    : static_cast<std::int32_t>(error.code());
     } catch (const std::bad_alloc &) {

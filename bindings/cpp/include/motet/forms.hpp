@@ -5,7 +5,7 @@
 #include <motet/array.hpp>
 #include <motet/code.hpp>
 #include <motet/fields.hpp>
-#include <motet/misfit.hpp>
+#include <motet/mismatch.hpp>
 #include <motet/ref.hpp>
 #include <motet/time.hpp>
 

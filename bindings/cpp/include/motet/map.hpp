@@ -39,14 +39,14 @@ struct PutEntry {
 
 // The value of a key.
 struct Entry {
-    // The value; nothing if there is none. Throws Code::misfit if it is of another type, or does not fit. The
+    // The value; nothing if there is none. Throws Code::type_mismatch if it is of another type, or does not fit. The
     // entry keeps its type and payload, and other entries are not affected.
     template <Sendable T> [[nodiscard]] std::optional<T> value() const {
         if (type.empty()) {
             return std::nullopt;
         }
         if (!detail::has_name<T>(type)) {
-            throw Error(Code::misfit,
+            throw Error(Code::type_mismatch,
                         "the value of \"" + key + "\" is a " + type + ", not a " + message_name<T>::value);
         }
         return detail::decode_message<T>(system, payload);

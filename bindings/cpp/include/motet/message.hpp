@@ -147,10 +147,10 @@ template <Sendable T, class Use> auto encode_message(const T &message, Use &&use
     }
 }
 
-// Replaces the description of a misfit with that of the engine, which is the same in every language.
-inline void explain_misfit(Declaration::MakeSchema schema, Bytes payload) {
+// Replaces the description of a type mismatch with that of the engine, which is the same in every language.
+inline void explain_mismatch(Declaration::MakeSchema schema, Bytes payload) {
     motet_error_t *error = motet_schema_check(schema().c_str(), payload.data(), payload.size());
-    if (motet_error_code(error) == MOTET_E_MISFIT) {
+    if (motet_error_code(error) == MOTET_E_TYPE_MISMATCH) {
         check(error);
     }
     motet_error_free(error);
@@ -164,8 +164,8 @@ template <Sendable T> T decode_msgpack(motet_system_t *system, Bytes payload) {
             return decode<T>(system, payload, message_name<T>::value);
         } catch (const Error &error) {
             if constexpr (!EngineMessage<T>) {
-                if (error.code() == Code::misfit) {
-                    explain_misfit(&schema_of<T>, payload);
+                if (error.code() == Code::type_mismatch) {
+                    explain_mismatch(&schema_of<T>, payload);
                 }
             }
             throw;
@@ -173,7 +173,7 @@ template <Sendable T> T decode_msgpack(motet_system_t *system, Bytes payload) {
     }
 }
 
-// Calls the decoder of another codec. Its failures are misfits.
+// Calls the decoder of another codec. Its failures are mismatches.
 template <class Decode> auto decode_with(const char *name, Decode &&decode_payload) {
     try {
         return decode_payload();
@@ -184,7 +184,7 @@ template <class Decode> auto decode_with(const char *name, Decode &&decode_paylo
     }
 }
 
-// Decodes the payload of a message with the codec of its type. Throws Code::misfit if it does not fit the type.
+// Decodes the payload of a message with the codec of its type. Throws Code::type_mismatch if it does not fit the type.
 template <Sendable T> T decode_message(motet_system_t *system, Bytes payload) {
     [[maybe_unused]] const char *name = message_name<T>::value;
     if constexpr (codec_of<T>() == "msgpack") {
@@ -279,11 +279,11 @@ class Message {
         return type() == detail::type_of<T>(system_) || detail::is_former_type<T>(system_, type());
     }
 
-    // Decodes the message as a T. Throws Code::misfit if it is of another type, or if its payload does not fit.
+    // Decodes the message as a T. Throws Code::type_mismatch if it is of another type, or if its payload does not fit.
     template <Sendable T> [[nodiscard]] T as() const {
         if (!is<T>()) {
-            throw Error(Code::misfit, std::string("a message of type ") + std::string(type_name()) + " is not a " +
-                                          message_name<T>::value);
+            throw Error(Code::type_mismatch, std::string("a message of type ") + std::string(type_name()) +
+                                                 " is not a " + message_name<T>::value);
         }
         if constexpr (requires { T::from(*this); }) {
             return T::from(*this);

@@ -3,7 +3,7 @@
 
 #include <motet/forms.hpp>
 #include <motet/message.h>
-#include <motet/misfit.hpp>
+#include <motet/mismatch.hpp>
 #include <motet/ref.hpp>
 #include <motet/scanner.hpp>
 #include <motet/system.h>
@@ -48,8 +48,8 @@ class DecodingScope {
     motet_system_t *previous_;
 };
 
-// Throws msgpack::unpack_error if the payload is not MessagePack. Throws a Misfit, or another msgpack::type_error, if
-// it does not match the type.
+// Throws msgpack::unpack_error if the payload is not MessagePack. Throws a TypeMismatch, or another
+// msgpack::type_error, if it does not match the type.
 class Reader : public Scanner {
   public:
     Reader(motet_system_t *system, Bytes payload) : Scanner(payload), system_(system) {}
@@ -105,7 +105,7 @@ class Reader : public Scanner {
         } else if (found.kind == Kind::real) {
             text += std::to_string(std::bit_cast<double>(found.value));
         }
-        throw Misfit(std::string(wanted) + " is expected, not " + text);
+        throw TypeMismatch(std::string(wanted) + " is expected, not " + text);
     }
 
     [[noreturn, gnu::noinline]] static void refuse_integer(std::int64_t least, std::uint64_t most, Head found) {
@@ -138,7 +138,7 @@ class Reader : public Scanner {
         for (const std::string_view name : names) {
             list += (list.empty() || name.empty() ? "" : ", ") + std::string(name);
         }
-        throw Misfit("one of " + list + " is expected, not " + '"' + std::string(found) + '"');
+        throw TypeMismatch("one of " + list + " is expected, not " + '"' + std::string(found) + '"');
     }
 
     // The position of a name; the number of names if it is not there.
@@ -223,7 +223,7 @@ class Reader : public Scanner {
             if (error.code() == Code::closed || error.code() == Code::no_memory) {
                 throw;
             }
-            throw Misfit(error.what());
+            throw TypeMismatch(error.what());
         }
         return Ref(ref);
     }
@@ -288,7 +288,7 @@ class Reader : public Scanner {
         locate(
             [&] {
                 if (!has_tag) {
-                    throw Misfit("the field is missing");
+                    throw TypeMismatch("the field is missing");
                 }
                 const std::string_view tag = ahead.read_text();
                 position = static_cast<std::size_t>(std::find(tags.begin(), tags.end(), tag) - tags.begin());
@@ -297,7 +297,7 @@ class Reader : public Scanner {
                     refuse_name(tags, tag);
                 }
             },
-            [](Misfit &misfit) { misfit.within_field(tag_key); });
+            [](TypeMismatch &mismatch) { mismatch.within_field(tag_key); });
         return position;
     }
 
@@ -345,7 +345,8 @@ class Reader : public Scanner {
                 continue;
             }
             mark(seen, key, keys[key]);
-            locate([&] { read_array_part(parts, key); }, [&](Misfit &misfit) { misfit.within_field(keys[key]); });
+            locate([&] { read_array_part(parts, key); },
+                   [&](TypeMismatch &mismatch) { mismatch.within_field(keys[key]); });
         }
         for (std::size_t key = 0; key < keys.size(); ++key) {
             if (!seen[key]) {
@@ -380,7 +381,7 @@ class Reader : public Scanner {
 
     static void refuse_if(const std::string &problem) {
         if (!problem.empty()) {
-            throw Misfit(problem);
+            throw TypeMismatch(problem);
         }
     }
 
@@ -416,7 +417,7 @@ class Reader : public Scanner {
 
     static void expect_count(std::uint64_t found, std::size_t wanted) {
         if (found != wanted) {
-            throw Misfit(std::to_string(wanted) + " items are expected, not " + std::to_string(found));
+            throw TypeMismatch(std::to_string(wanted) + " items are expected, not " + std::to_string(found));
         }
     }
 
@@ -452,9 +453,9 @@ class Reader : public Scanner {
                     }
                 }
             },
-            [&](Misfit &misfit) { misfit.within_item(index); });
+            [&](TypeMismatch &mismatch) { mismatch.within_item(index); });
         if (value.size() != size) {
-            throw Misfit("an item of a set comes twice");
+            throw TypeMismatch("an item of a set comes twice");
         }
     }
 
@@ -466,11 +467,11 @@ class Reader : public Scanner {
             typename Value::key_type key{};
             typename Value::mapped_type item{};
             read(key);
-            locate([&] { read(item); }, [&](Misfit &misfit) { within_key(misfit, key); });
+            locate([&] { read(item); }, [&](TypeMismatch &mismatch) { within_key(mismatch, key); });
             value.emplace_hint(value.end(), std::move(key), std::move(item));
         }
         if (value.size() != size) {
-            throw Misfit("a key of the map comes twice");
+            throw TypeMismatch("a key of the map comes twice");
         }
     }
 
@@ -479,13 +480,13 @@ class Reader : public Scanner {
         expect_count(expect(Kind::array, "a list").value, std::tuple_size_v<Value>);
         std::size_t index = 0;
         locate([&] { std::apply([&](auto &...items) { ((read(items), ++index), ...); }, value); },
-               [&](Misfit &misfit) { misfit.within_item(index); });
+               [&](TypeMismatch &mismatch) { mismatch.within_item(index); });
     }
 
     [[noreturn]] static void refuse_field(std::string_view name, const char *why) {
-        Misfit misfit(why);
-        misfit.within_field(name);
-        throw misfit;
+        TypeMismatch mismatch(why);
+        mismatch.within_field(name);
+        throw mismatch;
     }
 
     template <class Seen> static void mark(Seen &seen, std::size_t position, std::string_view name) {
@@ -528,12 +529,12 @@ class Reader : public Scanner {
 
     template <class Value> void read_field(Value &value, std::size_t position) {
         locate([&] { with_field(value, position, [&](auto &field) { this->read(field); }); },
-               [&](Misfit &misfit) { misfit.within_field(fields_of<Value>[position].name); });
+               [&](TypeMismatch &mismatch) { mismatch.within_field(fields_of<Value>[position].name); });
     }
 
     void skip_tag() {
         if (read_key() == array_tag) {
-            throw Misfit("a map is expected, not an array");
+            throw TypeMismatch("a map is expected, not an array");
         }
     }
 
@@ -609,10 +610,10 @@ class Reader : public Scanner {
                             msgpack::unpack_limit(size, size, size, size, size, max_depth));
         try {
             handle.get().convert(value);
-        } catch (const Misfit &) {
+        } catch (const TypeMismatch &) {
             throw;
         } catch (const msgpack::type_error &) {
-            throw Misfit("the value does not fit the type of the field");
+            throw TypeMismatch("the value does not fit the type of the field");
         }
     }
 

@@ -3,7 +3,7 @@
 // It throws msgpack::unpack_error if the bytes are not MessagePack.
 #pragma once
 
-#include <motet/misfit.hpp>
+#include <motet/mismatch.hpp>
 
 #include <bit>
 #include <cstdint>

@@ -260,7 +260,7 @@ class Schema {
                 return made_text([&](motet_bytes_t **out) {
                     return motet_json_from_msgpack(buffer.bytes().data(), buffer.size(), out);
                 });
-            } catch (const Misfit &) {
+            } catch (const TypeMismatch &) {
                 return {};
             } catch (const Error &) {
                 return {};

@@ -2,7 +2,7 @@
 #pragma once
 
 #include <motet/codec.h>
-#include <motet/misfit.hpp>
+#include <motet/mismatch.hpp>
 
 #include <cstdint>
 #include <cstring>
@@ -28,7 +28,7 @@ inline bool is_text(std::string_view text) {
 
 inline void expect_text(std::string_view text) {
     if (!is_text(text)) {
-        throw Misfit("the text is not UTF-8; std::vector<unsigned char> holds any bytes");
+        throw TypeMismatch("the text is not UTF-8; std::vector<unsigned char> holds any bytes");
     }
 }
 

@@ -1,10 +1,10 @@
 // Time: converts times of std::chrono to MessagePack: a time_point to a timestamp, and a duration to nanoseconds.
 // Internal: programs do not need this header.
 //
-// Nothing is rounded. A value that does not fit is a Misfit.
+// Nothing is rounded. A value that does not fit is a TypeMismatch.
 #pragma once
 
-#include <motet/misfit.hpp>
+#include <motet/mismatch.hpp>
 
 #include <chrono>
 #include <cstdint>
@@ -26,7 +26,7 @@ template <class Rep, class Period> inline constexpr bool is_duration<std::chrono
 template <class Duration> Duration duration_of(std::chrono::nanoseconds time) {
     const auto duration = std::chrono::duration_cast<Duration>(time);
     if (!std::chrono::treat_as_floating_point_v<typename Duration::rep> && duration != time) {
-        throw Misfit(std::to_string(time.count()) + " ns do not fit the unit of the field");
+        throw TypeMismatch(std::to_string(time.count()) + " ns do not fit the unit of the field");
     }
     return duration;
 }
@@ -36,14 +36,14 @@ std::chrono::nanoseconds nanoseconds_of(std::chrono::duration<Rep, Period> durat
     using std::chrono::nanoseconds;
     const double rough = std::chrono::duration<double, std::nano>(duration).count();
     if (!(rough > -0x1p63 && rough < 0x1p63)) {
-        throw Misfit("a duration has 64 bits of nanoseconds, at most 292 years");
+        throw TypeMismatch("a duration has 64 bits of nanoseconds, at most 292 years");
     }
     if constexpr (std::chrono::treat_as_floating_point_v<Rep>) {
         return std::chrono::round<nanoseconds>(duration);
     } else {
         const auto time = std::chrono::duration_cast<nanoseconds>(duration);
         if (time != duration) {
-            throw Misfit("a duration is a whole number of nanoseconds");
+            throw TypeMismatch("a duration is a whole number of nanoseconds");
         }
         return time;
     }
@@ -73,13 +73,14 @@ template <class Duration> Moment<Duration> moment_of(Timestamp time) {
     const std::chrono::seconds seconds(time.seconds);
     const double limit = static_cast<double>(Duration::max().count()) - Rough(std::chrono::seconds(1)).count();
     if (!(Rough(seconds).count() < limit && Rough(seconds).count() > -limit)) {
-        throw Misfit("the time " + std::to_string(time.seconds) + " s after 1970 is beyond the range of the field");
+        throw TypeMismatch("the time " + std::to_string(time.seconds) +
+                           " s after 1970 is beyond the range of the field");
     }
     const Moment<Duration> moment(std::chrono::duration_cast<Duration>(seconds) +
                                   std::chrono::duration_cast<Duration>(std::chrono::nanoseconds(time.nanoseconds)));
     if (timestamp_of(moment) != time) {
-        throw Misfit("the time has " + std::to_string(time.nanoseconds) +
-                     " ns after the second, more than the unit of the field can tell");
+        throw TypeMismatch("the time has " + std::to_string(time.nanoseconds) +
+                           " ns after the second, more than the unit of the field can tell");
     }
     return moment;
 }
@@ -124,7 +125,7 @@ inline Timestamp read_timestamp(std::string_view body) {
         time.seconds = static_cast<std::int64_t>(take(0, 4));
     }
     if ((body.size() != 4 && body.size() != 8 && body.size() != 12) || time.nanoseconds > 999'999'999) {
-        throw Misfit("the timestamp is not valid");
+        throw TypeMismatch("the timestamp is not valid");
     }
     return time;
 }

@@ -3,7 +3,7 @@
 
 #include <motet/forms.hpp>
 #include <motet/message.h>
-#include <motet/misfit.hpp>
+#include <motet/mismatch.hpp>
 #include <motet/text.hpp>
 
 #include <algorithm>
@@ -52,7 +52,7 @@ class Buffer {
     std::size_t capacity_ = 0;
 };
 
-// Throws a Misfit for a value that cannot be encoded.
+// Throws a TypeMismatch for a value that cannot be encoded.
 class Writer {
   public:
     // for_json: the result is converted to JSON.
@@ -95,7 +95,7 @@ class Writer {
 
   private:
     [[noreturn, gnu::noinline]] static void refuse_size(std::size_t count) {
-        throw Misfit("at most 4294967295 items or bytes are allowed, not " + std::to_string(count));
+        throw TypeMismatch("at most 4294967295 items or bytes are allowed, not " + std::to_string(count));
     }
 
     template <class Value> static std::uint32_t size(const Value &value) {
@@ -125,7 +125,7 @@ class Writer {
 
     template <class Value> void write_bytes(const Value &value) {
         if (for_json_) {
-            throw Misfit("JSON has no bytes; remove +json from the name of the message");
+            throw TypeMismatch("JSON has no bytes; remove +json from the name of the message");
         }
         packer_.pack_bin(size(value));
         if constexpr (requires { value.data(); }) {
@@ -140,7 +140,7 @@ class Writer {
         const std::size_t position = position_of(value);
         const auto number = static_cast<NumberOf<Value>>(value);
         if (position == enum_values<Value>.size()) {
-            throw Misfit("the enum has no declared member with the number " + std::to_string(number));
+            throw TypeMismatch("the enum has no declared member with the number " + std::to_string(number));
         }
         if constexpr (NamedEnum<Value>) {
             write_name(enum_names<Value>[position]);
@@ -151,7 +151,7 @@ class Writer {
 
     void write_ref(const Ref &ref) {
         if (!ref) {
-            throw Misfit("the reference is empty; a std::optional<motet::Ref> can have no actor");
+            throw TypeMismatch("the reference is empty; a std::optional<motet::Ref> can have no actor");
         }
         const std::string path = ref.path();
         packer_.pack_ext(path.size(), MOTET_EXTENSION_REF);
@@ -160,7 +160,7 @@ class Writer {
 
     void write_array(const AnyArray &array) {
         if (for_json_) {
-            throw Misfit("JSON has no arrays; remove +json from the name of the message");
+            throw TypeMismatch("JSON has no arrays; remove +json from the name of the message");
         }
         Nested nested(depth_);
         const bool is_large = array.bytes().size() >= MOTET_LARGE_ARRAY;
@@ -182,7 +182,7 @@ class Writer {
 
     template <class... Member> void write_variant(const std::variant<Member...> &value) {
         if (value.valueless_by_exception()) {
-            throw Misfit("the variant has no value");
+            throw TypeMismatch("the variant has no value");
         }
         (write_member<Union<Member...>::tagged>(std::get_if<Member>(&value)), ...);
     }
@@ -217,7 +217,7 @@ class Writer {
                     write(field);
                 });
             },
-            [&](Misfit &misfit) { misfit.within_field(name); });
+            [&](TypeMismatch &mismatch) { mismatch.within_field(name); });
     }
 
     // An adaptor can write nil. An optional that contains it would be decoded as an empty optional, so it is rejected.
@@ -229,7 +229,7 @@ class Writer {
         }
         write(*value);
         if (buffer_.data()[begin] == '\xc0') {
-            throw Misfit("an optional that holds an empty value would arrive as an empty optional");
+            throw TypeMismatch("an optional that holds an empty value would arrive as an empty optional");
         }
     }
 
@@ -242,7 +242,7 @@ class Writer {
                     write(entry.first);
                     write(entry.second);
                 },
-                [&](Misfit &misfit) { within_key(misfit, entry.first); });
+                [&](TypeMismatch &mismatch) { within_key(mismatch, entry.first); });
         }
     }
 
@@ -257,7 +257,7 @@ class Writer {
                     ++index;
                 }
             },
-            [&](Misfit &misfit) { misfit.within_item(index); });
+            [&](TypeMismatch &mismatch) { mismatch.within_item(index); });
     }
 
     template <class Value> void write_tuple(const Value &value) {
@@ -265,7 +265,7 @@ class Writer {
         packer_.pack_array(std::tuple_size_v<Value>);
         std::size_t index = 0;
         locate([&] { std::apply([&](const auto &...items) { ((write(items), ++index), ...); }, value); },
-               [&](Misfit &misfit) { misfit.within_item(index); });
+               [&](TypeMismatch &mismatch) { mismatch.within_item(index); });
     }
 
     Buffer &buffer_;

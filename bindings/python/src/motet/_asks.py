@@ -164,13 +164,13 @@ class Asks(_native.AsksBase):
                 _settle(future, future.set_result, answer)
 
     def decode(self, number: int, sender: Any, data: bytes) -> Any:
-        """Returns a reply. Raises an error with Code.MISFIT if it does not fit its class."""
+        """Returns a reply. Raises an error with Code.TYPE_MISMATCH if it does not fit its class."""
         codec = self._node.codec
         try:
             return codec.decode(number, data, sender)
         except Exception as error:
             reason = str(error) if isinstance(error, ValueError) else describe(error)
-        raise make_error(Code.MISFIT, f"reply {codec.name(number)}: {reason}")
+        raise make_error(Code.TYPE_MISMATCH, f"reply {codec.name(number)}: {reason}")
 
     def resume_soon(self) -> None:
         self.loop.call_soon(self._resume, context=contextvars.Context())

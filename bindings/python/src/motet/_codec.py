@@ -27,7 +27,7 @@ from motet.errors import ClosedError, Error, InvalidError, make_error
 from motet.messages import PLAIN, Message, MessageType, is_registered, record_of, type_named, type_of
 from motet.refs import ActorRef
 from motet.signals import Signal
-from motet.values import Misfit, plain, shown, within
+from motet.values import TypeMismatch, plain, shown, within
 
 if TYPE_CHECKING:
     from motet._node import Node
@@ -118,7 +118,7 @@ class Codec:
         if not isinstance(reply, known.replies):
             wanted = " or ".join(_name_of(cls) for cls in known.replies)
             found = reply.type_name if type(reply) is Message else _name_of(type(reply))
-            raise make_error(Code.MISFIT, f"the reply to {known.name}: {wanted} is expected, not {found}")
+            raise make_error(Code.TYPE_MISMATCH, f"the reply to {known.name}: {wanted} is expected, not {found}")
 
     def _wrapped(self, message: Any) -> dict[str, Any]:
         number, data = self.encode(message)
@@ -152,7 +152,7 @@ class Codec:
             try:
                 known = type_named(name)
             except TypeError as error:  # its hints
-                raise Misfit(str(error)) from None
+                raise TypeMismatch(str(error)) from None
             if known is None:  # it can be registered later
                 return self._untyped_decoder(name)(data)
             decoder = self._decoders[self.number(name)] = self._typed_decoder(known)
@@ -207,10 +207,10 @@ class Codec:
         def encode_fields(message: Any) -> bytes:
             try:
                 return pack(write(message), most_levels) if is_packed else encode(write(message))
-            except Misfit as error:
+            except TypeMismatch as error:
                 raise within(known.name, error) from None
             except RecursionError:
-                raise Misfit(_TOO_DEEP, known.name) from None
+                raise TypeMismatch(_TOO_DEEP, known.name) from None
 
         return encode_fields
 
@@ -267,7 +267,7 @@ class Codec:
             try:
                 _native.msgpack_check(packed)  # it may be nested too deep
             except Error as error:
-                raise Misfit(str(error)) from None
+                raise TypeMismatch(str(error)) from None
         return packed
 
     def _pack_json(self, value: Any) -> bytes:
@@ -326,12 +326,12 @@ def _name_of(cls: type) -> str:
     return type_of(cls).name if is_registered(cls) else cls.__name__
 
 
-def _explained(known: MessageType, data: bytes, error: ValueError) -> Misfit:
+def _explained(known: MessageType, data: bytes, error: ValueError) -> TypeMismatch:
     """The error for a payload that the reader has rejected. The words of the engine are the same in all languages."""
     try:
         _native.schema_check(known.schema, data)
     except Error as verdict:
-        return Misfit(verdict.message)
+        return TypeMismatch(verdict.message)
     return within(known.name, error)
 
 
@@ -380,14 +380,14 @@ def _plain(value: Any) -> Any:
     raise TypeError(f"{value!r:.80} of {type(value).__qualname__} cannot be part of a message")
 
 
-def _located(pack: Callable[[Any], bytes], value: Any, error: Exception) -> Misfit:
+def _located(pack: Callable[[Any], bytes], value: Any, error: Exception) -> TypeMismatch:
     """Returns the error of a value that cannot be encoded, with the place of its first invalid part."""
     place = ""
     for _ in range(_MOST_DEPTH):
         with contextlib.suppress(*_UNPACKABLE):
             value = _plain(value)
         if is_packed_array(value) and isinstance(error, InvalidError):
-            return Misfit("JSON has no arrays of numbers with a shape: use the default codec, or a list", place)
+            return TypeMismatch("JSON has no arrays of numbers with a shape: use the default codec, or a list", place)
         parts = value if isinstance(value, dict) else dict(enumerate(value)) if isinstance(value, (list, tuple)) else {}
         for key, part in parts.items():
             try:
@@ -397,5 +397,5 @@ def _located(pack: Callable[[Any], bytes], value: Any, error: Exception) -> Misf
                 value, error = part, inner
                 break
         else:
-            return Misfit(_TOO_DEEP) if isinstance(error, RecursionError) else within(place, error)
-    return Misfit(_TOO_DEEP)
+            return TypeMismatch(_TOO_DEEP) if isinstance(error, RecursionError) else within(place, error)
+    return TypeMismatch(_TOO_DEEP)

@@ -40,7 +40,7 @@ class Code(IntEnum):
     ASSERTION_FAILED = -31  #: an expectation of a test was not met
     UNTRUSTED = -33  #: only members may do this; the sender is a client, by its key or remote.untrusted-mode
     INCOMPATIBLE = -34  #: the configuration does not match that of the cluster
-    MISFIT = -35  #: the payload does not fit the type that the receiver has declared
+    TYPE_MISMATCH = -35  #: the payload does not fit the type that the receiver has declared
     CANCELED = -36  #: the caller has canceled the ask
     NOT_BEGUN = -37  #: the worker process ended before it had begun to handle the message
     NOT_STORED = -38  #: the step of a durable actor was not stored, and has no effect

@@ -15,7 +15,7 @@ from motet._classes import COMPUTED, REQUIRED, is_typed_dict, only_stores_fields
 from motet._types import Kind, Optional, Records, Shape
 from motet.arrays import ARRAY
 from motet.errors import describe
-from motet.values import TAG, Misfit, expected, fold, within
+from motet.values import TAG, TypeMismatch, expected, fold, within
 
 _MUTABLE = frozenset({list, dict, set})
 
@@ -104,7 +104,7 @@ class Record(Kind):
             if again is None:
                 return
             changed = again
-        raise Misfit(
+        raise TypeMismatch(
             f"{self.what} changes the value each time it is constructed: convert it before you construct the message",
             f".{changed.name}",
         )
@@ -120,18 +120,18 @@ class Record(Kind):
                 name = self._present.get(key)
             if name is not None:
                 if name in found:
-                    raise Misfit("the field is there twice", f".{name}")
+                    raise TypeMismatch("the field is there twice", f".{name}")
                 found[name] = item
             elif key in self._former:
                 former.setdefault(self._former[key], item)
             elif key == TAG and value.get(TAG) == ARRAY:
-                raise Misfit("a map is expected, not an array")
+                raise TypeMismatch("a map is expected, not an array")
         if former:
             found = former | found
         for field in self._unset:
             if field.name not in found:
                 if not isinstance(field.kind, Optional):
-                    raise Misfit("the field is missing", f".{field.name}")
+                    raise TypeMismatch("the field is missing", f".{field.name}")
                 found[field.name] = None
         return found
 
@@ -153,10 +153,12 @@ class Record(Kind):
     def write(self, value: Any) -> dict[str, Any]:
         if type(value) is not self.cls and type(value) is not self._origin:
             if isinstance(value, self.cls):
-                raise Misfit(f"{type(value).__name__} would arrive as its base class {self.what}: list both in a union")
+                raise TypeMismatch(
+                    f"{type(value).__name__} would arrive as its base class {self.what}: list both in a union"
+                )
             raise expected(self.what, value)
         if self._allows_extras and value.model_extra:
-            raise Misfit("the class has no such field: declare it", f".{next(iter(value.model_extra))}")
+            raise TypeMismatch("the class has no such field: declare it", f".{next(iter(value.model_extra))}")
         written = {}
         try:
             for attribute, name, as_it_is, write in self._writers:
@@ -190,12 +192,12 @@ class _TypedDict(Record):
                 if field.attribute in value:
                     written[field.name] = field.kind.write(value[field.attribute])
                 elif field.default is REQUIRED:
-                    raise Misfit("the field is missing")
+                    raise TypeMismatch("the field is missing")
             except (TypeError, ValueError) as error:
                 raise within(f".{field.name}", error) from None
         if len(written) != len(value):
             other = next(key for key in value if all(key != field.attribute for field in self.fields))
-            raise Misfit(f"{self.what} has no such field", f".{other}")
+            raise TypeMismatch(f"{self.what} has no such field", f".{other}")
         return written
 
 
@@ -216,12 +218,14 @@ def _is_same(kind: Kind, old: Any, new: Any) -> bool:
         return False
 
 
-def _refusal(error: Exception) -> Misfit:
-    """The misfit for an exception of a constructor. One of pydantic knows the field."""
+def _refusal(error: Exception) -> TypeMismatch:
+    """The mismatch for an exception of a constructor. One of pydantic knows the field."""
     if type(error).__module__.startswith("pydantic") and hasattr(error, "errors"):
         first = error.errors()[0]
-        return Misfit(first["msg"], "".join(f"[{part}]" if type(part) is int else f".{part}" for part in first["loc"]))
-    return Misfit(describe(error))
+        return TypeMismatch(
+            first["msg"], "".join(f"[{part}]" if type(part) is int else f".{part}" for part in first["loc"])
+        )
+    return TypeMismatch(describe(error))
 
 
 def _schema_of(field: Field, records: Records) -> dict[str, Any]:
@@ -252,7 +256,7 @@ class Tagged(Kind):
         if type(value) is not dict:
             raise expected("a map", value)
         if TAG not in value:
-            raise Misfit("the field is missing", f".{TAG}")
+            raise TypeMismatch("the field is missing", f".{TAG}")
         tag = value.pop(TAG)
         if type(tag) is str:
             if tag in self.members:

@@ -139,7 +139,7 @@ class Step:
                 self.call(_native.step_reject_state, reason)
         except Error as error:
             return error
-        return make_error(Code.MISFIT, f"the state: {reason}")
+        return make_error(Code.TYPE_MISMATCH, f"the state: {reason}")
 
     def complete(self, handled: int, code: int, text: str | None) -> int:
         """Completes the turn. The lock keeps other threads from sending ahead of this step, or into the next one."""

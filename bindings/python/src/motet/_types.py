@@ -36,7 +36,7 @@ from motet._native import has_entries, have_types, is_plain
 from motet.arrays import DTYPES, Array, borrow, is_packed_array, number_of, read_array, untyped, write_array
 from motet.refs import ActorRef
 from motet.values import (
-    Misfit,
+    TypeMismatch,
     expected,
     fold,
     moment,
@@ -103,7 +103,7 @@ class Kind:
         return dict.fromkeys(self.as_it_is)
 
 
-class _Item(Misfit):
+class _Item(TypeMismatch):
     """An item of a list does not fit."""
 
     def __init__(self, index: int, error: Exception) -> None:
@@ -224,7 +224,9 @@ class _Time(Kind):
         if not isinstance(value, datetime.datetime):
             raise expected("a datetime", value)
         if value.utcoffset() is None:
-            raise Misfit("a datetime with a time zone is expected; the hint for one without is motet.LocalDateTime")
+            raise TypeMismatch(
+                "a datetime with a time zone is expected; the hint for one without is motet.LocalDateTime"
+            )
         return plain_moment(value)
 
 
@@ -287,7 +289,7 @@ class _Anything(Kind):
         if type(value) is dict:
             return untyped(read_array(value)) if is_packed_array(value) else _ANY_MAP.read(value)
         if type(value) is Unreadable:
-            raise Misfit(value.why)
+            raise TypeMismatch(value.why)
         return moment(value.seconds, value.nanoseconds) if type(value) is Timestamp else value
 
     def write(self, value: Any) -> Any:
@@ -391,7 +393,7 @@ class Items(Kind):
             return items
         made = self._class(items)
         if len(made) != len(items):
-            raise Misfit("an item of a set comes twice")
+            raise TypeMismatch("an item of a set comes twice")
         return made
 
     def write(self, value: Any) -> Any:
@@ -403,7 +405,7 @@ class Items(Kind):
             value = list(value)
         items = self._each.write_all(value)
         if self._is_set and len(set(items if self._each.word else value)) != len(items):
-            raise Misfit("an item of a set comes twice")
+            raise TypeMismatch("an item of a set comes twice")
         return items
 
     def written_as_it_is(self) -> frozenset[type]:
@@ -428,7 +430,7 @@ class Fixed(Kind):
         if not isinstance(value, (list, tuple)):
             raise expected(self.what, value)
         if len(value) != len(self._kinds):
-            raise Misfit(f"{len(self._kinds)} items are expected, not {len(value)}")
+            raise TypeMismatch(f"{len(self._kinds)} items are expected, not {len(value)}")
         made: list[Any] = []
         try:
             for kind, item in zip(self._kinds, value, strict=True):
@@ -476,7 +478,7 @@ class Entries(Kind):
                 raise expected(self.what, value)
             value = dict(value)
         if is_packed_array(value):
-            raise Misfit("a map is expected, not one with the tag of an array")
+            raise TypeMismatch("a map is expected, not one with the tag of an array")
         return _convert_entries(value, self._key.write_all, self._item.write_all)
 
     def schema(self, records: Records) -> Any:
@@ -494,13 +496,13 @@ def _convert_entries(
     keys, items = [*value], [*value.values()]
     try:
         new_keys, new_items = convert_keys(keys), convert_items(items)
-    except _Item as misfit:
-        raise within_key(keys[misfit.index], misfit.error) from None
+    except _Item as mismatch:
+        raise within_key(keys[mismatch.index], mismatch.error) from None
     if new_keys is keys and new_items is items:
         return value
     made = dict(zip(new_keys, new_items, strict=True))
     if len(made) != len(value):
-        raise Misfit("a key of the map comes twice")
+        raise TypeMismatch("a key of the map comes twice")
     return made
 
 
@@ -515,9 +517,9 @@ class Arrays(Kind):
 
     def _checked(self, array: Array) -> Array:
         if self.dtype not in (None, array.dtype):
-            raise Misfit(f"an array of {self.dtype} is expected, not one of {array.dtype}")
+            raise TypeMismatch(f"an array of {self.dtype} is expected, not one of {array.dtype}")
         if self.rank not in (None, len(array.shape)):
-            raise Misfit(f"an array of rank {self.rank} is expected, not one of rank {len(array.shape)}")
+            raise TypeMismatch(f"an array of rank {self.rank} is expected, not one of rank {len(array.shape)}")
         return array
 
     def read(self, value: Any) -> Any:
@@ -575,13 +577,13 @@ class Either(Kind):
         return kind.read(value)
 
     def write(self, value: Any) -> Any:
-        misfit = None
+        mismatch = None
         for kind in self._writers:
             try:
                 return kind.write(value)
-            except Misfit as error:
-                misfit = error if error.place else misfit
-        raise misfit or expected(self.what, value)
+            except TypeMismatch as error:
+                mismatch = error if error.place else mismatch
+        raise mismatch or expected(self.what, value)
 
     def schema(self, records: Records) -> Any:
         return {"either": [kind.schema(records) for kind in self.kinds]}

@@ -15,7 +15,7 @@ from typing import Any, NamedTuple
 
 from motet import _native
 from motet._payloads import Elements
-from motet.values import TAG, Misfit, expected
+from motet.values import TAG, TypeMismatch, expected
 
 #: The tag of the map that an array is sent as.
 ARRAY = "motet.Array"
@@ -83,11 +83,13 @@ class Array:
             raise expected("bytes", self.data, ".data")
         object.__setattr__(self, "shape", tuple(self.shape))
         if len(self.shape) > HIGHEST_RANK:
-            raise Misfit(f"an array of rank {HIGHEST_RANK} or less is expected, not one of rank {len(self.shape)}")
+            raise TypeMismatch(
+                f"an array of rank {HIGHEST_RANK} or less is expected, not one of rank {len(self.shape)}"
+            )
         if min(self.shape, default=0) < 0 or math.prod(self.shape) * DTYPES[self.dtype].size != len(self.data):
-            raise Misfit(f"the shape does not fit {len(self.data)} bytes of {self.dtype}")
+            raise TypeMismatch(f"the shape does not fit {len(self.data)} bytes of {self.dtype}")
         if self.dtype == "bool" and (others := bytes(self.data).translate(None, b"\0\1")):
-            raise Misfit(f"booleans of 0 or 1 are expected, not {others[0]}")
+            raise TypeMismatch(f"booleans of 0 or 1 are expected, not {others[0]}")
 
     @staticmethod
     def of(values: object) -> Array:
@@ -100,7 +102,7 @@ class Array:
         numpy = sys.modules.get("numpy")
         if numpy is not None and isinstance(values, (numpy.ndarray, numpy.generic)):
             if hasattr(values, "mask"):
-                raise Misfit("a masked array would lose its mask: send its data and its mask as two arrays")
+                raise TypeMismatch("a masked array would lose its mask: send its data and its mask as two arrays")
             dtype, shape = dtype_of(values.dtype), values.shape
             data = (
                 values if values.dtype.isnative else values.byteswap()
@@ -108,7 +110,7 @@ class Array:
         elif hasattr(type(values), "__dlpack__"):
             code, bits, shape, data = _native.copy_dlpack(_export(values))
             if (code, bits) not in _BY_DLPACK:
-                raise Misfit(f"{_ONE_OF} is expected, not the type {code} of DLPack with {bits} bits", ".dtype")
+                raise TypeMismatch(f"{_ONE_OF} is expected, not the type {code} of DLPack with {bits} bits", ".dtype")
             dtype = _BY_DLPACK[code, bits]
         else:
             raise expected("an array", values)
@@ -126,7 +128,7 @@ class Array:
         try:
             view = _numpy().frombuffer(self.data, DTYPES[self.dtype].numpy).reshape(self.shape)
         except TypeError:
-            raise Misfit("NumPy has no bf16: import ml_dtypes, or use motet.Array") from None
+            raise TypeMismatch("NumPy has no bf16: import ml_dtypes, or use motet.Array") from None
         return view if dtype is None and not copy else view.astype(dtype or view.dtype, copy=bool(copy))
 
     def __repr__(self) -> str:
@@ -140,7 +142,7 @@ def _export(values: Any) -> object:
         except TypeError:  # an older library
             return values.__dlpack__()
     except (BufferError, RuntimeError) as error:
-        raise Misfit(f"the array cannot be exported: {error}") from error
+        raise TypeMismatch(f"the array cannot be exported: {error}") from error
 
 
 @functools.cache
@@ -156,7 +158,7 @@ def _numpy() -> Any:
 def dtype_of(dtype: Any) -> str:
     """The name of a dtype of NumPy in messages."""
     if dtype.name not in _BY_NUMPY:
-        raise Misfit(f"{_ONE_OF} is expected, not {dtype}", ".dtype")
+        raise TypeMismatch(f"{_ONE_OF} is expected, not {dtype}", ".dtype")
     return _BY_NUMPY[dtype.name]
 
 

@@ -232,13 +232,13 @@ class Context(_native.ContextBase, Generic[P_co]):
     def state(self) -> Any:
         """A copy of the last saved state of a durable actor, also if this step has saved it. None if there is none.
 
-        Raises motet.Error with Code.MISFIT if the state does not fit its class, has no registered class, or has a higher
+        Raises motet.Error with Code.TYPE_MISMATCH if the state does not fit its class, has no registered class, or has a higher
         version. The actor then cannot overwrite or delete it. A stream has the state from its start.
         """
         return self._durable.state(object)
 
     def state_as(self, cls: type[_T]) -> _T | None:
-        """Returns `state` with its type. A state of another class is a misfit too."""
+        """Returns `state` with its type. A state of another class is a type mismatch too."""
         state: _T | None = self._durable.state(cls)
         return state
 
@@ -248,7 +248,7 @@ class Context(_native.ContextBase, Generic[P_co]):
         The step is stored after the handler has succeeded. Only then do its replies and other messages leave.
 
         state: a message of a registered class, without references. Raises the errors of `ActorRef.tell`, and motet.Error:
-        with Code.TOO_LARGE if the step would store more than 16 MiB; with Code.MISFIT if the stored state cannot be read,
+        with Code.TOO_LARGE if the step would store more than 16 MiB; with Code.TYPE_MISMATCH if the stored state cannot be read,
         or has another type and was never read.
         """
         if type(state) is Message:
@@ -256,7 +256,7 @@ class Context(_native.ContextBase, Generic[P_co]):
         self._durable.call(_native.step_save, *self._cell.node.codec.encode(state))
 
     def delete_state(self) -> None:
-        """Deletes the state. Posts and reminders stay. Raises motet.Error with Code.MISFIT if it cannot be read."""
+        """Deletes the state. Posts and reminders stay. Raises motet.Error with Code.TYPE_MISMATCH if it cannot be read."""
         self._durable.call(_native.step_delete_state)
 
     @overload

@@ -61,11 +61,13 @@ class ReplicatedMap:
     async def get(self, key: str, of: type = object) -> Any:
         """Returns the value of an entry in this copy; None if there is none.
 
-        of: the class of the value. Raises motet.Error with Code.MISFIT if it has another one.
+        of: the class of the value. Raises motet.Error with Code.TYPE_MISMATCH if it has another one.
         """
         value = (await self._ask(GetEntry(key))).value
         if value is not None and not isinstance(value, of):
-            raise make_error(Code.MISFIT, f"the value of {key!r} is a {type(value).__name__}, not a {of.__name__}")
+            raise make_error(
+                Code.TYPE_MISMATCH, f"the value of {key!r} is a {type(value).__name__}, not a {of.__name__}"
+            )
         return value
 
     @overload

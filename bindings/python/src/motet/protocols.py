@@ -38,7 +38,7 @@ class Command(Generic[_P_contra]):
 class Request(Command[_P_contra], Generic[_P_contra, _R_co]):
     """The base class of a message with a reply: `Request[Greeter, Greeting]`.
 
-    The reply is a message class, or a union of some. `ask` raises motet.Error with Code.MISFIT for any other reply.
+    The reply is a message class, or a union of some. `ask` raises motet.Error with Code.TYPE_MISMATCH for any other reply.
     """
 
     __slots__ = ()

@@ -92,7 +92,7 @@ class ActorRef(_native.RefBase, Generic[P_co]):
 
         Raises motet.TimeoutError if there is no reply in this time; the message names the target and the type. Raises
         motet.Error with the code of the failure if the actor failed, or if the message was not delivered; with
-        Code.MISFIT also if the reply does not fit its class, or is not the one that a motet.Request declares.
+        Code.TYPE_MISMATCH also if the reply does not fit its class, or is not the one that a motet.Request declares.
 
         Canceling the task cancels the ask, on any node. In a handler, the ask inherits the deadline and the
         cancellation of the ask that is handled, unless it is `motet.detached`.

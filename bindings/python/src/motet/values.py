@@ -28,7 +28,7 @@ def fold(name: str) -> str:
     return name.translate(_FOLDED)
 
 
-class Misfit(ValueError):
+class TypeMismatch(ValueError):
     """Why a value cannot travel, or cannot be read, and where it stands."""
 
     def __init__(self, why: str, place: str = "") -> None:
@@ -37,20 +37,20 @@ class Misfit(ValueError):
         self.place = place
 
 
-def within(place: str, error: Exception) -> Misfit:
+def within(place: str, error: Exception) -> TypeMismatch:
     """The error with an outer place before its own."""
-    if isinstance(error, Misfit):
-        return Misfit(error.why, place + error.place)
-    return Misfit(str(error), place)
+    if isinstance(error, TypeMismatch):
+        return TypeMismatch(error.why, place + error.place)
+    return TypeMismatch(str(error), place)
 
 
-def within_key(key: Any, error: Exception) -> Misfit:
+def within_key(key: Any, error: Exception) -> TypeMismatch:
     return within(f"[{shown(key)}]", error)
 
 
-def expected(what: str, value: Any, place: str = "") -> Misfit:
+def expected(what: str, value: Any, place: str = "") -> TypeMismatch:
     """The error for a value of another type."""
-    return Misfit(f"{what} {'are' if what == 'bytes' else 'is'} expected, not {shown(value)}", place)
+    return TypeMismatch(f"{what} {'are' if what == 'bytes' else 'is'} expected, not {shown(value)}", place)
 
 
 def shown(value: Any) -> str:
@@ -91,7 +91,7 @@ def moment(seconds: int, nanoseconds: int) -> datetime.datetime:
     try:
         time = EPOCH + datetime.timedelta(seconds=seconds, microseconds=microseconds)
     except OverflowError:
-        raise Misfit(f"a datetime is in the years 1 to 9999, not {seconds} s after 1970") from None
+        raise TypeMismatch(f"a datetime is in the years 1 to 9999, not {seconds} s after 1970") from None
     if rest:
         time = Moment.combine(time.date(), time.timetz())
         time.nanosecond = rest
@@ -121,14 +121,14 @@ def plain_span(duration: datetime.timedelta) -> int:
     microseconds = duration // datetime.timedelta(microseconds=1)
     nanoseconds = microseconds * 1000 + getattr(duration, "nanosecond", 0)
     if not -(2**63) <= nanoseconds < 2**63:
-        raise Misfit(f"a duration has 64 bits of nanoseconds, at most 292 years; {duration} is longer")
+        raise TypeMismatch(f"a duration has 64 bits of nanoseconds, at most 292 years; {duration} is longer")
     return nanoseconds
 
 
 def plain_member(member: enum.Enum) -> str | int:
     """The number of an IntEnum, or a value that is text, or else the name: other numbers are often only positions."""
     if isinstance(member, enum.Flag):
-        raise Misfit(f"{member!r} is a Flag: send its value, or a set of the members of an Enum")
+        raise TypeMismatch(f"{member!r} is a Flag: send its value, or a set of the members of an Enum")
     if isinstance(member, int):
         return int(member)
     return member.value if type(member.value) is str else member.name

@@ -287,7 +287,7 @@ Code PolledDispatcher::unhandled(uint64_t actor, int32_t index, std::string_view
         cell = found->second.cell;
         letter = envelope->copy();
     }
-    const Code cause = why.empty() ? Code::UNHANDLED : Code::MISFIT;
+    const Code cause = why.empty() ? Code::UNHANDLED : Code::TYPE_MISMATCH;
     if (Gate *gate = cell->gate()) {
         gate->abort(cause, why);
         if (letter && gate->owns_message()) {

@@ -73,7 +73,7 @@ public enum Code {
     /** The configuration does not match that of the cluster. */
     INCOMPATIBLE(-34, false),
     /** The payload does not fit the type that the receiver has declared. */
-    MISFIT(-35, false),
+    TYPE_MISMATCH(-35, false),
     /** The caller has canceled the ask. */
     CANCELED(-36, false),
     /** The worker process ended before it had begun to handle the message. */

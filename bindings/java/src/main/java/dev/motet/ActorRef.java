@@ -78,7 +78,7 @@ public final class ActorRef {
 
     /**
      * Sends a message, and returns a future of a reply of a known type, which it registers. If the reply has another type,
-     * the future fails with {@link Code#MISFIT}.
+     * the future fails with {@link Code#TYPE_MISMATCH}.
      */
     public <T> CompletableFuture<T> ask(Object message, Duration timeout, Class<T> answer) {
         system.types().expect(answer);
@@ -111,7 +111,7 @@ public final class ActorRef {
      * subscribes. The receiver answers with {@link Context#replyStream(Flow.Publisher)}; an ordinary reply is the only item.
      *
      * <p>The producer is at most a window ahead of the subscriber. {@link Flow.Subscription#cancel} ends it. The stream fails as
-     * an ask does, behind the items that have arrived, and with {@link Code#MISFIT} at an item of another type. The subscriber is
+     * an ask does, behind the items that have arrived, and with {@link Code#TYPE_MISMATCH} at an item of another type. The subscriber is
      * called where futures are completed, and may block.
      */
     public <T> Flow.Publisher<T> stream(Object message, StreamOptions options, Class<T> item) {
@@ -121,7 +121,8 @@ public final class ActorRef {
 
     private <T> T checked(Object value, Class<T> expected) {
         if (!expected.isInstance(value)) {
-            throw MotetException.of(Code.MISFIT, this + " answered with " + value + ", not with " + expected.getName());
+            throw MotetException.of(
+                    Code.TYPE_MISMATCH, this + " answered with " + value + ", not with " + expected.getName());
         }
         return expected.cast(value);
     }

@@ -160,8 +160,8 @@ public final class ActorSystem implements AutoCloseable {
         Objects.requireNonNull(factory, "factory");
         try {
             Forms.of(arguments == null ? Object.class : arguments);
-        } catch (Misfit misfit) {
-            throw misfit.as(Code.INVALID, "the arguments of \"" + type + "\": ");
+        } catch (TypeMismatch mismatch) {
+            throw mismatch.as(Code.INVALID, "the arguments of \"" + type + "\": ");
         }
         runner.register(
                 type,

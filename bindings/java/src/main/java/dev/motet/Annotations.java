@@ -77,7 +77,7 @@ final class Annotations {
             value.trySetAccessible();
             return value.invoke(annotation);
         } catch (ReflectiveOperationException unreadable) {
-            throw new Misfit("the value of @" + name + " cannot be read; use @Field");
+            throw new TypeMismatch("the value of @" + name + " cannot be read; use @Field");
         }
     }
 }

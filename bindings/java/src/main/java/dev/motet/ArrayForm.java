@@ -39,31 +39,31 @@ final class ArrayForm extends Form {
     static NdArray fromMap(Map<?, ?> map) {
         DType dtype = DType.named(map.get("dtype"));
         if (dtype == null) {
-            throw Misfit.expected("one of " + Arrays.toString(DType.values()), map.get("dtype"))
+            throw TypeMismatch.expected("one of " + Arrays.toString(DType.values()), map.get("dtype"))
                     .withinField("dtype");
         }
         if (!(map.get("shape") instanceof List<?> lengths)) {
-            throw Misfit.expected("a list", map.get("shape")).withinField("shape");
+            throw TypeMismatch.expected("a list", map.get("shape")).withinField("shape");
         }
         if (!(map.get("data") instanceof byte[] bytes)) {
-            throw Misfit.expected("a string of bytes", map.get("data")).withinField("data");
+            throw TypeMismatch.expected("a string of bytes", map.get("data")).withinField("data");
         }
         long[] shape = lengths.stream()
                 .mapToLong(length -> length instanceof Long number ? number : -1)
                 .toArray();
         String problem = NdArray.problem(dtype, shape, bytes);
         if (problem != null) {
-            throw new Misfit(problem);
+            throw new TypeMismatch(problem);
         }
         return new NdArray(dtype, shape, bytes);
     }
 
     NdArray checked(NdArray array) {
         if (dtype != null && array.dtype() != dtype) {
-            throw new Misfit("an array of " + dtype + " is expected, not one of " + array.dtype());
+            throw new TypeMismatch("an array of " + dtype + " is expected, not one of " + array.dtype());
         }
         if (rank >= 0 && array.rank() != rank) {
-            throw new Misfit("an array of rank " + rank + " is expected, not one of rank " + array.rank());
+            throw new TypeMismatch("an array of rank " + rank + " is expected, not one of rank " + array.rank());
         }
         return array;
     }
@@ -72,7 +72,7 @@ final class ArrayForm extends Form {
     Object read(Decoder in, int depth) {
         Object found = in.read(depth);
         if (!(found instanceof NdArray array)) {
-            throw Misfit.expected("an array", found);
+            throw TypeMismatch.expected("an array", found);
         }
         return checked(array);
     }

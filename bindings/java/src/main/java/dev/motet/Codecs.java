@@ -37,7 +37,7 @@ final class Codecs {
     private static String single(Class<?> record, Class<?> component, String word) {
         Shape shape = Shape.of(record);
         if (shape.parts.length != 1 || shape.parts[0].getType() != component) {
-            throw new Misfit(
+            throw new TypeMismatch(
                     "a record for this codec has one component, a " + component.getSimpleName() + " with the payload");
         }
         return word;
@@ -67,20 +67,20 @@ final class Codecs {
     static byte[] encode(Codec codec, Object value) {
         try {
             return codec.encode(value);
-        } catch (MotetException | Misfit refused) {
+        } catch (MotetException | TypeMismatch refused) {
             throw refused;
         } catch (Exception refused) {
-            throw new Misfit("the value cannot be encoded: " + refused);
+            throw new TypeMismatch("the value cannot be encoded: " + refused);
         }
     }
 
     static Object decode(Codec codec, byte[] payload, Class<?> type) {
         try {
             return codec.decode(payload, type);
-        } catch (MotetException.Closed | Misfit refused) {
+        } catch (MotetException.Closed | TypeMismatch refused) {
             throw refused;
         } catch (Exception refused) {
-            throw new Misfit("the payload cannot be decoded: "
+            throw new TypeMismatch("the payload cannot be decoded: "
                     + (refused instanceof MotetException ? refused.getMessage() : refused));
         }
     }
@@ -175,7 +175,7 @@ final class Codecs {
                 ? Shape.of(record.getClass()).get(record, 0)
                 : value;
         if (!wanted.isInstance(inner)) {
-            throw new Misfit("this codec wants a " + wanted.getSimpleName() + ", or a record of one, not "
+            throw new TypeMismatch("this codec wants a " + wanted.getSimpleName() + ", or a record of one, not "
                     + (inner == null ? "null" : inner.getClass().getName()));
         }
         return wanted.cast(inner);

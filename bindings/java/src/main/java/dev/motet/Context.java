@@ -321,7 +321,7 @@ public final class Context {
      * after it has returned, and only then do its messages leave. A handler can run twice, but its step counts once. In any other
      * actor, the methods for these fail with {@link Code#INVALID_STATE}. postStop, preRestart and handlers of streams can only read.
      *
-     * @throws MotetException with {@link Code#MISFIT} if the state has another type or a higher version, or does not fit. The
+     * @throws MotetException with {@link Code#TYPE_MISMATCH} if the state has another type or a higher version, or does not fit. The
      * actor then cannot overwrite or delete it
      */
     public <T> Optional<T> state(Class<T> type) {
@@ -352,14 +352,14 @@ public final class Context {
      * Replaces the state with the present value of a message. Does not wait.
      *
      * @throws MotetException with INVALID if it has a reference to an actor, or TOO_LARGE if the step would store more than 16
-     * MiB. With MISFIT if the stored state cannot be read, or has another type and was never read
+     * MiB. With TYPE_MISMATCH if the stored state cannot be read, or has another type and was never read
      */
     public void save(Object state) {
         Types.Outgoing outgoing = system().types().outgoing(state);
         Motet.step_save(inStep(), outgoing.type(), outgoing.payload());
     }
 
-    /** Deletes the state. Posts and reminders stay. Fails with {@link Code#MISFIT} if the stored state cannot be read. */
+    /** Deletes the state. Posts and reminders stay. Fails with {@link Code#TYPE_MISMATCH} if the stored state cannot be read. */
     public void deleteState() {
         Motet.step_delete_state(inStep());
     }

@@ -187,11 +187,11 @@ final class Declarations {
         schema.put("receive-only", annotation != null && annotation.receiveOnly());
         try {
             if (was.stream().anyMatch(former -> !Motet.type_codec(former).equals(Motet.type_codec(name)))) {
-                throw new Misfit("its former names must have the same codec");
+                throw new TypeMismatch("its former names must have the same codec");
             }
             schema.put("type", Codecs.schemaOf(Motet.type_codec(name), type, records));
-        } catch (Misfit misfit) {
-            throw misfit.as(Code.INVALID, "message type \"" + name + "\": ");
+        } catch (TypeMismatch mismatch) {
+            throw mismatch.as(Code.INVALID, "message type \"" + name + "\": ");
         }
         schema.put("records", records);
         String text = new String(Codecs.toJson(Encoder.encode(schema)), StandardCharsets.UTF_8);

@@ -27,12 +27,12 @@ final class Decoder {
         this.refs = refs;
     }
 
-    /** Reads a payload as a value of a class, or fails with MISFIT. */
+    /** Reads a payload as a value of a class, or fails with TYPE_MISMATCH. */
     static Object decode(byte[] payload, Class<?> type, Function<String, ActorRef> refs) {
         try {
             return new Decoder(payload, refs).readPayload(Forms.of(type));
-        } catch (Misfit misfit) {
-            throw misfit.as(Code.MISFIT, "the payload cannot be read: ");
+        } catch (TypeMismatch mismatch) {
+            throw mismatch.as(Code.TYPE_MISMATCH, "the payload cannot be read: ");
         }
     }
 
@@ -48,8 +48,8 @@ final class Decoder {
         return value;
     }
 
-    private static Misfit malformed(String why) {
-        return new Misfit("the payload is not a MessagePack value: " + why);
+    private static TypeMismatch malformed(String why) {
+        return new TypeMismatch("the payload is not a MessagePack value: " + why);
     }
 
     int position() {
@@ -101,7 +101,7 @@ final class Decoder {
     /** Reads the start of a map, and returns its size. */
     int expectMap(int depth) {
         if (!isMap(peek())) {
-            throw Misfit.expected("a map", read(depth));
+            throw TypeMismatch.expected("a map", read(depth));
         }
         return mapSize((int) unsigned(1));
     }
@@ -191,7 +191,7 @@ final class Decoder {
         if (text.indexOf('\ufffd') >= 0) {
             byte[] again = text.getBytes(StandardCharsets.UTF_8);
             if (!Arrays.equals(again, 0, again.length, payload, start, position)) {
-                throw new Misfit("the text is not UTF-8");
+                throw new TypeMismatch("the text is not UTF-8");
             }
         }
         return text;
@@ -203,8 +203,8 @@ final class Decoder {
             for (int left = size; left > 0; left--) {
                 list.add(read(depth));
             }
-        } catch (Misfit misfit) {
-            throw misfit.withinItem(list.size());
+        } catch (TypeMismatch mismatch) {
+            throw mismatch.withinItem(list.size());
         }
         return list;
     }
@@ -217,12 +217,12 @@ final class Decoder {
             Object key = keys.read(this, inner);
             try {
                 map.put(key, values.read(this, inner));
-            } catch (Misfit misfit) {
-                throw misfit.withinKey(key);
+            } catch (TypeMismatch mismatch) {
+                throw mismatch.withinKey(key);
             }
         }
         if (map.size() != size) {
-            throw new Misfit("a key of the map is there twice");
+            throw new TypeMismatch("a key of the map is there twice");
         }
         return map;
     }
@@ -237,13 +237,13 @@ final class Decoder {
             return block(length);
         }
         if (type != Encoder.EXTENSION_REF) {
-            throw new Misfit("extension type " + type + " is not known, only " + Encoder.EXTENSION_REF
+            throw new TypeMismatch("extension type " + type + " is not known, only " + Encoder.EXTENSION_REF
                     + " (a reference) and " + Encoder.EXTENSION_TIMESTAMP + " (a timestamp)");
         }
         try {
             return refs.apply(text(length));
         } catch (MotetException.Invalid invalid) {
-            throw new Misfit(invalid.getMessage());
+            throw new TypeMismatch(invalid.getMessage());
         }
     }
 
@@ -265,7 +265,7 @@ final class Decoder {
                 || nanoseconds > 999_999_999
                 || seconds < Instant.MIN.getEpochSecond()
                 || seconds > Instant.MAX.getEpochSecond()) {
-            throw new Misfit("the timestamp is not valid");
+            throw new TypeMismatch("the timestamp is not valid");
         }
         return Instant.ofEpochSecond(seconds, nanoseconds);
     }

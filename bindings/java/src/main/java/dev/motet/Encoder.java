@@ -49,8 +49,8 @@ final class Encoder {
     static byte[] encode(Object value) {
         try {
             return new Encoder(false).writePayload(value);
-        } catch (Misfit misfit) {
-            throw misfit.as(Code.INVALID, "a message cannot be sent: ");
+        } catch (TypeMismatch mismatch) {
+            throw mismatch.as(Code.INVALID, "a message cannot be sent: ");
         }
     }
 
@@ -71,7 +71,7 @@ final class Encoder {
         try {
             Codecs.toJson(encode(part));
         } catch (MotetException refused) {
-            throw new Misfit(refused.getMessage());
+            throw new TypeMismatch(refused.getMessage());
         }
     }
 
@@ -111,7 +111,7 @@ final class Encoder {
     /** Returns the depth inside a list, map or record. */
     static int within(int depth) {
         if (depth == DEPTH_MAX) {
-            throw new Misfit("nested deeper than " + DEPTH_MAX);
+            throw new TypeMismatch("nested deeper than " + DEPTH_MAX);
         }
         return depth + 1;
     }
@@ -134,7 +134,7 @@ final class Encoder {
             writeBlock(0xc4, new byte[-(end + heads) & 63]);
         } else if (value instanceof NdArray array) {
             if (isForJson) {
-                throw new Misfit("JSON has no arrays with a shape; use a message type without +json, or a list");
+                throw new TypeMismatch("JSON has no arrays with a shape; use a message type without +json, or a list");
             }
             write(ArrayForm.toMap(array), depth);
         } else if (ScalarForm.of(value.getClass()) != null
@@ -143,7 +143,7 @@ final class Encoder {
         } else if (value.getClass().isArray()) {
             writeList(ListForm.view(value), ScalarForm.ANY, depth);
         } else {
-            throw new Misfit(
+            throw new TypeMismatch(
                     "a value of " + value.getClass().getName() + " cannot be part of a message: use records, maps,"
                             + " collections, text, numbers, booleans, byte[], times and ActorRef");
         }
@@ -152,7 +152,7 @@ final class Encoder {
     /** Returns null for an empty Optional. */
     static Object contentOf(Optional<?> optional) {
         if (optional.orElse(null) instanceof Optional<?> inner && inner.isEmpty()) {
-            throw new Misfit("an Optional that holds an empty one would arrive as an empty Optional");
+            throw new TypeMismatch("an Optional that holds an empty one would arrive as an empty Optional");
         }
         return optional.orElse(null);
     }
@@ -178,7 +178,7 @@ final class Encoder {
         for (int i = 0; i < text.length(); i++) {
             if (Character.isSurrogate(text.charAt(i))) {
                 if (!Character.isSurrogatePair(text.charAt(i), i + 1 < text.length() ? text.charAt(i + 1) : 0)) {
-                    throw new Misfit("the text has half a surrogate pair at " + i + ", which is not Unicode");
+                    throw new TypeMismatch("the text has half a surrogate pair at " + i + ", which is not Unicode");
                 }
                 i++;
             }
@@ -189,7 +189,8 @@ final class Encoder {
         try {
             return duration.toNanos();
         } catch (ArithmeticException tooLong) {
-            throw new Misfit("a duration has 64 bits of nanoseconds, at most 292 years; " + duration + " is longer");
+            throw new TypeMismatch(
+                    "a duration has 64 bits of nanoseconds, at most 292 years; " + duration + " is longer");
         }
     }
 
@@ -205,8 +206,9 @@ final class Encoder {
         } else if (number instanceof BigDecimal) {
             writeText(number.toString());
         } else {
-            throw new Misfit("the number " + number + " of " + number.getClass().getName()
-                    + " cannot be part of a message: use whole numbers of 64 bits, float, double and BigDecimal");
+            throw new TypeMismatch(
+                    "the number " + number + " of " + number.getClass().getName()
+                            + " cannot be part of a message: use whole numbers of 64 bits, float, double and BigDecimal");
         }
     }
 
@@ -221,8 +223,8 @@ final class Encoder {
                 item.write(this, element, inner);
                 index++;
             }
-        } catch (Misfit misfit) {
-            throw misfit.withinItem(index);
+        } catch (TypeMismatch mismatch) {
+            throw mismatch.withinItem(index);
         }
         checkSize(size, index);
     }
@@ -247,8 +249,8 @@ final class Encoder {
                 }
                 values.write(this, entry.getValue(), inner);
                 written++;
-            } catch (Misfit misfit) {
-                throw misfit.withinKey(key);
+            } catch (TypeMismatch mismatch) {
+                throw mismatch.withinKey(key);
             }
         }
         checkSize(size, written);
@@ -268,14 +270,14 @@ final class Encoder {
                         .distinct()
                         .count()
                 < values.size()) {
-            throw new Misfit("two " + what + " are sent as the same value");
+            throw new TypeMismatch("two " + what + " are sent as the same value");
         }
     }
 
     /** The size is written before the elements. Meanwhile another thread can change the collection. */
     private static void checkSize(int expected, int written) {
         if (written != expected) {
-            throw new Misfit("the collection changed from " + expected + " to " + written
+            throw new TypeMismatch("the collection changed from " + expected + " to " + written
                     + " elements while it was encoded: send a copy");
         }
     }
@@ -381,7 +383,7 @@ final class Encoder {
         int start = end;
         if (bytes > out.length - start) {
             if (bytes > BYTES_MAX - start) {
-                throw new Misfit("a message has at most 2 GiB");
+                throw new TypeMismatch("a message has at most 2 GiB");
             }
             out = Arrays.copyOf(out, (int) Math.min(BYTES_MAX, Math.max(start + bytes, 2L * out.length)));
         }

@@ -21,12 +21,12 @@ final class EnumForm extends Form {
             names.add(texts[i], i);
             Field field = annotations.find(Field.class);
             if (field != null && (field.was().length > 0 || !field.orElse().isEmpty())) {
-                throw new Misfit(
+                throw new TypeMismatch(
                         "@Field gives the constant " + constant.name() + " only a name; remove was and orElse");
             }
             if (annotations.find(Fallback.class) != null) {
                 if (fallback != null) {
-                    throw new Misfit(name + " has two constants with @Fallback; keep one");
+                    throw new TypeMismatch(name + " has two constants with @Fallback; keep one");
                 }
                 fallback = constant;
             }
@@ -38,7 +38,7 @@ final class EnumForm extends Form {
         Object found = in.read(depth);
         Integer number = names.find(found);
         if (number == null && (fallback == null || !(found instanceof String))) {
-            throw Misfit.expected("one of " + String.join(", ", texts), found);
+            throw TypeMismatch.expected("one of " + String.join(", ", texts), found);
         }
         return number == null ? fallback : constants[number];
     }

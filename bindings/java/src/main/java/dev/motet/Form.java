@@ -4,7 +4,7 @@ import java.util.Map;
 
 /**
  * A declared type in messages: how its values are read, written and copied, and its schema. {@link Forms} makes one for
- * each type. A value that does not fit causes a {@link Misfit}. Each depth is the number of lists and maps around the value.
+ * each type. A value that does not fit causes a {@link TypeMismatch}. Each depth is the number of lists and maps around the value.
  */
 abstract class Form {
     /** The class of all values; the wrapper for a primitive type. */
@@ -35,7 +35,7 @@ abstract class Form {
     /** Throws unless the value is of this type. Unchecked casts can put any value into a collection. */
     final void check(Object value) {
         if (!type.isInstance(value)) {
-            throw new Misfit(
+            throw new TypeMismatch(
                     value == null
                             ? "null is not allowed; declare the type as an Optional, or with @Nullable"
                             : name + " is expected, not " + value.getClass().getName());

@@ -30,7 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Makes the {@link Form} of a class from its declaration. For a type that a message cannot have, a {@link Misfit} names the cure. */
+/** Makes the {@link Form} of a class from its declaration. For a type that a message cannot have, a {@link TypeMismatch} names the cure. */
 final class Forms {
     private static final Set<Class<?>> LISTS =
             Set.of(Collection.class, List.class, ArrayList.class, Set.class, HashSet.class, LinkedHashSet.class);
@@ -138,7 +138,7 @@ final class Forms {
             }
             return type.isRecord() ? record(type, variables) : union(type, variables);
         } else if (type != Optional.class && !LISTS.contains(type) && !MAPS.contains(type)) {
-            throw new Misfit("a message cannot have a " + type.getName() + "; " + cure(type));
+            throw new TypeMismatch("a message cannot have a " + type.getName() + "; " + cure(type));
         }
         List<Form> parts = arguments != null
                 ? arguments
@@ -155,7 +155,7 @@ final class Forms {
 
     private Form unknown(String why) {
         if (isStrict) {
-            throw new Misfit(why);
+            throw new TypeMismatch(why);
         }
         return ScalarForm.ANY;
     }
@@ -202,7 +202,7 @@ final class Forms {
             return known;
         }
         if (Collections.frequency(unfinished, type) == EXPANSIONS_MAX) {
-            throw new Misfit(type.getName() + " contains itself with ever new type arguments; use the same ones");
+            throw new TypeMismatch(type.getName() + " contains itself with ever new type arguments; use the same ones");
         }
         Shape shape = Shape.of(type);
         RecordForm form = new RecordForm(shape, name);
@@ -211,8 +211,8 @@ final class Forms {
         for (int i = 0; i < shape.parts.length; i++) {
             try {
                 form.define(i, component(shape, i, variables), defaultOf(shape.annotations[i].find(Field.class)));
-            } catch (Misfit misfit) {
-                throw misfit.withinField(shape.parts[i].getName());
+            } catch (TypeMismatch mismatch) {
+                throw mismatch.withinField(shape.parts[i].getName());
             }
         }
         unfinished.remove(unfinished.size() - 1);
@@ -233,11 +233,12 @@ final class Forms {
                         || array.rank() < -1
                         || array.rank() > NdArray.RANK_MAX
                         || !component.getGenericType().getTypeName().contains(NdArray.class.getName()))) {
-            throw new Misfit("@ArrayOf needs an NdArray, at most one dtype, and a rank from 0 to " + NdArray.RANK_MAX);
+            throw new TypeMismatch(
+                    "@ArrayOf needs an NdArray, at most one dtype, and a rank from 0 to " + NdArray.RANK_MAX);
         }
         Form form = of(component.getAnnotatedType(), variables, array);
         if (shape.nullable[index] && component.getType().isPrimitive()) {
-            throw new Misfit("a " + component.getType() + " cannot be @Nullable; use " + form.name);
+            throw new TypeMismatch("a " + component.getType() + " cannot be @Nullable; use " + form.name);
         }
         return shape.nullable[index] ? OptionalForm.nullable(form) : form;
     }
@@ -248,7 +249,7 @@ final class Forms {
                     ? null
                     : Codecs.fromJson(field.orElse().getBytes(StandardCharsets.UTF_8));
         } catch (MotetException invalid) {
-            throw new Misfit("orElse must be JSON, with text in quotes: " + invalid.getMessage());
+            throw new TypeMismatch("orElse must be JSON, with text in quotes: " + invalid.getMessage());
         }
     }
 
@@ -280,7 +281,7 @@ final class Forms {
             } else if (isUnion(member)) {
                 addMembers(union, member, inherited);
             } else {
-                throw new Misfit(
+                throw new TypeMismatch(
                         type.getName() + " permits " + member.getName() + "; make that a record or a sealed interface");
             }
         }

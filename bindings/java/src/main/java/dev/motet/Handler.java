@@ -124,7 +124,7 @@ final class Handler {
         return origin instanceof MotetException ours
                         && ours.code().number() < 0
                         && ours.code() != Code.UNHANDLED
-                        && ours.code() != Code.MISFIT // With these two, the actor would not fail.
+                        && ours.code() != Code.TYPE_MISMATCH // With these two, the actor would not fail.
                 ? ours.code()
                 : Code.FAILED;
     }

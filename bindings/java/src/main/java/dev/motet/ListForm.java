@@ -44,7 +44,7 @@ final class ListForm extends Form {
         if (size < 0) {
             Object found = in.read(depth);
             if (numbers == null || !(found instanceof NdArray array)) {
-                throw Misfit.expected("a list", found);
+                throw TypeMismatch.expected("a list", found);
             }
             return elementsOf(numbers.checked(array));
         }
@@ -56,8 +56,8 @@ final class ListForm extends Form {
             for (; index < size; index++) {
                 items.add(item.read(in, inner));
             }
-        } catch (Misfit misfit) {
-            throw misfit.withinItem(index);
+        } catch (TypeMismatch mismatch) {
+            throw mismatch.withinItem(index);
         }
         if (items.size() < size) {
             checkDistinct(in.at(start), size, inner);
@@ -70,7 +70,7 @@ final class ListForm extends Form {
         Set<ByteBuffer> seen = new HashSet<>();
         for (int index = 0; index < size; index++) {
             if (!seen.add(ByteBuffer.wrap(Encoder.encode(in.skip(depth))))) {
-                throw new Misfit("the item is there twice").withinItem(index);
+                throw new TypeMismatch("the item is there twice").withinItem(index);
             }
         }
     }

@@ -7,10 +7,10 @@ import java.util.Map;
 final class Names {
     private final Map<String, Integer> numbers = new HashMap<>(); // For each name as it is spelled, and folded.
 
-    /** Throws a {@link Misfit} if the name equals an earlier one in another style. */
+    /** Throws a {@link TypeMismatch} if the name equals an earlier one in another style. */
     void add(String name, int number) {
         if (numbers.putIfAbsent(fold(name), number) != null) {
-            throw new Misfit("the name \"" + name + "\" is there twice, because case, '_' and '-' do not count;"
+            throw new TypeMismatch("the name \"" + name + "\" is there twice, because case, '_' and '-' do not count;"
                     + " choose another one with @Field");
         }
         numbers.put(name, number);

@@ -42,7 +42,8 @@ final class RecordForm extends Form {
         names.add(shape.keys[index], index);
         shape.annotations[index].was().forEach(former -> names.add(former, ~index));
         if (names.find(UnionForm.KEY) != null) {
-            throw new Misfit("the name \"" + UnionForm.KEY + "\" is reserved for tags; choose another one with @Field");
+            throw new TypeMismatch(
+                    "the name \"" + UnionForm.KEY + "\" is reserved for tags; choose another one with @Field");
         }
     }
 
@@ -59,11 +60,11 @@ final class RecordForm extends Form {
             if (defaults[i] != null) {
                 try {
                     absent(i, 0);
-                } catch (Misfit misfit) {
-                    throw new Misfit("the default of " + component + " does not fit: " + misfit.getMessage());
+                } catch (TypeMismatch mismatch) {
+                    throw new TypeMismatch("the default of " + component + " does not fit: " + mismatch.getMessage());
                 }
             } else if (type.isAnnotationPresent(Fallback.class) && !(forms[i] instanceof OptionalForm)) {
-                throw new Misfit("a @Fallback has no required components; make " + component
+                throw new TypeMismatch("a @Fallback has no required components; make " + component
                         + " optional, or give it a default");
             }
         }
@@ -96,7 +97,7 @@ final class RecordForm extends Form {
                 index = found;
             }
             if (values[index] != MISSING) {
-                throw new Misfit("the field is there twice").withinField(shape.keys[index]);
+                throw new TypeMismatch("the field is there twice").withinField(shape.keys[index]);
             }
             values[index] = readField(in, index, inner);
             next = index + 1;
@@ -112,8 +113,8 @@ final class RecordForm extends Form {
     private Object readField(Decoder in, int index, int depth) {
         try {
             return forms[index].read(in, depth);
-        } catch (Misfit misfit) {
-            throw misfit.withinField(shape.keys[index]);
+        } catch (TypeMismatch mismatch) {
+            throw mismatch.withinField(shape.keys[index]);
         }
     }
 
@@ -124,18 +125,19 @@ final class RecordForm extends Form {
         if (forms[index] instanceof OptionalForm optional) {
             return optional.none();
         }
-        throw new Misfit("the field is missing").withinField(shape.keys[index]);
+        throw new TypeMismatch("the field is missing").withinField(shape.keys[index]);
     }
 
     private static ActorRef refuseRef(String path) {
-        throw new Misfit("a default cannot have a reference");
+        throw new TypeMismatch("a default cannot have a reference");
     }
 
     private Object make(Object[] values) {
         try {
             return shape.make(values);
         } catch (RuntimeException ofProgram) {
-            throw new Misfit("the constructor of " + type.getSimpleName() + " throws " + Handler.describe(ofProgram));
+            throw new TypeMismatch(
+                    "the constructor of " + type.getSimpleName() + " throws " + Handler.describe(ofProgram));
         }
     }
 
@@ -159,8 +161,8 @@ final class RecordForm extends Form {
                 out.writeBytes(shape.encodedKeys[i]);
                 forms[i].write(out, shape.get(value, i), inner);
             }
-        } catch (Misfit misfit) {
-            throw misfit.withinField(shape.keys[i]);
+        } catch (TypeMismatch mismatch) {
+            throw mismatch.withinField(shape.keys[i]);
         }
     }
 

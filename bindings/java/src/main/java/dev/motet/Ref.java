@@ -30,7 +30,7 @@ public final class Ref<P> {
 
     /**
      * Sends a request, and returns a future of its reply, as {@link ActorRef#ask(Object, Duration)} does. For a reply of
-     * another type, the future fails with {@link Code#MISFIT}.
+     * another type, the future fails with {@link Code#TYPE_MISMATCH}.
      */
     @SuppressWarnings("unchecked")
     public <R> CompletableFuture<R> ask(Request<? super P, R> request, Duration timeout) {

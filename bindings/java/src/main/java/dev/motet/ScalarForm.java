@@ -155,7 +155,7 @@ class ScalarForm extends Form {
         Object found = in.read(depth);
         Object value = conversion.apply(found);
         if (value == null) {
-            throw Misfit.expected(expected, found);
+            throw TypeMismatch.expected(expected, found);
         }
         return value;
     }

@@ -125,8 +125,8 @@ final class Types {
     private Outgoing encode(int type, Object value) {
         try {
             return new Outgoing(type, Codecs.encode(codec(type), value));
-        } catch (Misfit misfit) {
-            throw misfit.within(name(type)).as(Code.INVALID, "a message cannot be sent: ");
+        } catch (TypeMismatch mismatch) {
+            throw mismatch.within(name(type)).as(Code.INVALID, "a message cannot be sent: ");
         }
     }
 
@@ -199,7 +199,7 @@ final class Types {
         Object value = encoded instanceof Map<?, ?> fields ? fields.get(name) : null;
         if (!type.isInstance(value)) {
             throw MotetException.of(
-                    Code.MISFIT,
+                    Code.TYPE_MISMATCH,
                     "the payload cannot be read: the field " + name + " of an entry is not a " + type.getSimpleName());
         }
         return type.cast(value);
@@ -223,7 +223,7 @@ final class Types {
     private Object untyped(String type, byte[] payload) {
         try {
             return Codecs.decode(codecs.of(type), payload, null);
-        } catch (MotetException | Misfit unreadable) {
+        } catch (MotetException | TypeMismatch unreadable) {
             return payload;
         }
     }
@@ -247,8 +247,8 @@ final class Types {
             return record != null
                     ? Codecs.decode(codec(type), payload, record.type())
                     : new Message(name(type), Codecs.decode(codec(type), payload, null));
-        } catch (Misfit misfit) {
-            throw explain(record, payload, misfit.within(name(type)).as(Code.MISFIT, ""));
+        } catch (TypeMismatch mismatch) {
+            throw explain(record, payload, mismatch.within(name(type)).as(Code.TYPE_MISMATCH, ""));
         }
     }
 
@@ -261,7 +261,7 @@ final class Types {
             }
             return own;
         } catch (MotetException found) {
-            return found.code() == Code.MISFIT ? found : own;
+            return found.code() == Code.TYPE_MISMATCH ? found : own;
         }
     }
 

@@ -25,13 +25,13 @@ final class UnionForm extends Form {
         Alternative alternative = new Alternative(tagOf(member.type), member);
         RecordForm other = byTag.put(alternative.tag, member);
         if (other != null) {
-            throw new Misfit(other.name + " and " + member.name + " have the tag \"" + alternative.tag
+            throw new TypeMismatch(other.name + " and " + member.name + " have the tag \"" + alternative.tag
                     + "\"; give one another @Tag");
         }
         byClass.put(member.type, alternative);
         if (member.type.isAnnotationPresent(Fallback.class)) {
             if (fallback != null) {
-                throw new Misfit(name + " has two records with @Fallback; keep one");
+                throw new TypeMismatch(name + " has two records with @Fallback; keep one");
             }
             fallback = alternative;
         }
@@ -54,7 +54,7 @@ final class UnionForm extends Form {
         in.seek(start);
         RecordForm member = byTag.get(tag);
         if (member == null && (fallback == null || !(tag instanceof String))) {
-            throw Misfit.expected("one of " + String.join(", ", byTag.keySet()), tag)
+            throw TypeMismatch.expected("one of " + String.join(", ", byTag.keySet()), tag)
                     .withinField(KEY);
         }
         return (member != null ? member : fallback.form).read(in, depth);
@@ -67,7 +67,7 @@ final class UnionForm extends Form {
             }
             in.skip(depth);
         }
-        throw new Misfit("the field is missing").withinField(KEY);
+        throw new TypeMismatch("the field is missing").withinField(KEY);
     }
 
     @Override

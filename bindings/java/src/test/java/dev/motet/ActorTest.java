@@ -361,7 +361,7 @@ class ActorTest {
                 new Text("failure"), List.of(Code.FAILED, "not today"),
                 new Text("throw"), List.of(Code.FAILED, "IllegalStateException: not today"),
                 new Text("unhandled"), List.of(Code.UNHANDLED, "does not handle"),
-                new Message("test.Text", Map.of("text", List.of(1))), List.of(Code.MISFIT, "text"));
+                new Message("test.Text", Map.of("text", List.of(1))), List.of(Code.TYPE_MISMATCH, "text"));
         ends.forEach((question, end) -> {
             MotetException told = failure(actor.ask(question, LONG));
             assertEquals(end.get(0), told.code(), told::getMessage);

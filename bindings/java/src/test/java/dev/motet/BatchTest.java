@@ -52,7 +52,8 @@ class BatchTest {
         try (Site site = new Site(Place.DIRECT, 8)) {
             CompletableFuture<Note> held = site.hold();
             List<CompletableFuture<Note>> first = embed(site, "a", "canceled", "bad");
-            CompletableFuture<Object> misfit = site.model.ask(new Message("model.Embed", Map.of("key", "text")), LONG);
+            CompletableFuture<Object> mismatch =
+                    site.model.ask(new Message("model.Embed", Map.of("key", "text")), LONG);
             List<CompletableFuture<Note>> second = embed(site, "b");
             CompletableFuture<Note> between = site.ask("count", LONG);
             List<CompletableFuture<Note>> third = embed(site, "c");
@@ -62,7 +63,7 @@ class BatchTest {
                     List.of("a of 3", "b of 3", "2", "c of 1"),
                     texts(List.of(first.get(0), second.get(0), between, third.get(0))));
             assertTrue(failure(first.get(2)).getMessage().contains("bad text"));
-            assertEquals(Code.MISFIT, failure(misfit).code());
+            assertEquals(Code.TYPE_MISMATCH, failure(mismatch).code());
         }
     }
 

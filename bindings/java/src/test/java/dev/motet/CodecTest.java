@@ -239,14 +239,15 @@ class CodecTest {
                 decode(payload, Object.class));
         assertTells(
                 () -> decode(Encoder.encode(Map.of("price", 2.5)), Texts.class),
-                Code.MISFIT,
+                Code.TYPE_MISMATCH,
                 "price: a decimal is expected");
         assertTells(
                 () -> decode(Encoder.encode(Map.of("when", "soon")), Texts.class),
-                Code.MISFIT,
+                Code.TYPE_MISMATCH,
                 "when: a point in time",
                 "soon");
-        assertTells(() -> decode(Encoder.encode(Map.of("id", "1-1-1-1-1")), Texts.class), Code.MISFIT, "id", "UUID");
+        assertTells(
+                () -> decode(Encoder.encode(Map.of("id", "1-1-1-1-1")), Texts.class), Code.TYPE_MISMATCH, "id", "UUID");
     }
 
     private static Everything withoutArrays(Everything e) {
@@ -259,24 +260,24 @@ class CodecTest {
     void aValueThatDoesNotFitIsNamed() {
         assertTells(
                 () -> decode(Encoder.encode(Map.of("value", 300)), Small.class),
-                Code.MISFIT,
+                Code.TYPE_MISMATCH,
                 "value",
                 "-128 to 127",
                 "300");
         assertTells(
                 () -> decode(Encoder.encode(Map.of("deep", List.of(Map.of("k", Map.of("x", "no"))))), Inner.class),
-                Code.MISFIT,
+                Code.TYPE_MISMATCH,
                 "deep[0][\"k\"].x",
                 "integer",
                 "no");
-        assertTells(() -> decode(Encoder.encode("text"), Point.class), Code.MISFIT, "a map is expected", "text");
+        assertTells(() -> decode(Encoder.encode("text"), Point.class), Code.TYPE_MISMATCH, "a map is expected", "text");
         assertTells(
                 () -> decode(Encoder.encode(Map.of("x", "a\0b" + "c".repeat(1000))), Point.class),
-                Code.MISFIT,
+                Code.TYPE_MISMATCH,
                 "x: an integer from -2147483648 to 2147483647 is expected, not \"a b" + "c".repeat(37) + "\"");
         assertTells(
                 () -> decode(Encoder.encode(Map.of("colour", "BLUE")), Everything.class),
-                Code.MISFIT,
+                Code.TYPE_MISMATCH,
                 "colour",
                 "BLUE");
     }
@@ -285,20 +286,23 @@ class CodecTest {
     void aNumberIsNeitherRoundedNorMadeOfNothing() {
         assertEquals(
                 new Point(0, 1e19), decode(Encoder.encode(Map.of("x", 0, "y", BigInteger.TEN.pow(19))), Point.class));
-        assertTells(() -> decode(Encoder.encode(Map.of("y", (1L << 53) + 1)), Point.class), Code.MISFIT, "y: a float");
+        assertTells(
+                () -> decode(Encoder.encode(Map.of("y", (1L << 53) + 1)), Point.class),
+                Code.TYPE_MISMATCH,
+                "y: a float");
         assertTells(
                 () -> decode(Encoder.encode(Map.of("single", 1e300)), Everything.class),
-                Code.MISFIT,
+                Code.TYPE_MISMATCH,
                 "single",
                 "float");
         assertTells(
                 () -> decode(Encoder.encode(Collections.singletonMap("x", null)), Point.class),
-                Code.MISFIT,
+                Code.TYPE_MISMATCH,
                 "x",
                 "int");
         assertTells(
                 () -> decode(Encoder.encode(Map.of("array", Arrays.asList(1, null))), Everything.class),
-                Code.MISFIT,
+                Code.TYPE_MISMATCH,
                 "array[1]",
                 "int");
     }
@@ -322,20 +326,22 @@ class CodecTest {
         byte[] payload = Encoder.encode(Map.of("list", List.of("some text", 1.5, 1L << 40), "bytes", new byte[300]));
         for (int length = 1; length < payload.length; length++) {
             byte[] cut = Arrays.copyOf(payload, length);
-            assertTells(() -> decode(cut, Object.class), Code.MISFIT);
+            assertTells(() -> decode(cut, Object.class), Code.TYPE_MISMATCH);
         }
-        assertTells(() -> decode(Arrays.copyOf(payload, payload.length + 1), Object.class), Code.MISFIT, "behind");
-        assertTells(() -> decode(new byte[] {(byte) 0xc1}, Object.class), Code.MISFIT);
+        assertTells(
+                () -> decode(Arrays.copyOf(payload, payload.length + 1), Object.class), Code.TYPE_MISMATCH, "behind");
+        assertTells(() -> decode(new byte[] {(byte) 0xc1}, Object.class), Code.TYPE_MISMATCH);
         for (int longest : new int[] {0xdd, 0xdf, 0xdb, 0xc6, 0xc9}) { // Headers for 2 and 4 GiB.
             for (int first : new int[] {0x7f, 0xff}) {
                 byte[] header = {(byte) longest, (byte) first, (byte) 0xff, (byte) 0xff, (byte) 0xff, 1};
-                assertTells(() -> decode(header, Object.class), Code.MISFIT, "it has 6 bytes, but needs at least");
+                assertTells(
+                        () -> decode(header, Object.class), Code.TYPE_MISMATCH, "it has 6 bytes, but needs at least");
             }
         }
-        assertTells(() -> decode(new byte[] {(byte) 0xd4, 9, 0}, Object.class), Code.MISFIT, "extension type 9");
+        assertTells(() -> decode(new byte[] {(byte) 0xd4, 9, 0}, Object.class), Code.TYPE_MISMATCH, "extension type 9");
         byte[] deep = new byte[100];
         Arrays.fill(deep, (byte) 0x91);
-        assertTells(() -> decode(deep, Object.class), Code.MISFIT, "nested");
+        assertTells(() -> decode(deep, Object.class), Code.TYPE_MISMATCH, "nested");
     }
 
     @Test
@@ -347,7 +353,7 @@ class CodecTest {
             try {
                 Decoder.decode(noise, Object.class, path -> null);
             } catch (MotetException refused) {
-                assertEquals(Code.MISFIT, refused.code());
+                assertEquals(Code.TYPE_MISMATCH, refused.code());
             }
         }
     }
@@ -452,13 +458,13 @@ class CodecTest {
                 echo.tell(malformed);
                 DeadLetter letter = letters.expect(DeadLetter.class);
                 assertEquals(malformed.type(), letter.type());
-                assertEquals(Code.MISFIT, letter.cause());
+                assertEquals(Code.TYPE_MISMATCH, letter.cause());
             }
         }
     }
 
     @Test
-    void payloadsThatTheirCodecDoesNotReadAreMisfits() throws Exception {
+    void payloadsThatTheirCodecDoesNotReadAreTypeMismatches() throws Exception {
         try (ActorSystem system = local()) {
             Probe letters = new Probe(system);
             system.events().subscribe(letters.ref(), "dead-letters");
@@ -472,7 +478,7 @@ class CodecTest {
                 echo.send(new Types.Outgoing(system.types().number(name), new byte[] {-1, '['}), null, null, null);
                 DeadLetter letter = letters.expect(DeadLetter.class);
                 assertEquals(name, letter.type());
-                assertEquals(Code.MISFIT, letter.cause());
+                assertEquals(Code.TYPE_MISMATCH, letter.cause());
             }
         }
     }

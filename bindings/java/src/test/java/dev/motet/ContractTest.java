@@ -134,10 +134,10 @@ class ContractTest {
                 } else {
                     String place = row[4].substring(row[0].length(), row[4].indexOf(':'))
                             .replaceFirst("^\\.", "");
-                    assertTells(() -> CodecTest.decode(payload, TYPES.get(row[0])), Code.MISFIT, place);
-                    MotetException misfit =
+                    assertTells(() -> CodecTest.decode(payload, TYPES.get(row[0])), Code.TYPE_MISMATCH, place);
+                    MotetException mismatch =
                             assertThrows(MotetException.class, () -> types.incoming(type, payload, null), row[1]);
-                    assertEquals(List.of(Code.MISFIT, row[4]), List.of(misfit.code(), misfit.getMessage()));
+                    assertEquals(List.of(Code.TYPE_MISMATCH, row[4]), List.of(mismatch.code(), mismatch.getMessage()));
                 }
             }
         }
@@ -204,12 +204,12 @@ class ContractTest {
                 Message invalid = new Message(type, Map.of("account_id", 5));
                 ActorRef actor = system.spawn(Props.of(() -> (context, message) -> context.reply(invalid)));
                 for (Object request : List.of(invalid, new Message("contract.Other", null))) {
-                    MotetException misfit = ActorTest.failure(actor.ask(request, Duration.ofSeconds(60)));
-                    assertEquals(Code.MISFIT, misfit.code());
+                    MotetException mismatch = ActorTest.failure(actor.ask(request, Duration.ofSeconds(60)));
+                    assertEquals(Code.TYPE_MISMATCH, mismatch.code());
                     assertTrue(
-                            misfit.getMessage()
+                            mismatch.getMessage()
                                     .matches("(?s).*contract.Transfer.*account_?[iI]d: text is expected, not 5.*"),
-                            misfit::getMessage);
+                            mismatch::getMessage);
                 }
             }
         }

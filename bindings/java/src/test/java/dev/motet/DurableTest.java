@@ -294,9 +294,9 @@ class DurableTest {
             run(context -> context.save(new Message("test.Total", Map.of("amount", "five"))));
             crashAndStart();
             run(context -> {
-                assertTells(() -> context.state(Total.class), Code.MISFIT, "counter", "amount");
-                assertTells(() -> context.save(new Total(1)), Code.MISFIT);
-                assertTells(context::deleteState, Code.MISFIT);
+                assertTells(() -> context.state(Total.class), Code.TYPE_MISMATCH, "counter", "amount");
+                assertTells(() -> context.save(new Total(1)), Code.TYPE_MISMATCH);
+                assertTells(context::deleteState, Code.TYPE_MISMATCH);
             });
             crashAndStart();
             assertTrue(failureOf(counter.ask(new Add("a", 1), LONG)).contains("amount"));
@@ -312,7 +312,7 @@ class DurableTest {
                 assertEquals(Optional.of(new Sum(5, 3)), context.state(Sum.class));
                 context.save(new Sum(6, 1));
             });
-            run(context -> assertTells(() -> context.state(Total.class), Code.MISFIT, "test.Sum", "Total"));
+            run(context -> assertTells(() -> context.state(Total.class), Code.TYPE_MISMATCH, "test.Sum", "Total"));
         });
     }
 

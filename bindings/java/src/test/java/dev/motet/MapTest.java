@@ -70,7 +70,7 @@ class MapTest {
                     List.copyOf(shop.entries("price/", Price.class).join().entrySet()));
             shop.remove("price/bread").join();
             assertEquals(Optional.empty(), shop.get("price/bread", Price.class).join());
-            assertEquals(Code.MISFIT, codeOf(shop.get("hours", Price.class)));
+            assertEquals(Code.TYPE_MISMATCH, codeOf(shop.get("hours", Price.class)));
             assertEquals(Code.INVALID, codeOf(shop.put("", new Price(3))));
             assertThrows(NullPointerException.class, () -> shop.put("hours", null));
         });

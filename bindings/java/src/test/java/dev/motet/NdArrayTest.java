@@ -110,10 +110,13 @@ class NdArrayTest {
                 List.of(1L, 2L), lists("longs", NdArray.of(new long[] {1, 2})).longs());
         assertTells(
                 () -> lists("floats", NdArray.of(new double[] {1})),
-                Code.MISFIT,
+                Code.TYPE_MISMATCH,
                 "floats: an array of f32 is expected, not one of f64");
-        assertTells(() -> lists("floats", NdArray.of(new float[][] {{1}})), Code.MISFIT, "floats: an array of rank 1");
-        assertTells(() -> lists("set", NdArray.of(new long[] {1})), Code.MISFIT, "set: a list is expected");
+        assertTells(
+                () -> lists("floats", NdArray.of(new float[][] {{1}})),
+                Code.TYPE_MISMATCH,
+                "floats: an array of rank 1");
+        assertTells(() -> lists("set", NdArray.of(new long[] {1})), Code.TYPE_MISMATCH, "set: a list is expected");
     }
 
     @MessageType("array.Frames")

@@ -94,7 +94,7 @@ class RecordTest {
     @Test
     void aUuidHasItsGroupsInPlace() {
         assertEquals(new UUID(0, 10), read("00000000-0000-0000-0000-00000000000A", UUID.class));
-        assertTells(() -> read("100000000-000-0000-0000-000000000000", UUID.class), Code.MISFIT, "a UUID");
+        assertTells(() -> read("100000000-000-0000-0000-000000000000", UUID.class), Code.TYPE_MISMATCH, "a UUID");
     }
 
     @MessageType("test.Gauge+json")
@@ -297,7 +297,7 @@ class RecordTest {
     @Test
     void aFormerNameIsCheckedOnlyIfItIsUsed() {
         assertEquals(Optional.of(1L), ((Defaults) read(Map.of("count", "x", "number", 1), Defaults.class)).number());
-        assertTells(() -> read(Map.of("count", "x"), Defaults.class), Code.MISFIT, "number: an integer");
+        assertTells(() -> read(Map.of("count", "x"), Defaults.class), Code.TYPE_MISMATCH, "number: an integer");
     }
 
     @Test
@@ -314,7 +314,7 @@ class RecordTest {
         assertEquals(new Levels(Set.of(Level.UNKNOWN)), read(Map.of("levels", List.of("a", "b")), Levels.class));
         assertTells(
                 () -> read(Map.of("levels", List.of("a", "a")), Levels.class),
-                Code.MISFIT,
+                Code.TYPE_MISMATCH,
                 "levels[1]: the item is there twice");
     }
 
@@ -370,7 +370,8 @@ class RecordTest {
         assertArrives(new Pages(inners, numbers, new Ok<>(new Inner("c")), List.of(new Inner("d"))));
         assertArrives(new Pages(inners, numbers, new Refused<>(Level.LOW), List.of()));
         assertEquals(inners, ((Rows) read(Map.of("pages", List.of(inners)), Rows.class)).pages()[0]);
-        assertTells(() -> read(Map.of("numbers", inners), Pages.class), Code.MISFIT, "numbers.items[0]: an integer");
+        assertTells(
+                () -> read(Map.of("numbers", inners), Pages.class), Code.TYPE_MISMATCH, "numbers.items[0]: an integer");
     }
 
     @MessageType("record.Checked")
@@ -388,14 +389,15 @@ class RecordTest {
     void aConstructorCanRejectAMessage() {
         system.register(Checked.class);
         Message invalid = new Message("record.Checked", Map.of("counts", List.of(Map.of("count", -1))));
-        MotetException misfit = ActorTest.failure(probe.ref().ask(invalid, LONG));
-        assertEquals(Code.MISFIT, misfit.code());
+        MotetException mismatch = ActorTest.failure(probe.ref().ask(invalid, LONG));
+        assertEquals(Code.TYPE_MISMATCH, mismatch.code());
         assertTrue(
-                misfit.getMessage().matches("(?s).*record.Checked.counts\\[0]: .*not positive.*"), misfit::getMessage);
+                mismatch.getMessage().matches("(?s).*record.Checked.counts\\[0]: .*not positive.*"),
+                mismatch::getMessage);
     }
 
     @Test
-    void aHandlerFailsIfItThrowsTheMisfitOfItsOwnAsk() {
+    void aHandlerFailsIfItThrowsTheTypeMismatchOfItsOwnAsk() {
         system.register(Checked.class);
         Props props = Props.of(() -> (context, message) ->
                 probe.ref().ask(new Message("record.Checked", null), LONG).join());

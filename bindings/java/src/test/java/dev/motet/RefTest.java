@@ -144,7 +144,7 @@ class RefTest {
             probe.expect(new SoldOut());
             assertEquals(new Bought(3), shop.ask(new Buy("tea"), LONG).join());
             assertEquals(
-                    Code.MISFIT,
+                    Code.TYPE_MISMATCH,
                     ActorTest.failure(shop.ask(new Buy("salt"), LONG)).code());
             Location location = shop.ask(new Locate(), LONG).join();
             assertEquals(shop, location.shop());

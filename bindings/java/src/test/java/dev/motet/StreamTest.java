@@ -120,7 +120,9 @@ class StreamTest {
                     Code.INVALID, failureAt(read(site, invalid, NARROW, 9), 1).code());
             Actor other =
                     (context, message) -> context.replyStream(Stream.of(new Token(1), new Note(""), new Token(2)));
-            assertEquals(Code.MISFIT, failureAt(read(site, other, NARROW, 9), 1).code());
+            assertEquals(
+                    Code.TYPE_MISMATCH,
+                    failureAt(read(site, other, NARROW, 9), 1).code());
         }
     }
 

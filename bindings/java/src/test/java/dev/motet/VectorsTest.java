@@ -202,7 +202,7 @@ class VectorsTest {
                 if (notes.contains("java")) {
                     MotetException refusal = assertThrows(
                             MotetException.class, () -> system.types().incoming(type, payload, null), parts[2]);
-                    assertEquals(Code.MISFIT, refusal.code());
+                    assertEquals(Code.TYPE_MISMATCH, refusal.code());
                     assertTrue(
                             parts[0].equals("vector.Any")
                                     || refusal.getMessage().contains("content"),

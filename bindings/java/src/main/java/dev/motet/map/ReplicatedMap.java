@@ -62,7 +62,7 @@ public final class ReplicatedMap {
     }
 
     /**
-     * Returns the value of an entry in this copy. Fails with {@link Code#MISFIT} if it is not of this class.
+     * Returns the value of an entry in this copy. Fails with {@link Code#TYPE_MISMATCH} if it is not of this class.
      *
      * @param type a record with a {@link MessageType} is registered
      */
@@ -141,7 +141,7 @@ public final class ReplicatedMap {
     private static <T> T value(Entry entry, Class<T> type) {
         if (entry.value() != null && !type.isInstance(entry.value())) {
             throw MotetException.of(
-                    Code.MISFIT,
+                    Code.TYPE_MISMATCH,
                     "the value of \"" + entry.key() + "\" is a "
                             + entry.value().getClass().getName() + ", not a " + type.getName());
         }

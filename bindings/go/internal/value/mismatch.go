@@ -12,11 +12,11 @@ import (
 // MaxDepth is how many lists, maps and structs may enclose each other, in every language.
 const MaxDepth = 64
 
-// misfit is why a value cannot travel, or cannot be read, and where it stands.
-type misfit struct{ place, why string }
+// mismatch is why a value cannot travel, or cannot be read, and where it stands.
+type mismatch struct{ place, why string }
 
 // Error has no control characters, which keys of a message may have.
-func (m *misfit) Error() string {
+func (m *mismatch) Error() string {
 	text := m.why
 	if m.place != "" {
 		text = strings.TrimPrefix(m.place, ".") + ": " + m.why
@@ -29,17 +29,19 @@ func (m *misfit) Error() string {
 	}, text)
 }
 
-func refuse(format string, values ...any) error { return &misfit{why: fmt.Sprintf(format, values...)} }
+func refuse(format string, values ...any) error {
+	return &mismatch{why: fmt.Sprintf(format, values...)}
+}
 
 var errTooDeep = fmt.Sprintf("nested deeper than %d", MaxDepth)
 
 // within puts an outer place before that of an error.
 func within(place string, err error) error {
-	inner, ok := err.(*misfit)
+	inner, ok := err.(*mismatch)
 	if !ok {
-		inner = &misfit{why: err.Error()}
+		inner = &mismatch{why: err.Error()}
 	}
-	return &misfit{place: place + inner.place, why: inner.why}
+	return &mismatch{place: place + inner.place, why: inner.why}
 }
 
 // InMessage puts the name of a message type before the place of an error.

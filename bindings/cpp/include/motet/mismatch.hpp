@@ -1,5 +1,5 @@
-// Misfit: why a value cannot be encoded or decoded, and its place in the message. Internal: programs do not need this
-// header.
+// TypeMismatch: why a value cannot be encoded or decoded, and its place in the message. Internal: programs do not need
+// this header.
 #pragma once
 
 #ifndef MSGPACK_NO_BOOST
@@ -19,9 +19,9 @@ namespace motet::detail {
 inline constexpr std::size_t max_depth = 64;
 
 // A msgpack::type_error with a reason and a place.
-class Misfit : public msgpack::type_error {
+class TypeMismatch : public msgpack::type_error {
   public:
-    explicit Misfit(std::string why) : why_(std::move(why)) {}
+    explicit TypeMismatch(std::string why) : why_(std::move(why)) {}
 
     // Adds an outer level to the place. The place grows from the inside: "[3].count", then ".items[3].count".
     void within(std::string_view outer) { place_.insert(0, outer); }
@@ -38,12 +38,12 @@ class Misfit : public msgpack::type_error {
     std::string why_;
 };
 
-// Calls use(). If that throws a Misfit, calls place(misfit) to add the place.
+// Calls use(). If that throws a TypeMismatch, calls place(mismatch) to add the place.
 template <class Use, class Place> void locate(Use &&use, Place &&place) {
     try {
         use();
-    } catch (Misfit &misfit) {
-        place(misfit);
+    } catch (TypeMismatch &mismatch) {
+        place(mismatch);
         throw;
     }
 }
@@ -63,20 +63,20 @@ class Nested {
 
   private:
     [[noreturn, gnu::noinline]] static void refuse() {
-        throw Misfit("nested deeper than " + std::to_string(max_depth));
+        throw TypeMismatch("nested deeper than " + std::to_string(max_depth));
     }
 
     std::size_t &depth_;
 };
 
 // Adds the key of a map to the place.
-template <class Key> void within_key(Misfit &misfit, const Key &key) {
+template <class Key> void within_key(TypeMismatch &mismatch, const Key &key) {
     if constexpr (std::is_convertible_v<Key, std::string_view>) {
-        misfit.within("[\"" + std::string(key) + "\"]");
+        mismatch.within("[\"" + std::string(key) + "\"]");
     } else if constexpr (std::is_integral_v<Key>) {
-        misfit.within("[" + std::to_string(key) + "]");
+        mismatch.within("[" + std::to_string(key) + "]");
     } else {
-        misfit.within("[...]");
+        mismatch.within("[...]");
     }
 }
 

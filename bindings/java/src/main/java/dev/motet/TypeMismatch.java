@@ -4,25 +4,25 @@ import java.util.List;
 import java.util.Map;
 
 /** Why a value cannot be sent or read, or why a type cannot be part of a message, and at which place. */
-final class Misfit extends RuntimeException {
+final class TypeMismatch extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private final String place;
     private final String why;
 
-    Misfit(String why) {
+    TypeMismatch(String why) {
         this("", why);
     }
 
-    private Misfit(String place, String why) {
+    private TypeMismatch(String place, String why) {
         super(null, null, false, false);
         this.place = place;
         this.why = why;
     }
 
     /** found: a value as the decoder returns it without a type. */
-    static Misfit expected(String what, Object found) {
-        return new Misfit(what + " is expected, not " + describe(found));
+    static TypeMismatch expected(String what, Object found) {
+        return new TypeMismatch(what + " is expected, not " + describe(found));
     }
 
     private static String describe(Object value) {
@@ -40,19 +40,19 @@ final class Misfit extends RuntimeException {
     }
 
     /** The same with an outer place before its own. */
-    Misfit within(String outer) {
-        return new Misfit(outer + place, why);
+    TypeMismatch within(String outer) {
+        return new TypeMismatch(outer + place, why);
     }
 
-    Misfit withinField(String name) {
+    TypeMismatch withinField(String name) {
         return within("." + name);
     }
 
-    Misfit withinItem(int index) {
+    TypeMismatch withinItem(int index) {
         return within("[" + index + "]");
     }
 
-    Misfit withinKey(Object key) {
+    TypeMismatch withinKey(Object key) {
         return within("[" + describe(key) + "]");
     }
 
