@@ -30,7 +30,7 @@
 
 namespace {
 
-/* Makes the exception for (code, sentence, retriable); set by motet.errors. Belongs to one interpreter, like the
+/* Makes the exception for (code, sentence, retriable); set by motet._base.errors. Belongs to one interpreter, like the
  * module. */
 PyObject *error_factory = nullptr;
 PyInterpreterState *interpreter = nullptr;

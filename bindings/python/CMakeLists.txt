@@ -60,19 +60,19 @@ endif()
 
 set(package_dir ${CMAKE_BINARY_DIR}/python/motet)
 set_target_properties(motet_python PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${package_dir})
-file(GLOB python_files CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/src/motet/*.py ${PROJECT_SOURCE_DIR}/src/motet/*.pyi
-    ${PROJECT_SOURCE_DIR}/src/motet/py.typed)
-file(MAKE_DIRECTORY ${package_dir})
+set(source_dir ${PROJECT_SOURCE_DIR}/src/motet)
+file(GLOB_RECURSE python_files CONFIGURE_DEPENDS RELATIVE ${source_dir} ${source_dir}/*.py ${source_dir}/*.pyi ${source_dir}/py.typed)
 file(REMOVE ${package_dir}/_native.${Python3_SOABI}.so)  # of an older commit; Python would prefer it
-file(GLOB links ${package_dir}/*.py)
+file(GLOB_RECURSE links ${package_dir}/*.py)
 foreach(link ${links})
     if(NOT EXISTS ${link})  # its file was removed, and type checkers would fail on it
         file(REMOVE ${link})
     endif()
 endforeach()
 foreach(file ${python_files})
-    get_filename_component(name ${file} NAME)
-    file(CREATE_LINK ${file} ${package_dir}/${name} SYMBOLIC)
+    get_filename_component(folder ${package_dir}/${file} DIRECTORY)
+    file(MAKE_DIRECTORY ${folder})
+    file(CREATE_LINK ${source_dir}/${file} ${package_dir}/${file} SYMBOLIC)
 endforeach()
 
 if(MOTET_TESTS)

@@ -61,7 +61,7 @@ constexpr bool retriable(Code code) {{
 
 def python_module(rows):
     body = "\n".join(f"    {name} = {number}  #: {text}" for name, number, _, text in rows)
-    retriable = ", ".join(f"Code.{name}" for name, _, again, _ in rows if again)
+    retriable = "".join(f"        Code.{name},\n" for name, _, again, _ in rows if again)
     return f'''"""Status codes of Motet. {MARK[0].upper() + MARK[1:]}."""
 
 from enum import IntEnum
@@ -74,7 +74,10 @@ class Code(IntEnum):
 
 
 #: The codes with which the same call may succeed later.
-RETRIABLE = frozenset({{{retriable}}})
+RETRIABLE = frozenset(
+    {{
+{retriable}    }}
+)
 '''
 
 
@@ -170,7 +173,7 @@ def outputs():
     return {
         "capi/include/motet/codes.h": c_header(rows),
         "bindings/cpp/include/motet/code.hpp": cpp_enum(rows),
-        "bindings/python/src/motet/_codes.py": python_module(rows),
+        "bindings/python/src/motet/_base/codes.py": python_module(rows),
         "bindings/java/src/generated/java/dev/motet/Code.java": java_enum(rows),
         "bindings/go/codes_gen.go": go_file(rows),
     }

@@ -74,7 +74,7 @@ def outputs():
     features = options.features()
     gap = "\n\n"
     return {
-        "bindings/python/src/motet/_options.py": f'''"""The typed options of Props, and their enums.
+        "bindings/python/src/motet/_actors/options.py": f'''"""The typed options of Props, and their enums.
 
 {options.MARK}.
 """
@@ -86,8 +86,8 @@ from datetime import timedelta
 from enum import StrEnum
 from typing import Self
 
-from motet import _properties
-from motet._codes import Code
+from motet._actors import properties as _properties
+from motet._base.codes import Code
 
 
 {gap.join(map(enum, options.enums()))}
@@ -102,7 +102,7 @@ class PropsOptions(_properties.Properties):
     __slots__ = ()
 
 {chr(10).join(function(of) for of in features if not of.is_kind)}''',
-        "bindings/python/src/motet/_kinds.py": f'''"""Partitions, singletons, durable actors, work queues and worker processes.
+        "bindings/python/src/motet/_actors/kinds.py": f'''"""Partitions, singletons, durable actors, work queues and worker processes.
 
 {options.MARK}.
 """
@@ -114,10 +114,10 @@ from datetime import timedelta
 from os import PathLike
 from typing import Any
 
-from motet import _properties
-from motet._options import AllocationStrategy
-from motet.actor import Actor, Handler, Props, props_of
-from motet.protocols import P
+from motet._actors import properties as _properties
+from motet._actors.actor import Actor, Handler, Props, props_of
+from motet._actors.options import AllocationStrategy
+from motet._base.protocols import P
 
 
 {gap.join(function(of) for of in features if of.is_kind)}''',

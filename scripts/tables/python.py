@@ -111,7 +111,7 @@ def mapping(rows):
 
 
 def module_of(namespace):
-    return f"_{namespace}_messages" if namespace in HANDWRITTEN else namespace or "signals"
+    return f"{namespace}_messages" if namespace in HANDWRITTEN else namespace or "signals"
 
 
 def shared_classes(namespace, structs):
@@ -141,8 +141,8 @@ def imports(code, namespace):
 
     standard = {"dataclasses": used("dataclass", "field"), "enum": used("StrEnum"), "typing": used("Any")}
     own = {
-        "motet._codes": used("Code"),
-        "motet.refs": used("ActorRef"),
+        "motet._base.codes": used("Code"),
+        "motet._refs.refs": used("ActorRef"),
         "motet.signals": used("Signal") if namespace else [],
     }
     return "\n".join(
@@ -176,7 +176,8 @@ def table(messages):
     def name(message):
         return f"{module_of(message.namespace)}.{message.name}"
 
-    modules = sorted({"_native", *(module_of(message.namespace) for message in messages)})
+    private = [module_of(namespace) for namespace in HANDWRITTEN]
+    public = sorted({"_native", *(module_of(message.namespace) for message in messages)} - set(private))
     inner = [
         (name(message), f'"{field.name}"')
         for message in messages
@@ -191,8 +192,8 @@ def table(messages):
 
 from __future__ import annotations
 
-from motet import (
-{"".join(f"    {module},{chr(10)}" for module in modules)})
+from motet import {", ".join(public)}
+from motet._signals import {", ".join(private)}
 
 #: The classes of received messages, by their type numbers.
 RECEIVED: dict[int, type[signals.Signal]] = {mapping((number(message), name(message)) for message in messages if message.group not in ("command", "request"))}
@@ -210,9 +211,10 @@ def outputs():
     # The other messages are methods of an actor.
     messages = [message for message in messages if not message.internal and (message.group != "hook" or message.fields)]
     files = {
-        module_of(namespace): module(namespace, own, structs) for namespace, own in types.by_namespace(messages).items()
+        ("_signals/" if namespace in HANDWRITTEN else "") + module_of(namespace): module(namespace, own, structs)
+        for namespace, own in types.by_namespace(messages).items()
     }
     return {
         f"bindings/python/src/motet/{name}.py": text
-        for name, text in (files | {"_signal_table": table(messages)}).items()
+        for name, text in (files | {"_signals/table": table(messages)}).items()
     }

@@ -84,7 +84,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
-from motet._routing import Logic, Resizer
+from motet._actors.routing import Logic, Resizer
 
 __all__ = [
 {"".join(f'    "{name}",{chr(10)}' for name in sorted(names))}]

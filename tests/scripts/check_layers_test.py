@@ -20,6 +20,13 @@ GOOD = {
     "tests/unit/base/clock_test.cpp": '#include "core/base/clock.h"\n#include "capi/src/handles.h"\n',
     "tests/capi/life_test.c": "#include <motet/motet.h>\n",
 }
+PACKAGE = "bindings/python/src/motet"
+PYTHON = {
+    f"{PACKAGE}/__init__.py": "from motet._system.system import System\n",
+    f"{PACKAGE}/_base/codes.py": "",
+    f"{PACKAGE}/_base/errors.py": "from motet._base.codes import Code\n",
+    f"{PACKAGE}/_system/system.py": "from motet._base import errors\n",
+}
 
 
 def check(files):
@@ -120,6 +127,25 @@ class CheckLayers(unittest.TestCase):
             (code, output),
             (1, "core/base/a.h: includes itself: core/base/a.h -> core/base/b.h -> core/base/c.h -> core/base/a.h\n"),
         )
+
+    def test_accepts_python_imports_that_only_type_checkers_follow(self):
+        text = "import motet\nif TYPE_CHECKING:\n    from motet._system import system\ndef f() -> motet.System: ...\n"
+        self.assertEqual(check({**GOOD, **PYTHON, f"{PACKAGE}/_base/errors.py": text})[0], 0)
+
+    def test_reports_every_forbidden_python_import(self):
+        planted = [
+            ("_base/bad.py", "from motet._system.system import System", "bad.py:1: motet._system.system: _base may"),
+            ("_base/bad.py", "def f():\n    from .._system import system", "bad.py:2: motet._system.system: _base may"),
+            ("_base/bad.py", "import motet\nmotet.System()", "bad.py:2: motet: _base may import only lower layers"),
+            ("_load.py", "import motet._base.codes", "_load may import only lower layers"),
+            ("_base/codes.py", "from motet._base import errors", "imports itself: motet._base."),
+            ("attic.py", "", "attic is not in PYTHON_LAYERS"),
+        ]
+        for name, text, expected in planted:
+            with self.subTest(file=name, text=text):
+                code, output = check({**GOOD, **PYTHON, f"{PACKAGE}/{name}": text})
+                self.assertEqual((code, len(output.splitlines())), (1, 1), output)
+                self.assertIn(expected, output)
 
     def test_rejects_a_page_without_a_table(self):
         code, output = check({**GOOD, "docs/architecture.md": "# Architecture\n"})

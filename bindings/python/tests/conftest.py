@@ -12,6 +12,8 @@ from typing import Any
 
 import motet
 
+pytest_plugins = ["wire"]  # for its fixture
+
 #: Settings of a system without a network and without a log.
 LOCAL = {"remote.enabled": False, "cluster.enabled": False, "log.level": "off"}
 #: The timeout of a test for expected events, in seconds.

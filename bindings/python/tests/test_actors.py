@@ -680,7 +680,7 @@ def test_bad_names_and_behaviors_are_refused():
 
 @pytest.mark.parametrize("text", ["a lone \ud83d", "a zero \0 inside", None])
 def test_a_failure_may_have_any_text(text):
-    """After any text in an exception, the actor restarts, and other actors with deliveries in the same batch continue."""
+    """After any text in an exception, the actor restarts, and other actors of the same batch continue."""
 
     class Unsayable(Exception):
         def __str__(self):

@@ -9,7 +9,7 @@ import numpy
 import pytest
 from conftest import script
 from numpy.typing import NDArray
-from wire import holder, wire  # noqa: F401
+from wire import holder
 
 import motet
 
@@ -178,7 +178,8 @@ def test_without_numpy_an_array_arrives_as_a_motet_array():
     result = script("""
 sys.modules["numpy"] = None
 message = motet.Message("arrays.Any", motet.Array("i16", (1, 2), b"\\1\\0\\2\\0"))
-array = run_local(lambda system: system.spawn(lambda context, message: context.reply(message)).ask(message, PATIENCE)).value
+echo = lambda context, message: context.reply(message)
+array = run_local(lambda system: system.spawn(echo).ask(message, PATIENCE)).value
 print(array, array.values())
 """)
     assert (result.stdout, result.stderr) == ("Array('i16', (1, 2), <4 bytes>) [1, 2]\n", "")

@@ -7,7 +7,7 @@ import math
 from typing import Any
 
 import pytest
-from wire import holder, register, wire  # noqa: F401
+from wire import holder, register
 
 import motet
 

@@ -12,10 +12,11 @@ from typing import Annotated, Any, Literal
 import msgpack
 import pytest
 from conftest import PATIENCE, run_local, script
-from wire import holder, wire  # noqa: F401
+from wire import holder
 
 import motet
-from motet import _native, messages
+from motet import _native
+from motet._messages import messages
 from motet.testkit import Probe, TestKit
 
 

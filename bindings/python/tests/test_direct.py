@@ -1,4 +1,7 @@
-"""Direct messages: the rules of docs/internals/direct-messages.md. An immutable direct message arrives as the object that was sent."""
+"""Direct messages: the rules of docs/internals/direct-messages.md.
+
+An immutable direct message arrives as the object that was sent.
+"""
 
 import asyncio
 import collections

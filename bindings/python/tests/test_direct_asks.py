@@ -1,4 +1,7 @@
-"""Direct asks: the rules of docs/internals/direct-messages.md. An immutable direct reply arrives as the object that was sent."""
+"""Direct asks: the rules of docs/internals/direct-messages.md.
+
+An immutable direct reply arrives as the object that was sent.
+"""
 
 import asyncio
 import gc

@@ -407,7 +407,11 @@ def test_large_backlog_moves_without_loss(waiting_on_successor):
         await through_second.ask(Work(), PATIENCE)
         assert log.numbers() == list(range(1, count + 1))
         assert log.numbers("b") == list(range(1, waiting_on_successor + 1))
-        assert all(place.path.startswith(second.address) for place, work in zip(log.places, log.seen) if work.number)
+        assert all(
+            place.path.startswith(second.address)
+            for place, work in zip(log.places, log.seen, strict=True)
+            if work.number
+        )
         await second.close()
 
     TestKit().run(story())

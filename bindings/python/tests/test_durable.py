@@ -13,7 +13,7 @@ from conftest import LOCAL, PATIENCE, run_local, script
 
 import motet
 from motet import Code, _native
-from motet._cell import Cell
+from motet._actors.cell import Cell
 from motet.testkit import Probe, TestKit, await_until
 
 MEMBER = {"system.name": "Kit", "cluster.seed-nodes": "motet.tcp://Kit@10.0.0.1:2551", "log.level": "off"}

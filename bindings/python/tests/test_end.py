@@ -75,7 +75,7 @@ def test_system_closes_when_its_loop_is_closed():
 
 
 def test_a_handler_that_does_not_end_is_cut_off_with_the_loop(caplog, monkeypatch):
-    monkeypatch.setattr("motet.system.LAST_CLOSE", 0.1)
+    monkeypatch.setattr("motet._system.system.LAST_CLOSE", 0.1)
 
     async def hang(context, message):
         context.reply(message)

@@ -18,7 +18,7 @@ def serve(seed):
     with motet.System({"log.level": "off", "cluster.seed-nodes": seed}) as own:
         own.run(own.cluster.wait_up())
         assert own.run(own.spawn(echo).ask(motet.Message("t.A", 1))).value == 1
-        assert own.run(own.ref(path).ask(motet.Message("t.A", 2))).value == 2  # the parent's actor, as any node reaches it
+        assert own.run(own.ref(path).ask(motet.Message("t.A", 2))).value == 2  # the parent's actor, over the network
         own.cluster.leave(own.address)
         own.run(own.wait_closed())
 
@@ -87,7 +87,8 @@ async def ask():
         child = os.fork()
         if child == 0:
             with motet.System(LOCAL) as own:
-                answer = own.run(own.spawn(lambda context, message: context.reply(message)).ask(motet.Message("t.A", 2)))
+                echo = own.spawn(lambda context, message: context.reply(message))
+                answer = own.run(echo.ask(motet.Message("t.A", 2)))
                 os._exit(answer.value)
         status = await asyncio.to_thread(os.waitpid, child, 0)
         assert os.waitstatus_to_exitcode(status[1]) == 2

@@ -19,12 +19,12 @@ from typing import Annotated, Any, Final, Generic, Literal, NamedTuple, NewType,
 import pytest
 import typing_extensions
 from conftest import script
-from wire import holder, register, wire  # noqa: F401
+from wire import holder, register
 
 import motet
 
 T = TypeVar("T")
-UTC = datetime.timezone.utc
+UTC = datetime.UTC
 NOON = datetime.datetime(2026, 1, 2, 12)
 
 
@@ -290,7 +290,7 @@ def test_names_defaults_and_fallbacks(wire):
 
     assert wire.read(Order, {"Start": "a", "level": 9, 5: 5}) == Order("a", None, Level.NONE)
     assert list(wire.payload(Order("a", None))) == ["source", "note", "level", "seal", "id"]
-    assert json.loads(motet.messages.type_of(Order).schema)["records"]["Order"] == [
+    assert json.loads(motet._messages.messages.type_of(Order).schema)["records"]["Order"] == [
         {"name": "source", "type": "text", "was": ["origin", "start"]},
         {"name": "note", "type": {"optional": "text"}},
         {"name": "level", "type": {"optional": {"enum": [0, 7], "fallback": 0}}, "default": 7},
@@ -359,7 +359,8 @@ run_local(lambda system: system.ref("/user").ask(Broken(1)))
 """)
     assert result.stderr.endswith(f"TypeError: {result.stdout}")
     assert result.stdout == (
-        "message type 'hints.Broken': Broken.amount: name 'Decimal' is not defined; an import for type checkers alone is not enough\n"
+        "message type 'hints.Broken': Broken.amount: name 'Decimal' is not defined; "
+        "an import for type checkers alone is not enough\n"
     )
 
 

@@ -14,7 +14,7 @@ from typing import Any
 import numpy
 import pytest
 from conftest import PATIENCE, run_local, script, until
-from wire import holder, wire  # noqa: F401
+from wire import holder
 
 import motet
 

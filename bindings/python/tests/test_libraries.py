@@ -12,7 +12,7 @@ import numpy
 import pydantic
 import pytest
 from conftest import script
-from wire import holder, register, wire  # noqa: F401
+from wire import holder, register
 
 import motet
 
@@ -91,7 +91,7 @@ def test_a_model_of_pydantic_keeps_its_aliases_and_its_values(wire):
 
 
 def test_a_strict_model_with_the_types_of_pydantic(wire):
-    since = datetime.datetime(2026, 1, 2, tzinfo=datetime.timezone.utc)
+    since = datetime.datetime(2026, 1, 2, tzinfo=datetime.UTC)
     fields = {
         "size": Size.SMALL,
         "pet": Dog(),
@@ -242,7 +242,8 @@ def test_a_model_of_pydantic_can_have_a_reference(wire, hint):
 
 def test_motet_imports_none_of_the_libraries():
     result = script("""
-run_local(lambda system: system.spawn(lambda context, message: context.reply(message)).ask(motet.Message("a.B", [{1}]), PATIENCE))
+echo = lambda context, message: context.reply(message)
+run_local(lambda system: system.spawn(echo).ask(motet.Message("a.B", [{1}]), PATIENCE))
 print({"pydantic", "attr", "msgspec", "numpy", "typing_extensions"} & set(sys.modules))
 """)
     assert (result.stdout, result.stderr) == ("set()\n", "")

@@ -6,7 +6,7 @@ import pytest
 from conftest import LOCAL, run_local
 
 import motet
-from motet import _changes
+from motet._features import changes
 from motet.map import Consistency, Entry, MergedData
 from motet.testkit import Probe, TestKit, await_until
 
@@ -149,7 +149,7 @@ def test_changes_end_with_the_reason(monkeypatch):
             shop.ref.stop()
             assert await code_of(read(items)) is motet.Code.STOPPED
 
-    monkeypatch.setattr(_changes, "MOST_UNREAD", 3)
+    monkeypatch.setattr(changes, "MOST_UNREAD", 3)
     TestKit().run(main())
 
 

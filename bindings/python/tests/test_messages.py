@@ -15,7 +15,8 @@ import pytest
 from conftest import run_local, until
 
 import motet
-from motet import _native, messages
+from motet import _native
+from motet._messages import messages
 from motet.testkit import Probe
 
 
@@ -205,7 +206,6 @@ def test_a_malformed_payload_is_a_dead_letter_and_no_failure():
         for payload in (b"\xc1", b"\x93\x01", msgpack.packb([1, 2]), msgpack.packb({"id": msgpack.ExtType(1, b"%%")})):
             assert _native.ref_tell(ref._handle, None, number, payload, None) == 0
         assert await ref.ask(Inner(3)) == Inner(3)
-        from conftest import until
 
         await until(lambda: len(letters) == 4, "four dead letters")
         assert {letter.cause for letter in letters} == {motet.Code.TYPE_MISMATCH}

@@ -54,8 +54,8 @@ def fresh():
     Worker.instances, Worker.stopped, Worker.gate = 0, collections.Counter(), None
 
 
-def pool_of(routee=Worker, logic=routing.RoundRobin(), instances=3):
-    return motet.pool(routee, logic, instances)
+def pool_of(routee=Worker, logic=None, instances=3):
+    return motet.pool(routee, logic or routing.RoundRobin(), instances)
 
 
 async def routees_of(router):

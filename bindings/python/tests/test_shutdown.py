@@ -6,7 +6,7 @@ import threading
 from dataclasses import dataclass
 
 import pytest
-from conftest import LOCAL, run_local, until
+from conftest import LOCAL, run_local
 
 import motet
 from motet.testkit import Probe

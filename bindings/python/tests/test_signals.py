@@ -7,7 +7,7 @@ import msgpack
 from conftest import run_local
 
 import motet
-from motet._signals import read_signal
+from motet._signals.convert import read_signal
 
 FILE = pathlib.Path(__file__).parents[3] / "tests/vectors/messages.tsv"
 

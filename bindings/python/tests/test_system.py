@@ -5,7 +5,6 @@ import gc
 import operator
 import os
 import resource
-import sys
 import threading
 import time
 
@@ -348,7 +347,7 @@ with motet.System(LOCAL) as system:
 def test_ctrl_c_at_any_line_of_a_run_leaves_nothing_that_is_waited_for():
     result = script(
         """
-lines = {motet.System.run.__code__, motet._node.Node.submit.__code__}
+lines = {motet.System.run.__code__, motet._runtime.node.Node.submit.__code__}
 def interrupt_after(count):
     def trace(frame, event, argument):
         nonlocal count
@@ -419,7 +418,7 @@ def test_closing_while_a_thread_polls_is_safe():
 
 
 def test_errors_have_code_name_and_class():
-    from motet.errors import make_error
+    from motet._base.errors import make_error
 
     assert isinstance(make_error(motet.Code.INVALID), ValueError)
     assert isinstance(make_error(motet.Code.TIMEOUT), TimeoutError)

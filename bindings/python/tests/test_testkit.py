@@ -203,7 +203,7 @@ def test_what_does_not_end_does_not_hang(monkeypatch):
             system.spawn(lambda context, message: context.self.tell(message)).tell(Order("more"))
             await asyncio.sleep(1.0)
 
-    monkeypatch.setattr("motet._simulated.MOST_AT_ONCE", 10_000)
+    monkeypatch.setattr("motet._runtime.simulated.MOST_AT_ONCE", 10_000)
     with pytest.raises(RuntimeError, match="without time passing"):
         TestKit().run(busy())
 

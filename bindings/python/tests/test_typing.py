@@ -46,13 +46,7 @@ def test_pyright_rejects_the_wrong_lines(tmp_path):
 def test_the_hints_of_public_functions_can_be_evaluated():
     names = [module.name for module in pkgutil.iter_modules(motet.__path__) if not module.name.startswith("_")]
     modules = [motet, *(importlib.import_module(f"motet.{name}") for name in names)]
-    public = [getattr(motet, name) for name in motet.__all__]
-    for module in modules:
-        public += [
-            each
-            for name, each in vars(module).items()
-            if name[0] != "_" and getattr(each, "__module__", "") == module.__name__
-        ]
+    public = [getattr(module, name) for module in modules for name in module.__all__]
     members = [
         each for cls in public if inspect.isclass(cls) for name, each in inspect.getmembers(cls) if name[0] != "_"
     ]

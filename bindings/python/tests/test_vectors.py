@@ -87,7 +87,7 @@ def describe(value):
         case int():
             return str(value)
         case datetime.datetime():
-            since = value - datetime.datetime(1970, 1, 1, tzinfo=datetime.timezone.utc)
+            since = value - datetime.datetime(1970, 1, 1, tzinfo=datetime.UTC)
             nanoseconds = since.microseconds * 1000 + getattr(value, "nanosecond", 0)
             return f"@{since.days * 86400 + since.seconds}.{nanoseconds:09}"
         case datetime.timedelta():

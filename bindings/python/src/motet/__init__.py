@@ -12,23 +12,29 @@ The messages of a feature are in its module, such as motet.cluster.MemberUp and 
 All times are in seconds. Failed calls raise motet.Error, which has a code.
 """
 
-from motet import _load, _native, routing, signals  # _load first, as it says what is wrong with an installation
-from motet import cluster, load, partition, remoting, router, store, ticket, topic
+from motet import _load  # noqa: F401 - first, because it explains what is wrong with an installation
+
+# isort: split
+from motet import _native, cluster, load, partition, remoting, router, routing, signals, store, ticket, topic
 from motet import map as map
-from motet._codes import Code
-from motet._kinds import durable, partitions, singleton, work_queue, worker_process
-from motet._options import AllocationStrategy, Directive, Overflow, SupervisionStrategy
-from motet.actor import UNHANDLED, Actor, Props, group, handles, pool
-from motet.arrays import Array
-from motet.calls import Stream, detached
-from motet.cluster import Cluster, QuorumLease, Suspicion
-from motet.codecs import Codec, register_codec
-from motet.config import settings_of
-from motet.context import Context
-from motet.discovery import Discovery
-from motet.errors import ClosedError, Error, FailedError, InvalidError, TimeoutError
-from motet.events import Events
-from motet.fields import (
+from motet._actors.actor import Actor, Props, group, handles, pool
+from motet._actors.context import Context
+from motet._actors.kinds import durable, partitions, singleton, work_queue, worker_process
+from motet._actors.options import AllocationStrategy, Directive, Overflow, SupervisionStrategy
+from motet._actors.results import UNHANDLED
+from motet._base.codes import Code
+from motet._base.config import settings_of
+from motet._base.errors import ClosedError, Error, FailedError, InvalidError, TimeoutError
+from motet._base.protocols import Command, Request
+from motet._features.discovery import Discovery
+from motet._features.events import Events
+from motet._features.keys import create_keys
+from motet._features.lease import Lease
+from motet._features.shutdown import Shutdown, ShutdownReason, ShutdownTask
+from motet._features.trace import Span, TraceBridge, current_traceparent
+from motet._messages.arrays import Array
+from motet._messages.codecs import Codec, register_codec
+from motet._messages.fields import (
     ArrayOf,
     Fallback,
     Float32,
@@ -44,15 +50,12 @@ from motet.fields import (
     UInt64,
     field,
 )
-from motet.keys import create_keys
-from motet.lease import Lease
-from motet.messages import Message, message, register_message
-from motet.protocols import Command, Request
-from motet.refs import ActorRef
-from motet.shutdown import Shutdown, ShutdownReason, ShutdownTask
+from motet._messages.messages import Message, message, register_message
+from motet._refs.refs import ActorRef
+from motet._refs.streams import Stream, detached
+from motet._system.system import Peer, System
+from motet.cluster import Cluster, QuorumLease, Suspicion
 from motet.signals import *  # noqa: F403
-from motet.system import Peer, System
-from motet.trace import Span, TraceBridge, current_traceparent
 
 __version__ = _native.VERSION_STRING
 

@@ -16,7 +16,7 @@ CURES = {
     "": "install Motet for this system with pip",
 }
 
-if sys.version_info < (3, 11):
+if sys.version_info < (3, 11):  # noqa: UP036 - pip does not check a package that is found through PYTHONPATH
     raise ImportError(
         f"Motet needs Python 3.11 or later, and {sys.executable} is {sys.version.split()[0]}; start a newer one"
     )

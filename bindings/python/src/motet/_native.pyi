@@ -6,15 +6,15 @@ import contextvars
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any, Literal, TypeAlias
 
-from motet._asks import Asks
-from motet._cell import Cell
-from motet._codes import Code
-from motet._node import Node
-from motet._scheduler import Scheduler
-from motet._scope import Scope
-from motet._step import Step
-from motet.context import Context
-from motet.refs import ActorRef
+from motet._actors.cell import Cell
+from motet._actors.context import Context
+from motet._actors.step import Step
+from motet._base.codes import Code
+from motet._refs.asks import Asks
+from motet._refs.refs import ActorRef
+from motet._refs.scope import Scope
+from motet._runtime.node import Node
+from motet._runtime.scheduler import Scheduler
 
 class ConfigHandle: ...
 class LogHandle: ...
@@ -99,7 +99,8 @@ class AsksBase:
     dispatcher: DispatcherHandle
     # For correlation numbers.
     numbers: Iterator[int]
-    # Of the asks that the engine knows, by their correlation numbers. Each has its number as the attribute `correlation`.
+    # Of the asks that the engine knows, by their correlation numbers. Each has its number as the attribute
+    # `correlation`.
     futures: dict[int, asyncio.Future[Any]]
     # The open asks that the engine does not know. The first use of one as a handle hands it over.
     young: set[RefHandle]

@@ -10,17 +10,21 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from motet import _native
-from motet._cluster_messages import *  # noqa: F403
-from motet._codes import Code
-from motet.actor import Actor, Props
-from motet.discovery import Discovery
-from motet.errors import ClosedError, TimeoutError, make_error
-from motet.lease import Lease
-from motet.refs import LOOK
+from motet._actors.actor import Actor, Props
+from motet._base.codes import Code
+from motet._base.errors import ClosedError, TimeoutError, make_error
+from motet._features.discovery import Discovery
+from motet._features.lease import Lease
+from motet._refs.refs import LOOK
+from motet._signals import cluster_messages
+from motet._signals.cluster_messages import *  # noqa: F403
 
 if TYPE_CHECKING:
-    from motet._node import Node
-    from motet.context import Context
+    from motet._actors.context import Context
+    from motet._runtime.node import Node
+
+__all__ = ["Cluster", "QuorumLease", "Suspicion"]
+__all__ += cluster_messages.__all__
 
 #: The number of events that an iterator holds. Further ones wait in the mailbox of its actor.
 EVENTS = 64

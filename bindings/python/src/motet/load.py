@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
-from motet.refs import ActorRef
+from motet._refs.refs import ActorRef
 from motet.signals import Signal
 
 __all__ = [

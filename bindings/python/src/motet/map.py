@@ -17,14 +17,18 @@ from collections.abc import AsyncGenerator, Callable
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Generic, TypeVar, overload
 
-from motet._changes import TIMEOUT, changes
-from motet._codes import Code
-from motet._map_messages import *  # noqa: F403
-from motet.errors import make_error
-from motet.refs import ActorRef
+from motet._base.codes import Code
+from motet._base.errors import make_error
+from motet._features.changes import TIMEOUT, changes
+from motet._refs.refs import ActorRef
+from motet._signals import map_messages
+from motet._signals.map_messages import *  # noqa: F403
 
 if TYPE_CHECKING:
-    from motet.context import Context
+    from motet._actors.context import Context
+
+__all__ = ["Counter", "Data", "Flag", "LwwRegister", "ReplicatedMap", "ReplicatedSet"]
+__all__ += map_messages.__all__
 
 _T = TypeVar("_T")
 

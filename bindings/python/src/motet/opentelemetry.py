@@ -13,6 +13,8 @@ from urllib.parse import quote, unquote
 from opentelemetry import baggage as otel_baggage
 from opentelemetry import context, trace
 
+__all__ = ["Bridge"]
+
 
 class Bridge:
     """Messages get the current span and baggage of OpenTelemetry. In a handler, those of its message are current."""

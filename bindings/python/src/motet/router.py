@@ -8,7 +8,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Any
 
-from motet.refs import ActorRef
+from motet._refs.refs import ActorRef
 from motet.signals import Signal
 
 __all__ = [

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
-from motet._routing import Logic, Resizer
+from motet._actors.routing import Logic, Resizer
 
 __all__ = [
     "Adaptive",

@@ -8,8 +8,8 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import Any
 
-from motet._codes import Code
-from motet.refs import ActorRef
+from motet._base.codes import Code
+from motet._refs.refs import ActorRef
 
 __all__ = [
     "ActorIdentity",

@@ -9,13 +9,15 @@ from collections.abc import Callable, Coroutine, Iterable
 from typing import Any, TypeVar, overload
 
 from motet import _native
-from motet._codes import Code
-from motet._simulated import SimulatedLoop
-from motet.context import Context
-from motet.errors import make_error
-from motet.refs import ActorRef, refusal
+from motet._actors.context import Context
+from motet._base.codes import Code
+from motet._base.errors import make_error
+from motet._refs.refs import ActorRef, refusal
+from motet._runtime.simulated import SimulatedLoop
+from motet._system.system import System
 from motet.signals import Terminated
-from motet.system import System
+
+__all__ = ["PATIENCE", "Probe", "ProcessKit", "TestKit", "await_until"]
 
 _T = TypeVar("_T")
 
@@ -92,8 +94,8 @@ class TestKit:
     def store_faults(self, share: float) -> None:
         """Makes a share (0 to 1) of the requests to the store go wrong.
 
-        All nodes of a kit have one store in memory, which outlives their crashes. The seed chooses each fault: a request is
-        slow, fails, is stored but loses its answer, or is stored after its retry.
+        All nodes of a kit have one store in memory, which outlives their crashes. The seed chooses each fault: a
+        request is slow, fails, is stored but loses its answer, or is stored after its retry.
         """
         _check(_native.testkit_store_faults(self._kit, share), f"share: {share} is not allowed; use 0 to 1")
 
@@ -289,7 +291,7 @@ class Probe:
             return self._waiting.get_nowait()
         try:
             return await asyncio.wait_for(self._waiting.get(), within)
-        except asyncio.TimeoutError:
+        except TimeoutError:
             return None
 
     def _story(self) -> str:

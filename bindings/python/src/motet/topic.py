@@ -14,10 +14,14 @@ from collections.abc import AsyncGenerator
 from dataclasses import dataclass
 from typing import Any
 
-from motet._changes import TIMEOUT, changes
-from motet._codes import Code
-from motet._topic_messages import *  # noqa: F403
-from motet.refs import ActorRef
+from motet._base.codes import Code
+from motet._features.changes import TIMEOUT, changes
+from motet._refs.refs import ActorRef
+from motet._signals import topic_messages
+from motet._signals.topic_messages import *  # noqa: F403
+
+__all__ = ["Service", "Topic"]
+__all__ += topic_messages.__all__
 
 
 @dataclass(frozen=True)
@@ -64,7 +68,8 @@ class Topic(_Listed):
 class Service(_Listed):
     """Sends each message to one of its actors, to each in turn: `system.service(name)`.
 
-    Send with `service.ref.tell` or `service.ref.ask`. Without actors, a message is a dead letter with the cause STOPPED.
+    Send with `service.ref.tell` or `service.ref.ask`. Without actors, a message is a dead letter with the cause
+    STOPPED.
     """
 
     async def add(self, actor: ActorRef) -> None:

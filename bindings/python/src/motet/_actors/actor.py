@@ -1,0 +1,202 @@
+"""Actor: creates actors from a class, or from a function."""
+
+from __future__ import annotations
+
+import copy
+from collections.abc import Awaitable, Callable, Iterable, Mapping
+from typing import Any, ClassVar, Generic, TypeVar
+
+from motet._actors.context import Context
+from motet._actors.context import Handler as Handler
+from motet._actors.options import PropsOptions
+from motet._actors.results import UNHANDLED, Batch
+from motet._actors.routing import Logic, Resizer
+from motet._base.protocols import P, P_co
+from motet._messages.messages import Message
+from motet.signals import PostRestart, PreRestart
+
+_Function = TypeVar("_Function", bound=Callable[..., Any])
+
+_LARGEST_BATCH = 10_000
+
+
+def _batch_starter(name: str, size: int) -> Callable[[Actor, Context, Any], Batch]:
+    return lambda actor, _, message: Batch(getattr(actor, name), size, message)
+
+
+def handles(*types: type | str, batch: int | None = None) -> Callable[[_Function], _Function]:
+    """Marks the method of an Actor that handles messages of these classes.
+
+    For messages without a class (motet.Message), give the names of their types.
+
+    batch: the method gets a list of the waiting messages of one type, at most so many: 1 to 10,000. It does not wait
+    for further ones. It returns a list with an entry for each: the reply, an exception that fails only this ask, or
+    None for no reply. It can also return None for all. If it raises an exception, all its asks fail, and the actor
+    fails once. Its context has no sender. The largest number of a class is the property batch-size of its actors.
+    """
+    if batch is not None and not 1 <= batch <= _LARGEST_BATCH:
+        raise ValueError(f"batch: {batch} is not allowed; use 1 to {_LARGEST_BATCH}")
+
+    def mark(function: _Function) -> _Function:
+        function.__motet_handles__ = types  # type: ignore[attr-defined]
+        function.__motet_batch__ = batch  # type: ignore[attr-defined]
+        return function
+
+    return mark
+
+
+class Actor(Generic[P_co]):
+    """The base class of actors. Methods can be plain or `async def`. All run on the event loop of the system.
+
+        class Counter(motet.Actor):
+            def __init__(self):
+                self.total = 0
+
+            @motet.handles(Add)
+            def add(self, context, message):
+                self.total += message.count
+                context.reply(Add(self.total))
+
+    A plain method must not block. While an async method waits, other actors run, but this actor handles no other
+    message. If a method raises an exception, the actor fails, and its supervisor decides what happens.
+
+    A method with `yield` replies with a stream (`ActorRef.stream`). It runs beside the later messages of the actor.
+
+    `class Counter(motet.Actor[Counting])` has a protocol (motet.Request), and `spawn` returns a typed reference to it.
+    """
+
+    _handlers: ClassVar[Mapping[type | str, str]] = {}
+    _batch_size: ClassVar[int] = 1
+
+    def __init_subclass__(cls, **kwargs: Any) -> None:
+        super().__init_subclass__(**kwargs)
+        own: dict[type | str, str] = {}
+        for name, value in list(vars(cls).items()):
+            handler = name
+            if size := getattr(value, "__motet_batch__", None):
+                handler = f"_start_batch_of_{name}"
+                setattr(cls, handler, _batch_starter(name, size))
+                cls._batch_size = max(cls._batch_size, size)
+            own.update(dict.fromkeys(getattr(value, "__motet_handles__", ()), handler))
+        cls._handlers = {**cls._handlers, **own}
+
+    def receive(self, context: Context, message: Any) -> Any:
+        """Handles a message.
+
+        By default, calls the method that is marked with `handles` for its class or a base class of it.
+        """
+        cls = type(message)
+        name = self._handlers.get(message.type_name if cls is Message else cls)
+        if name is None:
+            name = next((self._handlers[base] for base in cls.__mro__ if base in self._handlers), None)
+        return UNHANDLED if name is None else getattr(self, name)(context, message)
+
+    def pre_start(self, context: Context) -> Awaitable[None] | None:
+        """Called before the first message of an actor."""
+
+    def post_stop(self, context: Context) -> Awaitable[None] | None:
+        """Called when the actor has stopped."""
+
+    def pre_restart(self, context: Context, reason: PreRestart) -> Awaitable[None] | None:
+        """Called on the failed instance before a restart. By default, calls post_stop."""
+        return self.post_stop(context)
+
+    def post_restart(self, context: Context, reason: PostRestart) -> Awaitable[None] | None:
+        """Called on the new instance after a restart. By default, calls pre_start."""
+        return self.pre_start(context)
+
+
+class FunctionActor(Actor):
+    """An actor that is a function."""
+
+    def __init__(self, function: Handler) -> None:
+        self.receive = function  # type: ignore[assignment, method-assign]
+
+
+class Props(PropsOptions, Generic[P_co]):
+    """Describes an actor: its class and the arguments of the constructor, or its function; and its properties.
+
+    behavior can be None for a singleton or partitions that never run on this node. The node then only sends messages to
+    them.
+    """
+
+    __slots__ = ("behavior", "args", "kwargs", "type_name")
+
+    def __init__(self, behavior: type[Actor[P_co]] | Handler[P_co] | None, *args: Any, **kwargs: Any) -> None:
+        if behavior is not None and not (
+            issubclass(behavior, Actor) if isinstance(behavior, type) else callable(behavior)
+        ):
+            raise TypeError(f"{behavior!r} is not a behavior: give a subclass of motet.Actor or a function")
+        if not isinstance(behavior, type) and (args or kwargs):
+            raise TypeError(f"{behavior!r} is a function: arguments are for classes; use functools.partial")
+        self.behavior: type[Actor] | Handler | None = behavior
+        self.args = args
+        self.kwargs = kwargs
+        size = getattr(behavior, "_batch_size", 1)
+        self.settings = {} if size == 1 else {"batch-size": str(size)}
+        self.type_name = ""
+
+    @classmethod
+    def of_type(cls, type_name: str, *args: Any, **kwargs: Any) -> Props:
+        """Describes an actor by the name of a registered type. It can be registered in any language.
+
+        The actor is created on this node, or on the one that `on_node` names. Give its arguments by position or by
+        name, but not both. They can have all types that messages can have.
+        """
+        if args and kwargs:
+            raise TypeError(
+                "an actor of a type is made with positional arguments or with arguments by name, not with both"
+            )
+        made = cls.__new__(cls)
+        made.behavior, made.args, made.kwargs, made.settings, made.type_name = None, args, kwargs, {}, type_name
+        return made
+
+    def _with_arguments(self, arguments: Any) -> Props:
+        """Returns a copy with the arguments with which an actor of a type was created: a list, or a map with names."""
+        made = copy.copy(self)
+        if isinstance(arguments, dict):
+            made.kwargs = {**self.kwargs, **arguments}
+        elif isinstance(arguments, list):
+            made.args = (*self.args, *arguments)
+        elif arguments is not None:
+            made.args = (*self.args, arguments)
+        return made
+
+    def make(self) -> Actor:
+        """Creates a new instance."""
+        if self.behavior is None:
+            raise TypeError(f"actors of type {self.type_name!r} are made where that is registered")
+        if not isinstance(self.behavior, type):
+            if self.args or self.kwargs:
+                raise TypeError(f"{self.behavior!r} is a function: actors of it are made without arguments")
+            return FunctionActor(self.behavior)
+        instance: Actor = self.behavior(*self.args, **self.kwargs)
+        return instance
+
+
+def props_of(actor: type[Actor[P]] | Handler[P] | Props[P] | None) -> Props[P]:
+    return actor if isinstance(actor, Props) else Props(actor)
+
+
+def pool(routee: type[Actor[P]] | Handler[P] | Props[P], logic: Logic, size: int | Resizer) -> Props[P]:
+    """Describes a pool: a router that creates its routees and supervises them.
+
+        system.spawn(motet.pool(Worker, motet.routing.RoundRobin(), 5), "workers")
+
+    size: the number of routees, or a resizer that changes it. The properties of the props, such as their
+    supervision, apply to each routee.
+    """
+    settings = size.settings() if isinstance(size, Resizer) else {"router.instances": str(size)}
+    return _router(props_of(routee), f"{logic.name}-pool", logic, settings)
+
+
+def group(logic: Logic, paths: Iterable[str]) -> Props:
+    """Describes a group: a router that sends to existing actors on any node.
+
+    system.spawn(motet.group(motet.routing.Random(), ["/user/a", "motet.tcp://Other@host:2551/user/b"]))
+    """
+    return _router(Props.of_type(""), f"{logic.name}-group", logic, {"router.paths": ",".join(paths)})
+
+
+def _router(props: Props, kind: str, logic: Logic, settings: Mapping[str, object]) -> Props:
+    return props._with({"router": kind, **logic.settings(), **settings})

@@ -1,0 +1,140 @@
+"""The receiver's side of a call: interrupts a task when the caller gives up, and produces the items of a stream.
+
+Knows the states of a call. Must never know the turn of an actor: a producer runs beside its handlers.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import sys
+from collections.abc import AsyncIterator, Awaitable, Iterator
+from typing import TYPE_CHECKING, Any
+
+from motet import _native
+from motet._base.codes import Code
+from motet._base.errors import Error, code_of, describe, make_error
+from motet._refs.streams import Stream
+from motet.signals import Failure
+
+if TYPE_CHECKING:
+    from motet._actors.context import Context
+
+GIVEN_UP = (Code.TIMEOUT, Code.CANCELED)
+#: After how many seconds a producer that never waits lets the event loop run other tasks.
+_LONGEST_RUN = 0.001
+
+
+def is_excused(context: Context, error: BaseException) -> bool:
+    """Whether an error of a handler only reports that its caller has given up."""
+    return (isinstance(error, TimeoutError) or code_of(error) in GIVEN_UP) and context.canceled
+
+
+def note_given_up(context: Context) -> None:
+    """The handler now knows that its caller has given up. So it may return with only a part of its step."""
+    if context._step is not None:
+        context._step.interrupt("its caller has given up")
+
+
+def fail(context: Context, error: BaseException) -> None:
+    """Replies with an error."""
+    context.reply(Failure(code_of(error), describe(error)))
+
+
+@contextlib.contextmanager
+def interruptible(context: Context) -> Iterator[None]:
+    """See `Context.interruptible`."""
+    task, asks, call = asyncio.current_task(), context._cell.node.asks, context._call
+    if task is None:
+        raise make_error(Code.INVALID_STATE, "interruptible() cancels a task: use it in an async handler")
+    if (status := _native.call_status(call)) in GIVEN_UP:
+        note_given_up(context)
+        raise make_error(status)
+    if status != Code.OK:
+        yield
+        return
+    reason: Error | None = None
+    inside, cancels = True, task.cancelling()
+
+    def interrupt(ended: asyncio.Future[None]) -> None:
+        nonlocal reason
+        error = None if ended.cancelled() else ended.exception()
+        if inside and isinstance(error, Error) and error.code in GIVEN_UP:
+            reason = error
+            task.cancel()
+
+    ended = asks.wait(call, _native.CALL_ENDED)
+    ended.add_done_callback(interrupt)
+    try:
+        yield
+    except asyncio.CancelledError as error:
+        if reason is None or task.cancelling() > cancels + 1:
+            raise
+        raise reason from error
+    finally:
+        inside = False
+        asks.cancel(ended)
+        if reason is not None:
+            note_given_up(context)
+            task.uncancel()
+
+
+async def produce(context: Context, items: AsyncIterator[Any]) -> None:
+    """Sends the items of a stream, and then its end. An error fails the stream, and not the actor."""
+    try:
+        try:
+            with interruptible(context):
+                await _send_items(context, items)
+        finally:
+            if close := getattr(items, "aclose", None):
+                await close()
+    except (Exception, asyncio.CancelledError) as error:
+        task, node = asyncio.current_task(), context._cell.node
+        if task is not None and task.cancelling():  # the instance of the actor has ended, which fails the call
+            raise
+        if not node.closed and not is_excused(context, error):
+            if isinstance(items, Stream) and isinstance(
+                error, Error
+            ):  # this actor only relays the failure of another one
+                text = error.message
+            elif _native.log_admit_stack_trace(node.any_handle, text := describe(error)):
+                node.actor_log.error("a stream of %s failed: %s", context.self, text, exc_info=error)
+            if _native.call_status(context._call) == Code.OK:  # as the items, this is not a part of any step
+                failure = node.codec.encode(Failure(code_of(error), text))
+                _native.ref_reply(context._cell, context._call, *failure, context._trace)
+
+
+async def _send_items(context: Context, items: AsyncIterator[Any]) -> None:
+    cell, call = context._cell, context._call
+    encode, now = cell.node.codec.encode, cell.node.loop.time
+    step, pause_at = _first_step(items), now() + _LONGEST_RUN
+    while True:
+        try:
+            number, data = encode(await step)
+        except StopAsyncIteration:
+            _native.call_finish(call)
+            return
+        while code := _native.call_send(call, cell, number, data, context._trace):
+            if code != Code.QUEUE_FULL:
+                return
+            try:
+                await cell.node.asks.wait(call, _native.CALL_WRITABLE)
+            except Error:  # the call has ended, or the system closes
+                return
+        if now() > pause_at:
+            await asyncio.sleep(0)
+            pause_at = now() + _LONGEST_RUN
+        step = anext(items)
+
+
+def _first_step(items: AsyncIterator[Any]) -> Awaitable[Any]:
+    """Hides a generator from the event loop.
+
+    The end of asyncio.run() would close it, which looks like its normal end.
+    """
+    hooks = sys.get_asyncgen_hooks()
+    sys.set_asyncgen_hooks(None, None)
+    try:
+        return anext(items)
+    finally:
+        sys.set_asyncgen_hooks(*hooks)

@@ -1,0 +1,394 @@
+"""Cell: one running actor. It has the instance, merges deliveries with direct messages, and completes its turn.
+
+Knows the lifecycle of an instance, and the meaning of a handler's result. Its base class has the direct mailbox.
+Must never run two messages of its actor at once: it is not idle from the start of a turn until it pauses.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import contextvars
+from collections.abc import AsyncIterator, Awaitable, Sequence
+from inspect import isawaitable
+from typing import TYPE_CHECKING, Any
+
+from motet import _native
+from motet._actors import batches, calls
+from motet._actors.actor import Actor, FunctionActor, Handler, Props
+from motet._actors.context import Context, StepContext
+from motet._actors.results import UNHANDLED, Batch
+from motet._actors.step import Step
+from motet._actors.timers import Timers
+from motet._base.codes import Code
+from motet._base.errors import Error, code_of, describe, make_error, sayable
+from motet._refs.refs import ActorRef
+from motet._refs.scope import HandlerScope, current
+from motet.signals import Terminated
+
+if TYPE_CHECKING:
+    from motet._native import Delivery, Outcome
+    from motet._runtime.node import Node
+
+_MOST_HANDLERS = 1000
+_DURABLE = _native.DELIVERY_IS_DURABLE
+#: The instance of all actors that are functions.
+_WITHOUT_HOOKS = Actor()
+
+
+class _Extras:
+    """The parts of a cell that most actors never need."""
+
+    __slots__ = ("timers", "earlier_handlers", "unwatched", "producers")
+
+    def __init__(self, cell: Cell) -> None:
+        self.timers = Timers(cell)
+        #: What `receive` was before each `become`.
+        self.earlier_handlers: list[Any] = []
+        #: The actors whose Terminated can be among the deliveries of this turn, although their watch has ended.
+        self.unwatched: set[ActorRef] = set()
+        #: The tasks that send the items of its streams.
+        self.producers: set[asyncio.Task[None]] = set()
+
+
+class _Unreadable(str):
+    """The result for a delivery that cannot be decoded: the reason."""
+
+
+class Cell(_native.CellBase):
+    """An actor. The native functions accept it as the handle of its reference."""
+
+    __slots__ = ("node", "behavior", "_extras", "_step")
+
+    def __init__(self, node: Node, number: int, behavior: type[Actor] | Handler | Props) -> None:
+        self.node = node
+        self.number = number
+        self.behavior: Any = behavior
+        self.scheduler = node.scheduler
+        self.instance = self.receive = None
+        self._extras: _Extras | None = None
+        self._step: Step | None = None  # of this turn
+
+    @property
+    def extras(self) -> _Extras:
+        if self._extras is None:
+            self._extras = _Extras(self)
+        return self._extras
+
+    def run(self, deliveries: Sequence[Delivery], index: int = 0) -> None:
+        """Runs deliveries from this index on, and the direct messages before each.
+
+        A handler that waits makes the rest a task.
+
+        What is left when the actor is told to stop, or when the loop has been busy for long, goes back to the engine.
+        """
+        is_late = self.scheduler.is_late
+        while index < len(deliveries):
+            delivery = deliveries[index]
+            outcome = self.handle_before(delivery[4])
+            if outcome is False:
+                break
+            direct = outcome is not None
+            if not direct and delivery[0]:  # a TURN has no message
+                outcome = self._deliver(delivery)
+            if outcome is not None:
+                if type(outcome[2]) is Batch and not direct:
+                    outcome, index = batches.run(outcome, deliveries, index)
+                if not self._conclude(outcome, deliveries, index, direct):
+                    return
+            index += not direct
+            if is_late():
+                break
+        self.complete(index)
+
+    def resume(self, outcome: Outcome | None) -> None:
+        """Pauses after direct messages. outcome: that of the last handler, if it needs attention."""
+        if outcome is None or self._conclude(outcome, (), 0, True):
+            self._update_extras()
+            self.pause()
+
+    def complete(self, handled: int = 0, code: int = 0, text: str | None = None) -> bool:
+        """Returns the turn to the engine, which may leave it here. Returns False if the actor had no turn."""
+        self._end_turn()
+        if (step := self._step) is None:
+            result = _native.dispatcher_complete(self.node.dispatcher, self.number, handled, code, text)
+        else:
+            self._step = None
+            result = step.complete(handled, code, text)
+        if result == 1:
+            self.pause()
+        return result >= 0
+
+    def _end_turn(self) -> None:
+        self.idle = self.must_complete = False
+        self.make_room()
+        self._update_extras()
+
+    def _update_extras(self) -> None:
+        """Called when no delivery is left.
+
+        The engine does not see direct messages, but they delay a receive timeout.
+        """
+        if self.needs_resume:
+            extras = self.extras
+            extras.unwatched.clear()
+            self.needs_resume = extras.timers.receive_timeout > 0
+            if self.needs_resume and self.handled_direct:
+                extras.timers.set_receive_timeout(extras.timers.receive_timeout)
+        self.handled_direct = False
+
+    def cancel(self) -> None:
+        """Cancels the waiting handler, because another node may have taken over the work of this actor."""
+        if waiting := self.scheduler.waiting.get(self):
+            reason = "this node has lost the right to act for the cluster while the message was handled"
+            if (step := waiting[2]._step) is not None:
+                step.interrupt(reason)
+            # A task that is cancelled before its first step would never complete the actor.
+            self.node.loop.call_soon(waiting[0].cancel, reason)
+
+    def _deliver(self, delivery: Delivery) -> Outcome | None:
+        number, sender, data, trace, _, self_handle, is_ask = delivery
+        if self_handle is not None:
+            self.attach(self_handle)
+        if is_ask & _DURABLE:
+            context: Context = StepContext()
+            step = self._step = context._step = Step(self)
+            is_ask ^= _DURABLE
+        else:
+            context, step = Context(), None
+        context._cell, context._sender, context._trace = self, sender, trace
+        context._message, context._encoded = None, (number, data)
+        if is_ask and _native.call_begin(self, sender, number):
+            return context, None, UNHANDLED, None
+        self.begin_handler(number, trace, None if number in _LIFE else is_ask)
+        try:
+            variables = self.variables_for(trace, sender if is_ask else None)
+            if step is None:
+                result = variables.run(self._handle, context, number, data)
+            else:
+                result = variables.run(step.run, self._handle, context, number, data)
+        except BaseException as error:
+            self.end_handler(None)
+            return context, None, None, error
+        self.end_handler(result)
+        return None if result is None else (context, variables, result, None)
+
+    def _handle(self, context: Context, number: int, data: bytes) -> Any:
+        if number in _LIFE:
+            return _LIFE[number](self, context, data)
+        node = self.node
+        if number == node.tick_type:
+            own = _native.ref_equal(context._sender, self) == 1  # every actor can send this type
+            context._message, context._encoded = self.extras.timers.take(data) if own else None, None
+            return None if context._message is None else self.dispatch(context)
+        try:
+            message = node.codec.decode(number, data, context._sender)
+        except (ValueError, Error) as error:
+            return _Unreadable(str(error) or describe(error))
+        if self.needs_resume and isinstance(message, Terminated) and message.ref in self.extras.unwatched:
+            return None
+        context._message = message
+        return self.dispatch(context)
+
+    def _conclude(self, outcome: Outcome, deliveries: Sequence[Delivery], index: int, direct: bool) -> bool:
+        """Processes what a handler has returned or raised. Returns whether the turn continues now."""
+        if type(outcome[2]) is Batch:  # of a direct message, which has no others
+            outcome, _ = batches.run(outcome, (), index)
+        context, variables, result, error = outcome
+        if error is None and isawaitable(result):
+            scope = HandlerScope(self.node, self, context._trace, variables[current].call, context._step)  # type: ignore[index, union-attr]
+            finish = self._finish(scope, context, result, deliveries, index, direct, self.scheduler.timed_since)
+            task = self.node.start_task(finish, variables)
+            if not task.done():  # a loop can start its tasks eagerly
+                self.scheduler.waiting[self] = task, scope, context
+            return False
+        if error is None:
+            error = self._note(context, result, index, direct, variables)
+        if error is None or self._excuse(context, error):
+            return True
+        self._fail(context, error, index, direct)
+        if not isinstance(error, Exception):
+            self.node.raise_later(error)
+        return False
+
+    async def _finish(
+        self,
+        scope: HandlerScope,
+        context: Context,
+        result: Awaitable[Any],
+        deliveries: Sequence[Delivery],
+        index: int,
+        direct: bool,
+        since: int,
+    ) -> None:
+        """Handles the rest of a turn, beginning with the handler that waits. since: see `record`."""
+        current.set(scope)  # other handlers of the actor share the previous one
+        try:
+            error: BaseException | None = self._note(context, await result, index, direct)
+        except BaseException as raised:
+            error = raised
+        self.scheduler.waiting.pop(self, None)
+        if since:
+            self.record(since)
+        if error is not None and not self._excuse(context, error):
+            self._fail(context, error, index, direct)
+            if not isinstance(error, Exception):
+                raise error
+        elif not deliveries:
+            self.resume(None)
+        elif direct:
+            self.complete(index)
+        else:
+            self.scheduler.start_clock()
+            self.run(deliveries, index + 1)
+
+    def _excuse(self, context: Context, error: BaseException) -> bool:
+        """Returns whether the actor continues after this error of a handler. Its step is dropped all the same."""
+        is_excused = calls.is_excused(context, error)
+        if is_excused and context._step is not None:
+            context._step.drop(describe(error))
+        return is_excused
+
+    def _note(
+        self, context: Context, result: Any, index: int, direct: bool, variables: contextvars.Context | None = None
+    ) -> Error | None:
+        """Starts a stream, or reports a message that was not handled. Returns an error if this makes the actor fail."""
+        if result is not None and hasattr(result, "__anext__"):
+            result = self._start_stream(context, result, variables)
+        elif type(result) is Batch:
+            return Error(
+                Code.INVALID_STATE,
+                "an async handler has returned the start of a batch: call Actor.receive in a plain method",
+            )
+        if result is not UNHANDLED and type(result) is not _Unreadable:
+            self.release_ask(context._sender)
+            return None
+        if context._step is not None:
+            context._step.drop()
+        if direct:
+            self._dead_letter(Code.UNHANDLED, context._message, context._sender, context._trace)
+        elif result is UNHANDLED and isinstance(context._message, Terminated):
+            return Error(Code.UNHANDLED, f"Terminated of {context.sender} is not handled")
+        else:  # the engine ignores signals without a reason
+            _native.dispatcher_unhandled(
+                self.node.dispatcher, self.number, index, None if result is UNHANDLED else sayable(result)
+            )
+        return None
+
+    def _start_stream(self, context: Context, items: AsyncIterator[Any], variables: contextvars.Context | None) -> Any:
+        """Returns UNHANDLED if the message is not an ask."""
+        call = context._call
+        if _native.call_is_stream(call):
+            producers = self.extras.producers
+            task = self.node.start_task(calls.produce(context, items), variables)
+            producers.add(task)
+            task.add_done_callback(producers.discard)
+        elif _native.call_time_left(call) < 0:
+            return UNHANDLED
+        else:
+            _native.call_finish(call)  # it fails the ask, and says why
+            if context._step is not None:
+                context._step.drop("its handler has returned a stream")
+        return None
+
+    def _end_streams(self) -> None:
+        for task in self._extras.producers if self._extras is not None else ():
+            task.cancel()
+
+    def _fail(self, context: Context, error: BaseException, index: int, direct: bool) -> None:
+        """Reports the failure to the supervisor. The traceback goes to the log of this process."""
+        node = self.node
+        if node.closed:
+            return  # cut off
+        code = int(code_of(error))
+        text = describe(error)
+        if _native.log_admit_stack_trace(node.any_handle, text):
+            node.actor_log.error("%s failed: %s", ActorRef(node, self), text, exc_info=error)
+        if direct:
+            self._end_turn()
+            _native.direct_fail(
+                node.dispatcher,
+                self.number,
+                index,
+                code,
+                text,
+                context._sender,
+                *self.encode(context._message),
+                context._trace,
+            )
+        else:
+            self.complete(index, code, text)
+
+    def encode(self, message: Any) -> tuple[int, bytes]:
+        """Encodes a direct message to report its loss. If that fails, its payload is empty."""
+        try:
+            return self.node.codec.encode(message)
+        except Exception:
+            return self.node.codec.number_of(type(message)), b""
+
+    def _dead_letter(self, cause: Code, message: Any, sender: Any, trace: bytes | None) -> None:
+        _native.direct_dead_letter(self, cause, None, sender, *self.encode(message), trace)
+
+    def refuse(self, cause: int, message: Any, sender: Any, trace: bytes | None) -> Code:
+        """Makes a dead letter of a message for which the direct mailbox or the process has no space."""
+        self._dead_letter(Code(cause), message, sender, trace)
+        return Code.MAILBOX_FULL
+
+    def close(self) -> None:
+        """Closes the direct mailbox. Its messages go to the successor of the actor, or become dead letters."""
+        for state, context in self.close_mailbox():
+            _native.direct_return(self, state, context._sender, *self.encode(context._message), context._trace)
+
+    def release(self) -> None:
+        """Drops the state of an actor that has ended, because references to the actor keep the cell."""
+        self.instance = self.receive = self.behavior = self._extras = None
+
+    def become(self, handler: Handler) -> None:
+        earlier = self.extras.earlier_handlers
+        if len(earlier) >= _MOST_HANDLERS:
+            raise make_error(Code.INVALID_STATE, f"become: {_MOST_HANDLERS} handlers are stacked: unbecome first")
+        earlier.append(self.receive)
+        self.receive = handler
+
+    def unbecome(self) -> None:
+        if not self.extras.earlier_handlers:
+            raise make_error(Code.INVALID_STATE, "unbecome without a become before")
+        self.receive = self.extras.earlier_handlers.pop()
+
+    def _renew(self) -> Actor:
+        self._extras = None
+        instance = (self.behavior if isinstance(self.behavior, Props) else Props(self.behavior)).make()
+        receive = instance.receive
+        if type(instance) is FunctionActor:
+            instance = _WITHOUT_HOOKS
+        is_default = getattr(receive, "__func__", None) is Actor.receive and instance is not _WITHOUT_HOOKS
+        self.instance, self.receive = instance, instance._handlers if is_default else receive
+        return instance
+
+    def _pre_start(self, context: Context, data: bytes) -> Any:
+        return self._renew().pre_start(context)
+
+    def _post_restart(self, context: Context, data: bytes) -> Any:
+        reason = self.node.codec.decode(_native.TYPE_POST_RESTART, data, None)
+        return self._renew().post_restart(context, reason)
+
+    def _pre_restart(self, context: Context, data: bytes) -> Any:
+        reason = self.node.codec.decode(_native.TYPE_PRE_RESTART, data, None)
+        self._end_streams()
+        return None if self.instance is None else self.instance.pre_restart(context, reason)
+
+    def _post_stop(self, context: Context, data: bytes) -> Any:
+        instance = self.instance
+        self.scheduler.cells.pop(self.number, None)
+        self._end_streams()
+        self.close()
+        self.release()
+        return None if instance is None else instance.post_stop(context)
+
+
+#: The signals of the lifecycle. They call the hooks, never `receive`.
+_LIFE = {
+    _native.TYPE_PRE_START: Cell._pre_start,
+    _native.TYPE_POST_STOP: Cell._post_stop,
+    _native.TYPE_PRE_RESTART: Cell._pre_restart,
+    _native.TYPE_POST_RESTART: Cell._post_restart,
+}

@@ -1,0 +1,358 @@
+"""Context: what an actor can do while it handles a message.
+
+It stays valid after the handler, in tasks that the handler started.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from contextlib import AbstractContextManager
+from datetime import datetime, timedelta
+from typing import TYPE_CHECKING, Any, Generic, TypeAlias, TypeVar, overload
+from zoneinfo import ZoneInfo
+
+import motet  # only for annotations: typing.get_type_hints() must find System, Actor and Props
+from motet import _native
+from motet._actors import calls
+from motet._actors.step import Step, schedule
+from motet._base.codes import Code
+from motet._base.errors import Error, describe, make_error
+from motet._base.protocols import Command, NoProtocol, P, P_co
+from motet._messages.messages import Message
+from motet._refs.refs import ActorRef, outcome, refusal
+from motet._refs.scope import current
+
+if TYPE_CHECKING:
+    from motet.router import ConsistentHashableEnvelope
+
+_T = TypeVar("_T")
+
+_OK = Code.OK  # a lookup in an enum is slow
+
+
+class Context(_native.ContextBase, Generic[P_co]):
+    """What an actor can do while it handles a message. It stays valid in tasks that the handler has started.
+
+    A function whose first parameter is a `Context[Greeter]` is an actor with this protocol.
+
+    The state, posts and reminders need a `motet.durable` actor whose handler still runs. Otherwise they raise
+    motet.Error with Code.INVALID_STATE.
+    """
+
+    __slots__ = ()
+
+    _step: Step | None = None
+
+    @property
+    def self(self) -> ActorRef[P_co]:
+        """The actor itself."""
+        return ActorRef(self._cell.node, self._cell)
+
+    @property
+    def parent(self) -> ActorRef:
+        """The parent of the actor, which supervises it."""
+        return self._cell.node.ref(self.self.path.rpartition("/")[0])
+
+    @property
+    def sender(self) -> ActorRef | None:
+        """The sender of the message; None if there is none."""
+        return None if self._sender is None else ActorRef(self._cell.node, self._sender)
+
+    @property
+    def system(self) -> motet.System:
+        """The system of the actor."""
+        return self._cell.node.system
+
+    @property
+    def _call(self) -> Any:
+        return self._cell.node.asks.call_of(self._sender)
+
+    @property
+    def time_left(self) -> float | None:
+        """The seconds until the deadline of the ask; 0 if its caller has given up. Any thread can read it.
+
+        None if the message is not an ask, or has its reply.
+        """
+        nanoseconds = _native.call_time_left(self._call)
+        return None if nanoseconds < 0 else nanoseconds / 1e9
+
+    @property
+    def canceled(self) -> bool:
+        """Whether the caller has given up: it has canceled the ask, the deadline has passed, or its node was lost.
+
+        Any thread can read it, such as a function in `asyncio.to_thread`.
+        """
+        if is_canceled := _native.call_status(self._call) in calls.GIVEN_UP:
+            calls.note_given_up(self)
+        return is_canceled
+
+    def interruptible(self) -> AbstractContextManager[None]:
+        """Returns a `with` block that ends when the caller gives up. Other code of a handler is never interrupted.
+
+        As in `asyncio.timeout`, the task is canceled at an `await`. The block then raises motet.Error with
+        Code.CANCELED or Code.TIMEOUT, which does not make the actor fail. It has no effect if the message is not an
+        ask.
+
+        Raises motet.Error with Code.INVALID_STATE outside of a task.
+        """
+        return calls.interruptible(self)
+
+    def reply(self, message: Any) -> Code:
+        """Sends a message to the sender of the current message.
+
+        If the reply cannot be delivered, it becomes a dead letter, and the result is still Code.OK.
+        """
+        cell = self._cell
+        if cell.scheduler.send(self._sender, message, cell, self._trace) is not None:
+            return _OK
+        number, data = cell.node.codec.encode(message)
+        return outcome(_native.ref_reply(cell, self._sender, number, data, self._trace))
+
+    def forward(self, target: ActorRef, message: Any = None) -> Code:
+        """Passes the current message, or another one, to an actor. Replies go to the original sender."""
+        cell, encoded = self._cell, self._encoded if message is None else None
+        if encoded is None:  # a payload that has arrived is passed on as it is, with the fields that its class lacks
+            message = self._message if message is None else message
+            if (sent := cell.scheduler.send(target._handle, message, self._sender, self._trace)) is not None:
+                return sent
+            encoded = cell.node.codec.encode(message)
+        return outcome(_native.ref_tell(target._handle, self._sender, *encoded, self._trace))
+
+    def stash(self) -> None:
+        """Keeps the current message for later. Raises motet.Error with Code.MAILBOX_FULL if the stash is full.
+
+        Stashed messages survive a restart. They become dead letters when the actor stops.
+        """
+        cell = self._cell
+        number, data = self._encoded or cell.node.codec.encode(self._message)
+        if self._is_direct:
+            code = _native.direct_stash(cell, self._sender, number, data, self._trace)
+        else:
+            code = _native.dispatcher_stash(cell.node.dispatcher, cell.number, self._sender, number, data, self._trace)
+        if code != 0:
+            raise make_error(code, f"stashing {cell.node.codec.name(number)}: {_native.code_text(code)}")
+
+    def unstash_all(self) -> int:
+        """Puts all stashed messages back in front of the waiting ones, in their order. Returns their number."""
+        count = max(_native.dispatcher_unstash_all(self._cell.node.dispatcher, self._cell.number), 0)
+        if count > 0:
+            self._cell.must_complete = True
+            self._cell.wake()  # a task can call this after its handler has ended
+        return count
+
+    def spawn(
+        self, behavior: type[motet.Actor[P]] | Handler[P] | motet.Props[P], name: str | None = None
+    ) -> ActorRef[P]:
+        """Creates a child of this actor, which supervises it. behavior: as for `System.spawn`."""
+        return self._cell.node.runner.spawn(behavior, name, parent=self._cell)
+
+    def child(self, name: str) -> ActorRef | None:
+        """The child with this name; None if there is none."""
+        try:
+            return ActorRef(self._cell.node, _native.ref_child(self._cell, name))
+        except Error as error:
+            if error.code == Code.NOT_FOUND:
+                return None
+            raise
+
+    def children(self) -> list[ActorRef]:
+        """The present children of this actor, including those that are stopping, in no particular order."""
+        return [ActorRef(self._cell.node, child) for child in _native.ref_children(self._cell)]
+
+    def become(self, handler: Handler) -> None:
+        """Replaces the message handler by a function f(context, message), until `unbecome` or a restart.
+
+        Up to 1,000 handlers can be stacked. Then it raises motet.Error with Code.INVALID_STATE.
+        """
+        self._cell.become(handler)
+
+    def unbecome(self) -> None:
+        """Returns to the handler before the last `become`.
+
+        Raises motet.Error with Code.INVALID_STATE if there is none.
+        """
+        self._cell.unbecome()
+
+    def stop(self, ref: ActorRef | None = None) -> None:
+        """Stops this actor after the current message, or another actor of this node."""
+        (self.self if ref is None else ref).stop()
+
+    def watch(self, ref: ActorRef) -> ActorRef:
+        """Watches an actor on any node: when it stops or its node is lost, this actor receives a motet.Terminated,
+        once.
+        """
+        if self._cell.needs_resume:
+            self._cell.extras.unwatched.discard(ref)
+        refusal(_native.ref_watch(self._cell, ref._handle))
+        return ref
+
+    def unwatch(self, ref: ActorRef) -> None:
+        """Ends a watch. The actor receives no motet.Terminated afterwards, even if one was already in its mailbox."""
+        self._cell.extras.unwatched.add(ref)
+        self._cell.needs_resume = True
+        refusal(_native.ref_unwatch(self._cell, ref._handle))
+
+    def subscribe(self, events: str | type) -> None:
+        """Subscribes this actor to events. See `Events.subscribe`."""
+        self.system.events.subscribe(self.self, events)
+
+    def timer(
+        self, key: object, delay: float, message: Any, interval: float | None = None, *, fixed_rate: bool = False
+    ) -> None:
+        """Starts a timer, which sends this actor a message after delay seconds. With an interval, it repeats this.
+
+        Each interval begins when the actor takes the previous message. With fixed_rate, it begins when that message was
+        due, and the actor receives missed messages afterwards. A new timer with the same key replaces the old one. All
+        timers end with the instance of the actor.
+        """
+        if delay < 0 or (interval is not None and interval <= 0):
+            raise ValueError(f"timer {key!r}: delay {delay} must not be negative, interval {interval} above 0 or None")
+        trace = self._cell.node.trace() or self._trace
+        self._cell.extras.timers.start(key, delay, message, interval, fixed_rate, trace)
+
+    def receive_timeout(self, timeout: float | None) -> None:
+        """Sends this actor a motet.ReceiveTimeout whenever it has handled no message for timeout seconds.
+
+        None: ends this.
+
+        Messages of its own timers do not count.
+        """
+        self._cell.extras.timers.set_receive_timeout(timeout or 0)
+        self._cell.needs_resume = True
+
+    def cancel_timer(self, key: object) -> None:
+        """Cancels a timer. The actor receives no message of it, even if one was already due."""
+        self._cell.extras.timers.cancel(key)
+
+    @property
+    def _durable(self) -> Step:
+        if self._step is None:
+            raise make_error(Code.INVALID_STATE, f"{self.self} is not durable: spawn it with motet.durable()")
+        return self._step
+
+    @property
+    def state(self) -> Any:
+        """A copy of the last saved state of a durable actor, also if this step has saved it. None if there is none.
+
+        Raises motet.Error with Code.TYPE_MISMATCH if the state does not fit its class, has no registered class, or has
+        a higher version. The actor then cannot overwrite or delete it. A stream has the state from its start.
+        """
+        return self._durable.state(object)
+
+    def state_as(self, cls: type[_T]) -> _T | None:
+        """Returns `state` with its type. A state of another class is a type mismatch too."""
+        state: _T | None = self._durable.state(cls)
+        return state
+
+    def save(self, state: object) -> None:
+        """Replaces the state of a durable actor by the value that it has now. Does not wait.
+
+        The step is stored after the handler has succeeded. Only then do its replies and other messages leave.
+
+        state: a message of a registered class, without references. Raises the errors of `ActorRef.tell`, and
+        motet.Error: with Code.TOO_LARGE if the step would store more than 16 MiB; with Code.TYPE_MISMATCH if the stored
+        state cannot be read, or has another type and was never read.
+        """
+        if type(state) is Message:
+            raise TypeError(f"the state {state.type_name} has no class: register one with motet.message")
+        self._durable.call(_native.step_save, *self._cell.node.codec.encode(state))
+
+    def delete_state(self) -> None:
+        """Deletes the state. Posts and reminders stay.
+
+        Raises motet.Error with Code.TYPE_MISMATCH if it cannot be read.
+        """
+        self._durable.call(_native.step_delete_state)
+
+    @overload
+    def post(self, target: ActorRef[P], message: Command[P] | ConsistentHashableEnvelope) -> None: ...
+    @overload
+    def post(self, target: ActorRef[NoProtocol], message: object) -> None: ...
+    def post(self, target: ActorRef, message: Any) -> None:
+        """Stores a message with this step. It counts once at its receiver, in the order of this sender.
+
+        target: the actor itself, or a durable actor, singleton, partitions or work queue that this node has spawned.
+        Raises motet.Error with Code.NOT_FOUND for any other, and a ValueError for a message with a reference, or
+        without the key that partitions need.
+        """
+        node = self._cell.node
+        self._durable.call(_native.step_post, target._handle, *node.codec.encode(message), node.trace() or self._trace)
+
+    def remind(
+        self,
+        name: str,
+        message: object,
+        *,
+        after: float | timedelta | None = None,
+        at: datetime | None = None,
+        every: float | timedelta | None = None,
+        cron: str | None = None,
+        zone: str | ZoneInfo | None = None,
+        on_start: bool = False,
+    ) -> None:
+        """Stores a message that this durable actor gets later, also if all nodes were down at that time.
+
+        It replaces a reminder with the same name, of 1 to 256 bytes. If both repeat by the same schedule, the next time
+        stays as it was. Several missed times cause one message. Give one schedule:
+
+        after: once, after so many seconds.
+        at: once, at a time with a time zone.
+        every: again and again, with so many seconds in between, and before the first time.
+        cron, zone: whenever minute, hour, day, month and weekday match: cron="0 6 1 * *", zone="Europe/Berlin".
+        on_start: whenever a node takes the actor over. So an entity starts without another message.
+
+        Raises motet.InvalidError for an invalid name or schedule.
+        """
+        when = schedule(after, at, every, cron, zone, on_start)
+        self._durable.call(_native.step_remind, name, when, *self._cell.node.codec.encode(message))
+
+    def cancel_reminder(self, name: str) -> None:
+        """Cancels a reminder, if there is one. The actor does not get it after this step, even if it is due."""
+        self._durable.call(_native.step_cancel_reminder, name)
+
+    @property
+    def message_id(self) -> int | None:
+        """The id of the post or reminder that is handled; None for any other message.
+
+        It is unique in the store, and the same in each attempt. So it serves as the idempotency key of a call to
+        another service.
+        """
+        return None if self._step is None else self._step.message_id or None
+
+    @property
+    def attempt(self) -> int:
+        """1 plus the number of failures of the post or reminder that is handled; 0 for any other message."""
+        return 0 if self._step is None else self._step.attempt
+
+
+#: An actor without a class: a plain or async function f(context, message).
+Handler: TypeAlias = Callable[[Context[P], Any], Any]
+
+
+class StepContext(Context):
+    """The context of a durable actor. It sends no direct messages."""
+
+    __slots__ = ("_step",)
+
+    @property
+    def _sending(self) -> Step:
+        """A later handler can reply with this context. Its message then belongs to that step."""
+        scope = current.get()
+        return self._durable if scope is None or scope.step is None else scope.step
+
+    def reply(self, message: Any) -> Code:
+        cell, step = self._cell, self._sending
+        try:
+            number, data = cell.node.codec.encode(message)
+        except Exception as error:
+            step.interrupt(f"its reply cannot be sent: {describe(error)}")
+            raise
+        if code := step.tell(self._sender, cell, number, data, self._trace):
+            step.interrupt(f"its reply cannot be sent: {_native.code_text(code)}")
+        return outcome(code)
+
+    def forward(self, target: ActorRef, message: Any = None) -> Code:
+        encoded = self._encoded if message is None else None
+        if encoded is None:
+            encoded = self._cell.node.codec.encode(self._message if message is None else message)
+        return outcome(self._sending.tell(target._handle, self._sender, *encoded, self._trace))

@@ -1,0 +1,61 @@
+"""Holds the properties of an actor, and converts typed options to values of settings."""
+
+from __future__ import annotations
+
+import copy
+import os
+import shlex
+from collections.abc import Iterable, Mapping
+from datetime import timedelta
+from typing import Any, Self
+
+from motet._base.codes import Code
+from motet._base.config import setting_text
+
+
+class Properties:
+    """The base class of Props."""
+
+    __slots__ = ("settings",)
+
+    settings: Mapping[str, str]
+
+    def with_setting(self, key: str, value: object) -> Self:
+        """Returns a copy with one more property, for keys and values that come from a configuration.
+
+        The value has the same meaning as in the settings of a System. `motet_props_set` in motet/actor.h lists the
+        properties. They are checked when the actor is spawned.
+        """
+        return self._with({key: setting_text(value)})
+
+    def _with(self, properties: Mapping[str, object]) -> Self:
+        """Returns a copy with more properties, without those that are None."""
+        given = {key: setting_text(value) for key, value in properties.items() if value is not None}
+        made = copy.copy(self)
+        made.settings = {**self.settings, **given}
+        return made
+
+
+def duration(value: float | timedelta | None) -> timedelta | str | None:
+    return value if value is None or isinstance(value, timedelta) else f"{value * 1e9:.0f}ns"
+
+
+def items(values: Iterable[str] | None) -> list[str] | None:
+    if isinstance(values, str):
+        raise TypeError(f"a list is expected, not the text {values!r}")
+    return None if values is None else list(values)
+
+
+def numbers(values: Iterable[int] | None) -> list[int] | None:
+    return None if values is None else sorted(values)
+
+
+def command_line(words: Iterable[str | os.PathLike[str]]) -> str:
+    """No words become one empty word, which the engine rejects as a program."""
+    if isinstance(words, str):
+        raise TypeError(f"a list of the program and its arguments is expected, not the text {words!r}")
+    return shlex.join([os.fspath(word) for word in words]) or "''"
+
+
+def below(prefix: str, values: Mapping[Any, object] | None) -> dict[str, object]:
+    return {prefix + (name.name if isinstance(name, Code) else name): value for name, value in (values or {}).items()}

@@ -1,0 +1,26 @@
+"""The results of a handler that are not replies, but instructions for its cell."""
+
+from __future__ import annotations
+
+import enum
+from collections.abc import Callable
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+if TYPE_CHECKING:
+    from motet._actors.context import Context
+
+
+class _Unhandled(enum.Enum):
+    UNHANDLED = "unhandled"
+
+
+#: A handler returns this for a message that it does not handle. The message becomes a dead letter with this cause.
+UNHANDLED = _Unhandled.UNHANDLED
+
+
+class Batch(NamedTuple):
+    """The result for the first message of a batch. The cell then collects the others, and calls the method."""
+
+    method: Callable[[Context, list[Any]], Any]
+    size: int
+    first: Any

@@ -1,0 +1,625 @@
+"""Types: the kinds of values that fields can have.
+
+A kind checks and converts values in both directions, and describes itself.
+
+Knows the values of MessagePack. Must never know hints, message types or systems.
+
+A kind also has a shape: the values that a receiver would get unchanged. Only they can stay objects in a direct message.
+A shape need not be complete, because a value without one is encoded, which is always correct. It is a dict. Its keys
+are exact classes, and the value for a class describes the parts of its objects:
+
+    None       a simple value
+    list       a dataclass: whether it is frozen; then a name and its shape, for one field after the other
+    dict       a collection: the shape of its items
+    tuple      a tuple: the shape of each item; or a dict: the shapes of its keys and of its values
+    ...        a reference to an actor of the same system in Python
+    any other  a container of the simple values that are allowed
+
+native/shape.cpp compares each message with the shapes of its fields, and copies the parts that can change.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import datetime
+import decimal
+import enum
+import re
+import struct
+import uuid
+from collections import abc
+from collections.abc import Callable, Iterable, Sequence
+from types import NoneType
+from typing import Any
+
+from msgpack import Timestamp
+
+from motet._messages.arrays import DTYPES, Array, borrow, is_packed_array, number_of, read_array, untyped, write_array
+from motet._messages.values import (
+    TypeMismatch,
+    expected,
+    fold,
+    moment,
+    plain_member,
+    plain_moment,
+    plain_span,
+    span,
+    within,
+    within_key,
+)
+from motet._native import has_entries, have_types, is_plain
+from motet._refs.refs import ActorRef
+
+Shape = dict[type, Any]
+#: The part "records" of a schema.
+Records = dict[str, Any]
+
+_KEYS = (str, int)
+_DATE = r"\d{4}-\d\d-\d\d"
+_TIME = r"\d\d:\d\d(:\d\d(\.\d{1,6}0{0,3})?)?"  # Python would drop more digits
+_FLOAT32 = struct.Struct("<f")
+
+
+@dataclasses.dataclass(frozen=True, slots=True)
+class Unreadable:
+    """Stands for an extension of MessagePack, or a key, that cannot be read.
+
+    That is not an error in a field that is skipped.
+    """
+
+    why: str
+
+
+class Kind:
+    """A type. Its functions raise ValueError or TypeError for a value that does not fit."""
+
+    #: Its name in a schema, if it has no parts.
+    word = ""
+    #: Its name in errors.
+    what = ""
+    #: The classes that its values have in an unpacked payload. Array stands for a map with its tag.
+    encodings: frozenset[type] = frozenset()
+    #: Values of exactly these classes need neither `read` nor `write`.
+    as_it_is: frozenset[type] = frozenset()
+
+    def read(self, value: Any) -> Any:
+        """Converts an unpacked value, which it may change or keep."""
+        raise NotImplementedError
+
+    def write(self, value: Any) -> Any:
+        """Converts a value of the program to one that can be packed."""
+        raise NotImplementedError
+
+    def written_as_it_is(self) -> frozenset[type]:
+        """Values of exactly these classes need no `write`."""
+        return self.as_it_is
+
+    def read_all(self, items: list[Any]) -> list[Any]:
+        """Returns the same list if no item changes. Raises _Item."""
+        return items if have_types(items, self.as_it_is) else _convert_all(items, self.as_it_is, self.read)
+
+    def write_all(self, items: list[Any]) -> list[Any]:
+        return items if have_types(items, self.as_it_is) else _convert_all(items, self.as_it_is, self.write)
+
+    def schema(self, records: Records) -> Any:
+        return self.word
+
+    def shape(self) -> Shape:
+        return dict.fromkeys(self.as_it_is)
+
+
+class _Item(TypeMismatch):
+    """An item of a list does not fit."""
+
+    def __init__(self, index: int, error: Exception) -> None:
+        located = within(f"[{index}]", error)
+        super().__init__(located.why, located.place)
+        self.index, self.error = index, error
+
+
+def _convert_all(items: list[Any], as_it_is: frozenset[type], convert: Callable[[Any], Any]) -> list[Any]:
+    made: list[Any] = []
+    try:
+        for item in items:
+            made.append(item if type(item) in as_it_is else convert(item))
+    except (TypeError, ValueError) as error:
+        raise _Item(len(made), error) from None
+    return made
+
+
+class Simple(Kind):
+    """A type that MessagePack has too. A sender can also give objects of other classes."""
+
+    def __init__(self, word: str, what: str, cls: type, *others: type) -> None:
+        self.word, self.what = word, what
+        self.encodings = self.as_it_is = frozenset({cls})
+        self._classes = (cls, *others)
+
+    def read(self, value: Any) -> Any:
+        if type(value) not in self.as_it_is:
+            raise expected(self.what, value)
+        return value
+
+    def write(self, value: Any) -> Any:
+        return value if isinstance(value, self._classes) else self.read(number_of(value))
+
+
+class _Ref(Simple):
+    def shape(self) -> Shape:
+        return {ActorRef: ...}
+
+
+class Integer(Kind):
+    encodings = frozenset({int})
+
+    def __init__(self, word: str, least: int, most: int) -> None:
+        self.word, self.what = word, f"an integer from {least} to {most}"
+        self._least, self._most = least, most
+        if word == "int":  # MessagePack itself has no other integers
+            self.what, self.as_it_is = "an integer", self.encodings
+
+    def read(self, value: Any) -> Any:
+        if type(value) is not int or not self._least <= value <= self._most:
+            raise expected(self.what, value)
+        return value
+
+    def write(self, value: Any) -> Any:
+        if type(value) is not int:
+            value = int(value) if isinstance(value, int) and type(value) is not bool else number_of(value)
+        return self.read(value)
+
+    def _are_in_range(self, items: list[Any]) -> bool:
+        return have_types(items, self.encodings) and (
+            bool(self.as_it_is) or not items or (self._least <= min(items) and max(items) <= self._most)
+        )
+
+    def read_all(self, items: list[Any]) -> list[Any]:
+        return items if self._are_in_range(items) else super().read_all(items)
+
+    def write_all(self, items: list[Any]) -> list[Any]:
+        return items if self._are_in_range(items) else super().write_all(items)
+
+    def shape(self) -> Shape:
+        return {int: None if self.word in ("int", "i64") else range(self._least, self._most + 1)}
+
+
+class Float(Kind):
+    word, what = "f64", "a float"
+    encodings = as_it_is = frozenset({float})
+
+    def read(self, value: Any) -> Any:
+        if type(value) is not float and (type(value) is not int or value.bit_length() > 64 or float(value) != value):
+            raise expected(self.what, value)
+        return float(value)
+
+    def write(self, value: Any) -> Any:
+        return self.read(float(value) if isinstance(value, float) else number_of(value))
+
+
+class _Float32(Float):
+    word = "f32"
+    as_it_is = frozenset()
+
+    def read(self, value: Any) -> Any:
+        try:
+            (nearest,) = _FLOAT32.unpack(_FLOAT32.pack(super().read(value)))
+            if type(value) is float or nearest == value:
+                return nearest
+        except OverflowError:
+            pass
+        raise expected("a float of 32 bits", value)
+
+    def __contains__(self, value: float) -> bool:
+        return bool(self.read(value) == value)
+
+    def shape(self) -> Shape:
+        return {float: self}
+
+
+class _Time(Kind):
+    word, what = "time", "a point in time"
+    encodings = frozenset({Timestamp})
+
+    def read(self, value: Any) -> Any:
+        if type(value) is not Timestamp:
+            raise expected(self.what, value)
+        return moment(value.seconds, value.nanoseconds)
+
+    def write(self, value: Any) -> Any:
+        if not isinstance(value, datetime.datetime):
+            raise expected("a datetime", value)
+        if value.utcoffset() is None:
+            raise TypeMismatch(
+                "a datetime with a time zone is expected; the hint for one without is motet.LocalDateTime"
+            )
+        return plain_moment(value)
+
+
+class _Duration(Kind):
+    word, what = "duration", "a duration"
+    encodings = frozenset({int})
+
+    def read(self, value: Any) -> Any:
+        if type(value) is not int or not -(2**63) <= value < 2**63:
+            raise expected(self.what, value)
+        return span(value)
+
+    def write(self, value: Any) -> Any:
+        if not isinstance(value, datetime.timedelta):
+            raise expected("a timedelta", value)
+        return plain_span(value)
+
+
+class AsText(Kind):
+    """A type that is sent as text. Its pattern keeps out the forms that only Python would parse."""
+
+    encodings = frozenset({str})
+
+    def __init__(self, word: str, what: str, cls: Any, pattern: str = ".*") -> None:
+        self.word, self.what = word, what
+        self._class, self._matches = cls, re.compile(pattern, re.ASCII).fullmatch
+        self._parse, self._show = getattr(cls, "fromisoformat", cls), getattr(cls, "isoformat", str)
+
+    def read(self, value: Any) -> Any:
+        try:
+            if type(value) is str and self._matches(value):
+                return self._parse(value)
+        except (ArithmeticError, ValueError):
+            pass
+        raise expected(self.what, value)
+
+    def write(self, value: Any) -> Any:
+        if not isinstance(value, self._class) or (self.word == "date" and isinstance(value, datetime.datetime)):
+            raise expected(self.what, value)
+        if not self._matches(text := self._show(value)):
+            raise expected(self.what, text)
+        return text
+
+    def shape(self) -> Shape:
+        return {self._class: None} if self.word in ("date", "uuid") else {}
+
+
+class _Anything(Kind):
+    """The packer converts the values that are sent."""
+
+    word = "any"
+    as_it_is = frozenset({NoneType, bool, int, float, str, bytes})
+    encodings = as_it_is | {list, dict, Array, Timestamp, ActorRef}
+
+    def read(self, value: Any) -> Any:
+        if is_plain(value):
+            return value
+        if type(value) is list:
+            return _convert_all(value, self.as_it_is, self.read)
+        if type(value) is dict:
+            return untyped(read_array(value)) if is_packed_array(value) else _ANY_MAP.read(value)
+        if type(value) is Unreadable:
+            raise TypeMismatch(value.why)
+        return moment(value.seconds, value.nanoseconds) if type(value) is Timestamp else value
+
+    def write(self, value: Any) -> Any:
+        return value
+
+    def written_as_it_is(self) -> frozenset[type]:
+        return self.as_it_is | {list, tuple, dict}
+
+    def read_all(self, items: list[Any]) -> list[Any]:
+        made: list[Any] = self.read(items)
+        return made
+
+    def write_all(self, items: list[Any]) -> list[Any]:
+        return items
+
+    def shape(self) -> Shape:
+        shape: Shape = {**super().shape(), ActorRef: ...}
+        shape.update({list: shape, dict: (dict.fromkeys(_KEYS), shape)})
+        return shape
+
+
+class Refined(Kind):
+    """Another kind, whose values pass a function when they have been read."""
+
+    def __init__(self, inner: Kind, refine: Callable[[Any], Any]) -> None:
+        self.word, self.what, self.encodings = inner.word, inner.what, inner.encodings
+        self._inner, self._refine = inner, refine
+
+    def read(self, value: Any) -> Any:
+        return self._refine(self._inner.read(value))
+
+    def write(self, value: Any) -> Any:
+        return self._inner.write(value)
+
+    def schema(self, records: Records) -> Any:
+        return self._inner.schema(records)
+
+
+class Choice(Kind):
+    """An enum or a Literal. Its members are sent either as names or as numbers."""
+
+    def __init__(self, members: Sequence[Any], fallback: Any = None) -> None:
+        self.members, self.fallback = members, fallback
+        self._sent = {
+            (type(member), member): plain_member(member) if isinstance(member, enum.Enum) else member
+            for member in members
+        }
+        self._members = {sent: member for (_, member), sent in self._sent.items()}
+        self.encodings = frozenset(map(type, self._members))
+        self.what = f"one of {', '.join(map(str, self._members))}"
+        self._folded = {fold(sent): member for sent, member in self._members.items() if type(sent) is str}
+        # A model of pydantic can hold the values instead of the members.
+        self._sent |= {
+            (type(m.value), m.value): plain_member(m) for m in members if type(getattr(m, "value", None)) in _KEYS
+        }
+
+    def read(self, value: Any) -> Any:
+        member = None
+        if type(value) in self.encodings:
+            member = self._members.get(value)
+            if member is None:
+                member = self._folded.get(fold(value), self.fallback) if type(value) is str else self.fallback
+        if member is None:
+            raise expected(self.what, value)
+        return member
+
+    def write(self, value: Any) -> Any:
+        try:
+            return self._sent[type(value), value]
+        except (KeyError, TypeError):
+            raise expected(self.what, value) from None
+
+    def schema(self, records: Records) -> Any:
+        return {"enum": list(self._members)} | (
+            {} if self.fallback is None else {"fallback": self.write(self.fallback)}
+        )
+
+    def shape(self) -> Shape:
+        return {cls: frozenset(each for each in self.members if type(each) is cls) for cls in map(type, self.members)}
+
+
+class Items(Kind):
+    """A list or a set, which arrives as an object of a given class."""
+
+    what = "a list"
+    encodings = frozenset({list})
+
+    def __init__(self, cls: Any, each: Kind) -> None:
+        self._class, self._each, self._is_set = cls, each, cls in (set, frozenset)
+        #: The type of the arrays that it reads too.
+        self._dtype = each.word if each.word in DTYPES and each.word != "bool" and not self._is_set else ""
+
+    def read(self, value: Any) -> Any:
+        if type(value) is not list:
+            array = read_array(value) if self._dtype and is_packed_array(value) else None
+            if array is None or array.dtype != self._dtype or len(array.shape) != 1:
+                raise expected(self.what, value)
+            value = array.values()
+        items = self._each.read_all(value)
+        if self._class is list:
+            return items
+        made = self._class(items)
+        if len(made) != len(items):
+            raise TypeMismatch("an item of a set comes twice")
+        return made
+
+    def write(self, value: Any) -> Any:
+        if type(value) is not list:
+            if not isinstance(value, abc.Collection) or isinstance(
+                value, (str, bytes, bytearray, memoryview, abc.Mapping)
+            ):
+                raise expected(self.what, value)
+            value = list(value)
+        items = self._each.write_all(value)
+        if self._is_set and len(set(items if self._each.word else value)) != len(items):
+            raise TypeMismatch("an item of a set comes twice")
+        return items
+
+    def written_as_it_is(self) -> frozenset[type]:
+        return frozenset({list, tuple} if self._each is ANY and not self._is_set else ())
+
+    def schema(self, records: Records) -> Any:
+        return {"set" if self._is_set else "list": self._each.schema(records)}
+
+    def shape(self) -> Shape:
+        return {self._class: self._each.shape()}
+
+
+class Fixed(Kind):
+    """A tuple with a kind for each item."""
+
+    encodings = frozenset({list})
+
+    def __init__(self, kinds: list[Kind], make: Callable[[Iterable[Any]], Any]) -> None:
+        self._kinds, self._make, self.what = kinds, make, f"a list of {len(kinds)} items"
+
+    def _convert(self, value: Any, convert: Callable[[Kind, Any], Any]) -> list[Any]:
+        if not isinstance(value, (list, tuple)):
+            raise expected(self.what, value)
+        if len(value) != len(self._kinds):
+            raise TypeMismatch(f"{len(self._kinds)} items are expected, not {len(value)}")
+        made: list[Any] = []
+        try:
+            for kind, item in zip(self._kinds, value, strict=True):
+                made.append(item if type(item) in kind.as_it_is else convert(kind, item))
+        except (TypeError, ValueError) as error:
+            raise _Item(len(made), error) from None
+        return made
+
+    def read(self, value: Any) -> Any:
+        return self._make(self._convert(value, lambda kind, item: kind.read(item)))
+
+    def write(self, value: Any) -> Any:
+        return self._convert(value, lambda kind, item: kind.write(item))
+
+    def schema(self, records: Records) -> Any:
+        return {"tuple": [kind.schema(records) for kind in self._kinds]}
+
+    def shape(self) -> Shape:
+        return {tuple: tuple(kind.shape() for kind in self._kinds)} if self._make is tuple else {}
+
+
+class Entries(Kind):
+    """A map."""
+
+    what = "a map"
+    encodings = frozenset({dict})
+
+    def __init__(self, key: Kind, item: Kind) -> None:
+        self._key, self._item = key, item
+        self._as_they_are = key.as_it_is, item.as_it_is
+        self._written_as_they_are = key.as_it_is, item.written_as_it_is()
+
+    def read(self, value: Any) -> Any:
+        if has_entries(value, self._as_they_are):
+            return value
+        if type(value) is not dict or is_packed_array(value):
+            raise expected(self.what, value)
+        return _convert_entries(value, self._key.read_all, self._item.read_all)
+
+    def write(self, value: Any) -> Any:
+        if has_entries(value, self._written_as_they_are):
+            return value
+        if type(value) is not dict:
+            if not isinstance(value, abc.Mapping):
+                raise expected(self.what, value)
+            value = dict(value)
+        if is_packed_array(value):
+            raise TypeMismatch("a map is expected, not one with the tag of an array")
+        return _convert_entries(value, self._key.write_all, self._item.write_all)
+
+    def schema(self, records: Records) -> Any:
+        return {"map": [self._key.schema(records), self._item.schema(records)]}
+
+    def shape(self) -> Shape:
+        return {dict: ({cls: parts for cls, parts in self._key.shape().items() if cls in _KEYS}, self._item.shape())}
+
+
+def _convert_entries(
+    value: dict[Any, Any],
+    convert_keys: Callable[[list[Any]], list[Any]],
+    convert_items: Callable[[list[Any]], list[Any]],
+) -> dict[Any, Any]:
+    keys, items = [*value], [*value.values()]
+    try:
+        new_keys, new_items = convert_keys(keys), convert_items(items)
+    except _Item as mismatch:
+        raise within_key(keys[mismatch.index], mismatch.error) from None
+    if new_keys is keys and new_items is items:
+        return value
+    made = dict(zip(new_keys, new_items, strict=True))
+    if len(made) != len(value):
+        raise TypeMismatch("a key of the map comes twice")
+    return made
+
+
+class Arrays(Kind):
+    """An array, which arrives as a motet.Array or as one of NumPy."""
+
+    what = "an array"
+    encodings = frozenset({Array})
+
+    def __init__(self, as_numpy: bool, dtype: str | None, rank: int | None) -> None:
+        self.as_numpy, self.dtype, self.rank = as_numpy, dtype, rank
+
+    def _checked(self, array: Array) -> Array:
+        if self.dtype not in (None, array.dtype):
+            raise TypeMismatch(f"an array of {self.dtype} is expected, not one of {array.dtype}")
+        if self.rank not in (None, len(array.shape)):
+            raise TypeMismatch(f"an array of rank {self.rank} is expected, not one of rank {len(array.shape)}")
+        return array
+
+    def read(self, value: Any) -> Any:
+        array = self._checked(read_array(value))
+        return array.__array__() if self.as_numpy else array
+
+    def write(self, value: Any) -> Any:
+        return write_array(self._checked(borrow(value)))
+
+    def schema(self, records: Records) -> Any:
+        return {"array": self.dtype or "any"} | ({} if self.rank is None else {"rank": self.rank})
+
+
+class Optional(Kind):
+    def __init__(self, inner: Kind) -> None:
+        self.inner, self.what = inner, inner.what
+        self.encodings, self.as_it_is = inner.encodings | {NoneType}, inner.as_it_is | {NoneType}
+
+    def read(self, value: Any) -> Any:
+        return None if value is None else self.inner.read(value)
+
+    def write(self, value: Any) -> Any:
+        return None if value is None else self.inner.write(value)
+
+    def written_as_it_is(self) -> frozenset[type]:
+        return self.inner.written_as_it_is() | {NoneType}
+
+    def schema(self, records: Records) -> Any:
+        return {"optional": self.inner.schema(records)}
+
+    def shape(self) -> Shape:
+        return self.inner.shape() | {NoneType: None}
+
+
+class Either(Kind):
+    """Kinds whose encodings differ."""
+
+    def __init__(self, kinds: list[Kind]) -> None:
+        self.kinds, self.what = kinds, " or ".join(kind.what for kind in kinds)
+        self._readers = {encoding: kind for kind in kinds for encoding in kind.encodings}
+        self.encodings = frozenset(self._readers)
+        self.as_it_is = frozenset[type]().union(*(kind.as_it_is for kind in kinds))
+        for own, other in ((float, int), (list, Array)):
+            if own in self._readers:
+                self._readers.setdefault(other, self._readers[own])
+        # A float takes an integer too, a list an array, and an array a number of NumPy.
+        self._writers = sorted(
+            kinds, key=lambda kind: (isinstance(kind, Items), isinstance(kind, Arrays), float in kind.encodings)
+        )
+
+    def read(self, value: Any) -> Any:
+        kind = self._readers.get(Array if is_packed_array(value) else type(value))
+        if kind is None:
+            raise expected(self.what, value)
+        return kind.read(value)
+
+    def write(self, value: Any) -> Any:
+        mismatch = None
+        for kind in self._writers:
+            try:
+                return kind.write(value)
+            except TypeMismatch as error:
+                mismatch = error if error.place else mismatch
+        raise mismatch or expected(self.what, value)
+
+    def schema(self, records: Records) -> Any:
+        return {"either": [kind.schema(records) for kind in self.kinds]}
+
+    def shape(self) -> Shape:
+        return {cls: parts for kind in self.kinds for cls, parts in kind.shape().items()}
+
+
+ANY = _Anything()
+_ANY_MAP = Entries(ANY, ANY)
+
+#: The kinds without parts, by their names in a schema.
+WORDS = {
+    kind.word: kind
+    for kind in (
+        Simple("bool", "a boolean", bool),
+        Simple("text", "text", str),
+        Simple("bytes", "bytes", bytes, bytearray, memoryview),
+        _Ref("ref", "a reference to an actor", ActorRef),
+        Integer("int", -(2**63), 2**64 - 1),
+        *(Integer(f"i{bits}", -(2 ** (bits - 1)), 2 ** (bits - 1) - 1) for bits in (8, 16, 32, 64)),
+        *(Integer(f"u{bits}", 0, 2**bits - 1) for bits in (8, 16, 32, 64)),
+        Float(),
+        _Float32(),
+        _Time(),
+        _Duration(),
+        AsText("date", "a date", datetime.date, _DATE),
+        AsText("localtime", "a time of day without a zone", datetime.time, _TIME),
+        AsText("localdatetime", "a datetime without a zone", datetime.datetime, f"{_DATE}T{_TIME}"),
+        AsText("uuid", "a UUID", uuid.UUID, r"(?i)[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}"),
+        AsText("decimal", "a finite decimal", decimal.Decimal, r"[+-]?(\d+(\.\d*)?|\.\d+)([eE][+-]?\d+)?"),
+        ANY,
+    )
+}

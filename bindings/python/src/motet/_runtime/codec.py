@@ -1,0 +1,408 @@
+"""Codec: converts messages to (type number, bytes) and back, for one system.
+
+Knows MessagePack, the codecs, the registry of message classes, and the type numbers of the system.
+Must never know actors, and how bytes are sent.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import functools
+import math
+import threading
+from collections import deque
+from collections.abc import Callable
+from typing import TYPE_CHECKING, Any
+
+import msgpack
+
+from motet import _native
+from motet._base.codes import Code
+from motet._base.errors import ClosedError, Error, InvalidError, make_error
+from motet._messages import payloads
+from motet._messages.arrays import borrow, is_array, is_packed_array, number_of, write_array
+from motet._messages.classes import is_record
+from motet._messages.codecs import BUILT_IN, codec_of, registered
+from motet._messages.messages import PLAIN, Message, MessageType, is_registered, record_of, type_named, type_of
+from motet._messages.types import ANY, Unreadable
+from motet._messages.values import TypeMismatch, plain, shown, within
+from motet._refs.refs import ActorRef
+from motet._signals.convert import TOPICS, read_signal, signal_types, write_signal
+from motet.signals import Signal
+
+if TYPE_CHECKING:
+    from motet._runtime.node import Node
+
+_FIRST_USER = _native.TYPE_FIRST_USER
+_REF = _native.EXTENSION_REF
+_UNPACKABLE = (TypeError, ValueError, OverflowError, RecursionError, BufferError)
+
+#: How deep lists, maps and dataclasses can be nested, in every language.
+_MOST_DEPTH = 64
+_TOO_DEEP = f"nested deeper than {_MOST_DEPTH}"
+
+_NESTED_KEY = Unreadable("the keys of a map are simple values, not lists or maps: send a list of pairs")
+
+#: All bytes that do not begin a list or a map.
+_NO_HEADS = bytes(byte for byte in range(256) if not (0x80 <= byte <= 0x9F or 0xDC <= byte <= 0xDF))
+#: In a larger payload, counting the others takes longer than the check of the engine.
+_COUNTED = 1024
+
+
+class Codec:
+    """Encodes and decodes messages. It can be used from any thread."""
+
+    def __init__(self, node: Node) -> None:
+        self._node = node
+        self._numbers: dict[str, int] = {}
+        self._names: dict[int, str] = {}
+        self._encoders: dict[type | str, tuple[int, Callable[[Any], bytes]]] = {}
+        self._decoders: dict[int, Callable[[bytes], Any]] = {}
+        self._local = threading.local()  # a packer must not be shared between threads
+
+    def encode(self, message: Any) -> tuple[int, bytes]:
+        """Returns the type number and payload.
+
+        Raises TypeError for what is not a message, and ValueError for a wrong field.
+        """
+        cls = type(message)
+        known = self._encoders.get(cls)
+        if known is not None:
+            return known[0], known[1](message)
+        if cls is Message:
+            name, value = message.type_name, message.value
+            known = self._encoders.get(name)
+            if known is None:
+                encode = self._encoder(codec_of(name))
+                known = self._encoders[name] = (self.number(name), encode)
+            return known[0], known[1](value)
+        if (signal := write_signal(message, self._wrapped)) is not None:
+            return signal[0], self.pack(signal[1])
+        typed = type_of(cls)
+        known = self._encoders[cls] = self.number(typed.name), self._typed_encoder(typed)
+        return known[0], known[1](message)
+
+    def snapshot(self, message: Any) -> Callable[[], Any]:
+        """Returns a source of messages with the present value of this one.
+
+        Raises the errors of `encode` for an object of a registered class. Any other object that cannot be sent stays as
+        it is.
+        """
+        try:
+            number, data = self.encode(message)
+            if number >= _FIRST_USER:
+                self.decode(number, data, None)
+                return lambda: self.decode(number, data, None)
+        except Exception:
+            if is_registered(type(message)):
+                raise
+        return lambda: message
+
+    def declare(self, known: MessageType) -> None:
+        """Tells the engine of a type that was registered after the start."""
+        if not self._node.forked:
+            with contextlib.suppress(ClosedError):
+                _native.system_declare(self._node.any_handle, known.schema)
+
+    def field_shapes(self, cls: type) -> list[Any] | None:
+        """Returns the shapes of the fields of a message class; None if its messages must always be encoded."""
+        try:
+            known = type_of(cls)
+            self.number(known.name)  # a dead letter needs it, also after the system has closed
+        except (TypeError, Error):
+            return None
+        return known.shapes if type_named(known.name) is known else None
+
+    def number_of(self, cls: type) -> int:
+        """Returns the type number of a message class."""
+        return self.number(type_of(cls).name)
+
+    def check_reply(self, request: Any, reply: Any) -> None:
+        """Raises an error if a reply does not have the type that the class of its request declares."""
+        known = type_of(type(request))
+        if not isinstance(reply, known.replies):
+            wanted = " or ".join(_name_of(cls) for cls in known.replies)
+            found = reply.type_name if type(reply) is Message else _name_of(type(reply))
+            raise make_error(Code.TYPE_MISMATCH, f"the reply to {known.name}: {wanted} is expected, not {found}")
+
+    def _wrapped(self, message: Any) -> dict[str, Any]:
+        number, data = self.encode(message)
+        return {"type": self.name(number), "payload": data}
+
+    def _unwrapped(self, type_name: str, data: bytes) -> Any:
+        """Returns a message that is inside another one. If it does not fit its class, it has none."""
+        number = self.number(type_name)
+        with contextlib.suppress(ValueError):
+            return self.decode(number, data, None)
+        with contextlib.suppress(ValueError):
+            return self._untyped_decoder(type_name)(data)
+        return Message(type_name, data)
+
+    def decode(self, number: int, data: Any, sender: Any) -> Any:
+        """Returns a message: a value of its registered class, a signal, or a Message.
+
+        Raises ValueError if it is malformed.
+
+        data: bytes, or a memoryview of a large payload. sender: a handle or None. Some signals have it as a field.
+        """
+        if type(data) is memoryview and codec_of(self.name(number)) != "msgpack":
+            data = bytes(data)
+        if number < _FIRST_USER:
+            value = self.unpack(data)
+            signal = read_signal(
+                number, value, None if sender is None else ActorRef(self._node, sender), self._unwrapped
+            )
+            return Message(self.name(number), value) if signal is None else signal
+        decoder = self._decoders.get(number)
+        if decoder is None:
+            name = self.name(number)
+            try:
+                known = type_named(name)
+            except TypeError as error:  # its hints
+                raise TypeMismatch(str(error)) from None
+            if known is None:  # it can be registered later
+                return self._untyped_decoder(name)(data)
+            decoder = self._decoders[self.number(name)] = self._typed_decoder(known)
+        return decoder(data)
+
+    def number(self, name: str) -> int:
+        """Returns the number of a type name in this system."""
+        number = self._numbers.get(name)
+        if number is None:
+            number = _native.system_type(self._node.handle, name)
+            if number == Code.CLOSED:
+                raise self._node.closed_error()
+            if number < 0:
+                raise make_error(number, f"message type {name!r}: {_native.code_text(number)}")
+            self._numbers[name] = number
+            self._names[number] = name
+        return number
+
+    def events(self, events: str | type) -> list[str]:
+        """Returns the name of events for the engine: a topic, or the name of a class of signals or messages."""
+        if isinstance(events, str):
+            return [events]
+        if events in TOPICS:
+            return [TOPICS[events]]
+        if issubclass(events, Signal):
+            return [self.name(number) for number in signal_types(events)] or [f"motet.{events.__name__}"]
+        known = type_of(events)
+        return [self.name(self.number(name)) for name in (known.name, *known.was)]
+
+    def name(self, number: int) -> str:
+        """Returns the name of a received type number. Only numbers that this program has asked for keep their names."""
+        return self._names.get(number) or _native.system_type_name(self._node.handle, number) or f"unknown.{number}"
+
+    def _encoder(self, codec: str) -> Callable[[Any], bytes]:
+        """Returns the function that encodes a value as a payload."""
+        if codec == "msgpack":
+            return self.pack
+        if codec == "json":
+            return self._pack_json
+        if codec == "utf8":
+            return _encode_text
+        return _encode_bytes if codec == "raw" else registered(codec).encode
+
+    def _typed_encoder(self, known: MessageType) -> Callable[[Any], bytes]:
+        encode = self._encoder(known.codec)
+        if known.record is None:
+            return encode
+        write, pack, is_packed, most_levels = known.record.write, self.pack, known.codec == "msgpack", known.most_levels
+        if known.codec in PLAIN:
+            encode = lambda fields, encode=encode: encode(*fields.values())  # type: ignore[misc]  # noqa: E731
+
+        def encode_fields(message: Any) -> bytes:
+            try:
+                return pack(write(message), most_levels) if is_packed else encode(write(message))
+            except TypeMismatch as error:
+                raise within(known.name, error) from None
+            except RecursionError:
+                raise TypeMismatch(_TOO_DEEP, known.name) from None
+
+        return encode_fields
+
+    def _untyped_decoder(self, name: str) -> Callable[[bytes], Message]:
+        codec = codec_of(name)
+        if codec not in BUILT_IN:
+            return lambda data: Message(name, _decoded(registered(codec).decode, data, None))
+        if codec in PLAIN:
+            return lambda data: Message(name, data if codec == "raw" else data.decode())
+        return lambda data: Message(name, self.unpack(_from_json(data) if codec == "json" else data))
+
+    def _typed_decoder(self, known: MessageType) -> Callable[[bytes], Any]:
+        if known.record is None:
+            decode = registered(known.codec).decode
+            return lambda data: _decoded(decode, data, known.cls)
+        read, parse = known.record.read, self._parse
+        if known.codec in PLAIN:
+            key = known.record.fields[0].name
+            return lambda data: read({key: data if known.codec == "raw" else data.decode()})
+
+        def decode_fields(data: bytes) -> Any:
+            try:
+                value = parse(data)
+                return read({} if value is None else value)
+            except ValueError as error:
+                raise _explained(known, data, error) from None
+
+        return decode_fields if known.codec == "msgpack" else lambda data: decode_fields(_from_json(data))
+
+    def pack(self, value: Any, most_levels: float = math.inf) -> Any:
+        """Encodes a value as MessagePack: bytes, or a memoryview if it has large arrays.
+
+        A ValueError names the place of an invalid part. most_levels: a known limit of its depth.
+        """
+        try:
+            packer, arrays = self._local.packer
+        except AttributeError:
+            packer, arrays = self._local.packer = _new_packer()
+        try:
+            packed = packer.pack(value)
+            if arrays:
+                packed = payloads.join(packed, arrays)
+        except _UNPACKABLE as error:
+            raise _located(packer.pack, value, error) from None
+        finally:
+            if arrays:
+                arrays.clear()
+        size = len(packed)
+        if (
+            size > _MOST_DEPTH
+            and most_levels > _MOST_DEPTH
+            and (size > _COUNTED or len(packed.translate(None, _NO_HEADS)) > _MOST_DEPTH)
+        ):
+            try:
+                _native.msgpack_check(packed)  # it may be nested too deep
+            except Error as error:
+                raise TypeMismatch(str(error)) from None
+        return packed
+
+    def _pack_json(self, value: Any) -> bytes:
+        packed = self.pack(value)
+        try:
+            return _native.json_from_msgpack(packed)
+        except InvalidError as error:
+            raise _located(lambda part: _native.json_from_msgpack(self.pack(part)), value, error) from None
+
+    def unpack(self, data: bytes) -> Any:
+        """Decodes a value without a type from MessagePack; None for no bytes. Raises ValueError if it is malformed."""
+        return ANY.read(self._parse(data))
+
+    def _parse(self, data: bytes | memoryview) -> Any:
+        """Returns the value that a kind reads."""
+        if not data:
+            return None
+        _native.msgpack_check(data)
+        extension = self._extension
+        if type(data) is memoryview:
+            data, arrays = payloads.split(data)
+            extension = functools.partial(self._array_or_extension, arrays)
+        try:
+            return msgpack.unpackb(data, ext_hook=extension, strict_map_key=False)
+        except TypeError:  # a key that Python cannot hash
+            return msgpack.unpackb(
+                data, ext_hook=extension, strict_map_key=False, object_pairs_hook=_without_nested_keys
+            )
+
+    def _array_or_extension(self, arrays: dict[bytes, Any], code: int, data: bytes) -> Any:
+        return arrays.get(data) or self._extension(code, data)
+
+    def _extension(self, code: int, data: bytes) -> Any:
+        try:
+            return (
+                self._node.ref(data.decode()) if code == _REF else Unreadable(f"the extension type {code} is not known")
+            )
+        except ValueError as error:
+            return Unreadable(str(error))
+
+
+def _new_packer() -> tuple[Any, list[Any]]:
+    """Returns a packer, and the list in which it collects the elements of large arrays."""
+    arrays = []
+
+    def convert(value: Any) -> Any:
+        if type(value) is not payloads.Elements:
+            return _plain(value)
+        arrays.append(value.data)
+        return payloads.MARK
+
+    return msgpack.Packer(default=convert), arrays
+
+
+def _name_of(cls: type) -> str:
+    return type_of(cls).name if is_registered(cls) else cls.__name__
+
+
+def _explained(known: MessageType, data: bytes, error: ValueError) -> TypeMismatch:
+    """The error for a payload that the reader has rejected. The words of the engine are the same in all languages."""
+    try:
+        _native.schema_check(known.schema, data)
+    except Error as verdict:
+        return TypeMismatch(verdict.message)
+    return within(known.name, error)
+
+
+def _from_json(data: bytes) -> bytes:
+    return _native.json_to_msgpack(data) if data else data
+
+
+def _without_nested_keys(entries: list[tuple[Any, Any]]) -> dict[Any, Any]:
+    return {_NESTED_KEY if type(key) in (list, dict) else key: item for key, item in entries}
+
+
+def _encode_text(value: Any) -> bytes:
+    if not isinstance(value, str):
+        raise TypeError(f"{value!r} is not text")
+    return value.encode()
+
+
+def _encode_bytes(value: Any) -> bytes:
+    if not isinstance(value, (bytes, bytearray, memoryview)):
+        raise TypeError(f"{value!r} is not bytes")
+    return bytes(value)
+
+
+def _decoded(decode: Callable[[bytes, type | None], Any], data: bytes, cls: type | None) -> Any:
+    """Decodes a payload with a codec of the program. Any exception means that the payload is malformed."""
+    try:
+        return decode(data, cls)
+    except Exception as error:
+        raise ValueError(f"{type(error).__name__}: {error}") from error
+
+
+def _plain(value: Any) -> Any:
+    """Converts a value that MessagePack lacks: a reference, or any value in a field without a type."""
+    if isinstance(value, ActorRef):
+        return msgpack.ExtType(_REF, value.path.encode())
+    if isinstance(value, (set, frozenset, deque)):
+        return list(value)
+    if isinstance(value, int):
+        raise ValueError(f"{value} cannot be part of a message: integers have 64 bits, from -2**63 to 2**64 - 1")
+    if (known := plain(value)) is not NotImplemented or (known := number_of(value)) is not value:
+        return known
+    if is_array(value):
+        return write_array(borrow(value))
+    if is_record(type(value)):
+        return record_of(value.__class__).write(value)
+    raise TypeError(f"{value!r:.80} of {type(value).__qualname__} cannot be part of a message")
+
+
+def _located(pack: Callable[[Any], bytes], value: Any, error: Exception) -> TypeMismatch:
+    """Returns the error of a value that cannot be encoded, with the place of its first invalid part."""
+    place = ""
+    for _ in range(_MOST_DEPTH):
+        with contextlib.suppress(*_UNPACKABLE):
+            value = _plain(value)
+        if is_packed_array(value) and isinstance(error, InvalidError):
+            return TypeMismatch("JSON has no arrays of numbers with a shape: use the default codec, or a list", place)
+        parts = value if isinstance(value, dict) else dict(enumerate(value)) if isinstance(value, (list, tuple)) else {}
+        for key, part in parts.items():
+            try:
+                pack(part)
+            except _UNPACKABLE as inner:
+                place += f".{key}" if isinstance(key, str) and key.isidentifier() else f"[{shown(key)}]"
+                value, error = part, inner
+                break
+        else:
+            return TypeMismatch(_TOO_DEEP) if isinstance(error, RecursionError) else within(place, error)
+    return TypeMismatch(_TOO_DEEP)

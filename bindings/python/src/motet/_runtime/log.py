@@ -1,0 +1,118 @@
+"""The log of a system: a thread passes the lines of the engine and of this binding to a logger of the program.
+
+Knows the engine's log and its levels. Must never wait for the logger in another thread, or keep a program from ending.
+"""
+
+from __future__ import annotations
+
+import contextvars
+import itertools
+import logging
+import sys
+import threading
+from typing import Any
+
+from motet import _native
+from motet._base.errors import ClosedError, sayable
+
+_LEVELS = {
+    _native.LOG_DEBUG: logging.DEBUG,
+    _native.LOG_INFO: logging.INFO,
+    _native.LOG_WARNING: logging.WARNING,
+    _native.LOG_ERROR: logging.ERROR,
+}
+_NUMBERS = {level: number for number, level in _LEVELS.items()}
+_NAMES = {"debug": logging.DEBUG, "info": logging.INFO, "warning": logging.WARNING, "error": logging.ERROR}
+
+#: For how many of its last lines this binding keeps the record. The logger gets older ones as text.
+_MOST_RECORDS = 1000
+
+
+class LogReader:
+    """A log of the engine, and the thread that passes its lines to a logger."""
+
+    def __init__(self, logger: logging.Logger | None, config: Any) -> None:
+        """Selects this log for systems that are started with this configuration.
+
+        logger: None for the logger "motet".
+        """
+        self.logger = logger or logging.getLogger("motet")
+        self._system = _native.config_get(config, "system.name") or ""
+        self._handle = _native.log_new()
+        self._tags = itertools.count(1)
+        self._records: dict[int, tuple[contextvars.Context, logging.LogRecord]] = {}  # by the tag of their line
+        self._closed = False
+        _native.config_set_log(config, self._handle)
+        self._thread = threading.Thread(target=self._read, name="motet-log", daemon=True)
+        self._thread.start()
+
+    def add(self, category: str, record: logging.LogRecord) -> None:
+        """Puts a record among the lines of the engine. The logger gets it with the present context variables."""
+        text, tag = sayable(logging.Formatter().format(record)), next(self._tags)
+        if not self._closed:
+            self._records[tag] = contextvars.copy_context(), record
+            self._records.pop(tag - _MOST_RECORDS, None)
+        _native.log_add(self._handle, _NUMBERS[record.levelno], self._system, category, text, tag)
+
+    def close(self) -> None:
+        """Waits for the last lines, unless the logger is blocked. Later lines go to standard error. Idempotent."""
+        if self._closed:
+            return
+        self._closed = True
+        is_reader = threading.current_thread() is self._thread  # which may be the one that collects a system
+        is_written = not is_reader and _native.log_flush(self._handle) == 0
+        _native.log_close(self._handle)
+        if is_written:
+            self._thread.join(1.0)
+
+    def _read(self) -> None:
+        while True:
+            try:
+                self._write(_native.log_take(self._handle, -1))
+            except ClosedError:
+                self._records.clear()
+                return
+            except Exception:  # of a filter or a handler, which must not end the log
+                sys.excepthook(*sys.exc_info())
+
+    def _write(self, line: Any) -> None:
+        """The engine counts the line as written when this function has dropped it."""
+        logger, number = self.logger, _native.log_line_level(line)
+        system, category, text = (
+            _native.log_line_system(line),
+            _native.log_line_category(line),
+            _native.log_line_text(line),
+        )
+        own = self._records.pop(_native.log_line_tag(line), None)
+        if not logger.hasHandlers() and sys.stderr is sys.__stderr__:
+            # The program has not set up logging. The engine takes no lock for which the end of the program would wait.
+            if not logger.disabled and _LEVELS[number] >= logger.level:
+                _native.log_add(None, number, system, category, text, 0)
+        elif logger.isEnabledFor(_LEVELS[number]):
+            if own is not None:
+                own[0].run(logger.handle, own[1])
+                return
+            record = logger.makeRecord(
+                logger.name, _LEVELS[number], "", 0, "%s: %s", (system, text), None, extra={"category": category}
+            )
+            logged = _native.log_line_time(line)
+            record.created, record.msecs = logged / 1e9, logged // 1_000_000 % 1000
+            logger.handle(record)
+
+
+class SystemLog(logging.LoggerAdapter[logging.Logger]):
+    """Writes the lines of this binding, such as tracebacks, if the level of their category allows them."""
+
+    def __init__(self, reader: LogReader, config: Any, category: str) -> None:
+        super().__init__(reader.logger, {"category": category})
+        self._reader, self._category = reader, category
+        level = _native.config_get(config, f"log.category.{category}")
+        self._level = _NAMES.get(level or "", logging.CRITICAL + 1)
+
+    def log(self, level: int, msg: object, *args: object, exc_info: Any = None, **_: Any) -> None:
+        if level >= self._level:
+            error = sys.exc_info()[1] if exc_info is True else exc_info
+            info = (type(error), error, error.__traceback__) if error else None
+            file, line, function, _stack = self.logger.findCaller(stacklevel=2)
+            record = self.logger.makeRecord(self.logger.name, level, file, line, msg, args, info, function, self.extra)
+            self._reader.add(self._category, record)

@@ -1,0 +1,108 @@
+"""Requests of the engine to the program: to run a shutdown task, for a lease, or for addresses.
+
+Knows which function of the program answers what. Must never know why something is asked: that is the engine's business.
+"""
+
+from __future__ import annotations
+
+import contextvars
+import threading
+from collections.abc import Awaitable, Callable
+from functools import partial
+from inspect import isawaitable
+from typing import TYPE_CHECKING, Any
+
+from motet import _native
+from motet._base.codes import Code
+from motet._base.errors import Error, describe, sayable
+from motet._refs.scope import Scope, current
+
+if TYPE_CHECKING:
+    from motet._features.discovery import Discovery
+    from motet._features.lease import Lease
+    from motet._runtime.node import Node
+
+#: A task: plain or async, without arguments.
+Function = Callable[[], Awaitable[object] | object]
+
+_OPERATIONS = {_native.LEASE_ACQUIRE: "acquire", _native.LEASE_CHECK: "check", _native.LEASE_RELEASE: "release"}
+
+
+class Requests:
+    """Answers the requests of one system with its waiting tasks, its lease and its discovery."""
+
+    def __init__(self, node: Node) -> None:
+        self._node = node
+        self._lock = threading.Lock()
+        self._tasks: dict[int, Function] = {}
+        self._lease: Lease
+        self._discovery: Discovery
+
+    def add_task(self, phase: str, name: str, function: Function) -> int:
+        with self._lock:  # it may be its turn before its number is known here
+            number = _native.shutdown_add_polled(self._node.dispatcher, phase, name)
+            self._tasks[number] = function
+        return number
+
+    def cancel_task(self, number: int) -> bool:
+        if _native.shutdown_cancel(self._node.handle, number) != 0:
+            return False
+        with self._lock:
+            self._tasks.pop(number, None)
+        return True
+
+    def set_lease(self, lease: Lease) -> None:
+        self._lease = lease
+        _native.lease_set_polled(self._node.dispatcher)
+
+    def set_discovery(self, discovery: Discovery) -> None:
+        self._discovery = discovery
+        _native.discovery_set_polled(self._node.dispatcher)
+
+    def begin(self, kind: int, operation: int, number: int, data: bytes) -> None:
+        """Handles a request, on the thread of the loop."""
+        answer: Callable[[], Awaitable[str | None]] = self._look_up
+        if kind == _native.DELIVERY_TASK:
+            with self._lock:
+                answer = partial(_run, self._tasks.pop(number))
+        elif kind == _native.DELIVERY_LEASE:
+            answer = partial(self._ask_lease, _OPERATIONS[operation], **self._node.codec.unpack(data))
+        self._node.start_task(self._answer(number, answer), contextvars.Context())
+
+    async def _answer(self, number: int, answer: Callable[[], Awaitable[str | None]]) -> None:
+        current.set(Scope(self._node, None, None))
+        code, text = Code.OK, None
+        try:
+            text = await answer()
+        except BaseException as error:
+            if isinstance(error, Error) and error.code < 0:
+                code, text = error.code, sayable(error.message)
+            else:
+                code, text = Code.FAILED, describe(error)
+            if not isinstance(error, Exception):
+                raise
+            if code is Code.FAILED:
+                self._node.log.error("a request of the engine failed: %s", text, exc_info=error)
+        finally:
+            _native.dispatcher_answer(self._node.dispatcher, number, int(code), text)
+
+    async def _ask_lease(self, operation: str, name: str, owner: str) -> None:
+        held = await _result(getattr(self._lease, operation)(name, owner))
+        if not isinstance(held, bool):
+            raise TypeError(f"{operation}() of the lease returned {held!r}; expected True or False")
+        if not held:
+            raise Error(Code.REFUSED, "another one holds it")
+
+    async def _look_up(self) -> str:
+        found = await _result(self._discovery.lookup())
+        if not isinstance(found, (list, tuple, set, frozenset)):
+            raise TypeError(f"lookup() of the discovery returned {found!r}; expected a list of addresses")
+        return sayable(",".join(found))
+
+
+async def _run(task: Function) -> None:
+    await _result(task())
+
+
+async def _result(value: Any) -> Any:
+    return await value if isawaitable(value) else value

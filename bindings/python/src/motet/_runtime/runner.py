@@ -1,0 +1,136 @@
+"""ActorRunner: the loop that runs the actors of a system. docs/internals/actor-runner.md has its rules.
+
+Knows the polled dispatcher, which has the ready work, and how actors are created.
+Must never know how an actor handles a message: that is the job of its cell.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from motet import _native
+from motet._actors.actor import Actor, Handler, Props
+from motet._actors.cell import Cell
+from motet._base.codes import Code
+from motet._refs.refs import ActorRef
+
+if TYPE_CHECKING:
+    from motet._native import Claim
+    from motet._runtime.node import Node
+
+#: The number of deliveries per poll.
+BATCH = 256
+
+
+class ActorRunner:
+    """Creates the actors of a node, and runs them on its event loop."""
+
+    def __init__(self, node: Node) -> None:
+        self._node = node
+        self._batch = _native.batch_new()
+        self._cells = node.scheduler.cells
+        self._types: dict[str, Props] = {}
+
+    def spawn(self, behavior: type[Actor] | Handler | Props, name: str | None, parent: Any = None) -> ActorRef:
+        """Creates an actor below /user, or below a parent."""
+        props = behavior if isinstance(behavior, Props) else Props(behavior)
+        if props.behavior is None:
+            arguments = self._node.codec.pack(props.args or props.kwargs) if props.args or props.kwargs else None
+            return ActorRef(
+                self._node, self._create(_native.props_of_type(props.type_name, arguments), props, name, parent)
+            )
+        cell = Cell(self._node, next(self._node.numbers), behavior)
+        self._cells[cell.number] = cell  # before the engine can deliver anything
+        try:
+            described = _native.props_new_polled(self._node.dispatcher, cell.number)
+            cell.attach(self._create(described, props, name, parent))
+        except BaseException:
+            self._cells.pop(cell.number, None)
+            raise
+        return ActorRef(self._node, cell)
+
+    def _create(self, described: Any, props: Props, name: str | None, parent: Any) -> Any:
+        for key, value in props.settings.items():
+            _native.props_set(described, key, value)
+        return _native.system_spawn_in_trace(self._node.handle, parent, described, name, self._node.trace())
+
+    def register_actor(self, type_name: str, behavior: type[Actor] | Handler | Props) -> None:
+        """Registers a type of actors by its name, so that this node and others can create them."""
+        props = behavior if isinstance(behavior, Props) else Props(behavior)
+        described = _native.props_new_polled(self._node.dispatcher, 0)
+        for key, value in props.settings.items():
+            _native.props_set(described, key, value)
+        taken = type_name in self._types
+        self._types.setdefault(type_name, props)  # before the engine can make one
+        try:
+            _native.system_register_actor(self._node.handle, type_name, described)
+        except BaseException:
+            if not taken:
+                del self._types[type_name]
+            raise
+
+    def _made(self, number: int, deliveries: list[Any]) -> None:
+        """Handles the first deliveries of an actor that the engine has created.
+
+        Its pre-start names its type or router.
+        """
+        told = self._node.codec.unpack(deliveries[0][2]) if deliveries[0][0] == _native.TYPE_PRE_START else {}
+        router = self._cells.get(told.get("props", 0))
+        if router is None and "type" not in told:
+            _native.dispatcher_complete(
+                self._node.dispatcher, number, len(deliveries), Code.OK, None
+            )  # it ends unbegun
+            return
+        try:
+            props = router.behavior if router is not None else self._props_of_type(**told)
+        except ValueError as error:
+            _native.dispatcher_complete(self._node.dispatcher, number, 0, Code.MALFORMED, f"its arguments: {error}")
+            return
+        cell = self._cells[number] = Cell(self._node, number, props)
+        cell.run(deliveries)
+
+    def _props_of_type(self, type: str, arguments: bytes) -> Props:
+        return self._types[type]._with_arguments(self._node.codec.unpack(arguments))
+
+    def run_batch(self) -> None:
+        """Runs some of what waits. The descriptor stays readable while there is more."""
+        self._node.scheduler.run_with(self._poll)
+
+    def _poll(self) -> bool:
+        """Runs one batch. Returns False if it was empty."""
+        node = self._node
+        taken = _native.dispatcher_take(node.dispatcher, self._batch, BATCH, 0)
+        if taken is None:
+            node.finish()
+            return False
+        node.scheduler.start_clock()  # not before: the copies of the payloads can take all the time
+        claims, answers, requests = taken
+        for answer in answers:
+            node.asks.answer(*answer)
+        if claims:
+            self._run_claims(claims)
+        for request in requests:
+            kind, cell = request[0], self._cells.get(request[2])
+            if kind == _native.DELIVERY_RECALL:
+                if cell is not None and cell.idle:  # otherwise it reads its state before its next message
+                    cell.complete()
+            elif kind != _native.DELIVERY_CANCEL:
+                node.requests.begin(*request)
+            elif cell is not None:
+                cell.cancel()
+        return bool(claims or answers or requests)
+
+    def _run_claims(self, claims: list[Claim]) -> None:
+        """When the handlers take long, the remaining deliveries go back, so that the loop runs other tasks.
+
+        The first actor always runs, so each poll makes progress.
+        """
+        is_late = self._node.scheduler.is_late
+        for index, (number, deliveries) in enumerate(claims):
+            cell = self._cells.get(number)
+            in_time = index == 0 or not is_late()
+            if cell is None:
+                if in_time or _native.dispatcher_complete(self._node.dispatcher, number, 0, Code.OK, None) != 0:
+                    self._made(number, deliveries)
+            elif in_time or not cell.complete():  # the end of a router cannot go back
+                cell.run(deliveries)

@@ -1,0 +1,121 @@
+"""Scheduler: sends direct messages, and runs the actors that have some. See docs/internals/direct-messages.md.
+
+Knows the event loop, and which classes of messages can stay objects. Its base class does the work for each message.
+Must never know how an actor handles a message: that is the job of its cell.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import contextvars
+from collections.abc import Callable
+from time import monotonic_ns
+from typing import TYPE_CHECKING, Any
+
+from motet import _native
+from motet._actors.context import Context
+from motet._base.codes import Code
+from motet._messages.messages import record_of
+from motet._refs.scope import HandlerScope
+from motet._runtime.simulated import SimulatedLoop
+
+if TYPE_CHECKING:
+    from motet._runtime.node import Node
+
+#: For how many nanoseconds actors that keep each other busy run in one turn of the event loop: beside other tasks,
+#: alone, and in a loop that does not show its ready callbacks.
+_SHARED_RUN = 20_000
+_LONE_RUN = 640_000
+_BLIND_RUN = 100_000
+
+
+class Scheduler(_native.SchedulerBase):
+    """One call of the event loop runs the ready actors, for at most some milliseconds."""
+
+    __slots__ = ("waiting", "meter", "_no_variables", "_run_time")
+
+    def __init__(self, node: Node) -> None:
+        self.node = node
+        self.asks = node.asks
+        self.dispatcher = node.dispatcher
+        self.cells = {}
+        self.shapes = {}
+        self.keys = {}
+        self.variables = {}
+        self.ready = []
+        self.context_class = Context
+        self.scope_class = HandlerScope
+        self.accepted = Code.OK
+        self.find_trace = None if node.bridge is None else node.trace
+        self.simulated = isinstance(node.loop, SimulatedLoop)
+        self.records_spans = _native.direct_records_spans(node.dispatcher) == 1
+        #: The handlers that wait, by their actors.
+        self.waiting: dict[object, tuple[asyncio.Task[None], HandlerScope, Context]] = {}
+        self.meter = self.open_meter()
+        self._no_variables = contextvars.Context()
+        self._run_time = _SHARED_RUN
+
+    def fields_of(self, cls: type) -> list[Any] | None:
+        fields = self.node.codec.field_shapes(cls)
+        self.shapes[cls] = fields
+        return fields
+
+    def key_attribute(self, cls: type, field: bytes) -> str | None:
+        name = record_of(cls).attribute_of(field.decode(errors="replace"))
+        self.keys.setdefault(cls, []).extend((field, name))
+        return name
+
+    def schedule(self) -> None:
+        loop = self.node.loop
+        call_soon = loop.call_soon if loop is asyncio._get_running_loop() else loop.call_soon_threadsafe
+        try:  # noqa: SIM105, because contextlib.suppress takes as long as several messages
+            call_soon(self._run, context=self._no_variables)
+        except RuntimeError:  # the loop has ended, which closes the system
+            pass
+
+    def _run(self) -> None:
+        loop, ready = self.node.loop, self.ready
+        if isinstance(loop, SimulatedLoop) and ready:
+            ready.insert(0, ready.pop(loop.random.randrange(len(ready))))
+        try:
+            self.run_ready(self._next_run_time())
+        finally:
+            self._schedule_rest()
+
+    def run_with(self, poll: Callable[[], bool]) -> None:
+        """Runs deliveries and direct messages in turns, because a turn of the event loop costs as much as a delivery.
+
+        poll: runs one batch, and returns whether there was one.
+        """
+        if self.simulated:  # the seed chooses what comes next
+            poll()
+            return
+        was_scheduled, self.scheduled = self.scheduled, True
+        end = monotonic_ns() + self._next_run_time()
+        try:
+            while poll() and (left := end - monotonic_ns()) > 0:
+                if self.ready:
+                    self.run_ready(left)
+        finally:
+            if not was_scheduled:
+                self._schedule_rest()
+
+    def _next_run_time(self) -> int:
+        others = getattr(self.node.loop, "_ready", None)
+        # A task that waits for a socket is not ready in each turn, so the time grows step by step.
+        self._run_time = _BLIND_RUN if others is None else _SHARED_RUN if others else min(2 * self._run_time, _LONE_RUN)
+        return self._run_time
+
+    def _schedule_rest(self) -> None:
+        self.scheduled = False  # before the last look, because another thread can add an actor in between
+        if self.ready:
+            self.scheduled = True
+            self.schedule()
+
+    def close(self) -> None:
+        """No handler begins from now on. The direct messages that wait become dead letters."""
+        self.closed = True
+        for cell in list(self.cells.values()):
+            cell.close()
+            cell.release()
+        self.cells.clear()

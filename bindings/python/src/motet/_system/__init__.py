@@ -1,0 +1,1 @@
+"""System, which puts everything together, and its life within the process."""
