@@ -43,7 +43,7 @@ class DurableActor final : public Gate {
     bool is_stuck() const override;
     std::string describe_wait() const override;
 
-    // ---- For handlers. motet/durable.h describes them, and durable_step.cpp has them
+    // ---- For handlers. motet/durable.h describes them
 
     Result<std::shared_ptr<const store::State>> state();  // nullptr: it has none
     Status reject_state(std::string_view reason);
