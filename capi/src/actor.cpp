@@ -46,7 +46,7 @@ motet::Props &change(motet_props_t &description) {
 void handle_with(motet_props_t &description, Ptr<Handler> handler) {
     motet::Props &props = change(description);
     description.handler = handler;
-    props.metering.is_metered = true;
+    props.is_from_program = true;
     props.make_behavior = nullptr;
     if (handler->receive != nullptr) {
         props.make_behavior = [handler](motet::Context &context) { return make_behavior(handler, context); };

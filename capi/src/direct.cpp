@@ -85,7 +85,7 @@ uint64_t motet_direct_receiver(motet_dispatcher_t *dispatcher, const motet_ref_t
 }
 
 int32_t motet_direct_may_act(const motet_ref_t *actor) {
-    return guard_or(0, [&] { return direct_cell(actor) != nullptr && to_cell(actor)->may_act() ? 1 : 0; });
+    return guard_or(0, [&] { return direct_cell(actor) != nullptr && to_cell(actor)->allows_handlers() ? 1 : 0; });
 }
 
 int32_t motet_direct_records_spans(motet_dispatcher_t *dispatcher) {

@@ -3,13 +3,13 @@
 #pragma once
 
 #include "core/local/actor/context.h"
-#include "core/local/actor/gate.h"
+#include "core/local/actor/gates.h"
 
 namespace motet::capi {
 
 inline Code tell_through_gate(ActorRef &target, TypeId type, Bytes payload, const ActorRef *sender,
                               const TraceContext &trace) {
-    if (Gate *gate = CurrentGate::get()) [[unlikely]] {
+    if (OutputGate *gate = CurrentGate::get()) [[unlikely]] {
         return gate->send(&target, Envelope::make(type, payload, sender, trace));
     }
     return target.tell(type, payload, sender, trace);
@@ -18,7 +18,7 @@ inline Code tell_through_gate(ActorRef &target, TypeId type, Bytes payload, cons
 // Does the same as Context::answer(). A stored message expects no reply, so one handler can serve asks and posts.
 inline Code reply_through_gate(const ActorRef &self, const ActorRef *asker, TypeId type, Bytes payload,
                                const TraceContext &trace) {
-    if (Gate *gate = CurrentGate::get(); gate && (asker || gate->owns_message())) [[unlikely]] {
+    if (OutputGate *gate = CurrentGate::get(); gate && (asker || gate->owns_message())) [[unlikely]] {
         return asker ? gate->send(asker, Envelope::make(type, payload, &self, trace)) : Code::OK;
     }
     return Context::answer(self, asker, type, payload, trace);
@@ -26,7 +26,7 @@ inline Code reply_through_gate(const ActorRef &self, const ActorRef *asker, Type
 
 // Calls ask with the target for an ask or stream of this thread.
 template <typename Ask> auto ask_through_gate(ActorRef &target, const Ask &ask) {
-    Gate *gate = CurrentGate::get();
+    OutputGate *gate = CurrentGate::get();
     return gate ? ask(*gate->ask_target(target)) : ask(target);
 }
 

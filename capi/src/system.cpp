@@ -318,7 +318,7 @@ int64_t motet_system_publish(motet_system_t *system, const motet_ref_t *sender, 
         if (size > motet::kMaxPayloadSize) {
             return MOTET_E_TOO_LARGE;
         }
-        if (motet::Gate *gate = motet::CurrentGate::get()) {
+        if (motet::OutputGate *gate = motet::CurrentGate::get()) {
             return to_number(gate->send(nullptr, motet::Envelope::make(type, to_bytes(data, size), to_ref(sender),
                                                                        to_trace(trace, trace_size))));
         }

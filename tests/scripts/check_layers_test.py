@@ -52,6 +52,16 @@ class CheckLayers(unittest.TestCase):
     def test_reports_every_forbidden_include(self):
         planted = [
             (
+                "core/local/actor/mailbox/bad.h",
+                '#include "core/local/actor/ask/call.h"\n',
+                "core/local/actor/mailbox/ may not include core/local/actor/ask/",
+            ),
+            (
+                "core/local/actor/turn.cpp",
+                "void end_step();\n",
+                "turn.cpp:1: step: the loop of the actor must not know this feature",
+            ),
+            (
                 "core/base/bad.h",
                 '#include "core/local/actor/cell.h"\n',
                 "bad.h:1: core/local/actor/cell.h: layer 0 may not include layer 4",

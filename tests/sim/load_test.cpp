@@ -80,7 +80,7 @@ class Workers final : public TroubledCluster {
             }
             return Code::OK;
         });
-        worker->may_act = [is_free] { return *is_free; };
+        worker->input_gate = open_while([is_free] { return *is_free; });
         EXPECT_TRUE(system.spawn(*system.user_guardian(), worker, "worker").ok());
     }
 
@@ -132,7 +132,7 @@ TEST(Loads, SharedMailboxCountsAsWaiting) {
     Workers cluster(1, 1);
     System &system = cluster.nodes[1]->system();
     const Ptr<Props> stuck = props([](Context &, const Envelope &) { return Code::OK; });
-    stuck->may_act = [] { return false; };
+    stuck->input_gate = open_while([] { return false; });
     ASSERT_TRUE(set_property(all_modules(), *stuck, "router", "balancing-pool").ok());
     const Ptr<Cell> pool = system.spawn(*system.user_guardian(), stuck, "pool").value();
     for (int job = 0; job < 50; ++job) {

@@ -6,6 +6,7 @@
 #include "core/local/actor/ask/ask.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/inner_message.h"
+#include "core/local/actor/lifecycle/handover.h"
 #include "core/local/message/body.h"
 #include "core/node/modules.h"
 #include "core/node/simulate/simulation.h"
@@ -82,7 +83,7 @@ class CartCluster final : public TroubledCluster {
             return Code::OK;
         });
         if (below.empty()) {
-            made->may_act = [this] { return !items_wait; };
+            made->input_gate = open_while([this] { return !items_wait; });
         }
         return made;
     }
@@ -145,8 +146,8 @@ TEST(PartitionParts, SecondPoisonPillWaitsForTheChildrenToo) {
     cluster.handled = 0;
     cluster.items_wait = true;
     (void)cart->tell(types::child_envelope, CartCluster::envelope(1, "items"), nullptr, {});
-    cart->hand_over(false);
-    cart->hand_over(false);
+    hand_over(*cart, false);
+    hand_over(*cart, false);
     cluster.run_for(kSecond);
     EXPECT_FALSE(cart->stopped());
     cluster.items_wait = false;

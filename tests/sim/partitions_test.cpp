@@ -4,6 +4,7 @@
 #include "core/features/partition/entities.h"
 #include "core/local/actor/ask/ask.h"
 #include "core/local/actor/context.h"
+#include "core/local/actor/lifecycle/handover.h"
 #include "core/local/actor/stash.h"
 #include "core/local/message/fields.h"
 #include "core/local/message/type_table.h"
@@ -657,7 +658,7 @@ TEST(Partitions, EndWithWhatTheyWereTold) {
     bool ends = false;
     const Ptr<Props> passes_on = props([&](Context &context, const Envelope &envelope) {
         if (ends) {
-            partition->hand_over(false);
+            hand_over(*partition, false);
         }
         return envelope.type() == payment ? context.forward(*partition) : Code::OK;
     });

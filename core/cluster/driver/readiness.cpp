@@ -16,14 +16,14 @@ void Readiness::on_effect(const Effect &effect) {
 }
 
 // A member that is Up is ready for work when it may act. The others need a moment to allow that; they may be unable to.
-bool Readiness::update(Nanos now, bool may_act) {
+bool Readiness::update(Nanos now, bool holds_lease) {
     constexpr Nanos kQuorumLeaseWait = 2 * kSecond;
     const Member *own = machine_.state().own();
     if (ready_ || !own || own->up_number == 0) {
         return false;
     }
     up_at_ = up_at_.value_or(now);
-    ready_ = may_act || now >= *up_at_ + kQuorumLeaseWait;
+    ready_ = holds_lease || now >= *up_at_ + kQuorumLeaseWait;
     return ready_;
 }
 

@@ -18,9 +18,9 @@ class Readiness {
     // The node begins another attempt to join.
     void on_join() { refusal_ = {}; }
 
-    // Returns true once: when this node has just become ready. may_act: it has its quorum lease, and its extensions are
-    // ready.
-    bool update(Nanos now, bool may_act);
+    // Returns true once: when this node has just become ready. holds_lease: it has its quorum lease, and its extensions
+    // are ready.
+    bool update(Nanos now, bool holds_lease);
 
     // Returns the result of a wait for this node; nothing while it is open. closed: the cluster was stopped.
     std::optional<Status> outcome(bool closed) const;

@@ -12,7 +12,7 @@
 
 #include "core/cluster/driver/cluster.h"
 #include "core/features/contract/exchange.h"
-#include "core/local/actor/spawn/extensions.h"
+#include "core/local/actor/extensions.h"
 
 namespace motet {
 

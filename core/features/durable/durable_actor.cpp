@@ -8,6 +8,7 @@
 #include "core/features/durable/schedule.h"
 #include "core/features/durable/stored_message.h"
 #include "core/local/actor/ask/call.h"
+#include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/lifecycle/lifecycle_driver.h"
 #include "core/local/actor/next_message.h"
 #include "core/local/actor/path.h"
@@ -53,8 +54,8 @@ void restart(Cell &actor, Code code, const std::string &why) {
 }  // namespace
 
 DurableActor::DurableActor(Cell &cell, WriterQueue &queue, std::shared_ptr<Partition> of, std::string key)
-    : partition(std::move(of)), id{partition->id.first, std::move(key)}, cell_(cell), queue_(queue),
-      output_(cell, queue) {}
+    : partition(std::move(of)), id{partition->id.first, std::move(key)}, cell_(cell),
+      outer_gate_(cell.props().input_gate), queue_(queue), output_(cell, queue) {}
 
 DurableActor::~DurableActor() {
     while (Envelope *tick = ticks_.pop_front()) {
@@ -62,7 +63,7 @@ DurableActor::~DurableActor() {
     }
 }
 
-bool DurableActor::is_open() {
+bool DurableActor::is_ready() {
     using Signal = ActorLifecycle::Signal;
     const ActorLifecycle &lifecycle = cell_.state().lifecycle();
     const Signal signal = lifecycle.signal();
@@ -99,7 +100,7 @@ bool DurableActor::has_message() const {
     return !ticks_.empty() || (!stored_.empty() && !next_);
 }
 
-Envelope *DurableActor::take(bool mailbox_has_one) {
+Envelope *DurableActor::take_own(bool mailbox_has_one) {
     Envelope *message = nullptr;
     {
         const std::lock_guard lock(mutex_);
@@ -122,6 +123,38 @@ Envelope *DurableActor::take(bool mailbox_has_one) {
     begin(OwnedEnvelope(message).get());
     end(Code::UNHANDLED, "this process cannot use the name of its type");
     return nullptr;
+}
+
+// A Post never reaches the handlers: it is stored in a step of its own, and the actor gets its content from the store
+// later. That step can close the gate, so the result then makes the caller begin again, as after a wake-up.
+Inbox::Popped DurableActor::take(Cell &) {
+    constexpr Inbox::Popped kAgain{.nudged = true};
+    Inbox &inbox = cell_.inbox();
+    if (inbox.set_aside_all()) {
+        return kAgain;
+    }
+    if (Envelope *own = take_own(!inbox.set_aside().empty() || cell_.backlog()->waiting() > 0)) {
+        return {own};
+    }
+    Envelope *message = inbox.set_aside().empty() ? cell_.backlog()->pop() : inbox.pop().envelope;
+    if (message && !admits(*message)) {
+        inbox.put_back(message);
+        return kAgain;
+    }
+    const bool is_finishing = cell_.state().lifecycle().state() == ActorLifecycle::State::finishing;
+    if (message && message->type() == types::post && !is_finishing) {
+        receive_post(message);
+        return kAgain;
+    }
+    return {message};
+}
+
+void DurableActor::receive_post(Envelope *post) {
+    if (const Status refusal = accept_post(*post); refusal.ok()) {
+        release_handled(cell_, post);
+    } else {
+        cell_.system().dead_letters().take(post, refusal.code(), cell_, 0, refusal.message());
+    }
 }
 
 // The items of a stream leave at once, so they must not show a step that can still be lost.
@@ -271,18 +304,27 @@ void DurableActor::abort(Code code, std::string_view text) {
     }
 }
 
-void DurableActor::resume(Envelope *tick) {
+// An open step admits no other message, so the tick that continues its handler must overtake the mailbox.
+bool DurableActor::intercept(Envelope *notice) {
+    if (notice->type() != types::continuation) {
+        return false;
+    }
     {
         const std::lock_guard lock(mutex_);
-        ticks_.push_back(tick);
+        ticks_.push_back(notice);
     }
     cell_.nudge();
+    return true;
 }
 
-bool DurableActor::is_stuck() const {
+// An actor that has never loaded its state from a failing store may wait for ever, and must not delay a close.
+bool DurableActor::opens_soon() const {
+    if (!allows_handlers()) {
+        return false;
+    }
     const bool is_failing = !patiently([&] { return queue_.report(); }).error.empty();
     const std::lock_guard lock(mutex_);
-    return is_failing && phase_ == Phase::loading;
+    return !is_failing || phase_ != Phase::loading;
 }
 
 std::string DurableActor::describe_wait() const {

@@ -1,4 +1,4 @@
-// DurableActor is the gate of one durable actor. It holds its state, its open step, and its next stored messages.
+// DurableActor is both gates of one durable actor. It holds its state, its open step, and its next stored messages.
 //
 // Invariants:
 //  1. A lifecycle signal waits until all steps are stored. So the next actor of a key never loads an old state.
@@ -12,23 +12,29 @@
 
 namespace motet::durable {
 
-class DurableActor final : public Gate {
+class DurableActor final : public InputGate, public OutputGate {
   public:
     DurableActor(Cell &cell, WriterQueue &queue, std::shared_ptr<Partition> partition, std::string key);
     ~DurableActor() override;
 
     // Returns nullptr unless the cell is a durable actor.
-    static DurableActor *of(const Cell *cell) { return cell ? static_cast<DurableActor *>(cell->gate()) : nullptr; }
+    static DurableActor *of(const Cell *cell) {
+        return cell ? static_cast<DurableActor *>(cell->output_gate()) : nullptr;
+    }
 
     const std::shared_ptr<Partition> partition;
     const store::ActorId id;
 
-    // Gate
-    bool is_open() override;
+    // InputGate
+    bool allows_handlers() const override { return !outer_gate_ || outer_gate_->allows_handlers(); }
+    bool opens_soon() const override;
+    std::string describe_wait() const override;
+    bool intercept(Envelope *notice) override;
+    Passage passage() override { return is_ready() ? InputGate::passage() : Passage::nothing; }
+    Inbox::Popped take(Cell &cell) override;
     bool has_message() const override;
-    Envelope *take(bool mailbox_has_one) override;
-    bool admits(const Envelope &message) override;
-    Status accept_post(const Envelope &post) override;
+
+    // OutputGate
     void begin(const Envelope *message) override;
     void end(Code code, std::string_view text) override;
     void withdraw() override;
@@ -36,12 +42,11 @@ class DurableActor final : public Gate {
     void close() override;
     void abort(Code code, std::string_view text) override;
     bool owns_message() const override { return stored_message().id != 0; }
-    void resume(Envelope *tick) override;
     Code send(const ActorRef *target, Envelope *message) MOTET_OUTWARD override;
     Ref ask_target(ActorRef &target) override;
-    int64_t taken() const override { return taken_.load(std::memory_order_relaxed); }
-    bool is_stuck() const override;
-    std::string describe_wait() const override;
+
+    // Returns how many stored messages the actor has ever taken. Any thread can call it.
+    int64_t taken() const { return taken_.load(std::memory_order_relaxed); }
 
     // ---- For handlers. motet/durable.h describes them
 
@@ -76,6 +81,12 @@ class DurableActor final : public Gate {
   private:
     class AskTarget;
 
+    bool is_ready();
+    Envelope *take_own(bool mailbox_has_one);
+    bool admits(const Envelope &message);
+    void receive_post(Envelope *post);
+    Status accept_post(const Envelope &post);
+
     // Sends a message after the ended steps. Errors: QUEUE_FULL, with which the caller keeps it.
     Code send_outside(const ActorRef *target, OwnedEnvelope &message) MOTET_OUTWARD;
     void conclude(Held &held) MOTET_REQUIRES(mutex_);
@@ -92,6 +103,7 @@ class DurableActor final : public Gate {
     Status change_reminder(std::string_view name, store::Reminder change);
 
     Cell &cell_;
+    const std::shared_ptr<InputGate> outer_gate_;  // of its props, such as the quorum lease; optional
     WriterQueue &queue_;
     Output output_;
     std::atomic<uint32_t> load_{0};  // changed under the lock

@@ -91,9 +91,11 @@ Status Durables::spawn_endpoint() {
     return std::move(made.status());
 }
 
-decltype(Props::make_gate) Durables::gates_of(std::shared_ptr<Partition> partition, bool is_keyed) {
-    return [this, partition = std::move(partition), is_keyed](Cell &cell) -> std::unique_ptr<Gate> {
-        return std::make_unique<DurableActor>(cell, queue_, partition, is_keyed ? unescape_name(cell.name()) : "");
+decltype(Props::make_gates) Durables::gates_of(std::shared_ptr<Partition> partition, bool is_keyed) {
+    return [this, partition = std::move(partition), is_keyed](Cell &cell) {
+        const auto actor =
+            std::make_shared<DurableActor>(cell, queue_, partition, is_keyed ? unescape_name(cell.name()) : "");
+        return Gates{actor, actor};
     };
 }
 

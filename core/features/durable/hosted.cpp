@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/features/durable/stored_message.h"
+#include "core/local/actor/lifecycle/handover.h"
 
 namespace motet::durable {
 
@@ -79,7 +80,7 @@ void Hosted::release_unloaded() {
     std::erase_if(unloaded, [](const Ptr<Cell> &cell) { return cell->stopped(); });
     for (const Ptr<Cell> &cell : unloaded) {
         if (cell->inbox().returns_messages()) {
-            cell->hand_over(true);
+            hand_over(*cell, true);
         }
     }
 }
@@ -148,7 +149,7 @@ void Hosted::deliver(std::vector<store::Message> messages, Nanos now) {
             continue;
         }
         busy.until = now + kStartWait;
-        if (parent && parent->may_act()) {
+        if (parent && parent->allows_handlers()) {
             (void)parent->tell(types::durable_start, view_of(key), nullptr, {});
         }
     }

@@ -99,7 +99,7 @@ Status prepare_spawn(const Cell &parent, const Props &props, const ActorName &na
 
 Ptr<Props> props_for(System &system, const Props &props, const std::shared_ptr<Partition> &partition) {
     Ptr<Props> made = props.copy();
-    made->make_gate = Durables::of(system).gates_of(partition, partition->layout->has_entities());
+    made->make_gates = Durables::of(system).gates_of(partition, partition->layout->has_entities());
     if (partition->layout->settings.is_work_queue()) {
         made->make_behavior = make_work_queue;
     }

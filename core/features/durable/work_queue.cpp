@@ -71,7 +71,7 @@ const Durability &settings_of(const Context &context) {
 // A failure is one of the job, and not of its actor.
 Code end_job(Context &context, const Status &outcome) {
     if (!outcome.ok()) {
-        context.self().gate()->abort(outcome.code(), outcome.message());
+        context.self().output_gate()->abort(outcome.code(), outcome.message());
         System &system = context.system();
         if (const std::optional<std::string> more = system.log().admit("jobs", system.clock().mono())) {
             system.log().warning("a job of " + DurableActor::of(&context.self())->id.path +
@@ -114,12 +114,12 @@ class JobActor final : public Behavior {
         if (job.type() == types::check) {
             return end_job(context, {});
         }
-        if (!context.self().gate()->owns_message()) {
+        if (!context.self().output_gate()->owns_message()) {
             return Code::UNHANDLED;
         }
         std::shared_ptr<ActorRef> worker = workers_->take();
         if (!worker) {  // the last one has just left, which does not count as an attempt
-            context.self().gate()->withdraw();
+            context.self().output_gate()->withdraw();
             return end_job(context, {});
         }
         const Result<Ptr<Future>> future =
@@ -139,8 +139,8 @@ class WorkQueue final : public Behavior {
   public:
     explicit WorkQueue(Cell &self)
         : durables_(Durables::of(self.system())), partition_(DurableActor::of(&self)->partition) {
-        job_->may_act = self.props().may_act;
-        job_->make_gate = durables_.gates_of(partition_, true);
+        job_->input_gate = self.props().input_gate;
+        job_->make_gates = durables_.gates_of(partition_, true);
         job_->make_behavior = [workers = workers_](Context &) -> Result<std::unique_ptr<Behavior>> {
             return std::unique_ptr<Behavior>(std::make_unique<JobActor>(workers));
         };

@@ -3,11 +3,13 @@
 #include "core/base/flat_map.h"
 #include "core/base/hash.h"
 #include "core/base/text.h"
+#include "core/features/durable/durable_actor.h"
 #include "core/features/router/hash_key.h"
 #include "core/features/router/protocol.h"
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/ask/open_asks.h"
 #include "core/local/actor/context.h"
+#include "core/local/actor/lifecycle/handover.h"
 #include "core/local/actor/mailbox/mailbox_load.h"
 #include "core/local/actor/path.h"
 #include "core/local/actor/system.h"
@@ -39,6 +41,12 @@ void address_returned(const Cell &entity, std::vector<Envelope *> &messages, std
         }
     }
     std::erase(messages, nullptr);
+}
+
+// Returns how many messages an entity has ever taken, from its mailbox and from the store.
+int64_t messages_taken(const Cell &entity) {
+    const durable::DurableActor *stored = durable::DurableActor::of(&entity);
+    return MailboxLoad(entity).taken() + (stored ? stored->taken() : 0);
 }
 
 class Entities final : public Behavior {
@@ -109,6 +117,7 @@ Code Entities::receive(Context &context, const Envelope &envelope) {
         start(context, {envelope.payload().begin(), envelope.payload().end()});
         return Code::OK;
     case types::poison_pill:
+    case types::stop_after_streams:
         end_all(context);
         return Code::OK;
     default:
@@ -292,7 +301,7 @@ void Entities::sweep(Context &context) {
     }
     const Nanos now = context.system().clock().mono();
     for (auto &[name, entity] : entities_) {
-        const int64_t told_else = MailboxLoad(*entity.actor).taken() - entity.told;
+        const int64_t told_else = messages_taken(*entity.actor) - entity.told;
         if (!MailboxLoad(*entity.actor).is_idle()) {
             entity.told_at = now;
         } else if (told_else != entity.told_else) {
@@ -302,7 +311,7 @@ void Entities::sweep(Context &context) {
             // The engine cannot see whether direct messages wait. The entity is busy until it has come to this mark.
             ++entity.told;
             entity.actor->deliver_unbounded(
-                patiently([] { return Envelope::certain(types::identify, {}, nullptr, {}); }));
+                patiently([] { return Envelope::certain(types::catch_up_mark, {}, nullptr, {}); }));
         } else if (now - entity.told_at >= settings_.passivate_after) {
             end(entity);
         }
@@ -312,7 +321,7 @@ void Entities::sweep(Context &context) {
 // Stops an entity after the messages that it already has.
 void Entities::end(Entity &entity) {
     if (!std::exchange(entity.ending, true)) {
-        entity.actor->hand_over(false);
+        hand_over(*entity.actor, false);
     }
 }
 
@@ -372,7 +381,7 @@ void Entities::ended(Context &context, const ActorRef &gone) {
 Ptr<const Props> entities_props(const PartitionSettings &settings, Ptr<LocalPartition> local, Ptr<const Props> entity,
                                 int64_t most_waiting) {
     Ptr<Props> props = entity->for_maker();
-    props->may_act = entity->may_act;
+    props->input_gate = entity->input_gate;
     // A strategy can take long to create an entity, or wait.
     props->is_proxy = !entity->strategies[SpawnStage::composition] && !entity->strategies[SpawnStage::execution];
     props->on_returned = [field = settings.key](const Cell &child, std::vector<Envelope *> &messages) {

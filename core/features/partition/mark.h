@@ -10,9 +10,6 @@
 namespace motet {
 
 struct Mark {
-    // The state of a recall: the node of the mark asks for the last messages to its actor.
-    static constexpr uint64_t kRecall = UINT64_MAX;
-
     uint64_t node = 0;
     uint64_t number = 0;
     uint64_t state = 0;  // the Assignment::state that the asked node must have; 0: any

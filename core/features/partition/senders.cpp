@@ -1,5 +1,7 @@
 #include "core/features/partition/senders.h"
 
+#include <algorithm>
+
 #include "core/local/actor/system.h"
 
 namespace motet {
@@ -17,7 +19,7 @@ bool Senders::add(Context &context, const Cluster &cluster, const RemoteRef &par
 
 void Senders::ask(Context &context, TypeId type) const {
     for (const auto &[node, sender] : by_node_) {
-        tell_part(context, node, type, {context.system().uid(), sender.secret, Mark::kRecall}, sender.incarnation);
+        tell_part(context, node, type, {context.system().uid(), sender.secret}, sender.incarnation);
     }
 }
 
@@ -27,16 +29,20 @@ void Senders::ask(Context &context, TypeId type) const {
 void Senders::answer(Context &context, const Mark &recall, const RemoteRef &part) {
     constexpr uint64_t kNoActor = 1;
     if (const Result<Ref> end = find_part(context, part.peer().address, kRunningActor, kNoActor); end.ok()) {
-        (void)end.value()->tell(types::identify, recall.bytes(), &part, {});
+        (void)end.value()->tell(types::flush, recall.bytes(), &part, {});
     }
 }
 
 // Without a sender, it is the reply to answer(), or the asked part is missing.
-void Senders::on_identity(const Envelope &identity) {
-    if (!identity.sender()) {
-        const uint64_t secret = Mark::read(identity.payload()).number;
-        std::erase_if(by_node_, [secret](const auto &entry) { return entry.second.secret == secret; });
+bool Senders::on_flushed(const Mark &mark, const ActorRef *from) {
+    const auto found = std::ranges::find(by_node_, mark.number, [](const auto &entry) { return entry.second.secret; });
+    if (found == by_node_.end()) {
+        return false;
     }
+    if (!from) {
+        by_node_.erase(found);
+    }
+    return true;
 }
 
 void Senders::forget_ended(const View &view) {

@@ -17,14 +17,14 @@ class Senders {
     // Returns false if the node of the part is not a member yet, or no longer.
     bool add(Context &context, const Cluster &cluster, const RemoteRef &part);
 
-    // type: singleton_question for the recall, or identify to find the senders that have stopped.
+    // type: singleton_recall, or flush to find the senders that have stopped.
     void ask(Context &context, TypeId type) const;
 
     // Answers the recall of another part. REQUIRES: this node sends no further messages to its actor.
     static void answer(Context &context, const Mark &recall, const RemoteRef &part);
 
-    // Takes an ActorIdentity with the mark of a recall.
-    void on_identity(const Envelope &identity);
+    // Takes a Flushed from an actor, or from nullptr. Returns false if its mark does not belong to a sender.
+    bool on_flushed(const Mark &mark, const ActorRef *from);
 
     void forget_ended(const View &view);
 

@@ -5,6 +5,7 @@
 #include "core/features/partition/transfer_order.h"
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/context.h"
+#include "core/local/actor/lifecycle/handover.h"
 #include "core/local/actor/stash.h"
 #include "core/local/actor/system.h"
 #include "core/remote/peer/remote_ref.h"
@@ -35,6 +36,8 @@ class SingletonActor final : public Behavior {
 
     void subscribe(Context &context);
     void on_question(Context &context, const Envelope &question);
+    void on_recall(Context &context, const Envelope &recall);
+    void on_flushed(Context &context, const Envelope &flushed);
     void route(Context &context, const Envelope &envelope);
     void add_to_backlog(Context &context, const Envelope &envelope);
     Machine::Backlog backlog(Context &context) const;
@@ -95,18 +98,13 @@ Code SingletonActor::receive(Context &context, const Envelope &envelope) {
     case types::singleton_answer:
         apply(context, machine_.on_answer(Mark::read(envelope.payload()), facts(context)));
         return Code::OK;
-    case types::actor_identity:
-        if (const Mark mark = Mark::read(envelope.payload()); mark.node == context.system().uid()) {
-            if (mark.state == Mark::kRecall) {
-                senders_.on_identity(envelope);
-                follow(context);
-            } else {
-                machine_.on_arrival(mark.number);
-                update_holds(context);
-            }
-            return Code::OK;
-        }
-        break;
+    case types::singleton_recall:
+        on_recall(context, envelope);
+        return Code::OK;
+    case types::flushed:
+        on_flushed(context, envelope);
+        return Code::OK;
+    case types::stop_after_streams:
     case types::poison_pill:
         if (actor_) {  // it ends after the messages that it already has
             (void)context.forward(*actor_);
@@ -143,13 +141,33 @@ void SingletonActor::subscribe(Context &context) {
 void SingletonActor::on_question(Context &context, const Envelope &question) {
     const auto *asker = dynamic_cast<const RemoteRef *>(question.sender());
     const Mark mark = Mark::read(question.payload());
-    if (asker && mark.state == Mark::kRecall) {
+    if (asker && machine_.confirms(mark, partition_->look()) && senders_.add(context, *cluster_, *asker)) {
+        (void)context.reply(types::singleton_answer, question.payload());
+    }
+}
+
+// This node answers only when it no longer sends to the asking one, which asks again until then.
+void SingletonActor::on_recall(Context &context, const Envelope &recall) {
+    if (const auto *asker = dynamic_cast<const RemoteRef *>(recall.sender())) {
+        const Mark mark = Mark::read(recall.payload());
         follow(context);
         if (!machine_.sends_to(mark.node)) {
             Senders::answer(context, mark, *asker);
         }
-    } else if (asker && machine_.confirms(mark, partition_->look()) && senders_.add(context, *cluster_, *asker)) {
-        (void)context.reply(types::singleton_answer, question.payload());
+    }
+}
+
+// The secret number tells what was flushed: the messages of a sender to this node, or a transfer from this node.
+void SingletonActor::on_flushed(Context &context, const Envelope &flushed) {
+    const Mark mark = Mark::read(flushed.payload());
+    if (mark.node != context.system().uid()) {
+        return;
+    }
+    if (senders_.on_flushed(mark, flushed.sender())) {
+        follow(context);
+    } else {
+        machine_.on_arrival(mark.number);
+        update_holds(context);
     }
 }
 
@@ -259,14 +277,14 @@ bool SingletonActor::carry_out(Context &context, Machine::Effect effect) {
     case Machine::Effect::reclaim:
         return partition_->is_free() && partition_->take_back();
     case Machine::Effect::recall:
-        senders_.ask(context, types::singleton_question);
+        senders_.ask(context, types::singleton_recall);
         break;
     case Machine::Effect::find_senders:
-        senders_.ask(context, types::identify);
+        senders_.ask(context, types::flush);
         break;
     case Machine::Effect::stop:
     case Machine::Effect::abort:
-        actor_->hand_over(effect == Machine::Effect::abort);
+        motet::hand_over(*actor_, effect == Machine::Effect::abort);
         break;
     case Machine::Effect::report_slow:
         if (machine_.state() == Machine::State::draining) {
@@ -289,7 +307,7 @@ bool SingletonActor::carry_out(Context &context, Machine::Effect effect) {
         break;
     case Machine::Effect::ask_arrival:  // the part replies after all earlier messages
         for (const auto &[node, secret] : machine_.transfers()) {
-            tell_part(context, node.address, types::identify, {context.system().uid(), secret});
+            tell_part(context, node.address, types::flush, {context.system().uid(), secret});
         }
         break;
     case Machine::Effect::ask_owner:

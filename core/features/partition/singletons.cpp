@@ -11,6 +11,20 @@
 
 namespace motet {
 
+namespace {
+
+// Without its quorum lease, a node cannot know that the others have not given its actors to another node.
+class QuorumLeaseGate final : public InputGate {
+  public:
+    explicit QuorumLeaseGate(Ptr<Cluster> cluster) : cluster_(std::move(cluster)) {}
+    bool allows_handlers() const override { return cluster_->fence() != 0; }
+
+  private:
+    const Ptr<Cluster> cluster_;
+};
+
+}  // namespace
+
 Result<Ptr<Singletons>> Singletons::create(Ptr<System> system, Ptr<Cluster> cluster) {
     auto singletons = Ptr<Singletons>::adopt(new Singletons(system, std::move(cluster)));
     Result<Ptr<Handover>> handover =
@@ -40,7 +54,7 @@ Result<Ptr<Cell>> Singletons::spawn(const PartitionSettings &layout, Cell &paren
     const auto all = Ptr<Singletons>(this);
     const Ptr<Props> one = props.for_made();
     one->strategies[SpawnStage::distribution] = nullptr;
-    one->may_act = [cluster] { return cluster->fence() != 0; };
+    one->input_gate = std::make_shared<QuorumLeaseGate>(cluster);
     const std::string path = ActorPath::parse(parent.path() + "/" + name.text()).value().local_text();
     const Ptr<durable::Durables> durables(
         layout.can_run && durable::find_durability(props) ? &durable::Durables::of(system) : nullptr);

@@ -19,7 +19,7 @@
 #include "core/features/partition/allocator.h"
 #include "core/features/partition/families.h"
 #include "core/features/partition/report.h"
-#include "core/local/actor/spawn/extensions.h"
+#include "core/local/actor/extensions.h"
 
 namespace motet {
 

@@ -99,7 +99,8 @@ class SmallestMailbox final : public RoutingLogic {
         if (routee.actor->stopped()) {
             return kUnknown + 1;
         }
-        const bool is_dormant = load.delegate() && load.delegate()->state() == Delegate::State::dormant;
+        const Delegate *delegate = routee.actor->delegate();
+        const bool is_dormant = delegate && delegate->state() == Delegate::State::dormant;
         return load.queued() + (load.is_idle() && !is_dormant ? 0 : 1) + (load.is_available() ? 0 : kUnavailable);
     }
 

@@ -9,7 +9,7 @@
 
 #include "core/base/lock_check.h"
 #include "core/local/actor/cell.h"
-#include "core/local/actor/spawn/extensions.h"
+#include "core/local/actor/extensions.h"
 
 namespace motet {
 

@@ -185,7 +185,7 @@ void RouterActor::check() {
 bool RouterActor::has_starting_routee() const {
     const auto routees = router_.routees();
     return std::ranges::any_of(*routees, [](const Routee &routee) {
-        const Delegate *delegate = routee.actor ? MailboxLoad(*routee.actor).delegate() : nullptr;
+        const Delegate *delegate = routee.actor ? routee.actor->delegate() : nullptr;
         return delegate && delegate->state() == Delegate::State::starting;
     });
 }
@@ -225,7 +225,7 @@ void RouterActor::end(const std::vector<Routee> &taken) {
     for (const Routee &routee : taken) {
         if (!routee.own) {
             self_.unwatch(*routee.ref);
-        } else if (Envelope *pill = make_patient_pill(&self_)) {
+        } else if (Envelope *pill = Envelope::make(types::stop_after_streams, {}, &self_, {})) {
             routee.ref->deliver(pill);
         }
     }

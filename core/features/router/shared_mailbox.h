@@ -48,7 +48,7 @@ class SharedMailbox : public std::enable_shared_from_this<SharedMailbox> {
 
     // One instance of a routee, in any language.
     struct RouteeSlot {
-        explicit RouteeSlot(Cell &routee) : cell(&routee), delegate(MailboxLoad(routee).delegate()) {}
+        explicit RouteeSlot(Cell &routee) : cell(&routee), delegate(routee.delegate()) {}
         bool accepts() const { return !delegate || (delegate->is_available() && delegate->accepts()); }
 
         Cell *const cell;                              // owns the instance

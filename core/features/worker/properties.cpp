@@ -45,7 +45,7 @@ Status check_worker(System &system, const Props &props) {
 int free_index(const Cell &parent) {
     std::set<int> used;
     for (const Ptr<Cell> &routee : parent.routing() ? parent.children().all() : std::vector<Ptr<Cell>>()) {
-        if (const auto *worker = dynamic_cast<const Worker *>(MailboxLoad(*routee).delegate())) {
+        if (const auto *worker = dynamic_cast<const Worker *>(routee->delegate())) {
             used.insert(worker->settings().index);
         }
     }

@@ -49,11 +49,11 @@ void Worker::detach() {
     });
 }
 
-void Worker::poison(bool is_patient) {
+void Worker::poison(bool awaits_streams) {
     {
         const std::lock_guard lock(mutex_);
         phase_ = Phase::poisoned;
-        awaits_streams_ = is_patient;
+        awaits_streams_ = awaits_streams;
     }
     update();
 }

@@ -50,8 +50,9 @@ class Worker final : public Delegate, public std::enable_shared_from_this<Worker
     // Sends the present message as a job. Returns false if it must wait until the worker accepts it.
     bool give(Context &context);
 
-    // Ends the process when it has finished its jobs, and then stops the proxy. is_patient: its streams can end first.
-    void poison(bool is_patient);
+    // Ends the process when it has finished its jobs, and then stops the proxy. awaits_streams: its streams can end
+    // first.
+    void poison(bool awaits_streams);
 
   private:
     static constexpr Nanos kSuccessorPause = 30 * kSecond;      // after one has failed

@@ -14,7 +14,7 @@
 
 #include "core/features/worker/parent_link.h"
 #include "core/features/worker/worker_process.h"
-#include "core/local/actor/spawn/extensions.h"
+#include "core/local/actor/extensions.h"
 
 namespace motet {
 

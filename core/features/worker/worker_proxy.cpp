@@ -22,7 +22,8 @@ class WorkerProxy final : public Behavior {
             worker_->attach(self_);
             return Code::OK;
         case types::poison_pill:
-            worker_->poison(is_patient_pill(envelope));
+        case types::stop_after_streams:
+            worker_->poison(envelope.type() == types::stop_after_streams);
             return Code::OK;
         default:
             if (is_lifecycle_signal(envelope.type()) || !is_sendable(envelope.type())) {
@@ -63,9 +64,8 @@ Ptr<const Props> worker_proxy_props(const Props &actor, const std::shared_ptr<Wo
     props->make_behavior = [worker](Context &context) -> Result<std::unique_ptr<Behavior>> {
         return std::unique_ptr<Behavior>(std::make_unique<WorkerProxy>(context.self(), worker));
     };
-    props->metering.is_metered = true;
-    props->delegate = worker;
-    props->may_act = [worker] { return worker->accepts(); };
+    props->is_from_program = true;
+    props->input_gate = worker;
     props->make_handler_observer = actor.make_handler_observer;
     props->mailbox = actor.mailbox;
     props->mailbox_capacity = actor.mailbox_capacity;

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/local/actor/gate.h"
+#include "core/local/actor/gates.h"
 #include "core/local/actor/lifecycle/actor_lifecycle.h"
 #include "core/local/actor/lifecycle/supervisor.h"
 #include "core/local/actor/mailbox/backlog.h"
@@ -21,6 +21,7 @@ namespace motet {
 
 class ActorTimers;
 class Continuations;
+class Delegate;
 class Stash;
 class System;
 
@@ -35,7 +36,8 @@ struct ColdState : Pooled {
     Ptr<System> system;                // of the root, which keeps it alive for all actors
     std::unique_ptr<Routing> routing;  // of a router
     std::unique_ptr<Backlog> backlog;  // of an actor whose mailbox is not plain
-    std::unique_ptr<Gate> gate;        // see Props. Such an actor has a backlog
+    Gates gates;                       // an actor with a gate has a locked mailbox
+    Delegate *delegate = nullptr;      // its input gate, if that is one
     bool is_proxy = false;             // see Props
 
     std::atomic<bool> is_borrowed{false};  // a sender has the turn of this proxy, or tries to take it
@@ -58,7 +60,7 @@ struct ColdState : Pooled {
     FailureHistory failures;
     std::string end_reason;  // describes the failure that stopped the actor; constant once the mailbox is closed
 
-    // An actor that may not act checks again later.
+    // Wakes an actor whose input gate holds its messages back.
     Timer retry;
     std::atomic<bool> retry_is_set{false};
 };

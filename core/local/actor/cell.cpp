@@ -147,7 +147,8 @@ Cell::Cell(System &system, Cell *parent, ActorName name, const Props &props, Dis
         auto cold = std::make_unique<ColdState>();
         cold->system = Ptr<System>(parent ? nullptr : &system);
         cold->routing = props.make_routing ? props.make_routing() : nullptr;
-        cold->gate = props.make_gate ? props.make_gate(*this) : nullptr;
+        cold->gates = props.make_gates ? props.make_gates(*this) : Gates{props.input_gate, nullptr};
+        cold->delegate = dynamic_cast<Delegate *>(props.input_gate.get());
         cold->is_proxy = props.is_proxy;
         cold->backlog = mailbox.plain(system.mailboxes().size()) ? nullptr : std::make_unique<Backlog>(mailbox);
         state_.set_cold(std::move(cold));
@@ -178,8 +179,8 @@ Code Cell::deliver(Envelope *envelope) { return accept(*this, envelope); }
 
 void Cell::deliver_unbounded(Envelope *envelope) {
     if (Backlog *backlog = this->backlog()) [[unlikely]] {
-        if (envelope->type() == types::continuation && gate()) {
-            return gate()->resume(envelope);
+        if (input_gate() && input_gate()->intercept(envelope)) {
+            return;
         }
         backlog->append(polled() ? polled()->numbered(envelope) : envelope);
         announce_backlog(*this);
@@ -214,15 +215,6 @@ void Cell::deliver_system(SystemMessage *message) {
 void Cell::nudge() {
     if (inbox_.nudge()) {
         dispatcher_.schedule(this);
-    }
-}
-
-void Cell::hand_over(bool now) {
-    inbox_.set_returns_messages(true);
-    if (now) {
-        deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
-    } else {
-        deliver_unbounded(patiently([] { return Envelope::certain(types::poison_pill, {}, nullptr, {}); }));
     }
 }
 

@@ -60,10 +60,6 @@ class Cell final : public ActorRef, public Runnable, public Pooled {
     // Makes sure that the actor gets a turn, after work was put beside its mailbox.
     void nudge();
 
-    // Stops the actor after its earlier messages, or (now) when its running handler returns. Unhandled messages that
-    // its parent has forwarded, also stashed ones, go to the front of the parent's stash, for the next actor.
-    void hand_over(bool now);
-
     // Starts or ends a death watch by this actor.
     void watch(ActorRef &target);
     void unwatch(ActorRef &target);
@@ -86,11 +82,15 @@ class Cell final : public ActorRef, public Runnable, public Pooled {
     Routing *routing() const { return inbox_.is_diverted() ? state_.cold_if_any()->routing.get() : nullptr; }
     Backlog *backlog() const { return inbox_.is_diverted() ? state_.cold_if_any()->backlog.get() : nullptr; }
 
-    Gate *gate() const { return inbox_.is_diverted() ? state_.cold_if_any()->gate.get() : nullptr; }
-    bool is_proxy() const { return inbox_.is_diverted() && state_.cold_if_any()->is_proxy; }
+    // Each is mostly nullptr; see gates.h and delegate.h.
+    InputGate *input_gate() const { return inbox_.is_diverted() ? state_.cold_if_any()->gates.input.get() : nullptr; }
+    OutputGate *output_gate() const {
+        return inbox_.is_diverted() ? state_.cold_if_any()->gates.output.get() : nullptr;
+    }
+    Delegate *delegate() const { return inbox_.is_diverted() ? state_.cold_if_any()->delegate : nullptr; }
+    bool allows_handlers() const { return !input_gate() || input_gate()->allows_handlers(); }
 
-    // Returns whether its handlers may run now; see Props::may_act.
-    bool may_act() const { return !backlog() || !backlog()->settings().may_act || backlog()->settings().may_act(); }
+    bool is_proxy() const { return inbox_.is_diverted() && state_.cold_if_any()->is_proxy; }
 
     bool stopped() const { return inbox_.mailbox().closed(); }
 

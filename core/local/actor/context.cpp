@@ -6,7 +6,7 @@
 namespace motet {
 
 constinit thread_local const TraceContext *CurrentTrace::current_ __attribute__((tls_model("initial-exec"))) = nullptr;
-constinit thread_local Gate *CurrentGate::current_ __attribute__((tls_model("initial-exec"))) = nullptr;
+constinit thread_local OutputGate *CurrentGate::current_ __attribute__((tls_model("initial-exec"))) = nullptr;
 
 static Code drop_answer(const ActorRef &self, TypeId type, Bytes payload, const TraceContext &trace) {
     Envelope *envelope = Envelope::make(type, payload, &self, trace);
@@ -39,7 +39,7 @@ Code Context::forward(ActorRef &target) {
     }
     copy->set_trace(trace_);
     copy->pass(self);
-    return cell_.gate() ? cell_.gate()->send(&target, copy) : target.deliver(copy);
+    return cell_.output_gate() ? cell_.output_gate()->send(&target, copy) : target.deliver(copy);
 }
 
 Code Context::stash() {

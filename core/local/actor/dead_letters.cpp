@@ -27,14 +27,15 @@ Code DeadLetters::take(Envelope *envelope, Code cause, const ActorRef &target, u
     return take(envelope, cause, path, limit, why);
 }
 
-// An Identify for a missing or forbidden actor gets an ActorIdentity without a sender. Returns false for other
+// An Identify or Flush for a missing or forbidden actor gets its answer without a sender. Returns false for other
 // messages.
-static bool answer_identify(const Envelope &question) {
-    if (question.type() != types::identify || !question.sender()) {
+static bool answer_for_missing(const Envelope &question) {
+    if ((question.type() != types::identify && question.type() != types::flush) || !question.sender()) {
         return false;
     }
-    if (Envelope *identity = Envelope::make(types::actor_identity, question.payload(), nullptr, question.trace())) {
-        hold(question.sender())->deliver(identity);
+    const TypeId type = question.type() == types::flush ? types::flushed : types::actor_identity;
+    if (Envelope *answer = Envelope::make(type, question.payload(), nullptr, question.trace())) {
+        hold(question.sender())->deliver(answer);
     }
     return true;
 }
@@ -48,12 +49,12 @@ static bool is_expendable(TypeId type, const char *name) {
 
 Code DeadLetters::take(Envelope *envelope, Code cause, const std::string &target, uint64_t limit, std::string_view why,
                        const char *type) {
-    if (cause == Code::STOPPED && answer_identify(*envelope)) {
+    if (cause == Code::STOPPED && answer_for_missing(*envelope)) {
         envelope->destroy();
         return Code::OK;
     }
     if (cause == Code::UNTRUSTED) {
-        (void)answer_identify(*envelope);
+        (void)answer_for_missing(*envelope);
     }
     const auto type_name = [&] { return type ? type : system_.types().name(envelope->type()); };
     if (cause != Code::UNTRUSTED && is_expendable(envelope->type(), type_name())) {

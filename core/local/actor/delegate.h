@@ -1,15 +1,17 @@
 // A Delegate runs the handlers of an actor outside of this system. The actor only passes its messages on, and they wait
-// in its mailbox until the delegate accepts them. Routers and the close of a system see the work through this
-// interface. Knows: how much work is unfinished. Must never know: where the work is done.
+// in its mailbox until the delegate accepts them. So it is the input gate of the actor. Routers and the close of a
+// system see the unfinished work through this interface, and must never know where the work is done.
 #pragma once
 
 #include <cstdint>
 #include <functional>
 
+#include "core/local/actor/gates.h"
+
 namespace motet {
 
 // Any thread can call these functions. The const ones take no lock.
-class Delegate {
+class Delegate : public InputGate {
   public:
     enum class State : uint8_t {
         running,
@@ -17,8 +19,6 @@ class Delegate {
         starting,  // for the first time, or after it was dormant
         failed,    // it has failed, and does not run again yet
     };
-
-    virtual ~Delegate() = default;
 
     virtual State state() const = 0;
     bool is_available() const { return state() <= State::dormant; }
@@ -28,6 +28,7 @@ class Delegate {
 
     // Returns whether the actor can pass on a message now.
     virtual bool accepts() const = 0;
+    bool allows_handlers() const final { return accepts(); }
 
     // Sets the function that is called, on any thread, after the delegate has begun to accept messages. Empty: none.
     virtual void on_accepting(std::function<void()> listener) = 0;

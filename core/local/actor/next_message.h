@@ -1,6 +1,5 @@
-// What an actor handles next. On the way, this code starts the actor, processes its system messages, and answers the
-// messages that every actor understands by itself.
-// Knows: the inbox, the lifecycle. Must never know: how a handler runs.
+// Chooses what an actor handles next. On the way, this code starts the actor and processes its system messages.
+// It must never know a feature: a feature takes part only through the gates of the actor (gates.h).
 #pragma once
 
 #include "core/local/message/message.h"
@@ -24,16 +23,10 @@ Envelope *take_for_batch(Cell &cell, TypeId type);
 // The language of a polled actor decides again, just before the handler.
 bool admit(Cell &cell, Envelope *message);
 
-// Returns whether take_next_message() must look at a message of this type before a behavior gets it.
-constexpr bool is_intercepted(TypeId type) {
-    return type < types::first_user && (is_signal(type) || type == types::child_envelope || type == types::post);
-}
-
-// Returns whether the actor can handle a signal or message that waits outside of its mailbox. If only Props::may_act
-// prevents that, the actor gets a nudge later.
+// Returns whether the actor can handle a signal or message that waits outside of its mailbox.
 bool has_ready_message(Cell &cell);
 
-// An actor is not notified when it may act again. This makes it check after some time.
+// Wakes an actor after some time, because its input gate does not tell it when messages may pass again.
 void nudge_later(Cell &cell);
 
 }  // namespace motet

@@ -2,8 +2,8 @@
 // Knows: paths. Must never know: the work of these receivers.
 #pragma once
 
+#include "core/local/actor/extensions.h"
 #include "core/local/actor/path.h"
-#include "core/local/actor/spawn/extensions.h"
 #include "core/local/message/actor_ref.h"
 
 namespace motet {

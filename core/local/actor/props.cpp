@@ -11,8 +11,8 @@ namespace motet {
 // Functions and strategies cannot be compared.
 static bool has_only_values(const Props &props) {
     const auto has_strategy = [&props](SpawnStage stage) { return props.strategies[stage] != nullptr; };
-    return !props.make_behavior && !props.make_handler_observer && !props.make_routing && !props.may_act &&
-           !props.make_gate && !props.on_returned && !props.on_failure && !props.supervision.elsewhere &&
+    return !props.make_behavior && !props.make_handler_observer && !props.make_routing && !props.input_gate &&
+           !props.make_gates && !props.on_returned && !props.on_failure && !props.supervision.elsewhere &&
            std::none_of(std::begin(kSpawnStages), std::end(kSpawnStages), has_strategy);
 }
 
@@ -35,7 +35,8 @@ Ptr<Props> Props::copy() const {
     result->make_behavior = make_behavior;
     result->make_handler_observer = make_handler_observer;
     result->make_routing = make_routing;
-    result->make_gate = make_gate;
+    result->input_gate = input_gate;
+    result->make_gates = make_gates;
     result->strategies = strategies;
     result->dispatcher = dispatcher;
     result->mailbox = mailbox;
@@ -44,12 +45,11 @@ Ptr<Props> Props::copy() const {
     result->supervision = supervision;
     result->stash_capacity = stash_capacity;
     result->batch_size = batch_size;
-    result->may_act = may_act;
-    result->delegate = delegate;
     result->on_failure = on_failure;
     result->on_returned = on_returned;
     result->stops_last = stops_last;
     result->is_proxy = is_proxy;
+    result->is_from_program = is_from_program;
     result->metering = metering;
     result->changed = changed;
     result->type = type;

@@ -21,9 +21,9 @@ namespace motet {
 
 class Cell;
 class Context;
-class Delegate;
-class Gate;
+class InputGate;
 class PolledDispatcher;
+struct Gates;
 struct Props;
 
 // What an actor does with its messages. One instance serves one actor between two restarts.
@@ -87,7 +87,7 @@ class Routing {
 
 // How the monitor counts an actor; see Place.
 struct Metering {
-    bool is_metered = false;  // actors of another language always are
+    bool is_metered = false;  // actors with the handlers of a program always are
     bool has_entities = false;
 };
 
@@ -110,24 +110,26 @@ struct Props final : RefCounted {
     alignas(64) BehaviorFactory make_behavior;  // none for an actor of a polled dispatcher
     std::function<std::unique_ptr<HandlerObserver>(Cell &)> make_handler_observer;  // optional
     std::function<std::unique_ptr<Routing>()> make_routing;  // none: it handles its messages itself
-    std::function<std::unique_ptr<Gate>(Cell &)> make_gate;  // optional
+    // Both are optional. All actors of these props share input_gate. make_gates creates gates for one actor instead,
+    // and these must obey input_gate too.
+    std::shared_ptr<InputGate> input_gate;
+    std::function<Gates(Cell &)> make_gates;
     SpawnStrategies strategies;
     std::string dispatcher = "default";
     std::string mailbox;           // a configured name; empty: the default
     int64_t mailbox_capacity = 0;  // above 0: instead of what is configured
     std::string mailbox_overflow;  // not empty: instead of what is configured
     Supervision supervision;
-    int64_t stash_capacity = 0;          // above 0: instead of what is configured
-    int64_t batch_size = 1;              // the most messages that a handler takes at once
-    std::function<bool()> may_act;       // messages wait while it returns false; optional
-    std::shared_ptr<Delegate> delegate;  // of a single actor, which also needs may_act; optional
+    int64_t stash_capacity = 0;  // above 0: instead of what is configured
+    int64_t batch_size = 1;      // the most messages that a handler takes at once
     // Called in the turn of the actor, before its supervisor gets the failure; optional.
     std::function<void(FailedAt at, std::string_view text)> on_failure;
-    // Can replace the messages that a child has returned, before they enter the stash; optional. See Cell::hand_over().
+    // Can replace the messages that a child has returned, before they enter the stash; optional. See handover.h.
     std::function<void(const Cell &child, std::vector<Envelope *> &messages)> on_returned;
     // A parent stops it after its other children. While the system closes, it first handles their last messages.
     bool stops_last = false;
-    bool is_proxy = false;  // see proxy.h
+    bool is_proxy = false;         // see proxy.h
+    bool is_from_program = false;  // see has_program_handlers()
     Metering metering;
     std::vector<ChangedProperty> changed;  // by set_property(), for check_effects()
 
@@ -140,6 +142,9 @@ struct Props final : RefCounted {
 
     // Returns whether another language runs its handlers.
     bool run_elsewhere() const { return polled && !make_behavior; }
+
+    // Returns whether a program has written its handlers, and not the engine.
+    bool has_program_handlers() const { return is_from_program || run_elsewhere(); }
 
     // Returns whether another language creates any number of actors from these, by their type or for a maker.
     bool made_elsewhere() const { return polled && polled_number == 0; }

@@ -36,7 +36,7 @@ class BorrowedTurn {
         const bool has_work = inbox.has_system_messages() || !inbox.set_aside().empty() ||
                               (proxy_.backlog() && proxy_.backlog()->waiting() > 0);
         const bool runs = proxy_.state().lifecycle().is_running() && !proxy_.system().cut_off();
-        return !has_work && runs && proxy_.may_act() ? proxy_.state().behavior() : nullptr;
+        return !has_work && runs && proxy_.allows_handlers() ? proxy_.state().behavior() : nullptr;
     }
 
   private:
@@ -48,9 +48,7 @@ class BorrowedTurn {
 
 }  // namespace
 
-bool lends_turns(const Cell &cell) {
-    return cell.is_proxy() || (cell.backlog() && cell.backlog()->settings().delegate);
-}
+bool lends_turns(const Cell &cell) { return cell.is_proxy() || cell.delegate(); }
 
 bool pass_proxy(Cell &proxy, Envelope *message) {
     const BorrowedTurn turn(proxy);

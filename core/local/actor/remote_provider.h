@@ -2,8 +2,8 @@
 // Knows: addresses and refs. Must never know: transports.
 #pragma once
 
+#include "core/local/actor/extensions.h"
 #include "core/local/actor/path.h"
-#include "core/local/actor/spawn/extensions.h"
 #include "core/local/message/actor_ref.h"
 
 namespace motet {

@@ -28,7 +28,7 @@ Code Stash::push(Envelope *message) {
     if (!message) {
         return Code::NO_MEMORY;
     }
-    if (owner_.gate() && owner_.gate()->owns_message()) {
+    if (owner_.output_gate() && owner_.output_gate()->owns_message()) {
         message->destroy();
         return Code::INVALID_STATE;
     }

@@ -4,6 +4,7 @@
 #include "core/local/actor/ask/ask.h"
 #include "core/local/actor/ask/continuations.h"
 #include "core/local/actor/ask/open_asks.h"
+#include "core/local/actor/builtin_messages.h"
 #include "core/local/actor/context.h"
 #include "core/local/actor/lifecycle/lifecycle_driver.h"
 #include "core/local/actor/lifecycle/terminate.h"
@@ -83,7 +84,7 @@ inline Code run_behavior(Cell &cell, const Envelope &message) {
 void fail_with_message(Cell &cell, Envelope *message, Code code, std::string_view text) {
     cell.state().set_cause(message->trace());
     text = text.empty() ? code_text(code) : text;
-    if (!cell.gate()) {
+    if (!cell.output_gate()) {  // a gate notifies the asker itself, behind the messages that it still holds
         (void)if_memory_allows([&] { Ask::fail(*message, code, text, &cell); });  // else it ends by its timeout
     }
     ColdState &cold = cell.state().cold();
@@ -92,8 +93,9 @@ void fail_with_message(Cell &cell, Envelope *message, Code code, std::string_vie
     LifecycleDriver(cell).fail(code, text, FailedAt::work);
 }
 
-// Ends the step of a handler, unless it waits for a future. Returns the outcome for the actor.
-Code end_step(Cell &cell, Gate &gate, Code code, std::string_view text) {
+// Tells the output gate that a handler has ended, unless it still waits for a future. Returns the outcome for the
+// actor. A message that the gates own comes again if it was declined, so the actor must not make a dead letter of it.
+Code end_at_gate(Cell &cell, OutputGate &gate, Code code, std::string_view text) {
     Continuations *waiting = cell.state().cold().continuations.get();
     if (code == Code::OK && waiting && !waiting->empty()) {
         return code;
@@ -101,7 +103,7 @@ Code end_step(Cell &cell, Gate &gate, Code code, std::string_view text) {
     const bool is_repeated = is_declined(code) && gate.owns_message();
     gate.end(code, text);
     if (waiting) {
-        waiting->cancel_all();  // they must not run in another step
+        waiting->cancel_all();  // they must not run as a part of the next handler
     }
     return is_repeated ? Code::OK : code;
 }
@@ -120,8 +122,8 @@ void run_continuation(Cell &cell, Envelope *tick) {
     const std::string text = cell.state().take_explanation();
     Envelope *message = std::exchange(entry->message, nullptr);
     entry.reset();
-    if (cell.gate() && can_run_handler(cell)) {
-        code = end_step(cell, *cell.gate(), code, text);
+    if (cell.output_gate() && can_run_handler(cell)) {
+        code = end_at_gate(cell, *cell.output_gate(), code, text);
     }
     if (is_declined(code) && !is_signal(message->type())) {
         cell.system().dead_letters().take(message, code, cell, 0, text);
@@ -138,13 +140,13 @@ void run_continuation(Cell &cell, Envelope *tick) {
 // The usual case: a message of a user is at the front of the mailbox, and nothing comes before it.
 inline Envelope *usual_message(const Cell &cell) {
     Envelope *front = cell.state().lifecycle().is_running() ? cell.inbox().front() : nullptr;
-    const bool is_usual = front && !is_intercepted(front->type()) && can_run_handler(cell) &&
+    const bool is_usual = front && !is_builtin(front->type()) && can_run_handler(cell) &&
                           (!front->question || begin_ask(cell, front->sender(), front->type()) == Code::OK);
     return is_usual ? front : nullptr;
 }
 
-// The message stays in the mailbox while its handler runs, so that one atomic step removes it and makes the actor idle.
-// Returns true if the actor has become idle.
+// The message stays in the mailbox while its handler runs, so that one atomic operation removes it and makes the actor
+// idle. Returns true if the actor has become idle.
 inline bool handle_usual_message(Cell &cell, Envelope &message) {
     Inbox &inbox = cell.inbox();
     inbox.count_taken(message);
@@ -162,7 +164,7 @@ inline bool handle_usual_message(Cell &cell, Envelope &message) {
 }  // namespace
 
 [[gnu::noinline]] void handle_message(Cell &cell, Envelope *message) {
-    Gate *const gate = cell.gate();
+    OutputGate *const gate = cell.output_gate();
     const CurrentGate current(gate);
     if (message->type() == types::continuation) {
         run_continuation(cell, message);
@@ -215,9 +217,9 @@ bool run_turn(Cell &cell, int throughput) {
 }
 
 void apply_outcome(Cell &cell, Envelope *message, Code code, std::string_view text) {
-    if (Gate *gate = cell.gate()) [[unlikely]] {
-        code = end_step(cell, *gate, code == Code::UNHANDLED && is_lifecycle_signal(message->type()) ? Code::OK : code,
-                        text);
+    if (OutputGate *gate = cell.output_gate()) [[unlikely]] {
+        code = end_at_gate(cell, *gate,
+                           code == Code::UNHANDLED && is_lifecycle_signal(message->type()) ? Code::OK : code, text);
     }
     const TypeId type = message->type();
     if (is_lifecycle_signal(type)) {

@@ -42,7 +42,12 @@ constexpr bool is_signal(TypeId type) {
 // of the actor, it does not become a dead letter.
 constexpr bool is_owed(TypeId type) {
     return type == types::terminated || type == types::timer_tick || type == types::continuation ||
-           type == types::writable || type == types::remote_child;
+           type == types::writable || type == types::remote_child || type == types::catch_up_mark;
+}
+
+// Returns whether a type stops its receiver after the messages that it already has.
+constexpr bool is_poison(TypeId type) {
+    return type == types::poison_pill || type == types::stop_after_streams || type == types::children_caught_up;
 }
 
 // Returns whether a type is an event for subscribers. It does not become a dead letter if a subscriber has ended

@@ -83,6 +83,12 @@ constexpr TypeId post = 70;                           // motet.Post
 constexpr TypeId posted = 71;                         // motet.Posted
 constexpr TypeId durable_wake = 72;                   // motet.durable.Wake
 constexpr TypeId durable_start = 73;                  // motet.durable.Start
+constexpr TypeId stop_after_streams = 74;             // motet.StopAfterStreams
+constexpr TypeId catch_up_mark = 75;                  // motet.CatchUpMark
+constexpr TypeId children_caught_up = 76;             // motet.ChildrenCaughtUp
+constexpr TypeId flush = 77;                          // motet.Flush
+constexpr TypeId flushed = 78;                        // motet.Flushed
+constexpr TypeId singleton_recall = 79;               // motet.singleton.Recall
 constexpr TypeId contract_mismatch = 90;              // motet.ContractMismatch
 constexpr TypeId contract_summary = 91;               // motet.contract.Summary
 constexpr TypeId contract_request = 92;               // motet.contract.Request
@@ -197,6 +203,12 @@ constexpr EngineType kEngineTypes[] = {
     {types::posted, "motet.Posted", TypeGroup::reply, Rights::client, Sender::any},
     {types::durable_wake, "motet.durable.Wake", TypeGroup::protocol, Rights::member, Sender::peer},
     {types::durable_start, "motet.durable.Start", TypeGroup::protocol, Rights::self, Sender::any},
+    {types::stop_after_streams, "motet.StopAfterStreams", TypeGroup::signal, Rights::member, Sender::any},
+    {types::catch_up_mark, "motet.CatchUpMark", TypeGroup::signal, Rights::self, Sender::any},
+    {types::children_caught_up, "motet.ChildrenCaughtUp", TypeGroup::signal, Rights::self, Sender::any},
+    {types::flush, "motet.Flush", TypeGroup::signal, Rights::member, Sender::any},
+    {types::flushed, "motet.Flushed", TypeGroup::signal, Rights::member, Sender::any},
+    {types::singleton_recall, "motet.singleton.Recall", TypeGroup::protocol, Rights::member, Sender::peer},
     {types::contract_mismatch, "motet.ContractMismatch", TypeGroup::event, Rights::self, Sender::any},
     {types::contract_summary, "motet.contract.Summary", TypeGroup::protocol, Rights::client, Sender::peer},
     {types::contract_request, "motet.contract.Request", TypeGroup::protocol, Rights::client, Sender::peer},

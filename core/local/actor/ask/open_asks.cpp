@@ -68,7 +68,7 @@ Code excuse(const Cell &cell, const ActorRef *sender, Code code) {
     if (!call || !is_given_up(call->status())) {
         return code;
     }
-    if (Gate *gate = cell.gate()) {
+    if (OutputGate *gate = cell.output_gate()) {
         gate->abort(code, {});
     }
     return Code::OK;
@@ -87,20 +87,11 @@ void release_handled(Cell &cell, Envelope *message) {
     message->destroy();
 }
 
-// {"s": true}
-constexpr uint8_t kPatientPayload[] = {0x81, 0xa1, 's', 0xc3};
-
-Envelope *make_patient_pill(const ActorRef *sender) {
-    return Envelope::make(types::poison_pill, kPatientPayload, sender, {});
-}
-
-bool is_patient_pill(const Envelope &pill) { return std::ranges::equal(pill.payload(), kPatientPayload); }
-
-bool delay_pill_for_stream(Cell &cell) {
+bool delay_stop_for_stream(Cell &cell) {
     const auto ended = [self = Ptr<Cell>(&cell)](const Status &, Envelope *) {
         if (!self->stopped()) {
             self->deliver_unbounded(
-                patiently([] { return Envelope::certain(types::poison_pill, kPatientPayload, nullptr, {}); }));
+                patiently([] { return Envelope::certain(types::stop_after_streams, {}, nullptr, {}); }));
         }
     };
     return patiently([&] {

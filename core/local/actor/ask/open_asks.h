@@ -44,12 +44,8 @@ void release_handled(Cell &cell, Envelope *message);
 // Does the same for a direct message, which has no envelope.
 void release_ask(Cell &cell, const ActorRef &ask);
 
-// Returns a PoisonPill that lets the streams of its receiver end first; nullptr without memory.
-Envelope *make_patient_pill(const ActorRef *sender);
-bool is_patient_pill(const Envelope &pill);
-
-// Returns true if the actor has an open stream. It then gets such a pill when that has ended.
-bool delay_pill_for_stream(Cell &cell);
+// Returns true if the actor has an open stream. It then gets a StopAfterStreams again when that has ended.
+bool delay_stop_for_stream(Cell &cell);
 
 // Fails the asks that the instance has not answered, because it ends.
 void fail_open_asks(Cell &cell);

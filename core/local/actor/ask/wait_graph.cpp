@@ -49,7 +49,7 @@ Ptr<Cell> blocker_at(const CallPlace::Seen &place) {
 // Returns the actor that has the message, also through its worker process; nullptr if none of this node has it.
 const Cell *receiver_at(const CallPlace::Seen &place) {
     const Cell *actor = Cell::from(place.actor.get());
-    return actor && (place.stage != CallPlace::Stage::sent || MailboxLoad(*actor).delegate()) ? actor : nullptr;
+    return actor && (place.stage != CallPlace::Stage::sent || actor->delegate()) ? actor : nullptr;
 }
 
 const char *stage_text(const Cell &actor, CallPlace::Stage stage) {
@@ -121,7 +121,7 @@ std::string WaitGraph::describe(const CallPlace::Seen &place, int depth) const {
     if (const std::string load = system_.monitor().describe(actor); !load.empty()) {
         work += (work.empty() ? "" : ", and ") + printable(load);
     }
-    if (const std::string wait = actor.gate() ? actor.gate()->describe_wait() : ""; !wait.empty()) {
+    if (const std::string wait = actor.input_gate() ? actor.input_gate()->describe_wait() : ""; !wait.empty()) {
         work += (work.empty() ? "" : ", and ") + printable(wait);
     } else if (actor.is_proxy() && place.stage == CallPlace::Stage::stashed) {
         const std::string cause = system_.extensions().explain_wait(actor.tree().local_path());

@@ -15,8 +15,8 @@
 
 #include "core/base/lock_check.h"
 #include "core/local/actor/ask/call_place.h"
+#include "core/local/actor/extensions.h"
 #include "core/local/actor/monitor/report.h"
-#include "core/local/actor/spawn/extensions.h"
 
 namespace motet {
 

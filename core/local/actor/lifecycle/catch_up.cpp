@@ -4,7 +4,6 @@
 
 #include "core/local/actor/mailbox/mailbox_load.h"
 #include "core/local/actor/system.h"
-#include "core/local/message/signals.h"
 
 namespace motet {
 
@@ -14,9 +13,16 @@ void CatchUp::begin(System &system, Ptr<Cell> root, Blocked blocked, std::functi
     all->next_round();
 }
 
+// An actor has reached its mark.
 Code CatchUp::deliver(Envelope *envelope) {
+    const Ref actor = envelope->type() == types::catch_up_mark ? hold(envelope->sender()) : nullptr;
     envelope->destroy();
-    return Code::STOPPED;
+    if (!actor) {
+        return Code::STOPPED;
+    }
+    actor->deliver_system(SystemMessage::certain({SystemKind::unwatch, hold(this)}));
+    stop_waiting_for(actor.get());
+    return Code::OK;
 }
 
 std::string CatchUp::path() const { return system_.address().text() + "/system/catch-up"; }
@@ -34,11 +40,11 @@ static void add_busy(const Ptr<Cell> &cell, CatchUp::Blocked blocked, std::vecto
     // An idle actor has handled all messages that it may handle, unless it may have got direct ones since the last
     // round.
     const bool was_open = cell->polled() && cell->polled()->direct().clear(DirectState::kOpen) &&
-                          (blocked == CatchUp::Blocked::awaited || cell->may_act());
+                          (blocked == CatchUp::Blocked::awaited || cell->allows_handlers());
     const MailboxLoad load(*cell);
-    const bool opens_soon = cell->gate() && cell->may_act() && !cell->gate()->is_stuck();
+    const bool opens_soon = cell->input_gate() && cell->input_gate()->opens_soon();
     const bool is_awaited = ((blocked == CatchUp::Blocked::awaited || opens_soon) && load.waiting() > 0) ||
-                            (load.delegate() && shared_waiting(*cell) > 0);
+                            (cell->delegate() && shared_waiting(*cell) > 0);
     if ((was_open || !load.is_idle() || is_awaited) && !cell->stopped()) {
         busy.push_back(cell);
     }
@@ -75,25 +81,25 @@ void CatchUp::next_round() {
         });
     }
     for (const Ptr<Cell> &cell : busy) {
-        if (Delegate *delegate = MailboxLoad(*cell).delegate()) {
+        if (Delegate *delegate = cell->delegate()) {
             delegate->catch_up();
         }
         cell->deliver_system(SystemMessage::certain({SystemKind::watch, hold(this)}));  // it may stop before the mark
-        cell->deliver_unbounded(patiently([&] { return Envelope::certain(types::terminated, {}, this, {}); }));
+        cell->deliver_unbounded(patiently([&] { return Envelope::certain(types::catch_up_mark, {}, this, {}); }));
     }
 }
 
-// An actor has reached the mark, or has stopped.
+// An actor has stopped.
 void CatchUp::deliver_system(SystemMessage *message) {
     const Ref actor = std::move(message->subject);
-    const bool reached = message->kind == SystemKind::unwatch;
     delete message;
-    if (reached) {
-        actor->deliver_system(SystemMessage::certain({SystemKind::unwatch, hold(this)}));
-    }
+    stop_waiting_for(actor.get());
+}
+
+void CatchUp::stop_waiting_for(const ActorRef *actor) {
     {
         const std::lock_guard lock(mutex_);
-        if (behind_.erase(actor.get()) == 0 || !behind_.empty()) {
+        if (behind_.erase(actor) == 0 || !behind_.empty()) {
             return;
         }
     }

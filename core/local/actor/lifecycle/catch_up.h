@@ -1,8 +1,8 @@
 // CatchUp lets an actor and all actors below it handle their waiting messages before they are stopped.
 //
-// It puts a mark at the end of each mailbox that is not empty: a Terminated of CatchUp itself. No actor watches it, so
-// an actor that reaches the mark answers with an unwatch. The next round finds the messages that the actors have sent
-// each other meanwhile. The number of rounds is limited, because some actors always have work.
+// It puts a CatchUpMark at the end of each mailbox that is not empty, and the actor sends it back when it reaches it.
+// It also watches the actor, which may stop before. The next round finds the messages that the actors have sent each
+// other meanwhile. The number of rounds is limited, because some actors always have work.
 //
 // Knows: actors, their mailboxes. Must never know: why they stop.
 #pragma once
@@ -38,6 +38,7 @@ class CatchUp final : public ActorRef {
     CatchUp(System &system, Ptr<Cell> root, Blocked blocked, std::function<void()> done)
         : system_(system), root_(std::move(root)), blocked_(blocked), done_(std::move(done)) {}
     void next_round();
+    void stop_waiting_for(const ActorRef *actor);
     std::vector<Ptr<Cell>> busy_actors() const;
 
     System &system_;

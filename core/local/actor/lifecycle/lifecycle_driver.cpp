@@ -185,7 +185,7 @@ void LifecycleDriver::drop_instance() {
 
 void LifecycleDriver::create_instance() {
     const Props &props = cell_.props();
-    Gate *const gate = cell_.gate();
+    OutputGate *const gate = cell_.output_gate();
     if (gate) {
         gate->begin(nullptr);
     }

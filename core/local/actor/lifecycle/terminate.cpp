@@ -2,6 +2,7 @@
 
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/ask/continuations.h"
+#include "core/local/actor/lifecycle/handover.h"
 #include "core/local/actor/lifecycle/lifecycle_driver.h"
 #include "core/local/actor/polled/polled_claim.h"
 #include "core/local/actor/proxy.h"
@@ -52,25 +53,6 @@ void close_mailbox(Cell &cell) {
     }
 }
 
-// See Cell::hand_over().
-void return_messages(Cell &cell) {
-    auto messages = patiently([] { return std::make_unique<ReturnedMessages>(); });
-    while (Envelope *left = cell.inbox().set_aside().pop_front()) {
-        if (left->type() == types::poison_pill) {
-            left->destroy();  // the actor has ended without it
-        } else if (is_signal(left->type()) || !cell.parent()->has_forwarded(*left)) {
-            discard_late_message(cell, left);
-        } else {
-            patiently([&] { messages->list.push_back(left); });
-        }
-    }
-    if (!messages->list.empty()) {
-        auto *returned = SystemMessage::certain({SystemKind::returned, hold(&cell)});
-        returned->messages = std::move(messages);
-        cell.parent()->deliver_system(returned);
-    }
-}
-
 // From now on, a new watcher gets Terminated at once. So the mailbox must be closed and the name free before.
 void end_watches(Cell &cell) {
     for (SystemMessage *message = cell.inbox().close_system_messages(); message;) {
@@ -106,12 +88,10 @@ void terminate_actor(Cell &cell) {
     }
     cell.tree().accept_children(false);
     close_mailbox(cell);
-    if (Gate *gate = cell.gate()) {
+    if (OutputGate *gate = cell.output_gate()) {
         gate->close();
     }
-    if (cell.inbox().returns_messages() && !cell.inbox().set_aside().empty()) {
-        return_messages(cell);
-    }
+    return_messages(cell);
     while (Envelope *left = cell.inbox().set_aside().pop_front()) {
         discard_late_message(cell, left);
     }

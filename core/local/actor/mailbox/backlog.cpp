@@ -24,12 +24,13 @@ Backlog::~Backlog() {
 static int64_t bytes_of(const Envelope &envelope) { return static_cast<int64_t>(envelope.payload().size()); }
 
 EnvelopeList &Backlog::level_of(const Envelope &envelope) {
-    auto found = settings_.priorities.find(envelope.type());
+    auto found = settings_.priorities.find(is_poison(envelope.type()) ? types::poison_pill : envelope.type());
     if (found != settings_.priorities.end()) {
         return levels_.find(found->second)->second;
     }
-    // Terminated comes after all messages of its subject, whatever their priority.
-    return envelope.type() == types::terminated ? levels_.rbegin()->second : levels_.find(0)->second;
+    // Terminated comes after all messages of its subject, and a mark after all others, whatever their priority.
+    const bool comes_last = envelope.type() == types::terminated || envelope.type() == types::catch_up_mark;
+    return comes_last ? levels_.rbegin()->second : levels_.find(0)->second;
 }
 
 bool Backlog::is_writable(size_t size) const {

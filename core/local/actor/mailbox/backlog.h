@@ -3,9 +3,7 @@
 // Knows: envelopes, an order, a limit. Must never know: the thread that runs the actor.
 #pragma once
 
-#include <functional>
 #include <map>
-#include <memory>
 #include <vector>
 
 #include "core/base/lock_check.h"
@@ -14,8 +12,6 @@
 #include "core/local/message/message.h"
 
 namespace motet {
-
-class Delegate;
 
 enum class Overflow { drop_newest, drop_oldest, fail_sender, stop };
 
@@ -26,15 +22,13 @@ struct MailboxSettings {
     Overflow overflow = Overflow::drop_newest;
     int64_t high_watermark = 0;            // this number of waiting messages causes an event; 0: none does
     std::map<TypeId, int64_t> priorities;  // the smallest number comes first; other types have 0
-    std::function<bool()> may_act;         // see Props
     bool takes_batches = false;            // see take_for_batch()
-    bool has_gate = false;                 // see Props
-    std::shared_ptr<Delegate> delegate;    // see Props
+    bool has_gate = false;                 // see gates.h
 
     // size_of_all: the size of mailboxes that have no setting of their own.
     bool plain(int64_t size_of_all) const {
         return size == size_of_all && overflow == Overflow::drop_newest && high_watermark == 0 && priorities.empty() &&
-               !may_act && !takes_batches && !has_gate;
+               !takes_batches && !has_gate;
     }
 };
 

@@ -60,7 +60,7 @@ class Inbox {
     }
     int64_t bytes() const { return bytes_of(weight_.load(std::memory_order_relaxed)); }
 
-    // Whether messages that are left at the end go back to the parent; see Cell::hand_over().
+    // Whether messages that are left at the end go back to the parent; see handover.h.
     void set_returns_messages(bool returns) { returns_messages_.store(returns); }
     bool returns_messages() const { return returns_messages_.load(); }
 
@@ -96,7 +96,11 @@ class Inbox {
     bool set_aside_all() { return mailbox_.front() && move_mailbox(); }
     EnvelopeList &set_aside() { return set_aside_; }
 
-    // Moves messages before all others.
+    // Move messages before all others. put_back() is for a message that was taken too early.
+    void put_back(Envelope *envelope) {
+        count_returned(*envelope);
+        set_aside_.push_front(envelope);
+    }
     void push_front(EnvelopeList &envelopes);
 
     // Take all system messages, the oldest first. After the second function, push_system() fails.

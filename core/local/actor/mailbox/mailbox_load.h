@@ -16,9 +16,6 @@ class MailboxLoad {
     // Returns about how many messages wait.
     int64_t waiting() const { return backlog_ ? backlog_->waiting() : cell_.inbox().mailbox().waiting(); }
 
-    // Returns nullptr unless the handlers of the actor run outside of this system.
-    Delegate *delegate() const { return backlog_ ? backlog_->settings().delegate.get() : nullptr; }
-
     // Returns whether the actor neither runs nor is scheduled, and has no work for a delegate.
     bool is_idle() const {
         return (!delegate() || waiting() == 0) && cell_.inbox().mailbox().is_idle() &&
@@ -32,7 +29,7 @@ class MailboxLoad {
     bool is_available() const { return !delegate() || delegate()->is_available(); }
 
     // Returns how many messages the actor has ever taken, with the ticks of its timers; 0 for a plain mailbox.
-    int64_t taken() const { return backlog_ ? backlog_->taken() + (cell_.gate() ? cell_.gate()->taken() : 0) : 0; }
+    int64_t taken() const { return backlog_ ? backlog_->taken() : 0; }
 
     // Returns whether the mailbox would accept a payload of this size now.
     bool is_writable(size_t size) const;
@@ -47,6 +44,8 @@ class MailboxLoad {
     int64_t byte_limit(const Envelope &message) const;
 
   private:
+    Delegate *delegate() const { return cell_.delegate(); }
+
     // Returns whether so many messages wait that the limit of the process applies to small ones.
     bool has_many() const;
 

@@ -83,7 +83,8 @@ void ActorMonitor::close() {
 // All actors below one of the engine, such as a router, belong to the group of that one.
 Place ActorMonitor::place_of_child(const Cell &parent, const ActorName &name, const Props &props) {
     const Place above = parent.state().place();
-    Place place{above.group, props.metering.is_metered || props.run_elsewhere(), false, props.metering.has_entities};
+    Place place{above.group, props.metering.is_metered || props.has_program_handlers(), false,
+                props.metering.has_entities};
     const bool is_user_guardian = parent.parent() && !parent.parent()->parent() && parent.tree().name().is("user");
     if (above.is_metered || is_user_guardian) {
         place.group = groups_.below(above.group, name);
@@ -178,7 +179,7 @@ void ActorMonitor::add_handlers(const Meters::Look &look, Findings &findings) {
     std::array<size_t, 2> listed = {};
     for (const Meters::Running &running : look.running) {
         const bool waits = running.waits != 0;
-        if (const Gate *gate = running.actor->gate(); waits && gate && !gate->describe_wait().empty()) {
+        if (const InputGate *gate = running.actor->input_gate(); waits && gate && !gate->describe_wait().empty()) {
             continue;  // its gate holds the ask back, and the owner of the gate reports that
         }
         const std::string dispatcher =

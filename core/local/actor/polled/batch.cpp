@@ -67,7 +67,7 @@ std::vector<std::unique_ptr<Span>> Batch::add_claim(Cell &cell) {
         if (const Call *call = message && message->question ? Call::of(message->sender()) : nullptr) {
             delivery.flags = Delivery::kIsAsk | (call->is_stream() ? Delivery::kIsStream : 0);
         }
-        delivery.flags |= cell.gate() ? Delivery::kHasGate : 0;
+        delivery.flags |= cell.output_gate() ? Delivery::kHasGate : 0;
         if (std::unique_ptr<Span> span = message ? process_span(cell.system(), *message, cell) : nullptr) {
             span->context.to_bytes(delivery.trace);
             spans.push_back(std::move(span));

@@ -44,7 +44,7 @@ void PolledDispatcher::close() {
     }
     queue_.shut_down();
     for (auto &[number, turn] : turns) {
-        if (Gate *gate = turn.cell->gate()) {
+        if (OutputGate *gate = turn.cell->output_gate()) {
             gate->cut_off();
         }
         complete_polled_claim(*turn.cell, INT64_MAX, Code::OK, {});
@@ -81,11 +81,11 @@ Ptr<Cell> PolledDispatcher::find(uint64_t actor) const {
 
 // Priorities, overflow policies and pools need the queue of the engine.
 static PolledActor::Access access_of(const Props &props, const Cell &parent, MailboxSettings mailbox) {
-    const bool is_fenced = std::exchange(mailbox.may_act, nullptr) != nullptr;
+    mailbox.has_gate = props.make_gates != nullptr;  // the language can obey a shared input gate itself
     if (!mailbox.plain(parent.system().mailboxes().size()) || props.make_handler_observer || parent.routing()) {
         return PolledActor::Access::none;
     }
-    if (is_fenced) {
+    if (props.input_gate) {
         return parent.is_proxy() ? PolledActor::Access::by_proxy : PolledActor::Access::none;
     }
     return props.polled_props == 0 ? PolledActor::Access::by_ref : PolledActor::Access::none;
@@ -216,8 +216,8 @@ Result<bool> PolledDispatcher::complete(uint64_t actor, int64_t handled, Code co
             system_->recorder().finish(std::move(span), system_->clock().now(), code, text);
         }
     }
-    if (turn.cancelled && turn.cell->gate()) {
-        turn.cell->gate()->abort(Code::NOT_STORED, "its node lost the quorum lease while the handler ran");
+    if (turn.cancelled && turn.cell->output_gate()) {
+        turn.cell->output_gate()->abort(Code::NOT_STORED, "its node lost the quorum lease while the handler ran");
     }
     complete_polled_claim(*turn.cell, count, code, text);
     if (may_lend_turn(*turn.cell)) {
@@ -244,14 +244,14 @@ void PolledDispatcher::cancel_unlawful(bool is_first) {
         std::lock_guard lock(mutex_);
         for (auto &[number, turn] : turns_) {
             const Envelope *first = turn.cell->polled()->claim()->at(0);
-            if (!turn.cancelled && !(first && is_lifecycle_signal(first->type())) && !turn.cell->may_act()) {
+            if (!turn.cancelled && !(first && is_lifecycle_signal(first->type())) && !turn.cell->allows_handlers()) {
                 turn.cancelled = true;
                 actors.push_back(number);
             }
         }
         for (auto cell = cells_.begin(); is_first && cell != cells_.end(); ++cell) {
             const PolledActor *polled = (*cell)->polled();
-            if (polled && polled->loan() != PolledActor::Loan::none && !(*cell)->may_act()) {
+            if (polled && polled->loan() != PolledActor::Loan::none && !(*cell)->allows_handlers()) {
                 actors.push_back(polled->number());
             }
         }
@@ -266,7 +266,7 @@ bool PolledDispatcher::is_cancelled(uint64_t actor) {
     const std::lock_guard lock(mutex_);
     const auto turn = turns_.find(actor);
     const Cell *cell = lent(actor);
-    return turn != turns_.end() ? turn->second.cancelled : cell && !cell->may_act();
+    return turn != turns_.end() ? turn->second.cancelled : cell && !cell->allows_handlers();
 }
 
 Code PolledDispatcher::unhandled(uint64_t actor, int32_t index, std::string_view why) {
@@ -288,7 +288,7 @@ Code PolledDispatcher::unhandled(uint64_t actor, int32_t index, std::string_view
         letter = envelope->copy();
     }
     const Code cause = why.empty() ? Code::UNHANDLED : Code::TYPE_MISMATCH;
-    if (Gate *gate = cell->gate()) {
+    if (OutputGate *gate = cell->output_gate()) {
         gate->abort(cause, why);
         if (letter && gate->owns_message()) {
             letter->destroy();

@@ -78,7 +78,7 @@ class PolledDispatcher final : public RefCounted, public Dispatcher {
     void return_direct(Cell &cell, Envelope *message);
     void release_direct(Cell &cell, const ActorRef &ask);
 
-    // Cancels the running handlers of actors that may no longer act; see Props::may_act. The engine cannot see
+    // Cancels the running handlers of actors whose input gates no longer allow them. The engine cannot see
     // which of the lent actors run. So it cancels all of them, but only the first time.
     void cancel_unlawful(bool is_first);
 

@@ -19,7 +19,7 @@ static bool next_comes_alone(const Cell &cell) {
     if (!next) {
         return true;  // such a message can arrive at this moment
     }
-    return next->type() == types::timer_tick || next->type() == types::poison_pill || next->type() == types::kill ||
+    return next->type() == types::timer_tick || is_poison(next->type()) || next->type() == types::kill ||
            next->type() == types::child_envelope;
 }
 
@@ -48,7 +48,7 @@ static void add_to_claim(Cell &cell, Envelope *message) {
     if (HandlerObserver *observer = handler_observer_of(cell)) {
         observer->begins(*message);
     }
-    if (Gate *gate = cell.gate()) {
+    if (OutputGate *gate = cell.output_gate()) {
         gate->begin(message);
     }
 }
@@ -86,7 +86,7 @@ bool begin_polled_turn(Cell &cell, size_t most) {
         return true;
     }
     if (may_run_direct_messages(cell)) {
-        if (cell.may_act()) {
+        if (cell.allows_handlers()) {
             return true;
         }
         nudge_later(cell);
@@ -109,7 +109,7 @@ void complete_polled_claim(Cell &cell, size_t handled, Code code, std::string_vi
         }
         return;
     }
-    if (Gate *gate = cell.gate();
+    if (OutputGate *gate = cell.output_gate();
         gate && handled == 0 && code == Code::OK && !is_lifecycle_signal(claimed[0]->type())) {
         handled = gate->owns_message() ? 1 : 0;  // that one goes back to the gate, and not to the mailbox
         gate->withdraw();

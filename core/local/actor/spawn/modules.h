@@ -11,8 +11,8 @@
 #include <string_view>
 
 #include "core/base/config/config.h"
+#include "core/local/actor/extensions.h"
 #include "core/local/actor/props.h"
-#include "core/local/actor/spawn/extensions.h"
 #include "core/local/actor/spawn/property.h"
 
 namespace motet {

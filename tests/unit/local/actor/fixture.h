@@ -34,6 +34,17 @@ class FunctionBehavior final : public Behavior {
     Receive receive_;
 };
 
+// Returns an input gate that is open while the function returns true.
+inline std::shared_ptr<InputGate> open_while(std::function<bool()> is_open) {
+    struct FunctionGate final : InputGate {
+        bool allows_handlers() const override { return is_open(); }
+        std::function<bool()> is_open;
+    };
+    const auto gate = std::make_shared<FunctionGate>();
+    gate->is_open = std::move(is_open);
+    return gate;
+}
+
 inline Ptr<Props> props(Receive receive) {
     auto result = make_counted<Props>();
     result->make_behavior = [receive](Context &) -> Result<std::unique_ptr<Behavior>> {

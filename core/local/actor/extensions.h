@@ -48,12 +48,14 @@ class Extensions {
     // Returns nullptr if the system has no extension of this class.
     template <typename Class> Class *find() const {
         const std::lock_guard lock(mutex_);
-        for (const Ptr<Extension> &extension : all_) {
-            if (auto *found = dynamic_cast<Class *>(extension.get())) {
-                return found;
-            }
-        }
-        return nullptr;
+        return find_locked<Class>();
+    }
+
+    // Returns the extension of this class, and creates it at its first use.
+    template <typename Class> Class &get() {
+        const std::lock_guard lock(mutex_);
+        Class *found = find_locked<Class>();
+        return found ? *found : static_cast<Class &>(**all_.insert(all_.begin(), make_counted<Class>()));
     }
 
     bool are_ready() const;
@@ -72,6 +74,15 @@ class Extensions {
 
   private:
     std::vector<Ptr<Extension>> all() const;
+
+    template <typename Class> Class *find_locked() const MOTET_REQUIRES(mutex_) {
+        for (const Ptr<Extension> &extension : all_) {
+            if (auto *found = dynamic_cast<Class *>(extension.get())) {
+                return found;
+            }
+        }
+        return nullptr;
+    }
 
     mutable std::mutex mutex_;
     std::vector<Ptr<Extension>> all_ MOTET_GUARDED_BY(mutex_);

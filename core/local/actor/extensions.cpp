@@ -1,4 +1,4 @@
-#include "core/local/actor/spawn/extensions.h"
+#include "core/local/actor/extensions.h"
 
 #include <algorithm>
 

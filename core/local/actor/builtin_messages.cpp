@@ -1,0 +1,103 @@
+#include "core/local/actor/builtin_messages.h"
+
+#include "core/local/actor/actor_timers.h"
+#include "core/local/actor/ask/open_asks.h"
+#include "core/local/actor/inner_message.h"
+#include "core/local/actor/lifecycle/handover.h"
+#include "core/local/actor/lifecycle/lifecycle_driver.h"
+#include "core/local/actor/polled/polled_claim.h"
+#include "core/local/actor/system.h"
+
+namespace motet {
+
+namespace {
+
+constexpr bool controls_actor(TypeId type) {
+    return is_poison(type) || type == types::kill || type == types::child_envelope;
+}
+
+// A proxy stands for another actor, so it gets the messages that are meant to control that one.
+bool is_for_behavior(const Cell &cell) { return cell.state().behavior() && cell.state().behavior()->takes_poison(); }
+
+void echo(Cell &cell, const Envelope &question, TypeId answer) {
+    Envelope *reply = question.sender() ? Envelope::make(answer, question.payload(), &cell, question.trace()) : nullptr;
+    if (reply) {
+        hold(question.sender())->deliver(reply);
+    }
+}
+
+}  // namespace
+
+Envelope *receive_builtin(Cell &cell, Envelope *message) {
+    const TypeId type = message->type();
+    if (is_lifecycle_signal(type) || (controls_actor(type) && cell.tree().is_system_actor())) {
+        cell.system().dead_letters().take(message, Code::INVALID, cell);  // only the engine itself may do this
+        return nullptr;
+    }
+    if (type != types::kill && controls_actor(type) && is_for_behavior(cell)) {
+        return message;
+    }
+    switch (type) {
+    case types::timer_tick:
+        return cell.timers().redeem(message);
+    case types::terminated:  // the actor may have ended the watch since this was queued
+        if (message->sender() && patiently([&] { return cell.watches().get().forget(*message->sender()); })) {
+            return message;
+        }
+        break;
+    case types::kill:
+        cell.state().set_cause(message->trace());
+        LifecycleDriver(cell).fail(Code::FAILED, "killed", FailedAt::kill);
+        break;
+    case types::stop_after_streams:
+        if (delay_stop_for_stream(cell)) {
+            break;
+        }
+        [[fallthrough]];
+    case types::poison_pill:
+    case types::children_caught_up:
+        if (!let_children_catch_up(cell, type == types::children_caught_up)) {
+            LifecycleDriver(cell).poison(message->trace());
+        }
+        break;
+    case types::child_envelope:
+        pass_to_child(cell, message);
+        return nullptr;
+    case types::post:  // an input gate has not taken it. An actor of the engine may still pass it on
+        if (!cell.props().has_program_handlers()) {
+            return message;
+        }
+        cell.system().dead_letters().take(message, Code::UNHANDLED, cell, 0, "only a durable actor accepts posts");
+        return nullptr;
+    case types::identify:
+        echo(cell, *message, types::actor_identity);
+        break;
+    case types::flush:
+        echo(cell, *message, types::flushed);
+        break;
+    case types::catch_up_mark:  // unlike an echo, this answer must not be lost, because nothing asks again
+        if (message->sender()) {
+            hold(message->sender())->deliver(patiently([&] { return Envelope::certain(type, {}, &cell, {}); }));
+        }
+        break;
+    default:
+        return message;
+    }
+    release_handled(cell, message);
+    return nullptr;
+}
+
+bool wait_for_direct_messages(Cell &cell, Envelope *message) {
+    const TypeId type = message->type();
+    PolledClaim *claim = cell.polled() && cell.polled()->has_direct() ? cell.polled()->claim() : nullptr;
+    const bool is_for_engine = controls_actor(type) || type == types::timer_tick || type == types::identify ||
+                               type == types::flush || type == types::catch_up_mark;
+    if (!claim || !is_for_engine || message->arrival() == 0) {
+        return false;
+    }
+    cell.inbox().put_back(message);
+    claim->set_barrier(claim->messages().empty() ? message : nullptr);
+    return true;
+}
+
+}  // namespace motet

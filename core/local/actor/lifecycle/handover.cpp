@@ -1,0 +1,65 @@
+#include "core/local/actor/lifecycle/handover.h"
+
+#include "core/local/actor/lifecycle/catch_up.h"
+#include "core/local/actor/lifecycle/terminate.h"
+#include "core/local/actor/stash.h"
+#include "core/local/actor/system.h"
+
+namespace motet {
+
+void hand_over(Cell &cell, bool now) {
+    cell.inbox().set_returns_messages(true);
+    if (now) {
+        cell.deliver_system(SystemMessage::certain({SystemKind::stop, {}}));
+    } else {
+        cell.deliver_unbounded(patiently([] { return Envelope::certain(types::poison_pill, {}, nullptr, {}); }));
+    }
+}
+
+// The actor keeps running while its children catch up, and may pass them more messages. So each ChildrenCaughtUp begins
+// one more round, and the actor stops only after a round in which it has passed on nothing. An ordinary pill does not
+// clear the flag, because the children have not caught up yet when it arrives.
+bool let_children_catch_up(Cell &cell, bool have_caught_up) {
+    ColdState *cold = cell.state().cold_if_any();
+    if (!cold || !cell.inbox().returns_messages() || !cold->has_addressed_children) {
+        return false;
+    }
+    cold->has_addressed_children = !have_caught_up;
+    const auto caught_up = [self = Ptr<Cell>(&cell)] {
+        self->deliver_unbounded(
+            patiently([] { return Envelope::certain(types::children_caught_up, {}, nullptr, {}); }));
+    };
+    CatchUp::begin(cell.system(), Ptr<Cell>(&cell), CatchUp::Blocked::awaited,
+                   patiently([&] { return std::function<void()>(caught_up); }));
+    return true;
+}
+
+void return_messages(Cell &cell) {
+    if (!cell.inbox().returns_messages() || cell.inbox().set_aside().empty()) {
+        return;
+    }
+    auto messages = patiently([] { return std::make_unique<ReturnedMessages>(); });
+    while (Envelope *left = cell.inbox().set_aside().pop_front()) {
+        if (is_poison(left->type())) {
+            left->destroy();  // the actor has ended without it
+        } else if (is_signal(left->type()) || !cell.parent()->has_forwarded(*left)) {
+            discard_late_message(cell, left);
+        } else {
+            patiently([&] { messages->list.push_back(left); });
+        }
+    }
+    if (!messages->list.empty()) {
+        auto *returned = SystemMessage::certain({SystemKind::returned, hold(&cell)});
+        returned->messages = std::move(messages);
+        cell.parent()->deliver_system(returned);
+    }
+}
+
+void take_returned_messages(Cell &parent, SystemMessage &returned) {
+    if (parent.props().on_returned) {
+        parent.props().on_returned(static_cast<const Cell &>(*returned.subject), returned.messages->list);
+    }
+    parent.stash().push_front(returned.messages->list);
+}
+
+}  // namespace motet
