@@ -1,6 +1,7 @@
 // A node outside of a cluster that uses it: its routers find their routees on the current members.
 #include <gtest/gtest.h>
 
+#include "core/cluster/state/available_nodes.h"
 #include "core/features/client/protocol.h"
 #include "core/local/actor/context.h"
 #include "core/local/message/type_table.h"
@@ -44,7 +45,7 @@ class Office final : public TroubledCluster {
     }
 
     System &system() { return client->system(); }
-    std::set<Address> known() { return system().available_nodes().with({}); }
+    std::set<Address> known() { return AvailableNodes::of(system()).with({}); }
 
     bool await_known(size_t count, Nanos within) {
         return simulation.scheduler.run_until(simulation.scheduler.now().mono + within,
@@ -183,7 +184,7 @@ TEST(ClusterClient, KnowsWhatMembersKnowAfterAllTroubles) {
             office.trouble();
         }
         office.calm_down();
-        EXPECT_EQ(office.known(), office.nodes[1]->system().available_nodes().with({}));
+        EXPECT_EQ(office.known(), AvailableNodes::of(office.nodes[1]->system()).with({}));
         EXPECT_EQ(office.known().size(), 4u);
     }
 }

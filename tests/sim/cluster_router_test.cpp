@@ -1,6 +1,7 @@
 // Routers whose routees are on the members of a cluster, and change with the members.
 #include <gtest/gtest.h>
 
+#include "core/cluster/state/available_nodes.h"
 #include "core/features/router/router.h"
 #include "core/local/actor/context.h"
 #include "core/local/message/type_table.h"
@@ -54,7 +55,7 @@ class ClusterRouter : public testing::Test {
     // Waits until the routers on the first node know this many members.
     bool await_members(size_t count) {
         const bool there = simulation_.scheduler.run_until(simulation_.scheduler.now().mono + 60 * kSecond, [&] {
-            return system(1).available_nodes().with({}).size() == count;
+            return AvailableNodes::of(system(1)).with({}).size() == count;
         });
         simulation_.scheduler.run_for(kSecond);
         return there;

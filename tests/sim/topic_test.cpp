@@ -3,6 +3,7 @@
 
 #include <msgpack.hpp>
 
+#include "core/cluster/state/available_nodes.h"
 #include "core/local/actor/ask/ask.h"
 #include "core/local/message/body.h"
 #include "core/local/message/fields.h"
@@ -543,7 +544,7 @@ TEST(Services, SubscriberOnALostNodeIsPassedOver) {
     cluster.run_for(kSecond);
     cluster.simulation.crash(3);
     ASSERT_TRUE(cluster.soon([&] { return lost->is_cut_off(); }));
-    ASSERT_EQ(cluster.system(1).available_nodes().all().size(), 3u);
+    ASSERT_EQ(AvailableNodes::of(cluster.system(1)).all().size(), 3u);
     cluster.publish(1, "/services/tills", 10);
     cluster.run_for(kSecond);
     EXPECT_EQ(living.texts.size(), 11u);

@@ -5,8 +5,8 @@
 
 #include <set>
 
+#include "core/cluster/state/available_nodes.h"
 #include "core/cluster/state/events.h"
-#include "core/local/actor/available_nodes.h"
 
 namespace motet {
 

@@ -112,7 +112,7 @@ template <typename Input> void Cluster::feed(Input input) {
     }
     // Routers know it before subscribers, and before other nodes know that this one has seen the change.
     if (peers_.update() || moved) {
-        system_->available_nodes().set(available_.nodes(), peers_.peers());
+        AvailableNodes::of(*system_).set(available_.nodes(), peers_.peers());
         if (!has_event) {  // flap damping can hold it back
             work_.emplace_back(Effect(NotifyModules{}));
         }

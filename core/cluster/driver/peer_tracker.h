@@ -3,7 +3,7 @@
 #pragma once
 
 #include "core/cluster/membership/membership.h"
-#include "core/local/actor/available_nodes.h"
+#include "core/cluster/state/available_nodes.h"
 
 namespace motet {
 

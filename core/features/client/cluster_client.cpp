@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "core/base/config/cluster_use.h"
+#include "core/cluster/state/available_nodes.h"
 #include "core/cluster/state/event_body.h"
 #include "core/features/client/protocol.h"
 #include "core/local/actor/actor_timers.h"
@@ -24,7 +25,7 @@ constexpr size_t kOtherContacts = 3;  // asked in addition to the initial ones
 // last.
 class StatePublisher {
   public:
-    explicit StatePublisher(System &system) : nodes_(system.available_nodes()), events_(system.events()) {}
+    explicit StatePublisher(System &system) : nodes_(AvailableNodes::of(system)), events_(system.events()) {}
 
     void publish(AvailableNodes::Nodes nodes, ByteVector state) {
         nodes_.set(std::move(nodes));

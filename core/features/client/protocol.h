@@ -4,7 +4,7 @@
 
 #include <optional>
 
-#include "core/local/actor/available_nodes.h"
+#include "core/cluster/state/available_nodes.h"
 #include "core/local/message/signals.h"
 
 namespace motet {

@@ -5,6 +5,7 @@
 #include "core/base/config/cluster_use.h"
 #include "core/base/random.h"
 #include "core/base/text.h"
+#include "core/cluster/state/available_nodes.h"
 #include "core/features/load/load_meter.h"
 #include "core/features/load/load_table.h"
 #include "core/local/actor/actor_timers.h"
@@ -92,10 +93,10 @@ Code LoadActor::receive(Context &context, const Envelope &envelope) {
 }
 
 void LoadActor::follow_members() {
-    const uint64_t version = system_.available_nodes().version();
+    const uint64_t version = AvailableNodes::of(system_).version();
     if (version != std::exchange(nodes_version_, version)) {
         std::map<uint64_t, Address> members;
-        for (const auto &[node, roles] : system_.available_nodes().all()) {
+        for (const auto &[node, roles] : AvailableNodes::of(system_).all()) {
             members.emplace(node.uid, node.address);
         }
         table_.set_members(std::move(members));

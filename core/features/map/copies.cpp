@@ -5,6 +5,7 @@
 #include <iterator>
 
 #include "core/base/config/cluster_use.h"
+#include "core/cluster/state/available_nodes.h"
 #include "core/local/actor/cell.h"
 #include "core/local/actor/path.h"
 
@@ -14,15 +15,15 @@ static constexpr int kOftenAsked = 60;       // after this number of questions w
 static constexpr int kTicksBetweenAsks = 5;  // ticks until the other nodes are asked again
 
 Copies::Copies(Cell &self, bool is_client)
-    : self_(self), is_client_(is_client), is_alone_(!allows_cluster(self.system().config())),
-      secret_(self.system().secret_number()) {}
+    : self_(self), available_(AvailableNodes::of(self.system())), is_client_(is_client),
+      is_alone_(!allows_cluster(self.system().config())), secret_(self.system().secret_number()) {}
 
 bool Copies::follow() {
-    const uint64_t version = self_.system().available_nodes().version();
+    const uint64_t version = available_.version();
     if (version == std::exchange(version_, version)) {
         return false;
     }
-    MemberPeers peers = self_.system().available_nodes().peers();
+    MemberPeers peers = available_.peers();
     standing_ = peers.standing;
     if (is_excluded()) {
         peers.reachable.clear();

@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 
+#include "core/cluster/state/available_nodes.h"
 #include "core/local/actor/system.h"
 
 namespace motet {
@@ -56,6 +57,7 @@ class Copies {
     bool may_have_one(uint64_t node) const;
 
     Cell &self_;
+    const AvailableNodes &available_;
     const bool is_client_;
     const bool is_alone_;
     const uint64_t secret_;  // known only to the asked nodes, so that no other node can answer for them

@@ -1,5 +1,6 @@
 #include "core/features/map/last_changes_actor.h"
 
+#include "core/cluster/state/available_nodes.h"
 #include "core/features/map/last_changes.h"
 #include "core/features/map/maps.h"
 #include "core/local/actor/actor_timers.h"

@@ -5,6 +5,7 @@
 #include "core/base/config/cluster_use.h"
 #include "core/base/json.h"
 #include "core/base/text.h"
+#include "core/cluster/state/available_nodes.h"
 #include "core/features/map/copies.h"
 #include "core/features/map/data_requests.h"
 #include "core/features/map/entry_body.h"

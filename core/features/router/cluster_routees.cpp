@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/cluster/state/available_nodes.h"
 #include "core/local/actor/system.h"
 
 namespace motet {
@@ -11,8 +12,8 @@ ClusterRoutees::ClusterRoutees(const RouterSettings &settings, size_t most_on_no
       make_routee_(std::move(make_routee)),
       most_(static_cast<size_t>(settings.given.contains("router.instances") ? settings.instances : kMaxPoolSize)) {}
 
-std::set<Address> ClusterRoutees::nodes(const System &system) const {
-    std::set<Address> nodes = system.available_nodes().with(roles_);
+std::set<Address> ClusterRoutees::nodes(System &system) const {
+    std::set<Address> nodes = AvailableNodes::of(system).with(roles_);
     if (!here_too_) {
         nodes.erase(system.address());
     }

@@ -34,7 +34,7 @@ class ClusterRoutees {
   private:
     using Places = std::map<Address, std::vector<Ref>>;
 
-    std::set<Address> nodes(const System &system) const;
+    std::set<Address> nodes(System &system) const;
     std::vector<Routee> make_missing(Cell &self);
     size_t count() const;
 

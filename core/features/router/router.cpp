@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/random.h"
+#include "core/cluster/state/available_nodes.h"
 #include "core/features/router/protocol.h"
 #include "core/features/router/race.h"
 #include "core/local/actor/ask/ask.h"
@@ -234,7 +235,7 @@ Code Router::refuse_without_key(Envelope *envelope, Cell &router) const {
 // Returns why there are no routees.
 std::string Router::lack(const Cell &router) const {
     const std::string path = router.path();
-    if (settings_.cluster && router.system().available_nodes().all().empty()) {
+    if (settings_.cluster && AvailableNodes::of(router.system()).all().empty()) {
         return path + ": this node is not up in its cluster yet, and knows no routees: wait until it is up";
     }
     const std::string last_error = routees()->last_error;

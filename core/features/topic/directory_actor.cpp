@@ -5,6 +5,7 @@
 #include <set>
 
 #include "core/base/config/cluster_use.h"
+#include "core/cluster/state/available_nodes.h"
 #include "core/features/topic/listings.h"
 #include "core/local/actor/actor_timers.h"
 #include "core/local/actor/context.h"
@@ -112,11 +113,11 @@ Code DirectoryActor::receive(Context &context, const Envelope &envelope) {
 // A client keeps its relay as long as possible, because a change can reorder its messages. A node has no peers until
 // it is up, so that its actors get no work before.
 void DirectoryActor::follow_members() {
-    const uint64_t version = system_.available_nodes().version();
+    const uint64_t version = AvailableNodes::of(system_).version();
     if (version == std::exchange(nodes_version_, version)) {
         return;
     }
-    MemberPeers peers = system_.available_nodes().peers();
+    MemberPeers peers = AvailableNodes::of(system_).peers();
     standing_ = peers.standing;
     if (standing_ == Standing::failed) {
         switchboard_->close(system_);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/base/patience.h"
+#include "core/cluster/state/available_nodes.h"
 #include "core/local/actor/system.h"
 
 namespace motet {
@@ -28,8 +29,12 @@ static void report_missed(System &system, const std::string &target, const Envel
     }
 }
 
-bool Switchboard::is_open(const System &system) const {
-    return open_for_.load(std::memory_order_acquire) == system.available_nodes().version();
+bool Switchboard::is_open(System &system) const {
+    const AvailableNodes *nodes = nodes_.load(std::memory_order_acquire);
+    if (!nodes) [[unlikely]] {
+        nodes_.store(nodes = &AvailableNodes::of(system), std::memory_order_release);
+    }
+    return open_for_.load(std::memory_order_acquire) == nodes->version();
 }
 
 Code Switchboard::publish(System &system, const TopicPath &topic, Letter letter) {
@@ -70,7 +75,7 @@ Code Switchboard::publish(System &system, const TopicPath &topic, Letter letter)
     return system.dead_letters().take(letter.release(), Code::STOPPED, target, 0, "no actor is subscribed to it");
 }
 
-Code Switchboard::enqueue(const System &system, const TopicPath &topic, Letter &letter, bool &wakes) {
+Code Switchboard::enqueue(System &system, const TopicPath &topic, Letter &letter, bool &wakes) {
     const size_t size = queued_size(*letter);
     const std::lock_guard lock(mutex_);
     if (closed_) {

@@ -23,6 +23,7 @@
 #include <vector>
 
 #include "core/base/lock_check.h"
+#include "core/cluster/state/available_nodes.h"
 #include "core/features/topic/audience.h"
 #include "core/features/topic/report.h"
 #include "core/features/topic/topic_path.h"
@@ -43,7 +44,7 @@ class Switchboard final : public RefCounted {
 
     // ---- From any thread
 
-    bool is_open(const System &system) const;
+    bool is_open(System &system) const;
 
     // Returns whether topics are used here, and set_introduced() has not been called yet.
     bool awaits_introduction() const {
@@ -54,7 +55,7 @@ class Switchboard final : public RefCounted {
     Code publish(System &system, const TopicPath &topic, Letter letter) MOTET_OUTWARD;
 
     // Takes the letter unless it fails. wakes: the caller must wake the actor. Errors: MAILBOX_FULL, CLOSED.
-    Code enqueue(const System &system, const TopicPath &topic, Letter &letter, bool &wakes);
+    Code enqueue(System &system, const TopicPath &topic, Letter &letter, bool &wakes);
 
     // Call it after a message was queued. If the actor is behind, it waits a moment for the switchboard to open.
     void let_actor_catch_up();
@@ -100,7 +101,8 @@ class Switchboard final : public RefCounted {
 
     static constexpr uint64_t kNotOpen = UINT64_MAX;
 
-    std::atomic<uint64_t> open_for_{kNotOpen};  // written under mutex_
+    std::atomic<uint64_t> open_for_{kNotOpen};                    // written under mutex_
+    mutable std::atomic<const AvailableNodes *> nodes_{nullptr};  // found once, because each publication needs them
     std::atomic<bool> is_used_{false};
     std::atomic<bool> is_introduced_{false};
     mutable std::mutex mutex_;

@@ -1,6 +1,7 @@
 #include "core/features/topic/topics.h"
 
 #include "core/base/config/cluster_use.h"
+#include "core/cluster/state/available_nodes.h"
 #include "core/features/topic/directory_actor.h"
 #include "core/local/actor/path_provider.h"
 #include "core/local/actor/system.h"
@@ -68,7 +69,7 @@ class Topics final : public PathProvider {
     // A client finds no member after the actors of users have stopped.
     void drain(std::shared_ptr<void> hold) override {
         if (!system_->guardians().closing() || !is_cluster_client(system_->config()) ||
-            !system_->available_nodes().all().empty()) {
+            !AvailableNodes::of(*system_).all().empty()) {
             switchboard_->hold_until_published(std::move(hold));
         }
     }

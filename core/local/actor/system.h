@@ -17,7 +17,6 @@
 #include "core/base/secret_numbers.h"
 #include "core/base/trace/recorder.h"
 #include "core/local/actor/ask/ask_table.h"
-#include "core/local/actor/available_nodes.h"
 #include "core/local/actor/dead_letters.h"
 #include "core/local/actor/event_stream.h"
 #include "core/local/actor/extensions.h"
@@ -66,8 +65,6 @@ class System : public RefCounted {
     DeadLetters &dead_letters() { return dead_letters_; }
     const Mailboxes &mailboxes() const { return mailboxes_; }
     AskTable &asks() { return asks_; }
-    AvailableNodes &available_nodes() { return available_nodes_; }
-    const AvailableNodes &available_nodes() const { return available_nodes_; }
     SpanRecorder &recorder() { return recorder_; }
     Dispatchers &dispatchers() { return dispatchers_; }
     Spawner &spawner() { return spawner_; }
@@ -141,7 +138,6 @@ class System : public RefCounted {
     EventStream events_;
     DeadLetters dead_letters_;
     AskTable asks_;
-    AvailableNodes available_nodes_;
     SpanRecorder recorder_;
     Spawner spawner_;
     Ptr<RemoteProvider> remote_;

@@ -1,4 +1,5 @@
 #include "core/node/manage/health.h"
+#include "core/cluster/state/available_nodes.h"
 
 #include <algorithm>
 
@@ -53,7 +54,7 @@ Status Health::ready() const {
     if (shutdown_.reason()) {
         return {Code::INVALID_STATE, "the node shuts down"};
     }
-    const AvailableNodes::Nodes nodes = system_.available_nodes().all();
+    const AvailableNodes::Nodes nodes = AvailableNodes::of(system_).all();
     if (part_ == Part::member && !nodes.contains({system_.address(), system_.uid()})) {
         return {Code::INVALID_STATE, "the node is not up in a cluster; set cluster.enabled = off if it needs none"};
     }

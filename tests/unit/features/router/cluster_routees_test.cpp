@@ -1,5 +1,6 @@
 #include "core/features/router/cluster_routees.h"
 
+#include "core/cluster/state/available_nodes.h"
 #include "tests/unit/features/router/fixture.h"
 
 namespace motet {
@@ -14,7 +15,7 @@ TEST_F(RouteTest, NewNodeIsAddedBeforeOldOneIsRemoved) {
         return Routee{.ref = system->spawn(*system->user_guardian(), noting(), node.host).value()};
     });
     for (const char *const host : {"one", "two"}) {
-        system->available_nodes().set({{{Address::tcp("Test", host, 1), 1}, {}}});
+        AvailableNodes::of(*system).set({{{Address::tcp("Test", host, 1), 1}, {}}});
         routees.follow(*group, router);
     }
     EXPECT_EQ(present, (std::vector<size_t>{0, 1}));

@@ -2,6 +2,7 @@
 
 #include <thread>
 
+#include "core/cluster/state/available_nodes.h"
 #include "tests/unit/local/actor/fixture.h"
 
 namespace motet {
@@ -30,7 +31,7 @@ TEST_F(SwitchboardTest, FastPublisherCannotKeepItClosed) {
                     queued.letter->copy()->destroy();
                 }
             }
-        } while (!switchboard.open(system->available_nodes().version()));
+        } while (!switchboard.open(AvailableNodes::of(*system).version()));
         has_opened = true;
     });
     EXPECT_TRUE(soon([&] { return has_begun.load(); }));

@@ -1,8 +1,12 @@
-#include "core/local/actor/available_nodes.h"
+#include "core/cluster/state/available_nodes.h"
 
 #include <algorithm>
 
+#include "core/local/actor/system.h"
+
 namespace motet {
+
+AvailableNodes &AvailableNodes::of(System &system) { return system.extensions().get<AvailableNodes>(); }
 
 void AvailableNodes::set(Nodes nodes, MemberPeers peers) {
     std::lock_guard lock(mutex_);

@@ -1,4 +1,4 @@
-// AvailableNodes are the nodes on which actors can be reached and created, including this one. The module that manages
+// AvailableNodes are the nodes on which actors can be reached and created, including this one. The driver of
 // the membership sets them: they are the members that are up and reachable. It also sets the peers, with which modules
 // exchange their data.
 // Knows: addresses, roles. Must never know: how members agree on the membership.
@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "core/base/lock_check.h"
+#include "core/local/actor/extensions.h"
 #include "core/local/message/address.h"
 
 namespace motet {
@@ -37,9 +38,13 @@ struct MemberPeers {
     Uids joining = {};
 };
 
-class AvailableNodes {
+class AvailableNodes final : public Extension {
   public:
     using Nodes = std::map<UniqueAddress, std::vector<std::string>>;  // with their roles
+
+    // They last as long as the system. This searches its extensions, so a caller that needs them often keeps the
+    // result.
+    static AvailableNodes &of(System &system);
 
     // Replaces all at once, so a reader never misses both a node and its replacement.
     void set(Nodes nodes, MemberPeers peers);
