@@ -1,6 +1,6 @@
 # The flat C interface: one source per header, and the one shared library. plugins/ connects a node to etcd, HTTP and OTLP.
 file(GLOB capi_sources CONFIGURE_DEPENDS src/*.cpp plugins/*/*.cpp)
-file(GLOB capi_headers CONFIGURE_DEPENDS include/motet/*.h)
+file(GLOB_RECURSE capi_headers CONFIGURE_DEPENDS include/motet/*.h)
 set(export_map ${CMAKE_CURRENT_BINARY_DIR}/motet.map)
 add_custom_command(OUTPUT ${export_map}
     COMMAND ${PROJECT_SOURCE_DIR}/scripts/lib/generate-exports ${export_map} ${capi_headers}

@@ -131,13 +131,24 @@ enum motet_constants {
     MOTET_STREAM_MAX_WINDOW = 65536,
     MOTET_CALL_ENDED = 1,
     MOTET_CALL_WRITABLE = 2,
-    MOTET_INITIAL_STATE_AS_SNAPSHOT = 1,
-    MOTET_INITIAL_STATE_AS_EVENTS = 2,
     MOTET_LARGE_PAYLOAD = 262144,
     MOTET_LARGE_ARRAY = 65536,
     MOTET_DELIVERY_MESSAGE = 1,
     MOTET_DELIVERY_REPLY = 2,
     MOTET_DELIVERY_FAILURE = 3,
+    MOTET_DELIVERY_IS_ASK = 1,
+    MOTET_DELIVERY_IS_STREAM = 2,
+    MOTET_DELIVERY_IS_DURABLE = 4,
+    MOTET_LEASE_ACQUIRE = 1,
+    MOTET_LEASE_CHECK = 2,
+    MOTET_LEASE_RELEASE = 3,
+    MOTET_SHUTDOWN_UNKNOWN = 1,
+    MOTET_SHUTDOWN_ACTOR_SYSTEM_TERMINATE = 2,
+    MOTET_SHUTDOWN_PROCESS_EXIT = 3,
+    MOTET_SHUTDOWN_CLUSTER_LEAVING = 4,
+    MOTET_SHUTDOWN_CLUSTER_DOWNING = 5,
+    MOTET_SHUTDOWN_CLUSTER_JOIN_UNSUCCESSFUL = 6,
+    MOTET_SHUTDOWN_INCOMPATIBLE_CONFIGURATION_DETECTED = 7,
     MOTET_DELIVERY_TASK = 4,
     MOTET_DELIVERY_LEASE = 5,
     MOTET_DELIVERY_DISCOVERY = 6,
@@ -145,9 +156,6 @@ enum motet_constants {
     MOTET_DELIVERY_TURN = 8,
     MOTET_DELIVERY_RECALL = 9,
     MOTET_DELIVERY_ITEM = 10,
-    MOTET_DELIVERY_IS_ASK = 1,
-    MOTET_DELIVERY_IS_STREAM = 2,
-    MOTET_DELIVERY_IS_DURABLE = 4,
     MOTET_DIRECT_OPEN = 1,
     MOTET_DIRECT_MAIL = 2,
     MOTET_DIRECT_INTERRUPTED = 4,
@@ -156,13 +164,6 @@ enum motet_constants {
     MOTET_DIRECT_SIZE = 1024,
     MOTET_DIRECT_STEP = 16384,
     MOTET_DIRECT_OVERHEAD = 64,
-    MOTET_LEASE_ACQUIRE = 1,
-    MOTET_LEASE_CHECK = 2,
-    MOTET_LEASE_RELEASE = 3,
-    MOTET_LOG_DEBUG = 0,
-    MOTET_LOG_INFO = 1,
-    MOTET_LOG_WARNING = 2,
-    MOTET_LOG_ERROR = 3,
     MOTET_METER_ACTOR = 0,
     MOTET_METER_STEP = 1,
     MOTET_METER_TRACE = 2,
@@ -176,13 +177,12 @@ enum motet_constants {
     MOTET_METER_WORDS = 320,
     MOTET_METER_WAITING = (-1),
     MOTET_METER_BACKLOG_STEP = 64,
-    MOTET_SHUTDOWN_UNKNOWN = 1,
-    MOTET_SHUTDOWN_ACTOR_SYSTEM_TERMINATE = 2,
-    MOTET_SHUTDOWN_PROCESS_EXIT = 3,
-    MOTET_SHUTDOWN_CLUSTER_LEAVING = 4,
-    MOTET_SHUTDOWN_CLUSTER_DOWNING = 5,
-    MOTET_SHUTDOWN_CLUSTER_JOIN_UNSUCCESSFUL = 6,
-    MOTET_SHUTDOWN_INCOMPATIBLE_CONFIGURATION_DETECTED = 7,
+    MOTET_LOG_DEBUG = 0,
+    MOTET_LOG_INFO = 1,
+    MOTET_LOG_WARNING = 2,
+    MOTET_LOG_ERROR = 3,
+    MOTET_INITIAL_STATE_AS_SNAPSHOT = 1,
+    MOTET_INITIAL_STATE_AS_EVENTS = 2,
     MOTET_TRACE_SIZE = 26,
     MOTET_TRACEPARENT_SIZE = 55,
     MOTET_ABI_VERSION = 0,
@@ -294,6 +294,10 @@ void motet_future_then(motet_future_t *future, motet_reply_fn reply, void *argum
 int32_t motet_future_pipe(motet_future_t *future, const motet_ref_t *target, const motet_ref_t *sender);
 int32_t motet_context_then(motet_context_t *context, motet_future_t *future, motet_continue_fn function, void *state, motet_destroy_fn destroy);
 void motet_future_free(motet_future_t *future);
+typedef struct motet_discovery_request motet_discovery_request_t;
+typedef void (*motet_discovery_fn)(motet_discovery_request_t *request, void *argument);
+motet_error_t *motet_discovery_set(motet_system_t *system, motet_discovery_fn discovery, void *argument, motet_release_fn release);
+void motet_discovery_request_complete(motet_discovery_request_t *request, int32_t code, const char *text);
 typedef struct motet_stream motet_stream_t;
 int32_t motet_call_status(const motet_ref_t *call);
 int64_t motet_call_time_left(const motet_ref_t *call);
@@ -306,8 +310,103 @@ motet_error_t *motet_ref_stream(const motet_ref_t *target, motet_type_t type, co
 motet_error_t *motet_stream_next(motet_stream_t *stream, motet_future_t **out);
 void motet_stream_free(motet_stream_t *stream);
 int64_t motet_context_batch(motet_context_t *context, motet_receive_fn collect, void *state);
+typedef struct motet_payload motet_payload_t;
+motet_payload_t *motet_payload_new(size_t size);
+uint8_t *motet_payload_data(motet_payload_t *payload);
+motet_payload_t *motet_payload_retain(const uint8_t *data, size_t size);
+void motet_payload_free(motet_payload_t *payload);
+typedef struct motet_dispatcher motet_dispatcher_t;
+typedef struct motet_batch motet_batch_t;
+typedef struct motet_delivery {
+    int32_t kind;
+    int32_t type;
+    uint64_t actor;
+    uint64_t correlation;
+    uint64_t sender;
+    uint64_t self;
+    uint64_t data_offset;
+    uint64_t data_size;
+    int32_t index;
+    uint32_t arrival;
+    uint8_t trace[26];
+    uint8_t flags;
+    uint8_t padding[5];
+} motet_delivery_t;
+motet_error_t *motet_dispatcher_new(motet_system_t *system, motet_dispatcher_t **out);
+void motet_dispatcher_close(motet_dispatcher_t *dispatcher);
+void motet_dispatcher_free(motet_dispatcher_t *dispatcher);
+int32_t motet_dispatcher_fd(motet_dispatcher_t *dispatcher);
+int64_t motet_dispatcher_poll(motet_dispatcher_t *dispatcher, motet_batch_t *batch, int64_t max, int64_t timeout_ms);
+int32_t motet_dispatcher_complete(motet_dispatcher_t *dispatcher, uint64_t actor, int64_t handled, int32_t code, const char *message);
+int32_t motet_dispatcher_ask(motet_dispatcher_t *dispatcher, const motet_ref_t *target, uint64_t correlation, motet_type_t type, const uint8_t *data, size_t size, int64_t timeout_ms, const motet_ref_t *within, const uint8_t *trace, size_t trace_size);
+motet_props_t *motet_props_new_polled(motet_dispatcher_t *dispatcher, uint64_t actor);
+motet_batch_t *motet_batch_new(void);
+void motet_batch_free(motet_batch_t *batch);
+int64_t motet_batch_stride(const motet_batch_t *batch);
+const uint8_t *motet_batch_records(const motet_batch_t *batch);
+const uint8_t *motet_batch_arena(const motet_batch_t *batch);
+int64_t motet_batch_complete(motet_batch_t *batch);
+typedef struct motet_lease_request motet_lease_request_t;
+typedef void (*motet_lease_fn)(motet_lease_request_t *request, void *argument);
+motet_error_t *motet_lease_set(motet_system_t *system, motet_lease_fn lease, void *argument, motet_release_fn release);
+int32_t motet_lease_request_operation(const motet_lease_request_t *request);
+const char *motet_lease_request_name(const motet_lease_request_t *request);
+const char *motet_lease_request_owner(const motet_lease_request_t *request);
+void motet_lease_request_complete(motet_lease_request_t *request, int32_t code, const char *message);
+typedef void (*motet_task_fn)(motet_system_t *system, uint64_t task, void *argument);
+motet_error_t *motet_shutdown_add(motet_system_t *system, const char *phase, const char *name, motet_task_fn run, void *argument, motet_release_fn release, uint64_t *task);
+int32_t motet_shutdown_complete(motet_system_t *system, uint64_t task, int32_t code, const char *message);
+int32_t motet_shutdown_cancel(motet_system_t *system, uint64_t task);
+motet_error_t *motet_shutdown_run(motet_system_t *system, int32_t reason, const char *from, int64_t timeout_ms);
+motet_error_t *motet_shutdown_begin(motet_system_t *system, int32_t reason, const char *from, int64_t timeout_ms);
+int32_t motet_shutdown_reason(const motet_system_t *system);
+void motet_dispatcher_wakeup(motet_dispatcher_t *dispatcher);
+int32_t motet_ref_interrupted(const motet_ref_t *actor);
+int32_t motet_call_begin(const motet_ref_t *actor, const motet_ref_t *call, motet_type_t type);
+int32_t motet_dispatcher_unhandled(motet_dispatcher_t *dispatcher, uint64_t actor, int32_t index, const char *reason);
+int32_t motet_dispatcher_late_reply(motet_dispatcher_t *dispatcher, const motet_ref_t *sender, motet_type_t type, const uint8_t *data, size_t size);
+int32_t motet_dispatcher_stash(motet_dispatcher_t *dispatcher, uint64_t actor, const motet_ref_t *sender, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
+int64_t motet_dispatcher_unstash_all(motet_dispatcher_t *dispatcher, uint64_t actor);
+motet_error_t *motet_dispatcher_timer(motet_dispatcher_t *dispatcher, uint64_t actor, int64_t key, int64_t delay_ns, int64_t interval_ns, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
+motet_error_t *motet_dispatcher_timer_fixed_rate(motet_dispatcher_t *dispatcher, uint64_t actor, int64_t key, int64_t delay_ns, int64_t interval_ns, motet_type_t type, const uint8_t *data, size_t size);
+motet_error_t *motet_dispatcher_timer_cancel(motet_dispatcher_t *dispatcher, uint64_t actor, int64_t key);
+motet_error_t *motet_dispatcher_receive_timeout(motet_dispatcher_t *dispatcher, uint64_t actor, int64_t timeout_ns);
+motet_error_t *motet_shutdown_add_polled(motet_dispatcher_t *dispatcher, const char *phase, const char *name, uint64_t *task);
+motet_error_t *motet_lease_set_polled(motet_dispatcher_t *dispatcher);
+motet_error_t *motet_discovery_set_polled(motet_dispatcher_t *dispatcher);
+int32_t motet_dispatcher_answer(motet_dispatcher_t *dispatcher, uint64_t request, int32_t code, const char *text);
+int32_t motet_dispatcher_stream(motet_dispatcher_t *dispatcher, const motet_ref_t *target, uint64_t correlation, motet_type_t type, const uint8_t *data, size_t size, int64_t timeout_ms, int64_t window, int64_t silence_ms, const motet_ref_t *within, const uint8_t *trace, size_t trace_size);
+void motet_dispatcher_read(motet_dispatcher_t *dispatcher, uint64_t correlation, int64_t count);
+int32_t motet_dispatcher_wait(motet_dispatcher_t *dispatcher, const motet_ref_t *call, uint64_t correlation, int32_t until);
+void motet_dispatcher_cancel(motet_dispatcher_t *dispatcher, uint64_t correlation);
+int64_t motet_dispatcher_await(motet_dispatcher_t *dispatcher, motet_batch_t *batch, uint64_t correlation, int64_t timeout_ms);
+motet_error_t *motet_dispatcher_graceful_stop(motet_dispatcher_t *dispatcher, const motet_ref_t *target, uint64_t correlation, motet_type_t type, const uint8_t *data, size_t size, int64_t timeout_ms, const uint8_t *trace, size_t trace_size);
+int64_t motet_batch_count(const motet_batch_t *batch);
+int64_t motet_batch_arena_size(const motet_batch_t *batch);
+uint64_t motet_direct_actor(motet_dispatcher_t *dispatcher, const motet_ref_t *actor);
+int64_t motet_direct_key_field(const motet_ref_t *target, char *buffer, size_t capacity);
+uint64_t motet_direct_receiver(motet_dispatcher_t *dispatcher, const motet_ref_t *target, const uint8_t *data, size_t size);
+int32_t motet_direct_may_act(const motet_ref_t *actor);
+int32_t motet_direct_records_spans(motet_dispatcher_t *dispatcher);
+uint64_t motet_direct_state(const motet_ref_t *actor);
+int64_t motet_direct_open(const motet_ref_t *actor);
+int64_t motet_direct_mailbox_size(const motet_ref_t *actor);
+int32_t motet_direct_reserve(const motet_ref_t *actor);
+void motet_direct_release(const motet_ref_t *actor);
+int32_t motet_direct_dead_letter(const motet_ref_t *actor, int32_t cause, const char *reason, const motet_ref_t *sender, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
+int32_t motet_direct_return(const motet_ref_t *actor, int32_t state, const motet_ref_t *sender, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
+int32_t motet_direct_stash(const motet_ref_t *actor, const motet_ref_t *sender, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
+motet_error_t *motet_direct_ask(motet_dispatcher_t *dispatcher, const motet_ref_t *target, uint64_t correlation, motet_type_t type, int64_t timeout_ms, int64_t elapsed_ms, const motet_ref_t *within, motet_ref_t **out);
+void motet_direct_unanswered(const motet_ref_t *actor, const motet_ref_t *ask);
+void motet_direct_make_room(const motet_ref_t *actor);
+int32_t motet_direct_fail(motet_dispatcher_t *dispatcher, uint64_t actor, int64_t handled, int32_t code, const char *message, const motet_ref_t *sender, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
+uint64_t motet_meter_open(motet_dispatcher_t *dispatcher);
+void motet_meter_close(uint64_t meter);
+int32_t motet_meter_group(const motet_ref_t *actor);
+void motet_meter_record(uint64_t meter, const motet_ref_t *actor, int64_t duration_ns);
+void motet_meter_describe(uint64_t meter, uint64_t step, const char *stack);
+void motet_meter_backlog(const motet_ref_t *actor, int64_t waiting);
 typedef struct motet_bytes motet_bytes_t;
-const char *motet_type_codec(const char *type_name);
 int32_t motet_utf8_valid(const uint8_t *data, size_t size);
 motet_error_t *motet_msgpack_check(const uint8_t *data, size_t size);
 motet_error_t *motet_json_from_msgpack(const uint8_t *data, size_t size, motet_bytes_t **out);
@@ -315,6 +414,25 @@ motet_error_t *motet_json_to_msgpack(const uint8_t *data, size_t size, motet_byt
 const uint8_t *motet_bytes_data(const motet_bytes_t *bytes);
 size_t motet_bytes_size(const motet_bytes_t *bytes);
 void motet_bytes_free(motet_bytes_t *bytes);
+typedef struct motet_log motet_log_t;
+typedef struct motet_log_line motet_log_line_t;
+motet_log_t *motet_log_new(void);
+motet_error_t *motet_config_set_log(motet_config_t *config, motet_log_t *log);
+motet_error_t *motet_log_take(motet_log_t *log, int64_t timeout_ms, motet_log_line_t **out);
+int32_t motet_log_line_level(const motet_log_line_t *line);
+int64_t motet_log_line_time(const motet_log_line_t *line);
+const char *motet_log_line_system(const motet_log_line_t *line);
+const char *motet_log_line_text(const motet_log_line_t *line);
+const char *motet_log_line_category(const motet_log_line_t *line);
+void motet_log_line_free(motet_log_line_t *line);
+int32_t motet_log_flush(motet_log_t *log);
+void motet_log_close(motet_log_t *log);
+void motet_log_free(motet_log_t *log);
+void motet_log_add(motet_log_t *log, int32_t level, const char *system, const char *category, const char *text, int64_t tag);
+int64_t motet_log_line_tag(const motet_log_line_t *line);
+int32_t motet_log_admit_stack_trace(const motet_system_t *system, const char *error);
+const char *motet_type_codec(const char *type_name);
+int64_t motet_payload_arrays(const uint8_t *data, size_t size, uint64_t *extents, size_t capacity);
 typedef struct motet_cluster_picture motet_cluster_state_t;
 motet_error_t *motet_cluster_join(motet_system_t *system, const char *address);
 motet_error_t *motet_cluster_join_seeds(motet_system_t *system, const char *seeds);
@@ -370,85 +488,6 @@ uint64_t motet_dead_letters_total(const motet_dead_letters_t *letters, int32_t c
 int64_t motet_dead_letters_count(const motet_dead_letters_t *letters);
 int64_t motet_dead_letters_body(const motet_dead_letters_t *letters, int64_t index, uint8_t *buffer, size_t capacity);
 void motet_dead_letters_free(motet_dead_letters_t *letters);
-typedef struct motet_payload motet_payload_t;
-motet_payload_t *motet_payload_new(size_t size);
-uint8_t *motet_payload_data(motet_payload_t *payload);
-motet_payload_t *motet_payload_retain(const uint8_t *data, size_t size);
-void motet_payload_free(motet_payload_t *payload);
-int64_t motet_payload_arrays(const uint8_t *data, size_t size, uint64_t *extents, size_t capacity);
-typedef struct motet_dispatcher motet_dispatcher_t;
-typedef struct motet_batch motet_batch_t;
-typedef struct motet_delivery {
-    int32_t kind;
-    int32_t type;
-    uint64_t actor;
-    uint64_t correlation;
-    uint64_t sender;
-    uint64_t self;
-    uint64_t data_offset;
-    uint64_t data_size;
-    int32_t index;
-    uint32_t arrival;
-    uint8_t trace[26];
-    uint8_t flags;
-    uint8_t padding[5];
-} motet_delivery_t;
-motet_error_t *motet_dispatcher_new(motet_system_t *system, motet_dispatcher_t **out);
-void motet_dispatcher_close(motet_dispatcher_t *dispatcher);
-void motet_dispatcher_free(motet_dispatcher_t *dispatcher);
-int32_t motet_dispatcher_fd(motet_dispatcher_t *dispatcher);
-void motet_dispatcher_wakeup(motet_dispatcher_t *dispatcher);
-int64_t motet_dispatcher_poll(motet_dispatcher_t *dispatcher, motet_batch_t *batch, int64_t max, int64_t timeout_ms);
-int32_t motet_dispatcher_complete(motet_dispatcher_t *dispatcher, uint64_t actor, int64_t handled, int32_t code, const char *message);
-int32_t motet_ref_interrupted(const motet_ref_t *actor);
-int32_t motet_call_begin(const motet_ref_t *actor, const motet_ref_t *call, motet_type_t type);
-int32_t motet_dispatcher_unhandled(motet_dispatcher_t *dispatcher, uint64_t actor, int32_t index, const char *reason);
-int32_t motet_dispatcher_late_reply(motet_dispatcher_t *dispatcher, const motet_ref_t *sender, motet_type_t type, const uint8_t *data, size_t size);
-int32_t motet_dispatcher_stash(motet_dispatcher_t *dispatcher, uint64_t actor, const motet_ref_t *sender, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
-int64_t motet_dispatcher_unstash_all(motet_dispatcher_t *dispatcher, uint64_t actor);
-motet_error_t *motet_dispatcher_timer(motet_dispatcher_t *dispatcher, uint64_t actor, int64_t key, int64_t delay_ns, int64_t interval_ns, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
-motet_error_t *motet_dispatcher_timer_fixed_rate(motet_dispatcher_t *dispatcher, uint64_t actor, int64_t key, int64_t delay_ns, int64_t interval_ns, motet_type_t type, const uint8_t *data, size_t size);
-motet_error_t *motet_dispatcher_timer_cancel(motet_dispatcher_t *dispatcher, uint64_t actor, int64_t key);
-motet_error_t *motet_dispatcher_receive_timeout(motet_dispatcher_t *dispatcher, uint64_t actor, int64_t timeout_ns);
-int32_t motet_dispatcher_answer(motet_dispatcher_t *dispatcher, uint64_t request, int32_t code, const char *text);
-int32_t motet_dispatcher_ask(motet_dispatcher_t *dispatcher, const motet_ref_t *target, uint64_t correlation, motet_type_t type, const uint8_t *data, size_t size, int64_t timeout_ms, const motet_ref_t *within, const uint8_t *trace, size_t trace_size);
-int32_t motet_dispatcher_stream(motet_dispatcher_t *dispatcher, const motet_ref_t *target, uint64_t correlation, motet_type_t type, const uint8_t *data, size_t size, int64_t timeout_ms, int64_t window, int64_t silence_ms, const motet_ref_t *within, const uint8_t *trace, size_t trace_size);
-void motet_dispatcher_read(motet_dispatcher_t *dispatcher, uint64_t correlation, int64_t count);
-int32_t motet_dispatcher_wait(motet_dispatcher_t *dispatcher, const motet_ref_t *call, uint64_t correlation, int32_t until);
-void motet_dispatcher_cancel(motet_dispatcher_t *dispatcher, uint64_t correlation);
-int64_t motet_dispatcher_await(motet_dispatcher_t *dispatcher, motet_batch_t *batch, uint64_t correlation, int64_t timeout_ms);
-motet_error_t *motet_dispatcher_graceful_stop(motet_dispatcher_t *dispatcher, const motet_ref_t *target, uint64_t correlation, motet_type_t type, const uint8_t *data, size_t size, int64_t timeout_ms, const uint8_t *trace, size_t trace_size);
-motet_props_t *motet_props_new_polled(motet_dispatcher_t *dispatcher, uint64_t actor);
-motet_batch_t *motet_batch_new(void);
-void motet_batch_free(motet_batch_t *batch);
-int64_t motet_batch_count(const motet_batch_t *batch);
-int64_t motet_batch_stride(const motet_batch_t *batch);
-const uint8_t *motet_batch_records(const motet_batch_t *batch);
-const uint8_t *motet_batch_arena(const motet_batch_t *batch);
-int64_t motet_batch_arena_size(const motet_batch_t *batch);
-int64_t motet_batch_complete(motet_batch_t *batch);
-uint64_t motet_direct_actor(motet_dispatcher_t *dispatcher, const motet_ref_t *actor);
-int64_t motet_direct_key_field(const motet_ref_t *target, char *buffer, size_t capacity);
-uint64_t motet_direct_receiver(motet_dispatcher_t *dispatcher, const motet_ref_t *target, const uint8_t *data, size_t size);
-int32_t motet_direct_may_act(const motet_ref_t *actor);
-int32_t motet_direct_records_spans(motet_dispatcher_t *dispatcher);
-uint64_t motet_direct_state(const motet_ref_t *actor);
-int64_t motet_direct_open(const motet_ref_t *actor);
-int64_t motet_direct_mailbox_size(const motet_ref_t *actor);
-int32_t motet_direct_reserve(const motet_ref_t *actor);
-void motet_direct_release(const motet_ref_t *actor);
-int32_t motet_direct_dead_letter(const motet_ref_t *actor, int32_t cause, const char *reason, const motet_ref_t *sender, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
-int32_t motet_direct_return(const motet_ref_t *actor, int32_t state, const motet_ref_t *sender, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
-int32_t motet_direct_stash(const motet_ref_t *actor, const motet_ref_t *sender, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
-motet_error_t *motet_direct_ask(motet_dispatcher_t *dispatcher, const motet_ref_t *target, uint64_t correlation, motet_type_t type, int64_t timeout_ms, int64_t elapsed_ms, const motet_ref_t *within, motet_ref_t **out);
-void motet_direct_unanswered(const motet_ref_t *actor, const motet_ref_t *ask);
-void motet_direct_make_room(const motet_ref_t *actor);
-int32_t motet_direct_fail(motet_dispatcher_t *dispatcher, uint64_t actor, int64_t handled, int32_t code, const char *message, const motet_ref_t *sender, motet_type_t type, const uint8_t *data, size_t size, const uint8_t *trace, size_t trace_size);
-typedef struct motet_discovery_request motet_discovery_request_t;
-typedef void (*motet_discovery_fn)(motet_discovery_request_t *request, void *argument);
-motet_error_t *motet_discovery_set(motet_system_t *system, motet_discovery_fn discovery, void *argument, motet_release_fn release);
-motet_error_t *motet_discovery_set_polled(motet_dispatcher_t *dispatcher);
-void motet_discovery_request_complete(motet_discovery_request_t *request, int32_t code, const char *text);
 motet_type_t motet_step_state_type(const motet_ref_t *actor);
 motet_error_t *motet_step_state(const motet_ref_t *actor, motet_bytes_t **out);
 motet_error_t *motet_step_reject_state(const motet_ref_t *actor, const char *reason);
@@ -465,37 +504,6 @@ int32_t motet_step_publish(const motet_ref_t *actor, const motet_ref_t *sender, 
 motet_error_t *motet_step_ask_target(const motet_ref_t *actor, const motet_ref_t *target, motet_ref_t **out);
 motet_error_t *motet_keys_create(const char *secret_file);
 motet_error_t *motet_system_reload_keys(motet_system_t *system);
-typedef struct motet_lease_request motet_lease_request_t;
-typedef void (*motet_lease_fn)(motet_lease_request_t *request, void *argument);
-motet_error_t *motet_lease_set(motet_system_t *system, motet_lease_fn lease, void *argument, motet_release_fn release);
-motet_error_t *motet_lease_set_polled(motet_dispatcher_t *dispatcher);
-int32_t motet_lease_request_operation(const motet_lease_request_t *request);
-const char *motet_lease_request_name(const motet_lease_request_t *request);
-const char *motet_lease_request_owner(const motet_lease_request_t *request);
-void motet_lease_request_complete(motet_lease_request_t *request, int32_t code, const char *message);
-typedef struct motet_log motet_log_t;
-typedef struct motet_log_line motet_log_line_t;
-motet_log_t *motet_log_new(void);
-motet_error_t *motet_config_set_log(motet_config_t *config, motet_log_t *log);
-void motet_log_add(motet_log_t *log, int32_t level, const char *system, const char *category, const char *text, int64_t tag);
-int32_t motet_log_admit_stack_trace(const motet_system_t *system, const char *error);
-motet_error_t *motet_log_take(motet_log_t *log, int64_t timeout_ms, motet_log_line_t **out);
-int32_t motet_log_line_level(const motet_log_line_t *line);
-int64_t motet_log_line_time(const motet_log_line_t *line);
-const char *motet_log_line_system(const motet_log_line_t *line);
-const char *motet_log_line_text(const motet_log_line_t *line);
-const char *motet_log_line_category(const motet_log_line_t *line);
-int64_t motet_log_line_tag(const motet_log_line_t *line);
-void motet_log_line_free(motet_log_line_t *line);
-int32_t motet_log_flush(motet_log_t *log);
-void motet_log_close(motet_log_t *log);
-void motet_log_free(motet_log_t *log);
-uint64_t motet_meter_open(motet_dispatcher_t *dispatcher);
-void motet_meter_close(uint64_t meter);
-int32_t motet_meter_group(const motet_ref_t *actor);
-void motet_meter_record(uint64_t meter, const motet_ref_t *actor, int64_t duration_ns);
-void motet_meter_describe(uint64_t meter, uint64_t step, const char *stack);
-void motet_meter_backlog(const motet_ref_t *actor, int64_t waiting);
 typedef struct motet_quorum_lease motet_quorum_lease_t;
 motet_error_t *motet_quorum_lease_open(motet_system_t *system, motet_quorum_lease_t **out);
 int64_t motet_quorum_lease_epoch(const motet_quorum_lease_t *lease);
@@ -510,14 +518,6 @@ uint64_t motet_peers_uid(const motet_peers_t *peers, int64_t index);
 double motet_peers_phi(const motet_peers_t *peers, int64_t index);
 uint64_t motet_peers_queued(const motet_peers_t *peers, int64_t index);
 void motet_peers_free(motet_peers_t *peers);
-typedef void (*motet_task_fn)(motet_system_t *system, uint64_t task, void *argument);
-motet_error_t *motet_shutdown_add(motet_system_t *system, const char *phase, const char *name, motet_task_fn run, void *argument, motet_release_fn release, uint64_t *task);
-motet_error_t *motet_shutdown_add_polled(motet_dispatcher_t *dispatcher, const char *phase, const char *name, uint64_t *task);
-int32_t motet_shutdown_complete(motet_system_t *system, uint64_t task, int32_t code, const char *message);
-int32_t motet_shutdown_cancel(motet_system_t *system, uint64_t task);
-motet_error_t *motet_shutdown_run(motet_system_t *system, int32_t reason, const char *from, int64_t timeout_ms);
-motet_error_t *motet_shutdown_begin(motet_system_t *system, int32_t reason, const char *from, int64_t timeout_ms);
-int32_t motet_shutdown_reason(const motet_system_t *system);
 typedef struct motet_span motet_span_t;
 motet_error_t *motet_span_start(motet_system_t *system, const char *name, const uint8_t *trace, size_t trace_size, motet_span_t **out);
 const uint8_t *motet_span_trace(const motet_span_t *span);

@@ -15,7 +15,7 @@
  * There are no directors: the languages poll for deliveries.
  */
 %begin %{
-#include <motet/motet.h>
+#include <motet/binding/binding.h>
 #include <motet/process_kit.h>
 #include <motet/testkit.h>
 %}
@@ -91,8 +91,10 @@
 %include <motet/topic.h>
 %include <motet/load.h>
 %include <motet/dispatcher.h>
-%include <motet/direct.h>
-%include <motet/meter.h>
+%include <motet/binding/dispatcher.h>
+%include <motet/binding/direct.h>
+%include <motet/binding/meter.h>
+%include <motet/binding/support.h>
 %include <motet/console.h>
 %include <motet/shutdown.h>
 %include <motet/cluster.h>

@@ -12,7 +12,7 @@ import (
 	"motet.dev/motet/internal/raw"
 )
 
-// This file shows the handlers to the engine: see motet/meter.h.
+// This file shows the handlers to the engine: see motet/binding/meter.h.
 
 // spareMeters is the number of meters that are kept for reuse.
 const spareMeters = 256

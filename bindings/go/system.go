@@ -56,9 +56,11 @@ type System struct {
 // Start starts a system. If cluster.seed-nodes is set, it begins to join the cluster. When ctx ends, the system
 // closes, as with Close. The contexts of handlers do not contain the values of ctx, such as its span.
 func Start(ctx context.Context, config Config) (*System, error) {
-	if version := raw.Version_abi(); version != raw.ABI_VERSION {
+	// The interface for bindings can change in any release, so the ABI version alone says too little.
+	if raw.Version_abi() != raw.ABI_VERSION || raw.Version_string() != raw.VERSION_STRING {
 		return nil, &Error{Code: CodeInvalidState, Message: fmt.Sprintf(
-			"libmotet %s has ABI version %d, this package was made for %d", raw.Version_string(), version, raw.ABI_VERSION)}
+			"libmotet is version %s (ABI %d), but this package was made for %s (ABI %d)",
+			raw.Version_string(), raw.Version_abi(), raw.VERSION_STRING, raw.ABI_VERSION)}
 	}
 	settings, err := config.load()
 	if err != nil {

@@ -16,7 +16,7 @@ set(native_dir ${java_build}/native/META-INF/native/${platform})
 # The generated layer.
 set(generated ${package_dir}/Motet.java ${package_dir}/MotetConstants.java ${package_dir}/MotetJNI.java)
 set(glue ${java_build}/motet_java_wrap.cxx)
-file(GLOB capi_headers CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/capi/include/motet/*.h)
+file(GLOB_RECURSE capi_headers CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/capi/include/motet/*.h)
 add_custom_command(OUTPUT ${generated} ${glue}
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/generate ${java_build}
     DEPENDS generate ${PROJECT_SOURCE_DIR}/swig/motet_java.i ${PROJECT_SOURCE_DIR}/swig/motet.i ${capi_headers})

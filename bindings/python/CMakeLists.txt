@@ -36,7 +36,7 @@ endif()
 find_package(Python3 3.11 REQUIRED COMPONENTS Interpreter Development.Module)
 
 set(interface ${PROJECT_SOURCE_DIR}/swig/motet_python.i)
-file(GLOB headers CONFIGURE_DEPENDS ${headers_dir}/motet/*.h)
+file(GLOB_RECURSE headers CONFIGURE_DEPENDS ${headers_dir}/motet/*.h)
 set(wrapper ${PROJECT_BINARY_DIR}/motet_python_wrap.cpp)
 add_custom_command(OUTPUT ${wrapper}
     COMMAND ${swig} -python -c++ -threads -I${PROJECT_SOURCE_DIR}/swig -I${headers_dir} -outdir ${PROJECT_BINARY_DIR} -o ${wrapper} ${interface}

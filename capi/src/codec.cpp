@@ -1,3 +1,4 @@
+#include <motet/binding/support.h>
 #include <motet/codec.h>
 
 #include "capi/src/objects.h"

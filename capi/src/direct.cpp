@@ -1,4 +1,4 @@
-#include <motet/direct.h>
+#include <motet/binding/direct.h>
 
 #include <algorithm>
 #include <memory>

@@ -1,4 +1,4 @@
-#include <motet/dispatcher.h>
+#include <motet/binding/dispatcher.h>
 
 #include <cstddef>
 

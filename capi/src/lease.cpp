@@ -1,3 +1,4 @@
+#include <motet/binding/dispatcher.h>
 #include <motet/lease.h>
 
 #include "capi/src/objects.h"

@@ -1,3 +1,4 @@
+#include <motet/binding/support.h>
 #include <motet/log.h>
 
 #include "capi/src/config.h"

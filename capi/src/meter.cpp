@@ -1,4 +1,4 @@
-#include <motet/meter.h>
+#include <motet/binding/meter.h>
 
 #include <algorithm>
 #include <cstddef>

@@ -1,3 +1,4 @@
+#include <motet/binding/support.h>
 #include <motet/payload.h>
 
 #include <cstdint>

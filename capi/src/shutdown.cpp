@@ -1,3 +1,4 @@
+#include <motet/binding/dispatcher.h>
 #include <motet/shutdown.h>
 
 #include <exception>

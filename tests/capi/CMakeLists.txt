@@ -16,7 +16,7 @@ if(MOTET_SANITIZE STREQUAL "thread")
 endif()
 
 # Each header compiles alone, as C99 and as C++11; all of them twice in one program.
-file(GLOB headers RELATIVE ${PROJECT_SOURCE_DIR}/capi/include ${PROJECT_SOURCE_DIR}/capi/include/motet/*.h)
+file(GLOB_RECURSE headers RELATIVE ${PROJECT_SOURCE_DIR}/capi/include ${PROJECT_SOURCE_DIR}/capi/include/motet/*.h)
 set(c_sources)
 set(cpp_sources)
 foreach(header ${headers})

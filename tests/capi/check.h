@@ -3,7 +3,7 @@
 #ifndef TESTS_CAPI_CHECK_H
 #define TESTS_CAPI_CHECK_H
 
-#include <motet/motet.h>
+#include <motet/binding/binding.h>
 
 #include <stdatomic.h>
 #include <stdbool.h>

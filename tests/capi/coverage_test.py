@@ -9,7 +9,7 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 
 
 def declared():
-    headers = "\n".join(header.read_text() for header in (ROOT / "capi/include/motet").glob("*.h"))
+    headers = "\n".join(header.read_text() for header in (ROOT / "capi/include/motet").rglob("*.h"))
     return set(re.findall(r"^MOTET_API [^;(]*?\b(motet_\w+)\(", headers, re.MULTILINE))
 
 

@@ -33,12 +33,17 @@ class InstalledTree(unittest.TestCase):
         run("cmake", "--install", sys.build, "--prefix", cls.scratch / "made")
         cls.prefix = (cls.scratch / "made").rename(cls.scratch / "moved")
         cls.library = next(cls.prefix.rglob("libmotet.so"))
-        cls.headers = sorted((cls.prefix / "include/motet").glob("*.h"))
+        cls.headers = cls.installed("*.h")
         cls.environment = {
             **os.environ,
             "PKG_CONFIG_PATH": str(next(cls.prefix.rglob("motet.pc")).parent),
             "LD_LIBRARY_PATH": str(cls.library.parent),
         }
+
+    @classmethod
+    def installed(cls, pattern):
+        """Returns headers by the names with which a program includes them."""
+        return sorted(header.relative_to(cls.prefix / "include") for header in (cls.prefix / "include").rglob(pattern))
 
     def pkg_config(self):
         return run("pkg-config", "--cflags", "--libs", "motet", env=self.environment).split()
@@ -46,7 +51,7 @@ class InstalledTree(unittest.TestCase):
     def preprocessed(self):
         """Returns the declarations of all headers as the compiler sees them, without system headers."""
         everything = self.scratch / "everything.c"
-        everything.write_text("".join(f"#include <motet/{header.name}>\n" for header in self.headers))
+        everything.write_text("".join(f"#include <{header}>\n" for header in self.headers))
         return run("cc", "-std=c99", "-E", "-P", "-I", self.prefix / "include", everything)
 
     def declared(self):
@@ -78,7 +83,7 @@ class InstalledTree(unittest.TestCase):
         )
 
     def test_each_header_compiles_alone(self):
-        layer = sorted((self.prefix / "include/motet").glob("*.hpp"))
+        layer = self.installed("*.hpp")
         self.assertGreater(len(self.headers), 10)
         self.assertGreater(len(layer), 0)
         for compiler, standard, headers in (
@@ -86,11 +91,9 @@ class InstalledTree(unittest.TestCase):
             ("c++", "c++20", [*self.headers, *layer]),
         ):
             for header in headers:
-                with self.subTest(header=header.name, standard=standard):
+                with self.subTest(header=header, standard=standard):
                     source = self.scratch / f"alone.{'c' if compiler == 'cc' else 'cpp'}"
-                    source.write_text(
-                        f"#include <motet/{header.name}>\n#include <motet/{header.name}>\nextern int alone;\n"
-                    )
+                    source.write_text(f"#include <{header}>\n#include <{header}>\nextern int alone;\n")
                     run(compiler, f"-std={standard}", *STRICT, "-fsyntax-only", "-I", self.prefix / "include", source)
 
     def test_exported_symbols_are_the_declared_functions(self):

@@ -8,9 +8,7 @@
 
 #include "object.h"
 
-#include <motet/direct.h>
-#include <motet/meter.h>
-#include <motet/trace.h>
+#include <motet/binding/binding.h>
 
 #include <ctime>
 
@@ -252,7 +250,7 @@ struct SchedulerBase : Instance<SchedulerBase> {
     PyObject *accepted;
     PyObject *find_trace;  // a function that replaces the trace of the scope, or None
     PyObject *ready;
-    uint64_t *meter;      // see motet/meter.h
+    uint64_t *meter;      // see motet/binding/meter.h
     int64_t timed_since;  // the start of the last handler, if it is timed and not recorded; else 0
     struct KnownType {
         PyObject *type;

@@ -37,10 +37,6 @@ extern "C" {
 /* The result of a conversion. */
 typedef struct motet_bytes motet_bytes_t;
 
-/* Returns the codec in the name of a message type: "json" for "demo.Job+json", "msgpack" for "demo.Job". Valid as long
- * as the name. NULL for NULL. Since 0.1. */
-MOTET_API MOTET_BORROWED MOTET_NULLABLE const char *motet_type_codec(MOTET_NULLABLE const char *type_name);
-
 /* Returns 1 if the bytes are well-formed UTF-8, as the codec utf8 requires, else 0. Since 0.1. */
 MOTET_API int32_t motet_utf8_valid(MOTET_NULLABLE const uint8_t *data, size_t size);
 

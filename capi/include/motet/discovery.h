@@ -19,7 +19,7 @@
 #ifndef MOTET_DISCOVERY_H
 #define MOTET_DISCOVERY_H
 
-#include <motet/dispatcher.h>
+#include <motet/actor.h>
 
 #ifdef __cplusplus
 extern "C" {
@@ -38,11 +38,6 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_discovery_set(motet_sy
                                                                         motet_discovery_fn discovery,
                                                                         MOTET_NULLABLE void *argument,
                                                                         MOTET_NULLABLE motet_release_fn release);
-
-/* Does the same for a program in another language. Each request is a delivery of a polled dispatcher,
- * MOTET_DELIVERY_DISCOVERY. Answer it with motet_dispatcher_answer(), with the arguments of
- * motet_discovery_request_complete(). Errors: those of motet_discovery_set(). Since 0.1. */
-MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_discovery_set_polled(motet_dispatcher_t *dispatcher);
 
 /* Answers a request, and frees it.
  *

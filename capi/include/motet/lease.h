@@ -20,7 +20,7 @@
 #ifndef MOTET_LEASE_H
 #define MOTET_LEASE_H
 
-#include <motet/dispatcher.h>
+#include <motet/actor.h>
 
 #ifdef __cplusplus
 extern "C" {
@@ -48,12 +48,6 @@ typedef void (*motet_lease_fn)(motet_lease_request_t *request, void *argument);
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_lease_set(motet_system_t *system, motet_lease_fn lease,
                                                                     MOTET_NULLABLE void *argument,
                                                                     MOTET_NULLABLE motet_release_fn release);
-
-/* Does the same for a program in another language. Each request is a delivery of a polled dispatcher:
- * MOTET_DELIVERY_LEASE, with MOTET_LEASE_* as its type, and {name, owner} in MessagePack as its payload. Answer it with
- * motet_dispatcher_answer(), with the codes of motet_lease_request_complete(). Errors: those of motet_lease_set().
- * Since 0.1. */
-MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_lease_set_polled(motet_dispatcher_t *dispatcher);
 
 /* Returns the operation, one of MOTET_LEASE_*. Since 0.1. */
 MOTET_API int32_t motet_lease_request_operation(const motet_lease_request_t *request);

@@ -47,18 +47,6 @@ MOTET_API MOTET_OWNED motet_log_t *motet_log_new(void);
 MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_config_set_log(motet_config_t *config,
                                                                          MOTET_NULLABLE motet_log_t *log);
 
-/* Adds a line of the program, and does not wait for the logger. With a log that is NULL or closed, the line goes to
- * standard error. level: one of MOTET_LOG_*; with another value the call has no effect. The settings do not apply to
- * the line, and its text is not escaped, so it can be a stack trace. tag: any number, for motet_log_line_tag(). Since
- * 0.1. */
-MOTET_API void motet_log_add(MOTET_NULLABLE motet_log_t *log, int32_t level, const char *system, const char *category,
-                             const char *text, int64_t tag);
-
-/* Returns 1 if a binding should log the stack trace of a failure in an actor, and 0 if it must leave it out. error: the
- * text of the failure. After log.failure-count equal ones, the result is 0 for a minute. The system then logs their
- * number. Returns 1 if the system is closed, or an argument is NULL. Since 0.1. */
-MOTET_API int32_t motet_log_admit_stack_trace(const motet_system_t *system, const char *error);
-
 /* Takes the oldest line. If there is none, waits for one, at most timeout_ms milliseconds (negative: without limit).
  * Free the line with motet_log_line_free(). Errors: TIMEOUT, CLOSED (the log is closed, and all lines were taken),
  * INVALID, NO_MEMORY, FORKED. Since 0.1. */
@@ -79,9 +67,6 @@ MOTET_API MOTET_BORROWED const char *motet_log_line_text(const motet_log_line_t 
 /* Returns the part of the engine that logged the line: actor, client, cluster, map, partition, remote, router, worker,
  * or system for all others. Valid until the line is freed. Since 0.1. */
 MOTET_API MOTET_BORROWED const char *motet_log_line_category(const motet_log_line_t *line);
-
-/* Returns the tag of a line from motet_log_add(); 0 for a line of the engine. Since 0.1. */
-MOTET_API int64_t motet_log_line_tag(const motet_log_line_t *line);
 
 /* Frees a line. Since 0.1. */
 MOTET_API void motet_log_line_free(MOTET_TAKES MOTET_NULLABLE motet_log_line_t *line);

@@ -1,5 +1,5 @@
-/* Motet: actors that form a cluster. This header includes the whole C interface except for motet/testkit.h and
- * motet/process_kit.h.
+/* Motet: actors that form a cluster. This header includes the whole C interface for applications, except for
+ * motet/testkit.h and motet/process_kit.h.
  *
  * A program starts a system, spawns actors, and sends them messages. Each actor has a function that handles its
  * messages, one at a time:
@@ -33,8 +33,9 @@
  *   distribution of work         router.h, call.h
  *   state in a store             durable.h
  *   operation                    shutdown.h, log.h, trace.h, dead_letters.h, remoting.h, control.h, keys.h
- *   bindings of other languages  dispatcher.h, codec.h, wire.h, version.h
+ *   embedding, and tools         dispatcher.h, codec.h, wire.h, version.h
  *   tests                        testkit.h
+ *   bindings of other languages  binding/binding.h, which has no promise of compatibility
  */
 #ifndef MOTET_MOTET_H
 #define MOTET_MOTET_H
@@ -49,7 +50,6 @@
 #include <motet/contract.h>
 #include <motet/control.h>
 #include <motet/dead_letters.h>
-#include <motet/direct.h>
 #include <motet/discovery.h>
 #include <motet/dispatcher.h>
 #include <motet/durable.h>
@@ -61,7 +61,6 @@
 #include <motet/log.h>
 #include <motet/map.h>
 #include <motet/message.h>
-#include <motet/meter.h>
 #include <motet/payload.h>
 #include <motet/quorum_lease.h>
 #include <motet/ref.h>

@@ -45,12 +45,6 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_payload_t *motet_payload_retain(MOTET
 /* Frees a payload, unless it has other holders. Since 0.1. */
 MOTET_API void motet_payload_free(MOTET_TAKES MOTET_NULLABLE motet_payload_t *payload);
 
-/* Finds the large arrays in a MessagePack value, except those of booleans. Writes two numbers for each into extents, at
- * most capacity numbers: the offset of its elements, and their size in bytes. Returns how many numbers there are; 0 if
- * the value is malformed; or INVALID or NO_MEMORY. Since 0.1. */
-MOTET_API int64_t motet_payload_arrays(MOTET_NULLABLE const uint8_t *data, size_t size,
-                                       MOTET_NULLABLE uint64_t *extents, size_t capacity);
-
 #ifdef __cplusplus
 }
 #endif

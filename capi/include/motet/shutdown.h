@@ -49,7 +49,7 @@
 #ifndef MOTET_SHUTDOWN_H
 #define MOTET_SHUTDOWN_H
 
-#include <motet/dispatcher.h>
+#include <motet/actor.h>
 
 #ifdef __cplusplus
 extern "C" {
@@ -82,12 +82,6 @@ MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *motet_shutdown_add(motet_sys
                                                                        MOTET_NULLABLE void *argument,
                                                                        MOTET_NULLABLE motet_release_fn release,
                                                                        MOTET_NULLABLE uint64_t *task);
-
-/* Adds a task for a program in another language. When the task should run, it is a delivery of a polled dispatcher:
- * MOTET_DELIVERY_TASK, with the number of the task as correlation. This can happen before the call returns. End the
- * task with motet_dispatcher_answer(). Errors: those of motet_shutdown_add(). Since 0.1. */
-MOTET_API MOTET_OWNED MOTET_NULLABLE motet_error_t *
-motet_shutdown_add_polled(motet_dispatcher_t *dispatcher, const char *phase, const char *name, uint64_t *task);
 
 /* Ends a running task of motet_shutdown_add(). code: MOTET_OK, or the code of a failure; message: a description, or
  * NULL. Failures are logged. Returns MOTET_OK, NOT_FOUND (there is no such task, or it has ended already), INVALID or

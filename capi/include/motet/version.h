@@ -16,7 +16,7 @@ extern "C" {
 #endif
 
 /* Version of these headers. MOTET_ABI_VERSION changes only if programs that were compiled with older headers no longer
- * work. */
+ * work. The headers in motet/binding/ do not count for that. */
 #define MOTET_VERSION_MAJOR 0
 #define MOTET_VERSION_MINOR 1
 #define MOTET_VERSION_PATCH 0

@@ -9,7 +9,7 @@
 /* source: swig/motet_go.i */
 
 
-#include <motet/motet.h>
+#include <motet/binding/binding.h>
 #include <motet/process_kit.h>
 #include <motet/testkit.h>
 
@@ -781,61 +781,6 @@ motet_error_t *_wrap_config_set_log_raw(motet_config_t *_swig_go_0, motet_log_t 
 }
 
 
-void _wrap_log_add_raw(motet_log_t *_swig_go_0, intgo _swig_go_1, _gostring_ _swig_go_2, _gostring_ _swig_go_3, _gostring_ _swig_go_4, long long _swig_go_5) {
-  motet_log_t *arg1 = (motet_log_t *) 0 ;
-  int32_t arg2 ;
-  char *arg3 = (char *) 0 ;
-  char *arg4 = (char *) 0 ;
-  char *arg5 = (char *) 0 ;
-  int64_t arg6 ;
-  
-  arg1 = *(motet_log_t **)&_swig_go_0; 
-  arg2 = (int32_t)_swig_go_1; 
-  
-  arg3 = (char *)malloc(_swig_go_2.n + 1);
-  memcpy(arg3, _swig_go_2.p, _swig_go_2.n);
-  arg3[_swig_go_2.n] = '\0';
-  
-  
-  arg4 = (char *)malloc(_swig_go_3.n + 1);
-  memcpy(arg4, _swig_go_3.p, _swig_go_3.n);
-  arg4[_swig_go_3.n] = '\0';
-  
-  
-  arg5 = (char *)malloc(_swig_go_4.n + 1);
-  memcpy(arg5, _swig_go_4.p, _swig_go_4.n);
-  arg5[_swig_go_4.n] = '\0';
-  
-  arg6 = (int64_t)_swig_go_5; 
-  
-  motet_log_add(arg1,arg2,(char const *)arg3,(char const *)arg4,(char const *)arg5,arg6);
-  
-  free(arg3); 
-  free(arg4); 
-  free(arg5); 
-}
-
-
-intgo _wrap_log_admit_stack_trace_raw(motet_system_t *_swig_go_0, _gostring_ _swig_go_1) {
-  motet_system_t *arg1 = (motet_system_t *) 0 ;
-  char *arg2 = (char *) 0 ;
-  int32_t result;
-  intgo _swig_go_result;
-  
-  arg1 = *(motet_system_t **)&_swig_go_0; 
-  
-  arg2 = (char *)malloc(_swig_go_1.n + 1);
-  memcpy(arg2, _swig_go_1.p, _swig_go_1.n);
-  arg2[_swig_go_1.n] = '\0';
-  
-  
-  result = (int32_t)motet_log_admit_stack_trace((struct motet_system const *)arg1,(char const *)arg2);
-  _swig_go_result = result; 
-  free(arg2); 
-  return _swig_go_result;
-}
-
-
 motet_error_t *_wrap_log_take_raw(motet_log_t *_swig_go_0, long long _swig_go_1, motet_log_line_t **_swig_go_2) {
   motet_log_t *arg1 = (motet_log_t *) 0 ;
   int64_t arg2 ;
@@ -914,19 +859,6 @@ _gostring_ _wrap_log_line_category_raw(motet_log_line_t *_swig_go_0) {
   
   result = (char *)motet_log_line_category((struct motet_log_line const *)arg1);
   _swig_go_result = Swig_AllocateString((char*)result, result ? strlen((char*)result) : 0); 
-  return _swig_go_result;
-}
-
-
-long long _wrap_log_line_tag_raw(motet_log_line_t *_swig_go_0) {
-  motet_log_line_t *arg1 = (motet_log_line_t *) 0 ;
-  int64_t result;
-  long long _swig_go_result;
-  
-  arg1 = *(motet_log_line_t **)&_swig_go_0; 
-  
-  result = (int64_t)motet_log_line_tag((struct motet_log_line const *)arg1);
-  _swig_go_result = result; 
   return _swig_go_result;
 }
 
@@ -1235,24 +1167,6 @@ char *_wrap_message_trace_raw(motet_message_t *_swig_go_0) {
   
   result = (uint8_t *)motet_message_trace((struct motet_message const *)arg1);
   *(uint8_t **)&_swig_go_result = (uint8_t *)result; 
-  return _swig_go_result;
-}
-
-
-_gostring_ _wrap_type_codec_raw(_gostring_ _swig_go_0) {
-  char *arg1 = (char *) 0 ;
-  char *result = 0 ;
-  _gostring_ _swig_go_result;
-  
-  
-  arg1 = (char *)malloc(_swig_go_0.n + 1);
-  memcpy(arg1, _swig_go_0.p, _swig_go_0.n);
-  arg1[_swig_go_0.n] = '\0';
-  
-  
-  result = (char *)motet_type_codec((char const *)arg1);
-  _swig_go_result = Swig_AllocateString((char*)result, result ? strlen((char*)result) : 0); 
-  free(arg1); 
   return _swig_go_result;
 }
 
@@ -2104,16 +2018,6 @@ intgo _wrap_dispatcher_fd_raw(motet_dispatcher_t *_swig_go_0) {
 }
 
 
-void _wrap_dispatcher_wakeup_raw(motet_dispatcher_t *_swig_go_0) {
-  motet_dispatcher_t *arg1 = (motet_dispatcher_t *) 0 ;
-  
-  arg1 = *(motet_dispatcher_t **)&_swig_go_0; 
-  
-  motet_dispatcher_wakeup(arg1);
-  
-}
-
-
 long long _wrap_dispatcher_poll_raw(motet_dispatcher_t *_swig_go_0, motet_batch_t *_swig_go_1, long long _swig_go_2, long long _swig_go_3) {
   motet_dispatcher_t *arg1 = (motet_dispatcher_t *) 0 ;
   motet_batch_t *arg2 = (motet_batch_t *) 0 ;
@@ -2156,6 +2060,139 @@ intgo _wrap_dispatcher_complete_raw(motet_dispatcher_t *_swig_go_0, long long _s
   _swig_go_result = result; 
   free(arg5); 
   return _swig_go_result;
+}
+
+
+intgo _wrap_dispatcher_ask_raw(motet_dispatcher_t *_swig_go_0, motet_ref_t *_swig_go_1, long long _swig_go_2, intgo _swig_go_3, _goslice_ _swig_go_4, long long _swig_go_5, motet_ref_t *_swig_go_6, _goslice_ _swig_go_7) {
+  motet_dispatcher_t *arg1 = (motet_dispatcher_t *) 0 ;
+  motet_ref_t *arg2 = (motet_ref_t *) 0 ;
+  uint64_t arg3 ;
+  motet_type_t arg4 ;
+  uint8_t *arg5 = (uint8_t *) 0 ;
+  size_t arg6 ;
+  int64_t arg7 ;
+  motet_ref_t *arg8 = (motet_ref_t *) 0 ;
+  uint8_t *arg9 = (uint8_t *) 0 ;
+  size_t arg10 ;
+  int32_t result;
+  intgo _swig_go_result;
+  
+  arg1 = *(motet_dispatcher_t **)&_swig_go_0; 
+  arg2 = *(motet_ref_t **)&_swig_go_1; 
+  arg3 = (uint64_t)_swig_go_2; 
+  arg4 = (motet_type_t)_swig_go_3; 
+  
+  arg5 = (uint8_t *)_swig_go_4.array;
+  arg6 = (size_t)_swig_go_4.len;
+  
+  arg7 = (int64_t)_swig_go_5; 
+  arg8 = *(motet_ref_t **)&_swig_go_6; 
+  
+  arg9 = (uint8_t *)_swig_go_7.array;
+  arg10 = (size_t)_swig_go_7.len;
+  
+  
+  result = (int32_t)motet_dispatcher_ask(arg1,(struct motet_ref const *)arg2,arg3,arg4,(unsigned char const *)arg5,arg6,arg7,(struct motet_ref const *)arg8,(unsigned char const *)arg9,arg10);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+motet_props_t *_wrap_props_new_polled_raw(motet_dispatcher_t *_swig_go_0, long long _swig_go_1) {
+  motet_dispatcher_t *arg1 = (motet_dispatcher_t *) 0 ;
+  uint64_t arg2 ;
+  motet_props_t *result = 0 ;
+  motet_props_t *_swig_go_result;
+  
+  arg1 = *(motet_dispatcher_t **)&_swig_go_0; 
+  arg2 = (uint64_t)_swig_go_1; 
+  
+  result = (motet_props_t *)motet_props_new_polled(arg1,arg2);
+  *(motet_props_t **)&_swig_go_result = (motet_props_t *)result; 
+  return _swig_go_result;
+}
+
+
+motet_batch_t *_wrap_batch_new_raw() {
+  motet_batch_t *result = 0 ;
+  motet_batch_t *_swig_go_result;
+  
+  
+  result = (motet_batch_t *)motet_batch_new();
+  *(motet_batch_t **)&_swig_go_result = (motet_batch_t *)result; 
+  return _swig_go_result;
+}
+
+
+void _wrap_batch_free_raw(motet_batch_t *_swig_go_0) {
+  motet_batch_t *arg1 = (motet_batch_t *) 0 ;
+  
+  arg1 = *(motet_batch_t **)&_swig_go_0; 
+  
+  motet_batch_free(arg1);
+  
+}
+
+
+long long _wrap_batch_stride_raw(motet_batch_t *_swig_go_0) {
+  motet_batch_t *arg1 = (motet_batch_t *) 0 ;
+  int64_t result;
+  long long _swig_go_result;
+  
+  arg1 = *(motet_batch_t **)&_swig_go_0; 
+  
+  result = (int64_t)motet_batch_stride((struct motet_batch const *)arg1);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+char *_wrap_batch_records_raw(motet_batch_t *_swig_go_0) {
+  motet_batch_t *arg1 = (motet_batch_t *) 0 ;
+  uint8_t *result = 0 ;
+  char *_swig_go_result;
+  
+  arg1 = *(motet_batch_t **)&_swig_go_0; 
+  
+  result = (uint8_t *)motet_batch_records((struct motet_batch const *)arg1);
+  *(uint8_t **)&_swig_go_result = (uint8_t *)result; 
+  return _swig_go_result;
+}
+
+
+char *_wrap_batch_arena_raw(motet_batch_t *_swig_go_0) {
+  motet_batch_t *arg1 = (motet_batch_t *) 0 ;
+  uint8_t *result = 0 ;
+  char *_swig_go_result;
+  
+  arg1 = *(motet_batch_t **)&_swig_go_0; 
+  
+  result = (uint8_t *)motet_batch_arena((struct motet_batch const *)arg1);
+  *(uint8_t **)&_swig_go_result = (uint8_t *)result; 
+  return _swig_go_result;
+}
+
+
+long long _wrap_batch_complete_raw(motet_batch_t *_swig_go_0) {
+  motet_batch_t *arg1 = (motet_batch_t *) 0 ;
+  int64_t result;
+  long long _swig_go_result;
+  
+  arg1 = *(motet_batch_t **)&_swig_go_0; 
+  
+  result = (int64_t)motet_batch_complete(arg1);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+void _wrap_dispatcher_wakeup_raw(motet_dispatcher_t *_swig_go_0) {
+  motet_dispatcher_t *arg1 = (motet_dispatcher_t *) 0 ;
+  
+  arg1 = *(motet_dispatcher_t **)&_swig_go_0; 
+  
+  motet_dispatcher_wakeup(arg1);
+  
 }
 
 
@@ -2380,6 +2417,63 @@ motet_error_t *_wrap_dispatcher_receive_timeout_raw(motet_dispatcher_t *_swig_go
 }
 
 
+motet_error_t *_wrap_shutdown_add_polled_raw(motet_dispatcher_t *_swig_go_0, _gostring_ _swig_go_1, _gostring_ _swig_go_2, long long *_swig_go_3) {
+  motet_dispatcher_t *arg1 = (motet_dispatcher_t *) 0 ;
+  char *arg2 = (char *) 0 ;
+  char *arg3 = (char *) 0 ;
+  uint64_t *arg4 = (uint64_t *) 0 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_dispatcher_t **)&_swig_go_0; 
+  
+  arg2 = (char *)malloc(_swig_go_1.n + 1);
+  memcpy(arg2, _swig_go_1.p, _swig_go_1.n);
+  arg2[_swig_go_1.n] = '\0';
+  
+  {
+    if (_swig_go_2.n > 0) {
+      arg3 = (char *)malloc(_swig_go_2.n + 1);
+      memcpy(arg3, _swig_go_2.p, _swig_go_2.n);
+      arg3[_swig_go_2.n] = '\0';
+    }
+  }
+  arg4 = *(uint64_t **)&_swig_go_3; 
+  
+  result = (motet_error_t *)motet_shutdown_add_polled(arg1,(char const *)arg2,(char const *)arg3,arg4);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  free(arg2); 
+  free(arg3);
+  return _swig_go_result;
+}
+
+
+motet_error_t *_wrap_lease_set_polled_raw(motet_dispatcher_t *_swig_go_0) {
+  motet_dispatcher_t *arg1 = (motet_dispatcher_t *) 0 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_dispatcher_t **)&_swig_go_0; 
+  
+  result = (motet_error_t *)motet_lease_set_polled(arg1);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  return _swig_go_result;
+}
+
+
+motet_error_t *_wrap_discovery_set_polled_raw(motet_dispatcher_t *_swig_go_0) {
+  motet_dispatcher_t *arg1 = (motet_dispatcher_t *) 0 ;
+  motet_error_t *result = 0 ;
+  motet_error_t *_swig_go_result;
+  
+  arg1 = *(motet_dispatcher_t **)&_swig_go_0; 
+  
+  result = (motet_error_t *)motet_discovery_set_polled(arg1);
+  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
+  return _swig_go_result;
+}
+
+
 intgo _wrap_dispatcher_answer_raw(motet_dispatcher_t *_swig_go_0, long long _swig_go_1, intgo _swig_go_2, _gostring_ _swig_go_3) {
   motet_dispatcher_t *arg1 = (motet_dispatcher_t *) 0 ;
   uint64_t arg2 ;
@@ -2400,41 +2494,6 @@ intgo _wrap_dispatcher_answer_raw(motet_dispatcher_t *_swig_go_0, long long _swi
   result = (int32_t)motet_dispatcher_answer(arg1,arg2,arg3,(char const *)arg4);
   _swig_go_result = result; 
   free(arg4); 
-  return _swig_go_result;
-}
-
-
-intgo _wrap_dispatcher_ask_raw(motet_dispatcher_t *_swig_go_0, motet_ref_t *_swig_go_1, long long _swig_go_2, intgo _swig_go_3, _goslice_ _swig_go_4, long long _swig_go_5, motet_ref_t *_swig_go_6, _goslice_ _swig_go_7) {
-  motet_dispatcher_t *arg1 = (motet_dispatcher_t *) 0 ;
-  motet_ref_t *arg2 = (motet_ref_t *) 0 ;
-  uint64_t arg3 ;
-  motet_type_t arg4 ;
-  uint8_t *arg5 = (uint8_t *) 0 ;
-  size_t arg6 ;
-  int64_t arg7 ;
-  motet_ref_t *arg8 = (motet_ref_t *) 0 ;
-  uint8_t *arg9 = (uint8_t *) 0 ;
-  size_t arg10 ;
-  int32_t result;
-  intgo _swig_go_result;
-  
-  arg1 = *(motet_dispatcher_t **)&_swig_go_0; 
-  arg2 = *(motet_ref_t **)&_swig_go_1; 
-  arg3 = (uint64_t)_swig_go_2; 
-  arg4 = (motet_type_t)_swig_go_3; 
-  
-  arg5 = (uint8_t *)_swig_go_4.array;
-  arg6 = (size_t)_swig_go_4.len;
-  
-  arg7 = (int64_t)_swig_go_5; 
-  arg8 = *(motet_ref_t **)&_swig_go_6; 
-  
-  arg9 = (uint8_t *)_swig_go_7.array;
-  arg10 = (size_t)_swig_go_7.len;
-  
-  
-  result = (int32_t)motet_dispatcher_ask(arg1,(struct motet_ref const *)arg2,arg3,arg4,(unsigned char const *)arg5,arg6,arg7,(struct motet_ref const *)arg8,(unsigned char const *)arg9,arg10);
-  _swig_go_result = result; 
   return _swig_go_result;
 }
 
@@ -2575,42 +2634,6 @@ motet_error_t *_wrap_dispatcher_graceful_stop_raw(motet_dispatcher_t *_swig_go_0
 }
 
 
-motet_props_t *_wrap_props_new_polled_raw(motet_dispatcher_t *_swig_go_0, long long _swig_go_1) {
-  motet_dispatcher_t *arg1 = (motet_dispatcher_t *) 0 ;
-  uint64_t arg2 ;
-  motet_props_t *result = 0 ;
-  motet_props_t *_swig_go_result;
-  
-  arg1 = *(motet_dispatcher_t **)&_swig_go_0; 
-  arg2 = (uint64_t)_swig_go_1; 
-  
-  result = (motet_props_t *)motet_props_new_polled(arg1,arg2);
-  *(motet_props_t **)&_swig_go_result = (motet_props_t *)result; 
-  return _swig_go_result;
-}
-
-
-motet_batch_t *_wrap_batch_new_raw() {
-  motet_batch_t *result = 0 ;
-  motet_batch_t *_swig_go_result;
-  
-  
-  result = (motet_batch_t *)motet_batch_new();
-  *(motet_batch_t **)&_swig_go_result = (motet_batch_t *)result; 
-  return _swig_go_result;
-}
-
-
-void _wrap_batch_free_raw(motet_batch_t *_swig_go_0) {
-  motet_batch_t *arg1 = (motet_batch_t *) 0 ;
-  
-  arg1 = *(motet_batch_t **)&_swig_go_0; 
-  
-  motet_batch_free(arg1);
-  
-}
-
-
 long long _wrap_batch_count_raw(motet_batch_t *_swig_go_0) {
   motet_batch_t *arg1 = (motet_batch_t *) 0 ;
   int64_t result;
@@ -2624,45 +2647,6 @@ long long _wrap_batch_count_raw(motet_batch_t *_swig_go_0) {
 }
 
 
-long long _wrap_batch_stride_raw(motet_batch_t *_swig_go_0) {
-  motet_batch_t *arg1 = (motet_batch_t *) 0 ;
-  int64_t result;
-  long long _swig_go_result;
-  
-  arg1 = *(motet_batch_t **)&_swig_go_0; 
-  
-  result = (int64_t)motet_batch_stride((struct motet_batch const *)arg1);
-  _swig_go_result = result; 
-  return _swig_go_result;
-}
-
-
-char *_wrap_batch_records_raw(motet_batch_t *_swig_go_0) {
-  motet_batch_t *arg1 = (motet_batch_t *) 0 ;
-  uint8_t *result = 0 ;
-  char *_swig_go_result;
-  
-  arg1 = *(motet_batch_t **)&_swig_go_0; 
-  
-  result = (uint8_t *)motet_batch_records((struct motet_batch const *)arg1);
-  *(uint8_t **)&_swig_go_result = (uint8_t *)result; 
-  return _swig_go_result;
-}
-
-
-char *_wrap_batch_arena_raw(motet_batch_t *_swig_go_0) {
-  motet_batch_t *arg1 = (motet_batch_t *) 0 ;
-  uint8_t *result = 0 ;
-  char *_swig_go_result;
-  
-  arg1 = *(motet_batch_t **)&_swig_go_0; 
-  
-  result = (uint8_t *)motet_batch_arena((struct motet_batch const *)arg1);
-  *(uint8_t **)&_swig_go_result = (uint8_t *)result; 
-  return _swig_go_result;
-}
-
-
 long long _wrap_batch_arena_size_raw(motet_batch_t *_swig_go_0) {
   motet_batch_t *arg1 = (motet_batch_t *) 0 ;
   int64_t result;
@@ -2671,19 +2655,6 @@ long long _wrap_batch_arena_size_raw(motet_batch_t *_swig_go_0) {
   arg1 = *(motet_batch_t **)&_swig_go_0; 
   
   result = (int64_t)motet_batch_arena_size((struct motet_batch const *)arg1);
-  _swig_go_result = result; 
-  return _swig_go_result;
-}
-
-
-long long _wrap_batch_complete_raw(motet_batch_t *_swig_go_0) {
-  motet_batch_t *arg1 = (motet_batch_t *) 0 ;
-  int64_t result;
-  long long _swig_go_result;
-  
-  arg1 = *(motet_batch_t **)&_swig_go_0; 
-  
-  result = (int64_t)motet_batch_complete(arg1);
   _swig_go_result = result; 
   return _swig_go_result;
 }
@@ -3113,6 +3084,92 @@ void _wrap_meter_backlog_raw(motet_ref_t *_swig_go_0, long long _swig_go_1) {
 }
 
 
+void _wrap_log_add_raw(motet_log_t *_swig_go_0, intgo _swig_go_1, _gostring_ _swig_go_2, _gostring_ _swig_go_3, _gostring_ _swig_go_4, long long _swig_go_5) {
+  motet_log_t *arg1 = (motet_log_t *) 0 ;
+  int32_t arg2 ;
+  char *arg3 = (char *) 0 ;
+  char *arg4 = (char *) 0 ;
+  char *arg5 = (char *) 0 ;
+  int64_t arg6 ;
+  
+  arg1 = *(motet_log_t **)&_swig_go_0; 
+  arg2 = (int32_t)_swig_go_1; 
+  
+  arg3 = (char *)malloc(_swig_go_2.n + 1);
+  memcpy(arg3, _swig_go_2.p, _swig_go_2.n);
+  arg3[_swig_go_2.n] = '\0';
+  
+  
+  arg4 = (char *)malloc(_swig_go_3.n + 1);
+  memcpy(arg4, _swig_go_3.p, _swig_go_3.n);
+  arg4[_swig_go_3.n] = '\0';
+  
+  
+  arg5 = (char *)malloc(_swig_go_4.n + 1);
+  memcpy(arg5, _swig_go_4.p, _swig_go_4.n);
+  arg5[_swig_go_4.n] = '\0';
+  
+  arg6 = (int64_t)_swig_go_5; 
+  
+  motet_log_add(arg1,arg2,(char const *)arg3,(char const *)arg4,(char const *)arg5,arg6);
+  
+  free(arg3); 
+  free(arg4); 
+  free(arg5); 
+}
+
+
+long long _wrap_log_line_tag_raw(motet_log_line_t *_swig_go_0) {
+  motet_log_line_t *arg1 = (motet_log_line_t *) 0 ;
+  int64_t result;
+  long long _swig_go_result;
+  
+  arg1 = *(motet_log_line_t **)&_swig_go_0; 
+  
+  result = (int64_t)motet_log_line_tag((struct motet_log_line const *)arg1);
+  _swig_go_result = result; 
+  return _swig_go_result;
+}
+
+
+intgo _wrap_log_admit_stack_trace_raw(motet_system_t *_swig_go_0, _gostring_ _swig_go_1) {
+  motet_system_t *arg1 = (motet_system_t *) 0 ;
+  char *arg2 = (char *) 0 ;
+  int32_t result;
+  intgo _swig_go_result;
+  
+  arg1 = *(motet_system_t **)&_swig_go_0; 
+  
+  arg2 = (char *)malloc(_swig_go_1.n + 1);
+  memcpy(arg2, _swig_go_1.p, _swig_go_1.n);
+  arg2[_swig_go_1.n] = '\0';
+  
+  
+  result = (int32_t)motet_log_admit_stack_trace((struct motet_system const *)arg1,(char const *)arg2);
+  _swig_go_result = result; 
+  free(arg2); 
+  return _swig_go_result;
+}
+
+
+_gostring_ _wrap_type_codec_raw(_gostring_ _swig_go_0) {
+  char *arg1 = (char *) 0 ;
+  char *result = 0 ;
+  _gostring_ _swig_go_result;
+  
+  
+  arg1 = (char *)malloc(_swig_go_0.n + 1);
+  memcpy(arg1, _swig_go_0.p, _swig_go_0.n);
+  arg1[_swig_go_0.n] = '\0';
+  
+  
+  result = (char *)motet_type_codec((char const *)arg1);
+  _swig_go_result = Swig_AllocateString((char*)result, result ? strlen((char*)result) : 0); 
+  free(arg1); 
+  return _swig_go_result;
+}
+
+
 long long _wrap_console_snapshot_raw(motet_system_t *_swig_go_0, _gostring_ _swig_go_1, _goslice_ _swig_go_2) {
   motet_system_t *arg1 = (motet_system_t *) 0 ;
   char *arg2 = (char *) 0 ;
@@ -3135,37 +3192,6 @@ long long _wrap_console_snapshot_raw(motet_system_t *_swig_go_0, _gostring_ _swi
   result = (int64_t)motet_console_snapshot(arg1,(char const *)arg2,arg3,arg4);
   _swig_go_result = result; 
   free(arg2); 
-  return _swig_go_result;
-}
-
-
-motet_error_t *_wrap_shutdown_add_polled_raw(motet_dispatcher_t *_swig_go_0, _gostring_ _swig_go_1, _gostring_ _swig_go_2, long long *_swig_go_3) {
-  motet_dispatcher_t *arg1 = (motet_dispatcher_t *) 0 ;
-  char *arg2 = (char *) 0 ;
-  char *arg3 = (char *) 0 ;
-  uint64_t *arg4 = (uint64_t *) 0 ;
-  motet_error_t *result = 0 ;
-  motet_error_t *_swig_go_result;
-  
-  arg1 = *(motet_dispatcher_t **)&_swig_go_0; 
-  
-  arg2 = (char *)malloc(_swig_go_1.n + 1);
-  memcpy(arg2, _swig_go_1.p, _swig_go_1.n);
-  arg2[_swig_go_1.n] = '\0';
-  
-  {
-    if (_swig_go_2.n > 0) {
-      arg3 = (char *)malloc(_swig_go_2.n + 1);
-      memcpy(arg3, _swig_go_2.p, _swig_go_2.n);
-      arg3[_swig_go_2.n] = '\0';
-    }
-  }
-  arg4 = *(uint64_t **)&_swig_go_3; 
-  
-  result = (motet_error_t *)motet_shutdown_add_polled(arg1,(char const *)arg2,(char const *)arg3,arg4);
-  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  free(arg2); 
-  free(arg3);
   return _swig_go_result;
 }
 
@@ -3802,32 +3828,6 @@ void _wrap_quorum_lease_free_raw(motet_quorum_lease_t *_swig_go_0) {
   
   motet_quorum_lease_free(arg1);
   
-}
-
-
-motet_error_t *_wrap_lease_set_polled_raw(motet_dispatcher_t *_swig_go_0) {
-  motet_dispatcher_t *arg1 = (motet_dispatcher_t *) 0 ;
-  motet_error_t *result = 0 ;
-  motet_error_t *_swig_go_result;
-  
-  arg1 = *(motet_dispatcher_t **)&_swig_go_0; 
-  
-  result = (motet_error_t *)motet_lease_set_polled(arg1);
-  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  return _swig_go_result;
-}
-
-
-motet_error_t *_wrap_discovery_set_polled_raw(motet_dispatcher_t *_swig_go_0) {
-  motet_dispatcher_t *arg1 = (motet_dispatcher_t *) 0 ;
-  motet_error_t *result = 0 ;
-  motet_error_t *_swig_go_result;
-  
-  arg1 = *(motet_dispatcher_t **)&_swig_go_0; 
-  
-  result = (motet_error_t *)motet_discovery_set_polled(arg1);
-  *(motet_error_t **)&_swig_go_result = (motet_error_t *)result; 
-  return _swig_go_result;
 }
 
 

@@ -58,164 +58,164 @@ typedef _gostring_ swig_type_28;
 typedef long long swig_type_29;
 typedef _goslice_ swig_type_30;
 typedef _goslice_ swig_type_31;
-typedef _gostring_ swig_type_32;
-typedef _gostring_ swig_type_33;
+typedef long long swig_type_32;
+typedef long long swig_type_33;
 typedef _gostring_ swig_type_34;
-typedef long long swig_type_35;
+typedef _gostring_ swig_type_35;
 typedef _gostring_ swig_type_36;
 typedef long long swig_type_37;
-typedef long long swig_type_38;
-typedef _gostring_ swig_type_39;
-typedef _gostring_ swig_type_40;
-typedef _gostring_ swig_type_41;
-typedef long long swig_type_42;
-typedef long long swig_type_43;
+typedef _goslice_ swig_type_38;
+typedef long long swig_type_39;
+typedef _goslice_ swig_type_40;
+typedef long long swig_type_41;
+typedef _goslice_ swig_type_42;
+typedef _goslice_ swig_type_43;
 typedef _goslice_ swig_type_44;
-typedef long long swig_type_45;
-typedef _goslice_ swig_type_46;
+typedef _goslice_ swig_type_45;
+typedef long long swig_type_46;
 typedef long long swig_type_47;
-typedef _goslice_ swig_type_48;
+typedef long long swig_type_48;
 typedef _goslice_ swig_type_49;
-typedef _goslice_ swig_type_50;
+typedef long long swig_type_50;
 typedef _goslice_ swig_type_51;
-typedef long long swig_type_52;
+typedef _goslice_ swig_type_52;
 typedef long long swig_type_53;
-typedef long long swig_type_54;
-typedef _goslice_ swig_type_55;
-typedef long long swig_type_56;
+typedef _gostring_ swig_type_54;
+typedef _gostring_ swig_type_55;
+typedef _goslice_ swig_type_56;
 typedef _gostring_ swig_type_57;
 typedef _gostring_ swig_type_58;
 typedef _goslice_ swig_type_59;
-typedef _goslice_ swig_type_60;
-typedef long long swig_type_61;
-typedef _gostring_ swig_type_62;
-typedef _gostring_ swig_type_63;
+typedef long long swig_type_60;
+typedef _goslice_ swig_type_61;
+typedef long long swig_type_62;
+typedef _goslice_ swig_type_63;
 typedef _goslice_ swig_type_64;
 typedef _gostring_ swig_type_65;
-typedef _gostring_ swig_type_66;
-typedef _goslice_ swig_type_67;
-typedef long long swig_type_68;
-typedef _goslice_ swig_type_69;
-typedef long long swig_type_70;
+typedef _goslice_ swig_type_66;
+typedef _gostring_ swig_type_67;
+typedef _gostring_ swig_type_68;
+typedef _gostring_ swig_type_69;
+typedef _gostring_ swig_type_70;
 typedef _goslice_ swig_type_71;
-typedef _goslice_ swig_type_72;
-typedef _gostring_ swig_type_73;
+typedef _gostring_ swig_type_72;
+typedef long long swig_type_73;
 typedef _goslice_ swig_type_74;
 typedef _gostring_ swig_type_75;
-typedef _gostring_ swig_type_76;
-typedef _gostring_ swig_type_77;
-typedef _gostring_ swig_type_78;
-typedef _goslice_ swig_type_79;
+typedef _goslice_ swig_type_76;
+typedef _goslice_ swig_type_77;
+typedef _goslice_ swig_type_78;
+typedef _gostring_ swig_type_79;
 typedef _gostring_ swig_type_80;
-typedef long long swig_type_81;
-typedef _goslice_ swig_type_82;
-typedef _gostring_ swig_type_83;
-typedef _goslice_ swig_type_84;
+typedef _goslice_ swig_type_81;
+typedef _gostring_ swig_type_82;
+typedef long long swig_type_83;
+typedef _gostring_ swig_type_84;
 typedef _goslice_ swig_type_85;
 typedef _goslice_ swig_type_86;
-typedef _gostring_ swig_type_87;
-typedef _gostring_ swig_type_88;
-typedef _goslice_ swig_type_89;
-typedef _gostring_ swig_type_90;
+typedef _goslice_ swig_type_87;
+typedef _goslice_ swig_type_88;
+typedef long long swig_type_89;
+typedef long long swig_type_90;
 typedef long long swig_type_91;
-typedef _gostring_ swig_type_92;
-typedef _goslice_ swig_type_93;
-typedef _goslice_ swig_type_94;
-typedef _goslice_ swig_type_95;
+typedef long long swig_type_92;
+typedef long long swig_type_93;
+typedef _gostring_ swig_type_94;
+typedef long long swig_type_95;
 typedef _goslice_ swig_type_96;
 typedef long long swig_type_97;
-typedef long long swig_type_98;
+typedef _goslice_ swig_type_98;
 typedef long long swig_type_99;
 typedef long long swig_type_100;
 typedef long long swig_type_101;
-typedef _gostring_ swig_type_102;
-typedef long long swig_type_103;
-typedef _gostring_ swig_type_104;
-typedef _goslice_ swig_type_105;
-typedef long long swig_type_106;
+typedef long long swig_type_102;
+typedef _gostring_ swig_type_103;
+typedef _goslice_ swig_type_104;
+typedef long long swig_type_105;
+typedef _goslice_ swig_type_106;
 typedef _goslice_ swig_type_107;
-typedef _goslice_ swig_type_108;
+typedef long long swig_type_108;
 typedef long long swig_type_109;
 typedef long long swig_type_110;
 typedef long long swig_type_111;
 typedef long long swig_type_112;
 typedef long long swig_type_113;
-typedef long long swig_type_114;
+typedef _goslice_ swig_type_114;
 typedef _goslice_ swig_type_115;
-typedef _goslice_ swig_type_116;
+typedef long long swig_type_116;
 typedef long long swig_type_117;
 typedef long long swig_type_118;
 typedef long long swig_type_119;
-typedef long long swig_type_120;
-typedef _goslice_ swig_type_121;
+typedef _goslice_ swig_type_120;
+typedef long long swig_type_121;
 typedef long long swig_type_122;
 typedef long long swig_type_123;
 typedef long long swig_type_124;
-typedef long long swig_type_125;
-typedef long long swig_type_126;
-typedef _gostring_ swig_type_127;
-typedef long long swig_type_128;
-typedef _goslice_ swig_type_129;
-typedef long long swig_type_130;
-typedef _goslice_ swig_type_131;
+typedef _gostring_ swig_type_125;
+typedef _gostring_ swig_type_126;
+typedef long long swig_type_127;
+typedef _gostring_ swig_type_128;
+typedef long long swig_type_129;
+typedef _goslice_ swig_type_130;
+typedef long long swig_type_131;
 typedef long long swig_type_132;
-typedef _goslice_ swig_type_133;
-typedef long long swig_type_134;
+typedef long long swig_type_133;
+typedef _goslice_ swig_type_134;
 typedef long long swig_type_135;
 typedef long long swig_type_136;
-typedef _goslice_ swig_type_137;
+typedef long long swig_type_137;
 typedef long long swig_type_138;
 typedef long long swig_type_139;
 typedef long long swig_type_140;
 typedef long long swig_type_141;
 typedef long long swig_type_142;
-typedef long long swig_type_143;
+typedef _goslice_ swig_type_143;
 typedef long long swig_type_144;
-typedef long long swig_type_145;
-typedef _goslice_ swig_type_146;
+typedef _goslice_ swig_type_145;
+typedef long long swig_type_146;
 typedef long long swig_type_147;
-typedef _goslice_ swig_type_148;
+typedef long long swig_type_148;
 typedef long long swig_type_149;
-typedef long long swig_type_150;
+typedef _goslice_ swig_type_150;
 typedef long long swig_type_151;
-typedef long long swig_type_152;
+typedef _goslice_ swig_type_152;
 typedef long long swig_type_153;
 typedef long long swig_type_154;
 typedef long long swig_type_155;
-typedef _goslice_ swig_type_156;
-typedef long long swig_type_157;
+typedef _gostring_ swig_type_156;
+typedef _goslice_ swig_type_157;
 typedef _goslice_ swig_type_158;
-typedef long long swig_type_159;
-typedef long long swig_type_160;
-typedef long long swig_type_161;
-typedef _gostring_ swig_type_162;
-typedef _goslice_ swig_type_163;
-typedef _goslice_ swig_type_164;
-typedef _goslice_ swig_type_165;
-typedef _goslice_ swig_type_166;
-typedef _goslice_ swig_type_167;
-typedef _goslice_ swig_type_168;
-typedef long long swig_type_169;
-typedef long long swig_type_170;
+typedef _goslice_ swig_type_159;
+typedef _goslice_ swig_type_160;
+typedef _goslice_ swig_type_161;
+typedef _goslice_ swig_type_162;
+typedef long long swig_type_163;
+typedef long long swig_type_164;
+typedef long long swig_type_165;
+typedef long long swig_type_166;
+typedef long long swig_type_167;
+typedef _gostring_ swig_type_168;
+typedef _goslice_ swig_type_169;
+typedef _goslice_ swig_type_170;
 typedef long long swig_type_171;
 typedef long long swig_type_172;
 typedef long long swig_type_173;
-typedef _gostring_ swig_type_174;
-typedef _goslice_ swig_type_175;
-typedef _goslice_ swig_type_176;
-typedef long long swig_type_177;
+typedef long long swig_type_174;
+typedef long long swig_type_175;
+typedef long long swig_type_176;
+typedef _gostring_ swig_type_177;
 typedef long long swig_type_178;
-typedef long long swig_type_179;
-typedef long long swig_type_180;
-typedef long long swig_type_181;
+typedef _gostring_ swig_type_179;
+typedef _gostring_ swig_type_180;
+typedef _gostring_ swig_type_181;
 typedef long long swig_type_182;
-typedef _gostring_ swig_type_183;
-typedef long long swig_type_184;
-typedef long long swig_type_185;
+typedef long long swig_type_183;
+typedef _gostring_ swig_type_184;
+typedef _gostring_ swig_type_185;
 typedef _gostring_ swig_type_186;
-typedef _goslice_ swig_type_187;
+typedef long long swig_type_187;
 typedef _gostring_ swig_type_188;
-typedef _gostring_ swig_type_189;
+typedef _goslice_ swig_type_189;
 typedef long long swig_type_190;
 typedef _gostring_ swig_type_191;
 typedef long long swig_type_192;
@@ -341,138 +341,140 @@ extern uintptr_t _wrap_system_unsubscribe_raw(uintptr_t arg1, uintptr_t arg2, sw
 extern swig_type_29 _wrap_system_publish_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_30 arg4, swig_type_31 arg5);
 extern uintptr_t _wrap_log_new_raw(void);
 extern uintptr_t _wrap_config_set_log_raw(uintptr_t arg1, uintptr_t arg2);
-extern void _wrap_log_add_raw(uintptr_t arg1, swig_intgo arg2, swig_type_32 arg3, swig_type_33 arg4, swig_type_34 arg5, swig_type_35 arg6);
-extern swig_intgo _wrap_log_admit_stack_trace_raw(uintptr_t arg1, swig_type_36 arg2);
-extern uintptr_t _wrap_log_take_raw(uintptr_t arg1, swig_type_37 arg2, swig_voidp arg3);
+extern uintptr_t _wrap_log_take_raw(uintptr_t arg1, swig_type_32 arg2, swig_voidp arg3);
 extern swig_intgo _wrap_log_line_level_raw(uintptr_t arg1);
-extern swig_type_38 _wrap_log_line_time_raw(uintptr_t arg1);
-extern swig_type_39 _wrap_log_line_system_raw(uintptr_t arg1);
-extern swig_type_40 _wrap_log_line_text_raw(uintptr_t arg1);
-extern swig_type_41 _wrap_log_line_category_raw(uintptr_t arg1);
-extern swig_type_42 _wrap_log_line_tag_raw(uintptr_t arg1);
+extern swig_type_33 _wrap_log_line_time_raw(uintptr_t arg1);
+extern swig_type_34 _wrap_log_line_system_raw(uintptr_t arg1);
+extern swig_type_35 _wrap_log_line_text_raw(uintptr_t arg1);
+extern swig_type_36 _wrap_log_line_category_raw(uintptr_t arg1);
 extern void _wrap_log_line_free_raw(uintptr_t arg1);
 extern swig_intgo _wrap_log_flush_raw(uintptr_t arg1);
 extern void _wrap_log_close_raw(uintptr_t arg1);
 extern void _wrap_log_free_raw(uintptr_t arg1);
 extern uintptr_t _wrap_ref_retain_raw(uintptr_t arg1);
 extern void _wrap_ref_free_raw(uintptr_t arg1);
-extern swig_type_43 _wrap_ref_path_raw(uintptr_t arg1, swig_type_44 arg2);
-extern swig_type_45 _wrap_ref_name_raw(uintptr_t arg1, swig_type_46 arg2);
+extern swig_type_37 _wrap_ref_path_raw(uintptr_t arg1, swig_type_38 arg2);
+extern swig_type_39 _wrap_ref_name_raw(uintptr_t arg1, swig_type_40 arg2);
 extern swig_intgo _wrap_ref_equal_raw(uintptr_t arg1, uintptr_t arg2);
-extern swig_type_47 _wrap_ref_hash_raw(uintptr_t arg1);
-extern swig_intgo _wrap_ref_tell_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_48 arg4, swig_type_49 arg5);
-extern swig_intgo _wrap_ref_reply_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_50 arg4, swig_type_51 arg5);
-extern swig_intgo _wrap_ref_wait_writable_raw(uintptr_t arg1, swig_type_52 arg2, swig_type_53 arg3);
-extern swig_intgo _wrap_ref_notify_writable_raw(uintptr_t arg1, swig_type_54 arg2, uintptr_t arg3);
-extern swig_intgo _wrap_ref_stop_in_trace_raw(uintptr_t arg1, swig_type_55 arg2);
+extern swig_type_41 _wrap_ref_hash_raw(uintptr_t arg1);
+extern swig_intgo _wrap_ref_tell_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_42 arg4, swig_type_43 arg5);
+extern swig_intgo _wrap_ref_reply_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_44 arg4, swig_type_45 arg5);
+extern swig_intgo _wrap_ref_wait_writable_raw(uintptr_t arg1, swig_type_46 arg2, swig_type_47 arg3);
+extern swig_intgo _wrap_ref_notify_writable_raw(uintptr_t arg1, swig_type_48 arg2, uintptr_t arg3);
+extern swig_intgo _wrap_ref_stop_in_trace_raw(uintptr_t arg1, swig_type_49 arg2);
 extern swig_intgo _wrap_message_type_raw(uintptr_t arg1);
 extern swig_voidp _wrap_message_data_raw(uintptr_t arg1);
-extern swig_type_56 _wrap_message_size_raw(uintptr_t arg1);
+extern swig_type_50 _wrap_message_size_raw(uintptr_t arg1);
 extern uintptr_t _wrap_message_sender_raw(uintptr_t arg1);
 extern swig_voidp _wrap_message_trace_raw(uintptr_t arg1);
-extern swig_type_57 _wrap_type_codec_raw(swig_type_58 arg1);
-extern uintptr_t _wrap_json_from_msgpack_raw(swig_type_59 arg1, swig_voidp arg2);
-extern uintptr_t _wrap_json_to_msgpack_raw(swig_type_60 arg1, swig_voidp arg2);
+extern uintptr_t _wrap_json_from_msgpack_raw(swig_type_51 arg1, swig_voidp arg2);
+extern uintptr_t _wrap_json_to_msgpack_raw(swig_type_52 arg1, swig_voidp arg2);
 extern swig_voidp _wrap_bytes_data_raw(uintptr_t arg1);
-extern swig_type_61 _wrap_bytes_size_raw(uintptr_t arg1);
+extern swig_type_53 _wrap_bytes_size_raw(uintptr_t arg1);
 extern void _wrap_bytes_free_raw(uintptr_t arg1);
-extern uintptr_t _wrap_schema_verify_raw(swig_type_62 arg1);
-extern uintptr_t _wrap_schema_check_raw(swig_type_63 arg1, swig_type_64 arg2);
-extern uintptr_t _wrap_config_declare_raw(uintptr_t arg1, swig_type_65 arg2);
-extern uintptr_t _wrap_system_declare_raw(uintptr_t arg1, swig_type_66 arg2);
+extern uintptr_t _wrap_schema_verify_raw(swig_type_54 arg1);
+extern uintptr_t _wrap_schema_check_raw(swig_type_55 arg1, swig_type_56 arg2);
+extern uintptr_t _wrap_config_declare_raw(uintptr_t arg1, swig_type_57 arg2);
+extern uintptr_t _wrap_system_declare_raw(uintptr_t arg1, swig_type_58 arg2);
 extern uintptr_t _wrap_system_schemas_raw(uintptr_t arg1, swig_voidp arg2);
-extern uintptr_t _wrap_ref_ask_raw(uintptr_t arg1, swig_intgo arg2, swig_type_67 arg3, swig_type_68 arg4, swig_type_69 arg5, swig_voidp arg6);
+extern uintptr_t _wrap_ref_ask_raw(uintptr_t arg1, swig_intgo arg2, swig_type_59 arg3, swig_type_60 arg4, swig_type_61 arg5, swig_voidp arg6);
 extern uintptr_t _wrap_future_wait_raw(uintptr_t arg1);
 extern uintptr_t _wrap_future_reply_raw(uintptr_t arg1);
 extern void _wrap_future_free_raw(uintptr_t arg1);
 extern swig_intgo _wrap_call_status_raw(uintptr_t arg1);
-extern swig_type_70 _wrap_call_time_left_raw(uintptr_t arg1);
+extern swig_type_62 _wrap_call_time_left_raw(uintptr_t arg1);
 extern swig_intgo _wrap_call_is_stream_raw(uintptr_t arg1);
-extern swig_intgo _wrap_call_send_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_71 arg4, swig_type_72 arg5);
+extern swig_intgo _wrap_call_send_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_63 arg4, swig_type_64 arg5);
 extern swig_intgo _wrap_call_finish_raw(uintptr_t arg1);
-extern uintptr_t _wrap_props_of_type_raw(swig_type_73 arg1, swig_type_74 arg2);
-extern uintptr_t _wrap_system_register_actor_raw(uintptr_t arg1, swig_type_75 arg2, uintptr_t arg3);
-extern uintptr_t _wrap_props_set_raw(uintptr_t arg1, swig_type_76 arg2, swig_type_77 arg3);
+extern uintptr_t _wrap_props_of_type_raw(swig_type_65 arg1, swig_type_66 arg2);
+extern uintptr_t _wrap_system_register_actor_raw(uintptr_t arg1, swig_type_67 arg2, uintptr_t arg3);
+extern uintptr_t _wrap_props_set_raw(uintptr_t arg1, swig_type_68 arg2, swig_type_69 arg3);
 extern void _wrap_props_free_raw(uintptr_t arg1);
-extern uintptr_t _wrap_system_spawn_in_trace_raw(uintptr_t arg1, uintptr_t arg2, uintptr_t arg3, swig_type_78 arg4, swig_type_79 arg5, swig_voidp arg6);
-extern uintptr_t _wrap_ref_child_raw(uintptr_t arg1, swig_type_80 arg2, swig_voidp arg3);
-extern swig_type_81 _wrap_ref_children_raw(uintptr_t arg1, swig_type_82 arg2);
+extern uintptr_t _wrap_system_spawn_in_trace_raw(uintptr_t arg1, uintptr_t arg2, uintptr_t arg3, swig_type_70 arg4, swig_type_71 arg5, swig_voidp arg6);
+extern uintptr_t _wrap_ref_child_raw(uintptr_t arg1, swig_type_72 arg2, swig_voidp arg3);
+extern swig_type_73 _wrap_ref_children_raw(uintptr_t arg1, swig_type_74 arg2);
 extern swig_intgo _wrap_ref_watch_raw(uintptr_t arg1, uintptr_t arg2);
 extern swig_intgo _wrap_ref_unwatch_raw(uintptr_t arg1, uintptr_t arg2);
 extern swig_intgo _wrap_step_state_type_raw(uintptr_t arg1);
 extern uintptr_t _wrap_step_state_raw(uintptr_t arg1, swig_voidp arg2);
-extern uintptr_t _wrap_step_reject_state_raw(uintptr_t arg1, swig_type_83 arg2);
-extern uintptr_t _wrap_step_save_raw(uintptr_t arg1, swig_intgo arg2, swig_type_84 arg3);
+extern uintptr_t _wrap_step_reject_state_raw(uintptr_t arg1, swig_type_75 arg2);
+extern uintptr_t _wrap_step_save_raw(uintptr_t arg1, swig_intgo arg2, swig_type_76 arg3);
 extern uintptr_t _wrap_step_delete_state_raw(uintptr_t arg1);
-extern uintptr_t _wrap_step_post_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_85 arg4, swig_type_86 arg5);
-extern uintptr_t _wrap_step_remind_raw(uintptr_t arg1, swig_type_87 arg2, swig_type_88 arg3, swig_intgo arg4, swig_type_89 arg5);
-extern uintptr_t _wrap_step_cancel_reminder_raw(uintptr_t arg1, swig_type_90 arg2);
-extern swig_type_91 _wrap_step_message_id_raw(uintptr_t arg1);
+extern uintptr_t _wrap_step_post_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_77 arg4, swig_type_78 arg5);
+extern uintptr_t _wrap_step_remind_raw(uintptr_t arg1, swig_type_79 arg2, swig_type_80 arg3, swig_intgo arg4, swig_type_81 arg5);
+extern uintptr_t _wrap_step_cancel_reminder_raw(uintptr_t arg1, swig_type_82 arg2);
+extern swig_type_83 _wrap_step_message_id_raw(uintptr_t arg1);
 extern swig_intgo _wrap_step_attempt_raw(uintptr_t arg1);
-extern void _wrap_step_abort_raw(uintptr_t arg1, swig_type_92 arg2);
-extern swig_intgo _wrap_step_tell_raw(uintptr_t arg1, uintptr_t arg2, uintptr_t arg3, swig_intgo arg4, swig_type_93 arg5, swig_type_94 arg6);
-extern swig_intgo _wrap_step_publish_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_95 arg4, swig_type_96 arg5);
+extern void _wrap_step_abort_raw(uintptr_t arg1, swig_type_84 arg2);
+extern swig_intgo _wrap_step_tell_raw(uintptr_t arg1, uintptr_t arg2, uintptr_t arg3, swig_intgo arg4, swig_type_85 arg5, swig_type_86 arg6);
+extern swig_intgo _wrap_step_publish_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_87 arg4, swig_type_88 arg5);
 extern uintptr_t _wrap_step_ask_target_raw(uintptr_t arg1, uintptr_t arg2, swig_voidp arg3);
 extern uintptr_t _wrap_dispatcher_new_raw(uintptr_t arg1, swig_voidp arg2);
 extern void _wrap_dispatcher_close_raw(uintptr_t arg1);
 extern void _wrap_dispatcher_free_raw(uintptr_t arg1);
 extern swig_intgo _wrap_dispatcher_fd_raw(uintptr_t arg1);
-extern void _wrap_dispatcher_wakeup_raw(uintptr_t arg1);
-extern swig_type_97 _wrap_dispatcher_poll_raw(uintptr_t arg1, uintptr_t arg2, swig_type_98 arg3, swig_type_99 arg4);
-extern swig_intgo _wrap_dispatcher_complete_raw(uintptr_t arg1, swig_type_100 arg2, swig_type_101 arg3, swig_intgo arg4, swig_type_102 arg5);
-extern swig_intgo _wrap_ref_interrupted_raw(uintptr_t arg1);
-extern swig_intgo _wrap_call_begin_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3);
-extern swig_intgo _wrap_dispatcher_unhandled_raw(uintptr_t arg1, swig_type_103 arg2, swig_intgo arg3, swig_type_104 arg4);
-extern swig_intgo _wrap_dispatcher_late_reply_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_105 arg4);
-extern swig_intgo _wrap_dispatcher_stash_raw(uintptr_t arg1, swig_type_106 arg2, uintptr_t arg3, swig_intgo arg4, swig_type_107 arg5, swig_type_108 arg6);
-extern swig_type_109 _wrap_dispatcher_unstash_all_raw(uintptr_t arg1, swig_type_110 arg2);
-extern uintptr_t _wrap_dispatcher_timer_raw(uintptr_t arg1, swig_type_111 arg2, swig_type_112 arg3, swig_type_113 arg4, swig_type_114 arg5, swig_intgo arg6, swig_type_115 arg7, swig_type_116 arg8);
-extern uintptr_t _wrap_dispatcher_timer_fixed_rate_raw(uintptr_t arg1, swig_type_117 arg2, swig_type_118 arg3, swig_type_119 arg4, swig_type_120 arg5, swig_intgo arg6, swig_type_121 arg7);
-extern uintptr_t _wrap_dispatcher_timer_cancel_raw(uintptr_t arg1, swig_type_122 arg2, swig_type_123 arg3);
-extern uintptr_t _wrap_dispatcher_receive_timeout_raw(uintptr_t arg1, swig_type_124 arg2, swig_type_125 arg3);
-extern swig_intgo _wrap_dispatcher_answer_raw(uintptr_t arg1, swig_type_126 arg2, swig_intgo arg3, swig_type_127 arg4);
-extern swig_intgo _wrap_dispatcher_ask_raw(uintptr_t arg1, uintptr_t arg2, swig_type_128 arg3, swig_intgo arg4, swig_type_129 arg5, swig_type_130 arg6, uintptr_t arg7, swig_type_131 arg8);
-extern swig_intgo _wrap_dispatcher_stream_raw(uintptr_t arg1, uintptr_t arg2, swig_type_132 arg3, swig_intgo arg4, swig_type_133 arg5, swig_type_134 arg6, swig_type_135 arg7, swig_type_136 arg8, uintptr_t arg9, swig_type_137 arg10);
-extern void _wrap_dispatcher_read_raw(uintptr_t arg1, swig_type_138 arg2, swig_type_139 arg3);
-extern swig_intgo _wrap_dispatcher_wait_raw(uintptr_t arg1, uintptr_t arg2, swig_type_140 arg3, swig_intgo arg4);
-extern void _wrap_dispatcher_cancel_raw(uintptr_t arg1, swig_type_141 arg2);
-extern swig_type_142 _wrap_dispatcher_await_raw(uintptr_t arg1, uintptr_t arg2, swig_type_143 arg3, swig_type_144 arg4);
-extern uintptr_t _wrap_dispatcher_graceful_stop_raw(uintptr_t arg1, uintptr_t arg2, swig_type_145 arg3, swig_intgo arg4, swig_type_146 arg5, swig_type_147 arg6, swig_type_148 arg7);
-extern uintptr_t _wrap_props_new_polled_raw(uintptr_t arg1, swig_type_149 arg2);
+extern swig_type_89 _wrap_dispatcher_poll_raw(uintptr_t arg1, uintptr_t arg2, swig_type_90 arg3, swig_type_91 arg4);
+extern swig_intgo _wrap_dispatcher_complete_raw(uintptr_t arg1, swig_type_92 arg2, swig_type_93 arg3, swig_intgo arg4, swig_type_94 arg5);
+extern swig_intgo _wrap_dispatcher_ask_raw(uintptr_t arg1, uintptr_t arg2, swig_type_95 arg3, swig_intgo arg4, swig_type_96 arg5, swig_type_97 arg6, uintptr_t arg7, swig_type_98 arg8);
+extern uintptr_t _wrap_props_new_polled_raw(uintptr_t arg1, swig_type_99 arg2);
 extern uintptr_t _wrap_batch_new_raw(void);
 extern void _wrap_batch_free_raw(uintptr_t arg1);
-extern swig_type_150 _wrap_batch_count_raw(uintptr_t arg1);
-extern swig_type_151 _wrap_batch_stride_raw(uintptr_t arg1);
+extern swig_type_100 _wrap_batch_stride_raw(uintptr_t arg1);
 extern swig_voidp _wrap_batch_records_raw(uintptr_t arg1);
 extern swig_voidp _wrap_batch_arena_raw(uintptr_t arg1);
-extern swig_type_152 _wrap_batch_arena_size_raw(uintptr_t arg1);
-extern swig_type_153 _wrap_batch_complete_raw(uintptr_t arg1);
-extern swig_type_154 _wrap_direct_actor_raw(uintptr_t arg1, uintptr_t arg2);
-extern swig_type_155 _wrap_direct_key_field_raw(uintptr_t arg1, swig_type_156 arg2);
-extern swig_type_157 _wrap_direct_receiver_raw(uintptr_t arg1, uintptr_t arg2, swig_type_158 arg3);
+extern swig_type_101 _wrap_batch_complete_raw(uintptr_t arg1);
+extern void _wrap_dispatcher_wakeup_raw(uintptr_t arg1);
+extern swig_intgo _wrap_ref_interrupted_raw(uintptr_t arg1);
+extern swig_intgo _wrap_call_begin_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3);
+extern swig_intgo _wrap_dispatcher_unhandled_raw(uintptr_t arg1, swig_type_102 arg2, swig_intgo arg3, swig_type_103 arg4);
+extern swig_intgo _wrap_dispatcher_late_reply_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_104 arg4);
+extern swig_intgo _wrap_dispatcher_stash_raw(uintptr_t arg1, swig_type_105 arg2, uintptr_t arg3, swig_intgo arg4, swig_type_106 arg5, swig_type_107 arg6);
+extern swig_type_108 _wrap_dispatcher_unstash_all_raw(uintptr_t arg1, swig_type_109 arg2);
+extern uintptr_t _wrap_dispatcher_timer_raw(uintptr_t arg1, swig_type_110 arg2, swig_type_111 arg3, swig_type_112 arg4, swig_type_113 arg5, swig_intgo arg6, swig_type_114 arg7, swig_type_115 arg8);
+extern uintptr_t _wrap_dispatcher_timer_fixed_rate_raw(uintptr_t arg1, swig_type_116 arg2, swig_type_117 arg3, swig_type_118 arg4, swig_type_119 arg5, swig_intgo arg6, swig_type_120 arg7);
+extern uintptr_t _wrap_dispatcher_timer_cancel_raw(uintptr_t arg1, swig_type_121 arg2, swig_type_122 arg3);
+extern uintptr_t _wrap_dispatcher_receive_timeout_raw(uintptr_t arg1, swig_type_123 arg2, swig_type_124 arg3);
+extern uintptr_t _wrap_shutdown_add_polled_raw(uintptr_t arg1, swig_type_125 arg2, swig_type_126 arg3, swig_voidp arg4);
+extern uintptr_t _wrap_lease_set_polled_raw(uintptr_t arg1);
+extern uintptr_t _wrap_discovery_set_polled_raw(uintptr_t arg1);
+extern swig_intgo _wrap_dispatcher_answer_raw(uintptr_t arg1, swig_type_127 arg2, swig_intgo arg3, swig_type_128 arg4);
+extern swig_intgo _wrap_dispatcher_stream_raw(uintptr_t arg1, uintptr_t arg2, swig_type_129 arg3, swig_intgo arg4, swig_type_130 arg5, swig_type_131 arg6, swig_type_132 arg7, swig_type_133 arg8, uintptr_t arg9, swig_type_134 arg10);
+extern void _wrap_dispatcher_read_raw(uintptr_t arg1, swig_type_135 arg2, swig_type_136 arg3);
+extern swig_intgo _wrap_dispatcher_wait_raw(uintptr_t arg1, uintptr_t arg2, swig_type_137 arg3, swig_intgo arg4);
+extern void _wrap_dispatcher_cancel_raw(uintptr_t arg1, swig_type_138 arg2);
+extern swig_type_139 _wrap_dispatcher_await_raw(uintptr_t arg1, uintptr_t arg2, swig_type_140 arg3, swig_type_141 arg4);
+extern uintptr_t _wrap_dispatcher_graceful_stop_raw(uintptr_t arg1, uintptr_t arg2, swig_type_142 arg3, swig_intgo arg4, swig_type_143 arg5, swig_type_144 arg6, swig_type_145 arg7);
+extern swig_type_146 _wrap_batch_count_raw(uintptr_t arg1);
+extern swig_type_147 _wrap_batch_arena_size_raw(uintptr_t arg1);
+extern swig_type_148 _wrap_direct_actor_raw(uintptr_t arg1, uintptr_t arg2);
+extern swig_type_149 _wrap_direct_key_field_raw(uintptr_t arg1, swig_type_150 arg2);
+extern swig_type_151 _wrap_direct_receiver_raw(uintptr_t arg1, uintptr_t arg2, swig_type_152 arg3);
 extern swig_intgo _wrap_direct_may_act_raw(uintptr_t arg1);
 extern swig_intgo _wrap_direct_records_spans_raw(uintptr_t arg1);
-extern swig_type_159 _wrap_direct_state_raw(uintptr_t arg1);
-extern swig_type_160 _wrap_direct_open_raw(uintptr_t arg1);
-extern swig_type_161 _wrap_direct_mailbox_size_raw(uintptr_t arg1);
+extern swig_type_153 _wrap_direct_state_raw(uintptr_t arg1);
+extern swig_type_154 _wrap_direct_open_raw(uintptr_t arg1);
+extern swig_type_155 _wrap_direct_mailbox_size_raw(uintptr_t arg1);
 extern swig_intgo _wrap_direct_reserve_raw(uintptr_t arg1);
 extern void _wrap_direct_release_raw(uintptr_t arg1);
-extern swig_intgo _wrap_direct_dead_letter_raw(uintptr_t arg1, swig_intgo arg2, swig_type_162 arg3, uintptr_t arg4, swig_intgo arg5, swig_type_163 arg6, swig_type_164 arg7);
-extern swig_intgo _wrap_direct_return_raw(uintptr_t arg1, swig_intgo arg2, uintptr_t arg3, swig_intgo arg4, swig_type_165 arg5, swig_type_166 arg6);
-extern swig_intgo _wrap_direct_stash_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_167 arg4, swig_type_168 arg5);
-extern uintptr_t _wrap_direct_ask_raw(uintptr_t arg1, uintptr_t arg2, swig_type_169 arg3, swig_intgo arg4, swig_type_170 arg5, swig_type_171 arg6, uintptr_t arg7, swig_voidp arg8);
+extern swig_intgo _wrap_direct_dead_letter_raw(uintptr_t arg1, swig_intgo arg2, swig_type_156 arg3, uintptr_t arg4, swig_intgo arg5, swig_type_157 arg6, swig_type_158 arg7);
+extern swig_intgo _wrap_direct_return_raw(uintptr_t arg1, swig_intgo arg2, uintptr_t arg3, swig_intgo arg4, swig_type_159 arg5, swig_type_160 arg6);
+extern swig_intgo _wrap_direct_stash_raw(uintptr_t arg1, uintptr_t arg2, swig_intgo arg3, swig_type_161 arg4, swig_type_162 arg5);
+extern uintptr_t _wrap_direct_ask_raw(uintptr_t arg1, uintptr_t arg2, swig_type_163 arg3, swig_intgo arg4, swig_type_164 arg5, swig_type_165 arg6, uintptr_t arg7, swig_voidp arg8);
 extern void _wrap_direct_unanswered_raw(uintptr_t arg1, uintptr_t arg2);
 extern void _wrap_direct_make_room_raw(uintptr_t arg1);
-extern swig_intgo _wrap_direct_fail_raw(uintptr_t arg1, swig_type_172 arg2, swig_type_173 arg3, swig_intgo arg4, swig_type_174 arg5, uintptr_t arg6, swig_intgo arg7, swig_type_175 arg8, swig_type_176 arg9);
+extern swig_intgo _wrap_direct_fail_raw(uintptr_t arg1, swig_type_166 arg2, swig_type_167 arg3, swig_intgo arg4, swig_type_168 arg5, uintptr_t arg6, swig_intgo arg7, swig_type_169 arg8, swig_type_170 arg9);
 extern swig_intgo _wrap_METER_WAITING_raw(void);
-extern swig_type_177 _wrap_meter_open_raw(uintptr_t arg1);
-extern void _wrap_meter_close_raw(swig_type_178 arg1);
+extern swig_type_171 _wrap_meter_open_raw(uintptr_t arg1);
+extern void _wrap_meter_close_raw(swig_type_172 arg1);
 extern swig_intgo _wrap_meter_group_raw(uintptr_t arg1);
-extern void _wrap_meter_record_raw(swig_type_179 arg1, uintptr_t arg2, swig_type_180 arg3);
-extern void _wrap_meter_describe_raw(swig_type_181 arg1, swig_type_182 arg2, swig_type_183 arg3);
-extern void _wrap_meter_backlog_raw(uintptr_t arg1, swig_type_184 arg2);
-extern swig_type_185 _wrap_console_snapshot_raw(uintptr_t arg1, swig_type_186 arg2, swig_type_187 arg3);
-extern uintptr_t _wrap_shutdown_add_polled_raw(uintptr_t arg1, swig_type_188 arg2, swig_type_189 arg3, swig_voidp arg4);
+extern void _wrap_meter_record_raw(swig_type_173 arg1, uintptr_t arg2, swig_type_174 arg3);
+extern void _wrap_meter_describe_raw(swig_type_175 arg1, swig_type_176 arg2, swig_type_177 arg3);
+extern void _wrap_meter_backlog_raw(uintptr_t arg1, swig_type_178 arg2);
+extern void _wrap_log_add_raw(uintptr_t arg1, swig_intgo arg2, swig_type_179 arg3, swig_type_180 arg4, swig_type_181 arg5, swig_type_182 arg6);
+extern swig_type_183 _wrap_log_line_tag_raw(uintptr_t arg1);
+extern swig_intgo _wrap_log_admit_stack_trace_raw(uintptr_t arg1, swig_type_184 arg2);
+extern swig_type_185 _wrap_type_codec_raw(swig_type_186 arg1);
+extern swig_type_187 _wrap_console_snapshot_raw(uintptr_t arg1, swig_type_188 arg2, swig_type_189 arg3);
 extern swig_intgo _wrap_shutdown_cancel_raw(uintptr_t arg1, swig_type_190 arg2);
 extern uintptr_t _wrap_shutdown_run_raw(uintptr_t arg1, swig_intgo arg2, swig_type_191 arg3, swig_type_192 arg4);
 extern uintptr_t _wrap_shutdown_begin_raw(uintptr_t arg1, swig_intgo arg2, swig_type_193 arg3, swig_type_194 arg4);
@@ -512,8 +514,6 @@ extern uintptr_t _wrap_quorum_lease_open_raw(uintptr_t arg1, swig_voidp arg2);
 extern swig_type_235 _wrap_quorum_lease_epoch_raw(uintptr_t arg1);
 extern swig_type_236 _wrap_quorum_lease_takeover_wait_raw(uintptr_t arg1, swig_type_237 arg2);
 extern void _wrap_quorum_lease_free_raw(uintptr_t arg1);
-extern uintptr_t _wrap_lease_set_polled_raw(uintptr_t arg1);
-extern uintptr_t _wrap_discovery_set_polled_raw(uintptr_t arg1);
 extern uintptr_t _wrap_system_peers_raw(uintptr_t arg1, swig_voidp arg2);
 extern swig_type_238 _wrap_peers_count_raw(uintptr_t arg1);
 extern swig_type_239 _wrap_peers_address_raw(uintptr_t arg1, swig_type_240 arg2);
@@ -950,42 +950,12 @@ func Config_set_log(arg1 uintptr, arg2 uintptr) (_swig_ret uintptr) {
 	return swig_r
 }
 
-func Log_add(arg1 uintptr, arg2 int, arg3 string, arg4 string, arg5 string, arg6 int64) {
-	_swig_i_0 := arg1
-	_swig_i_1 := arg2
-	_swig_i_2 := arg3
-	_swig_i_3 := arg4
-	_swig_i_4 := arg5
-	_swig_i_5 := arg6
-	C._wrap_log_add_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_32)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_33)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_34)(unsafe.Pointer(&_swig_i_4)), C.swig_type_35(_swig_i_5))
-	if Swig_escape_always_false {
-		Swig_escape_val = arg3
-	}
-	if Swig_escape_always_false {
-		Swig_escape_val = arg4
-	}
-	if Swig_escape_always_false {
-		Swig_escape_val = arg5
-	}
-}
-
-func Log_admit_stack_trace(arg1 uintptr, arg2 string) (_swig_ret int) {
-	var swig_r int
-	_swig_i_0 := arg1
-	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_log_admit_stack_trace_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_36)(unsafe.Pointer(&_swig_i_1))))
-	if Swig_escape_always_false {
-		Swig_escape_val = arg2
-	}
-	return swig_r
-}
-
 func Log_take(arg1 uintptr, arg2 int64, arg3 *uintptr) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_log_take_raw(C.uintptr_t(_swig_i_0), C.swig_type_37(_swig_i_1), C.swig_voidp(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_log_take_raw(C.uintptr_t(_swig_i_0), C.swig_type_32(_swig_i_1), C.swig_voidp(_swig_i_2)))
 	return swig_r
 }
 
@@ -1033,13 +1003,6 @@ func Log_line_category(arg1 uintptr) (_swig_ret string) {
 	return swig_r_1
 }
 
-func Log_line_tag(arg1 uintptr) (_swig_ret int64) {
-	var swig_r int64
-	_swig_i_0 := arg1
-	swig_r = (int64)(C._wrap_log_line_tag_raw(C.uintptr_t(_swig_i_0)))
-	return swig_r
-}
-
 func Log_line_free(arg1 uintptr) {
 	_swig_i_0 := arg1
 	C._wrap_log_line_free_raw(C.uintptr_t(_swig_i_0))
@@ -1078,7 +1041,7 @@ func Ref_path(arg1 uintptr, arg2 []byte) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_ref_path_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_44)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int64)(C._wrap_ref_path_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_38)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1089,7 +1052,7 @@ func Ref_name(arg1 uintptr, arg2 []byte) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_ref_name_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_46)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int64)(C._wrap_ref_name_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_40)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1118,7 +1081,7 @@ func Ref_tell(arg1 uintptr, arg2 uintptr, arg3 int, arg4 []byte, arg5 []byte) (_
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
-	swig_r = (int)(C._wrap_ref_tell_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_48)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_49)(unsafe.Pointer(&_swig_i_4))))
+	swig_r = (int)(C._wrap_ref_tell_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_42)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_43)(unsafe.Pointer(&_swig_i_4))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -1135,7 +1098,7 @@ func Ref_reply(arg1 uintptr, arg2 uintptr, arg3 int, arg4 []byte, arg5 []byte) (
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
-	swig_r = (int)(C._wrap_ref_reply_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_50)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_51)(unsafe.Pointer(&_swig_i_4))))
+	swig_r = (int)(C._wrap_ref_reply_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_44)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_45)(unsafe.Pointer(&_swig_i_4))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -1150,7 +1113,7 @@ func Ref_wait_writable(arg1 uintptr, arg2 int64, arg3 int64) (_swig_ret int) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (int)(C._wrap_ref_wait_writable_raw(C.uintptr_t(_swig_i_0), C.swig_type_52(_swig_i_1), C.swig_type_53(_swig_i_2)))
+	swig_r = (int)(C._wrap_ref_wait_writable_raw(C.uintptr_t(_swig_i_0), C.swig_type_46(_swig_i_1), C.swig_type_47(_swig_i_2)))
 	return swig_r
 }
 
@@ -1159,7 +1122,7 @@ func Ref_notify_writable(arg1 uintptr, arg2 int64, arg3 uintptr) (_swig_ret int)
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (int)(C._wrap_ref_notify_writable_raw(C.uintptr_t(_swig_i_0), C.swig_type_54(_swig_i_1), C.uintptr_t(_swig_i_2)))
+	swig_r = (int)(C._wrap_ref_notify_writable_raw(C.uintptr_t(_swig_i_0), C.swig_type_48(_swig_i_1), C.uintptr_t(_swig_i_2)))
 	return swig_r
 }
 
@@ -1167,7 +1130,7 @@ func Ref_stop_in_trace(arg1 uintptr, arg2 []byte) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int)(C._wrap_ref_stop_in_trace_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_55)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int)(C._wrap_ref_stop_in_trace_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_49)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1296,24 +1259,11 @@ func Message_trace(arg1 uintptr) (_swig_ret *byte) {
 
 const LARGE_PAYLOAD int = 262144
 const LARGE_ARRAY int = 65536
-func Type_codec(arg1 string) (_swig_ret string) {
-	var swig_r string
-	_swig_i_0 := arg1
-	swig_r_p := C._wrap_type_codec_raw(*(*C.swig_type_58)(unsafe.Pointer(&_swig_i_0)))
-	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
-	if Swig_escape_always_false {
-		Swig_escape_val = arg1
-	}
-	var swig_r_1 string
- swig_r_1 = swigCopyString(swig_r) 
-	return swig_r_1
-}
-
 func Json_from_msgpack(arg1 []byte, arg2 *uintptr) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_json_from_msgpack_raw(*(*C.swig_type_59)(unsafe.Pointer(&_swig_i_0)), C.swig_voidp(_swig_i_1)))
+	swig_r = (uintptr)(C._wrap_json_from_msgpack_raw(*(*C.swig_type_51)(unsafe.Pointer(&_swig_i_0)), C.swig_voidp(_swig_i_1)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -1324,7 +1274,7 @@ func Json_to_msgpack(arg1 []byte, arg2 *uintptr) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_json_to_msgpack_raw(*(*C.swig_type_60)(unsafe.Pointer(&_swig_i_0)), C.swig_voidp(_swig_i_1)))
+	swig_r = (uintptr)(C._wrap_json_to_msgpack_raw(*(*C.swig_type_52)(unsafe.Pointer(&_swig_i_0)), C.swig_voidp(_swig_i_1)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -1353,7 +1303,7 @@ func Bytes_free(arg1 uintptr) {
 func Schema_verify(arg1 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
-	swig_r = (uintptr)(C._wrap_schema_verify_raw(*(*C.swig_type_62)(unsafe.Pointer(&_swig_i_0))))
+	swig_r = (uintptr)(C._wrap_schema_verify_raw(*(*C.swig_type_54)(unsafe.Pointer(&_swig_i_0))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -1364,7 +1314,7 @@ func Schema_check(arg1 string, arg2 []byte) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_schema_check_raw(*(*C.swig_type_63)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_64)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_schema_check_raw(*(*C.swig_type_55)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_56)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -1378,7 +1328,7 @@ func Config_declare(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_config_declare_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_65)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_config_declare_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_57)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1389,7 +1339,7 @@ func System_declare(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_system_declare_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_66)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_system_declare_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_58)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1412,7 +1362,7 @@ func Ref_ask(arg1 uintptr, arg2 int, arg3 []byte, arg4 int64, arg5 []byte, arg6 
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
-	swig_r = (uintptr)(C._wrap_ref_ask_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_67)(unsafe.Pointer(&_swig_i_2)), C.swig_type_68(_swig_i_3), *(*C.swig_type_69)(unsafe.Pointer(&_swig_i_4)), C.swig_voidp(_swig_i_5)))
+	swig_r = (uintptr)(C._wrap_ref_ask_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_59)(unsafe.Pointer(&_swig_i_2)), C.swig_type_60(_swig_i_3), *(*C.swig_type_61)(unsafe.Pointer(&_swig_i_4)), C.swig_voidp(_swig_i_5)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1473,7 +1423,7 @@ func Call_send(arg1 uintptr, arg2 uintptr, arg3 int, arg4 []byte, arg5 []byte) (
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
-	swig_r = (int)(C._wrap_call_send_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_71)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_72)(unsafe.Pointer(&_swig_i_4))))
+	swig_r = (int)(C._wrap_call_send_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_63)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_64)(unsafe.Pointer(&_swig_i_4))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -1494,7 +1444,7 @@ func Props_of_type(arg1 string, arg2 []byte) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_props_of_type_raw(*(*C.swig_type_73)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_74)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_props_of_type_raw(*(*C.swig_type_65)(unsafe.Pointer(&_swig_i_0)), *(*C.swig_type_66)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg1
 	}
@@ -1509,7 +1459,7 @@ func System_register_actor(arg1 uintptr, arg2 string, arg3 uintptr) (_swig_ret u
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_system_register_actor_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_75)(unsafe.Pointer(&_swig_i_1)), C.uintptr_t(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_system_register_actor_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_67)(unsafe.Pointer(&_swig_i_1)), C.uintptr_t(_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1521,7 +1471,7 @@ func Props_set(arg1 uintptr, arg2 string, arg3 string) (_swig_ret uintptr) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_props_set_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_76)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_77)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uintptr)(C._wrap_props_set_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_68)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_69)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1544,7 +1494,7 @@ func System_spawn_in_trace(arg1 uintptr, arg2 uintptr, arg3 uintptr, arg4 string
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
-	swig_r = (uintptr)(C._wrap_system_spawn_in_trace_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.uintptr_t(_swig_i_2), *(*C.swig_type_78)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_79)(unsafe.Pointer(&_swig_i_4)), C.swig_voidp(_swig_i_5)))
+	swig_r = (uintptr)(C._wrap_system_spawn_in_trace_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.uintptr_t(_swig_i_2), *(*C.swig_type_70)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_71)(unsafe.Pointer(&_swig_i_4)), C.swig_voidp(_swig_i_5)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -1559,7 +1509,7 @@ func Ref_child(arg1 uintptr, arg2 string, arg3 *uintptr) (_swig_ret uintptr) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_ref_child_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_80)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_ref_child_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_72)(unsafe.Pointer(&_swig_i_1)), C.swig_voidp(_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1570,7 +1520,7 @@ func Ref_children(arg1 uintptr, arg2 []uintptr) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_ref_children_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_82)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int64)(C._wrap_ref_children_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_74)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1612,7 +1562,7 @@ func Step_reject_state(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_step_reject_state_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_83)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_step_reject_state_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_75)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1624,7 +1574,7 @@ func Step_save(arg1 uintptr, arg2 int, arg3 []byte) (_swig_ret uintptr) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_step_save_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_84)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uintptr)(C._wrap_step_save_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_76)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -1645,7 +1595,7 @@ func Step_post(arg1 uintptr, arg2 uintptr, arg3 int, arg4 []byte, arg5 []byte) (
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
-	swig_r = (uintptr)(C._wrap_step_post_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_85)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_86)(unsafe.Pointer(&_swig_i_4))))
+	swig_r = (uintptr)(C._wrap_step_post_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_77)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_78)(unsafe.Pointer(&_swig_i_4))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -1662,7 +1612,7 @@ func Step_remind(arg1 uintptr, arg2 string, arg3 string, arg4 int, arg5 []byte) 
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
-	swig_r = (uintptr)(C._wrap_step_remind_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_87)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_88)(unsafe.Pointer(&_swig_i_2)), C.swig_intgo(_swig_i_3), *(*C.swig_type_89)(unsafe.Pointer(&_swig_i_4))))
+	swig_r = (uintptr)(C._wrap_step_remind_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_79)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_80)(unsafe.Pointer(&_swig_i_2)), C.swig_intgo(_swig_i_3), *(*C.swig_type_81)(unsafe.Pointer(&_swig_i_4))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1679,7 +1629,7 @@ func Step_cancel_reminder(arg1 uintptr, arg2 string) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_step_cancel_reminder_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_90)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (uintptr)(C._wrap_step_cancel_reminder_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_82)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1703,7 +1653,7 @@ func Step_attempt(arg1 uintptr) (_swig_ret int) {
 func Step_abort(arg1 uintptr, arg2 string) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	C._wrap_step_abort_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_92)(unsafe.Pointer(&_swig_i_1)))
+	C._wrap_step_abort_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_84)(unsafe.Pointer(&_swig_i_1)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -1717,7 +1667,7 @@ func Step_tell(arg1 uintptr, arg2 uintptr, arg3 uintptr, arg4 int, arg5 []byte, 
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
-	swig_r = (int)(C._wrap_step_tell_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_93)(unsafe.Pointer(&_swig_i_4)), *(*C.swig_type_94)(unsafe.Pointer(&_swig_i_5))))
+	swig_r = (int)(C._wrap_step_tell_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_85)(unsafe.Pointer(&_swig_i_4)), *(*C.swig_type_86)(unsafe.Pointer(&_swig_i_5))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -1734,7 +1684,7 @@ func Step_publish(arg1 uintptr, arg2 uintptr, arg3 int, arg4 []byte, arg5 []byte
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
-	swig_r = (int)(C._wrap_step_publish_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_95)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_96)(unsafe.Pointer(&_swig_i_4))))
+	swig_r = (int)(C._wrap_step_publish_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_87)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_88)(unsafe.Pointer(&_swig_i_4))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -1756,13 +1706,6 @@ func Step_ask_target(arg1 uintptr, arg2 uintptr, arg3 *uintptr) (_swig_ret uintp
 const DELIVERY_MESSAGE int = 1
 const DELIVERY_REPLY int = 2
 const DELIVERY_FAILURE int = 3
-const DELIVERY_TASK int = 4
-const DELIVERY_LEASE int = 5
-const DELIVERY_DISCOVERY int = 6
-const DELIVERY_CANCEL int = 7
-const DELIVERY_TURN int = 8
-const DELIVERY_RECALL int = 9
-const DELIVERY_ITEM int = 10
 const DELIVERY_IS_ASK int = 1
 const DELIVERY_IS_STREAM int = 2
 const DELIVERY_IS_DURABLE int = 4
@@ -1791,18 +1734,13 @@ func Dispatcher_fd(arg1 uintptr) (_swig_ret int) {
 	return swig_r
 }
 
-func Dispatcher_wakeup(arg1 uintptr) {
-	_swig_i_0 := arg1
-	C._wrap_dispatcher_wakeup_raw(C.uintptr_t(_swig_i_0))
-}
-
 func Dispatcher_poll(arg1 uintptr, arg2 uintptr, arg3 int64, arg4 int64) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int64)(C._wrap_dispatcher_poll_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_98(_swig_i_2), C.swig_type_99(_swig_i_3)))
+	swig_r = (int64)(C._wrap_dispatcher_poll_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_90(_swig_i_2), C.swig_type_91(_swig_i_3)))
 	return swig_r
 }
 
@@ -1813,11 +1751,90 @@ func Dispatcher_complete(arg1 uintptr, arg2 uint64, arg3 int64, arg4 int, arg5 s
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
-	swig_r = (int)(C._wrap_dispatcher_complete_raw(C.uintptr_t(_swig_i_0), C.swig_type_100(_swig_i_1), C.swig_type_101(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_102)(unsafe.Pointer(&_swig_i_4))))
+	swig_r = (int)(C._wrap_dispatcher_complete_raw(C.uintptr_t(_swig_i_0), C.swig_type_92(_swig_i_1), C.swig_type_93(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_94)(unsafe.Pointer(&_swig_i_4))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
 	return swig_r
+}
+
+func Dispatcher_ask(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int, arg5 []byte, arg6 int64, arg7 uintptr, arg8 []byte) (_swig_ret int) {
+	var swig_r int
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	_swig_i_2 := arg3
+	_swig_i_3 := arg4
+	_swig_i_4 := arg5
+	_swig_i_5 := arg6
+	_swig_i_6 := arg7
+	_swig_i_7 := arg8
+	swig_r = (int)(C._wrap_dispatcher_ask_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_95(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_96)(unsafe.Pointer(&_swig_i_4)), C.swig_type_97(_swig_i_5), C.uintptr_t(_swig_i_6), *(*C.swig_type_98)(unsafe.Pointer(&_swig_i_7))))
+	if Swig_escape_always_false {
+		Swig_escape_val = arg5
+	}
+	if Swig_escape_always_false {
+		Swig_escape_val = arg8
+	}
+	return swig_r
+}
+
+func Props_new_polled(arg1 uintptr, arg2 uint64) (_swig_ret uintptr) {
+	var swig_r uintptr
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	swig_r = (uintptr)(C._wrap_props_new_polled_raw(C.uintptr_t(_swig_i_0), C.swig_type_99(_swig_i_1)))
+	return swig_r
+}
+
+func Batch_new() (_swig_ret uintptr) {
+	var swig_r uintptr
+	swig_r = (uintptr)(C._wrap_batch_new_raw())
+	return swig_r
+}
+
+func Batch_free(arg1 uintptr) {
+	_swig_i_0 := arg1
+	C._wrap_batch_free_raw(C.uintptr_t(_swig_i_0))
+}
+
+func Batch_stride(arg1 uintptr) (_swig_ret int64) {
+	var swig_r int64
+	_swig_i_0 := arg1
+	swig_r = (int64)(C._wrap_batch_stride_raw(C.uintptr_t(_swig_i_0)))
+	return swig_r
+}
+
+func Batch_records(arg1 uintptr) (_swig_ret *byte) {
+	var swig_r *byte
+	_swig_i_0 := arg1
+	swig_r = (*byte)(C._wrap_batch_records_raw(C.uintptr_t(_swig_i_0)))
+	return swig_r
+}
+
+func Batch_arena(arg1 uintptr) (_swig_ret *byte) {
+	var swig_r *byte
+	_swig_i_0 := arg1
+	swig_r = (*byte)(C._wrap_batch_arena_raw(C.uintptr_t(_swig_i_0)))
+	return swig_r
+}
+
+func Batch_complete(arg1 uintptr) (_swig_ret int64) {
+	var swig_r int64
+	_swig_i_0 := arg1
+	swig_r = (int64)(C._wrap_batch_complete_raw(C.uintptr_t(_swig_i_0)))
+	return swig_r
+}
+
+const DELIVERY_TASK int = 4
+const DELIVERY_LEASE int = 5
+const DELIVERY_DISCOVERY int = 6
+const DELIVERY_CANCEL int = 7
+const DELIVERY_TURN int = 8
+const DELIVERY_RECALL int = 9
+const DELIVERY_ITEM int = 10
+func Dispatcher_wakeup(arg1 uintptr) {
+	_swig_i_0 := arg1
+	C._wrap_dispatcher_wakeup_raw(C.uintptr_t(_swig_i_0))
 }
 
 func Ref_interrupted(arg1 uintptr) (_swig_ret int) {
@@ -1842,7 +1859,7 @@ func Dispatcher_unhandled(arg1 uintptr, arg2 uint64, arg3 int, arg4 string) (_sw
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int)(C._wrap_dispatcher_unhandled_raw(C.uintptr_t(_swig_i_0), C.swig_type_103(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_104)(unsafe.Pointer(&_swig_i_3))))
+	swig_r = (int)(C._wrap_dispatcher_unhandled_raw(C.uintptr_t(_swig_i_0), C.swig_type_102(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_103)(unsafe.Pointer(&_swig_i_3))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -1855,7 +1872,7 @@ func Dispatcher_late_reply(arg1 uintptr, arg2 uintptr, arg3 int, arg4 []byte) (_
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int)(C._wrap_dispatcher_late_reply_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_105)(unsafe.Pointer(&_swig_i_3))))
+	swig_r = (int)(C._wrap_dispatcher_late_reply_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_104)(unsafe.Pointer(&_swig_i_3))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -1870,7 +1887,7 @@ func Dispatcher_stash(arg1 uintptr, arg2 uint64, arg3 uintptr, arg4 int, arg5 []
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
-	swig_r = (int)(C._wrap_dispatcher_stash_raw(C.uintptr_t(_swig_i_0), C.swig_type_106(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_107)(unsafe.Pointer(&_swig_i_4)), *(*C.swig_type_108)(unsafe.Pointer(&_swig_i_5))))
+	swig_r = (int)(C._wrap_dispatcher_stash_raw(C.uintptr_t(_swig_i_0), C.swig_type_105(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_106)(unsafe.Pointer(&_swig_i_4)), *(*C.swig_type_107)(unsafe.Pointer(&_swig_i_5))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -1884,7 +1901,7 @@ func Dispatcher_unstash_all(arg1 uintptr, arg2 uint64) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_dispatcher_unstash_all_raw(C.uintptr_t(_swig_i_0), C.swig_type_110(_swig_i_1)))
+	swig_r = (int64)(C._wrap_dispatcher_unstash_all_raw(C.uintptr_t(_swig_i_0), C.swig_type_109(_swig_i_1)))
 	return swig_r
 }
 
@@ -1898,7 +1915,7 @@ func Dispatcher_timer(arg1 uintptr, arg2 uint64, arg3 int64, arg4 int64, arg5 in
 	_swig_i_5 := arg6
 	_swig_i_6 := arg7
 	_swig_i_7 := arg8
-	swig_r = (uintptr)(C._wrap_dispatcher_timer_raw(C.uintptr_t(_swig_i_0), C.swig_type_111(_swig_i_1), C.swig_type_112(_swig_i_2), C.swig_type_113(_swig_i_3), C.swig_type_114(_swig_i_4), C.swig_intgo(_swig_i_5), *(*C.swig_type_115)(unsafe.Pointer(&_swig_i_6)), *(*C.swig_type_116)(unsafe.Pointer(&_swig_i_7))))
+	swig_r = (uintptr)(C._wrap_dispatcher_timer_raw(C.uintptr_t(_swig_i_0), C.swig_type_110(_swig_i_1), C.swig_type_111(_swig_i_2), C.swig_type_112(_swig_i_3), C.swig_type_113(_swig_i_4), C.swig_intgo(_swig_i_5), *(*C.swig_type_114)(unsafe.Pointer(&_swig_i_6)), *(*C.swig_type_115)(unsafe.Pointer(&_swig_i_7))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg7
 	}
@@ -1917,7 +1934,7 @@ func Dispatcher_timer_fixed_rate(arg1 uintptr, arg2 uint64, arg3 int64, arg4 int
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
 	_swig_i_6 := arg7
-	swig_r = (uintptr)(C._wrap_dispatcher_timer_fixed_rate_raw(C.uintptr_t(_swig_i_0), C.swig_type_117(_swig_i_1), C.swig_type_118(_swig_i_2), C.swig_type_119(_swig_i_3), C.swig_type_120(_swig_i_4), C.swig_intgo(_swig_i_5), *(*C.swig_type_121)(unsafe.Pointer(&_swig_i_6))))
+	swig_r = (uintptr)(C._wrap_dispatcher_timer_fixed_rate_raw(C.uintptr_t(_swig_i_0), C.swig_type_116(_swig_i_1), C.swig_type_117(_swig_i_2), C.swig_type_118(_swig_i_3), C.swig_type_119(_swig_i_4), C.swig_intgo(_swig_i_5), *(*C.swig_type_120)(unsafe.Pointer(&_swig_i_6))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg7
 	}
@@ -1929,7 +1946,7 @@ func Dispatcher_timer_cancel(arg1 uintptr, arg2 uint64, arg3 int64) (_swig_ret u
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_dispatcher_timer_cancel_raw(C.uintptr_t(_swig_i_0), C.swig_type_122(_swig_i_1), C.swig_type_123(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_dispatcher_timer_cancel_raw(C.uintptr_t(_swig_i_0), C.swig_type_121(_swig_i_1), C.swig_type_122(_swig_i_2)))
 	return swig_r
 }
 
@@ -1938,7 +1955,37 @@ func Dispatcher_receive_timeout(arg1 uintptr, arg2 uint64, arg3 int64) (_swig_re
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uintptr)(C._wrap_dispatcher_receive_timeout_raw(C.uintptr_t(_swig_i_0), C.swig_type_124(_swig_i_1), C.swig_type_125(_swig_i_2)))
+	swig_r = (uintptr)(C._wrap_dispatcher_receive_timeout_raw(C.uintptr_t(_swig_i_0), C.swig_type_123(_swig_i_1), C.swig_type_124(_swig_i_2)))
+	return swig_r
+}
+
+func Shutdown_add_polled(arg1 uintptr, arg2 string, arg3 string, arg4 *uint64) (_swig_ret uintptr) {
+	var swig_r uintptr
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	_swig_i_2 := arg3
+	_swig_i_3 := arg4
+	swig_r = (uintptr)(C._wrap_shutdown_add_polled_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_125)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_126)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
+	if Swig_escape_always_false {
+		Swig_escape_val = arg2
+	}
+	if Swig_escape_always_false {
+		Swig_escape_val = arg3
+	}
+	return swig_r
+}
+
+func Lease_set_polled(arg1 uintptr) (_swig_ret uintptr) {
+	var swig_r uintptr
+	_swig_i_0 := arg1
+	swig_r = (uintptr)(C._wrap_lease_set_polled_raw(C.uintptr_t(_swig_i_0)))
+	return swig_r
+}
+
+func Discovery_set_polled(arg1 uintptr) (_swig_ret uintptr) {
+	var swig_r uintptr
+	_swig_i_0 := arg1
+	swig_r = (uintptr)(C._wrap_discovery_set_polled_raw(C.uintptr_t(_swig_i_0)))
 	return swig_r
 }
 
@@ -1948,29 +1995,9 @@ func Dispatcher_answer(arg1 uintptr, arg2 uint64, arg3 int, arg4 string) (_swig_
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int)(C._wrap_dispatcher_answer_raw(C.uintptr_t(_swig_i_0), C.swig_type_126(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_127)(unsafe.Pointer(&_swig_i_3))))
+	swig_r = (int)(C._wrap_dispatcher_answer_raw(C.uintptr_t(_swig_i_0), C.swig_type_127(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_128)(unsafe.Pointer(&_swig_i_3))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
-	}
-	return swig_r
-}
-
-func Dispatcher_ask(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int, arg5 []byte, arg6 int64, arg7 uintptr, arg8 []byte) (_swig_ret int) {
-	var swig_r int
-	_swig_i_0 := arg1
-	_swig_i_1 := arg2
-	_swig_i_2 := arg3
-	_swig_i_3 := arg4
-	_swig_i_4 := arg5
-	_swig_i_5 := arg6
-	_swig_i_6 := arg7
-	_swig_i_7 := arg8
-	swig_r = (int)(C._wrap_dispatcher_ask_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_128(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_129)(unsafe.Pointer(&_swig_i_4)), C.swig_type_130(_swig_i_5), C.uintptr_t(_swig_i_6), *(*C.swig_type_131)(unsafe.Pointer(&_swig_i_7))))
-	if Swig_escape_always_false {
-		Swig_escape_val = arg5
-	}
-	if Swig_escape_always_false {
-		Swig_escape_val = arg8
 	}
 	return swig_r
 }
@@ -1987,7 +2014,7 @@ func Dispatcher_stream(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int, arg5 [
 	_swig_i_7 := arg8
 	_swig_i_8 := arg9
 	_swig_i_9 := arg10
-	swig_r = (int)(C._wrap_dispatcher_stream_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_132(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_133)(unsafe.Pointer(&_swig_i_4)), C.swig_type_134(_swig_i_5), C.swig_type_135(_swig_i_6), C.swig_type_136(_swig_i_7), C.uintptr_t(_swig_i_8), *(*C.swig_type_137)(unsafe.Pointer(&_swig_i_9))))
+	swig_r = (int)(C._wrap_dispatcher_stream_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_129(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_130)(unsafe.Pointer(&_swig_i_4)), C.swig_type_131(_swig_i_5), C.swig_type_132(_swig_i_6), C.swig_type_133(_swig_i_7), C.uintptr_t(_swig_i_8), *(*C.swig_type_134)(unsafe.Pointer(&_swig_i_9))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -2001,7 +2028,7 @@ func Dispatcher_read(arg1 uintptr, arg2 uint64, arg3 int64) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	C._wrap_dispatcher_read_raw(C.uintptr_t(_swig_i_0), C.swig_type_138(_swig_i_1), C.swig_type_139(_swig_i_2))
+	C._wrap_dispatcher_read_raw(C.uintptr_t(_swig_i_0), C.swig_type_135(_swig_i_1), C.swig_type_136(_swig_i_2))
 }
 
 func Dispatcher_wait(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int) (_swig_ret int) {
@@ -2010,14 +2037,14 @@ func Dispatcher_wait(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int) (_swig_r
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int)(C._wrap_dispatcher_wait_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_140(_swig_i_2), C.swig_intgo(_swig_i_3)))
+	swig_r = (int)(C._wrap_dispatcher_wait_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_137(_swig_i_2), C.swig_intgo(_swig_i_3)))
 	return swig_r
 }
 
 func Dispatcher_cancel(arg1 uintptr, arg2 uint64) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	C._wrap_dispatcher_cancel_raw(C.uintptr_t(_swig_i_0), C.swig_type_141(_swig_i_1))
+	C._wrap_dispatcher_cancel_raw(C.uintptr_t(_swig_i_0), C.swig_type_138(_swig_i_1))
 }
 
 func Dispatcher_await(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int64) (_swig_ret int64) {
@@ -2026,7 +2053,7 @@ func Dispatcher_await(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int64) (_swi
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
-	swig_r = (int64)(C._wrap_dispatcher_await_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_143(_swig_i_2), C.swig_type_144(_swig_i_3)))
+	swig_r = (int64)(C._wrap_dispatcher_await_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_140(_swig_i_2), C.swig_type_141(_swig_i_3)))
 	return swig_r
 }
 
@@ -2039,7 +2066,7 @@ func Dispatcher_graceful_stop(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int,
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
 	_swig_i_6 := arg7
-	swig_r = (uintptr)(C._wrap_dispatcher_graceful_stop_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_145(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_146)(unsafe.Pointer(&_swig_i_4)), C.swig_type_147(_swig_i_5), *(*C.swig_type_148)(unsafe.Pointer(&_swig_i_6))))
+	swig_r = (uintptr)(C._wrap_dispatcher_graceful_stop_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_142(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_143)(unsafe.Pointer(&_swig_i_4)), C.swig_type_144(_swig_i_5), *(*C.swig_type_145)(unsafe.Pointer(&_swig_i_6))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -2049,25 +2076,6 @@ func Dispatcher_graceful_stop(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int,
 	return swig_r
 }
 
-func Props_new_polled(arg1 uintptr, arg2 uint64) (_swig_ret uintptr) {
-	var swig_r uintptr
-	_swig_i_0 := arg1
-	_swig_i_1 := arg2
-	swig_r = (uintptr)(C._wrap_props_new_polled_raw(C.uintptr_t(_swig_i_0), C.swig_type_149(_swig_i_1)))
-	return swig_r
-}
-
-func Batch_new() (_swig_ret uintptr) {
-	var swig_r uintptr
-	swig_r = (uintptr)(C._wrap_batch_new_raw())
-	return swig_r
-}
-
-func Batch_free(arg1 uintptr) {
-	_swig_i_0 := arg1
-	C._wrap_batch_free_raw(C.uintptr_t(_swig_i_0))
-}
-
 func Batch_count(arg1 uintptr) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
@@ -2075,38 +2083,10 @@ func Batch_count(arg1 uintptr) (_swig_ret int64) {
 	return swig_r
 }
 
-func Batch_stride(arg1 uintptr) (_swig_ret int64) {
-	var swig_r int64
-	_swig_i_0 := arg1
-	swig_r = (int64)(C._wrap_batch_stride_raw(C.uintptr_t(_swig_i_0)))
-	return swig_r
-}
-
-func Batch_records(arg1 uintptr) (_swig_ret *byte) {
-	var swig_r *byte
-	_swig_i_0 := arg1
-	swig_r = (*byte)(C._wrap_batch_records_raw(C.uintptr_t(_swig_i_0)))
-	return swig_r
-}
-
-func Batch_arena(arg1 uintptr) (_swig_ret *byte) {
-	var swig_r *byte
-	_swig_i_0 := arg1
-	swig_r = (*byte)(C._wrap_batch_arena_raw(C.uintptr_t(_swig_i_0)))
-	return swig_r
-}
-
 func Batch_arena_size(arg1 uintptr) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	swig_r = (int64)(C._wrap_batch_arena_size_raw(C.uintptr_t(_swig_i_0)))
-	return swig_r
-}
-
-func Batch_complete(arg1 uintptr) (_swig_ret int64) {
-	var swig_r int64
-	_swig_i_0 := arg1
-	swig_r = (int64)(C._wrap_batch_complete_raw(C.uintptr_t(_swig_i_0)))
 	return swig_r
 }
 
@@ -2130,7 +2110,7 @@ func Direct_key_field(arg1 uintptr, arg2 []byte) (_swig_ret int64) {
 	var swig_r int64
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	swig_r = (int64)(C._wrap_direct_key_field_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_156)(unsafe.Pointer(&_swig_i_1))))
+	swig_r = (int64)(C._wrap_direct_key_field_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_150)(unsafe.Pointer(&_swig_i_1))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2142,7 +2122,7 @@ func Direct_receiver(arg1 uintptr, arg2 uintptr, arg3 []byte) (_swig_ret uint64)
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (uint64)(C._wrap_direct_receiver_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), *(*C.swig_type_158)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (uint64)(C._wrap_direct_receiver_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), *(*C.swig_type_152)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -2205,7 +2185,7 @@ func Direct_dead_letter(arg1 uintptr, arg2 int, arg3 string, arg4 uintptr, arg5 
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
 	_swig_i_6 := arg7
-	swig_r = (int)(C._wrap_direct_dead_letter_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_162)(unsafe.Pointer(&_swig_i_2)), C.uintptr_t(_swig_i_3), C.swig_intgo(_swig_i_4), *(*C.swig_type_163)(unsafe.Pointer(&_swig_i_5)), *(*C.swig_type_164)(unsafe.Pointer(&_swig_i_6))))
+	swig_r = (int)(C._wrap_direct_dead_letter_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_156)(unsafe.Pointer(&_swig_i_2)), C.uintptr_t(_swig_i_3), C.swig_intgo(_swig_i_4), *(*C.swig_type_157)(unsafe.Pointer(&_swig_i_5)), *(*C.swig_type_158)(unsafe.Pointer(&_swig_i_6))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -2226,7 +2206,7 @@ func Direct_return(arg1 uintptr, arg2 int, arg3 uintptr, arg4 int, arg5 []byte, 
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
 	_swig_i_5 := arg6
-	swig_r = (int)(C._wrap_direct_return_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_165)(unsafe.Pointer(&_swig_i_4)), *(*C.swig_type_166)(unsafe.Pointer(&_swig_i_5))))
+	swig_r = (int)(C._wrap_direct_return_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), C.uintptr_t(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_159)(unsafe.Pointer(&_swig_i_4)), *(*C.swig_type_160)(unsafe.Pointer(&_swig_i_5))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -2243,7 +2223,7 @@ func Direct_stash(arg1 uintptr, arg2 uintptr, arg3 int, arg4 []byte, arg5 []byte
 	_swig_i_2 := arg3
 	_swig_i_3 := arg4
 	_swig_i_4 := arg5
-	swig_r = (int)(C._wrap_direct_stash_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_167)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_168)(unsafe.Pointer(&_swig_i_4))))
+	swig_r = (int)(C._wrap_direct_stash_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_intgo(_swig_i_2), *(*C.swig_type_161)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_162)(unsafe.Pointer(&_swig_i_4))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg4
 	}
@@ -2263,7 +2243,7 @@ func Direct_ask(arg1 uintptr, arg2 uintptr, arg3 uint64, arg4 int, arg5 int64, a
 	_swig_i_5 := arg6
 	_swig_i_6 := arg7
 	_swig_i_7 := arg8
-	swig_r = (uintptr)(C._wrap_direct_ask_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_169(_swig_i_2), C.swig_intgo(_swig_i_3), C.swig_type_170(_swig_i_4), C.swig_type_171(_swig_i_5), C.uintptr_t(_swig_i_6), C.swig_voidp(_swig_i_7)))
+	swig_r = (uintptr)(C._wrap_direct_ask_raw(C.uintptr_t(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_163(_swig_i_2), C.swig_intgo(_swig_i_3), C.swig_type_164(_swig_i_4), C.swig_type_165(_swig_i_5), C.uintptr_t(_swig_i_6), C.swig_voidp(_swig_i_7)))
 	return swig_r
 }
 
@@ -2289,7 +2269,7 @@ func Direct_fail(arg1 uintptr, arg2 uint64, arg3 int64, arg4 int, arg5 string, a
 	_swig_i_6 := arg7
 	_swig_i_7 := arg8
 	_swig_i_8 := arg9
-	swig_r = (int)(C._wrap_direct_fail_raw(C.uintptr_t(_swig_i_0), C.swig_type_172(_swig_i_1), C.swig_type_173(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_174)(unsafe.Pointer(&_swig_i_4)), C.uintptr_t(_swig_i_5), C.swig_intgo(_swig_i_6), *(*C.swig_type_175)(unsafe.Pointer(&_swig_i_7)), *(*C.swig_type_176)(unsafe.Pointer(&_swig_i_8))))
+	swig_r = (int)(C._wrap_direct_fail_raw(C.uintptr_t(_swig_i_0), C.swig_type_166(_swig_i_1), C.swig_type_167(_swig_i_2), C.swig_intgo(_swig_i_3), *(*C.swig_type_168)(unsafe.Pointer(&_swig_i_4)), C.uintptr_t(_swig_i_5), C.swig_intgo(_swig_i_6), *(*C.swig_type_169)(unsafe.Pointer(&_swig_i_7)), *(*C.swig_type_170)(unsafe.Pointer(&_swig_i_8))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg5
 	}
@@ -2330,7 +2310,7 @@ func Meter_open(arg1 uintptr) (_swig_ret uint64) {
 
 func Meter_close(arg1 uint64) {
 	_swig_i_0 := arg1
-	C._wrap_meter_close_raw(C.swig_type_178(_swig_i_0))
+	C._wrap_meter_close_raw(C.swig_type_172(_swig_i_0))
 }
 
 func Meter_group(arg1 uintptr) (_swig_ret int) {
@@ -2344,14 +2324,14 @@ func Meter_record(arg1 uint64, arg2 uintptr, arg3 int64) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	C._wrap_meter_record_raw(C.swig_type_179(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_180(_swig_i_2))
+	C._wrap_meter_record_raw(C.swig_type_173(_swig_i_0), C.uintptr_t(_swig_i_1), C.swig_type_174(_swig_i_2))
 }
 
 func Meter_describe(arg1 uint64, arg2 uint64, arg3 string) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	C._wrap_meter_describe_raw(C.swig_type_181(_swig_i_0), C.swig_type_182(_swig_i_1), *(*C.swig_type_183)(unsafe.Pointer(&_swig_i_2)))
+	C._wrap_meter_describe_raw(C.swig_type_175(_swig_i_0), C.swig_type_176(_swig_i_1), *(*C.swig_type_177)(unsafe.Pointer(&_swig_i_2)))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg3
 	}
@@ -2360,7 +2340,57 @@ func Meter_describe(arg1 uint64, arg2 uint64, arg3 string) {
 func Meter_backlog(arg1 uintptr, arg2 int64) {
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
-	C._wrap_meter_backlog_raw(C.uintptr_t(_swig_i_0), C.swig_type_184(_swig_i_1))
+	C._wrap_meter_backlog_raw(C.uintptr_t(_swig_i_0), C.swig_type_178(_swig_i_1))
+}
+
+func Log_add(arg1 uintptr, arg2 int, arg3 string, arg4 string, arg5 string, arg6 int64) {
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	_swig_i_2 := arg3
+	_swig_i_3 := arg4
+	_swig_i_4 := arg5
+	_swig_i_5 := arg6
+	C._wrap_log_add_raw(C.uintptr_t(_swig_i_0), C.swig_intgo(_swig_i_1), *(*C.swig_type_179)(unsafe.Pointer(&_swig_i_2)), *(*C.swig_type_180)(unsafe.Pointer(&_swig_i_3)), *(*C.swig_type_181)(unsafe.Pointer(&_swig_i_4)), C.swig_type_182(_swig_i_5))
+	if Swig_escape_always_false {
+		Swig_escape_val = arg3
+	}
+	if Swig_escape_always_false {
+		Swig_escape_val = arg4
+	}
+	if Swig_escape_always_false {
+		Swig_escape_val = arg5
+	}
+}
+
+func Log_line_tag(arg1 uintptr) (_swig_ret int64) {
+	var swig_r int64
+	_swig_i_0 := arg1
+	swig_r = (int64)(C._wrap_log_line_tag_raw(C.uintptr_t(_swig_i_0)))
+	return swig_r
+}
+
+func Log_admit_stack_trace(arg1 uintptr, arg2 string) (_swig_ret int) {
+	var swig_r int
+	_swig_i_0 := arg1
+	_swig_i_1 := arg2
+	swig_r = (int)(C._wrap_log_admit_stack_trace_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_184)(unsafe.Pointer(&_swig_i_1))))
+	if Swig_escape_always_false {
+		Swig_escape_val = arg2
+	}
+	return swig_r
+}
+
+func Type_codec(arg1 string) (_swig_ret string) {
+	var swig_r string
+	_swig_i_0 := arg1
+	swig_r_p := C._wrap_type_codec_raw(*(*C.swig_type_186)(unsafe.Pointer(&_swig_i_0)))
+	swig_r = *(*string)(unsafe.Pointer(&swig_r_p))
+	if Swig_escape_always_false {
+		Swig_escape_val = arg1
+	}
+	var swig_r_1 string
+ swig_r_1 = swigCopyString(swig_r) 
+	return swig_r_1
 }
 
 func Console_snapshot(arg1 uintptr, arg2 string, arg3 []byte) (_swig_ret int64) {
@@ -2368,7 +2398,7 @@ func Console_snapshot(arg1 uintptr, arg2 string, arg3 []byte) (_swig_ret int64) 
 	_swig_i_0 := arg1
 	_swig_i_1 := arg2
 	_swig_i_2 := arg3
-	swig_r = (int64)(C._wrap_console_snapshot_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_186)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_187)(unsafe.Pointer(&_swig_i_2))))
+	swig_r = (int64)(C._wrap_console_snapshot_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_188)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_189)(unsafe.Pointer(&_swig_i_2))))
 	if Swig_escape_always_false {
 		Swig_escape_val = arg2
 	}
@@ -2385,22 +2415,6 @@ const SHUTDOWN_CLUSTER_LEAVING int = 4
 const SHUTDOWN_CLUSTER_DOWNING int = 5
 const SHUTDOWN_CLUSTER_JOIN_UNSUCCESSFUL int = 6
 const SHUTDOWN_INCOMPATIBLE_CONFIGURATION_DETECTED int = 7
-func Shutdown_add_polled(arg1 uintptr, arg2 string, arg3 string, arg4 *uint64) (_swig_ret uintptr) {
-	var swig_r uintptr
-	_swig_i_0 := arg1
-	_swig_i_1 := arg2
-	_swig_i_2 := arg3
-	_swig_i_3 := arg4
-	swig_r = (uintptr)(C._wrap_shutdown_add_polled_raw(C.uintptr_t(_swig_i_0), *(*C.swig_type_188)(unsafe.Pointer(&_swig_i_1)), *(*C.swig_type_189)(unsafe.Pointer(&_swig_i_2)), C.swig_voidp(_swig_i_3)))
-	if Swig_escape_always_false {
-		Swig_escape_val = arg2
-	}
-	if Swig_escape_always_false {
-		Swig_escape_val = arg3
-	}
-	return swig_r
-}
-
 func Shutdown_cancel(arg1 uintptr, arg2 uint64) (_swig_ret int) {
 	var swig_r int
 	_swig_i_0 := arg1
@@ -2781,20 +2795,6 @@ func Quorum_lease_free(arg1 uintptr) {
 const LEASE_ACQUIRE int = 1
 const LEASE_CHECK int = 2
 const LEASE_RELEASE int = 3
-func Lease_set_polled(arg1 uintptr) (_swig_ret uintptr) {
-	var swig_r uintptr
-	_swig_i_0 := arg1
-	swig_r = (uintptr)(C._wrap_lease_set_polled_raw(C.uintptr_t(_swig_i_0)))
-	return swig_r
-}
-
-func Discovery_set_polled(arg1 uintptr) (_swig_ret uintptr) {
-	var swig_r uintptr
-	_swig_i_0 := arg1
-	swig_r = (uintptr)(C._wrap_discovery_set_polled_raw(C.uintptr_t(_swig_i_0)))
-	return swig_r
-}
-
 func System_peers(arg1 uintptr, arg2 *uintptr) (_swig_ret uintptr) {
 	var swig_r uintptr
 	_swig_i_0 := arg1

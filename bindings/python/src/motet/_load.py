@@ -32,7 +32,8 @@ except ImportError as error:
     cure = next(cure for cause, cure in CURES.items() if cause in str(error))
     raise ImportError(f"the native module of Motet cannot be loaded: {error}; {cure}") from None
 
-if native.version_abi() != native.ABI_VERSION:
+# The interface for bindings can change in any release, so the ABI version alone says too little.
+if native.version_abi() != native.ABI_VERSION or native.version_string() != native.VERSION_STRING:
     raise ImportError(
         f"Motet was built for ABI {native.ABI_VERSION} ({native.VERSION_STRING}), "
         f"but libmotet has ABI {native.version_abi()} ({native.version_string()}); {OTHER_BUILD}"

@@ -1,6 +1,6 @@
 // A Meter shows what one thread handles now, and counts what it has handled. That thread writes it with plain stores,
-// also from another language: motet/meter.h has the rules. Meters has those of one system, and any thread can use it.
-// Knows: words, which actor they name. Must never know: what is done about a slow handler.
+// also from another language: motet/binding/meter.h has the rules. Meters has those of one system, and any thread can
+// use it. Knows: words, which actor they name. Must never know: what is done about a slow handler.
 #pragma once
 
 #include <array>
@@ -21,7 +21,7 @@ class Cell;
 class Meters;
 class PolledDispatcher;
 
-// The layout is that of motet/meter.h.
+// The layout is that of motet/binding/meter.h.
 struct alignas(64) MeterWords {
     struct Row {
         std::atomic<uint64_t> messages{0};

@@ -1,5 +1,5 @@
 // Metered is the time in which a thread of the engine runs a handler. It writes the meter of the thread, as the
-// bindings do for their threads (motet/meter.h).
+// bindings do for their threads (motet/binding/meter.h).
 // Knows: the meter, the place of an actor. Must never know: the handler.
 #pragma once
 

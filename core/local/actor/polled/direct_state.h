@@ -12,7 +12,7 @@ namespace motet {
 
 class DirectState {
   public:
-    // The values are those of motet/direct.h.
+    // The values are those of motet/binding/direct.h.
     enum Flag : uint32_t { kOpen = 1, kMail = 2, kInterrupted = 4, kFull = 8, kFenced = 16 };
 
     // Returns whether a direct message that was sent in this state comes before the message with this number.

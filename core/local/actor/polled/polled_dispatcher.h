@@ -54,7 +54,7 @@ class PolledDispatcher final : public RefCounted, public Dispatcher {
     // Returns the living actor with a number; nullptr if there is none.
     Ptr<Cell> find(uint64_t actor) const;
 
-    // See motet/dispatcher.h.
+    // See motet/dispatcher.h and motet/binding/dispatcher.h.
     int64_t poll(Batch &batch, int64_t max, Nanos timeout);
     int64_t await(Batch &batch, uint64_t correlation, Nanos timeout);
     Result<bool> complete(uint64_t actor, int64_t handled, Code code, std::string text);  // true: the turn is lent
@@ -71,7 +71,7 @@ class PolledDispatcher final : public RefCounted, public Dispatcher {
                    : Status(Code::NOT_FOUND, "timers are set and cancelled by a handler of their actor, while it runs");
     }
 
-    // See motet/direct.h. They take the message.
+    // See motet/binding/direct.h. They take the message.
     Code refuse_direct(Cell &cell, Envelope *message, Code cause, std::string_view why);
     Code fail_direct(uint64_t actor, int64_t handled, Envelope *message, const Status &reason);
     Code stash_direct(Cell &cell, Envelope *message);

@@ -1,7 +1,7 @@
 """HandlerWatch: shows the engine the async handlers that take long, and gives it the stacks of slow ones.
 
 It has its own thread, so that it works while the event loop is blocked. It must never change a task or a cell.
-See motet/meter.h.
+See motet/binding/meter.h.
 """
 
 from __future__ import annotations

@@ -8,7 +8,7 @@ import java.nio.ByteOrder;
 import java.nio.LongBuffer;
 import java.util.function.Function;
 
-/** Shows the handlers of one thread at a time to the engine, as motet/meter.h describes. */
+/** Shows the handlers of one thread at a time to the engine, as motet/binding/meter.h describes. */
 final class Meter {
     private static final int SIZE = Long.BYTES * Motet.METER_WORDS;
     private static final int TRACE_ID_BYTES = 16;

@@ -89,11 +89,13 @@ final class NativeLibrary {
         return in;
     }
 
+    /** The interface for bindings can change in any release, so the ABI version alone says too little. */
     private static void checkVersion() {
-        int loaded = MotetJNI.version_abi();
-        if (loaded != Motet.ABI_VERSION) {
-            throw refused("this jar needs ABI version " + Motet.ABI_VERSION + ", but version "
-                    + Text.decode(MotetJNI.version_string()) + " with ABI version " + loaded + " was found");
+        int abi = MotetJNI.version_abi();
+        String version = Text.decode(MotetJNI.version_string());
+        if (abi != Motet.ABI_VERSION || !version.equals(Motet.VERSION_STRING)) {
+            throw refused("this jar needs version " + Motet.VERSION_STRING + " with ABI version " + Motet.ABI_VERSION
+                    + ", but version " + version + " with ABI version " + abi + " was found");
         }
     }
 }

@@ -7,10 +7,10 @@
  *
  * Threads: all functions may be called from any thread.
  */
-#ifndef MOTET_DIRECT_H
-#define MOTET_DIRECT_H
+#ifndef MOTET_BINDING_DIRECT_H
+#define MOTET_BINDING_DIRECT_H
 
-#include <motet/dispatcher.h>
+#include <motet/binding/dispatcher.h>
 
 #ifdef __cplusplus
 extern "C" {

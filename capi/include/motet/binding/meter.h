@@ -17,10 +17,10 @@
  *
  * Threads: all functions may be called from any thread. One thread at a time writes a meter.
  */
-#ifndef MOTET_METER_H
-#define MOTET_METER_H
+#ifndef MOTET_BINDING_METER_H
+#define MOTET_BINDING_METER_H
 
-#include <motet/dispatcher.h>
+#include <motet/binding/dispatcher.h>
 
 #ifdef __cplusplus
 extern "C" {

@@ -1,0 +1,45 @@
+/* Rules for logs and payloads that the engine keeps for the bindings, so that all languages follow the same ones.
+ *
+ * Threads: every function may be called from any thread.
+ */
+#ifndef MOTET_BINDING_SUPPORT_H
+#define MOTET_BINDING_SUPPORT_H
+
+#include <motet/codec.h>
+#include <motet/log.h>
+#include <motet/payload.h>
+#include <motet/system.h>
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+/* Adds a line of the program, and does not wait for the logger. With a log that is NULL or closed, the line goes to
+ * standard error. level: one of MOTET_LOG_*; with another value the call has no effect. The settings do not apply to
+ * the line, and its text is not escaped, so it can be a stack trace. tag: any number, for motet_log_line_tag(). Since
+ * 0.1. */
+MOTET_API void motet_log_add(MOTET_NULLABLE motet_log_t *log, int32_t level, const char *system, const char *category,
+                             const char *text, int64_t tag);
+
+/* Returns the tag of a line from motet_log_add(); 0 for a line of the engine. Since 0.1. */
+MOTET_API int64_t motet_log_line_tag(const motet_log_line_t *line);
+
+/* Returns 1 if a binding should log the stack trace of a failure in an actor, and 0 if it must leave it out. error: the
+ * text of the failure. After log.failure-count equal ones, the result is 0 for a minute. The system then logs their
+ * number. Returns 1 if the system is closed, or an argument is NULL. Since 0.1. */
+MOTET_API int32_t motet_log_admit_stack_trace(const motet_system_t *system, const char *error);
+
+/* Returns the codec in the name of a message type: "json" for "demo.Job+json", "msgpack" for "demo.Job". Valid as long
+ * as the name. NULL for NULL. Since 0.1. */
+MOTET_API MOTET_BORROWED MOTET_NULLABLE const char *motet_type_codec(MOTET_NULLABLE const char *type_name);
+
+/* Finds the large arrays in a MessagePack value, except those of booleans. Writes two numbers for each into extents, at
+ * most capacity numbers: the offset of its elements, and their size in bytes. Returns how many numbers there are; 0 if
+ * the value is malformed; or INVALID or NO_MEMORY. Since 0.1. */
+MOTET_API int64_t motet_payload_arrays(MOTET_NULLABLE const uint8_t *data, size_t size,
+                                       MOTET_NULLABLE uint64_t *extents, size_t capacity);
+
+#ifdef __cplusplus
+}
+#endif
+#endif
